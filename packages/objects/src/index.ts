@@ -1,3 +1,4 @@
+export { BoundedCache } from "./bounded-cache.ts";
 export { Budget, type Payer } from "./budget.ts";
 export type { Compiled, SourceLocation, Value, ValuePath } from "./compiled.ts";
 export { createValue } from "./compiled.ts";

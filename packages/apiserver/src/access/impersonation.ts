@@ -1,4 +1,12 @@
-import { ApiStatusError, badRequest, byCodeUnit, dns1123Subdomain, goQuote, type UserInfo } from "@slipway/objects";
+import {
+  ApiStatusError,
+  BoundedCache,
+  badRequest,
+  byCodeUnit,
+  dns1123Subdomain,
+  goQuote,
+  type UserInfo,
+} from "@slipway/objects";
 import { type ApiRequest, headerValues } from "../request/request.ts";
 import { withAuthenticated } from "./authentication.ts";
 import {
@@ -15,8 +23,8 @@ import { parseServiceAccountUser, serviceAccountGroups } from "./service-account
 /** The user as whom a request acts: whom its headers name, or who sends it. */
 export type Impersonation = (request: ApiRequest, sender: UserInfo, access: Access) => Promise<UserInfo>;
 
-/** How many senders are remembered with the way that last was open to them. */
-const maxRemembered = 10_000;
+/** Limit for the names of senders whose last successful way is cached, in characters. */
+const cacheSize = 1_000_000;
 
 /**
  * Lets a request act as the user whom its `Impersonate-` headers name (`kubectl --as`), when its sender may be each part of
@@ -28,7 +36,7 @@ const maxRemembered = 10_000;
  * @see Kubernetes, "User impersonation", and KEP-5284 for the ways that are bound to one kind of request
  */
 export function impersonation(authorizer: Authorizer): Impersonation {
-  const lastWays = new Map<string, Way>();
+  const lastWays = new BoundedCache<Way>(cacheSize);
   return async (request, sender, access) => {
     const wanted = wantedUser(request);
     if (wanted === undefined) return sender;
@@ -39,7 +47,6 @@ export function impersonation(authorizer: Authorizer): Impersonation {
       if (!way.isFor(wanted, sender)) continue;
       try {
         const user = await actAs({ authorizer, sender, way }, wanted, access);
-        if (lastWays.size >= maxRemembered) lastWays.clear();
         lastWays.set(sender.name, way);
         return user;
       } catch (error) {

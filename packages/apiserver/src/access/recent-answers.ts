@@ -1,3 +1,5 @@
+import { BoundedCache } from "@slipway/objects";
+
 export interface AskingOptions {
   /** How long an answer holds. @default 10_000, as for the API servers behind a kube-apiserver */
   readonly holdsMs?: number | undefined;
@@ -10,7 +12,8 @@ interface Answer<T> {
   readonly until: number;
 }
 
-const maxAnswers = 8_192;
+/** Limit for all cached questions together, in characters: about 8,000 access reviews. */
+const cacheSize = 4_000_000;
 /** A longer question is asked every time: users choose its length. */
 const maxQuestionLength = 10_000;
 
@@ -18,8 +21,7 @@ const maxQuestionLength = 10_000;
 export class RecentAnswers<T> {
   readonly #holdsMs: number;
   readonly #monotonicMs: () => number;
-  /** The one that was needed last stands last. */
-  readonly #answers = new Map<string, Answer<T>>();
+  readonly #answers = new BoundedCache<Answer<T>>(cacheSize);
 
   constructor({ holdsMs = 10_000, monotonicMs = () => performance.now() }: AskingOptions) {
     this.#holdsMs = holdsMs;
@@ -29,11 +31,9 @@ export class RecentAnswers<T> {
   /** The answer to `question` if there is a recent one, else what `ask` resolves to. Failures are not kept. */
   get(question: string, ask: () => Promise<T>): Promise<T> {
     const known = this.#answers.get(question);
-    this.#answers.delete(question);
     const now = this.#monotonicMs();
     const answer = known !== undefined && now < known.until ? known : { value: ask(), until: now + this.#holdsMs };
     if (question.length <= maxQuestionLength) this.#answers.set(question, answer);
-    if (this.#answers.size > maxAnswers) this.#answers.delete(this.#answers.keys().next().value ?? "");
     return answer.value.catch((error: unknown) => {
       if (this.#answers.get(question) === answer) this.#answers.delete(question);
       throw error;

@@ -1,4 +1,5 @@
 import {
+  BoundedCache,
   badRequest,
   getMember,
   isJsonObject,
@@ -102,9 +103,8 @@ const systemFields: FieldSet = {
   },
 };
 
-/** How many structures of new objects are remembered, and up to which length. */
-const maxStructures = 100;
-const maxStructureLength = 5_000;
+/** Limit for the cached structures of new objects, in characters. */
+const structureCacheSize = 100_000;
 
 interface TypedVersion {
   readonly type: FieldType;
@@ -125,7 +125,7 @@ export class KindFieldManager implements FieldManager {
   readonly #inVersion: InVersion;
   readonly #own: TypedVersion;
   /** What the creator of an object owns, by the structure of the object. */
-  readonly #created = new Map<string, FieldSet>();
+  readonly #created = new BoundedCache<FieldSet>(structureCacheSize);
   readonly #versions: ReadonlyMap<string, TypedVersion>;
 
   constructor(options: FieldManagerOptions) {
@@ -205,8 +205,7 @@ export class KindFieldManager implements FieldManager {
     if (fields === undefined) {
       const { written } = compareVersions(this.#emptyObject, object, this.#own);
       fields = this.#pool.share(subtractFields(written, systemFields));
-      if (this.#created.size >= maxStructures) this.#created.clear();
-      if (structure.length <= maxStructureLength) this.#created.set(structure, fields);
+      this.#created.set(structure, fields);
     }
     if (isEmptyFieldSet(fields)) return NO_MANAGERS;
     const creator = this.#manager(manager, "Update");

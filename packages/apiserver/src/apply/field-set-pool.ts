@@ -1,9 +1,17 @@
-import { byCodeUnit, formatJson, isJsonObject, type JsonObject, type JsonValue, parseJson } from "@slipway/objects";
+import {
+  BoundedCache,
+  byCodeUnit,
+  formatJson,
+  isJsonObject,
+  type JsonObject,
+  type JsonValue,
+  parseJson,
+} from "@slipway/objects";
 import { type CompareElements, type FieldSet, orderFields } from "./field-set.ts";
 import { parseFieldSet } from "./parse-field-set.ts";
 
-/** How many sets a generation has. Those not used for one to two generations are forgotten. */
-const generationSize = 1_000;
+/** Limit for the JSON of the sets in each cache, in characters. A typical Deployment needs 1,000. */
+const cacheSize = 1_000_000;
 
 /**
  * Lets objects share field sets that are alike, and keeps the text of each: thousands of objects that one program
@@ -12,10 +20,9 @@ const generationSize = 1_000;
 export class FieldSetPool {
   readonly #compare: CompareElements;
   readonly #texts = new WeakMap<JsonValue & object, string>();
-  #recent = new Map<string, FieldSet>();
-  #older: ReadonlyMap<string, FieldSet> = new Map();
+  readonly #ordered = new BoundedCache<FieldSet>(cacheSize);
   /** By their JSON before their members were in order: most sets come in an order that was seen before. */
-  readonly #unordered = new Map<string, FieldSet>();
+  readonly #unordered = new BoundedCache<FieldSet>(cacheSize);
 
   /**
    * @param compare the order of members in objects: that of the sets themselves for built-in kinds, by code unit for custom
@@ -33,8 +40,7 @@ export class FieldSetPool {
     if (known !== undefined) return known;
     const ordered = orderFields(set, this.#compare);
     const text = formatJson(ordered);
-    const shared = this.#find(text) ?? this.#add(text, ordered);
-    if (this.#unordered.size >= generationSize) this.#unordered.clear();
+    const shared = this.#ordered.get(text) ?? this.#add(text, ordered);
     this.#unordered.set(unordered, shared);
     return shared;
   }
@@ -46,7 +52,7 @@ export class FieldSetPool {
 
   /** Undoes {@link format}; `undefined` when the text is malformed. */
   parse(text: string): FieldSet | undefined {
-    const known = this.#find(text);
+    const known = this.#ordered.get(text);
     if (known !== undefined) return known;
     const set = parseFieldSet(parseJson(text));
     return set === undefined ? undefined : this.#add(text, set);
@@ -57,19 +63,8 @@ export class FieldSetPool {
     return this.#texts.get(set) ?? formatJson(orderFields(set as FieldSet, this.#compare));
   }
 
-  #find(text: string): FieldSet | undefined {
-    const recent = this.#recent.get(text);
-    if (recent !== undefined) return recent;
-    const older = this.#older.get(text);
-    return older === undefined ? undefined : this.#add(text, older);
-  }
-
   #add(text: string, set: FieldSet): FieldSet {
-    if (this.#recent.size >= generationSize) {
-      this.#older = this.#recent;
-      this.#recent = new Map();
-    }
-    this.#recent.set(text, set);
+    this.#ordered.set(text, set);
     this.#texts.set(set, text);
     return set;
   }

@@ -173,7 +173,8 @@ export class ResourceCache<Value> {
     if (object === undefined) this.#remove(key);
     else this.#put({ key, revision, object });
     const change: CacheEvent = { key, revision, object, before };
-    this.#log.add(change, sizeOf(event.type === "put" ? event.value : event.previous));
+    const previousSize = event.previous === undefined ? 0 : sizeOf(event.previous);
+    this.#log.add(change, Math.max(previousSize, event.type === "put" ? sizeOf(event.value) : 0));
     for (const listener of this.#listeners) listener(change);
   }
 

@@ -1,4 +1,4 @@
-import type { GroupResource, KubernetesObject, ObjectMeta } from "@slipway/objects";
+import type { GroupResource, JsonValue, KubernetesObject, ObjectMeta } from "@slipway/objects";
 import { abortScope } from "@slipway/objects/cluster";
 import type { ObjectKey, ObjectReader } from "../kinds/objects.ts";
 import { compareKeys } from "../storage/keys.ts";
@@ -10,6 +10,7 @@ import {
   type StorageListOptions,
   type StoredValue,
 } from "../storage/storage.ts";
+import { ChangeLog } from "./change-log.ts";
 import { ResourceReader } from "./reader.ts";
 
 export interface ToldObjectsOptions {
@@ -31,11 +32,6 @@ interface Change {
   readonly previous: Stored | undefined;
 }
 
-/** How many changes can be undone at least, for pages and lists of an earlier version; and twice as many at most. */
-const historySize = 2_000;
-/** Of an object whose size nobody knows, in bytes. */
-const typicalSize = 1_000;
-
 /**
  * Objects that are kept elsewhere. Whoever hears of their changes tells them here, in order, and gets lists, pages,
  * selectors and watches for it.
@@ -45,9 +41,8 @@ export class ToldObjects {
   readonly #options: ToldObjectsOptions;
   readonly #prefix: string;
   readonly #present = new Map<string, Stored>();
-  readonly #changes: Change[] = [];
-  /** The oldest version that can be shown. */
-  #start = 0;
+  /** Undoing these gives pages and lists of an earlier version. */
+  readonly #changes = new ChangeLog<Change>();
   #listener: (event: StorageEvent<KubernetesObject>) => void = () => {};
   #current: ObjectReader;
   /** Aborts when everything is forgotten. */
@@ -71,7 +66,7 @@ export class ToldObjects {
   /** Changes have been missed. Open watches end; whoever comes back is told what there is, and that it has to list again. */
   forget(): void {
     this.#present.clear();
-    this.#changes.length = 0;
+    this.#changes.clear(this.#changes.start);
     this.#listener = () => {};
     this.#current = this.#newReader();
     const life = this.#life;
@@ -90,7 +85,7 @@ export class ToldObjects {
       prefix: this.#prefix,
       namespaced,
       decode: (object) => object,
-      sizeOf: () => typicalSize,
+      sizeOf: estimateSize,
       onUnreadable: () => {}, // what is an object already can be read
       selectableFields: {},
       knownFieldsOnly,
@@ -109,17 +104,17 @@ export class ToldObjects {
 
   /** The object as it was at a version; `undefined` also when that is no longer known. */
   at(key: ObjectKey, version: number): KubernetesObject | undefined {
-    if (version < this.#start || version > this.#options.version()) return undefined;
+    const changes = this.#changes.after(version);
+    if (changes === undefined || version > this.#options.version()) return undefined;
     const text = this.#keyOf(key);
-    const next = this.#changes.find((change) => change.revision > version && change.key === text);
+    const next = changes.find((change) => change.key === text);
     return (next === undefined ? this.#present.get(text) : next.previous)?.value;
   }
 
   /** These are all objects there are; what was before is forgotten. */
   begin(objects: readonly KubernetesObject[]): void {
     this.#present.clear();
-    this.#changes.length = 0;
-    this.#start = this.#options.version();
+    this.#changes.clear(this.#options.version());
     for (const object of objects) {
       const key = this.#keyOf(object.metadata);
       this.#present.set(key, { key, revision: Number(object.metadata.resourceVersion), value: object });
@@ -162,7 +157,6 @@ export class ToldObjects {
 
   #list(prefix: string, options: StorageListOptions = {}): StorageList<KubernetesObject> {
     const { revision = this.#options.version(), after = "", limit = Number.POSITIVE_INFINITY } = options;
-    if (revision < this.#start) throw this.#forgotten();
     const found = [...this.#valuesAt(revision)]
       .filter(({ key }) => key.startsWith(prefix) && compareKeys(key, after) > 0)
       .sort((a, b) => compareKeys(a.key, b.key));
@@ -177,10 +171,11 @@ export class ToldObjects {
   }
 
   #valuesAt(revision: number): Iterable<Stored> {
-    if ((this.#changes.at(-1)?.revision ?? 0) <= revision) return this.#present.values();
+    const changes = this.#changes.after(revision);
+    if (changes === undefined) throw this.#forgotten();
+    if (changes.length === 0) return this.#present.values();
     const values = new Map(this.#present);
-    for (const { key, revision: changed, previous } of this.#changes.toReversed()) {
-      if (changed <= revision) break;
+    for (const { key, previous } of changes.toReversed()) {
       if (previous === undefined) values.delete(key);
       else values.set(key, previous);
     }
@@ -188,16 +183,24 @@ export class ToldObjects {
   }
 
   #note(change: Change): void {
-    this.#changes.push(change);
-    if (this.#changes.length <= historySize * 2) return;
-    this.#start = this.#changes.splice(0, historySize).at(-1)?.revision ?? this.#start;
+    this.#changes.add(change, estimateSize(change.previous?.value));
   }
 
   #forgotten(): StorageError {
-    return new StorageError("compacted", "the version is no longer known", this.#start);
+    return new StorageError("compacted", "the version is no longer known", this.#changes.start);
   }
 
   #keyOf({ namespace = "", name = "" }: Pick<ObjectMeta, "namespace" | "name">): string {
     return `${this.#prefix}${namespace}/${name}`;
   }
+}
+
+/** Returns roughly the length of a value as JSON, without serializing it. */
+function estimateSize(value: JsonValue | undefined): number {
+  if (typeof value === "string") return value.length + 3;
+  if (typeof value !== "object" || value === null) return 5;
+  let size = 3;
+  if (Array.isArray(value)) for (const item of value) size += estimateSize(item);
+  else for (const [name, member] of Object.entries(value)) size += name.length + 3 + estimateSize(member);
+  return size;
 }

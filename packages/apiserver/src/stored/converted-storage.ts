@@ -1,4 +1,4 @@
-import { expired, type KubernetesObject } from "@slipway/objects";
+import { BoundedCache, expired, type KubernetesObject } from "@slipway/objects";
 import { type AbortScope, abortScope } from "@slipway/objects/cluster";
 import type { Caller, ObjectKey, ObjectReader, RestEvent } from "../kinds/objects.ts";
 import { requireRevision, tooLargeVersion } from "../read/resource-version.ts";
@@ -21,11 +21,11 @@ export interface ByteConversion {
   store(value: Uint8Array): Promise<Uint8Array>;
 }
 
-/** Changes that wait for their conversion. When there are more, watches end and the cache begins anew. */
-const maxPending = 10_000;
+/** Limit for the changes that wait for conversion, in bytes. Beyond it, watches end and the cache is filled again. */
+const maxPendingBytes = 32 * 1024 * 1024;
 const maxBatch = 500;
-/** Values that are remembered as they were shown last: a write is read by its writer and by the cache. */
-const maxRemembered = 1_000;
+/** Limit for cached conversions, in stored bytes. Each write is read twice: by its writer and by the watch cache. */
+const cacheBytes = 8 * 1024 * 1024;
 /** How long a failed conversion of changes waits for the next try. Each request tries too. */
 const retryMs = { first: 1_000, most: 30_000 } as const;
 
@@ -43,8 +43,9 @@ export class ConvertedStorage implements ObjectStorage {
   readonly #storage: ObjectStorage;
   readonly #prefix: string;
   readonly #conversion: ByteConversion;
-  readonly #shown = new Map<string, Shown>();
+  readonly #shown = new BoundedCache<Shown>(cacheBytes, ({ stored }) => stored.length);
   #pending: StorageEvent[] = [];
+  #pendingBytes = 0;
   #listener: ((event: StorageEvent) => void) | undefined;
   #following: Following | undefined;
   #converting: Promise<void> | undefined;
@@ -127,7 +128,7 @@ export class ConvertedStorage implements ObjectStorage {
   /** For one listener at a time. */
   follow(prefix: string, listener: (event: StorageEvent) => void): Following {
     this.#following?.end();
-    this.#pending = [];
+    this.#setPending([]);
     this.#isLost = false;
     this.#listener = listener;
     const following = this.#storage.follow(prefix, (event) => this.#take(event));
@@ -140,7 +141,7 @@ export class ConvertedStorage implements ObjectStorage {
       end: () => {
         following.end();
         clearTimeout(this.#retry);
-        this.#pending = [];
+        this.#setPending([]);
         this.#listener = undefined;
       },
     };
@@ -173,7 +174,7 @@ export class ConvertedStorage implements ObjectStorage {
         value.catch(() => {
           if (this.#shown.get(key)?.revision === revision) this.#shown.delete(key);
         });
-        this.#remember(key, { revision, stored, value });
+        this.#shown.set(key, { revision, stored, value });
       }
       const values = await converted;
       if (unknown.length === items.length)
@@ -188,13 +189,6 @@ export class ConvertedStorage implements ObjectStorage {
     return this.#shown.get(key)?.value.catch(alone) ?? alone();
   }
 
-  #remember(key: string, shown: Shown): void {
-    this.#shown.delete(key);
-    this.#shown.set(key, shown);
-    const [oldest] = this.#shown.keys();
-    if (this.#shown.size > maxRemembered && oldest !== undefined) this.#shown.delete(oldest);
-  }
-
   #take(event: StorageEvent): void {
     if (this.#isLost) return;
     const value = event.type === "put" ? this.#conversion.showNow(event.value) : undefined;
@@ -203,14 +197,20 @@ export class ConvertedStorage implements ObjectStorage {
       return;
     }
     this.#pending.push(event);
-    if (this.#pending.length > maxPending) {
-      this.#pending = [];
+    this.#pendingBytes += sizeOf(event);
+    if (this.#pendingBytes > maxPendingBytes) {
+      this.#setPending([]);
       this.#isLost = true;
       this.#following?.end();
       this.onLost();
       return;
     }
     this.#convertForWatches();
+  }
+
+  #setPending(events: StorageEvent[]): void {
+    this.#pending = events;
+    this.#pendingBytes = events.reduce((sum, event) => sum + sizeOf(event), 0);
   }
 
   #convertForWatches(): void {
@@ -222,7 +222,7 @@ export class ConvertedStorage implements ObjectStorage {
       .catch((error: unknown) => {
         const latest = latestOnly(this.#pending);
         const isShorter = latest.length < this.#pending.length;
-        this.#pending = latest;
+        this.#setPending(latest);
         if (!isShorter) throw error;
         return this.#convertAll();
       })
@@ -245,7 +245,7 @@ export class ConvertedStorage implements ObjectStorage {
       const shown = await this.#show(batch.filter((event) => event.type === "put"));
       if (this.#listener !== listener || this.#isLost) return;
       this.#retryMs = retryMs.first;
-      this.#pending = this.#pending.slice(batch.length);
+      this.#setPending(this.#pending.slice(batch.length));
       const values = new Map(shown.map(({ revision, value }) => [revision, value]));
       for (const event of batch) {
         listener?.(event.type === "delete" ? event : { ...event, value: values.get(event.revision) ?? event.value });
@@ -313,4 +313,8 @@ export function convertedReader(
     },
     count: () => storage.count(),
   };
+}
+
+function sizeOf(event: StorageEvent): number {
+  return (event.previous?.length ?? 0) + (event.type === "put" ? event.value.length : 0);
 }
