@@ -1,4 +1,5 @@
 import { setMaxListeners } from "node:events";
+import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import { attacks } from "./attacks.ts";
 import { OrderClient } from "./order-client.ts";
@@ -6,13 +7,17 @@ import { orders } from "./orders.ts";
 import { readTarget } from "./target.ts";
 
 /**
- * Attacks a server: `--kubeconfig FILE [--only TEXT]`. All attacks whose names have the text in them run at the same time,
- * each again and again, until the standard input ends. Then it prints how the orders were answered.
+ * Attacks a server: `--kubeconfig FILE [--only TEXT] [--pause SECONDS]`. All attacks whose names contain the text run
+ * concurrently and repeat until the standard input ends. Then it prints how the orders were answered.
  */
 export async function main(args: readonly string[]): Promise<number> {
   const { values } = parseArgs({
     args: [...args],
-    options: { kubeconfig: { type: "string" }, only: { type: "string", default: "" } },
+    options: {
+      kubeconfig: { type: "string" },
+      only: { type: "string", default: "" },
+      pause: { type: "string", default: "0" },
+    },
   });
   const target = await readTarget(values.kubeconfig ?? "");
   const client = new OrderClient(target);
@@ -20,7 +25,10 @@ export async function main(args: readonly string[]): Promise<number> {
   setMaxListeners(0, over.signal);
   process.stdin.resume().once("end", () => over.abort());
   const untilOver = async (attack: () => Promise<void>): Promise<void> => {
-    while (!over.signal.aborted) await attack();
+    while (!over.signal.aborted) {
+      await attack();
+      await sleep(Number(values.pause) * 1_000, undefined, { signal: over.signal }).catch(() => {}); // rejects when it is over
+    }
   };
   const isMeant = ({ name }: { readonly name: string }): boolean => name.includes(values.only);
   await Promise.all([

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
-import { type ServerProcess, startServerProcess } from "../clients/server-process.ts";
+import { startServerProcess } from "../clients/server-process.ts";
 import { attacks } from "./attacks.ts";
 import { OrderClient } from "./order-client.ts";
 import { type Order, orders, preparations, repairs } from "./orders.ts";
@@ -24,14 +24,21 @@ With credentials:
 ${orders.map(({ name }) => `  ${name}`).join("\n")}
 
   --minutes N    how long (default 1)
+  --pause N      seconds before each attack is repeated, for a machine that has other work (default 0)
   --only TEXT    only the attacks with this text in their names
 `;
 
-/** The same for a shorter time comes first, so that whatever the server remembers is as full before as after. */
-const warmUpShare = 0.1;
-/** What a server may need more in the end, in bytes. */
-const allowedGrowth = 50_000_000;
+/** A shorter round comes first, so that code and data that load on first use are part of the baseline. */
+const warmUpShare = 0.05;
+/** Memory is measured this long after an attack, when the watch history that it caused has expired. */
+const restMs = 160_000;
+/** How much more memory the server may use in the end, in bytes. */
+const allowedGrowth = 20_000_000;
 const script = resolve(import.meta.dirname, "../../scripts/test-process.mjs");
+
+interface Round extends Experience {
+  readonly memory: NodeJS.MemoryUsage;
+}
 
 export async function main(args: readonly string[]): Promise<number> {
   const { values } = parseArgs({
@@ -39,6 +46,7 @@ export async function main(args: readonly string[]): Promise<number> {
     options: {
       help: { type: "boolean", default: false },
       minutes: { type: "string", default: "1" },
+      pause: { type: "string", default: "0" },
       only: { type: "string", default: "" },
     },
   });
@@ -51,22 +59,21 @@ export async function main(args: readonly string[]): Promise<number> {
   try {
     const ordinary = await readTarget(join(data, "ordinary.kubeconfig"));
     const administrator = await readTarget(server.kubeconfig);
-    const round = async (minutes: number): Promise<Experience & { readonly used: number }> => {
+    const round = async (minutes: number): Promise<Round> => {
       await send(administrator, preparations);
       const clients = new OrdinaryClients(ordinary, () => server.workedMs());
-      await attack(join(data, "attacker.kubeconfig"), values.only, minutes * 60_000);
+      const kubeconfig = join(data, "attacker.kubeconfig");
+      await attack(["--kubeconfig", kubeconfig, "--only", values.only, "--pause", values.pause], minutes * 60_000);
       const experience = await clients.stop();
       await send(administrator, repairs);
       server.compact();
-      return { ...experience, used: await usedBytes(server) };
+      await sleep(restMs);
+      return { ...experience, memory: await server.memory() };
     };
     const minutes = Number(values.minutes);
-    const { used: before } = await round(minutes * warmUpShare);
-    const { failures, used: after, ...counts } = await round(minutes);
-    const report = { ...counts, failures: failures.length, usedBefore: before, usedAfter: after };
-    for (const [name, count] of Object.entries(report)) process.stdout.write(`${name}: ${count}\n`);
-    for (const failure of failures.slice(0, 20)) process.stdout.write(`${failure}\n`);
-    return failures.length === 0 && after - before < allowedGrowth ? 0 : 1;
+    const before = report("warm-up", await round(minutes * warmUpShare));
+    const after = report("attack", await round(minutes));
+    return before.failures + after.failures === 0 && after.used - before.used < allowedGrowth ? 0 : 1;
   } finally {
     await server.stop("at once");
     await rm(data, { recursive: true, force: true });
@@ -74,8 +81,8 @@ export async function main(args: readonly string[]): Promise<number> {
 }
 
 /** In a process of its own, so that the ordinary clients do not wait for the attackers. */
-async function attack(kubeconfig: string, only: string, durationMs: number): Promise<void> {
-  const attacker = spawn(process.execPath, [script, "soak/attacker", "--kubeconfig", kubeconfig, "--only", only], {
+async function attack(args: readonly string[], durationMs: number): Promise<void> {
+  const attacker = spawn(process.execPath, [script, "soak/attacker", ...args], {
     stdio: ["pipe", "inherit", "inherit"],
   });
   const ended = once(attacker, "close");
@@ -93,7 +100,14 @@ async function send(target: Target, requests: readonly Order[]): Promise<void> {
   client.close();
 }
 
-async function usedBytes(server: ServerProcess): Promise<number> {
-  const { heapUsed, external } = await server.memory();
-  return heapUsed + external;
+/** Prints the figures of a round and returns those that decide. */
+function report(title: string, { failures, memory, ...counts }: Round): Record<"failures" | "used", number> {
+  const figures = {
+    ...counts,
+    failures: failures.length,
+    used: memory.heapUsed + memory.external,
+    resident: memory.rss,
+  };
+  process.stdout.write(`${[`${title}: ${JSON.stringify(figures)}`, ...failures.slice(0, 20)].join("\n")}\n`);
+  return figures;
 }

@@ -101,7 +101,11 @@ async function sendUnread(
 function endOf(connection: Pick<EventEmitter, "on" | "once">, signal: AbortSignal): Promise<void> {
   connection.on("error", () => {});
   return new Promise((resolve) => {
-    connection.once("close", () => resolve());
-    signal.addEventListener("abort", () => resolve(), { once: true });
+    const end = (): void => {
+      signal.removeEventListener("abort", end);
+      resolve();
+    };
+    connection.once("close", end);
+    signal.addEventListener("abort", end);
   });
 }

@@ -141,6 +141,13 @@ export const orders: readonly { readonly name: string; readonly requests: () => 
     ],
   },
   {
+    name: "large objects whose fields never repeat",
+    requests: () => [
+      post(configMaps, configMap("unique", { ...membersOf(10_000, () => ""), [crypto.randomUUID()]: "" })),
+      remove(`${configMaps}/unique`),
+    ],
+  },
+  {
     name: "schemas that multiply what is sent",
     requests: () => [
       post(boats, boat("needy", { needy: times(1_000, () => ({})) })),

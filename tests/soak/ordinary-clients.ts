@@ -18,7 +18,7 @@ const configMaps = "/api/v1/namespaces/default/configmaps";
 /** How long the server may work, on whatever it likes, until a request is answered. */
 const patienceMs = 60_000;
 const lookMs = 1_000;
-const pauseMs = 20;
+const pauseMs = 250;
 
 /**
  * Clients that do what they should: one writes over HTTP/1.1, one lists over HTTP/2, one asks for the health without a
