@@ -1,17 +1,17 @@
 import type { KindNames, ServedKind } from "./kinds/kind.ts";
 import { SharedTexts } from "./wire/shared-texts.ts";
 
-/** A kind that is being served, with what its readers share. */
+/** A kind that is being served, with the state shared by its readers. */
 export interface Offer {
   readonly kind: ServedKind;
   readonly texts: SharedTexts;
-  /** Aborts when the kind is replaced or gone: its watches end, and clients come back to what is served then. */
+  /** Aborts when the kind is replaced or withdrawn. Its watches end, and clients reconnect to whatever replaces it. */
   readonly ended: AbortSignal;
 }
 
-/** A name that somebody else has in the group. */
+/** A name that another owner already holds in the group. */
 export interface NameClash {
-  /** Which of its names the kind cannot have. */
+  /** Which of the kind's names conflicts. */
   readonly field: "plural" | "singular" | "shortNames" | "kind" | "listKind";
   readonly name: string;
   readonly holder: string;
@@ -21,19 +21,17 @@ interface OpenOffer extends Offer {
   readonly end: () => void;
 }
 
-/**
- * The kinds that a server serves, and whose their names are. Whoever holds a name keeps it until its kinds are withdrawn.
- */
+/** Registry of served kinds and the owners of their names. An owner keeps a name until it withdraws its kinds. */
 export class Catalog {
   readonly #offers = new Map<string, readonly OpenOffer[]>();
   #byAddress: ReadonlyMap<string, OpenOffer> = new Map();
   #kinds: readonly ServedKind[] = [];
 
   /**
-   * Serves exactly these kinds for `owner` from the next request on, in place of those it had. An empty list withdraws
-   * them. All or nothing: when a name belongs to another owner, everything stays as it was.
+   * Replaces the kinds served for `owner`, starting with the next request. An empty list withdraws them. The change is
+   * atomic: if any name belongs to another owner, nothing changes.
    *
-   * @returns the names that others have; none when the kinds are served
+   * @returns the conflicting names; empty on success
    */
   offer(owner: string, kinds: readonly ServedKind[]): readonly NameClash[] {
     const clashes = this.clashesOf(owner, kinds);
@@ -49,7 +47,7 @@ export class Catalog {
     return [];
   }
 
-  /** The names of `kinds` that others than `owner` have. */
+  /** Returns the names in `kinds` that belong to other owners. */
   clashesOf(owner: string, kinds: readonly Pick<ServedKind, "group" | "names">[]): readonly NameClash[] {
     const clashes = new Map<string, NameClash>();
     for (const { group, names } of kinds) {
@@ -65,7 +63,7 @@ export class Catalog {
     return [...clashes.values()];
   }
 
-  /** What `owner` has in the catalog. */
+  /** Returns the kinds registered by `owner`. */
   kindsOf(owner: string): readonly ServedKind[] {
     return (this.#offers.get(owner) ?? []).map(({ kind }) => kind);
   }
@@ -74,7 +72,7 @@ export class Catalog {
     return this.#byAddress.get(`${group}/${version}/${plural}`);
   }
 
-  /** Every kind that is served. A new list whenever something changes, so that what is made of it can be kept beside it. */
+  /** All served kinds. The array is replaced on every change, so it can be used as a cache key. */
   get kinds(): readonly ServedKind[] {
     return this.#kinds;
   }
@@ -89,7 +87,7 @@ function openOffer(kind: ServedKind): OpenOffer {
   return { kind, texts: new SharedTexts(), ended: life.signal, end: () => life.abort() };
 }
 
-/** What stands in addresses is one set of names, what objects say they are another. */
+/** Resource names (used in URLs) and kind names (used in objects) are checked for conflicts separately. */
 function sharedNames(names: KindNames, others: KindNames): Omit<NameClash, "holder">[] {
   const taken = new Set([others.plural, others.singular, ...(others.shortNames ?? [])]);
   const takenKinds = new Set([others.kind, others.listKind ?? `${others.kind}List`]);

@@ -49,34 +49,32 @@ export interface ClusterOptions {
   readonly storage: ObjectStorage;
   readonly host: ServerHost;
   /**
-   * CustomResourceDefinitions whose kinds are served from the start on, without being objects of the cluster. An object of
-   * the same name takes the place of each.
-   * @default only those among the objects are served
+   * CustomResourceDefinitions to serve from startup without storing them. A stored definition with the same name takes
+   * precedence. @default only stored definitions are served
    */
   readonly definitions?: readonly KubernetesObject[] | undefined;
-  /** What every write passes beside the rules for namespaces. @default nothing */
+  /** Admission steps to run on every write, in addition to the namespace rules. @default none */
   readonly admission?: readonly AdmissionStep[] | undefined;
   /**
-   * Calls the webhooks that stored objects name: `createHttpsClient` of `@slipway/apiserver/node`.
-   * @default none can be called, and what needs one fails
+   * Client for calling webhooks, such as `createHttpsClient` from `@slipway/apiserver/node`. @default requests that
+   * need a webhook fail
    */
   readonly https?: HttpsClient | undefined;
-  /** Who asks, beside the ServiceAccounts of the cluster. */
+  /** Authenticates users other than the cluster's ServiceAccounts. */
   readonly authenticate: Authenticator;
   /**
-   * @default Kubernetes' role-based access control over the roles that are stored in the cluster, its default roles among
-   * them; whoever presents nothing is `system:anonymous`
+   * @default RBAC using the roles stored in the cluster, including the default roles; requests without credentials run
+   * as `system:anonymous`
    */
   readonly authorize?: Authorizer | undefined;
-  /** Signs tokens for ServiceAccounts. Asked at the first use. @default there are no such tokens */
+  /** Returns the key that signs ServiceAccount tokens. Called on first use. @default no tokens are issued */
   readonly tokenKey?: (() => Promise<SigningKey>) | undefined;
   /**
-   * Whether propagation policies leave their finalizers on objects, and storage gets those that hold it while it is used.
-   * Nothing in here removes them: say so only where controllers work on the cluster.
-   * @default false
+   * Whether to add finalizers for propagation policies and for storage that is in use. The server never removes them,
+   * so enable this only when controllers are running. @default false
    */
   readonly garbageCollection?: boolean | undefined;
-  /** What `/version` answers. */
+  /** The response to `/version`. */
   readonly version: JsonObject;
   /** See `ApiServerOptions.operation`. */
   readonly operation?: OperationOptions | undefined;
@@ -85,11 +83,11 @@ export interface ClusterOptions {
 /** A cluster without nodes: an API server with namespaces, configuration and custom kinds over one storage. */
 export interface Cluster extends AsyncDisposable {
   readonly server: ApiServer;
-  /** Acts as the cluster itself; never authorized, always admitted like everybody. */
+  /** Acts as the cluster itself. Bypasses authorization, but not admission. */
   readonly client: KubeClient;
   /**
-   * Resolves when the kinds of all CustomResourceDefinitions in the storage are served and the default roles are there,
-   * rejects when the storage cannot be read.
+   * Resolves once all stored CustomResourceDefinitions are served and the default roles exist. Rejects if the storage
+   * cannot be read.
    */
   readonly ready: Promise<void>;
 }
@@ -104,7 +102,7 @@ const noHttps: HttpsClient = {
 
 const services: GroupVersionKind = { group: "", version: "v1", kind: "Service" };
 
-/** Starts the cluster, controllers included. Disposing ends the controllers; the storage stays the caller's to close. */
+/** Starts the cluster and its controllers. Disposing stops the controllers; the caller must close the storage. */
 export function startCluster(options: ClusterOptions): Cluster {
   const { storage, host, garbageCollection = false } = options;
   const roles = storedRoles(() =>
@@ -128,7 +126,7 @@ export function startCluster(options: ClusterOptions): Cluster {
     options.authenticate,
     ...(tokens === undefined ? [] : [serviceAccountAuthenticator(tokens)]),
   ]);
-  /** For the steps of admission, which are there before the server is. */
+  /** A late-bound client for admission steps, which are created before the server. */
   const own: Pick<KubeClient, "create" | "follow" | "get" | "list" | "patch" | "watch"> = {
     create: (...asked) => client.create(...asked),
     get: (...asked) => client.get(...asked),
@@ -168,7 +166,7 @@ export function startCluster(options: ClusterOptions): Cluster {
       ...declaredAdmission({ client: own, signal: stop.signal, host, surroundings, authorize, callWebhook }),
       serviceAddresses(async () => (await client.list(services)).items, host.random),
       resourceQuotas({ client: own, now: host.now }),
-      // Last, so that it sees what all others have changed.
+      // Runs last so that it sees the changes made by all other steps.
       ...(hasRoles ? [noEscalation({ authorize, roles: roles.index })] : []),
     ],
   });
@@ -226,7 +224,7 @@ async function startRoles(options: ClusterRoleControllerOptions): Promise<void> 
   void runClusterRoleController(options).catch((error: unknown) => options.host.logError("cluster roles", error));
 }
 
-/** What others need to check tokens of ServiceAccounts themselves. */
+/** The documents that third parties need to verify ServiceAccount tokens. */
 function tokenDocuments(tokens: ServiceAccountTokens): NonNullable<ApiServerOptions["documents"]> {
   const headers = { "cache-control": "public, max-age=3600" };
   return {
@@ -245,7 +243,7 @@ function storageCheck(storage: ObjectStorage): HealthCheck {
   };
 }
 
-/** Takes the hold of the namespace controller off a namespace, through its `/finalize`. */
+/** Removes the namespace controller's finalizer through the `/finalize` subresource. */
 async function finalizeNamespace({ catalog, admission }: ApiServer, caller: Caller, name: string): Promise<void> {
   const kind = catalog.find("", "v1", "namespaces")?.kind;
   if (kind === undefined) throw new TypeError("namespaces are not served");
@@ -262,7 +260,7 @@ async function finalizeNamespace({ catalog, admission }: ApiServer, caller: Call
   );
 }
 
-/** Only readiness: a restart, which a failed `/livez` asks for, makes no room. */
+/** Affects readiness only: a failed `/livez` causes a restart, which would not free disk space. */
 function diskCheck(storage: ObjectStorage): HealthCheck {
   return {
     name: "disk",

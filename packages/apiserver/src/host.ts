@@ -1,13 +1,13 @@
-/** What the server needs from its surroundings. Tests hand in a fixed one. */
+/** The server's clock, randomness and logging. Tests pass a deterministic implementation. */
 export interface ServerHost {
   readonly now: () => Date;
   /** A random UUID, version 4 (RFC 9562). */
   readonly uuid: () => string;
   /** Five random characters that follow `metadata.generateName`. */
   readonly nameSuffix: () => string;
-  /** At least 0, less than 1: spreads what must not happen at one moment. */
+  /** A random number in [0, 1), used for jitter. */
   readonly random: () => number;
-  /** Where failures go that clients see only as a 500. */
+  /** Logs failures that clients see only as a 500. */
   readonly logError: (message: string, error: unknown) => void;
 }
 

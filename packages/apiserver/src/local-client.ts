@@ -41,9 +41,9 @@ import {
 type LocalServer = Pick<ApiServer, "admission" | "authorize" | "catalog">;
 
 /**
- * A client that calls the server's kinds in process: the same chain of admission and storage as over HTTP, without
- * encoding. It acts as `user` and is not authorized: whoever holds it is trusted. What {@link KubeClient.as} makes of it is
- * authorized like everybody.
+ * An in-process client. Requests go through the same admission and storage as over HTTP, but are not serialized. It
+ * acts as `user` and bypasses authorization, so give it only to trusted code. Clients returned by {@link KubeClient.as}
+ * are authorized normally.
  */
 export function createLocalClient(server: LocalServer, user: UserInfo): Required<KubeClient> {
   return localClient(server, user, () => true);
@@ -109,7 +109,7 @@ function localClient(server: LocalServer, user: UserInfo, authorizer: Authorizer
     },
     async *watch(kind, options) {
       const reader = readerOf(await targetOf(kind, "watch", placeOf(options)), "watch");
-      // Leaving the loop must end the watch below at once, also while it waits for an event.
+      // Leaving the loop must stop the underlying watch immediately, even while it is waiting for an event.
       const scope = abortScope(options?.signal);
       try {
         if (scope.signal.aborted) return;
@@ -221,12 +221,12 @@ function keyOf({ metadata: { namespace = "", name = "" } }: KubernetesObject): O
   return { namespace, name };
 }
 
-/** Of lists and watches. */
+/** The key for a list or watch: a namespace without a name. */
 function placeOf(options: ObjectSelection | undefined): ObjectKey {
   return { namespace: options?.namespace ?? "", name: "" };
 }
 
-/** Only that: what a review says of a request is laid over it. */
+/** Copies only namespace and name, because the key is later merged with the request's review attributes. */
 function keyOfRef({ namespace, name }: ObjectRef): ObjectKey {
   return { namespace, name };
 }
@@ -239,7 +239,7 @@ function selection(options: ObjectSelection | undefined): ListRequest {
   };
 }
 
-/** A selector that cannot be read is a bad request, as over HTTP. */
+/** An unparsable selector is a BadRequest, as it is over HTTP. */
 function parseSelector<T>(parse: (text: string) => T, text: string | undefined): T {
   try {
     return parse(text ?? "");

@@ -38,23 +38,23 @@ import { requireVerb, type Target } from "./write/write-object.ts";
 export interface ApiServerOptions {
   readonly host: ServerHost;
   /**
-   * Who asks. Requests of nobody get 401, except for health and version; with `orAnonymous` they are those of a user like
-   * any other.
+   * Identifies the user. Unauthenticated requests get 401, except for health and version. With `orAnonymous`, they run
+   * as the anonymous user instead.
    */
   readonly authenticate: Authenticator;
-  /** Asked for every request, and for each part of a user as whom one wants to act. */
+  /** Called for every request, and for each attribute of an impersonated user. */
   readonly authorize: Authorizer;
-  /** Passed by every write, in this order. @default none */
+  /** Admission steps to run on every write, in order. @default none */
   readonly admission?: readonly AdmissionStep[] | undefined;
-  /** What `/version` answers; `major` and `minor` are what kubectl compares itself with. */
+  /** The response to `/version`. kubectl uses `major` and `minor` to check for version skew. */
   readonly version: JsonObject;
   /** Title and version of OpenAPI documents. */
   readonly info: { readonly title: string; readonly version: string };
-  /** Further documents, by their path. @default none */
+  /** Additional documents to serve, keyed by path. @default none */
   readonly documents?: Readonly<Record<string, ServeDocument>> | undefined;
-  /** Beside `ping`. @default none */
+  /** Health checks in addition to `ping`. @default none */
   readonly healthChecks?: readonly HealthCheck[] | undefined;
-  /** Limits, metrics, the request log. @default what {@link OperationOptions} says */
+  /** Limits, metrics and request logging. @default see {@link OperationOptions} */
   readonly operation?: OperationOptions | undefined;
 }
 
@@ -66,11 +66,11 @@ export interface ApiServer {
   /** The kinds that are served. */
   readonly catalog: Catalog;
   readonly admission: readonly AdmissionStep[];
-  /** What is being answered at the moment. */
+  /** Returns the requests currently in flight. */
   openRequests(): OpenRequests;
   /**
-   * From now on `/readyz` fails, so that nobody sends new clients here; everything else is answered as before. Call it
-   * first, wait until it has been noticed, and close the listener then.
+   * Makes `/readyz` fail so that load balancers stop sending new clients; other requests are unaffected. Call this
+   * first, wait for the load balancer to notice, then close the listener.
    */
   startShutdown(): void;
 }
@@ -89,7 +89,7 @@ const handlers = {
 const versionPaths: ReadonlySet<string> = new Set(["/version", "/version/"]);
 const healthEndpoints: ReadonlySet<string> = new Set(["healthz", "livez", "readyz"]);
 
-/** Answers requests for the kinds of its catalog as kube-apiserver does. Pure: sockets are elsewhere. */
+/** Creates a server that handles requests for the kinds in its catalog as kube-apiserver does. Opens no sockets. */
 export function createApiServer(options: ApiServerOptions): ApiServer {
   return new Server(options);
 }
@@ -99,7 +99,7 @@ interface Visit {
   readonly request: ApiRequest;
   readonly scope: RequestScope;
   readonly info: RequestInfo;
-  /** Adds a `Warning` header to the answer, once per text. */
+  /** Adds a `Warning` header to the response. Duplicates are dropped. */
   readonly warn: (text: string) => void;
 }
 
@@ -135,7 +135,7 @@ class Server implements ApiServer {
     this.#isStopping = true;
   }
 
-  /** The one door: whatever happens inside becomes a response here. */
+  /** The entry point for all requests. Turns every outcome, including errors, into a response. */
   async #answer(request: ApiRequest, scope: RequestScope): Promise<ApiResponse> {
     const warnings = new Set<string>();
     let query = new URLSearchParams();
@@ -181,7 +181,7 @@ class Server implements ApiServer {
       user = await this.#impersonate(request, sender, access);
       scope.identify(sender, user);
       if (!isAboutServer && info.path !== "/metrics" && !scope.enter(user, sender, info)) return tooManyRequests();
-      // Who looks after the server asks for its health, whatever rights there are.
+      // Health probes must work regardless of permissions.
       if (!healthEndpoints.has(info.path.slice(1))) await requireAccess(this.authorize, user, access);
     } catch (error) {
       return refusedAtDoor(error, visit);
@@ -191,7 +191,7 @@ class Server implements ApiServer {
     return info.isResource ? this.#serveKind(visit, info, user) : this.#describe(visit);
   }
 
-  /** The version, and how the server is. */
+  /** Serves the version and health endpoints. */
   async #describeServer({ request, info }: Visit): Promise<ApiResponse> {
     const { host, healthChecks = [], version } = this.#options;
     if (versionPaths.has(info.path)) {
@@ -297,7 +297,7 @@ function isHealth(path: string): boolean {
   return healthEndpoints.has(path.split("/")[1] ?? "");
 }
 
-/** What is refused before anybody has looked at the kind is so marked that no browser takes it for a page. */
+/** Builds the response for a request rejected before routing, marked so that browsers do not render it as a page. */
 function refusedAtDoor(error: unknown, { request, info }: Visit): ApiResponse {
   if (!ApiStatusError.isApiStatusError(error)) throw error;
   const response = statusResponse(error.status, request, info.query);
@@ -314,9 +314,9 @@ function shutdownCheck(isStopping: boolean): HealthCheck {
 }
 
 /**
- * OPTIONS and the like on the address of a kind: 405, for custom kinds with an empty verb.
+ * Rejects methods such as OPTIONS on a resource URL with 405. For custom kinds, the error has an empty verb.
  *
- * @returns the answer where nothing has that address
+ * @returns the response to send if no resource has that URL
  */
 function unsupportedMethod(method: string, path: string, kinds: readonly ServedKind[]): ApiResponse | undefined {
   const asGet = requestInfo("GET", path);
@@ -333,20 +333,20 @@ function unsupportedMethod(method: string, path: string, kinds: readonly ServedK
 }
 
 /**
- * `undefined`: the request is about the object itself.
+ * Returns `undefined` if the request targets the object itself.
  *
- * @throws {ApiStatusError} `NotFound` about the object when there is no such subresource
+ * @throws {ApiStatusError} `NotFound` for the object if the subresource does not exist
  */
 function findSubresource(kind: ServedKind, { subresource, rest, name }: ResourceRequestInfo): Subresource | undefined {
   if (subresource === "") return undefined;
-  // Kubernetes' custom kinds do not look at what stands behind the subresource.
+  // For custom kinds, Kubernetes ignores any path after the subresource.
   const isWhole = rest === "" || !kind.dialect.hasOwnRoutes;
   const found = isWhole ? kind.subresources?.find((candidate) => candidate.name === subresource) : undefined;
   if (found === undefined) throw notFound(groupResource(kind), name);
   return found;
 }
 
-/** Below the address of a group whose kinds have routes the answer is a Status; elsewhere nobody knows of Statuses. */
+/** The 404 for an unknown path. It is a Status only under a group whose kinds have their own routes. */
 function notServed({ path }: RequestInfo, kinds: readonly ServedKind[]): ApiResponse {
   const [root, name = ""] = path.split("/").filter((part) => part !== "");
   const group = root === "api" ? "" : root === "apis" && name !== "" ? name : undefined;

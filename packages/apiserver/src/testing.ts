@@ -31,29 +31,28 @@ export interface TestClusterOptions {
   /** See `ClusterOptions.https`. @default webhooks cannot be called */
   readonly https?: ClusterOptions["https"];
   /**
-   * Runs Kubernetes' controllers too, by the clock of the test; see `startControllers`.
-   * @default only those for namespaces and definitions run
+   * Also runs the Kubernetes controllers, on the test clock; see `startControllers`. @default only the namespace and
+   * definition controllers run
    */
   readonly controllers?: ControllerSet | undefined;
   /** See `ControllersOptions.chart`. */
   readonly chart?: SimulatedChart | undefined;
-  /** See `ClusterOptions.garbageCollection`. @default whether `controllers` are there */
+  /** See `ClusterOptions.garbageCollection`. @default true if `controllers` is set */
   readonly garbageCollection?: boolean | undefined;
   /**
-   * Whether Kubernetes' roles decide what users may do, and ServiceAccounts get tokens. Requests are those of an
-   * administrator, who can act as anybody: `headers: { "impersonate-user": "jane" }`.
-   * @default false: the administrator is the only user
+   * Enables RBAC and ServiceAccount tokens. Requests run as an administrator, who can impersonate any user: `headers: {
+   * "impersonate-user": "jane" }`. @default false: the administrator is the only user
    */
   readonly roles?: boolean | undefined;
-  /** Which requests the administrator may make, where roles do not decide. @default all */
+  /** Which requests the administrator may make when `roles` is off. @default all */
   readonly allows?: ((access: Access) => boolean) | undefined;
-  /** Where the clock stands at the start. @default 2026-01-01T00:00:00Z */
+  /** The clock's initial time. @default 2026-01-01T00:00:00Z */
   readonly startTime?: Date | undefined;
 }
 
 export interface TestRequest {
   readonly headers?: Readonly<Record<string, string>> | undefined;
-  /** Text is sent as it stands, anything else as JSON. */
+  /** A string is sent as is; any other value is sent as JSON. */
   readonly body?: JsonValue | undefined;
   readonly signal?: AbortSignal | undefined;
   /** Without credentials. @default false */
@@ -64,49 +63,49 @@ export interface TestResponse {
   readonly status: number;
   readonly headers: ApiResponse["headers"];
   readonly text: string;
-  /** The body read as JSON; throws when it is none. */
+  /** Parses the body as JSON. Throws if it is invalid. */
   json(): JsonValue;
 }
 
 /**
- * How a watch is cut: `connection` breaks it off as a lost connection does, `end` ends it as its deadline does, and
- * `expired` ends it with an ERROR event of 410.
+ * How to interrupt a watch: `connection` simulates a lost connection, `end` a timeout, and `expired` sends a 410 ERROR
+ * event.
  */
 export type WatchCut = "connection" | "end" | "expired";
 
 /**
- * A cluster in process, for tests: the whole server with nothing between the caller and the handler, a clock that stands,
- * and faults on request. Names and uids are counted, so that two runs give the same answers.
+ * An in-process cluster for tests, with direct calls to the handler, a frozen clock and fault injection. Generated
+ * names and UIDs are sequential, so runs are reproducible.
  */
 export interface TestCluster extends Cluster {
-  /** What the server works with; faults apply to it. */
+  /** The server's storage. Injected faults apply to it. */
   readonly storage: ObjectStorage;
   /** The only clock of the server. */
   readonly clock: TestClock;
   readonly faults: StorageFaults;
-  /** What the server has logged because of faults. Any other error that it logs is thrown where it happens. */
+  /** Errors logged because of injected faults. Any other logged error is thrown immediately. */
   readonly logged: readonly unknown[];
   /** Sends one request as an administrator and reads the whole answer. */
   request(method: string, path: string, options?: TestRequest): Promise<TestResponse>;
-  /** Opens a stream, such as a watch; leaving the loop closes it. Refusals are thrown as the text of the answer. */
+  /** Opens a stream, such as a watch; leaving the loop closes it. A rejected request throws with the response body. */
   stream(path: string, options?: TestRequest): AsyncIterable<JsonValue>;
   /**
-   * Ends every watch that is open, those of `client` too, once it has given what it has; watches that begin later are
-   * not concerned.
+   * Ends all open watches, including those of `client`, after they deliver their pending events. Later watches are not
+   * affected.
    *
    * @param how @default "connection"
-   * @returns how many there were
+   * @returns the number of watches ended
    */
   cutWatches(how?: WatchCut): number;
   /**
-   * Lets the clock run, a second at a time, until an object is as it should be.
+   * Advances the clock one second at a time until the object satisfies `isThere`.
    *
-   * @throws {Error} with the last status of the object, after ten seconds of the machine's time
+   * @throws {Error} with the object's last status, after ten seconds of real time
    */
   reach(ref: ObjectRef, isThere: (object: KubernetesObject) => boolean): Promise<KubernetesObject>;
   /**
-   * Forgets everything but the present: lists and watches that ask for an earlier resourceVersion get 410, and so do
-   * continue tokens when something has changed since. Open watches go on.
+   * Compacts all history. Lists and watches at an earlier resourceVersion get 410, as do continue tokens if anything
+   * has changed since they were issued. Open watches keep running.
    */
   expireHistory(): Promise<void>;
 }
@@ -265,7 +264,7 @@ class OpenWatches {
     };
   }
 
-  /** What a watch gives until it ends by itself, or is cut; then what `atCut` makes of it. */
+  /** Yields a watch's events until it ends. If it is cut, also yields the events from `atCut`. */
   async *#cuttable<T>(
     events: AsyncIterable<T>,
     scope: AbortScope,

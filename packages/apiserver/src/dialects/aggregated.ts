@@ -19,8 +19,8 @@ import {
 } from "./read-body.ts";
 
 /**
- * How an API server of its own speaks of its kinds, behind the aggregation layer or alone: typed like those of Kubernetes,
- * but known by their schema.
+ * The dialect of an extension API server, aggregated or standalone. Its kinds are typed like built-in kinds, but
+ * described by a schema.
  */
 export const aggregatedDialect: Dialect = {
   hasOwnRoutes: true,
@@ -77,14 +77,14 @@ function readObject(
   return { object, problems: asTheyStand(unknown, value).map(unknownField) };
 }
 
-/** Paths in the order of the members of `body`. */
+/** Sorts paths by the order of the fields in `body`. */
 function asTheyStand(paths: readonly string[], body: JsonObject): readonly string[] {
   const places = new Map(Object.keys(body).map((name, index) => [name, index]));
   const placed = paths.map((path) => ({ path, place: placeOf(path, places) }));
   return placed.sort((a, b) => a.place - b.place).map(({ path }) => path);
 }
 
-/** That of the first member which is `path` itself, or stands before one of its dots; else before all. */
+/** Returns the position of the first field that equals `path` or is a dotted prefix of it. Other paths sort first. */
 function placeOf(path: string, places: ReadonlyMap<string, number>): number {
   let place = places.get(path) ?? Number.POSITIVE_INFINITY;
   for (let dot = path.indexOf("."); dot !== -1; dot = path.indexOf(".", dot + 1)) {

@@ -4,9 +4,9 @@ import { parseYamlText } from "./read-body.ts";
 
 export interface ApplyPatch {
   readonly applied: JsonObject;
-  /** Keys that stand twice, for `fieldValidation`. */
+  /** Duplicate keys, for `fieldValidation`. */
   readonly problems: readonly string[];
-  /** The error that Strict makes of the problems. */
+  /** Builds the error for these problems under Strict validation. */
   refuse(): Error;
 }
 

@@ -1,12 +1,12 @@
 import { getMember, isJsonArray, isJsonObject, type JsonArray, type JsonValue } from "@slipway/objects";
 
-/** A path as printer columns use it, read once. */
+/** A parsed JSONPath expression for a printer column. */
 export interface JsonPath {
   readonly text: string;
   /**
-   * What the path leads to, in document order. Empty where members are missing; also where the data has another shape
-   * than the path expects: an index or a filter on something that is no list, an index that is too large, or a filter
-   * that finds other than one value to compare.
+   * Returns the matching values in document order. The result is empty if a field is missing or the data has an
+   * unexpected shape: an index or filter on a non-list, an index out of range, or a filter operand that does not yield
+   * exactly one value.
    */
   find(data: JsonValue): JsonArray;
 }
@@ -48,7 +48,7 @@ class PathParser {
     this.#text = text;
   }
 
-  /** The whole text as steps. A leading `$` or `@` is the object itself. */
+  /** Parses the whole expression into steps. A leading `$` or `@` refers to the object itself. */
   all(): readonly Step[] | undefined {
     if (this.#text.startsWith("$") || this.#text.startsWith("@")) this.#at = 1;
     const steps: Step[] = [];
@@ -130,7 +130,7 @@ function parseOperand(text: string): Operand | undefined {
   return path === undefined ? undefined : { path };
 }
 
-/** `undefined` when the data has not the shape that the steps expect. */
+/** Returns `undefined` if the data does not have the shape that the steps expect. */
 function findAll(data: JsonValue, steps: readonly Step[]): JsonArray | undefined {
   let found: JsonArray = [data];
   for (const step of steps) {
@@ -164,7 +164,7 @@ function take(value: JsonValue, step: Step): JsonArray | undefined {
   }
 }
 
-/** Null counts as a list that is missing, anything else that is no list has the wrong shape. */
+/** Null is treated as a missing list. Any other non-list value has the wrong shape. */
 function takeFromList(value: JsonValue, from: (list: JsonArray) => JsonArray | undefined): JsonArray | undefined {
   if (value === null) return [];
   return isJsonArray(value) ? from(value) : undefined;

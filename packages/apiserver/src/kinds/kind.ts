@@ -28,36 +28,36 @@ export interface TableColumns {
   readonly columns: readonly TableColumn[];
   /** One cell per column. */
   readonly cells: (object: KubernetesObject, now: Date) => readonly JsonValue[];
-  /** What clients may show the whole row by: that a pod has completed. @default nothing */
+  /** Conditions for the whole row, such as a pod being completed. @default none */
   readonly conditions?: ((object: KubernetesObject) => readonly JsonObject[]) | undefined;
 }
 
-/** What bodies and answers of an address are: objects of a kind, with what is needed to read and to show them. */
+/** The type of an endpoint's request and response bodies, with everything needed to decode and print them. */
 export interface Form {
   readonly group: string;
   readonly version: string;
   readonly names: KindNames;
   readonly namespaced: boolean;
   /**
-   * What a body may hold beside apiVersion, kind and metadata. Unknown fields are dropped and reported as
-   * `fieldValidation` asks; nulls that the schema does not allow are dropped. Absent: everything is kept.
+   * Schema for the fields other than apiVersion, kind and metadata. Unknown fields are pruned and reported according to
+   * `fieldValidation`; disallowed nulls are dropped. Without a schema, everything is kept.
    */
   readonly schema?: StructuralSchema | undefined;
   /**
-   * Paths of fields that an object keeps although its kind does not know them: `spec.backup.enabeld`. They are reported as
-   * `fieldValidation` asks; a patch reports those that it adds. @default none
+   * Returns the paths of unknown fields that are preserved, such as `spec.backup.enabeld`. They are reported according
+   * to `fieldValidation`; a patch reports only the ones it adds. @default none
    */
   readonly unknownFields?: ((object: KubernetesObject) => readonly string[]) | undefined;
-  /** The schemas of all versions of a custom kind, this one's too, by version. @default only this version is known */
+  /** The schema of each version of a custom kind, including this one. @default only this version is known */
   readonly versions?: ReadonlyMap<string, StructuralSchema> | undefined;
-  /** How bodies are read, refused and printed. */
+  /** How bodies are decoded, rejected and serialized. */
   readonly dialect: Dialect;
   readonly table?: TableColumns | undefined;
-  /** Whether who asks for a table gets one, and not a refusal. @default true */
+  /** Whether Table responses are supported. @default true */
   readonly hasTables?: boolean | undefined;
 }
 
-/** What becomes of unknown and duplicate fields of a body. */
+/** How unknown and duplicate fields in a body are handled. */
 export type FieldValidation = "Strict" | "Warn" | "Ignore";
 
 /** The body of a create or an update. */
@@ -68,7 +68,7 @@ interface RequestBody {
   readonly validation: FieldValidation;
 }
 
-/** An object as it was read, with what is wrong about it. */
+/** A decoded object and the problems found while decoding it. */
 export interface ReadObject {
   readonly object: KubernetesObject;
   /**
@@ -76,18 +76,18 @@ export interface ReadObject {
    * YAML body are one problem with a line for each.
    */
   readonly problems: readonly string[];
-  /** Why the object is refused all the same, once its problems have been told. @default it is not */
+  /** An error to throw after the problems have been reported. @default none */
   readonly refusal?: Error | undefined;
-  /** The error that Strict makes of the problems. */
+  /** Builds the error for these problems under Strict validation. */
   refuse(why: string): Error;
 }
 
-/** A patch that has been read, to be applied to one object after another until one of them is written. */
+/** A parsed patch. It is reapplied to the latest object on each attempt until the write succeeds. */
 export interface ReadPatch {
   apply(current: KubernetesObject, budget: Budget): JsonValue;
-  /** Whose words describe a result that does not fit the kind. */
+  /** Selects the error wording for a result that does not match the kind's type. */
   readonly source: TypedSource;
-  /** What a refusal of the result shows as the value that is wrong. */
+  /** Returns the invalid value to quote when the result is rejected. */
   quote(patched: JsonValue, before: KubernetesObject): string;
   /** See {@link WriteHow.sets}. */
   readonly sets: JsonObject;
@@ -95,37 +95,37 @@ export interface ReadPatch {
   readonly problems: readonly string[];
 }
 
-/** @throws {ApiStatusError} `BadRequest` when the text is no such patch */
+/** @throws {ApiStatusError} `BadRequest` if the text is not a valid patch of this type */
 export type PatchReader = (text: string) => ReadPatch;
 
 /**
- * The language in which a server speaks of a kind: what it accepts, how it refuses, in which order it prints. Kubernetes
- * has one for its own kinds, one for those of definitions, and one for servers behind its aggregation layer.
+ * A kind's wire conventions: accepted input, error wording and field order. In Kubernetes these differ between built-in
+ * kinds, custom resources and aggregated API servers.
  */
 export interface Dialect {
   /** @throws {ApiStatusError} `BadRequest`, `UnsupportedMediaType` */
   readBody(body: RequestBody, form: Form): ReadObject;
   /**
-   * Reads the result of a patch.
+   * Decodes the result of a patch.
    *
-   * @throws {ApiStatusError} `BadRequest`, which the patch turns into a refusal of its own
+   * @throws {ApiStatusError} `BadRequest`, which the patch handler wraps in its own error
    */
   readPatched(patched: JsonValue, form: Form, source: TypedSource): Omit<ReadObject, "refuse">;
-  /** Reads what an apply made. Unlike in other bodies, a null is a value. */
+  /** Decodes the result of a server-side apply. Unlike in other bodies, null counts as a value. */
   readApplied(applied: JsonObject, form: Form): KubernetesObject;
-  /** The readers of PATCH bodies by media type, but for server-side apply. */
+  /** Parsers for PATCH bodies by media type, excluding server-side apply. */
   readonly patches: Readonly<Record<string, PatchReader>>;
-  /** The object with its members in the order in which they are stored and sent. */
+  /** Returns the object with its fields ordered for storage and responses. */
   arrange(object: KubernetesObject): KubernetesObject;
   printList(type: ObjectType, metadata: JsonObject, items: readonly KubernetesObject[]): JsonObject;
-  /** The JSON text of an object as it stands in a list. */
+  /** Returns the object's JSON as it appears in a list. */
   printItem(text: string, item: KubernetesObject): string;
   printBookmark(type: ObjectType, metadata: ObjectMeta): KubernetesObject;
-  /** The refusal of a shape that only lists have for an object, and the other way round. */
+  /** Builds the error for requesting a list representation of a single object, or vice versa. */
   refuseShape(asked: "PartialObjectMetadata" | "PartialObjectMetadataList"): Error;
   /**
-   * Whether each method and address has a route of its own, so that what no route takes is refused before a handler sees
-   * it. Otherwise one handler is there for everything.
+   * Whether each method and path has its own route, so that unmatched requests are rejected before they reach a
+   * handler. Otherwise a single handler receives all requests.
    */
   readonly hasOwnRoutes: boolean;
   /** How discovery and OpenAPI describe the kinds. */
@@ -133,43 +133,43 @@ export interface Dialect {
     /** In the order in which discovery lists them. */
     readonly verbs: readonly Verb[];
     readonly listing: "list" | "list or watch";
-    /** Whether OpenAPI says which fields select objects (KEP-4358). */
+    /** Whether OpenAPI lists the selectable fields (KEP-4358). */
     readonly namesSelectableFields: boolean;
   };
 }
 
-/** What an object says that it is. */
+/** An object's declared type. */
 export type ObjectType = Pick<KubernetesObject, "apiVersion" | "kind">;
 
 /**
- * What stands below the address of an object: `/status`, `/scale`, `/finalize`. It reads and writes the object itself, under
- * rules of its own.
+ * An endpoint under an object's URL, such as `/status`, `/scale` or `/finalize`. It reads and writes the parent object
+ * using its own rules.
  */
 export interface Subresource {
-  /** Lower case: the last part of the address. */
+  /** The last segment of the URL, in lower case. */
   readonly name: string;
   /** In alphabetical order. A patch is an update computed by the server. */
   readonly verbs: readonly Verb[];
-  /** Of bodies and answers. @default that of the kind */
+  /** The type of request and response bodies. @default the kind's form */
   readonly form?: Form | undefined;
   /**
-   * For what is created below an object and is no part of it, as a token is.
-   * @default the subresource reads and writes the object itself
+   * Store for subresources that create a separate object, such as a token. @default the subresource reads and writes
+   * the parent object
    */
   readonly store?: ObjectStore | undefined;
-  /** How the object is shown in that form. @default as it is */
+  /** Converts the object to and from `form`. @default no conversion */
   readonly lens?: Lens | undefined;
   readonly lifecycle: Lifecycle;
-  /** Sees the object as the lens shows it. @default managedFields stay as they are */
+  /** Operates on the view produced by the lens. @default managedFields are left unchanged */
   readonly fieldManager?: FieldManager | undefined;
   /**
-   * For what opens a connection, as `exec` does: the options in its query, as admission is shown them.
-   * @default it opens none
+   * For subresources that open a connection, such as `exec`: converts the query to the options object passed to
+   * admission. @default no connection is opened
    */
   readonly connectionOptions?: ((query: URLSearchParams) => KubernetesObject) | undefined;
   /**
-   * Handles all requests to the subresource. Resolves to the text to answer with, or to nothing: then a Status says that it
-   * is done. @default it reads and writes the object
+   * Handles all requests to the subresource. Resolves to the response text, or to `undefined` to send a success Status.
+   * @default the subresource reads and writes the object
    */
   readonly perform?: ((task: Task) => Promise<string | undefined>) | undefined;
 }
@@ -178,47 +178,47 @@ export interface Subresource {
 export interface Lens {
   /** @throws {ApiStatusError} when the object has nothing to show */
   show(object: KubernetesObject): KubernetesObject;
-  /** What a change starts from, also where there is nothing to show yet. */
+  /** Returns the view that an update starts from, even if `show` would throw. */
   current(object: KubernetesObject): KubernetesObject;
-  /** The object with what has been changed in its view, and with the view's resourceVersion and uid. */
+  /** Writes the view's changes, resourceVersion and uid back to the object. */
   put(object: KubernetesObject, view: KubernetesObject): KubernetesObject;
 }
 
-/** Kinds with the same objects, each in its own version: `autoscaling/v1` and `autoscaling/v2`. */
+/** Kinds that serve the same objects in different versions, such as `autoscaling/v1` and `autoscaling/v2`. */
 export interface KindFamily {
   /**
-   * @param object of any kind in the family
-   * @throws {ApiStatusError} when a webhook converts and fails
+   * @param object an object of any kind in the family
+   * @throws {ApiStatusError} if a conversion webhook fails
    */
   convert(object: KubernetesObject, to: Form): Promise<KubernetesObject>;
 }
 
-/** One kind in one version, as the server offers it. Never changed: to change a kind, serve another one. */
+/** One served version of a kind. Immutable: to change a kind, serve a replacement. */
 export interface ServedKind extends Form {
-  /** What routes let through and discovery lists. */
+  /** The verbs that routing accepts and discovery lists. */
   readonly verbs: readonly Verb[];
-  /** Absent: there is nothing to get, list or watch. */
+  /** Absent if the kind does not support get, list or watch. */
   readonly reader?: ObjectReader | undefined;
-  /** Absent: there is nothing to write. */
+  /** Absent if the kind is read-only. */
   readonly store?: ObjectStore | undefined;
   readonly lifecycle: Lifecycle;
-  /** Absent: nobody keeps managedFields, and objects cannot be applied. */
+  /** If absent, managedFields are not tracked and server-side apply is not supported. */
   readonly fieldManager?: FieldManager | undefined;
   /** In the order in which discovery lists them. @default none */
   readonly subresources?: readonly Subresource[] | undefined;
-  /** The same value for all kinds that have the same objects. @default there is no other */
+  /** Shared by all kinds that serve the same objects. @default none */
   readonly family?: KindFamily | undefined;
-  /** Whether a deletion answers with the object that is gone, and not with a Status about it. @default false */
+  /** Whether DELETE returns the deleted object instead of a Status. @default false */
   readonly returnsDeleted?: boolean | undefined;
-  /** Whether a PUT of a name that is not there creates the object. @default false: it is 404 */
+  /** Whether PUT creates a missing object instead of returning 404. @default false */
   readonly createOnUpdate?: boolean | undefined;
-  /** The version in which objects are stored; discovery shows a hash of it. Absent: nothing is said about it. */
+  /** The version in which objects are stored. If set, discovery publishes its hash. */
   readonly storageVersion?: string | undefined;
-  /** Field selectors beyond those of metadata, for OpenAPI: `spec.mode`. The storage does the selecting. */
+  /** Selectable fields outside metadata, such as `spec.mode`. Used for OpenAPI only; the storage does the filtering. */
   readonly selectableFields?: readonly string[] | undefined;
   /** Also puts explicit `group` and `version` in the discovery entry, as aggregated servers do. */
   readonly explicitGroupVersion?: boolean | undefined;
-  /** Sent as a warning with every answer about the kind. */
+  /** Sent as a warning with every response for this kind. */
   readonly deprecationWarning?: string | undefined;
   readonly openApi: PublishedSchema | KubernetesSchema;
 }
@@ -227,13 +227,13 @@ export interface ServedKind extends Form {
 export interface PublishedSchema {
   /** Key below `components.schemas`: reversed domain, dots only, `io.example.apps.v1.Widget`. */
   readonly schemaName: string;
-  /** Schema of the whole object without metadata; the server adds apiVersion, kind, metadata and the kind's mark. */
+  /** The object's schema without metadata. The server adds apiVersion, kind, metadata and the GVK extension. */
   readonly schema: JsonObject;
   /** Further named schemas that `schema` refers to. */
   readonly definitions?: Readonly<Record<string, JsonObject>> | undefined;
 }
 
-/** The same for a kind that Kubernetes describes itself. */
+/** The OpenAPI description of a built-in kind. */
 interface KubernetesSchema {
   readonly schemaName: string;
   /** `core.v1.Pod` */
@@ -243,7 +243,7 @@ interface KubernetesSchema {
 /** The media type of server-side apply. Its body is YAML or JSON. */
 export const applyPatchType = "application/apply-patch+yaml";
 
-/** What a kind takes in a PATCH. OpenAPI lists the types, and kubectl chooses from them. */
+/** Returns the patch types that a kind accepts. OpenAPI lists them, and kubectl picks one. */
 export function patchTypes({ dialect, fieldManager }: ServedKind): string[] {
   return [...Object.keys(dialect.patches), ...(fieldManager === undefined ? [] : [applyPatchType])];
 }
@@ -253,7 +253,7 @@ export function groupResource({ group, names }: Form): GroupResource {
   return { group, resource: names.plural };
 }
 
-/** Namespaces have an address unlike all others, and rules in words of their own. */
+/** Namespaces are a special case in both their URLs and their error messages. */
 export function isNamespaceKind({ group, names }: Form): boolean {
   return group === "" && names.plural === "namespaces";
 }

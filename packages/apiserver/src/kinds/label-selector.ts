@@ -1,8 +1,7 @@
 import { isJsonArray, isJsonObject, type JsonObject, type JsonValue } from "@slipway/objects";
 
 /**
- * Whether a selector as objects hold it (`matchLabels`, `matchExpressions`) selects these labels. An empty one selects
- * everything.
+ * Whether a LabelSelector (`matchLabels`, `matchExpressions`) matches the labels. An empty selector matches everything.
  */
 export function selectorMatches(selector: JsonObject, labels: Readonly<Record<string, string>>): boolean {
   const { matchLabels = {}, matchExpressions = [] } = selector;

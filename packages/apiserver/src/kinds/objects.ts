@@ -10,21 +10,21 @@ import type {
 } from "@slipway/objects";
 import type { Verb } from "../request/request-info.ts";
 
-/** Who asks, and for how long. */
+/** The context of a request: its user, lifetime and work budget. */
 export interface Caller {
   readonly user: UserInfo;
-  /** Aborts when the client is gone or the deadline has passed. */
+  /** Aborts when the client disconnects or the deadline passes. */
   readonly signal: AbortSignal;
-  /** Adds a `Warning` header to the answer, once per text. */
+  /** Adds a `Warning` header to the response. Duplicates are dropped. */
   readonly warn: (text: string) => void;
-  /** Pays for all work of the request. */
+  /** All work done for the request is charged to this budget. */
   readonly budget: Budget;
-  /** Leaves a note about the request for those who audit it. The first one under a key counts. @default nobody reads them */
+  /** Adds an audit annotation. The first value for a key wins. @default annotations are discarded */
   readonly annotate?: ((key: string, value: string) => void) | undefined;
   /**
-   * For a request that turns into another one: a PUT that creates what is not there.
+   * Authorizes an additional verb, for example when a PUT creates a missing object.
    *
-   * @throws {ApiStatusError} `Forbidden` when the user may not do that.
+   * @throws {ApiStatusError} `Forbidden` if the user lacks permission
    */
   authorize(verb: Verb): Promise<void>;
 }
@@ -38,7 +38,7 @@ export interface ObjectKey {
 /** A parsed selector over labels; see `parseLabelSelector` in `@slipway/objects`. */
 export interface LabelMatcher {
   readonly empty: boolean;
-  /** Canonical text, as a backend that filters itself wants it. */
+  /** The canonical string form, for backends that do their own filtering. */
   readonly text: string;
   matches(labels: Readonly<Record<string, string>>): boolean;
 }
@@ -67,7 +67,7 @@ export interface ListResult {
   /** Token of the next page; absent on the last one. */
   readonly continue?: string | undefined;
   readonly remainingItemCount?: number | undefined;
-  /** Objects that are left out because their stored data is damaged, when nothing was selected. @default none */
+  /** Objects omitted because their stored data is corrupt. Set only for lists without a selector. @default none */
   readonly damaged?: readonly ObjectKey[] | undefined;
 }
 
@@ -75,11 +75,11 @@ export interface WatchRequest {
   readonly namespace: string;
   readonly labels: LabelMatcher;
   readonly fields: readonly FieldRequirement[];
-  /** `undefined` or `"0"`: the present state first, as ADDED. */
+  /** With `undefined` or `"0"`, the watch starts with ADDED events for the current state. */
   readonly resourceVersion?: string | undefined;
-  /** `true`: the present state first whatever the version, then the end mark. `undefined`: as the version says. */
+  /** If true, always sends the current state first, then the end marker. If unset, `resourceVersion` decides. */
   readonly sendInitialEvents?: boolean | undefined;
-  /** When the client's watch will be ended; a last bookmark comes a little earlier. */
+  /** Time until the watch is closed. A final bookmark is sent shortly before. */
   readonly lifetimeMs?: number | undefined;
 }
 
@@ -91,40 +91,40 @@ export type RestEvent =
   | {
       readonly type: "ADDED" | "MODIFIED" | "DELETED";
       readonly object: KubernetesObject;
-      /** The same for all watchers of one change, who then share the bytes that are sent. @default nothing is shared */
+      /** Identifies the change, so that all its watchers can share the encoded bytes. @default nothing is shared */
       readonly change?: object | undefined;
     }
   | { readonly type: "BOOKMARK"; readonly resourceVersion: string; readonly initialEventsEnd: boolean };
 
-/** What a write is beside the object. */
+/** The options and context of a write. */
 export interface WriteHow {
-  /** The options as the client gave them, without kind and apiVersion: what admission is shown. @default none */
+  /** The client's options, without kind and apiVersion, as passed to admission. @default none */
   readonly options?: JsonObject | undefined;
-  /** Everything is checked and answered; nothing is stored and no event is sent. */
+  /** Runs all checks and responds as usual, but stores nothing and emits no event. */
   readonly dryRun: boolean;
   readonly fieldManager: string;
-  /** Whether the object was made from the one shown, as a PATCH does, rather than given whole. @default false */
+  /** Whether the object was derived from the current one, as in a PATCH, rather than sent in full. @default false */
   readonly patch?: boolean | undefined;
   /**
-   * What a patch sets, whatever was there before: the members that a merge patch would name, those of lists by their
-   * index. Only the names count. Can be called once the new object has been computed.
+   * Returns the fields that a patch sets, regardless of their previous values. The result is shaped like a merge patch,
+   * with list items keyed by index; only its keys matter. Call it after the new object has been computed.
    */
   readonly sets?: (() => JsonObject) | undefined;
-  /** Whether the object was applied, so that its managedFields are settled. @default false */
+  /** Whether this is a server-side apply, which has already computed managedFields. @default false */
   readonly applied?: boolean | undefined;
 }
 
 export interface DeleteHow
   extends WriteHow,
     Pick<DeleteOptions, "gracePeriodSeconds" | "preconditions" | "propagationPolicy"> {
-  /** Whether the object goes with its whole collection, so that nobody has named it. @default false */
+  /** Whether the object is deleted as part of a collection rather than by name. @default false */
   readonly isOneOfMany?: boolean | undefined;
 }
 
 export type DeleteResult =
-  /** Gone. `object` is its last state. */
+  /** The object was removed. `object` is its last state. */
   | { readonly done: true; readonly object: KubernetesObject }
-  /** Marked; a finalizer holds it. */
+  /** The object is marked for deletion and is waiting for a finalizer. */
   | { readonly done: false; readonly object: KubernetesObject };
 
 /** A request to a subresource that does not read or write the object itself: binding, eviction, log. */
@@ -133,7 +133,7 @@ export interface Task {
   readonly key: ObjectKey;
   readonly query: URLSearchParams;
   readonly dryRun: boolean;
-  /** The body, read in the form of the subresource. */
+  /** Decodes the body using the subresource's form. */
   readBody(): Promise<KubernetesObject>;
   /** @throws {ApiStatusError} `NotFound` */
   read(): Promise<KubernetesObject>;
@@ -144,7 +144,7 @@ export interface Task {
   ): Promise<void>;
 }
 
-/** Lists and watches of a kind. All refusals reject with `ApiStatusError`. */
+/** Gets, lists and watches the objects of a kind. Rejected requests fail with `ApiStatusError`. */
 export interface ObjectReader {
   /**
    * The present object, or `undefined`.
@@ -153,58 +153,55 @@ export interface ObjectReader {
    */
   get(caller: Caller, key: ObjectKey, notOlderThan?: string): Promise<KubernetesObject | undefined>;
   list(caller: Caller, request: ListRequest): Promise<ListResult>;
-  /** Ends when `caller.signal` aborts. What it throws becomes an ERROR event. */
+  /** Ends when `caller.signal` aborts. A thrown error becomes an ERROR event. */
   watch(caller: Caller, request: WatchRequest): AsyncIterable<RestEvent>;
-  /**
-   * Tells `listener` of each change before its writer gets an answer.
-   * @default the objects are somebody else's
-   */
+  /** Calls `listener` for each change before the writer gets its response. @default unsupported (external objects) */
   follow?(listener: (change: ObjectChange) => void): Promise<FollowedObjects>;
-  /** How many objects there are over all namespaces, for metrics. @default nobody knows */
+  /** Counts the objects across all namespaces, for metrics. @default the count is unknown */
   count?(): Promise<number>;
 }
 
-/** Where the objects of a kind are kept. It reads and writes, and knows no rules. */
+/** Persists the objects of a kind. Applies no validation or lifecycle rules. */
 export interface ObjectStore {
-  /** The object as it is now; `undefined`: there is none. */
+  /** Returns the current object, or `undefined` if it does not exist. */
   read(caller: Caller, key: ObjectKey): Promise<LiveObject | undefined>;
   /** @throws {ApiStatusError} `AlreadyExists` */
   create(caller: Caller, object: KubernetesObject, how: WriteHow): Promise<KubernetesObject>;
   /**
-   * How often a write is tried again because somebody else was faster: for stores behind a network, where that can be the
-   * answer to everything. Of our own one writer succeeds each time. @default without end
+   * Limits retries after write conflicts. A remote store needs this because it could report a conflict every time; in a
+   * local store, one writer always wins. @default unlimited
    */
   readonly maxAttempts?: number | undefined;
 }
 
-/** An object as it was read. Its methods answer `undefined` when somebody else has written since. */
+/** A snapshot of a stored object. Its methods return `undefined` if the object has changed since it was read. */
 export interface LiveObject {
   readonly object: KubernetesObject;
-  /** Why the object cannot be read: only its name is known, and all that can be done is to delete it. @default it can */
+  /** Set if the object is unreadable. Only its name is then known, and it can only be deleted. @default unset */
   readonly damage?: ApiStatusError | undefined;
   /**
-   * Whether the object was the same at an earlier version, so that who read it then may change it.
-   * @default every write makes another object
+   * Whether the object is unchanged since `resourceVersion`, so that an update based on that version is safe. @default
+   * every write counts as a change
    */
   isSameAsAt?(resourceVersion: string): Promise<boolean>;
   replace(next: KubernetesObject, how: WriteHow): Promise<KubernetesObject | undefined>;
-  /** @param last the state with which the object ends @default the present one */
+  /** @param last the object's final state @default the current state */
   remove(how: DeleteHow, last?: KubernetesObject): Promise<DeleteResult | undefined>;
 }
 
 export interface ApplyOptions {
   readonly manager: string;
-  /** Takes fields away from other managers instead of refusing to change them. */
+  /** Takes ownership of fields from other managers instead of reporting a conflict. */
   readonly force: boolean;
 }
 
-/** Keeps who manages which fields of an object (`metadata.managedFields`), and applies objects. */
+/** Tracks field ownership (`metadata.managedFields`) and implements server-side apply. */
 export interface FieldManager {
   /**
-   * The object that server-side apply makes of `live`, with its managedFields and without defaults.
+   * Applies `applied` to `live`. The result has updated managedFields but is not defaulted.
    *
-   * @param live the object as it is stored; `undefined` when there is none
-   * @throws {ApiStatusError} `Conflict` when others manage what would change
+   * @param live the stored object, or `undefined` if it does not exist
+   * @throws {ApiStatusError} `Conflict` if another manager owns a field that would change
    */
   apply(
     live: KubernetesObject | undefined,
@@ -212,9 +209,9 @@ export interface FieldManager {
     options: ApplyOptions,
   ): JsonObject | Promise<JsonObject>;
   /**
-   * `next` with its managedFields, after any other write by `manager`.
+   * Returns `next` with its managedFields updated for a non-apply write by `manager`.
    *
-   * @param live the object as it is stored; `undefined` when `next` is created
+   * @param live the stored object, or `undefined` on create
    */
   update(
     live: KubernetesObject | undefined,
@@ -222,7 +219,7 @@ export interface FieldManager {
     manager: string,
   ): KubernetesObject | Promise<KubernetesObject>;
   /**
-   * `live` with what a policy says: nobody comes to own it.
+   * Merges a policy's patch into `live` without assigning field ownership.
    *
    * @throws {MergeError}
    */
@@ -230,19 +227,19 @@ export interface FieldManager {
 }
 
 /**
- * What a server decides about an object when it begins, changes and ends. Objects given are never changed. All refusals
- * are `ApiStatusError`s.
+ * The server's logic for creating, updating and deleting an object. Methods never mutate their arguments, and reject
+ * requests with `ApiStatusError`.
  */
 export interface Lifecycle {
-  /** The object with its defaults, as admission and managers see it. @default there are none */
+  /** Applies defaults before admission and field managers see the object. @default no defaults */
   fill?(object: KubernetesObject, budget: Budget): KubernetesObject;
-  /** The new object as it is to be stored, with a name of its own when only `generateName` is there. */
+  /** Prepares a new object for storage, generating a name if only `generateName` is set. */
   begin(caller: Caller, sent: KubernetesObject): KubernetesObject;
   change(caller: Caller, next: KubernetesObject, current: KubernetesObject, how: WriteHow): KubernetesObject;
-  /** The object marked for deletion; `undefined`: nothing holds it, and it can go. */
+  /** Returns the object marked for deletion, or `undefined` if it can be removed immediately. */
   end(current: KubernetesObject, how: DeleteHow): KubernetesObject | undefined;
-  /** Whether a changed object was only waiting for this change to go. */
+  /** Whether an update has cleared the last obstacle to the object's pending deletion. */
   isOver(object: KubernetesObject): boolean;
-  /** Whether an update without a resourceVersion takes the present one instead of being refused. */
+  /** Whether updates without a resourceVersion are allowed. */
   readonly unconditionalUpdate: boolean;
 }

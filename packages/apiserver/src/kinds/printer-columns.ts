@@ -12,7 +12,7 @@ import { ageOf } from "../go/age.ts";
 import { type JsonPath, parseJsonPath } from "./json-path.ts";
 import type { TableColumn, TableColumns } from "./kind.ts";
 
-/** What every kube-apiserver sends; clients show it on demand. */
+/** The description that kube-apiserver sends for the Name column. */
 export const nameDescription: string =
   "Name must be unique within a namespace. Is required when creating resources, although some resources may allow a client to request the generation of an appropriate name automatically. Name is primarily intended for creation idempotence and configuration definition. Cannot be updated. More info: https://kubernetes.io/docs/concepts/overview/working-with-objects/names#names";
 
@@ -45,7 +45,7 @@ const ageColumn: TableColumn = {
 
 interface PathColumn {
   readonly column: TableColumn;
-  /** Absent when the text is no path: then all cells are empty. */
+  /** Absent if the JSONPath is invalid, in which case all cells are empty. */
   readonly path: JsonPath | undefined;
 }
 
@@ -55,11 +55,11 @@ export const defaultColumns: TableColumns = nameAnd([
 ]);
 
 /**
- * Name, and then the `additionalPrinterColumns` of a CustomResourceDefinition version; without any, the default columns.
+ * Returns the Name column followed by the `additionalPrinterColumns` of a CustomResourceDefinition version, or the
+ * default columns if there are none. Entries without a name or path are skipped.
  *
- * A cell is null where its path finds nothing or finds null, or a value that is not of the column's type: a string
- * column shows any value as text, an integer column cuts fractions off, a date column shows the age. Of several
- * values the first counts. Entries without a name or a path are left out.
+ * A cell is null if its path matches nothing, null or a value of the wrong type. String columns show any value as text,
+ * integer columns truncate fractions, and date columns show an age. If several values match, the first is used.
  */
 export function printerColumns(additionalPrinterColumns: JsonValue): TableColumns {
   const raw = isJsonArray(additionalPrinterColumns) ? additionalPrinterColumns : [];

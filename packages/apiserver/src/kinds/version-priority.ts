@@ -3,8 +3,8 @@ import { byCodeUnit } from "@slipway/objects";
 const stability: Readonly<Record<string, number>> = { alpha: 1, beta: 2, "": 3 };
 
 /**
- * Orders API versions as Kubernetes prefers them: stable before beta before alpha, then the larger number first; what is
- * no version of that form comes last, in alphabetical order. `v10, v2, v1, v11beta2, v10beta3, v3beta1, v12alpha1, foo1`.
+ * Sorts API versions by Kubernetes priority: stable, beta, alpha, with higher numbers first. Other strings come last,
+ * alphabetically: `v10, v2, v1, v11beta2, v10beta3, v3beta1, v12alpha1, foo1`.
  */
 export function compareVersions(a: string, b: string): number {
   const left = parseVersion(a);

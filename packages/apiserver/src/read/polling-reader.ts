@@ -11,33 +11,33 @@ import type {
 } from "../kinds/objects.ts";
 import { ToldObjects } from "./told-objects.ts";
 
-/** What has become of one object. */
+/** A change to one object. */
 export interface NumberedChange {
-  /** The `resourceVersion` of the object afterwards. Numbers grow with each change of any object. */
+  /** The object's `resourceVersion` after the change. Increases whenever any object changes. */
   readonly version: number;
   readonly key: ObjectKey;
-  /** `undefined`: it is gone. */
+  /** `undefined` if the object was deleted. */
   readonly object: KubernetesObject | undefined;
 }
 
-/** Objects that are kept elsewhere, where others may write too: in a table, in files, behind another service. */
+/** Objects in an external store that may have other writers, such as a table, files or another service. */
 export interface NumberedObjects {
-  /** All that there are, and the number of the last change. */
+  /** Returns all objects and the version of the latest change. */
   list(): Promise<{ readonly items: readonly KubernetesObject[]; readonly version: number }>;
-  /** The changes after `version` in their order, or the first of them. */
+  /** Returns the changes after `version`, in order. May return only the first batch. */
   changesAfter(version: number): Promise<readonly NumberedChange[]>;
 }
 
 export interface PollingReaderOptions {
   readonly resource: GroupResource;
   readonly namespaced: boolean;
-  /** How soon watches hear of what others have changed, in milliseconds. @default 100 */
+  /** How often watches poll for external changes, in milliseconds. @default 100 */
   readonly pollMs?: number | undefined;
 }
 
 /**
- * Lists, pages, selectors and watches for objects that are kept elsewhere. It asks for changes before it answers, so that
- * every answer is up to date, and again and again while somebody watches.
+ * Implements lists, pagination, selectors and watches for an external store. Polls before each read, so that responses
+ * are up to date, and periodically while a watch is open.
  */
 export function pollingReader(objects: NumberedObjects, options: PollingReaderOptions): ObjectReader {
   return new PollingReader(objects, options);
@@ -94,7 +94,7 @@ class PollingReader implements ObjectReader {
     }
   }
 
-  /** Resolves when everything has been told that had happened before the call. */
+  /** Resolves once all changes made before the call have been delivered. */
   async #poll(): Promise<void> {
     await this.#polling?.catch(() => {}); // it may have asked before
     this.#polling ??= this.#ask().finally(() => {

@@ -31,7 +31,7 @@ import { WatchCursor } from "./watch-cursor.ts";
 
 export interface ReaderOptions<Value> extends ChangeLogLimits {
   readonly source: ChangeSource<Value>;
-  /** What all keys of the kind start with; namespace and name follow. */
+  /** The kind's key prefix, which is followed by namespace and name. */
   readonly prefix: string;
   readonly namespaced: boolean;
   /** Throws when the stored data is damaged. */
@@ -40,25 +40,25 @@ export interface ReaderOptions<Value> extends ChangeLogLimits {
   readonly sizeOf: (value: Value) => number;
   /** See {@link ResourceCacheOptions}. */
   readonly onUnreadable: (key: string, error: unknown) => void;
-  /** Field selectors beyond metadata.name and metadata.namespace: name to value. */
+  /** Getters for selectable fields other than metadata.name and metadata.namespace, keyed by field name. */
   readonly selectableFields: Readonly<Record<string, (object: KubernetesObject) => string>>;
-  /** Refuses other fields in the words that Kubernetes has for its own kinds without any. */
+  /** Rejects other fields with the message Kubernetes uses for built-in kinds that have no extra selectable fields. */
   readonly knownFieldsOnly: boolean;
-  /** How often a quiet watch says how far it has come, in milliseconds. */
+  /** Interval between bookmarks on an idle watch, in milliseconds. */
   readonly bookmarkIntervalMs: number;
 }
 
-/** How long before its end a watch says how far it has come (kube-apiserver's bookmark before the deadline). */
+/** How long before its deadline a watch sends a final bookmark, as in kube-apiserver. */
 const lastBookmarkMs = 2_000;
 
-/** What a step of a budget reads of the past, in bytes. */
+/** Bytes of history that can be read per budget step. */
 const bytesPerStep = 16;
 
 type Matcher = (object: KubernetesObject) => boolean;
 
 /**
- * Lists and watches of one kind. The present is served from memory, the past (pages of an older list, watches that
- * start before the window) from the source.
+ * Serves lists and watches for one kind. The current state comes from the cache. History (pages of an older list,
+ * watches that start before the cached window) comes from the source.
  */
 export class ResourceReader<Value = Uint8Array> implements ObjectReader {
   readonly #options: ReaderOptions<Value>;
@@ -69,7 +69,7 @@ export class ResourceReader<Value = Uint8Array> implements ObjectReader {
     this.#cache = new ResourceCache(options);
   }
 
-  /** @throws {ApiStatusError} `Timeout` when the version has not happened yet; `StorageReadError` for damaged data. */
+  /** @throws {ApiStatusError} `Timeout` for a future resourceVersion; `StorageReadError` for corrupt data. */
   async get(_caller: Caller, { namespace, name }: ObjectKey, notOlderThan = ""): Promise<KubernetesObject | undefined> {
     await this.#cache.ready();
     const asked = notOlderThan === "" ? 0 : requireRevision(notOlderThan);
@@ -79,7 +79,7 @@ export class ResourceReader<Value = Uint8Array> implements ObjectReader {
     return this.#cache.get(key)?.object;
   }
 
-  /** How many objects there are. Asks the source as long as nobody has read any: a number needs no cache. */
+  /** Counts the objects. Queries the source if the cache is not loaded, to avoid loading it just for a count. */
   async count(): Promise<number> {
     const { source, prefix } = this.#options;
     if (this.#cache.size !== undefined) return this.#cache.size;
@@ -121,10 +121,10 @@ export class ResourceReader<Value = Uint8Array> implements ObjectReader {
     if (request.continue !== undefined) {
       const token = parseContinue(request.continue);
       const after = page.prefix + token.after.slice(1);
-      // A state that has not been: perhaps of a storage that was put back to an earlier one.
+      // The token is from a future revision, perhaps because the storage was restored to an earlier state.
       if (token.revision > this.#cache.revision) throw expiredContinue(token.after);
       if (token.revision < 0) return this.#listPresent(caller, { ...page, after }, this.#cache.revision);
-      // What has not changed since the first page is the state that it showed.
+      // If nothing has changed since the first page, the cache still matches its snapshot.
       if (this.#cache.isUnchangedSince(token.revision))
         return this.#listPresent(caller, { ...page, after }, token.revision);
       return this.#listPast(caller, { ...page, after }, token.revision);
@@ -135,7 +135,7 @@ export class ResourceReader<Value = Uint8Array> implements ObjectReader {
     return damaged.length === 0 ? list : { ...list, damaged };
   }
 
-  /** @throws {ApiStatusError} at once when what is asked for makes no sense; later refusals end the events */
+  /** @throws {ApiStatusError} synchronously for an invalid request; later errors end the event stream */
   watch(caller: Caller, request: WatchRequest): AsyncGenerator<RestEvent> {
     const { resourceVersion = "" } = request;
     const asked = resourceVersion === "" ? 0 : requireRevision(resourceVersion);
@@ -143,8 +143,8 @@ export class ResourceReader<Value = Uint8Array> implements ObjectReader {
   }
 
   /**
-   * Live events, after the changes since a revision or after the whole present state. Once the cache is ready, everything
-   * up to the first `yield` happens in one turn, so that nothing falls between the two.
+   * Yields the changes since a revision, or the current state, followed by live events. Once the cache is ready, the
+   * code up to the first `yield` runs synchronously, so no event is missed in between.
    */
   async *#watch(caller: Caller, request: WatchRequest, asked: number, matches: Matcher): AsyncGenerator<RestEvent> {
     const { sendInitialEvents, lifetimeMs } = request;
@@ -169,7 +169,7 @@ export class ResourceReader<Value = Uint8Array> implements ObjectReader {
       }
     };
     const bookmarks = setInterval(progress, this.#options.bookmarkIntervalMs);
-    // The last word before the end of a watch, so that the next one starts as late as can be.
+    // Send a final bookmark so that the next watch resumes from the latest possible revision.
     const lastBookmark =
       lifetimeMs === undefined || lifetimeMs <= lastBookmarkMs
         ? undefined
@@ -178,7 +178,7 @@ export class ResourceReader<Value = Uint8Array> implements ObjectReader {
       clearInterval(bookmarks);
       clearTimeout(lastBookmark);
     };
-    // Whoever aborts may never ask for the next event, and then nothing below runs.
+    // After an abort the consumer may never call `next()` again, so the cleanup below might not run.
     const onAbort = (): void => {
       stopBookmarks();
       cursor.end();
@@ -200,7 +200,7 @@ export class ResourceReader<Value = Uint8Array> implements ObjectReader {
     }
   }
 
-  /** Warns of the objects that are left out because their data is damaged. Those that no selector asks for are the answer. */
+  /** Warns about objects omitted because their data is corrupt. Returns their keys if the list has no selector. */
   #damaged(caller: Caller, { fields }: ListRequest, { prefix, selective }: Page): readonly ObjectKey[] {
     const asked = fields.find(({ field, operator }) => field === "metadata.name" && operator === "=")?.value;
     const keys = this.#cache.unreadable(prefix).filter((key) => asked === undefined || key.endsWith(`/${asked}`));
@@ -216,7 +216,7 @@ export class ResourceReader<Value = Uint8Array> implements ObjectReader {
     return chosen === "" ? prefix : `${prefix}${chosen}/`;
   }
 
-  /** The revision that a list shows exactly; `undefined`: the present is right. */
+  /** Returns the exact revision to list at, or `undefined` for the current state. */
   #exactRevision({ resourceVersion = "", resourceVersionMatch, limit }: ListRequest): number | undefined {
     if (resourceVersion === "" || resourceVersion === "0") return undefined;
     const asked = requireRevision(resourceVersion);
@@ -235,7 +235,7 @@ export class ResourceReader<Value = Uint8Array> implements ObjectReader {
     for (const { key, object } of this.#cache.list(prefix, after)) {
       seen++;
       if (items.length === limit) {
-        // Without a selector every further object counts; with one, whether there is more is all that is told.
+        // Without a selector, count all remaining objects. With one, report only whether there are more.
         remaining++;
         if (selective) break;
       } else if (matches(object)) {
@@ -320,7 +320,7 @@ export class ResourceReader<Value = Uint8Array> implements ObjectReader {
     }
   }
 
-  /** The events after a revision, up to another one, out of the source's history. */
+  /** Reads the events between two revisions from the source's history. */
   async *#past(
     caller: Caller,
     prefix: string,
@@ -363,11 +363,11 @@ interface Page {
   readonly limit: number | undefined;
   /** Whether a selector leaves objects out. */
   readonly selective: boolean;
-  /** The key that the page before ended with. */
+  /** The last key of the previous page. */
   readonly after: string | undefined;
 }
 
-/** What a change means to a watcher: entering its selection is ADDED, leaving it is DELETED. */
+/** Converts a change to a watch event. An object that starts to match is ADDED; one that stops is DELETED. */
 function transition(change: CacheEvent, matches: Matcher): RestEvent | undefined {
   const { object, before } = change;
   const left = before !== undefined && matches(before) ? before : undefined;
@@ -385,7 +385,7 @@ function tooSlow(): Error {
   return expired("the watch was too slow to keep up with the changes and was ended; list again and watch from there");
 }
 
-/** The answer to a storage that refuses a watch; anything else passes. */
+/** Converts a storage's watch error to an API error. Other errors pass through. */
 function watchRefusal(error: unknown, asked: number): unknown {
   if (!StorageError.isStorageError(error)) return error;
   switch (error.reason) {

@@ -9,7 +9,7 @@ import {
   parseJson,
 } from "@slipway/objects";
 
-/** An unsigned decimal number as Go's ParseUint takes it; `undefined` when it is none. */
+/** Parses an unsigned decimal number like Go's ParseUint. Returns `undefined` if it is invalid. */
 export function parseRevision(text: string): number | undefined {
   return /^\d{1,16}$/.test(text) && Number.isSafeInteger(Number(text)) ? Number(text) : undefined;
 }
@@ -27,7 +27,7 @@ export function requireRevision(text: string): number {
   );
 }
 
-/** 504: the version asked for has not happened yet. Reflectors look for the cause. */
+/** The 504 error for a future resourceVersion. Reflectors check its cause. */
 export function tooLargeVersion(asked: number, current: number): ApiStatusError {
   return new ApiStatusError(
     failure("Timeout", `Timeout: Too large resource version: ${asked}, current: ${current}`, {
@@ -38,17 +38,17 @@ export function tooLargeVersion(asked: number, current: number): ApiStatusError 
 }
 
 export interface ContinueToken {
-  /** The revision that all pages show; -1: whatever is present when the page is asked for. */
+  /** The snapshot revision for all pages, or -1 for the latest state at the time of each request. */
   readonly revision: number;
-  /** The last key of the page before, below the prefix of the list: `/name`, or `/namespace/name`. */
+  /** The last key of the previous page, relative to the list's prefix: `/name` or `/namespace/name`. */
   readonly after: string;
 }
 
 const versionOfTokens = "meta.k8s.io/v1";
 
 /**
- * Opaque to clients: where the next page starts. The form is that of Kubernetes (apiserver's storage.EncodeContinue), so
- * that tools which look into tokens understand ours.
+ * Encodes the start of the next page as an opaque token. Uses the Kubernetes format (apiserver's
+ * storage.EncodeContinue), so tools that inspect tokens can read it.
  */
 export function formatContinue({ revision, after }: ContinueToken): string {
   const json = JSON.stringify({ v: versionOfTokens, rv: revision, start: `${after}\u0000` });
@@ -56,7 +56,7 @@ export function formatContinue({ revision, after }: ContinueToken): string {
   return btoa(ascii).replaceAll("+", "-").replaceAll("/", "_").replaceAll("=", "");
 }
 
-/** @throws {ApiStatusError} `BadRequest` when the token is none. */
+/** @throws {ApiStatusError} `BadRequest` if the token is invalid. */
 export function parseContinue(text: string): ContinueToken {
   const token = decodeToken(text);
   const { v: version = "", rv: revision = 0, start = "" } = isJsonObject(token) ? token : {};
@@ -91,7 +91,7 @@ function badToken(why: string): ApiStatusError {
   return badRequest(`invalid continue token: continue key is not valid: ${why}`);
 }
 
-/** 410 for a page whose state is no longer kept, with a token that goes on with the present one. */
+/** The 410 error for a compacted snapshot. Includes a token that continues from the current state. */
 export function expiredContinue(after: string): ApiStatusError {
   const { status } = expired(
     "The provided continue parameter is too old to display a consistent list result. You can start a new list without " +

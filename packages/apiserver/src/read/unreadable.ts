@@ -1,13 +1,13 @@
 import { ApiStatusError, failure, type GroupResource, goQuote, type KubernetesObject } from "@slipway/objects";
 import type { ObjectKey } from "../kinds/objects.ts";
 
-/** Where an object lies in a storage: `/<group>/<resource>/<namespace>/<name>`. */
+/** Parses a storage key: `/<group>/<resource>/<namespace>/<name>`. */
 export function parseStorageKey(key: string): GroupResource & ObjectKey {
   const [, group = "", resource = "", namespace = "", name = ""] = key.split("/");
   return { group, resource, namespace, name };
 }
 
-/** Throws for an object that cannot have been stored under `key`: a damaged byte may leave it readable. */
+/** Throws if the object does not match `key`. This catches corruption that leaves the data parsable. */
 export function assertIdentity({ metadata }: KubernetesObject, key: string): void {
   const { namespace, name } = parseStorageKey(key);
   if (metadata.name === name && (metadata.namespace ?? "") === namespace) return;
@@ -16,7 +16,7 @@ export function assertIdentity({ metadata }: KubernetesObject, key: string): voi
   );
 }
 
-/** The warning of a list that leaves out an object whose stored data is damaged. */
+/** The warning sent when a list omits a corrupt object. */
 export function leftOut(key: string): string {
   return `${describe(key)} is left out: its stored data is damaged. Delete it, or restore the data from a copy`;
 }

@@ -1,22 +1,22 @@
 import type { CacheEvent, ChangeLog } from "./change-log.ts";
 
 /**
- * One reader's place in the changes of a kind. It holds none of them: a reader that stays behind costs nothing, and is
- * told so when the change at its place is no longer kept.
+ * A reader's position in a kind's change log. The cursor buffers nothing, so a slow reader uses no extra memory. It
+ * gets an error once its next change has been dropped from the log.
  */
 export class WatchCursor<T> {
   readonly #log: ChangeLog;
   readonly #show: (change: CacheEvent) => T | undefined;
   /** The number of the next change to look at. */
   #position: number;
-  /** The reading ends before the change with this number. */
+  /** Reading stops before the change with this number. */
   #end = Number.POSITIVE_INFINITY;
-  /** The reader has seen everything and waits. */
+  /** Set while the reader is caught up and waiting. */
   #wake: ((event: T | undefined) => void) | undefined;
 
   /**
    * @param position the number of the first change
-   * @param show what the reader gets of a change; `undefined`: it is none of its business
+   * @param show converts a change to an event, or returns `undefined` to skip it
    */
   constructor(log: ChangeLog, position: number, show: (change: CacheEvent) => T | undefined) {
     this.#log = log;
@@ -29,9 +29,9 @@ export class WatchCursor<T> {
   }
 
   /**
-   * What comes next; `undefined` at the end. For one reader.
+   * Returns the next event, or `undefined` at the end. Supports only one reader.
    *
-   * @param tooSlow makes the error that is thrown when what comes next is no longer kept
+   * @param tooSlow creates the error to throw if the next change has been dropped from the log
    */
   async next(tooSlow: () => Error): Promise<T | undefined> {
     const end = Math.min(this.#log.end, this.#end);
@@ -56,12 +56,12 @@ export class WatchCursor<T> {
     if (event !== undefined) this.tell(event);
   }
 
-  /** Gives `event` to the reader if it waits. */
+  /** Delivers `event` if the reader is waiting. */
   tell(event: T): void {
     this.#wakeWith(event);
   }
 
-  /** What has happened can still be read; afterwards the reading ends. */
+  /** Ends the cursor after the changes that are already in the log. */
   end(): void {
     this.#end = Math.min(this.#end, this.#log.end);
     this.#wakeWith(undefined);

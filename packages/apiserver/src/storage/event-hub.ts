@@ -1,7 +1,7 @@
 import { future, slow } from "./refusals.ts";
 import { type Following, StorageError, type StorageEvent, type StorageWatchOptions } from "./storage.ts";
 
-/** What happened before a watch begins. Both members are synchronous, so nothing is written between two looks. */
+/** Past events for new watches. Both methods are synchronous, so no write can happen between calls. */
 export interface EventHistory {
   /** The newest revision. Throws when the storage is closed. */
   newest(): number;
@@ -15,24 +15,21 @@ export interface EventHistory {
 
 export interface HistoryPage {
   readonly events: readonly StorageEvent[];
-  /** Up to here, itself included, nothing below the prefix is missing from `events`. */
+  /** `events` is complete for the prefix up to and including this revision. */
   readonly through: number;
 }
 
 export interface EventHubOptions {
-  /**
-   * How many events may wait for the consumer of one watch.
-   * @default 10_000
-   */
+  /** Maximum number of events buffered per watch. @default 10_000 */
   readonly watchBufferSize?: number | undefined;
 }
 
 const hubDefaults = { watchBufferSize: 10_000 } as const satisfies EventHubOptions;
 
-/** Small, because it is held for every watch that catches up; large enough to make few queries. */
+/** Kept small because each watch holds a page while catching up, but large enough to avoid many queries. */
 const historyPageSize = 100;
 
-/** Whoever gets the changes below a prefix, one by one, as they happen. */
+/** Receives changes under a prefix as they happen. */
 interface Receiver {
   readonly prefix: string;
   push(event: StorageEvent): void;
@@ -40,14 +37,14 @@ interface Receiver {
 }
 
 /**
- * Brings each change to those who watch for it, within one process.
+ * Dispatches changes to watchers within one process.
  *
- * Costs nothing for watches of other prefixes, and nothing before a watch is iterated.
+ * Watches on other prefixes add no cost, and neither does a watch that is not yet being iterated.
  */
 export class EventHub {
   readonly history: EventHistory;
   readonly bufferSize: number;
-  /** Watches that wait for changes, by the length of their prefix and then by the prefix. */
+  /** Live watches, indexed by prefix length and then by prefix. */
   readonly #live = new Map<number, Map<string, Set<Receiver>>>();
   readonly #started = new Set<Receiver>();
 
@@ -56,7 +53,7 @@ export class EventHub {
     this.bufferSize = options.watchBufferSize ?? hubDefaults.watchBufferSize;
   }
 
-  /** Call once for each change, in the order of revisions, when it is durable and `history` knows it. */
+  /** Call once per change, in revision order, after it is durable and visible in `history`. */
   publish(event: StorageEvent): void {
     for (const [length, byPrefix] of this.#live) {
       if (length > event.key.length) continue;
@@ -130,9 +127,8 @@ interface Waiter {
 }
 
 /**
- * One iteration of a watch. It reads the history page by page, as the consumer asks for it, until it has seen the
- * newest change; in that same turn it goes live. So there is neither a gap nor a change seen twice, and a long
- * history never piles up in memory.
+ * One iteration of a watch. It reads history on demand, one page at a time, and switches to live events in the same
+ * tick as it catches up. This avoids gaps and duplicates without loading a long history into memory.
  */
 class Watch implements AsyncIterator<StorageEvent, undefined>, Receiver {
   readonly prefix: string;
@@ -142,10 +138,10 @@ class Watch implements AsyncIterator<StorageEvent, undefined>, Receiver {
   readonly #through: number;
   readonly #end = (): void => this.end();
   #state: "new" | "catching up" | "live" | "ended" = "new";
-  /** Changes up to here are dealt with. */
+  /** The last revision processed. */
   #seen: number;
   #events: StorageEvent[] = [];
-  /** Index of the first of `#events` that the consumer does not have. */
+  /** Index of the first undelivered entry in `#events`. */
   #head = 0;
   #failure: StorageError | undefined;
   readonly #waiters: Waiter[] = [];
@@ -205,7 +201,7 @@ class Watch implements AsyncIterator<StorageEvent, undefined>, Receiver {
     const event = this.#events[this.#head];
     if (event === undefined) return undefined;
     this.#head++;
-    // Half of the array is consumed: giving it back then costs, over time, one move per event.
+    // Compact once half of the array is consumed, for an amortized cost of one move per event.
     if (this.#head * 2 >= this.#events.length) {
       this.#events = this.#events.slice(this.#head);
       this.#head = 0;

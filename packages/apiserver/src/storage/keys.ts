@@ -1,4 +1,4 @@
-/** Whether `key` can be stored: well-formed, so that UTF-8 keeps it apart from every other key, and without NUL. */
+/** Whether `key` can be stored. It must have no NUL and be well-formed, so that its UTF-8 encoding is unique. */
 export function isStorableKey(key: string): boolean {
   return !/[\0\p{Surrogate}]/u.test(key);
 }
@@ -10,9 +10,9 @@ export function assertStorableKey(key: string): void {
 }
 
 /**
- * Order of keys: that of their UTF-8 bytes, which is that of their code points.
+ * Compares keys by UTF-8 bytes, which is the same as by code points.
  *
- * The order of `<` differs, because it sees an astral character as two surrogates and those sort before U+E000.
+ * `<` gives a different order: it treats an astral character as two surrogates, which sort before U+E000.
  */
 export function compareKeys(a: string, b: string): number {
   const length = Math.min(a.length, b.length);
@@ -29,7 +29,7 @@ function surrogatesLast(unit: number): number {
   return unit < 0xe000 ? unit + 0x2000 : unit - 0x800;
 }
 
-/** The least string after every string that starts with `prefix`; `undefined` when nothing comes after them. */
+/** Returns the smallest string greater than all strings that start with `prefix`, or `undefined` if there is none. */
 export function prefixEnd(prefix: string): string | undefined {
   const characters = [...prefix];
   while (characters.length > 0) {

@@ -13,16 +13,13 @@ import type {
 } from "./storage.ts";
 
 export interface MemoryStorageOptions extends EventHubOptions {
-  /**
-   * How many revisions can be read and watched from, counted from the newest.
-   * @default 10_000
-   */
+  /** Number of recent revisions retained for reads and watches. @default 10_000 */
   readonly historySize?: number | undefined;
 }
 
 const memoryDefaults = { historySize: 10_000 } as const satisfies MemoryStorageOptions;
 
-/** Keeps everything in the memory of this process, and loses it with the process. */
+/** Creates an in-memory storage. Its data is lost when the process exits. */
 export function createMemoryStorage(options: MemoryStorageOptions = {}): ObjectStorage {
   return new MemoryStorage(options);
 }
@@ -36,7 +33,7 @@ interface Version {
 class MemoryStorage implements ObjectStorage {
   readonly #historySize: number;
   readonly #hub: EventHub;
-  /** What is kept of each key, oldest first. Never an empty array. */
+  /** The retained versions of each key, oldest first. Never an empty array. */
   readonly #versions = new Map<string, Version[]>();
   /** The keys of `#versions`, sorted. */
   readonly #keys: string[] = [];
@@ -169,7 +166,7 @@ class MemoryStorage implements ObjectStorage {
     }
   }
 
-  /** Drops what `key` was before the change at `revision`, and that change as well when it was a deletion. */
+  /** Drops the versions of `key` before `revision`, and the change at `revision` too if it is a deletion. */
   #forgetBefore(key: string, revision: number): void {
     const versions = this.#versions.get(key);
     if (versions === undefined) return;
@@ -180,7 +177,7 @@ class MemoryStorage implements ObjectStorage {
     this.#keys.splice(this.#indexOf(key), 1);
   }
 
-  /** Where `key` is in `#keys`, or belongs. */
+  /** Returns the index of `key` in `#keys`, or its insertion point. */
   #indexOf(key: string): number {
     let from = 0;
     let to = this.#keys.length;

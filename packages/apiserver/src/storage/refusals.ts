@@ -1,16 +1,16 @@
 import { StorageError } from "./storage.ts";
 
-/** A write before it is decided. */
+/** A pending write. */
 export type Write =
   | { readonly action: "create"; readonly key: string; readonly value: Uint8Array }
   | { readonly action: "update"; readonly key: string; readonly value: Uint8Array; readonly expected: number }
   | { readonly action: "delete"; readonly key: string; readonly expected: number };
 
 /**
- * Why `write` must not happen; `undefined` when it may.
+ * Returns the error that rejects `write`, or `undefined` if it is allowed.
  *
- * @param present revision of the present value under the key; `undefined` when the key does not exist
- * @param revision the newest revision of the storage
+ * @param present the key's current revision, or `undefined` if it does not exist
+ * @param revision the latest revision of the storage
  */
 export function refusalOf(write: Write, present: number | undefined, revision: number): StorageError | undefined {
   const { key } = write;

@@ -5,10 +5,10 @@ import { describe, expect, test } from "vitest";
 import type { ObjectStorage, StorageEvent, StorageList, StorageListOptions, StoredValue } from "./storage.ts";
 
 /**
- * What every storage promises, as tests: `storageContract("mine", () => openMine())`.
+ * Contract tests for storage implementations: `storageContract("mine", () => openMine())`.
  *
- * `open` gives an empty storage with the default sizes of history and watch buffer, each time another one. Imports
- * vitest and fast-check, which the caller has to have.
+ * Each call to `open` must return a new, empty storage with the default history and watch buffer sizes. The caller must
+ * install vitest and fast-check.
  */
 export function storageContract(name: string, open: () => Promise<ObjectStorage>): void {
   describe(`storage contract: ${name}`, () => {
@@ -38,7 +38,7 @@ const keysOf = (list: StorageList): string[] => list.items.map(({ key }) => key)
 /** `key=value` of each item, in order. */
 const contents = (list: StorageList): string[] => list.items.map(({ key, value }) => `${key}=${text(value)}`);
 
-/** As people read it: `put /a: old -> new`. */
+/** Formats an event as `put /a: old -> new`. */
 function describeEvent(event: StorageEvent): string {
   if (event.type === "delete") return `delete ${event.key}: ${text(event.previous)}`;
   const before = event.previous === undefined ? "" : `${text(event.previous)} -> `;
@@ -931,7 +931,7 @@ const anyStep: fc.Arbitrary<Step> = fc.oneof(
   { weight: 1, arbitrary: fc.record({ do: fc.constant("compact" as const), ago: fc.nat(8) }) },
 );
 
-/** Every state there ever was, in full. Takes the revisions from the storage, which may leave gaps. */
+/** A reference model that keeps every state in full. Revisions come from the storage, which may leave gaps. */
 class Model {
   readonly #states: { revision: number; values: Map<string, { revision: number; value: string }> }[] = [
     { revision: 0, values: new Map() },
@@ -947,7 +947,7 @@ class Model {
     return this.#states.at(-1)?.values.get(key);
   }
 
-  /** The revision that was the newest so many changes ago. */
+  /** Returns the revision from `changes` changes ago. */
   revisionAgo(changes: number): number {
     return this.#states[Math.max(0, this.#states.length - 1 - changes)]?.revision ?? 0;
   }

@@ -1,6 +1,6 @@
 /**
- * One value under one key at one revision. Revisions are counted over the whole storage, so they order
- * all changes of all keys; a revision is what clients see as `resourceVersion`.
+ * A key's value at one revision. Revisions are global to the storage, so they order changes across all keys. Clients
+ * see them as `resourceVersion`.
  */
 export interface StoredValue<Value = Uint8Array> {
   /**
@@ -32,7 +32,7 @@ export type StorageEvent<Value = Uint8Array> =
     };
 
 export interface StorageList<Value = Uint8Array> {
-  /** In the order of the UTF-8 bytes of their keys. For astral characters that is not the order of `<`. */
+  /** Sorted by the UTF-8 bytes of the keys, which differs from `<` for astral characters. */
   readonly items: readonly StoredValue<Value>[];
   /** The revision at which the list was taken: at least that of every item. Watch from here to miss nothing. */
   readonly revision: number;
@@ -44,13 +44,13 @@ export interface StorageList<Value = Uint8Array> {
 
 export interface StorageListOptions {
   /**
-   * The state at this revision instead of the present one. Rejects with `compacted` when no longer kept, and with
-   * `future` when not reached yet.
+   * Lists the state at this revision. Rejects with `compacted` if it is no longer retained, and with `future` if it has
+   * not been reached.
    */
   readonly revision?: number | undefined;
   /** @default unlimited */
   readonly limit?: number | undefined;
-  /** Only keys after this one, itself excluded. The key need not exist. */
+  /** Lists only keys strictly after this one, which need not exist. */
   readonly after?: string | undefined;
 }
 
@@ -58,21 +58,20 @@ export interface StorageWatchOptions {
   /** Only changes after this revision: that of a list, or of the last change seen. */
   readonly after: number;
   /**
-   * The iteration ends when it has given the changes up to and including this revision. Throws `future` when that is not
-   * reached yet.
-   * @default it never ends by itself
+   * Ends the watch after the changes up to and including this revision. Throws `future` if it has not been reached.
+   * @default the watch runs indefinitely
    */
   readonly through?: number | undefined;
   /** Aborting ends the iteration without an error. */
   readonly signal?: AbortSignal | undefined;
 }
 
-/** `exists` and `missing` and `conflict` are answers to a write; `compacted` and `future` to a revision asked for. */
+/** `exists`, `missing` and `conflict` apply to writes; `compacted` and `future` apply to requested revisions. */
 export type StorageErrorReason = "exists" | "missing" | "conflict" | "compacted" | "future" | "slow";
 
 const STORAGE_ERROR: unique symbol = Symbol.for("slipway.StorageError");
 
-/** What a storage refuses. Anything else that it throws is a failure of the disk below it, or of the caller. */
+/** An operation that the storage rejected. Any other error indicates a disk failure or a bug in the caller. */
 export class StorageError extends Error {
   override readonly name: string = "StorageError";
   readonly reason: StorageErrorReason;
@@ -91,43 +90,43 @@ export class StorageError extends Error {
   }
 }
 
-/** What {@link ObjectStorage.follow} gives. */
+/** The subscription returned by {@link ObjectStorage.follow}. */
 export interface Following {
   /** The newest revision of the storage, now. The listener has been called for every change up to it. */
   readonly revision: number;
-  /** From here on the listener is not called any more. */
+  /** Unsubscribes the listener. */
   end(): void;
 }
 
-/** What lists and watches are made of. */
+/** The data source for lists and watches. */
 export interface ChangeSource<Value = Uint8Array> {
   /** The values whose keys start with `prefix`. */
   list(prefix: string, options?: StorageListOptions): Promise<StorageList<Value>>;
 
   /**
-   * Changes below `prefix`, each once, in the order of their revisions. Never ends by itself, unless told to.
+   * Yields each change under `prefix` once, in revision order. Runs indefinitely unless the options end it.
    *
-   * Begins when it is iterated: its first `next()` throws `compacted` when changes after `after` are no longer kept by
-   * then. Throws `slow` when the consumer lets more events pile up than the storage is willing to hold. An `after` of
-   * the future waits for it: nothing up to it is delivered.
+   * The watch starts on the first `next()`, which throws `compacted` if the changes after `after` are no longer
+   * retained. Throws `slow` if the consumer falls behind and the buffer overflows. If `after` is a future revision,
+   * nothing is delivered until that revision has passed.
    */
   watch(prefix: string, options: StorageWatchOptions): AsyncIterable<StorageEvent<Value>>;
 
   /**
-   * Calls `listener` with each change below `prefix` that comes after `revision` of the answer, in order, at the moment
-   * when it can be read: before the write that made it resolves. This is what caches stand on. The listener must be
-   * quick and must not throw. Ends by itself only when the storage is closed.
+   * Calls `listener`, in order, for each change under `prefix` after the returned `revision`. The call happens as soon
+   * as the change is readable and before the write resolves; caches rely on this. The listener must be fast and must
+   * not throw. Closing the storage ends the subscription.
    */
   follow(prefix: string, listener: (event: StorageEvent<Value>) => void): Following | Promise<Following>;
 }
 
 /**
- * Where objects live: a map from keys to bytes with a history.
+ * A key-value store with history.
  *
- * Writes are atomic and ordered. A write that has resolved is durable in storages that are durable at all, is
- * seen by every later read, and its event reaches every watcher once. Values handed in and out are shared, not copied.
+ * Writes are atomic and ordered. Once a write resolves, it is durable (if the storage is persistent) and visible to all
+ * later reads, and each watcher receives its event once. Values are shared, not copied.
  *
- * Disposing waits for the writes under way and ends every watch, without an error. Calls afterwards reject.
+ * Disposing waits for pending writes and ends all watches without an error. Later calls reject.
  */
 export interface ObjectStorage extends ChangeSource, AsyncDisposable {
   follow(prefix: string, listener: (event: StorageEvent) => void): Following;
@@ -151,12 +150,12 @@ export interface ObjectStorage extends ChangeSource, AsyncDisposable {
   delete(key: string, expected: number): Promise<number>;
 
   /**
-   * Forgets superseded values and deletions up to and including `revision`. Present values stay, whatever their age.
-   * Afterwards lists at an older revision, and watches after one, are refused with `compacted`. Does nothing when that
-   * is so already; rejects with `future` when `revision` is not reached yet. A storage may also do this by itself.
+   * Discards superseded values and deletions up to and including `revision`. Current values are always kept.
+   * Afterwards, lists and watches from older revisions fail with `compacted`. Does nothing if already compacted that
+   * far, and rejects with `future` if `revision` has not been reached. A storage may also compact automatically.
    */
   compact(revision: number): Promise<void>;
 
-  /** Rejects with `DISK_FULL` as long as new values are refused for want of room. Absent: there is always some. */
+  /** Rejects with `DISK_FULL` while there is no space for new values. Absent if the storage cannot fill up. */
   assertRoom?(): Promise<void>;
 }

@@ -15,24 +15,24 @@ import type { Dialect } from "../kinds/kind.ts";
 import type { ByteConversion } from "./converted-storage.ts";
 
 /**
- * Objects to the bytes that are stored, and back. Bytes carry no resourceVersion, since the storage's revision is it;
- * an empty one keeps its place, so that members stand where real servers have them. The field sets of managedFields are
- * stored as texts, by which objects find the sets that they share.
+ * Encodes objects for storage and decodes them again. The resourceVersion comes from the storage revision, so only an
+ * empty placeholder is stored, to keep the same field order as real servers. Field sets in managedFields are stored as
+ * strings, which serve as keys for sharing identical sets between objects.
  */
 export interface ObjectCodec {
   encode(object: KubernetesObject): Uint8Array;
-  /** Throws when the bytes are damaged so that they are no object any more. */
+  /** Throws if the bytes are too corrupt to decode as an object. */
   decode(bytes: Uint8Array, revision: number): KubernetesObject;
 }
 
-/** Refuses what `encode` cannot have written. */
+/** Rejects invalid UTF-8, which `encode` never writes. */
 const utf8 = new TextDecoder("utf-8", { fatal: true });
 
 export interface ObjectCodecOptions {
   readonly fieldSets: FieldSetPool;
   /**
-   * Adds the defaults of today to what was stored without them; returns its argument when there are none.
-   * @default there are none
+   * Applies the current defaults to an object stored without them. Returns its argument if there are none to add.
+   * @default no defaults
    */
   readonly fill?: ((object: KubernetesObject, budget: Budget) => KubernetesObject) | undefined;
 }
@@ -45,7 +45,7 @@ export function objectCodec(
     encode(object) {
       const { metadata } = object;
       const packed = withFieldSets(metadata, (set) => (isJsonObject(set) ? fieldSets.format(set) : set));
-      // Some version has to be there, for the place that it takes.
+      // A placeholder resourceVersion reserves the field's position.
       const arranged = arrange({ ...object, metadata: { ...packed, resourceVersion: "0" } });
       const unversioned = { ...arranged, metadata: { ...arranged.metadata, resourceVersion: "" } };
       return new TextEncoder().encode(formatJson(unversioned));
@@ -68,7 +68,7 @@ export interface Translation {
   fromStored(object: KubernetesObject): KubernetesObject;
 }
 
-/** @param stored that of the other kind */
+/** @param stored the codec of the kind that objects are stored as */
 export function translatingCodec(
   { arrange }: Dialect,
   stored: ObjectCodec,
@@ -80,7 +80,7 @@ export function translatingCodec(
   };
 }
 
-/** Reads the same bytes once where they are asked for twice in a row: a write is read by its writer and by the cache. */
+/** Memoizes the last decode, because each write is decoded by both the writer and the cache. */
 export function readingOnce(codec: ObjectCodec): ObjectCodec {
   let last: { readonly bytes: Uint8Array; readonly revision: number; readonly object: KubernetesObject } | undefined;
   return {
@@ -94,13 +94,13 @@ export function readingOnce(codec: ObjectCodec): ObjectCodec {
   };
 }
 
-/** Steps that defaults may take for each byte that is stored, and those that even the smallest object may have. */
+/** The budget for defaulting: steps per stored byte, plus a minimum for small objects. */
 const stepsPerByte = 4;
 const fewestSteps = 4_096;
 
 /**
- * What is stored has to be readable, whatever defaults its definition has got meanwhile: an object that they would make many
- * times as large stays without.
+ * Stored objects must stay readable whatever defaults their definition has gained since. If defaulting would make an
+ * object many times larger, it is skipped.
  */
 function filledIfPossible(
   stored: KubernetesObject,
@@ -116,17 +116,17 @@ function filledIfPossible(
 }
 
 /**
- * Bytes of an object that is stored, the limit that etcd has unless somebody sets another. Escapes count as the
- * character that they stand for: Kubernetes stores its own kinds without.
+ * Maximum size of a stored object, matching etcd's default. An escape sequence counts as the character it encodes,
+ * because Kubernetes stores built-in kinds unescaped.
  */
 const maxObjectBytes = 1.5 * 1024 * 1024;
 
 /**
- * Refuses an object that is too large to be stored, whatever has made it so large. One that was stored when there was no
- * limit may stay as large as it is, so that it can be made smaller step by step, and deleted.
+ * Rejects an object that is too large to store. An object stored before the limit existed may keep its size, so that it
+ * can be shrunk gradually or deleted.
  *
- * @param present the bytes that are stored now
- * @throws {ApiStatusError} 500 in the words of etcd, as kube-apiserver answers
+ * @param present the currently stored bytes
+ * @throws {ApiStatusError} 500 with etcd's message, like kube-apiserver
  */
 export function refuseTooLarge(bytes: Uint8Array, present?: Uint8Array): void {
   if (bytes.byteLength <= maxObjectBytes || bytes.byteLength <= (present?.byteLength ?? 0)) return;
@@ -172,10 +172,9 @@ export interface CustomVersions {
 }
 
 /**
- * Reads and writes in the served version what is kept in the stored one: fields that a version does not have are dropped on
- * the way. What was stored under an earlier definition is read by that of today: perhaps another version was the stored one,
- * and fields have gone since. Defaults are those of the version in which it is kept; those of the served one are for what
- * clients send.
+ * Converts between the served and storage versions, pruning fields that the target version lacks. Objects stored under
+ * an earlier definition, which may have had other fields or another storage version, are read with the current one.
+ * Reads apply the defaults of the stored version; those of the served version apply only to client input.
  */
 export function customCodec(dialect: Dialect, versions: CustomVersions, fieldSets: FieldSetPool): ObjectCodec {
   const { served, stored } = versions;
@@ -186,7 +185,7 @@ export function customCodec(dialect: Dialect, versions: CustomVersions, fieldSet
   };
 }
 
-/** Objects in the version in which they are kept, with its defaults and without what it no longer knows. */
+/** A codec that keeps objects in their stored version, applying its defaults and pruning its unknown fields. */
 function filledCodec(dialect: Dialect, { stored, all }: CustomVersions, fieldSets: FieldSetPool): ObjectCodec {
   return objectCodec(dialect, {
     fieldSets,
@@ -197,7 +196,7 @@ function filledCodec(dialect: Dialect, { stored, all }: CustomVersions, fieldSet
   });
 }
 
-/** The same where a webhook converts between the versions. */
+/** The counterpart of `customCodec` for kinds with a conversion webhook. */
 export function convertedBytes(
   dialect: Dialect,
   versions: CustomVersions,
@@ -233,7 +232,7 @@ export function convertedBytes(
   };
 }
 
-/** The object as one of another version, where versions share everything but their names. */
+/** Converts an object to another version by changing apiVersion and pruning unknown fields. */
 export function inVersion(object: KubernetesObject, { apiVersion, schema }: CustomVersion): KubernetesObject {
   if (object.apiVersion === apiVersion) return object;
   const { value } = prune({ ...object, apiVersion }, schema, { isResourceRoot: true });

@@ -19,18 +19,18 @@ import { keyPrefix, readStored, storedObjects } from "./store.ts";
 
 export interface StoredKindOptions extends OwnLifecycleOptions {
   readonly storage: ObjectStorage;
-  /** How often a quiet watch says how far it has come, in milliseconds. @default 60_000 */
+  /** Interval between bookmarks on an idle watch, in milliseconds. @default 60_000 */
   readonly bookmarkIntervalMs?: number | undefined;
 }
 
 export interface StoredKindParts extends StoredKindOptions {
-  /** Field selectors beyond metadata.name and metadata.namespace: name to value. */
+  /** Getters for selectable fields other than metadata.name and metadata.namespace, keyed by field name. */
   readonly selectableFields: Readonly<Record<string, (object: KubernetesObject) => string>>;
-  /** Those of a custom kind. @default there is one, for ever */
+  /** The versions of a custom kind. @default a single, fixed version */
   readonly versions?: CustomVersions | undefined;
-  /** How objects become bytes, where nothing else here says it. @default as they are, with defaults when they are read */
+  /** The storage codec, unless other options determine it. @default objects are stored as is and defaulted on read */
   readonly codec?: ObjectCodec | undefined;
-  /** Set when the objects are kept as those of another kind. @default they are of their own */
+  /** Set if objects are stored as another kind. @default stored as their own kind */
   readonly storedAs?: (Translation & { readonly form: Form }) | undefined;
   /** Shared with the kind's field managers. @default none are shared */
   readonly fieldSets?: FieldSetPool | undefined;
@@ -42,7 +42,7 @@ export interface StoredKind {
   readonly lifecycle: Lifecycle;
 }
 
-/** What makes a kind out of a form and its rules: its objects are kept in a storage, and live as their rules say. */
+/** Builds the storage-backed parts of a kind from its form and rules. */
 export function storedKind(
   form: Form,
   rules: ObjectRules,
@@ -82,7 +82,7 @@ export function storedKind(
       bookmarkIntervalMs,
     }),
     store: storedObjects(form, storage, codec, prefix),
-    // Refusals name the kind whose objects these are.
+    // Errors name the kind that the objects are stored as.
     lifecycle: ownLifecycle({ ...form, group: storedAs?.form.group ?? form.group }, rules, options),
   };
 }

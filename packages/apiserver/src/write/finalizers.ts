@@ -4,8 +4,8 @@ const orphan = "orphan";
 const foreground = "foregroundDeletion";
 
 /**
- * The finalizers an object keeps when it is deleted: those it has, with the two of the garbage collector set as the
- * policy asks. Without a policy, whichever of the two is there stays.
+ * Returns the finalizers for an object being deleted, with the two garbage collector finalizers set according to the
+ * propagation policy. Without a policy, whichever of the two is present is kept.
  * @see Kubernetes, apiserver's deletionFinalizersForGarbageCollection
  */
 export function finalizersForDeletion(metadata: ObjectMeta, policy: PropagationPolicy | undefined): readonly string[] {

@@ -18,7 +18,7 @@ import {
   validateLabels,
 } from "@slipway/objects";
 
-/** What may stand in `metadata.name`: each text returned says what is wrong. */
+/** Validates `metadata.name` and returns one message per problem. */
 export type NameRule = (name: string) => readonly string[];
 
 export interface MetadataRules {
@@ -31,14 +31,14 @@ function invalidValue(field: string, value: string, detail: string): FieldError 
 }
 
 /**
- * Metadata as every object must have it, on create and on update. It stands at `at`.
+ * Validates object metadata on create and update. `at` is the field path used in errors.
  * @see Kubernetes, apimachinery's ValidateObjectMeta
  */
 export function validateMetadata(metadata: ObjectMeta, rules: MetadataRules, at = "metadata"): FieldError[] {
   const errors: FieldError[] = [];
   const { name = "", generateName = "", namespace = "" } = metadata;
   if (generateName !== "") {
-    // A prefix may end in "-", which a name may not; the whole is one character shorter then, as in Kubernetes.
+    // Unlike a name, a prefix may end in "-". Masking the dash shortens it by one character, as in Kubernetes.
     for (const detail of rules.name(generateName.replace(/.-$/s, "a"))) {
       errors.push(invalidValue(`${at}.generateName`, generateName, detail));
     }
@@ -58,7 +58,7 @@ export function validateMetadata(metadata: ObjectMeta, rules: MetadataRules, at 
     const detail = "must be greater than or equal to 0";
     errors.push({ type: "FieldValueInvalid", field: `${at}.generation`, value: generation, detail });
   }
-  // Not `push(...more)`: there may be more of them than a call may have arguments.
+  // Avoid `push(...more)`: the number of errors can exceed the argument limit.
   return [
     ...errors,
     ...attachmentErrors(metadata, at),
@@ -78,7 +78,7 @@ function attachmentErrors(
   ];
 }
 
-/** What Kubernetes asks of every name, whatever the kind asks: it has to fit in a path. */
+/** Kubernetes requires every name, of any kind, to be a valid URL path segment. */
 export function pathSegmentProblems(name: string): readonly string[] {
   if (name === "." || name === "..") return [`may not be '${name}'`];
   return ["/", "%"].filter((part) => name.includes(part)).map((part) => `may not contain '${part}'`);
@@ -130,8 +130,8 @@ function ownerReferenceErrors(ownerReferences: readonly OwnerReference[], field:
 }
 
 /**
- * Metadata of a resource that stands inside another object, at `field`. It needs no name, and one that it has must only
- * fit in a path: nobody says of which kind it is.
+ * Validates the metadata of an embedded resource at `field`. Its kind is not known here, so the name is optional and
+ * only has to be a valid path segment.
  */
 export function embeddedMetadataErrors(metadata: JsonValue, field: string): FieldError[] {
   if (!isJsonObject(metadata)) return [];
@@ -143,7 +143,7 @@ export function embeddedMetadataErrors(metadata: JsonValue, field: string): Fiel
 const immutable = ["name", "namespace", "uid", "deletionTimestamp", "deletionGracePeriodSeconds"] as const;
 
 /**
- * What an update may not do to metadata, and a part of {@link validateMetadata} once more, as in Kubernetes.
+ * Validates changes to metadata. Repeats part of {@link validateMetadata}, as Kubernetes does.
  * @see Kubernetes, apimachinery's ValidateObjectMetaUpdate
  */
 export function validateMetadataUpdate(metadata: ObjectMeta, old: ObjectMeta): FieldError[] {
@@ -173,9 +173,9 @@ export function validateMetadataUpdate(metadata: ObjectMeta, old: ObjectMeta): F
 }
 
 /**
- * Exact duplicates of owner references are dropped; the warnings are Kubernetes' own.
+ * Drops exact duplicates from ownerReferences, with the same warnings as Kubernetes.
  *
- * @param at what the references are of: a body, or the result of a patch
+ * @param at whether the object is a request body or the result of a patch
  */
 export function dedupeOwnerReferences(
   object: KubernetesObject,

@@ -24,59 +24,56 @@ import {
   validateMetadataUpdate,
 } from "./metadata.ts";
 
-/** The rules of one kind. Objects given are never changed; a function returns its argument when there is nothing to do. */
+/** The rules for one kind. Functions never mutate their argument, and return it as is if nothing changes. */
 export interface ObjectRules {
   readonly name: NameRule;
-  /** Whether an update without a resourceVersion takes the present one instead of being refused. */
+  /** Whether updates without a resourceVersion are allowed. */
   readonly unconditionalUpdate: boolean;
   /**
-   * `counted`: 1 at first, one more with each change outside metadata. `kept`: this endpoint does not change it.
-   * `none`: the kind has none, as some built-in kinds.
+   * `counted`: starts at 1 and increments on each change outside metadata. `kept`: this endpoint does not change it.
+   * `none`: the kind has no generation, like some built-in kinds.
    */
   readonly generation: "counted" | "kept" | "none";
-  /** Whether a change of annotations counts too. @default false */
+  /** Whether changing annotations also increments the generation. @default false */
   readonly countsAnnotations?: boolean | undefined;
-  /** What the server decides about a new object beside its metadata, such as a status that is not the client's. */
+  /** Sets a new object's server-controlled fields outside metadata, such as its status. */
   prepareForCreate(object: KubernetesObject, user: UserInfo): KubernetesObject;
-  /** The same for a changed object, whose metadata is settled already. */
+  /** Sets the server-controlled fields on update, after the metadata has been prepared. */
   prepareForUpdate(object: KubernetesObject, old: KubernetesObject): KubernetesObject;
-  /** Whether something beside finalizers holds a deleted object, as `spec.finalizers` holds a namespace. */
+  /** Whether anything other than `metadata.finalizers` blocks deletion, such as a namespace's `spec.finalizers`. */
   isHeld(object: KubernetesObject): boolean;
-  /** How many seconds a deleted object has to end by itself, as a pod has that runs. @default it goes at once */
+  /** The deletion grace period in seconds, for example for a running pod. @default no grace period */
   graceOf?(object: KubernetesObject, asked: number | undefined): number;
-  /** Whether a deletion that says nothing about the dependents keeps them. @default false */
+  /** Whether dependents are orphaned when no propagation policy is given. @default false */
   readonly orphansByDefault?: boolean | undefined;
-  /** What a deletion marks beside the metadata of a held object. */
+  /** Updates fields outside metadata when an object is marked for deletion. */
   prepareForDeletion(object: KubernetesObject, old: KubernetesObject): KubernetesObject;
-  /**
-   * What a client sent, as admission and field managers are to see it.
-   * @default with its defaults
-   */
+  /** Normalizes the client's object before admission and field managers see it. @default applies defaults */
   accept?(object: KubernetesObject, budget: Budget): KubernetesObject;
-  /** Fills in defaults; also applied to what is read from storage, which nobody pays for. */
+  /** Applies defaults. Also runs on objects read from storage, without charging a request's budget. */
   applyDefaults(object: KubernetesObject, budget?: Budget): KubernetesObject;
-  /** The expressions in the schema, if there are any. They are evaluated when nothing else is seriously wrong. */
+  /** The schema's CEL rules, if any. They are evaluated only if there are no blocking errors. */
   readonly expressions: SchemaRules | undefined;
-  /** What a client should know although the write succeeds. */
+  /** Returns warnings to send with a successful write. */
   warnings(object: KubernetesObject, old: KubernetesObject | undefined): readonly string[];
   validate(object: KubernetesObject, budget?: Budget): readonly FieldError[];
   validateUpdate(object: KubernetesObject, old: KubernetesObject, budget: Budget): readonly FieldError[];
-  /** The same where only the status can change. */
+  /** Validates an update that can only change the status. */
   validateStatusUpdate(object: KubernetesObject, old: KubernetesObject, budget: Budget): readonly FieldError[];
 }
 
 export interface OwnLifecycleOptions {
   readonly host: ServerHost;
   /**
-   * Whether a garbage collector works on this cluster. Without one, propagation policies are ignored: a finalizer
-   * that nobody removes would hold the object for ever.
+   * Whether a garbage collector runs in this cluster. Without one, propagation policies are ignored, because their
+   * finalizers would block deletion forever.
    */
   readonly garbageCollection: boolean;
 }
 
 /**
- * The life of objects whose metadata is ours to decide: names, uids, dates, generations, finalizers. What is special about a
- * kind are its rules.
+ * The lifecycle of objects whose metadata this server manages: names, UIDs, timestamps, generations and finalizers.
+ * `rules` supplies the kind-specific behaviour.
  *
  * @see Kubernetes, apiserver's registry/generic Store, and registry/rest's BeforeCreate, BeforeUpdate and BeforeDelete
  */
@@ -108,7 +105,7 @@ class OwnLifecycle implements Lifecycle {
   }
 
   begin(caller: Caller, sent: KubernetesObject): KubernetesObject {
-    // What is no version counts as none, as in Kubernetes.
+    // An unparsable resourceVersion is treated as unset, as in Kubernetes.
     if ((parseRevision(sent.metadata.resourceVersion ?? "") ?? 0) !== 0) {
       throw unclassified("resourceVersion should not be set on objects to be created");
     }
@@ -140,7 +137,7 @@ class OwnLifecycle implements Lifecycle {
         name,
         uid: host.uuid(),
         resourceVersion: undefined,
-        // A kind that does not count leaves a number of the client alone.
+        // Kinds that do not track generations keep the client's value.
         ...(this.#rules.generation !== "none" ? { generation: 1 } : generation === undefined ? {} : { generation }),
         creationTimestamp: formatTime(host.now()),
       },
@@ -157,7 +154,7 @@ class OwnLifecycle implements Lifecycle {
     this.#refuseInvalid(caller, next, current, [
       ...validateMetadata(next.metadata, { namespaced, name: pathSegmentProblems }),
       ...validateMetadataUpdate(next.metadata, old),
-      // Twice, as kube-apiserver has it: clients see each of these causes two times, and the message once.
+      // Validated twice, as in kube-apiserver: each error appears twice in the causes but once in the message.
       ...(next.kind === names.kind ? validateMetadataUpdate(next.metadata, old) : []),
       ...rules.validateUpdate(next, current, caller.budget),
     ]);
@@ -170,7 +167,7 @@ class OwnLifecycle implements Lifecycle {
     return this.#form.namespaced ? metadata : rest;
   }
 
-  /** `generation` counts changes of anything but metadata, and of the status where that is a subresource. */
+  /** Increments `generation` on changes outside metadata. Writes through the status subresource do not count. */
   #withGeneration(next: KubernetesObject, current: KubernetesObject): KubernetesObject {
     const { generation, countsAnnotations = false } = this.#rules;
     if (generation !== "counted") return next;
@@ -200,7 +197,7 @@ class OwnLifecycle implements Lifecycle {
     return this.#rules.prepareForDeletion(ended, current);
   }
 
-  /** A second deletion can bring the end nearer, and never put it off. */
+  /** A repeated deletion can shorten the grace period but never extend it. */
   #deadline({ deletionTimestamp, deletionGracePeriodSeconds = 0 }: ObjectMeta, grace: number): ObjectMeta {
     const isFirst = deletionTimestamp === undefined;
     if (!isFirst && grace >= deletionGracePeriodSeconds) return { deletionTimestamp, deletionGracePeriodSeconds };
@@ -241,7 +238,7 @@ class OwnLifecycle implements Lifecycle {
   }
 }
 
-/** What no client changes. A deletion cannot be taken back; its marks are put back silently. */
+/** Preserves the metadata that clients cannot change. Deletion is irreversible, so its fields are silently restored. */
 function systemMetadata(
   { metadata: changed }: KubernetesObject,
   { metadata: old }: KubernetesObject,
@@ -253,7 +250,7 @@ function systemMetadata(
   return { ...system, deletionTimestamp, deletionGracePeriodSeconds };
 }
 
-/** Errors after which validation rules are not evaluated any more. */
+/** Error types that prevent validation rules from being evaluated. */
 const blocking: ReadonlySet<FieldErrorType> = new Set([
   "FieldValueRequired",
   "FieldValueTypeInvalid",

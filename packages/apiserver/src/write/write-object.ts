@@ -36,7 +36,7 @@ import type {
 import { requireRevision } from "../read/resource-version.ts";
 import type { Verb } from "../request/request-info.ts";
 
-/** Where a request goes: a kind or one of its subresources, and the admission in front of it. */
+/** The target of a request: a kind or one of its subresources, plus the admission chain. */
 export interface Target {
   readonly kind: ServedKind;
   /** @default the object itself */
@@ -44,7 +44,7 @@ export interface Target {
   readonly admission: readonly AdmissionStep[];
 }
 
-/** Of what is read and written there. */
+/** Returns the form of the target's request and response bodies. */
 export function formOf({ kind, subresource }: Target): Form {
   return subresource?.form ?? kind;
 }
@@ -65,14 +65,14 @@ function storeOf({ kind }: Target, verb: Verb): ObjectStore {
   return kind.store;
 }
 
-/** One write: POST, PUT and PATCH are three of these. */
+/** A write request: POST, PUT or PATCH. */
 export interface Write {
-  /** The name counts for nothing where the write always creates. */
+  /** The name is ignored if the write always creates. */
   readonly key: ObjectKey;
   readonly creates: "always" | "if missing" | "never";
   /**
-   * The object that the client wants, computed from the present one; called again when that has changed meanwhile. Its
-   * namespace may be left out, but not contradict the key.
+   * Computes the desired object from the current one. Called again after a conflict. The result may omit the namespace
+   * but must not contradict the key.
    */
   wanted(current: KubernetesObject | undefined): KubernetesObject | Promise<KubernetesObject>;
   readonly how: WriteHow;
@@ -84,8 +84,8 @@ export interface Written {
 }
 
 /**
- * Writes one object. Every write of every kind goes through here: what the client wants, then admission, the rules of the
- * kind, admission once more, and the store; from the beginning when somebody else was faster.
+ * Writes one object. All writes follow this path: compute the desired object, run mutating admission, apply the kind's
+ * rules, run validating admission, and store. A conflicting write restarts the sequence.
  *
  * @throws {ApiStatusError}
  */
@@ -158,10 +158,10 @@ async function createObject(
   }
 }
 
-/** A key may be more than a key: references to objects have a `kind`, which is none of ours. */
+/** Strips extra properties: the key may be an object reference, whose `kind` must not leak through. */
 const placeOf = ({ namespace, name }: ObjectKey): ObjectKey => ({ namespace, name });
 
-/** Creates what stands below an object and is no part of it. */
+/** Handles a subresource that creates a separate object, such as a token. */
 async function createBelow(
   caller: Caller,
   { kind, subresource, admission }: Target,
@@ -178,7 +178,7 @@ async function createBelow(
   return store.create(caller, begun, how);
 }
 
-/** Whether the error is about an object of the kind that exists, and not, say, about what it is stored as. */
+/** Whether the error is an AlreadyExists for this kind, rather than, say, for the kind it is stored as. */
 function isTaken(error: unknown, { names }: ServedKind): boolean {
   if (!ApiStatusError.isApiStatusError(error)) return false;
   return error.status.reason === "AlreadyExists" && error.status.details?.kind === names.plural;
@@ -191,9 +191,10 @@ function noNameLeft(kind: ServedKind, name: string, cause: unknown): ApiStatusEr
 }
 
 /**
- * Creates what an update did not find. Then a resourceVersion counts for nothing, and a uid is that of another object.
+ * Creates the object when an update finds none. A resourceVersion is ignored, and a uid must refer to a different
+ * object.
  *
- * @returns `undefined` when somebody else was faster: then it is an update after all
+ * @returns `undefined` if it was created concurrently, so the write must be retried as an update
  */
 async function createMissing(
   caller: Caller,
@@ -223,7 +224,7 @@ async function createMissing(
 
 const wholeObject: Lens = { show: (object) => object, current: (object) => object, put: (_object, view) => view };
 
-/** @returns `undefined` when somebody else was faster */
+/** @returns `undefined` if a concurrent write won */
 async function changeObject(
   caller: Caller,
   target: Target,
@@ -255,19 +256,19 @@ async function changeObject(
   return written === undefined ? undefined : lens.show(written);
 }
 
-/** Who manages its fields is no part of a view. */
+/** Views do not include managedFields. */
 function withoutManagers(view: KubernetesObject): KubernetesObject {
   const { managedFields: _, ...metadata } = view.metadata;
   return { ...view, metadata };
 }
 
-/** A new object is not on its way out, whatever its sender says. */
+/** Clears any deletion fields that the client set on a new object. */
 function withoutDeletion(object: KubernetesObject): KubernetesObject {
   const { deletionTimestamp, deletionGracePeriodSeconds, ...metadata } = object.metadata;
   return deletionTimestamp === undefined && deletionGracePeriodSeconds === undefined ? object : { ...object, metadata };
 }
 
-/** The object with its defaults, and with who manages its fields now. */
+/** Applies defaults and updates managedFields. */
 async function withManagers(
   { budget }: Caller,
   object: KubernetesObject,
@@ -276,16 +277,16 @@ async function withManagers(
   how: WriteHow,
 ): Promise<KubernetesObject> {
   const { lifecycle, fieldManager } = subresource ?? kind;
-  // What a lens shows has no defaults.
+  // Lens views have no defaults.
   const filled = subresource?.lens === undefined ? (lifecycle.fill?.(object, budget) ?? object) : object;
   if (how.applied === true || fieldManager === undefined) return filled;
   return fieldManager.update(current, filled, how.fieldManager);
 }
 
 /**
- * The object in the namespace and with the name that the request is about.
+ * Returns the object with the request's namespace and name.
  *
- * @throws {ApiStatusError} `BadRequest` when it names others
+ * @throws {ApiStatusError} `BadRequest` if the object specifies different ones
  */
 export function placed(object: KubernetesObject, { namespace, name }: ObjectKey, kind: ServedKind): KubernetesObject {
   const inPlace = inNamespace(object, namespace, kind);
@@ -314,8 +315,8 @@ function checkName({ metadata }: KubernetesObject, name: string): void {
 }
 
 /**
- * A patch cannot turn an object into another one; a PUT with another uid is a conflict. Patches of the status of custom kinds
- * have no say in metadata at all.
+ * A patch cannot change the uid, and a PUT with a different uid is a conflict. Status patches on custom kinds cannot
+ * change metadata at all.
  */
 function withPresentUid(
   changed: KubernetesObject,
@@ -336,7 +337,7 @@ function withPresentUid(
   throw invalid({ group: kind.group, kind: kind.names.kind }, name, [error, error]);
 }
 
-/** The optimistic lock: a resourceVersion in the new object must be that of the present one. */
+/** Optimistic concurrency: if the new object has a resourceVersion, it must match the current one. */
 async function checkVersion(
   live: LiveObject,
   { metadata }: KubernetesObject,
@@ -367,7 +368,7 @@ async function checkVersion(
 }
 
 /**
- * Deletes one object, or marks it when something holds it.
+ * Deletes one object, or marks it for deletion if it cannot be removed yet.
  *
  * @throws {ApiStatusError}
  */
@@ -408,7 +409,7 @@ export async function deleteObject(
     } else {
       const object = await live.replace(marked, how);
       if (object !== undefined && !kind.lifecycle.isOver(object)) return { done: false, object };
-      // Without a grace it goes as soon as it is marked. Watchers see both.
+      // With no grace period, the object is removed right after it is marked. Watchers see both events.
       if (object !== undefined && how.dryRun) return { done: true, object };
       if (object !== undefined) return (await (await store.read(caller, key))?.remove(how)) ?? { done: true, object };
     }
@@ -416,17 +417,17 @@ export async function deleteObject(
   }
 }
 
-/** Admission is told how long the object will take. */
+/** Adds the effective grace period to the options that admission sees. */
 function withGrace(how: DeleteHow, marked: KubernetesObject | undefined): DeleteHow {
   const gracePeriodSeconds = marked?.metadata.deletionGracePeriodSeconds ?? 0;
   return gracePeriodSeconds === 0 ? how : { ...how, options: { gracePeriodSeconds, ...how.options } };
 }
 
 /**
- * Deletes what a list shows: with a limit only that page. The first refusal ends it; what was deleted by then stays
- * deleted.
+ * Deletes the objects that a list returns (only one page if it has a limit). Stops at the first error, without
+ * restoring objects that were already deleted.
  *
- * @returns what was listed, as it was before
+ * @returns the listed objects as they were before deletion
  * @throws {ApiStatusError}
  */
 export async function deleteObjects(
@@ -447,7 +448,7 @@ export async function deleteObjects(
   return listed;
 }
 
-/** Of an object whose data is damaged nothing is known that could meet them. */
+/** Preconditions cannot be checked against a corrupt object. */
 function requireNoPreconditions({ preconditions }: DeleteHow, damage: ApiStatusError): void {
   if (preconditions?.uid !== undefined || preconditions?.resourceVersion !== undefined) throw damage;
 }
