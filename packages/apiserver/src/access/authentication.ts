@@ -4,8 +4,8 @@ import type { ApiRequest } from "../request/request.ts";
 import { type ServiceAccountTokens, TokenError } from "./service-account-tokens.ts";
 
 /**
- * Who sends the request. `undefined`: nothing was presented that this authenticator understands.
- * Rejects with `Unauthorized` when something was presented and does not hold.
+ * Identifies the sender of a request. Resolves to `undefined` if there are no credentials that it understands, and
+ * rejects with `Unauthorized` if they are invalid.
  */
 export type Authenticator = (request: ApiRequest) => Promise<UserInfo | undefined>;
 
@@ -63,22 +63,19 @@ export function bearerToken({ headers }: ApiRequest): string | undefined {
 }
 
 /**
- * Whoever presents nothing is `system:anonymous`: authorizers decide what that user may do. Whoever presents something that does
- * not hold is refused all the same.
+ * Treats requests without credentials as `system:anonymous`, subject to authorization. Invalid credentials are still
+ * rejected.
  */
 export function orAnonymous(authenticate: Authenticator): Authenticator {
   return async (request) => (await authenticate(request)) ?? { name: "system:anonymous", groups: [unauthenticated] };
 }
 
-/** Whether the user has proved who it is. */
+/** Whether the user is authenticated. */
 export function isKnown({ groups }: UserInfo): boolean {
   return !groups.includes(unauthenticated);
 }
 
-/**
- * The first authenticator that knows the request decides. What one refuses may hold for another; when nobody knows the
- * request, it is refused.
- */
+/** Uses the first authenticator that identifies the user. A rejection is thrown only if no other one succeeds. */
 export function firstOf(authenticators: readonly Authenticator[]): Authenticator {
   return async (request) => {
     let refusal: ApiStatusError | undefined;
@@ -97,9 +94,9 @@ export function firstOf(authenticators: readonly Authenticator[]): Authenticator
 }
 
 /**
- * Refuses what a page of another site has made a browser send: the browser adds the user's certificate by itself. Programs
- * send neither of these headers. A proxy such as `kubectl proxy` answers for the pages behind it; no page can pretend to be
- * one, since browsers ask first before they send its header, and are not answered.
+ * Rejects cross-site browser requests, because browsers attach the user's certificate automatically. Other clients send
+ * neither of these headers. A proxy such as `kubectl proxy` is responsible for the pages behind it. A page cannot pose
+ * as a proxy: the proxy's header triggers a CORS preflight, which is never granted.
  *
  * @throws {ApiStatusError} `Forbidden`
  * @see Fetch Metadata Request Headers, Sec-Fetch-Site

@@ -2,7 +2,7 @@ import type { UserInfo } from "@slipway/objects";
 import { ApiStatusError, failure, forbidden, goQuote, parseFieldSelector, SlipwayError } from "@slipway/objects";
 import type { RequestInfo, ResourceRequestInfo } from "../request/request-info.ts";
 
-/** What somebody wants to do, as authorizers see it. */
+/** The request attributes that authorizers evaluate. */
 export type Access = ResourceAccess | PathAccess;
 
 export interface ResourceAccess {
@@ -23,7 +23,7 @@ export interface ResourceAccess {
   readonly name: string;
 }
 
-/** Access to what is no object: discovery, metrics. */
+/** Access to a non-resource URL, such as discovery or metrics. */
 export interface PathAccess {
   readonly isResource: false;
   /** The HTTP method in lower case. */
@@ -33,7 +33,7 @@ export interface PathAccess {
 
 export interface Decision {
   readonly allowed: boolean;
-  /** Why, in words for the user: it stands behind the text of a refusal, and in access reviews. */
+  /** A human-readable reason, appended to Forbidden messages and returned in access reviews. */
   readonly reason?: string | undefined;
 }
 
@@ -65,7 +65,7 @@ export function mastersOnly(): Authorizer {
     groups.includes(mastersGroup) || (!access.isResource && access.verb === "get" && publicPaths.has(access.path));
 }
 
-/** What a request asks for. */
+/** Returns the authorization attributes of a request. */
 export function accessOf(info: RequestInfo): Access {
   const { verb } = info;
   if (!info.isResource) return { isResource: false, verb, path: info.path };
@@ -74,8 +74,9 @@ export function accessOf(info: RequestInfo): Access {
 }
 
 /**
- * The name in the URL, or the one that a field selector asks for: who may list one object by its name may do so. The selector
- * is read as the list reads it, since one that only looks as if it named an object would show all of them.
+ * Returns the name from the URL or field selector, so that a user restricted to one name can list that object. The
+ * selector must be parsed exactly as the list parses it; one that only appeared to name an object would expose all of
+ * them.
  */
 function nameOf({ verb, name, query }: ResourceRequestInfo): string {
   const selector = query.get("fieldSelector");
@@ -91,7 +92,7 @@ function nameOf({ verb, name, query }: ResourceRequestInfo): string {
   }
 }
 
-/** 403 in the words of Kubernetes' authorization filter. */
+/** Builds a 403 with the message of Kubernetes' authorization filter. */
 export function accessRefused(user: UserInfo, access: Access, reason = ""): ApiStatusError {
   const why = `${escapeHtml(describeRefusal(user, access))}${reason === "" ? "" : `: ${reason}`}`;
   if (!access.isResource) return new ApiStatusError(failure("Forbidden", `forbidden: ${why}`, {}));

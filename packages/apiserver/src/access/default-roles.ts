@@ -1,10 +1,10 @@
 import type { JsonObject, KubernetesObject } from "@slipway/objects";
 import { packedRoles } from "./default-roles-data.ts";
 
-/** Keeps an object as it was made, until somebody sets it to `false`. */
+/** Keeps an object reconciled with its defaults unless set to `false`. */
 export const autoUpdateAnnotation = "rbac.authorization.kubernetes.io/autoupdate";
 
-/** The roles and bindings that every Kubernetes cluster has. Roles stand before the bindings that give them. */
+/** Returns Kubernetes' default roles and bindings. Roles come before the bindings that reference them. */
 export function defaultRoles(): readonly KubernetesObject[] {
   // The generator writes the shape that is read here.
   const packed = JSON.parse(packedRoles) as Record<string, JsonObject & { readonly labels?: JsonObject }>;

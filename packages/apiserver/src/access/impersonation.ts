@@ -20,20 +20,20 @@ import {
 import { extraValues } from "./front-proxy.ts";
 import { parseServiceAccountUser, serviceAccountGroups } from "./service-account.ts";
 
-/** The user as whom a request acts: whom its headers name, or who sends it. */
+/** Returns the effective user of a request: the impersonated user if there is one, otherwise the sender. */
 export type Impersonation = (request: ApiRequest, sender: UserInfo, access: Access) => Promise<UserInfo>;
 
-/** Limit for the names of senders whose last successful way is cached, in characters. */
+/** Size limit for the cache of each sender's last successful mode, in characters of user names. */
 const cacheSize = 1_000_000;
 
 /**
- * Lets a request act as the user whom its `Impersonate-` headers name (`kubectl --as`), when its sender may be each part of
- * that user.
+ * Handles the `Impersonate-` headers (`kubectl --as`). The sender needs permission to impersonate each attribute of the
+ * user.
  *
- * There are several ways to be allowed. The first that is open decides; when none is, the refusal is that of the way which was
- * last open to the sender, and otherwise that of the first.
+ * Several modes can grant this, and the first that succeeds is used. If none does, the error comes from the sender's
+ * last successful mode, or else from the first mode.
  *
- * @see Kubernetes, "User impersonation", and KEP-5284 for the ways that are bound to one kind of request
+ * @see Kubernetes, "User impersonation", and KEP-5284 for constrained impersonation
  */
 export function impersonation(authorizer: Authorizer): Impersonation {
   const lastWays = new BoundedCache<Way>(cacheSize);
@@ -66,9 +66,9 @@ const headers = {
 };
 
 /**
- * The user in the headers, as it stands there; `undefined`: there is none.
+ * Returns the user named in the headers, or `undefined` if there is none.
  *
- * @throws {ApiStatusError} `BadRequest` when there are parts of a user without a name
+ * @throws {ApiStatusError} `BadRequest` if other attributes are given without a user name
  */
 function wantedUser(request: ApiRequest): UserInfo | undefined {
   const [name = ""] = headerValues(request, headers.user);
@@ -90,9 +90,9 @@ function goUser({ name, uid = "", groups, extra }: UserInfo): string {
   return `&user.DefaultInfo{Name:${goQuote(name)}, UID:${goQuote(uid)}, Groups:${list(groups)}, Extra:${extras}}`;
 }
 
-/** One way to be allowed to act as somebody. */
+/** An impersonation mode. */
 interface Way {
-  /** Stands in the verbs that are asked for. Absent: the way for all kinds of requests, whose verb is `impersonate`. */
+  /** Part of the verbs to authorize. Absent for unconstrained impersonation, which uses the verb `impersonate`. */
   readonly mode?: string | undefined;
   isFor(wanted: UserInfo, sender: UserInfo): boolean;
 }
@@ -133,7 +133,7 @@ interface Attempt {
   readonly way: Way;
 }
 
-/** @throws {ApiStatusError} `Forbidden` when the sender may not be a part of the user in this way */
+/** @throws {ApiStatusError} `Forbidden` if the sender may not impersonate one of the attributes in this mode */
 async function actAs(attempt: Attempt, wanted: UserInfo, access: Access): Promise<UserInfo> {
   const { authorizer, sender, way } = attempt;
   const { mode } = way;
@@ -176,7 +176,7 @@ function requirePart({ authorizer, sender, way: { mode } }: Attempt, part: Parti
   return requireAccess(authorizer, sender, { ...anyUser, verb, ...part });
 }
 
-/** What nobody becomes by a right that is bound to one kind of request. */
+/** Rejects the groups that constrained impersonation never allows. */
 function refuseGroup({ sender, way: { mode } }: Attempt, name: string): void {
   if (name !== "" && name !== mastersGroup) return;
   const what = name === "" ? "the empty string group" : `the ${mastersGroup} group`;
@@ -190,7 +190,7 @@ function refuseGroup({ sender, way: { mode } }: Attempt, name: string): void {
   throw accessRefused(sender, access, `impersonating ${what} is not allowed`);
 }
 
-/** Service accounts and nodes have groups by their names. */
+/** The groups of service accounts and nodes are derived from their names. */
 function groupsOf(
   { name, groups }: UserInfo,
   accountNamespace: string | undefined,

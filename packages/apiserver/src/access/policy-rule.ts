@@ -17,7 +17,7 @@ export interface PolicyRule {
   readonly resources: readonly string[];
   /** Empty: all objects. */
   readonly resourceNames: readonly string[];
-  /** A `*` at the end stands for any rest. */
+  /** A trailing `*` matches any suffix. */
   readonly nonResourceURLs: readonly string[];
 }
 
@@ -72,7 +72,8 @@ function coversUrl(url: string, path: string): boolean {
 }
 
 /**
- * What `wanted` allows and `owned` does not: rules of one verb, one resource and at most one name each.
+ * Returns the permissions in `wanted` that `owned` does not cover. Each rule has one verb, one resource and at most one
+ * name.
  *
  * @see Kubernetes, Covers in component-helpers' auth/rbac/validation
  */
@@ -111,14 +112,14 @@ function coversSingle(rule: PolicyRule, single: PolicyRule): boolean {
       const slash = path.indexOf("/");
       return hasOrAll(rule.resources, path) || (slash !== -1 && rule.resources.includes(`*${path.slice(slash)}`));
     }) &&
-    // Who may do something with some objects may not do it with all.
+    // A rule limited to named objects does not cover a rule for all objects.
     (rule.resourceNames.length === 0 ||
       (single.resourceNames.length > 0 && single.resourceNames.every((name) => rule.resourceNames.includes(name)))) &&
     single.nonResourceURLs.every((url) => rule.nonResourceURLs.some((own) => coversUrl(own, url)))
   );
 }
 
-/** What {@link missingRules} answers, in the words of kube-apiserver: a line for each resource. */
+/** Formats the result of {@link missingRules} as kube-apiserver does, with one line per resource. */
 export function describeMissing(rules: readonly PolicyRule[]): string {
   const compact = new Map<string, PolicyRule>();
   for (const rule of rules) {

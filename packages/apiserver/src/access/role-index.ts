@@ -3,7 +3,7 @@ import { type Access, type Decision, mastersGroup } from "./authorization.ts";
 import { objectsOf, type PolicyRule, readRules, ruleAllows } from "./policy-rule.ts";
 import { formatServiceAccountUser } from "./service-account.ts";
 
-/** What a binding gives: a Role or ClusterRole by its name. */
+/** The Role or ClusterRole that a binding grants. */
 export interface RoleRef {
   readonly kind: string;
   readonly name: string;
@@ -15,30 +15,30 @@ interface Binding {
   /** `""` for the whole cluster. */
   readonly namespace: string;
   readonly role: RoleRef;
-  /** What the subjects are called, by their key; the first of a name counts. */
+  /** Display names of the subjects, by key. For duplicates, the first wins. */
   readonly subjects: ReadonlyMap<string, string>;
 }
 
-/** The bindings of one subject in one place, by the role that they give. */
+/** One subject's bindings in one scope, grouped by role. */
 type Grants = Map<string, Set<Binding>>;
 
-/** Everything that a user may do in one place. */
+/** All of a user's permissions in one scope. */
 export interface HeldRules {
   readonly rules: readonly PolicyRule[];
-  /** Why there may be more: roles that do not exist. */
+  /** Errors about missing roles, which mean that `rules` may be incomplete. */
   readonly problems: readonly string[];
 }
 
 /**
- * Kubernetes' roles and their bindings, so arranged that a decision looks only at roles of the user. What it costs does not
- * depend on how many bindings there are.
+ * RBAC roles and bindings, indexed so that a decision examines only the user's own roles. Its cost does not depend on
+ * the number of bindings.
  */
 export class RoleIndex {
   readonly #rules = new Map<string, readonly PolicyRule[]>();
   readonly #bindings = new Map<string, Binding>();
   readonly #grants = new Map<string, Grants>();
 
-  /** Takes in a Role, ClusterRole, RoleBinding or ClusterRoleBinding, in place of what had its name. */
+  /** Adds or replaces a Role, ClusterRole, RoleBinding or ClusterRoleBinding. */
   put(object: KubernetesObject): void {
     const { kind, metadata } = object;
     const key = roleKey(kind, metadata.namespace, metadata.name);
@@ -74,7 +74,7 @@ export class RoleIndex {
     }
   }
 
-  /** As Kubernetes' RBAC authorizer decides, with its reasons. */
+  /** Returns the same decision and reason as Kubernetes' RBAC authorizer. */
   decide(user: UserInfo, access: Access): Decision {
     if (user.groups.includes(mastersGroup)) return { allowed: true };
     const problems = new Set<string>();
@@ -104,17 +104,21 @@ export class RoleIndex {
     };
   }
 
-  /** Whether a RoleBinding in a namespace is for the user, whatever its role gives. */
+  /** Whether any RoleBinding in the namespace applies to the user, regardless of its role. */
   isBoundIn(user: UserInfo, namespace: string): boolean {
     return subjectsOf(user).some((subject) => this.#grants.has(placeKey(namespace, subject)));
   }
 
-  /** @param namespace that of the binding; `undefined` when there is no such role */
+  /**
+   * Returns the role's rules, or `undefined` if it does not exist.
+   *
+   * @param namespace the binding's namespace
+   */
   rulesOf({ kind, name }: RoleRef, namespace: string): readonly PolicyRule[] | undefined {
     return this.#rules.get(roleKey(kind, kind === "Role" ? namespace : "", name));
   }
 
-  /** One binding for each role that the user has, those of the whole cluster first, with what it calls the user. */
+  /** Yields one binding for each of the user's roles, cluster-wide ones first, with the subject's display name. */
   *#bindingsOf(user: UserInfo, namespace: string): Generator<readonly [Binding, string]> {
     const subjects = subjectsOf(user);
     for (const place of namespace === "" ? [""] : ["", namespace]) {
@@ -160,7 +164,7 @@ export function readRoleRef(binding: JsonObject): RoleRef {
   return isJsonObject(role) ? { kind: textOf(role, "kind"), name: textOf(role, "name") } : { kind: "", name: "" };
 }
 
-/** A service account is the user that its tokens name. */
+/** A service account is keyed by the user name in its tokens. */
 function readSubject(subject: JsonObject, bindingNamespace: string): { key: string; title: string } | undefined {
   const [kind, name] = [textOf(subject, "kind"), textOf(subject, "name")];
   if (kind === "User" || kind === "Group") return { key: subjectKey(kind, name), title: `${kind} "${name}"` };

@@ -15,10 +15,10 @@ import { quotedList } from "./policy-rule.ts";
 import { formatServiceAccountUser, serviceAccountGroups } from "./service-account.ts";
 import { fromBase64Url, type SigningKey, signatureAlgorithm, toBase64Url } from "./signing-key.ts";
 
-/** The kinds of objects with which a token can end. */
+/** The kinds that a token can be bound to. */
 export type BoundKind = "Pod" | "Secret" | "Node";
 
-/** The object as it is now; `undefined`: there is none. Nodes have no namespace. */
+/** Returns the current object, or `undefined` if it does not exist. Nodes have no namespace. */
 export type FindBound = (
   kind: BoundKind | "ServiceAccount",
   namespace: string,
@@ -26,9 +26,9 @@ export type FindBound = (
 ) => Promise<KubernetesObject | undefined>;
 
 export interface ServiceAccountTokensOptions {
-  /** Asked at the first use, and again when that has failed. */
+  /** Called on first use, and again after a failure. */
   readonly key: () => Promise<SigningKey>;
-  /** Who says that a token is true, and for whom it is when nothing else is asked for. */
+  /** The token issuer, which is also the default audience. */
   readonly issuer: string;
   readonly host: Pick<ServerHost, "now" | "uuid">;
   readonly find: FindBound;
@@ -38,29 +38,29 @@ export interface TokenRequest {
   readonly account: KubernetesObject;
   readonly audiences: readonly string[];
   readonly expirationSeconds: number;
-  /** The token ends with it. */
+  /** The token is valid only while this object exists. */
   readonly bound?: KubernetesObject | undefined;
-  /** Of the pod that the token is bound to. */
+  /** The node of the pod that the token is bound to. */
   readonly node?: JsonObject | undefined;
 }
 
-/** Whose token it is, and for whom. */
+/** A verified token's user and audiences. */
 export interface ReviewedToken {
   readonly user: UserInfo;
   readonly audiences: readonly string[];
 }
 
-/** A token that does not hold; the message says why, and may be told to whoever has it reviewed. */
+/** An invalid token. The message gives the reason and is safe to return in a TokenReview. */
 export class TokenError extends Error {
   override readonly name: string = "TokenError";
 }
 
-/** Clocks may differ by so much. */
+/** The allowed clock skew. */
 const leewaySeconds = 60;
 
 /**
- * Tokens of ServiceAccounts as kube-apiserver signs them (RFC 7519). A token ends with its account and with the object that it
- * is bound to, at once.
+ * Issues and verifies ServiceAccount tokens as kube-apiserver does (RFC 7519). A token becomes invalid as soon as its
+ * account or bound object is gone.
  */
 export class ServiceAccountTokens {
   readonly #options: ServiceAccountTokensOptions;
@@ -70,7 +70,7 @@ export class ServiceAccountTokens {
     this.#options = options;
   }
 
-  /** The audience of tokens that name no other: the API itself. */
+  /** The default audience: the API server itself. */
   get audiences(): readonly string[] {
     return [this.#options.issuer];
   }
@@ -108,9 +108,9 @@ export class ServiceAccountTokens {
   }
 
   /**
-   * Whose token it is; `undefined`: it is none of ours.
+   * Verifies a token and returns its user, or `undefined` if this server did not issue it.
    *
-   * @throws {TokenError} when it is ours and does not hold
+   * @throws {TokenError} if the token is ours but invalid
    */
   async review(token: string, audiences: readonly string[] = this.audiences): Promise<ReviewedToken | undefined> {
     const parts = token.split(".");
@@ -147,7 +147,7 @@ export class ServiceAccountTokens {
     if (now + leewaySeconds < Number(iat)) throw new TokenError("service account token is issued in the future");
   }
 
-  /** What stands in the claims is true, but may be over. */
+  /** The claims are authentic at this point, but may be out of date. */
   async #userOf(claims: JsonObject): Promise<UserInfo> {
     const about = objectOf(claims, "kubernetes.io");
     const namespace = textOf(about, "namespace");
@@ -160,7 +160,7 @@ export class ServiceAccountTokens {
     const [pod, secret, node] = [objectOf(about, "pod"), objectOf(about, "secret"), objectOf(about, "node")];
     await this.#requireBound("Secret", namespace, secret);
     await this.#requireBound("Pod", namespace, pod);
-    // The node of a pod is only told.
+    // In a pod-bound token, the node claim is informational only.
     if (textOf(pod, "name") === "") await this.#requireBound("Node", "", node);
     const extra = {
       "credential-id": `JTI=${textOf(claims, "jti")}`,
@@ -189,7 +189,7 @@ export class ServiceAccountTokens {
     throw new TokenError(`${what} UID (${present}) does not match service account ${what} ref claim (${uid})`);
   }
 
-  /** The document at `/openid/v1/jwks`: what others check tokens with. */
+  /** The document at `/openid/v1/jwks`, which others use to verify tokens. */
   async keySet(): Promise<JsonObject> {
     return { keys: [(await this.#openKey()).publicKey] };
   }
@@ -237,7 +237,7 @@ function textOf(object: JsonObject, name: string): string {
   return typeof value === "string" ? value : "";
 }
 
-/** `aud` may be one text. */
+/** `aud` may be a single string. */
 function textsOf(value: JsonValue | undefined): readonly string[] {
   if (typeof value === "string") return [value];
   return isJsonArray(value) ? value.filter((item) => typeof item === "string") : [];

@@ -1,12 +1,12 @@
 import { dns1123Label, dns1123Subdomain } from "@slipway/objects";
 
-/** A ServiceAccount by its place. */
+/** Identifies a ServiceAccount. */
 export interface ServiceAccountKey {
   readonly namespace: string;
   readonly name: string;
 }
 
-/** What a ServiceAccount is called as a user. */
+/** Returns a ServiceAccount's user name. */
 export function formatServiceAccountUser({ namespace, name }: ServiceAccountKey): string {
   return `system:serviceaccount:${namespace}:${name}`;
 }

@@ -1,14 +1,14 @@
-/** A key that signs tokens, and proves its signatures. */
+/** A key that signs and verifies tokens. */
 export interface SigningKey {
-  /** Says in each token by which key it was signed. */
+  /** The key ID, included in each token. */
   readonly id: string;
-  /** What everybody may know of the key (RFC 7517). */
+  /** The public key as a JWK (RFC 7517). */
   readonly publicKey: Readonly<Record<string, string>>;
   sign(text: string): Promise<Uint8Array>;
   verify(text: string, signature: Uint8Array): Promise<boolean>;
 }
 
-/** What services that know of one algorithm only take. */
+/** RS256, because some services support no other algorithm. */
 const algorithm = { name: "RSASSA-PKCS1-v1_5", hash: "SHA-256" } as const;
 export const signatureAlgorithm = "RS256";
 
@@ -20,9 +20,9 @@ export async function createSigningKey(): Promise<Uint8Array> {
 }
 
 /**
- * Reads what {@link createSigningKey} has made. The id is the one that kube-apiserver gives the same key.
+ * Imports a key from {@link createSigningKey}. The key ID is derived as in kube-apiserver.
  *
- * @throws {Error} when the bytes are no RSA key
+ * @throws {Error} if the bytes are not an RSA key
  */
 export async function readSigningKey(pkcs8: Uint8Array): Promise<SigningKey> {
   const privateKey = await crypto.subtle.importKey("pkcs8", pkcs8, algorithm, true, ["sign"]);
@@ -47,7 +47,7 @@ export function toBase64Url(bytes: Uint8Array): string {
   return btoa(binary).replaceAll("+", "-").replaceAll("/", "_").replace("==", "").replace("=", "");
 }
 
-/** `undefined` when the text is none. */
+/** Returns `undefined` if the text is not valid base64url. */
 export function fromBase64Url(text: string): Uint8Array | undefined {
   if (!/^[\w-]*$/.test(text)) return undefined;
   try {

@@ -5,13 +5,13 @@ import { RoleIndex } from "./role-index.ts";
 
 /** The roles and bindings that are stored in a cluster. */
 export interface StoredRoles {
-  /** Kubernetes' role-based access control. Members of `system:masters` may do everything, also while nothing can be read. */
+  /** The RBAC authorizer. Members of `system:masters` are always allowed, even if the roles cannot be read. */
   readonly authorize: Authorizer;
-  /** The present roles. A change counts from the moment in which its write is answered. */
+  /** Returns the current roles. A change takes effect by the time its write is acknowledged. */
   index(): Promise<RoleIndex>;
 }
 
-/** @param readers of the four kinds, asked for at the first decision */
+/** @param readers returns the readers for the four RBAC kinds; called on the first decision */
 export function storedRoles(readers: () => readonly ObjectReader[]): StoredRoles {
   let present: RoleIndex | undefined;
   let filling: Promise<RoleIndex> | undefined;

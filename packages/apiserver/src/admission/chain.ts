@@ -4,15 +4,15 @@ import type { Caller, WriteHow } from "../kinds/objects.ts";
 
 /** One write, as admission sees it. */
 export interface Review {
-  /** `CONNECT` is what leads into a pod or through a proxy. Its object holds the options. */
+  /** `CONNECT` opens a connection to a pod or through a proxy. Its object holds the options. */
   readonly operation: "CREATE" | "UPDATE" | "DELETE" | "CONNECT";
   readonly kind: ServedKind;
-  /** What the client asked for, when the review shows the object in another version. @default `kind` */
+  /** The kind that the client requested, if the review was converted to another version. @default `kind` */
   readonly requestKind?: ServedKind | undefined;
   /** `""` for the object itself. The objects are those of the subresource: for `scale` they are Scales. */
   readonly subresource: string;
   readonly namespace: string;
-  /** `""` or the generateName, as long as there is no name, and `""` for what is deleted with its collection. */
+  /** Until a name is generated, this is the generateName or `""`. It is also `""` when deleting a collection. */
   readonly name: string;
   /** `undefined` for DELETE. */
   readonly object: KubernetesObject | undefined;
@@ -21,14 +21,14 @@ export interface Review {
   readonly how: WriteHow;
 }
 
-/** The refusal of a write, in the words that all of Kubernetes' own steps have. */
+/** Builds a Forbidden error in the format of Kubernetes' built-in admission plugins. */
 export function refusal({ kind, name }: Review, why: string, causes?: readonly StatusCause[]): ApiStatusError {
   return forbidden(groupResource(kind), name === "" ? "Unknown" : name, why, causes);
 }
 
 /**
- * The way of one write through the steps that change it. When one of them asks for it, all are asked a second time, so that
- * those who came first see what the others have done.
+ * Reinvocation state for one write. Any mutating step can request a second round of all steps, so that earlier steps
+ * see the changes made by later ones.
  */
 export interface MutationRounds {
   readonly isSecond: boolean;
@@ -36,16 +36,16 @@ export interface MutationRounds {
   askAgain(): void;
 }
 
-/** What every write passes, whoever sends it. Both parts reject with `ApiStatusError` to refuse. */
+/** An admission plugin, run on every write by any user. Both phases deny a write by rejecting with `ApiStatusError`. */
 export interface AdmissionStep {
   /**
-   * Before the server settles and checks the object. May be called twice for one write.
+   * Runs before the server prepares and validates the object. May be called twice for one write.
    *
-   * @param rounds the same value for both calls, by which a step can remember the first one
-   * @returns the object to go on with; `undefined`: the one that was given
+   * @param rounds the same object in both calls, so a step can use it to keep state
+   * @returns the mutated object, or `undefined` to leave it unchanged
    */
   mutate?(caller: Caller, review: Review, rounds: MutationRounds): Promise<KubernetesObject | undefined>;
-  /** Afterwards, when the object is as it will be stored. */
+  /** Runs on the final object, just before it is stored. */
   validate?(caller: Caller, review: Review): Promise<void>;
 }
 
@@ -58,7 +58,7 @@ class Rounds implements MutationRounds {
   }
 }
 
-/** The object as all steps leave it. */
+/** Runs all mutating steps and returns the resulting object. */
 export async function mutate(
   chain: readonly AdmissionStep[],
   caller: Caller,
@@ -80,7 +80,7 @@ export async function validate(chain: readonly AdmissionStep[], caller: Caller, 
   for (const step of chain) await step.validate?.(caller, review);
 }
 
-/** A deletion has no object to change, but passes both parts. */
+/** A deletion has no object to mutate, but still goes through both phases. */
 export async function admitDeletion(chain: readonly AdmissionStep[], caller: Caller, review: Review): Promise<void> {
   const rounds = new Rounds();
   for (const step of chain) await step.mutate?.(caller, review, rounds);

@@ -12,16 +12,16 @@ import {
 import type { Review } from "./chain.ts";
 import { formOf } from "./matching.ts";
 
-/** What becomes of objects that webhooks and policies change by JSON patches. */
+/** Handles objects that webhooks and policies have changed with JSON patches. */
 
 interface ChangedObject {
-  /** With defaults for what the change brings. */
+  /** The changed object, with defaults applied. */
   readonly object: KubernetesObject;
   /** `unknown field "spec.b"` */
   readonly problems: readonly string[];
 }
 
-/** @throws {ApiStatusError} `InternalError` when it is no object of its kind any more */
+/** @throws {ApiStatusError} `InternalError` if the result can no longer be decoded as its kind */
 export function readChanged({ kind, subresource }: Review, changed: JsonValue, budget: Budget): ChangedObject {
   const form = formOf(kind, subresource);
   try {
@@ -35,7 +35,7 @@ export function readChanged({ kind, subresource }: Review, changed: JsonValue, b
   }
 }
 
-/** Why a patch does not fit `object`, in the words of Go's library for JSON patches. */
+/** Explains why a patch cannot be applied to `object`, using the messages of Go's JSON patch library. */
 export function describePatchFailure({ op, pointer = "", message }: JsonPatchError, object: JsonValue): string {
   const [key = "", ...parents] = pointer.split("/").slice(1).reverse();
   if (op === "test") return `testing value ${pointer} failed: test failed`;

@@ -17,8 +17,8 @@ const everything: readonly PolicyRule[] = [
 ];
 
 /**
- * Nobody grants by a role or a binding what he may not do himself, unless he may `escalate` the role or `bind` it. Stands
- * behind everything that changes objects.
+ * Prevents users from granting permissions they do not hold, unless they may `escalate` or `bind` the role. Must run
+ * after all mutating steps.
  *
  * @see Kubernetes, "Privilege escalation prevention and bootstrapping"
  */
@@ -35,7 +35,7 @@ export function noEscalation(options: EscalationOptions): AdmissionStep {
   };
 }
 
-/** Whether only what the garbage collector needs has changed. */
+/** Whether the update changes only garbage collection fields. */
 function isForCollectorOnly({ object, oldObject }: Review): boolean {
   if (object === undefined || oldObject === undefined) return false;
   const { ownerReferences, finalizers, managedFields } = oldObject.metadata;

@@ -24,7 +24,7 @@ const strings = listOf(string);
 const texts = mapOf(string, string);
 const own = (name: string): Type => structType(`kubernetes.${name}`);
 
-/** What expressions know about the types of `request` and `namespaceObject`. */
+/** The CEL types of `request` and `namespaceObject`. */
 const structs: Readonly<Record<string, Readonly<Record<string, Type>>>> = {
   AdmissionRequest: {
     kind: own("GroupVersionKind"),
@@ -71,7 +71,7 @@ const structTypes: StructTypes = {
   },
 };
 
-/** What expressions of webhooks and policies may use. Policies with parameters have a variable `params` beside it. */
+/** The CEL environment for webhooks and policies. Policies with parameters also get a `params` variable. */
 export const admissionEnvironment: Environment = {
   ...kubernetesEnvironment,
   structs: structTypes,
@@ -85,15 +85,15 @@ export const admissionEnvironment: Environment = {
   ]),
 };
 
-/** An expression as somebody wrote it. One of the two is there. */
+/** A user's expression. Exactly one of `program` and `problem` is set. */
 export interface Expression {
   readonly source: string;
   readonly program?: Program | undefined;
-  /** Why it is refused, in Kubernetes' words. */
+  /** The compilation error, worded as in Kubernetes. */
   readonly problem?: string | undefined;
 }
 
-/** @param results what the expression may give @default anything */
+/** @param results the allowed result types @default any */
 export function readExpression(source: string, environment: Environment, results?: readonly Type[]): Expression {
   try {
     const program = compile(source, environment);
@@ -109,10 +109,10 @@ export function readExpression(source: string, environment: Environment, results
 
 export interface ExpressionScopeOptions {
   readonly user: UserInfo;
-  /** In the version that the rule names. */
+  /** The review, converted to the version that the rule matched. */
   readonly review: Review;
   readonly authorize: Authorizer;
-  /** Beside those of the request: `params`, `namespaceObject`, `variables`. @default none */
+  /** Additional variables: `params`, `namespaceObject`, `variables`. @default none */
   readonly variables?: ReadonlyMap<string, Result> | undefined;
 }
 
@@ -146,8 +146,8 @@ export class ExpressionScope {
   }
 
   /**
-   * @param begin gives the variables, in place of those of the scope. It is called for each attempt: an authorizer that takes
-   *   its time makes more of them.
+   * @param begin returns variables to use instead of the scope's. It is called once per attempt; an asynchronous
+   * authorizer causes several attempts.
    */
   async evaluate(program: Program, begin = (): ReadonlyMap<string, Result> => this.variables): Promise<Outcome> {
     for (;;) {
@@ -158,8 +158,8 @@ export class ExpressionScope {
 }
 
 /**
- * Lets expressions, which never wait, ask an authorizer that may take its time: what has no answer yet is noted, and the
- * expression is evaluated again when the answer is there. The cost limit of expressions allows two questions in each.
+ * Lets synchronous expressions call an asynchronous authorizer. Unresolved checks are recorded, and the expression is
+ * evaluated again once their results arrive. The cost limit allows two checks per expression.
  */
 class AccessAnswers {
   readonly #user: UserInfo;
@@ -179,7 +179,7 @@ class AccessAnswers {
     return answer ?? { allowed: false, reason: "" };
   };
 
-  /** @returns whether there was anything to answer */
+  /** @returns whether any checks were pending */
   async answerOpen(): Promise<boolean> {
     const open = [...this.#open];
     this.#open.clear();
@@ -213,7 +213,7 @@ export interface MatchCondition {
   readonly expression: Expression;
 }
 
-/** @param environment that of a policy with parameters has `params` */
+/** @param environment includes `params` for a policy with parameters */
 export function readConditions(
   conditions: readonly JsonObject[] = [],
   environment: Environment = admissionEnvironment,
@@ -224,10 +224,10 @@ export function readConditions(
   }));
 }
 
-/** What all match conditions of a webhook or a policy may cost together. */
+/** The total cost limit for the match conditions of one webhook or policy. */
 const maxConditionsCost = 2_500_000;
 
-/** Says that match conditions could not be decided, in Kubernetes' words. */
+/** Match conditions could not be evaluated. The message matches Kubernetes. */
 export class ConditionError extends Error {}
 
 /**

@@ -3,7 +3,7 @@ import { type Form, isNamespaceKind, type ServedKind } from "../kinds/kind.ts";
 import { isEmptySelector, selectorMatches } from "../kinds/label-selector.ts";
 import type { Review } from "./chain.ts";
 
-/** Which requests a webhook, a policy or a binding is about, as its object says it: all defaults are there. */
+/** Selects the requests that a webhook, policy or binding applies to. Defaults have already been applied. */
 export interface MatchConstraints {
   /** @default all requests */
   readonly resourceRules?: readonly ResourceRule[] | undefined;
@@ -26,20 +26,20 @@ export interface ResourceRule {
   readonly scope?: string | undefined;
 }
 
-/** What matching needs to know of the cluster. */
+/** The cluster state needed for matching. */
 export interface MatchSurroundings {
-  /** The namespace as it is now; `undefined`: there is none. */
+  /** Returns the current namespace, or `undefined` if it does not exist. */
   findNamespace(name: string): Promise<KubernetesObject | undefined>;
   /** All kinds that are served. */
   kinds(): readonly ServedKind[];
 }
 
 /**
- * The review in the version that a rule names: with `matchPolicy: Equivalent`, a rule for `v1` is also about a request for
- * `v2` of the same objects, and sees them as `v1`.
+ * Matches a review and converts it to the rule's version. With `matchPolicy: Equivalent`, a rule for `v1` also matches
+ * a `v2` request for the same objects, and sees them as `v1`.
  *
- * @returns `undefined` when the request is none of those
- * @throws {ApiStatusError} `NotFound` when the labels of a namespace decide that is not there
+ * @returns `undefined` if the request does not match
+ * @throws {ApiStatusError} `NotFound` if matching needs the labels of a missing namespace
  */
 export async function matchReview(
   review: Review,
@@ -52,7 +52,7 @@ export async function matchReview(
   const find = (rules: readonly ResourceRule[]): ServedKind | undefined => {
     const matches = (kind: ServedKind) => (rule: ResourceRule) => ruleMatches(rule, kind, review);
     if (rules.some(matches(review.kind))) return review.kind;
-    // An earlier rule counts more than an earlier version.
+    // Rule order takes precedence over version order.
     for (const rule of rules) for (const kind of candidates) if (matches(kind)(rule)) return kind;
     return undefined;
   };
@@ -62,9 +62,7 @@ export async function matchReview(
   return inVersion(review, kind);
 }
 
-/**
- * Never sent to webhooks nor shown to policies: whoever made a mistake in one of these can mend it.
- */
+/** These kinds bypass webhooks and policies, so that a broken configuration can always be fixed. */
 export function isExempt({ kind: { group, names } }: Review): boolean {
   return group === "admissionregistration.k8s.io" && exemptKinds.has(names.kind);
 }
@@ -78,17 +76,17 @@ const exemptKinds: ReadonlySet<string> = new Set([
   "ValidatingWebhookConfiguration",
 ]);
 
-/** The name of the object as far as there is one: a `generateName` is none, and of a collection nobody names the objects. */
+/** Returns the object's name, or `""` if it only has a `generateName` or is deleted as part of a collection. */
 export function nameOf({ operation, subresource, object, name }: Review): string {
   return operation === "CREATE" && subresource === "" ? (object?.metadata.name ?? "") : name;
 }
 
-/** That of the object; a namespace is in itself. */
+/** Returns the object's namespace. For a Namespace, that is its own name. */
 export function namespaceOf(review: Review): string {
   return isNamespaceKind(review.kind) ? nameOf(review) : review.namespace;
 }
 
-/** The review with its objects as those of another kind that has the same ones. */
+/** Converts the review's objects to an equivalent kind. */
 export async function inVersion(review: Review, kind: ServedKind): Promise<Review> {
   if (kind === review.kind) return review;
   const { kind: asked, requestKind = asked, object, oldObject, subresource } = review;
@@ -98,7 +96,7 @@ export async function inVersion(review: Review, kind: ServedKind): Promise<Revie
   return { ...review, kind, requestKind, object: await convert(object), oldObject: await convert(oldObject) };
 }
 
-/** Of what a review is about: for `scale`, a Scale. */
+/** Returns the form of the reviewed object, such as Scale for `scale`. */
 export function formOf(kind: ServedKind, subresource: string): Form {
   return kind.subresources?.find(({ name }) => name === subresource)?.form ?? kind;
 }
@@ -140,7 +138,7 @@ function scopeMatches(scope = "*", { kind, namespace }: Review): boolean {
   return scope === "*" || (scope === "Cluster") === isInCluster;
 }
 
-/** At an update the old labels are enough: taking them away does not help. */
+/** An update also matches on the old labels, so removing them does not bypass the selector. */
 function objectMatches(selector: JsonObject, { object, oldObject }: Review): boolean {
   if (isEmptySelector(selector)) return true;
   return [object, oldObject].some(

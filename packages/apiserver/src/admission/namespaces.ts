@@ -6,12 +6,12 @@ import { type AdmissionStep, refusal } from "./chain.ts";
 /** The namespace as it is now, or `undefined` when there is none. */
 export type FindNamespace = (caller: Caller, name: string) => Promise<KubernetesObject | undefined>;
 
-/** The namespaces that Kubernetes keeps whatever happens. */
+/** The namespaces that can never be deleted. */
 const immortal: ReadonlySet<string> = new Set(["default", "kube-system", "kube-public"]);
 
 /**
- * Nothing is created in a namespace that does not exist or is going away, and some namespaces are never deleted. All other
- * deletions pass.
+ * Blocks creating objects in a missing or terminating namespace, and deleting protected namespaces. All other deletions
+ * are allowed.
  * @see Kubernetes, the NamespaceLifecycle admission plugin
  */
 export function namespaceLifecycle(findNamespace: FindNamespace): AdmissionStep {
@@ -22,7 +22,7 @@ export function namespaceLifecycle(findNamespace: FindNamespace): AdmissionStep 
         if (!isNamespaceKind(kind) || !immortal.has(name)) return undefined;
         throw refusal(review, "this namespace may not be deleted");
       }
-      // What somebody may do in a namespace can be asked before there is one.
+      // Access reviews are allowed for namespaces that do not exist yet.
       if (!kind.namespaced || kind.names.kind === "LocalSubjectAccessReview") return undefined;
       const found = await findNamespace(caller, namespace);
       if (found === undefined) throw notFound({ group: "", resource: "namespaces" }, namespace);

@@ -10,7 +10,7 @@ const optionsKinds: Readonly<Record<Review["operation"], string | undefined>> = 
 };
 
 /**
- * The request as webhooks and expressions are told it, without its objects.
+ * Builds the request that webhooks and expressions see, without its objects.
  *
  * @see Kubernetes, AdmissionRequest in admission.k8s.io/v1
  */

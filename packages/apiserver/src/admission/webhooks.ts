@@ -72,8 +72,7 @@ interface Hook {
 }
 
 /**
- * Asks the webhooks of the MutatingWebhookConfigurations one after the other, by the names of their configurations, and
- * those of the ValidatingWebhookConfigurations all at once.
+ * Calls mutating webhooks sequentially, ordered by configuration name, and validating webhooks in parallel.
  *
  * @see Kubernetes, k8s.io/apiserver/pkg/admission/plugin/webhook
  */
@@ -95,7 +94,7 @@ export function admissionWebhooks(options: AdmissionWebhooksOptions): AdmissionS
   };
 }
 
-/** By configuration: its expressions are compiled once. */
+/** Cached per configuration, so that expressions are compiled only once. */
 const known = new WeakMap<KubernetesObject, readonly Hook[]>();
 
 async function hooksFor(review: Review, configurations: PresentObjects): Promise<readonly Hook[]> {
@@ -119,9 +118,9 @@ function readHooks(configuration: KubernetesObject): readonly Hook[] {
 }
 
 /**
- * The review as the webhook is to see it; `undefined`: it is not concerned.
+ * Returns the review to send, or `undefined` if the webhook does not match.
  *
- * @throws {ApiStatusError} `Forbidden` when nobody can tell
+ * @throws {ApiStatusError} `Forbidden` if the match cannot be evaluated
  */
 async function reviewFor(
   { webhook, conditions }: Hook,
@@ -141,7 +140,7 @@ async function reviewFor(
   }
 }
 
-/** Why a webhook could not be asked, or what is wrong with its answer. Its failure policy decides what that means. */
+/** A webhook call failed or returned an invalid response. The failure policy decides the outcome. */
 class CallFailure extends Error {}
 
 function failed({ webhook }: Hook, reason: string, cause?: unknown): CallFailure {
@@ -154,9 +153,9 @@ interface Answer {
 }
 
 /**
- * Asks one webhook.
+ * Calls one webhook.
  *
- * @throws {ApiStatusError} its refusal
+ * @throws {ApiStatusError} if it denies the request
  * @throws {CallFailure}
  */
 async function ask(
@@ -203,7 +202,7 @@ async function ask(
   const notes = isJsonObject(response.auditAnnotations) ? response.auditAnnotations : {};
   for (const [key, value] of Object.entries(notes)) annotate(caller, `${name}/${key}`, String(value));
   for (const warning of isJsonArray(response.warnings) ? response.warnings : []) {
-    // Those that would end the line of a header are left out.
+    // Skip warnings with control characters, which could break the header line.
     if (typeof warning === "string" && warning !== "" && !/\p{Cc}/u.test(warning)) caller.warn(warning);
   }
   if (response.allowed !== true) throw refusalOf(hook, response.status);
@@ -211,12 +210,12 @@ async function ask(
   return { patch: decodeBytes(hook, String(patch ?? "")), patchType: String(patchType) };
 }
 
-/** Keys that are none are left out, as kube-apiserver does it. */
+/** Invalid keys are skipped, as in kube-apiserver. */
 function annotate(caller: Caller, key: string, value: string): void {
   if (qualifiedName(key).length === 0) caller.annotate?.(key, value);
 }
 
-/** @param uid that of the request; `undefined`: it does not count, as in v1beta1 */
+/** @param uid the request's uid, or `undefined` to skip the check, as in v1beta1 */
 function checkAnswer(hook: Hook, answer: JsonObject, uid: string | undefined, mutating: boolean): JsonObject {
   const invalid = (why: string): CallFailure => failed(hook, `received invalid webhook response: ${why}`);
   const { response } = answer;
@@ -267,7 +266,7 @@ function refusalOf(hook: Hook, given: JsonValue | undefined): ApiStatusError {
     message: why === "" ? `${denied} without explanation` : `${denied}: ${why}`,
     ...(reason === "" ? {} : { reason }),
     ...(details === undefined ? {} : { details }),
-    // No answer can have a code beyond that.
+    // HTTP status codes cannot exceed 999.
     code: code > 999 ? 500 : Math.max(code, 400),
   } as Status);
 }
@@ -282,11 +281,11 @@ function readStatus(hook: Hook, given: JsonValue | undefined): Partial<Status> {
   }
 }
 
-/** What is remembered of the first round for the second one. */
+/** State carried from the first round to the second. */
 class Memory {
   /** The object as the last webhook left it. */
   last: KubernetesObject | undefined;
-  /** Webhooks that want to see what comes after them. */
+  /** Webhooks to reinvoke if the object changes after their call. */
   #invoked = new Set<string>();
   readonly again = new Set<string>();
 
@@ -294,7 +293,7 @@ class Memory {
     if (hook.webhook.reinvocationPolicy === "IfNeeded") this.#invoked.add(hook.id);
   }
 
-  /** Something has changed: whoever was there before has to look again. */
+  /** Marks the earlier webhooks for reinvocation after a change. */
   changed(): void {
     for (const id of this.#invoked) this.again.add(id);
     this.#invoked = new Set();
@@ -334,7 +333,7 @@ class Mutation {
     return review.object;
   }
 
-  /** The object as the webhook changed it; `undefined`: it has not. */
+  /** Returns the mutated object, or `undefined` if the webhook made no change. */
   async #ask(hook: Hook, review: Review, index: number): Promise<KubernetesObject | undefined> {
     const place = `mutation.webhook.admission.k8s.io/round_${this.#rounds.isSecond ? 1 : 0}_index_${index}`;
     const { configuration, webhook } = hook;
@@ -354,7 +353,7 @@ class Mutation {
   }
 }
 
-/** The object with the patch of the answer, and with defaults for what the patch brings; `undefined`: nothing has changed. */
+/** Applies the response's patch, then defaults. Returns `undefined` if nothing changed. */
 function patched(hook: Hook, review: Review, answer: Answer, { budget }: Caller): KubernetesObject | undefined {
   const { object } = review;
   const patch = answer.patch === "" ? null : readPatch(hook, answer.patch);
@@ -416,6 +415,6 @@ async function validateWith(
     }
   });
   await Promise.all(asked);
-  // Who was first to refuse is told.
+  // Report the first denial.
   if (refusals.length > 0) throw refusals[0];
 }

@@ -17,9 +17,9 @@ import { goType } from "../go/value.ts";
 import { type CallWebhook, type WebhookAddress, WebhookError } from "../webhooks/webhooks.ts";
 
 /**
- * Converts objects of one kind, which may be of several versions, to one version.
+ * Converts objects of one kind from any versions to `apiVersion`.
  *
- * @throws {ApiStatusError} 500 with the reason, when a webhook does not do it
+ * @throws {ApiStatusError} 500 with the reason if the webhook fails
  */
 export type Convert = (
   objects: readonly KubernetesObject[],
@@ -28,15 +28,15 @@ export type Convert = (
 
 export interface WebhookConversionOptions {
   readonly clientConfig: WebhookAddress;
-  /** Those of ConversionReview that the webhook knows, the best first. */
+  /** The ConversionReview versions that the webhook supports, in order of preference. */
   readonly reviewVersions: readonly string[];
   readonly call: CallWebhook;
   readonly uuid: () => string;
 }
 
-/** As kube-apiserver grants it. */
+/** The same timeout as in kube-apiserver. */
 const timeoutMs = 30_000;
-/** How much goes into one review, in characters. An object that is larger goes alone. */
+/** Maximum size of one review, in characters. A larger object is sent on its own. */
 const maxReviewLength = 4 * 1024 * 1024;
 
 /** @see Kubernetes, webhookConverter in apiextensions-apiserver */
@@ -106,14 +106,14 @@ async function review(
   );
 }
 
-/** What is wrong with a converted object, each in its own words. */
+/** Error constructors for each way in which a converted object can be invalid. */
 type Refusals = Readonly<Record<"type" | "object" | "metadata", (why: string) => ApiStatusError>>;
 
 function typeOf({ apiVersion, kind }: KubernetesObject): string {
   return `${apiVersion}, Kind=${kind}`;
 }
 
-/** @param uid that of the request; `undefined`: it does not count, as in v1beta1 */
+/** @param uid the request's uid, or `undefined` to skip the check, as in v1beta1 */
 function readResponse(
   answer: JsonObject,
   uid: string | undefined,
@@ -135,10 +135,7 @@ function readResponse(
   return isJsonArray(convertedObjects) ? convertedObjects : [];
 }
 
-/**
- * The converted object with the metadata of the one that was sent: a webhook decides about labels and annotations, and
- * nothing else in there.
- */
+/** Restores the original metadata on a converted object. A webhook may change only labels and annotations. */
 function accepted(sent: KubernetesObject, converted: JsonValue, wanted: string, refuse: Refusals): KubernetesObject {
   if (!isJsonObject(converted)) throw refuse.type(`invalid type, expected=Unstructured, got=${goType(converted)}`);
   const { apiVersion = "", kind = "", metadata } = converted;

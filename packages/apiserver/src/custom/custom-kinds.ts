@@ -33,7 +33,7 @@ import { customRules, statusRules } from "./rules.ts";
 import { type ScalePaths, scaleFieldManager, scaleLens } from "./scale.ts";
 
 export interface CustomKindOptions extends StoredKindOptions {
-  /** For definitions whose versions a webhook converts. @default they are refused */
+  /** Calls conversion webhooks. @default definitions that need one are rejected */
   readonly callWebhook?: CallWebhook | undefined;
 }
 
@@ -144,7 +144,7 @@ export function customKinds(
     });
 }
 
-/** `undefined`: versions differ by their names only. */
+/** Returns `undefined` if the versions need no conversion beyond changing apiVersion. */
 function readConversion(
   definition: KubernetesObject,
   { callWebhook: call, uuid }: Pick<CustomKindOptions, "callWebhook"> & Pick<StoredKindOptions["host"], "uuid">,
@@ -189,7 +189,7 @@ function refuseInEnding(form: Form): ObjectStore["create"] {
 const statusOnly = singleField(["f:status"]);
 const metadataAndSpec = unionFields(singleField(["f:metadata"]), singleField(["f:spec"]));
 
-/** What an endpoint of the version `own` does not write, in the fields of any version. */
+/** Returns the fields, in terms of `version`, that an endpoint of version `own` does not write. */
 function resetFields(
   version: DefinedVersion,
   { own, subresource }: { readonly own: DefinedVersion; readonly subresource: "" | "status" },
@@ -205,7 +205,7 @@ interface DefinedVersion {
   readonly isStored: boolean;
   readonly hasStatus: boolean;
   readonly scale: ScalePaths | undefined;
-  /** Of `selectableFields`, without their leading dots. */
+  /** The paths from `selectableFields`, without leading dots. */
   readonly fieldPaths: readonly string[];
   readonly schema: StructuralSchema;
   readonly openApiSchema: JsonObject;
@@ -262,12 +262,12 @@ function readFieldPaths(read: Reader, version: JsonObject, index: number): reado
   });
 }
 
-/** Only members, no items and no wildcards: what Kubernetes allows in these places. */
+/** Kubernetes allows only field names in these paths, without indexes or wildcards. */
 function isFieldPath(path: string): boolean {
   return /^(?:\.[^.[\](){}'"*@?\s\\]+)+$/.test(path);
 }
 
-/** The text that the definition gives, or Kubernetes' own, which names the best version that takes its place. */
+/** Returns the definition's own warning, or Kubernetes' default one, which names the best replacement version. */
 function deprecationWarning(
   { name, raw }: DefinedVersion,
   versions: readonly DefinedVersion[],

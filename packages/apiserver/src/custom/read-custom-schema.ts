@@ -2,15 +2,15 @@ import type { FieldError, JsonObject, JsonValue, KubernetesObject } from "@slipw
 import { parseStructuralSchema, prune } from "@slipway/objects/schema";
 import { customRules } from "./rules.ts";
 
-/** Custom kinds do not look at who writes them. */
+/** The rules for custom kinds do not depend on the user. */
 const nobody = { name: "", groups: [] };
 
 /**
- * Reads `openAPIV3Schema` of a CustomResourceDefinition. The function that comes back finds what kube-apiserver would refuse in
- * a new object: fields that the schema does not know, and values that it refuses. Rules
- * (`x-kubernetes-validations`) are evaluated once nothing else is wrong. Metadata is not looked at.
+ * Builds a validator from a CustomResourceDefinition's `openAPIV3Schema`. It finds the unknown fields and invalid
+ * values that kube-apiserver would reject on create. `x-kubernetes-validations` rules run only if there are no other
+ * errors. Metadata is not checked.
  *
- * A schema that cannot be read refuses nothing: that is for whoever checks the definition.
+ * An unparsable schema accepts everything; the definition is validated separately.
  */
 export function readCustomSchema(
   raw: JsonValue,

@@ -19,12 +19,12 @@ import type { ObjectRules } from "../write/own-lifecycle.ts";
 import { type ScalePaths, scaleErrors } from "./scale.ts";
 
 export interface CustomRulesOptions {
-  /** Objects of others are refused. @default any may come */
+  /** Objects of any other kind are rejected. @default any kind is accepted */
   readonly kind?: string | undefined;
   readonly schema?: StructuralSchema | undefined;
   /** Whether there is a `/status`, so that the main endpoint does not write it. */
   readonly statusSubresource: boolean;
-  /** Where a `/scale` keeps its numbers. @default there is none */
+  /** The field paths for the `/scale` subresource. @default no scale subresource */
   readonly scale?: ScalePaths | undefined;
 }
 
@@ -34,15 +34,15 @@ function withoutMember(object: KubernetesObject, name: string): KubernetesObject
   return rest as KubernetesObject;
 }
 
-/** `object` with the member `name` as `from` has it: set, replaced or absent. */
+/** Returns `object` with the field `name` copied from `from`, or removed if `from` lacks it. */
 function withMemberOf(object: KubernetesObject, name: string, from: KubernetesObject): KubernetesObject {
   const value = from[name];
   return value === undefined ? withoutMember(object, name) : { ...object, [name]: value };
 }
 
-/** What a custom resource does in kube-apiserver (apiextensions' customResourceStrategy). */
+/** kube-apiserver's rules for custom resources (apiextensions' customResourceStrategy). */
 export function customRules({ kind, schema, statusSubresource, scale }: CustomRulesOptions): ObjectRules {
-  // Of another kind only what is embedded, and lists, are looked at.
+  // If the kind is wrong, only embedded resources and lists are still validated.
   const kindErrors = (object: KubernetesObject): FieldError[] =>
     kind === undefined || object.kind === kind
       ? []
@@ -78,7 +78,7 @@ export function customRules({ kind, schema, statusSubresource, scale }: CustomRu
     validateUpdate: (object, old, budget) => [...check(object, old, budget), ...newListTypeErrors(object, old, schema)],
     validateStatusUpdate: (object, old, budget) => [
       ...orKind(object, () => [
-        // Alone, as Kubernetes does it: what is wrong elsewhere does not matter, and sentences begin at the status.
+        // As in Kubernetes, the status is validated alone: other errors are ignored, and messages use relative paths.
         ...(status === undefined || object.status === undefined
           ? []
           : validateKeywords(object.status, status, "", { under: "status", old: old.status, budget })),
@@ -93,7 +93,7 @@ function listTypeErrors(object: KubernetesObject, schema: StructuralSchema | und
   return schema === undefined ? [] : validateListTypes(object, schema, "");
 }
 
-/** An object that has such errors already may keep them, and get others. */
+/** List type errors are not reported if the old object already had any. */
 function newListTypeErrors(
   object: KubernetesObject,
   old: KubernetesObject,
@@ -103,7 +103,7 @@ function newListTypeErrors(
   return errors.length === 0 || listTypeErrors(old, schema).length > 0 ? [] : errors;
 }
 
-/** Finalizers without a domain clash with those of others; known ones are not told again. */
+/** Warns about newly added finalizers without a domain, which could collide with others. */
 function finalizerWarnings({ metadata }: KubernetesObject, old: KubernetesObject | undefined): readonly string[] {
   const known = new Set(["orphan", "foregroundDeletion", "kubernetes", ...(old?.metadata.finalizers ?? [])]);
   return (metadata.finalizers ?? [])
@@ -117,7 +117,7 @@ function finalizerWarnings({ metadata }: KubernetesObject, old: KubernetesObject
     });
 }
 
-/** The `/status` endpoint over `main`: takes the status of a request and nothing else. */
+/** Derives the `/status` rules from `main`. Only the status is taken from the request. */
 export function statusRules(main: ObjectRules): ObjectRules {
   return {
     ...main,
@@ -125,7 +125,7 @@ export function statusRules(main: ObjectRules): ObjectRules {
     generation: main.generation === "none" ? "none" : "kept",
     prepareForUpdate: (object, old) => {
       const next: MutableJsonObject = { ...withMemberOf(old, "status", object) };
-      // Beside the lock of the request and who manages what, metadata is as it is stored.
+      // Only resourceVersion and managedFields come from the request; all other metadata stays as stored.
       const { resourceVersion, managedFields } = object.metadata;
       next.metadata = { ...old.metadata, resourceVersion, managedFields };
       return next as KubernetesObject;

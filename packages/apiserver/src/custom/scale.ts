@@ -5,25 +5,22 @@ import { NestedValueError, nestedInteger, nestedText, pathSegments, withNested }
 import type { Lens } from "../kinds/kind.ts";
 import type { FieldManager } from "../kinds/objects.ts";
 
-/**
- * Where a kind keeps what autoscaling/v1 Scale shows. Paths are of plain members, with a leading dot:
- * `.spec.replicas`.
- */
+/** Where a kind stores the fields of autoscaling/v1 Scale, as simple paths with a leading dot: `.spec.replicas`. */
 export interface ScalePaths {
   readonly specReplicasPath: string;
   readonly statusReplicasPath: string;
-  /** Of the text of a label selector. @default the scale has no selector */
+  /** Path to a label selector in string form. @default the scale has no selector */
   readonly labelSelectorPath?: string | undefined;
 }
 
-/** Marks a scale whose object has no number of replicas, as kube-apiserver does: a patch must then give one. */
+/** kube-apiserver's sentinel for an object without a replica count. A patch must then set one. */
 const unsetReplicas = -2147483648;
 const maxInt32 = 2147483647;
 
 /**
- * Shows an object as autoscaling/v1 Scale, and changes its number of replicas and who manages it.
+ * Presents an object as an autoscaling/v1 Scale, and writes back the replica count and its field ownership.
  *
- * Throws `InternalError` for an object without a number of replicas, and `BadRequest` for a patch of one that sets none.
+ * Throws `InternalError` for an object without a replica count, and `BadRequest` if a patch leaves it unset.
  * @see Kubernetes, apiextensions' ScaleREST
  */
 export function scaleLens(paths: ScalePaths, version: ScaledVersion): Lens {
@@ -40,7 +37,7 @@ export function scaleLens(paths: ScalePaths, version: ScaledVersion): Lens {
   return withScaleManagers(lens, { ...version, path: pathSegments(paths.specReplicasPath).map((name) => `f:${name}`) });
 }
 
-/** Keeps who manages the number of replicas. Scales of custom kinds cannot be applied, as in kube-apiserver. */
+/** Tracks ownership of the replica count. As in kube-apiserver, the scale of a custom kind cannot be applied. */
 export function scaleFieldManager(options: Pick<FieldManagerOptions, "host" | "fieldSets">): FieldManager {
   const fields = new KindFieldManager({
     ...options,
@@ -88,12 +85,12 @@ function toScale(object: KubernetesObject, paths: ScalePaths): Scale {
   };
 }
 
-/** Go leaves the zero of `spec.replicas` out. */
+/** Go omits `spec.replicas` when it is zero. */
 function withoutZero(scale: Scale): KubernetesObject {
   return scale.spec.replicas === 0 ? { ...scale, spec: {} } : scale;
 }
 
-/** The object with the replicas and the lock of the scale. Without a resourceVersion there is no lock. */
+/** Copies the scale's replicas and resourceVersion to the object. Without a version, the update is unconditional. */
 function withScale(object: KubernetesObject, scale: KubernetesObject, paths: ScalePaths): KubernetesObject {
   const replicas = nestedInteger(scale, ["spec", "replicas"]) ?? 0;
   if (replicas === unsetReplicas) {
@@ -106,7 +103,7 @@ function withScale(object: KubernetesObject, scale: KubernetesObject, paths: Sca
     metadata: {
       ...object.metadata,
       ...(resourceVersion === "" ? {} : { resourceVersion }),
-      // A PUT that names another object is refused where the lock is checked.
+      // A PUT with the wrong uid is rejected later, along with the resourceVersion check.
       ...(uid === "" ? {} : { uid }),
     },
   } as KubernetesObject;
@@ -116,7 +113,7 @@ function asInt32(value: number | bigint): number {
   return Number(BigInt.asIntN(32, BigInt(value)));
 }
 
-/** What an object must have where its scale is kept, beside what its schema asks: numbers from 0 to 2147483647. */
+/** Validates the scale fields independently of the schema. Replica counts must be between 0 and 2147483647. */
 export function scaleErrors(
   object: KubernetesObject,
   paths: ScalePaths,

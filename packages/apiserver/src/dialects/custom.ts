@@ -35,7 +35,7 @@ import {
 } from "./read-body.ts";
 import { refuseShape } from "./shapes.ts";
 
-/** How kube-apiserver speaks of the kinds that a CustomResourceDefinition declares. */
+/** The dialect that kube-apiserver uses for custom resources. */
 export const customDialect: Dialect = {
   hasOwnRoutes: false,
   patches: commonPatches,
@@ -52,7 +52,7 @@ export const customDialect: Dialect = {
     const { value, problems } = parseText(bytes, type, refuse);
     if (value === null) throw refuse(missingKind(text()));
     if (!isJsonObject(value)) throw refuse(notAnObject(value));
-    // The lenient decoder of Kubernetes notices a missing kind later than the strict one, and says it in other words.
+    // Kubernetes' lenient decoder detects a missing kind later than the strict one, and with a different message.
     if (validation === "Ignore" && (getMember(value, "kind") ?? "") === "") {
       throw badRequest(cannotBeHandled(value, form, missingKind(text())));
     }
@@ -61,7 +61,7 @@ export const customDialect: Dialect = {
     return {
       ...read,
       problems: [...problems, ...read.problems],
-      // The strict decoder complains once the object is read, and then the object is what it says it is.
+      // The strict decoder reports errors after decoding, so its message uses the object's own kind.
       refuse: (why) =>
         badRequest(cannotBeHandled(read.object, { ...form, names: { ...form.names, kind: read.object.kind } }, why)),
     };
@@ -96,7 +96,7 @@ export const customDialect: Dialect = {
 
 type ReadAlone = Omit<ReadObject, "refuse">;
 
-/** An object in another version is read as far as it can be, and then refused. */
+/** An object of another version is decoded as far as possible and then rejected. */
 function readVersion(value: JsonObject, form: Form): ReadAlone {
   const refusal = otherVersion(value, form);
   if (refusal === undefined) {
@@ -113,7 +113,7 @@ function readVersion(value: JsonObject, form: Form): ReadAlone {
   return { object: value as KubernetesObject, problems, refusal };
 }
 
-/** What is no field in the version of the object; of a version that does not exist nothing is known but metadata. */
+/** Returns the fields unknown to the object's own version. For a nonexistent version, only metadata is known. */
 function unknownInVersion(object: JsonObject, { group, names, versions }: Form): string[] {
   const { apiVersion, kind, metadata: _, ...members } = object;
   const sent = parseApiVersion(String(apiVersion ?? ""));
@@ -134,7 +134,7 @@ function otherVersion({ apiVersion = "" }: JsonObject, { group, version }: Form)
   );
 }
 
-/** What a patch has made that is of another kind or version; one that is missing is for others to refuse. */
+/** Handles a patch result with a different kind or version. A missing kind or version is rejected elsewhere. */
 function wrongType(patched: JsonObject, form: Form): ReadAlone | undefined {
   const { apiVersion, kind, metadata } = patched;
   if (typeof apiVersion !== "string" || typeof kind !== "string" || kind === "" || isOfForm(patched, form)) {
@@ -153,7 +153,7 @@ function wrongType(patched: JsonObject, form: Form): ReadAlone | undefined {
   };
 }
 
-/** Kubernetes notices it where it should not: the failure is called its own. */
+/** Kubernetes detects this too late and reports it as an internal error. */
 function missingApiVersion(): ApiStatusError {
   return internalError("Object 'apiVersion' is missing in 'object has no apiVersion field'");
 }

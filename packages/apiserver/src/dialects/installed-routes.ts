@@ -7,10 +7,10 @@ const verbsOfCollections: ReadonlySet<Verb> = new Set(["list", "watch", "create"
 const verbsOfObjects: ReadonlySet<Verb> = new Set(["get", "watch", "update", "patch", "delete"]);
 
 /**
- * Refuses a request that no route takes, for a kind that has routes of its own.
+ * Rejects a request that matches no route, for kinds with their own routes.
  *
- * @throws {ApiStatusError} `NotFound` for the address, `MethodNotAllowed`, `UnsupportedMediaType`, `NotAcceptable`
- * @see Kubernetes, apiserver's APIInstaller, and go-restful's selection of routes
+ * @throws {ApiStatusError} `NotFound` for the path, `MethodNotAllowed`, `UnsupportedMediaType`, `NotAcceptable`
+ * @see Kubernetes, apiserver's APIInstaller, and go-restful's route selection
  */
 export function checkRoute(request: ApiRequest, info: ResourceRequestInfo, kind: ServedKind): void {
   requireAddress(info, kind);
@@ -23,7 +23,7 @@ export function checkRoute(request: ApiRequest, info: ResourceRequestInfo, kind:
 }
 
 /**
- * Refuses a request for a document that has a route: the version of the server, and what it says about groups whose kinds have routes.
+ * Applies the route checks to the version document, and to discovery for groups whose kinds have their own routes.
  *
  * @throws {ApiStatusError} `NotFound`, `MethodNotAllowed`, `NotAcceptable`
  */
@@ -50,16 +50,16 @@ function notAcceptable(types: readonly string[]): ApiStatusError {
 }
 
 /**
- * The refusal of a method that no verb stands for, such as OPTIONS.
+ * Builds the error for an HTTP method that maps to no verb, such as OPTIONS.
  *
- * @throws {ApiStatusError} `NotFound` when nothing has that address.
+ * @throws {ApiStatusError} `NotFound` if the path does not exist.
  */
 export function unknownMethod(info: ResourceRequestInfo, kind: ServedKind): ApiStatusError {
   requireAddress(info, kind);
   return methodHasNoRoute();
 }
 
-/** Objects stand below their namespace; a collection also stands alone, over all namespaces. */
+/** A namespaced object's path must include its namespace. A collection may omit it to span all namespaces. */
 function requireAddress(info: ResourceRequestInfo, kind: ServedKind): void {
   const { namespace, name, subresource, rest } = info;
   const placed = kind.namespaced ? namespace !== "" || name === "" : namespace === "";
@@ -75,7 +75,7 @@ function hasRoute({ verb, namespace, name, subresource }: ResourceRequestInfo, k
   return verbsOfCollections.has(verb) && (!kind.namespaced || namespace !== "" || verb === "list" || verb === "watch");
 }
 
-/** Server-side apply has a route, whatever its handler says. */
+/** Server-side apply always has a route, even if the handler then rejects it. */
 function takesBody({ headers }: ApiRequest, kind: ServedKind): boolean {
   const types = [
     ...Object.keys(kind.dialect.patches),
@@ -92,7 +92,7 @@ function canWatch({ verb }: ResourceRequestInfo, { verbs }: ServedKind): boolean
 const answerTypes = ["application/json", "application/yaml", "application/vnd.kubernetes.protobuf"];
 const streamTypes = ["application/json;stream=watch", "application/vnd.kubernetes.protobuf;stream=watch"];
 
-/** Whole types only: `application/*` is none. Parameters and qualities do not count here. */
+/** Partial wildcards such as `application/*` do not match. Parameters and quality values are ignored. */
 function canAnswer({ headers }: ApiRequest, types: readonly string[]): boolean {
   const { accept = "" } = headers;
   return accept === "" || mediaTypes(accept).some((type) => type === "*/*" || types.includes(type));

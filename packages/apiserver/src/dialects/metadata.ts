@@ -24,13 +24,13 @@ export interface DecodedMetadata {
 }
 
 /**
- * Reads `metadata` as Go decodes ObjectMeta: unknown members are dropped, nulls and what is empty count as absent, a
+ * Decodes `metadata` as Go decodes ObjectMeta: unknown fields are dropped, null and empty values count as absent, and a
  * null label or annotation value becomes `""`.
  *
- * @param path where errors say the metadata is: `ObjectMeta` for custom resources, `ObjectMeta.metadata` for typed ones.
- * @param describe turns the decoder's message into that of the answer.
- * @param at where the metadata is in the object, for the paths of unknown members.
- * @throws {ApiStatusError} `BadRequest` for a member of the wrong type.
+ * @param path the path used in errors: `ObjectMeta` for custom resources, `ObjectMeta.metadata` for typed ones.
+ * @param describe converts the decoder's message to the response message.
+ * @param at the metadata's location in the object, for the paths of unknown fields.
+ * @throws {ApiStatusError} `BadRequest` for a field of the wrong type.
  */
 export function decodeMetadata(
   value: JsonValue | undefined,
@@ -51,7 +51,7 @@ export function decodeMetadata(
   const fields = fieldsOf("meta.v1.ObjectMeta");
   const decoded: MutableJsonObject = {};
   const unknown: string[] = [];
-  // Custom resources are maps to Go, which it reads in the order of their keys.
+  // Go holds custom resources as maps and reads them in key order.
   const names = path === "ObjectMeta" ? Object.keys(value).sort(byCodeUnit) : Object.keys(value);
   for (const name of names) {
     const member = value[name];
@@ -72,7 +72,7 @@ export function decodeMetadata(
   return { metadata: decoded, unknown };
 }
 
-/** `ObjectMeta.name`; of what is below a struct in a list Go names that struct, and the whole path. */
+/** Names a field as Go does: `ObjectMeta.name`. Inside a list of structs, Go uses that struct and the full path. */
 function structField(path: string, name: string, below: string | undefined): string {
   if (below === undefined) return `struct field ${path}.${name}`;
   const [, ...outer] = path.split(".");

@@ -31,7 +31,7 @@ import type { WriteHow } from "../kinds/objects.ts";
 import { duplicateField, keptUnknownFields, maxBodyDepth } from "./read-body.ts";
 import { remainderOf, strategicMergePatch } from "./strategic-merge-patch.ts";
 
-/** Patches that every kind takes, by media type. */
+/** The patch types that every kind supports, by media type. */
 export const commonPatches: Readonly<Record<string, PatchReader>> = {
   "application/json-patch+json": readJsonPatchBody,
   "application/merge-patch+json": readMergePatchBody,
@@ -41,8 +41,8 @@ export const commonPatches: Readonly<Record<string, PatchReader>> = {
 const maxPatchOperations = 10_000;
 
 /**
- * What a patch makes of `current`, read as an object of `form`. A result that is no object of the kind any more is refused
- * with 422, and quoted.
+ * Applies the patch to `current` and decodes the result as `form`. A result that no longer fits the kind is rejected
+ * with a 422 that quotes it.
  *
  * @throws {ApiStatusError}
  */
@@ -65,7 +65,7 @@ function invalidPatch(value: string, detail: string): ApiStatusError {
   const { status } = invalid({ group: "", kind: "" }, "", [
     { type: "FieldValueInvalid", field: "patch", value, detail },
   ]);
-  // The kind is not known here, and a member without a value is no member.
+  // The kind is unknown here, and empty fields are omitted.
   return new ApiStatusError({ ...status, details: { causes: status.details?.causes ?? [] } });
 }
 
@@ -113,7 +113,7 @@ export function readJsonPatchBody(text: string): ReadPatch {
   };
 }
 
-/** The objects that the operations reach into, as members of each other. */
+/** Returns the tree of objects that the operations traverse. */
 function reachOf(operations: readonly JsonPatchOperation[]): JsonObject {
   const reach: MutableJsonObject = {};
   for (const operation of operations) {
@@ -134,7 +134,7 @@ function membersOf(pointer: string): string[] {
   return segments.map((segment) => segment.replaceAll("~1", "/").replaceAll("~0", "~"));
 }
 
-/** What the operations set, as {@link WriteHow.sets} has it. */
+/** Returns the fields that the operations set, in the format of {@link WriteHow.sets}. */
 function setBy(operations: readonly JsonPatchOperation[]): JsonObject {
   const sets: MutableJsonObject = {};
   for (const { op, path } of operations) {
@@ -154,7 +154,7 @@ function setBy(operations: readonly JsonPatchOperation[]): JsonObject {
 
 const operationMembers: ReadonlySet<string> = new Set(["op", "path", "from", "value"]);
 
-/** Go does not count how often a member stands there that it does not know. */
+/** Go does not report duplicates of unknown fields. */
 function isKnownInOperation(path: string): boolean {
   const [, name] = /^\[\d+\]\.([^.[]*)/.exec(path) ?? [];
   return name === undefined || operationMembers.has(name);
@@ -168,7 +168,7 @@ function unknownInOperations(operations: JsonArray): string[] {
   );
 }
 
-/** What Go's decoder says about the first member that is of another type. */
+/** Returns Go's decoding error for the first field with the wrong type. */
 function operationMismatch(operations: JsonArray): string | undefined {
   for (const operation of operations) {
     if (operation === null) continue;
@@ -182,7 +182,7 @@ function operationMismatch(operations: JsonArray): string | undefined {
   return undefined;
 }
 
-/** 400 for a patch that is none; 422 with Kubernetes' sparse text for one that does not fit the object. */
+/** Maps patch errors to 400 if the patch is malformed, or to Kubernetes' terse 422 if it cannot be applied. */
 function patchErrors<T>(work: () => T): T {
   try {
     return work();
@@ -208,7 +208,7 @@ function readMergePatchBody(text: string): ReadPatch {
   };
 }
 
-/** What a merge patch reaches into, Go has as maps, which it prints in order of their keys. The rest stays as it was. */
+/** Go decodes the objects that a merge patch touches into maps, which sorts their keys. Others keep their order. */
 function sortedWhereMerged(patched: JsonValue, patch: JsonValue): JsonValue {
   if (!isJsonObject(patched) || !isJsonObject(patch)) return patched;
   const sorted: MutableJsonObject = {};
@@ -218,7 +218,7 @@ function sortedWhereMerged(patched: JsonValue, patch: JsonValue): JsonValue {
   return sorted;
 }
 
-/** Reads a strategic merge patch for objects of a type of Kubernetes. */
+/** Parses a strategic merge patch for a built-in type. */
 export function readStrategicMergePatch(text: string, message: string): ReadPatch {
   const { value, duplicates } = parsePatch(text, "");
   if (value !== null && !isJsonObject(value)) {

@@ -27,17 +27,17 @@ import type { FieldValidation, Form, ReadObject } from "../kinds/kind.ts";
 import { quoteBody, unsupportedMediaType } from "../wire/body.ts";
 import { decodeMetadata } from "./metadata.ts";
 
-/** Nesting that a body may have. Go's decoder stops at 10,000; ours earlier, since every step below recurses. */
+/** Maximum nesting depth of a body. Go allows 10,000; our limit is lower because later processing is recursive. */
 export const maxBodyDepth = 512;
 
-/** About two seconds of work for the YAML parser, which only sees what is not plain. The largest CRDs have a tenth. */
+/** About two seconds of work for the YAML parser, which only handles complex input. The largest CRDs need a tenth. */
 const maxYamlValues = 150_000;
-/** Characters that a message repeats of a key. */
+/** Maximum number of characters of a key to quote in a message. */
 const maxShownKey = 1_000;
 
 export const protobufType = "application/vnd.kubernetes.protobuf";
 export const textTypes = ["application/json", "application/yaml"] as const;
-/** What refusals list. Kubernetes names protobuf for every kind, also where it does not read it. */
+/** The media types listed in errors. Kubernetes lists protobuf even for kinds that do not accept it. */
 const bodyTypes = [...textTypes, protobufType] as const;
 
 interface ParsedBody {
@@ -64,8 +64,7 @@ export function decodeDeleteOptions(body: Uint8Array, type: string): JsonObject 
 }
 
 /**
- * The object that was read, once its problems have been told: an error with Strict, warnings with Warn, nothing with
- * Ignore.
+ * Reports the decoding problems and returns the object. Strict throws, Warn adds warnings, and Ignore does nothing.
  *
  * @throws {ApiStatusError}
  */
@@ -92,7 +91,7 @@ function reportProblems(
 
 const yamlProblem = "yaml: unmarshal errors:\n  ";
 
-/** What go-yaml found in one text: each line becomes a warning of its own. */
+/** Splits a go-yaml error so that each line becomes a separate warning. */
 function linesOfProblem(problem: string): string[] {
   return problem.startsWith(yamlProblem) ? problem.slice(yamlProblem.length).split("\n  ") : [problem];
 }
@@ -117,7 +116,7 @@ export function cannotBeHandled(object: JsonObject, { names, version }: Form, wh
   return `${sentKind} in version "${readVersion}" cannot be handled as a ${names.kind}: ${why}`;
 }
 
-/** What is said of a body that is no object of any kind. */
+/** The error message for a body that is not a recognizable object. */
 export function unrecognized({ names }: Form, bytes: Uint8Array, why: string): string {
   return `the object provided is unrecognized (must be of type ${names.kind}): ${why} (${quoteBody(bytes)})`;
 }
@@ -142,7 +141,7 @@ export function parseText(body: Uint8Array, type: string, refuse: (why: string) 
   }
 }
 
-/** Go's YAML reader refuses what its JSON reader replaces. */
+/** Go's YAML parser rejects invalid UTF-8, whereas its JSON parser replaces it. */
 function strictUtf8(body: Uint8Array, refuse: (why: string) => Error): string {
   try {
     return new TextDecoder("utf-8", { ignoreBOM: true, fatal: true }).decode(body);
@@ -182,7 +181,7 @@ export function parseYamlText(text: string, refuse: (why: string) => Error): Par
   }
 }
 
-/** Comments, and a null at most. */
+/** Whether the document has only comments and at most a null. */
 function isEmptyYaml(text: string): boolean {
   return /^(?:null|~)?$/.test(text.replace(/^[ \t]*#.*$/gm, "").trim());
 }
@@ -215,7 +214,7 @@ export function readIdentity(
   return { apiVersion, kind };
 }
 
-/** The object with apiVersion and kind of the URL where it has none. */
+/** Fills in a missing apiVersion and kind from the URL. */
 export function withIdentity(
   value: JsonObject,
   form: Form,
@@ -229,7 +228,7 @@ export function withIdentity(
   };
 }
 
-/** A problem for each field that the object keeps although its kind does not know it. */
+/** Returns a problem for each unknown field that is preserved. */
 export function keptUnknownFields(object: KubernetesObject, { unknownFields }: Form): string[] {
   return unknownFields === undefined ? [] : unknownFields(object).map(unknownField);
 }
@@ -239,11 +238,11 @@ export function isOfForm({ apiVersion, kind }: JsonObject, { group, version, nam
 }
 
 /**
- * The object as its schema has it: metadata as Go reads it, and no fields that the schema does not know.
+ * Decodes the metadata as Go does and prunes fields that are not in the schema.
  *
- * @param path where errors say that metadata is
- * @param nulls what becomes of those that the schema does not allow
- * @returns the paths of what was dropped too
+ * @param path the metadata path used in errors
+ * @param nulls how to handle nulls that the schema does not allow
+ * @returns the object and the paths of the pruned fields
  */
 export function readFields(
   value: JsonObject & { readonly kind?: JsonValue | undefined },
@@ -255,7 +254,7 @@ export function readFields(
   const { metadata, unknown } = decodeMetadata(getMember(value, "metadata"), path, describe);
   const apiVersion = formatApiVersion(form.group, form.version);
   const object = { ...value, apiVersion, kind: String(value.kind), metadata };
-  // Nobody knows the fields of another kind, which stays what it is until somebody refuses it.
+  // There is no schema for an object of another kind, so leave it as is. It is rejected later.
   if (form.schema === undefined || object.kind !== form.names.kind) return { object, unknown };
   const refuse = (why: string): Error => badRequest(describe(why));
   const pruned = prune(object, form.schema, {

@@ -37,12 +37,12 @@ export function strategicMergePatch(original: JsonObject, patch: JsonObject, mes
   return mergeObject(original, patch, message);
 }
 
-/** Messages repeat whole lists of the patch. */
+/** Limits error messages, which can quote entire lists from the patch. */
 const maxMessageLength = 5_000;
 
 /**
- * What Go has left of a patch once it is merged, and shows when the result is refused: it takes out directives and lists
- * with an order as it goes, and nulls where there was nothing before.
+ * Returns the patch as Go quotes it when the result is rejected. While merging, Go removes directives, explicitly
+ * ordered lists, and nulls for fields that did not exist.
  */
 export function remainderOf(patch: JsonObject, original: JsonObject): JsonObject {
   const rest: MutableJsonObject = {};
@@ -56,7 +56,7 @@ export function remainderOf(patch: JsonObject, original: JsonObject): JsonObject
   return rest;
 }
 
-/** kube-apiserver takes what it has no code for as a failure of its own. */
+/** kube-apiserver reports unclassified errors as internal errors. */
 function failed(message: string): ApiStatusError {
   return unclassified(shorten(message, maxMessageLength));
 }
@@ -106,13 +106,13 @@ function without(object: JsonObject, name: string): JsonObject {
   return rest;
 }
 
-/** `$name/FIELD`: the field. */
+/** Extracts FIELD from `$name/FIELD`. */
 function fieldOf(member: string, name: string, otherwise: string): string {
   if (!member.startsWith(`${name}/`)) throw badRequest(otherwise);
   return member.slice(name.length + 1);
 }
 
-/** Keeps of the original what `$retainKeys` lists, which must be all that the patch sets. */
+/** Keeps only the fields listed in `$retainKeys`, which must include every field that the patch sets. */
 function applyRetainKeys(original: JsonObject, patch: JsonObject): JsonObject {
   const list = getMember(patch, retainKeys);
   if (list === undefined) return original;
@@ -127,7 +127,7 @@ function applyRetainKeys(original: JsonObject, patch: JsonObject): JsonObject {
 }
 
 interface Place {
-  /** Of the object that has the member. */
+  /** The type of the containing object. */
   readonly type: string;
   readonly name: string;
   /** Whether the value is a list of what to delete. */
@@ -139,7 +139,7 @@ function merges({ patchStrategy = "" }: TypeField): boolean {
   return patchStrategy.split(",").includes("merge");
 }
 
-/** `undefined`: the member goes. */
+/** Returns `undefined` to remove the field. */
 function mergeMember(
   original: JsonValue | undefined,
   patch: JsonValue,
@@ -167,7 +167,7 @@ function withoutNulls(value: JsonValue): JsonValue {
   return kept;
 }
 
-/** `undefined` for what has a `$patch` itself. */
+/** Strips directives. Returns `undefined` if the value itself has a `$patch`. */
 function withoutDirectives(value: JsonValue): JsonValue | undefined {
   if (isJsonArray(value)) return value.map(withoutDirectives).filter((item) => item !== undefined);
   if (!isJsonObject(value)) return value;
@@ -180,7 +180,7 @@ function withoutDirectives(value: JsonValue): JsonValue | undefined {
   return kept;
 }
 
-/** The field of a member that both sides have as an object or a list. */
+/** Looks up the definition of a field that is an object or list in both the original and the patch. */
 function findField(type: string, name: string): TypeField {
   const struct = findType(type);
   if (struct === undefined) {
@@ -195,7 +195,7 @@ function findField(type: string, name: string): TypeField {
 function findListField(type: string, name: string): TypeField {
   const field = findField(type, name);
   const { form, type: itemType } = field;
-  // Kubernetes takes a pointer for one to a list.
+  // Kubernetes assumes that a pointer points to a list.
   if (form !== "list" && form !== "pointer" && itemType !== "bytes") {
     throw failed("expected slice or array type, but got: struct");
   }
@@ -241,7 +241,7 @@ function mergeOrdered(original: JsonArray | undefined, changes: JsonArray | unde
   return merges(field) ? mergeList(original, changes, field, false) : changes;
 }
 
-/** The original order, in which new items stand where deleted ones have left room: Kubernetes' slices work like that. */
+/** Returns the original order with new items in the slots freed by deletions, mirroring Kubernetes' slice reuse. */
 function reusePlaces(original: JsonArray, changes: JsonArray, mergeKey: string | undefined): JsonArray {
   if (mergeKey === undefined || original.length === 0) return original;
   const isDirective = (item: JsonValue): boolean => getMember(asObject(item), directive) !== undefined;
@@ -253,7 +253,7 @@ function reusePlaces(original: JsonArray, changes: JsonArray, mergeKey: string |
   return [...kept, ...added].slice(0, original.length);
 }
 
-/** What the patch has of a list must stand in the order that it says, deletions aside. */
+/** Checks that the patch's items, apart from deletions, follow its `$setElementOrder`. */
 function checkOrder(changes: JsonArray, order: JsonArray, mergeKey: string | undefined): void {
   if (order.length === 0 || changes.length === 0) return;
   const items = mergeKey === undefined ? changes : changes.filter((item) => !isDeleted(asObject(item)));
@@ -293,7 +293,7 @@ function identity(item: JsonValue, mergeKey: string | undefined): JsonValue {
   throw failed(`map: ${formatGoValue(object)} does not contain declared merge key: ${mergeKey}`);
 }
 
-/** Whether the items are objects: they must be of one type, and no lists. */
+/** Whether the items are objects. They must all have the same type and must not be lists. */
 function areObjects(original: JsonArray, patch: JsonArray): boolean {
   const items = [...original, ...patch];
   const [first] = items;
@@ -330,7 +330,7 @@ function goKindOf({ type }: TypeField): string {
   return type.includes(".") ? "struct" : type;
 }
 
-/** Deletes and replaces what items with a `$patch` say; the changes are without those items. */
+/** Applies `$patch` delete and replace directives, and removes those items from the returned changes. */
 function applyItemDirectives(
   original: readonly JsonObject[],
   patch: readonly JsonObject[],
@@ -378,8 +378,8 @@ function mergeItems(
 }
 
 /**
- * Puts a merged list into order: what the patch has as the patch has it, and between that what only the original has,
- * each before the first item that it preceded in the original.
+ * Orders a merged list. Items from the patch keep the patch's order. Each remaining item goes before the first item
+ * that it preceded in the original.
  */
 function arrange(
   merged: JsonArray,
@@ -432,7 +432,7 @@ function isBefore({ key }: KeyedItem, rank: number, inOriginal: Ranks): boolean 
   return own !== undefined && own < rank;
 }
 
-/** What has no rank comes last and backwards, as Kubernetes' sort leaves it. */
+/** Unranked items come last, in reverse order, matching Kubernetes' sort. */
 function sortByRank(items: readonly KeyedItem[], order: Ranks): KeyedItem[] {
   const rankOf = ({ key }: KeyedItem): number => order.get(key) ?? Number.POSITIVE_INFINITY;
   const known = items.filter(({ key }) => order.has(key)).sort((a, b) => rankOf(a) - rankOf(b));

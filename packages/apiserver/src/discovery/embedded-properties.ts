@@ -2,7 +2,7 @@ import { getMember, isJsonArray, isJsonObject, type JsonObject, type JsonValue }
 import { mapSubschemas } from "./map-subschemas.ts";
 import { embeddedProperties } from "./meta-schemas.ts";
 
-/** A schema in which every embedded resource has the apiVersion, kind and metadata that it is checked for. */
+/** Adds the implicit apiVersion, kind and metadata properties to every embedded resource in a schema. */
 export function withEmbeddedProperties(schema: JsonObject): JsonObject {
   const mapped = mapSubschemas(schema, withEmbeddedProperties);
   if (getMember(schema, "x-kubernetes-embedded-resource") !== true) return mapped;

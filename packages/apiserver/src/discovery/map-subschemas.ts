@@ -1,6 +1,6 @@
 import { isJsonObject, type JsonObject, type JsonValue, type MutableJsonObject, setMember } from "@slipway/objects";
 
-/** `schema` with `map` applied to the schemas of its properties, of its further members and of its items. */
+/** Applies `map` to the subschemas in `properties`, `additionalProperties` and `items`. */
 export function mapSubschemas(schema: JsonObject, map: (schema: JsonObject) => JsonObject): JsonObject {
   const mapped: MutableJsonObject = {};
   for (const [name, value] of Object.entries(schema)) {

@@ -24,7 +24,7 @@ export async function applyOne(
   const options = { manager: how.fieldManager, force: booleanParameter(info.query, "force") };
   let patch: ApplyPatch | undefined;
   const wanted = async (current: KubernetesObject | undefined): Promise<KubernetesObject> => {
-    // Only here: a status of an object that is not there is told as missing, whatever the patch.
+    // Parsed lazily: applying the status of a missing object returns NotFound even if the patch is invalid.
     patch ??= readApplyPatch(new TextDecoder().decode(body));
     const { applied, problems, refuse } = patch;
     const object = form.dialect.readApplied(await fieldManager.apply(current, applied, options), form);

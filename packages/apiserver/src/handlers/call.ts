@@ -5,18 +5,18 @@ import type { ApiRequest, ApiResponse } from "../request/request.ts";
 import type { ResourceRequestInfo } from "../request/request-info.ts";
 import type { Target } from "../write/write-object.ts";
 
-/** A request that has found its kind: what every handler gets. */
+/** A request that has been routed to its kind. Passed to every handler. */
 export interface Call {
   readonly request: ApiRequest;
   readonly info: ResourceRequestInfo;
   readonly caller: Caller;
   readonly target: Target;
-  /** Of the kind. */
+  /** The kind's catalog entry. */
   readonly offer: Offer;
   readonly host: ServerHost;
-  /** How errors name the request. */
+  /** Identifies the request in errors. */
   readonly requestId: string;
-  /** Raised by one for each event that a watch sends. Absent: nobody counts. */
+  /** If present, incremented for each event that a watch sends. */
   readonly sentEvents?: { count: number } | undefined;
 }
 

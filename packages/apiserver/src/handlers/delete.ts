@@ -40,7 +40,7 @@ export async function deleteMany(call: Call): Promise<ApiResponse> {
   return listResponse(result, target.kind, representation, host.now(), offer.texts);
 }
 
-/** kubectl waits for the uid to be gone, so it is named. */
+/** Includes the uid, which kubectl uses to wait for the deletion. */
 function deletedStatus({ metadata: { name, uid } }: KubernetesObject, { group, names }: ServedKind): JsonObject {
   return {
     kind: "Status",
@@ -139,7 +139,7 @@ function bodyOptions(value: JsonObject): RawOptions {
   return { ...options, dryRun, preconditions };
 }
 
-/** @throws {ApiStatusError} `BadRequest`: options that were meant must not be lost. */
+/** @throws {ApiStatusError} `BadRequest`, so that malformed options are never silently ignored. */
 function readOptions(value: JsonObject): JsonObject {
   try {
     return readTypedObject(value, "meta.v1.DeleteOptions", "body").object;
@@ -148,7 +148,7 @@ function readOptions(value: JsonObject): JsonObject {
   }
 }
 
-/** Kinds without a group of their own, which Go knows in `v1` beside the options. */
+/** Unversioned kinds, which Go registers in `v1` alongside the options. */
 const unversionedKinds: readonly JsonValue[] = ["Status", "APIVersions", "APIGroupList", "APIGroup", "APIResourceList"];
 
 function refuseOtherKind({ kind = null, apiVersion = null }: JsonObject): void {

@@ -28,9 +28,10 @@ function invalidOptions(kind: OptionsKind, errors: readonly FieldError[]): ApiSt
 const fieldValidations: ReadonlySet<string> = new Set(["", "Ignore", "Strict", "Warn"]);
 
 /**
- * The options of a write, from the query. Those of an apply are PatchOptions under rules of their own. Errors are reported together, in the words of Kubernetes' option validation.
+ * Parses write options from the query. Server-side apply uses PatchOptions with its own rules. All errors are reported
+ * together, with Kubernetes' messages.
  *
- * @throws {ApiStatusError} `Invalid` with every option that is wrong.
+ * @throws {ApiStatusError} `Invalid`, listing every invalid option.
  */
 export function writeOptions(
   kind: "CreateOptions" | "UpdateOptions" | "PatchOptions" | "ApplyOptions",
@@ -138,10 +139,10 @@ function selectors(query: URLSearchParams): {
 const int64 = { min: -(2n ** 63n), max: 2n ** 63n - 1n } as const;
 
 /**
- * Go's strconv.ParseInt in base 10 and its error text, which clients see. What no number of ours can hold becomes the
- * nearest one that can: to count beyond it makes no difference.
+ * Parses like Go's strconv.ParseInt in base 10, with the same error message. Values too large for a JavaScript number
+ * become the nearest representable one, which makes no practical difference.
  *
- * @throws {ApiStatusError} `BadRequest` when it is no 64-bit integer.
+ * @throws {ApiStatusError} `BadRequest` if the value is not a 64-bit integer.
  */
 export function integerParameter(query: URLSearchParams, name: string): number | undefined {
   const text = query.get(name);
@@ -239,9 +240,9 @@ const maxWatchSeconds = 2_000_000;
 export interface WatchOptions {
   readonly request: WatchRequest;
   readonly bookmarks: boolean;
-  /** Whether the end of the initial events is marked; Kubernetes implies it for watches from nothing or `0`. */
+  /** Whether to mark the end of the initial events. Kubernetes implies this if resourceVersion is unset or `0`. */
   readonly markInitialEventsEnd: boolean;
-  /** Life of the watch; `undefined`: the server's default. */
+  /** The watch timeout, or `undefined` for the server's default. */
   readonly timeoutSeconds: number | undefined;
 }
 
@@ -264,7 +265,7 @@ export function watchOptions(info: ResourceRequestInfo): WatchOptions {
     }
     if (match !== "NotOlderThan") errors.push(matchNotSupported(match, '"NotOlderThan"'));
   }
-  // A watch from nothing has the match rule of one that asks for the initial events.
+  // A watch without a starting version gets the same resourceVersionMatch as one that requests initial events.
   const isMatched = match !== "" || (sendInitialEvents === undefined && fromNothing);
   if (isMatched && (query.get("continue") ?? "") !== "") {
     errors.push(matchForbidden("resourceVersionMatch is forbidden when continue is provided"));

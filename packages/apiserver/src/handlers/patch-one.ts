@@ -26,7 +26,7 @@ export async function patchOne(call: Call): Promise<ApiResponse> {
   const { fieldValidation, ...how } = writeOptions("PatchOptions", info.query, request.headers["user-agent"]);
   let patch: ReadPatch | undefined;
   const wanted = (current: KubernetesObject): KubernetesObject => {
-    // Only here: when there is no object, nobody says what is wrong with the patch.
+    // Parsed lazily: a missing object takes precedence over an invalid patch.
     patch ??= read(new TextDecoder("utf-8", { ignoreBOM: true }).decode(body));
     return acceptObject(readPatched(patch, current, form, caller.budget), fieldValidation, caller.warn);
   };
@@ -40,7 +40,7 @@ export async function patchOne(call: Call): Promise<ApiResponse> {
   return jsonResponse(200, representObject(object, form, representation, host.now()), representation);
 }
 
-/** What stands before the parameters, as it is: kube-apiserver compares the types of patches letter by letter. */
+/** Strips the parameters without normalizing the type, because kube-apiserver compares patch types exactly. */
 function patchType(header: string): string {
   const end = header.indexOf(";");
   return end > 0 ? header.slice(0, end) : header;

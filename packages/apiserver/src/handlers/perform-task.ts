@@ -36,7 +36,8 @@ export async function performTask({ request, info, target, caller }: Call): Prom
     await validate(admission, caller, { ...review, object: admitted });
     return admitted;
   };
-  // Admission has decided about the task, not about what it does to the object, whose fields are not those of the task.
+  // Admission has already run on the task. The resulting change to the parent object, which has different fields,
+  // bypasses it.
   const subresource = target.subresource && { ...target.subresource, fieldManager: undefined };
   const inner = { ...target, subresource, admission: [] };
   const task: Task = {
@@ -59,7 +60,7 @@ export async function performTask({ request, info, target, caller }: Call): Prom
       return found;
     },
     async change(next) {
-      // There always is a present object: nothing is created here.
+      // The current object always exists, because this write never creates.
       const wanted = (current?: Awaited<ReturnType<Task["read"]>>) => next(current as NonNullable<typeof current>);
       return (await writeObject(caller, inner, { key: info, creates: "never", wanted, how })).object;
     },

@@ -19,7 +19,7 @@ export async function updateOne({ request, info, target, caller, host }: Call): 
     request.headers["user-agent"],
   );
   const read = form.dialect.readBody({ bytes, type: mediaType(request), validation }, form);
-  // Before the object is looked for: a wrong name is told also when nothing is there.
+  // Checked before the lookup, so that a name mismatch is reported even if the object does not exist.
   const object = placed(acceptObject(read, validation, caller.warn), info, target.kind);
   const creates = target.kind.createOnUpdate === true && target.subresource === undefined ? "if missing" : "never";
   const written = await writeObject(caller, target, { key: info, creates, wanted: () => object, how });

@@ -39,7 +39,7 @@ export async function openWatch(call: Call): Promise<ApiResponse> {
   };
 }
 
-/** What `begin` gives; when it refuses, the scope is over. */
+/** Returns the result of `begin`, and ends the scope if it throws. */
 function begun<T>(scope: AbortScope, begin: () => T): T {
   try {
     return begin();
@@ -50,8 +50,8 @@ function begun<T>(scope: AbortScope, begin: () => T): T {
 }
 
 /**
- * One JSON object per line. What the storage throws becomes an ERROR event, after which the stream ends: the header
- * with status 200 has gone out by then.
+ * Yields one JSON object per line. The 200 status has already been sent, so a storage error becomes an ERROR event that
+ * ends the stream.
  */
 async function* eventLines(
   events: AsyncIterable<RestEvent>,
@@ -70,7 +70,7 @@ async function* eventLines(
   try {
     for await (const event of events) {
       if (event.type === "BOOKMARK" && !isWanted(event, options)) continue;
-      // An event is one object: asked for as lists, none of them can be shown, and kube-apiserver ends at the first.
+      // An event holds a single object and cannot be sent as a list, so kube-apiserver ends the watch at the first one.
       if (representation.transform.as === "PartialObjectMetadataList") return;
       if (event.type !== "BOOKMARK") {
         yield* counted(frameOf(event.type, event.object, event.change));
@@ -101,8 +101,8 @@ function frame(type: string, object: string | LongText): string | LongText {
 }
 
 /**
- * What one watch makes of its events: the bytes that all watches share which ask for the same. In a watch as Table only
- * the first event names the columns; kubectl would print headers again.
+ * Returns a watch's event encoder. Watches with the same representation share the encoded bytes. In a Table watch, only
+ * the first event has column definitions; otherwise kubectl would repeat the header.
  */
 function eventFrames(
   { transform, ...representation }: Representation,

@@ -25,7 +25,7 @@ import { toPartialObjectMetadata, toTable } from "./table.ts";
 
 type Written = Pick<Representation, "format" | "pretty">;
 
-/** JSON on one line has a line end behind it, indented JSON has none. What is very long is JSON always, which is YAML too. */
+/** Compact JSON ends with a newline; indented JSON does not. Very large values are always JSON, which is valid YAML. */
 function writtenText(value: JsonValue, { format, pretty }: Written): string | LongText {
   const isIndented = pretty && format === "json";
   const text = wireText(value, isIndented);
@@ -34,7 +34,7 @@ function writtenText(value: JsonValue, { format, pretty }: Written): string | Lo
   return format === "yaml" ? goYaml(value) : `${text}\n`;
 }
 
-/** An answer with `value` in the format that was negotiated; JSON when nothing is said. */
+/** Builds a response with `value` in the negotiated format, JSON by default. */
 export function jsonResponse(
   status: number,
   value: JsonValue,
@@ -50,8 +50,8 @@ export function jsonResponse(
 }
 
 /**
- * The Status of any error. What is not a refusal becomes a 500 with nothing of the inside in it; but whoever writes on a
- * full disk is told so, as clients of kube-apiserver are when etcd has no space.
+ * Converts any error to a Status. Unexpected errors become a 500 without internal details. A full disk is reported
+ * explicitly, as kube-apiserver does when etcd is out of space.
  */
 export function toStatus(error: unknown, requestId: string): Status {
   if (ApiStatusError.isApiStatusError(error)) return error.status;
@@ -79,7 +79,7 @@ export function statusResponse(status: Status, request: ApiRequest, query: URLSe
   });
 }
 
-/** One object as the client wants it. */
+/** Converts an object to the requested representation. */
 export function representObject(
   object: KubernetesObject,
   resource: Form,
@@ -106,7 +106,7 @@ export function representObject(
   }
 }
 
-/** What an answer says of a list: everything but its items. */
+/** Returns a list response without its items. */
 function representEmptyList(list: ListResult, resource: Form, { transform }: Representation, now: Date): JsonObject {
   const metadata: JsonObject = {
     resourceVersion: list.resourceVersion,
@@ -143,10 +143,7 @@ function listType({ group, version, names }: Form): ObjectType {
   return { apiVersion: formatApiVersion(group, version), kind: names.listKind ?? `${names.kind}List` };
 }
 
-/**
- * The answer to a list. It is written item by item, so that no text holds them all, and from the texts of the items that
- * other answers share.
- */
+/** Builds a list response item by item, which avoids one huge string and reuses each item's cached serialization. */
 export function listResponse(
   list: ListResult,
   resource: Form,
@@ -180,7 +177,7 @@ export function listResponse(
   };
 }
 
-/** How a format writes the list `member` when it is empty, and what stands around and between its items. */
+/** Returns the format's syntax for the list `member`: its empty form, prefix, separator and suffix. */
 function listMarks(
   member: string,
   { format, pretty }: Written,
@@ -190,7 +187,7 @@ function listMarks(
   return { empty: `"${member}": []`, before: `"${member}": [\n    `, between: ",\n    ", after: "\n  ]" };
 }
 
-/** Writes one item as it stands in its list. */
+/** Returns a function that serializes one list item. */
 function itemWriter(
   resource: Form,
   { transform, format, pretty }: Representation,

@@ -4,9 +4,9 @@ import type { ApiRequest } from "../request/request.ts";
 /** Kubernetes' limit for request bodies, in bytes. */
 const maxBodyBytes = 3 * 1024 * 1024;
 
-/** In bytes, for the bodies of all requests that are being answered. */
+/** Maximum total size of all in-flight request bodies, in bytes. */
 const maxHeldBytes = 256 * 1024 * 1024;
-/** A body of this size is always read: what large ones fill up is not taken from others. */
+/** Bodies up to this size are always accepted, so that large requests cannot starve small ones. */
 const alwaysReadBytes = 64 * 1024;
 
 /** The memory for bodies, which all requests share. */
@@ -19,10 +19,10 @@ export class BodyMemory {
   }
 
   /**
-   * Does `work` with the request, whose body counts until that is done. `onRead` is told of its length once all of it is
-   * there, and may refuse it.
+   * Runs `work`, counting the request body against the limit until it finishes. `onRead` receives the length of the
+   * complete body and may reject it.
    *
-   * Reading the body throws `TooManyRequests` when there is no room for all of them, and this one is large.
+   * Reading a large body throws `TooManyRequests` if the shared limit is exceeded.
    */
   async during<T>(
     request: ApiRequest,
@@ -83,8 +83,8 @@ const token = "[!#$%&'*+.^_`|~0-9A-Za-z-]+";
 const parameters = new RegExp(`^[^;]*(?:;\\s*${token}=(?:${token}|"(?:[^"\\\\]|\\\\.)*")\\s*)*(?:;\\s*)?$`);
 
 /**
- * The media type of a `content-type` header without its parameters; `application/json` when the header is absent. A
- * header whose parameters are none comes back whole: it is of no type that anybody knows (RFC 9110, 8.3.1).
+ * Returns the `content-type` without parameters, or `application/json` if it is absent. A header with malformed
+ * parameters is returned whole, so that it matches no known type (RFC 9110, 8.3.1).
  */
 export function mediaType(request: ApiRequest): string {
   const header = request.headers["content-type"] ?? "";

@@ -1,13 +1,13 @@
 /**
- * How many characters are joined and encoded at a time. The text of a long list in one piece would be moved about by the
- * garbage collector; pieces of this size are gone with its next round, and the bytes are none of its business.
+ * Number of characters to join and encode at a time. The garbage collector would have to copy one huge string, whereas
+ * chunks of this size die young and the encoded bytes live outside the heap.
  */
 const pieceLength = 64 * 1024;
 
-/** In bytes. Longer answers are made while they are sent, so that a client holds no more than it takes. */
+/** Responses above this many bytes are generated as the client reads them, to bound memory use. */
 const maxWholeBytes = 32 * 1024 * 1024;
 
-/** The texts one behind another as UTF-8: whole, with its length, or as a stream when it is long. */
+/** Concatenates the strings as UTF-8. Returns one buffer, or a stream if the result is large. */
 export function joinedBytes(texts: Iterable<string>): Uint8Array | AsyncIterable<Uint8Array> {
   const pieces = encodedPieces(texts);
   const whole: Uint8Array[] = [];

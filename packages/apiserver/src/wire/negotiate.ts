@@ -1,24 +1,24 @@
 import { ApiStatusError, badRequest, failure } from "@slipway/objects";
 import type { IncludeObject } from "./table.ts";
 
-/** How an answer is to be shaped, beside the object as it is. */
+/** The requested transformation of a response, if any. */
 type Transform =
   | { readonly as: "Object" }
   | {
       readonly as: "Table";
       readonly version: "v1" | "v1beta1";
-      /** As asked for, whatever that is: {@link includeObjectOf} reads it. */
+      /** The raw, unvalidated value. {@link includeObjectOf} parses it. */
       readonly includeObject: string;
     }
   | { readonly as: "PartialObjectMetadata" | "PartialObjectMetadataList"; readonly version: "v1" | "v1beta1" };
 
-/** What answers are written in. */
+/** The serialization format of a response. */
 export type Format = "json" | "yaml";
 
 export interface Representation {
   readonly transform: Transform;
   readonly format: Format;
-  /** Of JSON: indented. */
+  /** Whether JSON is indented. */
   readonly pretty: boolean;
 }
 
@@ -33,8 +33,8 @@ const plain: Transform = { as: "Object" };
 const noParameters: Clause["parameters"] = new Map();
 
 /**
- * The clauses of an `Accept` header, best first; equal quality keeps the order of the header. As Kubernetes reads it
- * (goautoneg), case counts, and what has the quality 0 is the last choice rather than none.
+ * Parses an `Accept` header into clauses, stably sorted by descending quality. As in Kubernetes (goautoneg), matching
+ * is case-sensitive, and quality 0 means last choice rather than unacceptable.
  */
 export function parseAccept(header: string | undefined): readonly Clause[] {
   const clauses: Clause[] = [];
@@ -64,7 +64,7 @@ const formats: ReadonlyMap<string, Format> = new Map([
   ["application/yaml", "yaml"],
 ]);
 
-/** What refusals list. Kubernetes names protobuf for every kind, also where it does not answer in it. */
+/** The media types listed in errors. Kubernetes lists protobuf even for kinds that it cannot encode that way. */
 const acceptedTypes = "application/json, application/yaml, application/vnd.kubernetes.protobuf";
 const acceptedWatchTypes = "application/json;stream=watch, application/vnd.kubernetes.protobuf;stream=watch";
 
@@ -92,7 +92,7 @@ export function negotiate(
 }
 
 /**
- * The same for a watch. Streams are JSON, and whoever prefers YAML gets none.
+ * Negotiates the representation for a watch. Watches stream JSON only; YAML is not supported.
  *
  * @throws {ApiStatusError} `NotAcceptable`
  */
@@ -105,7 +105,7 @@ export function negotiateWatch(
   return representation;
 }
 
-/** The same for a document that knows no transformations, such as discovery. */
+/** Negotiates the format for a document that supports no transformations, such as discovery. */
 export function negotiateDocument(
   headers: Readonly<Record<string, string | undefined>>,
   query: URLSearchParams,
@@ -134,19 +134,20 @@ function transformOf({ parameters }: Clause, query: URLSearchParams): Transform 
   }
 }
 
-/** No parameter asks for another kind: each of the three alone does. */
+/** Whether no transformation is requested. Any one of the three parameters requests one. */
 function isPlain(parameters: Clause["parameters"]): boolean {
   return !["as", "v", "g"].some((name) => parameters.has(name));
 }
 
-/** The one way of streaming that there is, and only in JSON. */
+/** The only supported `stream` value is `watch`, and only with JSON. */
 function streams({ parameters }: Clause, format: Format): boolean {
   const stream = parameters.get("stream") ?? "";
   return stream === "" || (stream === "watch" && format === "json");
 }
 
 /**
- * What of its object a row has. Only who shows a table asks: until then nobody minds a value that there is not.
+ * Parses `includeObject`, which selects how much of the object a row includes. An invalid value is rejected only when a
+ * table is rendered.
  *
  * @throws {ApiStatusError} `BadRequest`
  */
@@ -181,7 +182,7 @@ function wantsPretty(
   return /^(curl|Wget|Mozilla\/5\.0)/.test(headers["user-agent"] ?? "");
 }
 
-/** What `Accept` asks for when nothing can be transformed; `undefined`: nothing that there is. */
+/** Negotiates a format without transformations. Returns `undefined` if none is acceptable. */
 export function plainRepresentation(
   headers: Readonly<Record<string, string | undefined>>,
   query: URLSearchParams,
@@ -198,10 +199,9 @@ export function plainRepresentation(
 }
 
 /**
- * The first of `types` that `Accept` asks for, as it is answered; `undefined`: none of them. For documents that have
- * types of their own.
+ * Picks the response type for a document with its own media types. Returns `undefined` if `Accept` matches none.
  *
- * @param types what is asked for to what is answered; the first of them is the answer to "anything"
+ * @param types maps requested types to response types; the first entry is used for wildcards
  */
 export function acceptedType(accept: string | undefined, types: Readonly<Record<string, string>>): string | undefined {
   const [byDefault] = Object.values(types);

@@ -3,13 +3,13 @@ import { toPartialObjectMetadata } from "./table.ts";
 
 interface Frame {
   readonly bytes: Uint8Array;
-  /** The second in which it was made: tables show ages. */
+  /** When the entry was created, in seconds. Needed because tables show ages. */
   readonly second: number;
 }
 
 /**
- * Texts that many answers about a kind share: a list and every watcher give out the same object, which is written once.
- * Objects are never changed, so a text that was made stays right; it goes when its object goes.
+ * Caches serialized objects of a kind, so that lists and watches serialize each object only once. Objects are
+ * immutable, so an entry stays valid until its object is garbage-collected.
  */
 export class SharedTexts {
   readonly #texts = new WeakMap<JsonObject, string | LongText>();
@@ -26,7 +26,7 @@ export class SharedTexts {
     return text;
   }
 
-  /** That of the object reduced to its metadata, as rows of a Table carry it. */
+  /** The JSON text of the object's PartialObjectMetadata, as used in Table rows. */
   ofMetadata(object: KubernetesObject): string | LongText {
     const known = this.#metadataTexts.get(object);
     if (known !== undefined) return known;
@@ -36,11 +36,11 @@ export class SharedTexts {
   }
 
   /**
-   * The bytes of an event as they go to every watcher who asks for the same representation.
+   * Returns an encoded event, shared by all watchers that use the same representation.
    *
-   * @param change what has happened, the same object for all watchers; absent: nothing is kept
-   * @param representation tells all ways of showing it apart
-   * @param atMs now, when the representation depends on it
+   * @param change identifies the change across watchers; if absent, nothing is cached
+   * @param representation the cache key for the representation
+   * @param atMs the current time, if the representation depends on it
    */
   frame(
     change: object | undefined,
@@ -59,7 +59,7 @@ export class SharedTexts {
     return bytes;
   }
 
-  /** What is very long is made anew for each watcher, while it takes it. */
+  /** Very large events are generated separately for each watcher as it reads them. */
   #encoded(text: string | LongText): Uint8Array | LongText {
     return typeof text === "string" ? this.#encoder.encode(text) : text;
   }

@@ -20,10 +20,7 @@ export interface TableOptions {
   readonly resourceVersion: string;
   readonly continue?: string | undefined;
   readonly remainingItemCount?: number | undefined;
-  /**
-   * What rows carry beside their cells.
-   * @default "Metadata"
-   */
+  /** How much of the object each row includes. @default "Metadata" */
   readonly includeObject?: IncludeObject | undefined;
   /**
    * Leaves the column definitions out, as every event of a watch but the first does.

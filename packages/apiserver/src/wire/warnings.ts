@@ -1,11 +1,10 @@
-/** Room for all warnings of one answer, in characters, and for each when they do not all fit (Kubernetes' limits). */
+/** Kubernetes' limits in characters: for all warnings in a response, and for each one if the total is exceeded. */
 const maxTotal = 4096;
 const maxEach = 256;
 
 /**
- * `Warning` header lines: code 299, no agent, the text quoted (RFC 7234, 5.5; KEP-1693).
- * Texts that together are too long are cut each, and those for which there is no room then are left out: clients refuse
- * answers with long headers.
+ * Formats `Warning` headers with code 299, no agent and quoted text (RFC 7234, 5.5; KEP-1693). Clients reject long
+ * headers, so if the total is too long, each warning is truncated and any that still do not fit are dropped.
  */
 export function warningHeaders(texts: readonly string[]): { readonly warning?: readonly string[] } {
   if (texts.length === 0) return {};
