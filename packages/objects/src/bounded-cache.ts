@@ -1,4 +1,4 @@
-/** What an entry is assumed to take beside its key and value, so that many tiny entries count too. */
+/** The estimated overhead per entry, so that many tiny entries also count towards the limit. */
 const entryOverhead = 64;
 
 /**

@@ -1,12 +1,9 @@
 import { requestTooLarge } from "./status.ts";
 
-/**
- * Steps that one piece of work may take unless somebody says otherwise. A step is the work for one value of an object,
- * about half a microsecond.
- */
+/** The default budget. A step is the work of processing one value in an object, about half a microsecond. */
 const defaultSteps = 2_000_000;
 
-/** Who has ordered the work, and is told of each step. */
+/** The account that is charged for each step. */
 export interface Payer {
   pay(steps: number): void;
 }
@@ -19,8 +16,8 @@ interface BudgetOptions {
 }
 
 /**
- * What a client may order with one request: work is counted in steps while it is done, and stops when there are none left.
- * Whatever takes longer than its input is long counts itself here: schemas times items, operations times the length of a list.
+ * Limits the work that one request can cause. Work is counted in steps and stops when they run out. Anything
+ * superlinear in its input must be counted here, such as schemas times items, or operations times list length.
  */
 export class Budget {
   readonly #steps: number;
@@ -32,7 +29,7 @@ export class Budget {
     this.#payer = payer;
   }
 
-  /** More than the budget once it is exhausted. */
+  /** The steps used so far. Exceeds the budget once it is exhausted. */
   get spent(): number {
     return this.#spent;
   }
@@ -46,13 +43,13 @@ export class Budget {
     return this.#spent * 2 <= this.#steps;
   }
 
-  /** For work that stops by itself and says so. */
+  /** Counts steps without throwing, for callers that detect and report exhaustion themselves. */
   count(steps: number): void {
     this.#spent += steps;
     this.#payer?.pay(steps);
   }
 
-  /** @throws {ApiStatusError} `RequestEntityTooLarge` when there are not so many steps left. */
+  /** @throws {ApiStatusError} `RequestEntityTooLarge` if the budget is exceeded. */
   spend(steps: number): void {
     this.count(steps);
     if (this.isExhausted) throw requestTooLarge(`it takes more than the ${this.#steps} steps that one request may`);

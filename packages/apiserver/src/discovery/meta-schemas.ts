@@ -36,7 +36,7 @@ export const listMetadataProperty: JsonObject = {
   allOf: [metaRef("ListMeta")],
 };
 
-/** What an embedded resource has beside its schema. */
+/** The implicit properties of an embedded resource. */
 export const embeddedProperties: JsonObject = {
   apiVersion: {
     description: `apiVersion defines the versioned schema of this representation of an object. More info: ${conventions}#resources`,

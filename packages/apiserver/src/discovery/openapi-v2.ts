@@ -13,8 +13,9 @@ import { mapSubschemas } from "./map-subschemas.ts";
 const KIND_MARK = "x-kubernetes-group-version-kind";
 
 /**
- * One OpenAPI v2 document for the v3 documents of all group versions. What v2 cannot express is left out of schemas:
- * junctors, and the insides of what may be null or may hold unknown fields, which clients would take for the whole.
+ * Merges the v3 documents of all group versions into one OpenAPI v2 document. Schemas omit what v2 cannot express:
+ * combinators such as `anyOf`, and the properties of values that are nullable or preserve unknown fields (clients would
+ * treat them as exhaustive).
  * @see Kubernetes, apiextensions' ToStructuralOpenAPIV2
  */
 export function openApiV2Document(documents: readonly JsonObject[]): JsonObject {
@@ -79,7 +80,7 @@ function contentTypes(value: JsonObject): string[] {
   return isJsonObject(content) ? Object.keys(content) : [];
 }
 
-/** The same for each content type. */
+/** Returns the schema, which is the same for every content type. */
 function contentSchema(value: JsonObject): JsonObject | undefined {
   const content = members(getMember(value, "content"))[0]?.[1];
   const schema = content && getMember(content, "schema");
@@ -96,7 +97,7 @@ function bodyParameter(body: JsonObject): JsonObject {
   };
 }
 
-/** v2 says what type a parameter is beside its name. */
+/** In v2, a parameter's type is inlined rather than nested under `schema`. */
 function toParameter(parameter: JsonValue): JsonValue {
   if (!isJsonObject(parameter)) return parameter;
   const { schema, ...rest } = parameter;
@@ -108,7 +109,7 @@ function toResponse(answer: JsonObject): JsonObject {
   return { description: getMember(answer, "description") ?? "", ...(schema === undefined ? {} : { schema }) };
 }
 
-/** A whole kind that may hold anything is an object, and no more. */
+/** A kind that preserves unknown fields at its root is published as a plain object. */
 function definition(schema: JsonObject): JsonObject {
   if (!preservesUnknown(schema)) return toV2(schema);
   const mark = getMember(schema, KIND_MARK);
@@ -119,7 +120,7 @@ function preservesUnknown(schema: JsonObject): boolean {
   return getMember(schema, "x-kubernetes-preserve-unknown-fields") === true;
 }
 
-/** The marks of the same definition in two documents are put together. */
+/** Merges the GVK extensions of a definition that appears in two documents. */
 function mergedMarks(before: JsonValue | undefined, schema: JsonObject): JsonObject {
   const known = isJsonObject(before) ? getMember(before, KIND_MARK) : undefined;
   const marks = getMember(schema, KIND_MARK);
@@ -150,7 +151,7 @@ function toV2(schema: JsonObject): JsonObject {
   return { ...mapSubschemas(open, toV2), ...(required.length === 0 ? {} : { required }) };
 }
 
-/** `$ref` itself, or the one schema in `allOf`, which is how v3 puts a description beside it. */
+/** Returns the `$ref`, unwrapping the single-item `allOf` that v3 uses to attach a description. */
 function referenceOf(schema: JsonObject): string | undefined {
   const allOf = getMember(schema, "allOf");
   const only = isJsonArray(allOf) && allOf.length === 1 ? allOf[0] : undefined;
@@ -158,7 +159,7 @@ function referenceOf(schema: JsonObject): string | undefined {
   return typeof reference === "string" ? reference : undefined;
 }
 
-/** What may be null cannot be asked for, and what an embedded resource has of its own is not known to be there. */
+/** Omits from `required` the nullable fields and the implicit fields of embedded resources. */
 function requiredOf(schema: JsonObject): readonly JsonValue[] {
   const required = getMember(schema, "required");
   if (!isJsonArray(required)) return [];

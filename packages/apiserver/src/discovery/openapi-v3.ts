@@ -45,11 +45,10 @@ const bodyTypes: readonly string[] = ["application/json", "application/yaml"];
 const KIND_MARK = "x-kubernetes-group-version-kind";
 
 /**
- * The OpenAPI v3 document of one group version, complete in itself. Resources of other group versions are left out.
+ * Builds the self-contained OpenAPI v3 document for one group version, ignoring resources from others.
  *
- * Paths have an operation for each verb of the kind. Every kind and its list are
- * marked on exactly one schema; marks that the schemas of resources bring along are dropped. Schemas and paths are
- * sorted.
+ * Paths have one operation per verb. The GVK extension of each kind and list appears on exactly one schema; any that
+ * the resources' own schemas carry are dropped. Schemas and paths are sorted.
  */
 export function openApiV3Document(
   groupVersion: GroupVersion,
@@ -89,8 +88,8 @@ export function openApiV3Index(documents: readonly (GroupVersion & { readonly ha
 }
 
 /**
- * References of `document` that lead nowhere, each once. A document that has any makes kubectl refuse the whole group.
- * Walks without recursion.
+ * Returns the distinct unresolved references in `document`. Even one makes kubectl reject the whole group. The
+ * traversal is iterative.
  */
 export function danglingReferences(document: JsonObject): string[] {
   const schemas = memberAt(document, ["components", "schemas"]);
@@ -128,7 +127,7 @@ function apiPath({ group, version }: GroupVersion): string {
   return `${group === "" ? "api" : "apis"}/${formatApiVersion(group, version)}`;
 }
 
-/** Of Kubernetes' own kinds and their lists, with all that they refer to. */
+/** Returns the schemas of built-in kinds and their lists, plus all schemas they reference. */
 function kubernetesSchemas(
   kinds: readonly ServedKind[],
   descriptions: Descriptions | undefined,
@@ -157,7 +156,7 @@ function listKind({ names }: ServedKind): string {
   return names.listKind ?? `${names.kind}List`;
 }
 
-/** Nothing when the kind has its mark already: a second one makes clients refuse the document. */
+/** Returns a kind's GVK extension only the first time, because clients reject a document with duplicates. */
 function markOnce({ group, version }: GroupVersion, kind: string, marked: Set<string>): JsonObject {
   if (marked.has(kind)) return {};
   marked.add(kind);
@@ -230,7 +229,7 @@ interface OperationParts {
   readonly responses: Readonly<Record<number, JsonObject>>;
 }
 
-/** Builds the operations of one resource. An ability that is missing makes no operation. */
+/** Builds the operations for the verbs that a resource supports. */
 class Operations {
   readonly #resource: ServedKind;
   readonly #patchTypes: readonly string[];
@@ -387,7 +386,7 @@ class Operations {
   }
 }
 
-/** `a Widget`, `an Image`, `Redis`: by the letters, as Kubernetes does it. */
+/** Picks the article from the spelling, as Kubernetes does: `a Widget`, `an Image`, `Redis`. */
 function withArticle(kind: string): string {
   if (kind.endsWith("s") && !kind.endsWith("ss")) return kind;
   return `${/^[AEIOU]/i.test(kind) ? "an" : "a"} ${kind}`;

@@ -1,9 +1,9 @@
 import type { ApiRequest, ApiResponse } from "../request/request.ts";
 
-/** A document in memory, as it goes out. */
+/** A serialized document, ready to send. */
 export interface Document {
   readonly text: string;
-  /** Instead of the text, which then is another form of the same. */
+  /** A binary encoding of the same document, sent instead of `text`. */
   readonly body?: Uint8Array | undefined;
   /** Upper case hex SHA-512 of the text. */
   readonly hash: string;

@@ -7,11 +7,11 @@ import { makeFolder } from "./make-folder.ts";
 import { writeFileAtomically } from "./write-file.ts";
 
 export interface CertificatesOptions {
-  /** The clock that validity is counted with. */
+  /** The clock used for validity periods. */
   readonly now: () => Date;
 }
 
-/** What a server on loopback needs to speak TLS and to know its clients. */
+/** The certificates that a local server needs for TLS and client authentication. */
 export interface Certificates {
   /** PEM: signs the server's certificate and those of its clients. */
   readonly ca: string;
@@ -19,9 +19,9 @@ export interface Certificates {
   readonly certificate: string;
   /** PEM: the server's key. */
   readonly key: string;
-  /** Files made anew by this start. After `ca`, copies of older kubeconfigs are of no use any more. */
+  /** The certificates renewed during this start. Renewing `ca` invalidates older kubeconfigs. */
   readonly renewed: readonly ("ca" | "server")[];
-  /** A new client certificate, good for a year; it is kept nowhere. Organizations are the client's groups. */
+  /** Issues a client certificate, valid for one year, without storing it. Organizations are the client's groups. */
   issueClientCertificate(subject: CertificateSubject): Promise<KeyPair>;
 }
 
@@ -30,8 +30,8 @@ const DAY_MS = 24 * 60 * 60 * 1000;
 const AUTHORITY_LIFETIME_MS = 3650 * DAY_MS;
 const LEAF_LIFETIME_MS = 365 * DAY_MS;
 /**
- * Certificates are valid from long before they are made: a clock that is put back, by an hour or after a suspended machine
- * wakes up, makes no kubeconfig worthless. With a year before, leaves stay below the 825 days that Apple's clients accept.
+ * Certificates are backdated so that kubeconfigs keep working if the clock is set back, for example after a suspend.
+ * Backdating by a year keeps leaves below the 825 days that Apple's clients accept.
  */
 const AUTHORITY_BACKDATED_MS = AUTHORITY_LIFETIME_MS;
 const LEAF_BACKDATED_MS = LEAF_LIFETIME_MS;
@@ -39,11 +39,11 @@ const LEAF_BACKDATED_MS = LEAF_LIFETIME_MS;
 const EARLIEST_TIME_MS = Date.UTC(2026, 0, 1);
 
 /**
- * The certificates kept in `folder` (`ca.crt`, `ca.key`, `server.crt`, `server.key`; keys have mode 0600), made when they
- * are missing, cannot be used, or have less than a third of their lifetime left. A new authority renews everything, so the
- * present one is kept when only the clock is wrong.
+ * Loads the certificates in `folder` (`ca.crt`, `ca.key`, `server.crt`, `server.key`; keys have mode 0600). Regenerates
+ * any that are missing, unusable or in the last third of their lifetime. A new CA invalidates everything else, so the
+ * current one is kept if only the clock is wrong.
  *
- * @throws {SlipwayError} `READ_FAILED` when a file is there and cannot be read, or the folder cannot be written.
+ * @throws {SlipwayError} `READ_FAILED` if an existing file cannot be read or the folder is not writable.
  */
 export async function openCertificates(folder: string, options: CertificatesOptions): Promise<Certificates> {
   await ensureFolder(folder);
@@ -59,7 +59,7 @@ export async function openCertificates(folder: string, options: CertificatesOpti
   };
 }
 
-/** For which names a server has a certificate. */
+/** The names in a server's certificate. */
 export interface ServerNames {
   readonly commonName: string;
   readonly dnsNames: readonly string[];
@@ -80,11 +80,11 @@ export interface KeptCertificates {
 export interface RenewedCertificates {
   readonly ca: KeyPair;
   readonly server: KeyPair;
-  /** Those that were made anew; a new authority renews the other as well. */
+  /** The certificates that were renewed. Renewing the CA also renews the server's certificate. */
   readonly renewed: readonly ("ca" | "server")[];
 }
 
-/** An authority and the server's certificate: as they were kept, or made anew when they cannot be used much longer. */
+/** Returns the CA and server certificates, renewing any that are unusable or close to expiry. */
 export function renewCertificates(kept: KeptCertificates, names: ServerNames, now: Date): RenewedCertificates {
   const renewed: ("ca" | "server")[] = [];
   const keep = (name: "ca" | "server", isUsable: (pair: KeyPair) => boolean, issue: () => KeyPair): KeyPair => {
@@ -129,7 +129,7 @@ function leafValidity(now: Date): Validity {
 function isUsableAuthority(pair: KeyPair, now: Date): boolean {
   const certificate = parsePair(pair);
   if (certificate?.ca !== true || !certificate.verify(certificate.publicKey)) return false;
-  // Before that time nothing is certain but that the clock will be corrected.
+  // A clock earlier than EARLIEST_TIME_MS is wrong, so ignore the start date until it is corrected.
   const isValidYet = hasBegun(certificate, now) || now.getTime() < EARLIEST_TIME_MS;
   return isValidYet && leftMs(certificate, now) >= AUTHORITY_LIFETIME_MS / 3;
 }
@@ -145,7 +145,7 @@ function isUsableServer(pair: KeyPair, authority: KeyPair, names: ServerNames, n
   );
 }
 
-/** `undefined` when the text is no certificate or the key is not the certificate's, as after a crash between the files. */
+/** Returns `undefined` for an invalid certificate or a mismatched key, such as after a crash between two writes. */
 function parsePair(pair: KeyPair): X509Certificate | undefined {
   try {
     const certificate = new X509Certificate(pair.certificate);

@@ -1,23 +1,23 @@
 export interface ClientMemoryOptions {
-  /** What connections on which nobody has authenticated may hold together, in bytes. */
+  /** Total memory limit for unauthenticated connections, in bytes. */
   readonly anonymousBytes: number;
-  /** What all other connections may hold together, in bytes. */
+  /** Total memory limit for authenticated connections, in bytes. */
   readonly authenticatedBytes: number;
-  /** Is told when connections were closed because a limit was reached. */
+  /** Called when connections are closed because a limit was reached. */
   readonly onError: (error: Error) => void;
 }
 
 /** A socket with its TLS state and the buffers of an HTTP/2 session. */
 const CONNECTION_BYTES = 64 * 1024;
-/** This share of a limit is free again after connections were closed, so that the search for the largest is rare. */
+/** The fraction of a limit to free at once, so that the search for the largest connections runs rarely. */
 const FREED_SHARE = 1 / 8;
 
-/** A request that is being answered, beside its headers. */
+/** The overhead of an in-flight request, excluding headers. */
 const REQUEST_BYTES = 8 * 1024;
-/** A header, beside its characters. */
+/** The overhead of a header, excluding its text. */
 const HEADER_BYTES = 128;
 
-/** What a request is taken to hold until it is answered. Its parameters are taken apart, and are then many times longer. */
+/** Estimates the memory used by an in-flight request. Parsed query parameters take many times their raw size. */
 export function requestBytes(rawHeaders: readonly string[], url = ""): number {
   let characters = 0;
   for (const text of rawHeaders) characters += text.length;
@@ -27,10 +27,9 @@ export function requestBytes(rawHeaders: readonly string[], url = ""): number {
 type Body = string | Uint8Array;
 
 /**
- * Counts what the server keeps in memory for its clients: connections, requests until they are answered, and answers
- * until they are read. When all connections together reach a limit, those that hold most are closed and the others go on.
- * Anonymous and authenticated connections have a limit each: an anonymous client can never cost an authenticated one its
- * connection.
+ * Tracks the memory held for clients: connections, in-flight requests and unread responses. When the total reaches a
+ * limit, the connections that use the most are closed. Anonymous and authenticated connections have separate limits, so
+ * an anonymous client can never evict an authenticated one.
  */
 export class ClientMemory {
   readonly #anonymous: Pool;
@@ -48,7 +47,7 @@ export class ClientMemory {
   }
 }
 
-/** The share of one connection. */
+/** Tracks the memory of one connection. */
 export class ConnectionMemory {
   readonly #authenticated: Pool;
   readonly #senders: Map<Body, number>;
@@ -88,8 +87,8 @@ export class ConnectionMemory {
   }
 
   /**
-   * Holds the body of an answer until the function that it returns is called. A body that another answer is sending
-   * already, such as an OpenAPI document, is in memory once and costs nothing more.
+   * Counts a response body until the returned function is called. A body shared with another response, such as an
+   * OpenAPI document, is counted only once.
    */
   holdBody(body: Body): () => void {
     const senders = this.#senders;
@@ -105,7 +104,7 @@ export class ConnectionMemory {
     };
   }
 
-  /** Somebody has proved on this connection who they are. */
+  /** Moves the connection to the authenticated pool. */
   authenticate(): void {
     if (this.#pool === undefined || this.#pool === this.#authenticated) return;
     this.#pool.remove(this);
@@ -113,7 +112,7 @@ export class ConnectionMemory {
     this.#pool.add(this);
   }
 
-  /** The connection has ended: nothing is held for it any more. */
+  /** Releases all memory counted for a connection that has ended. */
   end(): void {
     this.#pool?.remove(this);
     this.#pool = undefined;
@@ -130,7 +129,7 @@ class Pool {
   readonly #whose: string;
   readonly #limit: number;
   readonly #onError: (error: Error) => void;
-  /** Those that have asked for nothing for the longest time come first. */
+  /** Ordered by last activity, least recent first. */
   readonly #members = new Set<ConnectionMemory>();
   #bytes = 0;
 
@@ -159,7 +158,7 @@ class Pool {
     this.#bytes -= bytes;
   }
 
-  /** Among connections that hold about the same, those go first that are silent. */
+  /** Among connections of similar size, idle ones are closed first. */
   #free(): void {
     const enough = this.#limit * (1 - FREED_SHARE);
     const sizeOf = ({ bytes }: ConnectionMemory): number => Math.floor(bytes / CONNECTION_BYTES);

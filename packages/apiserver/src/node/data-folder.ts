@@ -7,7 +7,7 @@ import Database from "libsql";
 import { type FolderContents, openPrivateFolder } from "./private-folder.ts";
 import { createPrivateFile } from "./write-file.ts";
 
-/** A folder that no other process uses as long as it is not disposed. */
+/** A folder locked for this process until disposed. */
 export interface DataFolder extends AsyncDisposable {
   /** Absolute. */
   readonly path: string;
@@ -28,17 +28,18 @@ const contents: FolderContents = {
   "loaded-definitions.json": "file",
 };
 
-/** A process that has just taken the lock names itself soon, one that is ending gives it up soon. */
+/** Retry briefly: a new lock holder is about to write its PID, and an exiting one is about to release the lock. */
 const patience = { attempts: 50, intervalMs: 20 } as const;
 
 /**
- * Makes the folder when it is missing, closes it to other users, and takes it for this process.
+ * Creates the folder if needed, makes it private and locks it for this process.
  *
- * A lock of the kernel on the file `lock` decides who has the folder. It ends with the process, however that ends, so
- * none is left behind, and two processes that start at once cannot both have it. The file `pid` only names the holder.
+ * A kernel lock on the file `lock` determines the owner. It is released however the process exits, so there are no
+ * stale locks or startup races. The file `pid` is informational only.
  *
- * @throws {SlipwayError} `DATA_FOLDER_IN_USE` when another process has it, or this one; `DATA_FOLDER_UNSAFE` when other
- * users can read it or have prepared it, see {@link openPrivateFolder}; `STORAGE_FAILED` when it cannot be made or locked.
+ * @throws {SlipwayError} `DATA_FOLDER_IN_USE` if any process, including this one, holds the lock; `DATA_FOLDER_UNSAFE`
+ * if other users can read the folder or may have tampered with it (see {@link openPrivateFolder}); `STORAGE_FAILED` if
+ * it cannot be created or locked.
  */
 export async function openDataFolder(path: string): Promise<DataFolder> {
   const folder = resolve(path);
@@ -77,8 +78,8 @@ async function takeLock(folder: string, pidFile: string): Promise<Database.Datab
 }
 
 /**
- * An empty SQLite database in an exclusive transaction: the one way to a lock of the kernel without code of our own
- * that must be compiled. Do not open the file by other means: closing it would drop the lock.
+ * Takes a kernel lock through an exclusive transaction on an empty SQLite database, which avoids native code of our
+ * own. Do not open the file any other way: closing it would release the lock.
  */
 function tryLock(path: string): Database.Database | undefined {
   const lock = new Database(path);
@@ -92,7 +93,7 @@ function tryLock(path: string): Database.Database | undefined {
   }
 }
 
-/** The process that says it has the lock; `undefined` when it cannot be it, because it is gone. */
+/** Returns the recorded PID of the lock holder, or `undefined` if that process is no longer running. */
 async function readPid(pidFile: string): Promise<number | undefined> {
   const text = await readFile(pidFile, "utf8").catch(() => "");
   const holder = Number.parseInt(text, 10);
@@ -114,7 +115,7 @@ function inUse(folder: string, holder: number | undefined): SlipwayError {
   });
 }
 
-/** Who may not write a few bytes any more can still delete objects. */
+/** Tolerates a full disk, so that the user can still delete objects. */
 function ignoreFullDisk(error: NodeJS.ErrnoException): void {
   if (error.code !== "ENOSPC") throw error;
 }

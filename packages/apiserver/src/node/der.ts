@@ -66,12 +66,12 @@ export function time(date: Date): Buffer {
   return encode(tag, Buffer.from(text, "ascii"));
 }
 
-/** Wraps content in a tag of the surrounding type's own. */
+/** Wraps content in an explicit context-specific tag. */
 export function explicit(tag: number, ...content: readonly Uint8Array[]): Buffer {
   return encode(0xa0 | tag, ...content);
 }
 
-/** Gives primitive content a tag of the surrounding type's own. */
+/** Gives primitive content an implicit context-specific tag. */
 export function implicit(tag: number, content: Uint8Array): Buffer {
   return encode(0x80 | tag, content);
 }

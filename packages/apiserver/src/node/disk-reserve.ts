@@ -3,33 +3,30 @@ import { closeSync, openSync, statfsSync, statSync, truncateSync, writeSync } fr
 import { dirname } from "node:path";
 import { SlipwayError } from "@slipway/objects";
 
-/** More than what SQLite moves from its log into the database at once. */
+/** Larger than the amount that SQLite writes in one checkpoint. */
 const reservedBytes = 6 * 1024 * 1024;
 
-/** What is lent at once. */
+/** How much of the reserve is released at a time. */
 const sliceBytes = 512 * 1024;
 
-/** With less than this, a write of ordinary size is refused now and then. */
+/** With less free space than this, ordinary writes sometimes fail. */
 const neededBytes = 1024 * 1024;
 
-/** How much an ordinary user can still write beside `path`. */
+/** Returns the space available to an unprivileged user on the file system of `path`. */
 export function freeBytes(path: string): number {
   const { bavail, bsize } = statfsSync(dirname(path));
   return bavail * bsize;
 }
 
-/** Whether something has failed for want of room, on the disk or within the limit of a file. */
+/** Whether the error was caused by a full disk or a file size limit. */
 export function isFull(error: unknown): boolean {
   return SlipwayError.isSlipwayError(error) && error.code === "DISK_FULL";
 }
 
-/**
- * Room on the disk that a file holds, for work that must succeed when everything else is full: deletions, and the start and
- * the end of a server.
- */
+/** Reserves disk space in a file, for work that must succeed on a full disk: deletions, startup and shutdown. */
 export class DiskReserve {
   readonly #path: string;
-  /** How much the file holds, but for what is lent. */
+  /** The size of the reserve file when nothing is lent. */
   #held: number;
 
   constructor(path: string) {
@@ -37,13 +34,13 @@ export class DiskReserve {
     this.#held = this.#size();
   }
 
-  /** Takes all the room when the disk has twice as much, else only what was lent. */
+  /** Refills the whole reserve if twice the needed space is free. Otherwise reclaims only what was lent. */
   restore(): void {
     if (freeBytes(this.#path) >= 2 * (reservedBytes - this.#size())) this.#held = reservedBytes;
     this.#fill();
   }
 
-  /** Runs `work` again and again, with more room each time, as long as it fails because the disk is full. */
+  /** Retries `work` while it fails on a full disk, releasing more of the reserve each time. */
   lend<Result>(work: () => Result): Result {
     try {
       for (;;) {
@@ -84,17 +81,17 @@ export class DiskReserve {
     return size > 0;
   }
 
-  /** As far as the disk has room. */
+  /** Grows the reserve as far as free space allows. */
   #fill(): void {
     if (this.#size() >= this.#held) return;
     const file = openSync(this.#path, "a", 0o600);
     try {
       for (let size = this.#size(); size < this.#held; ) {
-        // Random, since some file systems keep no room for zeros.
+        // Write random bytes, because some file systems do not allocate space for zeros.
         size += writeSync(file, randomFillSync(new Uint8Array(Math.min(sliceBytes, this.#held - size))));
       }
     } catch {
-      // Somebody else has it now.
+      // Something else has taken the space.
     } finally {
       closeSync(file);
     }

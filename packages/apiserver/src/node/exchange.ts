@@ -9,17 +9,17 @@ export interface ExchangeOptions {
   readonly handler: RequestHandler;
   readonly onError: (error: unknown) => void;
   readonly compress: Compressor;
-  /** A request whose body is not there by then is given up. */
+  /** Time limit for receiving the request body. */
   readonly requestTimeoutMs: number;
-  /** A client that has not taken a whole answer by then is given up. */
+  /** Time limit for the client to read a complete response. */
   readonly answerTimeoutMs: number;
-  /** A client that takes nothing for so long is given up. */
+  /** Time after which a client that has stopped reading is disconnected. */
   readonly stallTimeoutMs: number;
 }
 
 /** The other end of a connection. */
 export interface Peer {
-  /** Absent when it has shown none that holds now. */
+  /** Absent unless the peer presented a certificate that is currently valid. */
   readonly certificate: VerifiedCertificate | undefined;
   /** `127.0.0.1:54321`; `""` when the connection has ended already. */
   readonly address: string;
@@ -29,16 +29,16 @@ export interface Peer {
 type Chunk = string | Uint8Array;
 
 /**
- * Large bodies are written in parts of so many bytes or characters: what is not sent yet counts against the memory of an
- * HTTP/2 session, and of a text that a client does not read only one part is held twice.
+ * Chunk size for large bodies, in bytes or characters. Unsent data counts against an HTTP/2 session's memory, and
+ * chunking means that only one chunk is duplicated for a stalled client.
  */
 const PART_LENGTH = 64 * 1024;
-/** With so many bytes unsent, an exchange waits for its client. */
+/** The number of unsent bytes at which backpressure applies. */
 const MAX_UNSENT_BYTES = 16 * 1024;
 
 /** One request, from its headers to the last byte of its answer. */
 export class Exchange {
-  /** Resolves when nothing of it is left on the connection. */
+  /** Resolves when the exchange no longer uses the connection. */
   readonly closed: Promise<SentAnswer>;
 
   readonly #wire: Wire;
@@ -81,7 +81,7 @@ export class Exchange {
     this.#wire.release();
   }
 
-  /** The server stops: a stream is asked to end, a plain answer may still be finished. */
+  /** Called on shutdown. Streams are asked to end; ordinary responses may finish. */
   stop(): void {
     this.#isStopping = true;
     this.#wire.makeLast();
@@ -128,7 +128,7 @@ export class Exchange {
     }
   }
 
-  /** The answer in gzip, when it is long and the client takes that. */
+  /** Compresses a large response if the client accepts gzip. */
   async #packed(response: ApiResponse): Promise<ApiResponse> {
     if (this.#isCut || this.#wire.method === "HEAD" || !acceptsGzip(this.#acceptEncoding)) return response;
     return compressed(response, this.#options.compress);
@@ -202,7 +202,7 @@ export class Exchange {
     await this.#end();
   }
 
-  /** A stream that was asked to stop may say so with an error: it has ended. */
+  /** A stream that was asked to stop may throw, which counts as a normal end. */
   async #next(chunks: AsyncIterator<Chunk>): Promise<IteratorResult<Chunk>> {
     try {
       return await chunks.next();
@@ -226,14 +226,17 @@ export class Exchange {
     await this.#untilTaken((taken) => this.#wire.out.end(taken));
   }
 
-  /** Waits until the client has taken what `send` sends; one that takes nothing is cut off. */
+  /** Waits for the client to read the data from `send`. A stalled client is disconnected. */
   async #untilTaken(send: (taken: () => void) => void): Promise<void> {
     const stall = setTimeout(() => this.cut(), this.#options.stallTimeoutMs);
     await this.#untilCut(new Promise<void>((resolve) => send(resolve)));
     clearTimeout(stall);
   }
 
-  /** `work`, or `undefined` once the exchange is cut. A race against one lasting promise would keep every loser. */
+  /**
+   * Resolves to the result of `work`, or `undefined` once the exchange is cut. `Promise.race` with a long-lived promise
+   * would leak memory.
+   */
   #untilCut<T>(work: Promise<T>): Promise<T | undefined> {
     return new Promise((resolve, reject) => {
       this.#wake = () => resolve(undefined);
@@ -242,7 +245,7 @@ export class Exchange {
     });
   }
 
-  /** HTTP/1.1 connections are watched by Node as well; an HTTP/2 stream has nobody else to count its time. */
+  /** Enforces the request timeout. Node also does this for HTTP/1.1, but not for HTTP/2 streams. */
   #limitReceiving(): NodeJS.Timeout | undefined {
     if (this.#wire.isReceived()) return undefined;
     return setTimeout(() => {
@@ -289,7 +292,7 @@ function discard(body: ApiResponse["body"]): void {
   if (isStream(body)) giveBack(body[Symbol.asyncIterator]());
 }
 
-/** Not awaited: a generator that waits for its source answers only when that wakes up, which the signal sees to. */
+/** Not awaited: a generator blocked on its source returns only after the abort signal wakes it. */
 function giveBack(chunks: AsyncIterator<Chunk>): void {
   Promise.resolve(chunks.return?.()).catch(() => {});
 }

@@ -7,7 +7,7 @@ const CONTROL = /[\x00-\x08\x0a-\x1f\x7f]/;
 // biome-ignore lint/suspicious/noControlCharactersInRegex: ASCII is a range that begins with them
 const NOT_ASCII = /[^\x00-\x7f]/;
 
-/** They speak about one HTTP/1.1 connection, and HTTP/2 forbids them. @see RFC 9113, section 8.2.2 */
+/** Connection-specific HTTP/1.1 headers, which HTTP/2 forbids. @see RFC 9113, section 8.2.2 */
 const CONNECTION_HEADERS: ReadonlySet<string> = new Set([
   "connection",
   "keep-alive",
@@ -43,10 +43,10 @@ export function readHeaderLines(raw: readonly string[], name: string): readonly 
 }
 
 /**
- * The headers of an answer as Node writes them: one character for each byte, text outside ASCII as UTF-8. What is about
- * the connection and the length of the body is left out: the listener decides it.
+ * Encodes response headers for Node: one character per byte, with non-ASCII text as UTF-8. Connection and content
+ * length headers are omitted, because the listener sets them.
  *
- * @throws {TypeError} when a name is no token or a value holds a control character.
+ * @throws {TypeError} if a name is not a valid token or a value contains a control character.
  */
 export function formatHeaders(headers: ApiResponse["headers"]): WireHeaders {
   const result: WireHeaders = Object.create(null);

@@ -10,8 +10,8 @@ const idleMs = 90_000;
 const maxRedirects = 10;
 
 /**
- * Calls webhooks as kube-apiserver does: over HTTP/1.1, so that a service spreads the calls over its pods; connections are
- * kept.
+ * Calls webhooks as kube-apiserver does: with keep-alive, and over HTTP/1.1 so that a Service balances the calls across
+ * its pods.
  */
 export function createHttpsClient(): HttpsClient & AsyncDisposable {
   const agent = new Agent({ keepAlive: true, timeout: idleMs });
@@ -64,7 +64,7 @@ function answerOf(request: HttpsRequest, hop: Hop, agent: Agent, signal: AbortSi
         agent,
         signal,
         ca,
-        // Names in certificates are no addresses: those are checked by themselves.
+        // The TLS server name cannot be an IP address; addresses are verified separately.
         servername: /^[\d.]+$|:/.test(hostname) ? "" : hostname,
         headers: {
           host: url.host,
@@ -78,7 +78,7 @@ function answerOf(request: HttpsRequest, hop: Hop, agent: Agent, signal: AbortSi
       resolve,
     );
     outgoing.on("error", (error: NodeJS.ErrnoException) => {
-      // The server closed a connection that was kept, while this request was on its way: it has not seen it.
+      // The server closed the keep-alive connection before it saw this request, so retry.
       if (outgoing.reusedSocket && error.code === "ECONNRESET") resolve(answerOf(request, hop, agent, signal));
       else reject(error);
     });
@@ -117,7 +117,7 @@ interface ConnectionError extends NodeJS.ErrnoException {
   readonly hostname?: string;
   readonly host?: string;
   readonly cert?: ReturnType<TLSSocket["getPeerCertificate"]>;
-  /** Of a host with several addresses: one for each. */
+  /** One error per address, for a host with several addresses. */
   readonly errors?: readonly ConnectionError[];
 }
 
@@ -139,7 +139,7 @@ const dialProblems: Readonly<Record<string, string>> = {
   ETIMEDOUT: "connection timed out",
 };
 
-/** What Go says where Node gives a code. */
+/** Translates a Node error code to Go's error message. */
 function explain(error: unknown, { url }: Hop): string {
   if (!(error instanceof Error)) return String(error);
   const { code = "", address, port, hostname, cert, errors } = error as ConnectionError;

@@ -141,7 +141,7 @@ function encodeName({ commonName, organizations = [] }: CertificateSubject): Buf
   );
 }
 
-/** Byte for byte as it stands in the certificate: clients compare the names of a chain like that. */
+/** Returns the subject's raw bytes, because clients compare the names in a chain byte for byte. */
 function subjectOf(certificate: Uint8Array): Uint8Array {
   const [body = certificate] = der.elements(certificate);
   // After version, serial number, algorithm, issuer and validity.
@@ -150,7 +150,7 @@ function subjectOf(certificate: Uint8Array): Uint8Array {
   return subject;
 }
 
-/** What the authority calls its key; others may have made that of another hash. `undefined`: it has no name. */
+/** Reads the CA's subject key identifier, if any. It cannot be recomputed, as other tools may use another hash. */
 function keyIdentifierIn(certificate: Buffer): Uint8Array | undefined {
   const id = der.objectIdentifier(OID.subjectKeyIdentifier);
   const at = certificate.indexOf(id);

@@ -9,9 +9,9 @@ export interface KubeconfigOptions {
   readonly clientCertificate: string;
   /** PEM. */
   readonly clientKey: string;
-  /** What the file calls the user. The certificate says who it is. @default "slipway" */
+  /** The name of the user entry. The actual identity comes from the certificate. @default "slipway" */
   readonly user?: string | undefined;
-  /** What commands work in that name none. @default "default" */
+  /** The context's default namespace. @default "default" */
   readonly namespace?: string | undefined;
 }
 
@@ -48,7 +48,7 @@ users:
 `;
 }
 
-/** JSON's quotes are YAML's too. They stay away where nothing but a text can be meant. */
+/** Quotes the text unless it is unambiguously a string. JSON quoting is valid YAML. */
 function yamlText(text: string): string {
   const isPlain = /^[a-z][a-z0-9-]*$/i.test(text) && !/^(?:true|false|null|yes|no|on|off|y|n)$/i.test(text);
   return isPlain ? text : JSON.stringify(text);

@@ -2,8 +2,8 @@ import { mkdir } from "node:fs/promises";
 import { dirname } from "node:path";
 
 /**
- * Makes a folder for this user alone, with those above it; does nothing when it is there. Node's own `recursive` never
- * returns where a folder cannot be made and the system says that something is missing, as in `/proc`.
+ * Creates a private folder and its parents, unless it exists. Avoids Node's `recursive` option, which hangs where mkdir
+ * keeps failing with ENOENT, as in `/proc`.
  */
 export async function makeFolder(path: string): Promise<void> {
   try {

@@ -3,9 +3,8 @@ import type { RequestLabels, RequestSeries, ServerGauges, ServerMetrics } from "
 
 export interface MetricsOptions {
   /**
-   * Also those of the process and of the runtime: `process_cpu_seconds_total`, `process_resident_memory_bytes`,
-   * `nodejs_eventloop_lag_seconds` and others.
-   * @default true
+   * Whether to include process and runtime metrics, such as `process_cpu_seconds_total`,
+   * `process_resident_memory_bytes` and `nodejs_eventloop_lag_seconds`. @default true
    */
   readonly processMetrics?: boolean | undefined;
 }
@@ -14,18 +13,18 @@ const requestNames = ["verb", "group", "version", "resource", "subresource", "sc
 const countedNames = [...requestNames, "dry_run"] as const;
 const component = "apiserver";
 
-/** Seconds and bytes between which kube-apiserver tells answers apart. */
+/** kube-apiserver's histogram buckets, in seconds and bytes. */
 const durationBuckets = [
   0.005, 0.025, 0.05, 0.1, 0.2, 0.4, 0.6, 0.8, 1, 1.25, 1.5, 2, 3, 4, 5, 6, 8, 10, 15, 20, 30, 45, 60,
 ];
 const sizeBuckets = [1e3, 1e4, 1e5, 1e6, 1e7, 1e8, 1e9];
 
 /**
- * Metrics of one server in Prometheus' text format, under kube-apiserver's names. Every call makes metrics of their own:
- * servers in one process do not add up.
+ * Creates Prometheus metrics with kube-apiserver's names. Each call returns a separate set, so servers in the same
+ * process do not share counters.
  */
 export async function createMetrics({ processMetrics = true }: MetricsOptions = {}): Promise<ServerMetrics> {
-  // Loaded here: it takes longer to load than the rest of the server, and many have no use for it.
+  // Imported lazily: it takes longer to load than the rest of the server, and is often unused.
   const client = await import("prom-client");
   const registry = new client.Registry();
   if (processMetrics) client.collectDefaultMetrics({ register: registry });
@@ -165,7 +164,7 @@ interface EventLabels {
   readonly resource: string;
 }
 
-/** Events are counted in plain numbers, since one change is an event for each watcher, and handed over when asked for. */
+/** Counts events in plain numbers and flushes them on each scrape, since every change causes one event per watcher. */
 class WatchEventCounts {
   readonly #counter: Counter<keyof EventLabels>;
   readonly #kinds = new Map<string, { readonly labels: EventLabels; readonly events: { count: number } }>();

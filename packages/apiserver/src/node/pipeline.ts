@@ -10,8 +10,8 @@ interface WaitingRequest {
 }
 
 /**
- * The requests of one HTTP/1.1 connection. They are served one after the other, also when the client sends them at once:
- * a few wait here, and the rest in the network.
+ * Serves the requests on an HTTP/1.1 connection in order. If the client pipelines them, a few are queued here and
+ * backpressure holds the rest.
  */
 export class Pipeline {
   readonly #socket: TLSSocket;
@@ -29,7 +29,7 @@ export class Pipeline {
     socket.once("close", () => this.#waiting.splice(0));
   }
 
-  /** @param bytes What the request holds while it waits. */
+  /** @param bytes The memory that the request uses while queued. */
   add(bytes: number, serve: WaitingRequest["serve"]): void {
     this.#waiting.push({ bytes, serve });
     this.#waitingBytes += bytes;

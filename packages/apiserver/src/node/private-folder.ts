@@ -5,22 +5,22 @@ import process from "node:process";
 import { SlipwayError } from "@slipway/objects";
 import { makeFolder } from "./make-folder.ts";
 
-/** What a program keeps in a folder: by name, whether it is a file or a folder of files. */
+/** A folder's expected entries, by name. Each is a file or a folder of files. */
 export type FolderContents = Readonly<Record<string, "file" | "folder">>;
 
-/** The bits of a mode that let other users in. */
+/** The permission bits for group and others. */
 const others = 0o077;
 
 /**
- * Makes a folder, or takes one that is there, so that no other user can read or change what `contents` names in it.
- * Other files in it are left alone.
+ * Creates or opens a folder, ensuring that no other user can read or change the entries in `contents`. Other files are
+ * left alone.
  *
- * A folder that holds nothing else is closed to other users (mode 0700, files 0600). Whatever somebody else may have
- * prepared is refused before any of it is read or written: a folder or file of another user, a link to a file, a file
- * with a second name, a pipe, a socket, a device.
+ * A folder that contains nothing else is made private (mode 0700, files 0600). Anything that another user could have
+ * planted is rejected before it is read or written: files or folders they own, symbolic or hard links to files, pipes,
+ * sockets and devices.
  *
- * @param user whose files are trusted. @default the one who runs this process; on Windows, which has no such numbers, all
- * @throws {SlipwayError} `DATA_FOLDER_UNSAFE` for what is refused. Other errors are those of the file system.
+ * @param user the trusted owner. @default the current user; on Windows, which has no UIDs, everyone
+ * @throws {SlipwayError} `DATA_FOLDER_UNSAFE` for a rejected entry. File system errors pass through.
  */
 export async function openPrivateFolder(
   path: string,
@@ -46,7 +46,7 @@ export async function openPrivateFolder(
   }
 }
 
-/** Whoever owns a link decides where it leads, at any time. */
+/** The owner of a symbolic link can redirect it at any time. */
 async function refuseLinksOfOthers(path: string, user: number): Promise<void> {
   if (dirname(path) !== path) await refuseLinksOfOthers(dirname(path), user);
   const stats = await lstat(path).catch(ignoreMissing);

@@ -1,14 +1,13 @@
 import { closeSync, constants, openSync, readFileSync, writeSync } from "node:fs";
 
-/** The newest revision takes as many characters as the greatest one, so that each write replaces the one before. */
+/** Revisions are padded to a fixed width, so that each write fully overwrites the previous one. */
 const digits = String(Number.MAX_SAFE_INTEGER).length;
 
 /**
- * Remembers in a small file the newest revision that was ever on the disk, so that a database that has lost some is
- * noticed.
+ * Records the latest committed revision in a small file, to detect data loss in the database.
  *
- * The file is written after each commit and never synchronised: that costs no wait. After `kill -9` it is right, after a
- * loss of power perhaps too old. It never names a revision that was not on the disk, so it never raises a false alarm.
+ * The file is written after each commit without fsync, so it adds no latency. It is accurate after `kill -9` but may be
+ * stale after a power failure. It never gets ahead of the database, so it raises no false alarms.
  */
 export class RevisionRecord {
   readonly path: string;
@@ -26,7 +25,7 @@ export class RevisionRecord {
       this.#file ??= openSync(this.path, constants.O_WRONLY | constants.O_CREAT, 0o600);
       writeSync(this.#file, `${String(revision).padStart(digits, "0")}\n`, 0);
     } catch {
-      // On a full disk, for example. An older record misses a loss and invents none.
+      // The disk may be full. A stale record can miss data loss but never falsely reports it.
     }
   }
 

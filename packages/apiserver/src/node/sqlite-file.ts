@@ -4,16 +4,16 @@ import Database from "libsql";
 import { freeBytes, isFull } from "./disk-reserve.ts";
 import { createPrivateFile } from "./write-file.ts";
 
-/** What a file of ours holds. A later version may only be opened by code that knows it. */
+/** The database schema. Older code must not open a file with a newer version. */
 export interface Schema {
   readonly version: number;
-  /** Statements that make the tables in an empty file. The table `meta` and its format are not among them. */
+  /** Statements that create the tables in an empty file, excluding the `meta` table and its format entry. */
   readonly create: string;
 }
 
 type SqlValue = string | number | Uint8Array | null;
 
-/** Arguments and rows go by position. */
+/** A prepared statement with positional arguments and array rows. */
 export interface Statement<Args extends readonly SqlValue[], Row extends readonly SqlValue[]> {
   all(args: Args): Row[];
   /** The id of the row that an INSERT made. */
@@ -23,17 +23,17 @@ export interface Statement<Args extends readonly SqlValue[], Row extends readonl
 /** "Slip" in ASCII, in the header of the file: tells our files from other people's SQLite databases. */
 const applicationId = 0x53_6c_69_70;
 
-/** What the write-ahead log is cut to after a transaction that was larger. */
+/** The size to which the write-ahead log is truncated after a larger transaction. */
 const walBytes = 16 * 1024 * 1024;
 
-/** A megabyte: thousands of deletions. */
+/** One megabyte, enough for thousands of deletions. */
 const reservedPages = 256;
 
 export interface OpenOptions {
   readonly schema: Schema;
   /** @default unlimited */
   readonly maxBytes?: number | undefined;
-  /** Looks at what is there before anything is written, and throws to refuse it. */
+  /** Inspects the file before any write. Throw to reject it. */
   readonly inspect?: ((file: SqliteFile, state: { readonly isNew: boolean }) => void) | undefined;
 }
 
@@ -51,7 +51,7 @@ export class SqliteFile {
   readonly #database: Database.Database;
   /** In pages of the file. */
   #sizeLimit: number | undefined;
-  /** Why nothing works any more. */
+  /** The reason why the file can no longer be used. */
   #end: SlipwayError | undefined;
 
   private constructor(path: string, database: Database.Database) {
@@ -60,7 +60,7 @@ export class SqliteFile {
   }
 
   /**
-   * Opens the file, or makes it for this user alone, with the tables of `schema`. A file that is refused is left as it is.
+   * Opens the file, or creates it with private permissions and the tables of `schema`. A rejected file is untouched.
    */
   static open(relativePath: string, { schema, maxBytes, inspect }: OpenOptions): SqliteFile {
     const path = resolve(relativePath); // libsql understands some words and URLs as other things than files
@@ -89,7 +89,7 @@ export class SqliteFile {
     };
   }
 
-  /** Runs `work` in a transaction that is on the disk afterwards. When anything throws, nothing of it is kept. */
+  /** Runs `work` in a durable transaction. Rolls back if anything throws. */
   transaction<Result>(work: () => Result): Result {
     this.assertOpen();
     try {
@@ -103,7 +103,7 @@ export class SqliteFile {
     }
   }
 
-  /** Lets `work` take a little more room than the limit grants, so that somebody can make room. */
+  /** Lets `work` exceed the size limit slightly, so that it can free space. */
   beyondLimit<Result>(work: () => Result): Result {
     if (this.#sizeLimit === undefined) return work();
     this.#setSizeLimit(this.#sizeLimit + reservedPages);
@@ -115,8 +115,8 @@ export class SqliteFile {
   }
 
   /**
-   * Moves what it can from the log into the file. The next transaction writes over the log from its start, and needs no
-   * more room on the disk than it has.
+   * Checkpoints the write-ahead log. The next transaction reuses the log from its start, so it needs no extra disk
+   * space.
    */
   checkpoint(): void {
     this.#numbers("PRAGMA wal_checkpoint(PASSIVE)");
@@ -132,16 +132,16 @@ export class SqliteFile {
   }
 
   /**
-   * Moves everything into the one file and gives up the lock. Does nothing the second time. On a full disk the log stays
-   * beside the file, and nothing is lost.
+   * Merges the log into the database and releases the lock. Idempotent. On a full disk, the log file remains and no
+   * data is lost.
    *
-   * @param lendRoom runs the work again with more room on the disk when it fails for want of some
+   * @param lendRoom retries the work with more disk space if it runs out
    */
   close(lendRoom: (work: () => void) => void = (work) => work()): void {
     if (this.#end !== undefined) return;
     try {
-      // libsql keeps a closed connection alive for the statements that are not yet garbage, and with it the lock.
-      // Outside WAL mode a connection without an exclusive lock holds none between statements.
+      // libsql keeps a closed connection and its lock alive until its statements are garbage-collected. Outside WAL and
+      // exclusive mode, a connection holds no lock between statements.
       lendRoom(() =>
         this.#exec("PRAGMA journal_mode = DELETE; PRAGMA locking_mode = NORMAL; SELECT count(*) FROM meta;"),
       );
@@ -152,7 +152,7 @@ export class SqliteFile {
     }
   }
 
-  /** Closes without touching the file: what is not in it yet is in the log beside it. For files that cannot be used. */
+  /** Closes an unusable database without writing to it. Changes that were not checkpointed stay in the log. */
   abandon(): void {
     this.#end ??= failure(this.#path, "closed. Open it again.");
     this.#database.close();
@@ -209,7 +209,7 @@ export class SqliteFile {
     this.#setSizeLimit(this.#sizeLimit);
   }
 
-  /** SQLite takes the present size instead, when that is more. */
+  /** SQLite uses the current size instead if that is larger. */
   #setSizeLimit(pages: number): void {
     this.#numbers(`PRAGMA max_page_count = ${pages}`);
   }
@@ -235,7 +235,7 @@ export class SqliteFile {
 
   #rollBack(): void {
     try {
-      // SQLite has done it already after some errors, a full disk among them.
+      // SQLite rolls back automatically after some errors, including a full disk.
       if (this.#database.inTransaction) this.#database.exec("ROLLBACK");
     } catch (cause) {
       this.#end = failureOf(this.#path, cause, "The last write could not be taken back. Start again.");
@@ -253,7 +253,7 @@ function openDatabase(path: string): Database.Database {
   }
 }
 
-/** By the beginning of SQLite's name for the error. */
+/** Matched against the prefix of SQLite's error code. */
 const remedies: readonly (readonly [code: string, remedy: string])[] = [
   ["SQLITE_BUSY", "Another process or storage has it open: stop that one, or use another path."],
   ["SQLITE_CORRUPT", "Restore the file from a copy."],

@@ -23,50 +23,41 @@ import { SqliteFile } from "./sqlite-file.ts";
 export interface SqliteStorageOptions extends EventHubOptions {
   /** The database file; created when missing. Its folder must exist. */
   readonly path: string;
-  /**
-   * How many revisions can be read and watched from, counted from the newest.
-   * @default 10_000
-   */
+  /** Number of recent revisions retained for reads and watches. @default 10_000 */
   readonly historySize?: number | undefined;
   /**
-   * Writes that would make the file larger are refused with `DISK_FULL`, once all history but the present has been
-   * given up for them; deletions may take a megabyte more. The log beside the file comes on top.
-   * @default unlimited
+   * Maximum size of the database file, excluding its log. At the limit, history is discarded first, and then writes
+   * fail with `DISK_FULL`. Deletions may exceed it by one megabyte. @default unlimited
    */
   readonly maxBytes?: number | undefined;
   /**
-   * A file that remembers the newest revision. When the database has less than that, it is refused with `DATA_LOST`.
-   * @default a loss is not noticed
+   * A file that records the latest revision. Opening a database that is behind it fails with `DATA_LOST`. @default data
+   * loss is not detected
    */
   readonly recordPath?: string | undefined;
-  /**
-   * A file that holds some room on the disk, for deletions when the disk is full.
-   * @default deletions may be refused as well then
-   */
+  /** A file that reserves disk space so that deletions work on a full disk. @default deletions may fail too */
   readonly reservePath?: string | undefined;
 }
 
 const sqliteDefaults = { historySize: 10_000 } as const satisfies Partial<SqliteStorageOptions>;
 
-/** Bounds how long one transaction keeps the event loop: some milliseconds for objects of ordinary size. */
+/** Limits how long a transaction blocks the event loop: a few milliseconds for typical objects. */
 const maxWritesPerCommit = 500;
 const maxRevisionsPerCompaction = 200;
 
 /**
- * Keeps objects and their history in one SQLite file, in the manner of kine: every change is a row, and the id of the
- * row is the revision.
+ * Stores objects and their history in one SQLite file. As in kine, each change is a row whose ID is the revision.
  *
- * A write that has resolved is on the disk: it survives `kill -9` and loss of power. Writes that arrive in one turn of
- * the event loop share a commit. Superseded rows are deleted little by little once `historySize` revisions are newer,
- * and SQLite uses their space again, so the file stays as large as what it holds at its fullest.
+ * A resolved write is durable: it survives `kill -9` and power failure. Writes from the same event loop turn share a
+ * commit. Superseded rows are deleted gradually once they are `historySize` revisions old. SQLite reuses their space,
+ * so the file stays at its peak size.
  *
- * The file belongs to one storage at a time; another is refused, in this process and in others. After disposal it is a
- * single file that can be copied.
+ * Only one storage, in any process, can open the file at a time. After disposal, the database is a single file that can
+ * be copied.
  *
- * @throws {SlipwayError} `DATA_FORMAT_TOO_NEW` when a later version of Slipway wrote the file; `DATA_LOST` when revisions
- * are missing that `recordPath` knows of; `STORAGE_FAILED` when the file is something else, in use, damaged or out of
- * reach. Later calls reject with `DISK_FULL`, or with `STORAGE_FAILED` when the disk fails; nothing is kept of a write that
- * is refused like this.
+ * @throws {SlipwayError} `DATA_FORMAT_TOO_NEW` if a newer Slipway wrote the file; `DATA_LOST` if revisions recorded in
+ * `recordPath` are missing; `STORAGE_FAILED` if the file is not ours, in use, corrupt or inaccessible. Later calls
+ * reject with `DISK_FULL`, or with `STORAGE_FAILED` if the disk fails; no part of such a write is stored.
  */
 export async function openSqliteStorage(options: SqliteStorageOptions): Promise<ObjectStorage> {
   const record = options.recordPath === undefined ? undefined : new RevisionRecord(options.recordPath);
@@ -128,7 +119,7 @@ const schema = {
     CREATE INDEX revisions_by_key ON revisions (key, id, deleted);`,
 } as const;
 
-/** Bounds: keys from and before, revision up to, twice. BINARY collation compares the bytes of UTF-8. */
+/** Parameters: start key, exclusive end key, maximum revision (twice). BINARY collation compares UTF-8 bytes. */
 const presentRows = `
   FROM revisions r
   WHERE r.key >= ? AND r.key < ? AND r.id <= ? AND r.deleted = 0
@@ -194,9 +185,9 @@ class SqliteStorage implements ObjectStorage {
   #isCommitPlanned = false;
   #isCleaning = false;
   #newest: number;
-  /** The oldest revision that can be asked for. Rows may still be there that only older ones need. */
+  /** The oldest readable revision. Rows for older revisions may not have been deleted yet. */
   #oldest: number;
-  /** Rows that only revisions before this one need are deleted. */
+  /** Rows needed only by revisions before this one have been deleted. */
   #cleanedTo: number;
 
   constructor(file: SqliteFile, { record, reserve }: Companions, options: SqliteStorageOptions) {
@@ -232,7 +223,7 @@ class SqliteStorage implements ObjectStorage {
     if (revision > this.#newest) throw future(revision, this.#newest);
     const start = after !== undefined && compareKeys(after, prefix) >= 0 ? keyAfter(after) : prefix;
     const end = prefixEnd(prefix) ?? afterEveryKey;
-    // One more than asked for tells whether there are more.
+    // Fetch one extra row to find out whether there are more.
     const rows = this.#sql.list.all([start, end, revision, revision, limit === undefined ? -1 : limit + 1]);
     const items = rows.map(([id, key, value]) => ({ key, revision: id, value: plainBytes(value) }));
     if (limit === undefined || items.length <= limit) return { items, revision, more: false, remaining: 0 };
@@ -298,8 +289,8 @@ class SqliteStorage implements ObjectStorage {
   }
 
   /**
-   * Not in a microtask: requests that arrive in one turn of the event loop are handled one after the other, each with
-   * its microtasks, before `setImmediate` runs. When nothing else is to be done, it runs at once.
+   * Uses `setImmediate` rather than a microtask, so that all requests in one event loop turn can queue their writes
+   * first. On an idle server this adds no delay.
    */
   #planCommit(): void {
     if (this.#isCommitPlanned) return;
@@ -311,7 +302,7 @@ class SqliteStorage implements ObjectStorage {
     });
   }
 
-  /** Decides the oldest of the pending writes one after the other, commits them together, and then tells everyone. */
+  /** Checks the oldest pending writes in order, commits them as a batch, then notifies writers and watchers. */
   #commit(): void {
     const writes = this.#pending.splice(0, maxWritesPerCommit);
     if (writes.length === 0) return;
@@ -329,7 +320,7 @@ class SqliteStorage implements ObjectStorage {
     }
   }
 
-  /** Gives up the history first. Where that is not enough, only deletions are taken, and they may use the reserve. */
+  /** Discards history first. If that is not enough, accepts only deletions, which may use the reserve. */
   #storeWhenFull(writes: readonly PendingWrite[], full: unknown): Stored {
     try {
       this.#file.beyondLimit(() => this.#makeRoom());
@@ -352,7 +343,7 @@ class SqliteStorage implements ObjectStorage {
     }
   }
 
-  /** In the file, by forgetting all but the present; and in its log, which is written again from its start. */
+  /** Frees space by discarding all history and checkpointing the log so that it can be reused. */
   #makeRoom(): void {
     this.#oldest = this.#newest;
     this.#file.checkpoint();
@@ -364,7 +355,7 @@ class SqliteStorage implements ObjectStorage {
     return { stored: writes, outcomes };
   }
 
-  /** Tells everyone. Writes resolve even when a listener throws: they are on the disk. */
+  /** Notifies writers and watchers. Writes resolve even if a listener throws, because they are already durable. */
   #settle(writes: readonly PendingWrite[], outcomes: Stored["outcomes"]): void {
     const newest = outcomes.findLast((outcome) => !StorageError.isStorageError(outcome))?.revision;
     if (newest !== undefined) this.#record?.write(newest);
@@ -412,7 +403,7 @@ class SqliteStorage implements ObjectStorage {
     return { events, through: rows.length < limit ? this.#newest : (events.at(-1)?.revision ?? after) };
   }
 
-  /** After a commit. The rows are deleted later, so that nobody waits for it. */
+  /** Advances the history window after a commit. Rows are deleted later, so that writers do not wait. */
   #forgetOld(): void {
     this.#oldest = Math.max(this.#oldest, this.#newest - this.#historySize);
     const worthACommit = Math.min(maxRevisionsPerCompaction, Math.max(1, this.#historySize / 10));
@@ -428,7 +419,7 @@ class SqliteStorage implements ObjectStorage {
         this.#cleanSome();
       }
     } catch {
-      // When the disk fails, the next write finds out and says so. When the storage was closed, the rest can wait.
+      // A disk failure will surface on the next write. If the storage was closed, the cleanup can wait.
     } finally {
       this.#isCleaning = false;
     }
@@ -446,7 +437,7 @@ class SqliteStorage implements ObjectStorage {
   }
 }
 
-/** Writes that were decided and are on the disk, and what became of each. */
+/** A committed batch of writes and their outcomes. */
 interface Stored {
   readonly stored: readonly PendingWrite[];
   readonly outcomes: readonly (StorageEvent | StorageError)[];
@@ -457,12 +448,12 @@ function rejected(writes: readonly PendingWrite[], error: unknown): Stored {
   return { stored: [], outcomes: [] };
 }
 
-/** The least key after `key`: keys have no NUL. */
+/** Returns the smallest key after `key`, given that keys contain no NUL. */
 function keyAfter(key: string): string {
   return `${key}\u0001`;
 }
 
-/** libsql gives Buffers, whose `slice` and `toString` mean other things than a Uint8Array's. */
+/** libsql returns Buffers, whose `slice` and `toString` behave differently from those of Uint8Array. */
 function plainBytes(bytes: Uint8Array): Uint8Array;
 function plainBytes(bytes: Uint8Array | null): Uint8Array | undefined;
 function plainBytes(bytes: Uint8Array | null): Uint8Array | undefined {

@@ -22,19 +22,19 @@ export interface TestClusterOptions extends Omit<InProcessOptions, "definitions"
   readonly definitions?: readonly (KubernetesObject | string)[] | undefined;
 }
 
-/** A cluster in this process that any client can use, with a clock and faults in the hands of the test. */
+/** An in-process cluster that any client can connect to. The test controls its clock and can inject faults. */
 export interface TestCluster extends InProcessCluster {
   /** `https://127.0.0.1:40123`, a port of its own. */
   readonly url: string;
-  /** Of an administrator, with everything in it: a text for `loadFromString`, or for a file that `KUBECONFIG` names. */
+  /** A self-contained administrator kubeconfig. Pass it to `loadFromString` or write it to a file for `KUBECONFIG`. */
   readonly kubeconfig: string;
   /** The `clientConfig` of a webhook that takes each call and never answers. */
   readonly hangingWebhook: { readonly url: string; readonly caBundle: string };
-  /** Lets requests over the network fail, or take their time. Disposing ends it. */
+  /** Makes network requests fail or slow down until the result is disposed. */
   disturb(disturbance: Disturbance): Disposable;
-  /** Notes all objects, for `reset`. */
+  /** Saves all objects for `reset`. */
   snapshot(): Promise<void>;
-  /** Brings back all objects as `snapshot` has noted them, or as they were at the start. Watches tell of the changes. */
+  /** Restores all objects to the last `snapshot`, or to their initial state. Watches receive the changes. */
   reset(): Promise<void>;
 }
 

@@ -5,10 +5,10 @@ import { createSigningKey, readSigningKey, type SigningKey } from "../access/sig
 import { writeFileAtomically } from "./write-file.ts";
 
 /**
- * The key that signs tokens of ServiceAccounts, kept in `folder` as `service-account.key` (mode 0600). It is made when it is
- * missing, and anew when it is damaged: then older tokens do not hold any more.
+ * Loads the ServiceAccount signing key, `service-account.key` (mode 0600), from `folder`. A missing or corrupt key is
+ * regenerated, which invalidates existing tokens.
  *
- * @throws {SlipwayError} `READ_FAILED` when the file is there and cannot be read
+ * @throws {SlipwayError} `READ_FAILED` if the file exists but cannot be read
  */
 export async function openTokenKey(folder: string): Promise<SigningKey> {
   const path = join(folder, "service-account.key");

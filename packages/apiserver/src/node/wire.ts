@@ -8,23 +8,23 @@ export interface Wire {
   readonly method: string;
   /** Path and query. */
   readonly url: string;
-  /** Names and values in turns, as they came. */
+  /** Alternating names and values, as received. */
   readonly rawHeaders: readonly string[];
-  /** Takes the bytes of the answer; emits `close` when the exchange is over, in whatever way. */
+  /** The response body stream. Emits `close` when the exchange ends for any reason. */
   readonly out: Writable;
-  /** Rejects when the client goes away before its end. */
+  /** Rejects if the client disconnects before the body is complete. */
   body(): AsyncGenerator<Uint8Array, void, undefined>;
   /** Whether the whole request has come in. */
   isReceived(): boolean;
   /** @param ends There is no body. */
   start(status: number, headers: WireHeaders, ends: boolean): void;
-  /** Sends the headers before any byte of a body is there. */
+  /** Sends the headers without waiting for the body. */
   flush(): void;
   /** HTTP/1.1: the connection is not used again after this answer. HTTP/2 says so per session. */
   makeLast(): void;
-  /** Ends the exchange so that the client cannot take a part for the whole. */
+  /** Aborts the exchange so that the client cannot mistake a partial response for a complete one. */
   fail(): void;
-  /** The answer is sent: what still comes of the request is thrown away, for a while. */
+  /** Called after the response is sent. Discards remaining request data for a limited time. */
   release(): void;
 }
 
@@ -74,7 +74,7 @@ export function http2Wire(
     start: (status, headers, ends) => stream.respond({ ...headers, ":status": status }, { endStream: ends }),
     flush: () => {}, // headers leave with `respond`
     makeLast: () => {},
-    // `close()` would end the body first, and a client could see a whole one.
+    // `close()` would end the body normally first, so the client could think it was complete.
     fail: () => {
       stream.destroy(new Error("the answer was broken off"));
     },

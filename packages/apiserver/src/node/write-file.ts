@@ -4,8 +4,8 @@ import { open, rename, rm } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 
 /**
- * Replaces a file whole: a reader sees the old content or the new one, also after a crash. The file has `mode` from its
- * first byte on, whatever the umask and whatever mode an earlier file of that name had.
+ * Replaces a file atomically: readers see the old or the new content, even after a crash. The file has `mode` from the
+ * start, regardless of the umask or the previous file's mode.
  */
 export async function writeFileAtomically(path: string, content: string, mode: number): Promise<void> {
   const temporary = join(dirname(path), `.${basename(path)}.${randomBytes(6).toString("hex")}.tmp`);
@@ -27,8 +27,8 @@ export async function writeFileAtomically(path: string, content: string, mode: n
 }
 
 /**
- * Makes an empty file that only this user can read, whatever the umask. Does not open one that is there: closing it would
- * drop the locks that this process has on it.
+ * Creates an empty file that only this user can read, regardless of the umask. Never opens an existing file, because
+ * closing it would release this process's locks on it.
  */
 export function createPrivateFile(path: string): void {
   try {
@@ -38,7 +38,7 @@ export function createPrivateFile(path: string): void {
   }
 }
 
-/** A rename is durable once its folder is. */
+/** A rename is durable only after its folder is synced. */
 async function syncFolder(path: string): Promise<void> {
   const folder = await open(path, "r");
   try {

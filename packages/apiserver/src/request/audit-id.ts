@@ -1,12 +1,12 @@
-/** An identity of a request that somebody else chose may be of any length; logs keep so much of it. */
+/** Client-supplied audit IDs can be any length, so logs truncate them to this. */
 const loggedLength = 64;
 
-/** The id of a request: the one that it brings, as it stands, so that a proxy's id holds for both; else a new one. */
+/** Returns the request's own audit ID, so that it matches a proxy's logs, or generates a new one. */
 export function auditIdOf(header: string | undefined, fresh: () => string): string {
   return header === undefined || header === "" ? fresh() : header;
 }
 
-/** What of it goes into logs and error texts. */
+/** Truncates the ID for logs and error messages. */
 export function shortAuditId(auditId: string): string {
   return auditId.slice(0, loggedLength);
 }

@@ -1,17 +1,17 @@
 import type { ApiResponse } from "./request.ts";
 
-/** Makes gzip of a whole body. */
+/** Compresses a complete body with gzip. */
 export type Compressor = (body: string | Uint8Array) => Promise<Uint8Array>;
 
-/** Up to here compressing costs more than it spares (kube-apiserver's threshold). */
+/** Bodies up to this size are not worth compressing (kube-apiserver's threshold). */
 const thresholdBytes = 128 * 1024;
 
-/** Whether `Accept-Encoding` lists `gzip` as it stands. Like kube-apiserver, weights and `*` are not understood. */
+/** Whether `Accept-Encoding` lists plain `gzip`. As in kube-apiserver, weights and `*` are not supported. */
 export function acceptsGzip(header: string | undefined): boolean {
   return header?.includes("gzip") === true && header.split(",").some((token) => token.trim() === "gzip");
 }
 
-/** The answer with its body as gzip, when that is long and whole; any other answer as it is. Streams never are. */
+/** Compresses a large response body. Small bodies and streams are returned unchanged. */
 export async function compressed(response: ApiResponse, compress: Compressor): Promise<ApiResponse> {
   const { body, headers } = response;
   const isWhole = typeof body === "string" || body instanceof Uint8Array;
@@ -30,7 +30,7 @@ export async function compressed(response: ApiResponse, compress: Compressor): P
   };
 }
 
-/** Bytes are counted only where the number of characters leaves it open. */
+/** Counts bytes only if the character count is inconclusive. */
 function isLong(body: string | Uint8Array): boolean {
   if (typeof body !== "string") return body.byteLength > thresholdBytes;
   if (body.length > thresholdBytes) return true;

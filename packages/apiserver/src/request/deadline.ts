@@ -3,10 +3,9 @@ import { parseGoDuration } from "../go/duration.ts";
 import type { ApiResponse } from "./request.ts";
 
 /**
- * How long a request may take: `timeout` of the query, but not longer than `maxMs`. A timeout of zero or less is none of
- * the client's.
+ * Returns the query's `timeout`, capped at `maxMs`. A timeout of zero or less is treated as unset.
  *
- * @throws {ApiStatusError} `BadRequest` when the value is no Go duration.
+ * @throws {ApiStatusError} `BadRequest` if the value is not a Go duration.
  */
 export function deadlineMs(query: URLSearchParams, maxMs: number): number {
   const asked = query.get("timeout") ?? "";
@@ -37,7 +36,7 @@ export function deadlineExceeded(): ApiResponse {
   };
 }
 
-/** Nobody gets to see it; logs and metrics say 499, as proxies do, for a client that did not wait for its answer. */
+/** Never sent. Logs and metrics record 499 for a client that disconnected early, as proxies do. */
 export function clientGone(): ApiResponse {
   return { status: 499, headers: {} };
 }

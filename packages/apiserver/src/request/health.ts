@@ -5,11 +5,11 @@ export interface HealthCheck {
   readonly name: string;
   /** Rejects when the check fails. The reason goes to the log, not to the client. */
   readonly check: () => Promise<void>;
-  /** What clients read about a failure. @default "reason withheld", as in Kubernetes */
+  /** The failure reason shown to clients. @default "reason withheld", as in Kubernetes */
   readonly reason?: string | undefined;
-  /** Where it counts. @default everywhere */
+  /** The endpoints that run this check. @default all */
   readonly endpoints?: readonly HealthEndpoint[] | undefined;
-  /** A failure is no news: it is not logged. @default false */
+  /** Whether failures are expected and should not be logged. @default false */
   readonly isQuiet?: boolean | undefined;
 }
 

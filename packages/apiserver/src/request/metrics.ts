@@ -1,52 +1,52 @@
 import type { InFlightCounts } from "./in-flight.ts";
 import type { RequestInfo } from "./request-info.ts";
 
-/** What requests are told apart by in metrics: kube-apiserver's labels. */
+/** The metric labels of a request, as in kube-apiserver. */
 export interface RequestLabels {
-  /** `GET`, `LIST`, `WATCH`, `POST`, `PUT`, `PATCH`, `APPLY`, `DELETE`, …; `other` for what is none. */
+  /** `GET`, `LIST`, `WATCH`, `POST`, `PUT`, `PATCH`, `APPLY`, `DELETE`, …, or `other` for an unknown verb. */
   readonly verb: string;
   /** `All`, `""`, or `invalid`. */
   readonly dryRun: string;
   readonly group: string;
   readonly version: string;
   readonly resource: string;
-  /** Of a request that is for no kind: its path, if it is one of a few. */
+  /** For a non-resource request, this is the path if it is a well-known one. */
   readonly subresource: string;
   readonly scope: "" | "cluster" | "namespace" | "resource";
 }
 
 /** Requests with the same labels. */
 export interface RequestSeries {
-  /** An answer has gone out: its status, how long it took, and its bytes. */
+  /** Records a response's status, latency and size. */
   answered(code: number, seconds: number, bytes: number): void;
-  /** The server has refused the request, or given it up, to protect itself. */
+  /** Records that the server rejected or terminated the request to protect itself. */
   terminated(code: number): void;
-  /** Its client did not wait for the answer. */
+  /** Records that the client disconnected before the response. */
   aborted(): void;
   /** A watch begins, or ends. */
   longRunning(change: 1 | -1): void;
 }
 
-/** Read when somebody asks for the metrics. */
+/** Values sampled on each scrape. */
 export interface ServerGauges {
   readonly inFlight: InFlightCounts;
   readonly objects: readonly { readonly group: string; readonly resource: string; readonly count: number }[];
 }
 
 /**
- * Where the server counts. What is called for every request is cheap; nothing throws. `createMetrics` of
- * `@slipway/apiserver/node` makes one.
+ * Collects the server's metrics. Per-request methods are cheap, and none throw. Create one with `createMetrics` from
+ * `@slipway/apiserver/node`.
  */
 export interface ServerMetrics {
-  /** Kept by the server: asked for once for each combination. */
+  /** Called once per combination of labels; the server caches the result. */
   series(labels: RequestLabels): RequestSeries;
-  /** To be raised by one for each event that a watch of the kind sends. Kept by the server. */
+  /** Returns the counter to increment for each watch event of the kind. The server caches it. */
   watchEvents(kind: { readonly group: string; readonly version: string; readonly resource: string }): { count: number };
   /** The answer to `/metrics`. */
   expose(gauges: ServerGauges): Promise<{ readonly contentType: string; readonly body: string }>;
 }
 
-/** Paths that may be a label: all others have none, for their number is the client's choice. */
+/** The paths allowed as label values. Allowing others would let clients create unbounded cardinality. */
 const namedPaths: ReadonlySet<string> = new Set([
   "/api",
   "/apis",
@@ -58,7 +58,7 @@ const namedPaths: ReadonlySet<string> = new Set([
   "/readyz",
   "/version",
 ]);
-/** Subresources that Kubernetes knows; others are not served, and their number is the client's choice too. */
+/** The subresources allowed as label values. Others are not served and would create unbounded cardinality. */
 const namedSubresources: ReadonlySet<string> = new Set([
   "approval",
   "attach",
@@ -77,7 +77,7 @@ const namedSubresources: ReadonlySet<string> = new Set([
 ]);
 const reportedVerbs: ReadonlySet<string> = new Set(["DELETE", "GET", "LIST", "PATCH", "POST", "PUT", "WATCH", "APPLY"]);
 
-/** `""` for what is no request for a kind. */
+/** Returns `""` for non-resource requests. */
 function scopeOf(info: RequestInfo): RequestLabels["scope"] {
   if (!info.isResource) return "";
   if (info.name !== "" || info.verb === "create") return "resource";
@@ -95,9 +95,9 @@ export function reportedVerb(method: string, info: RequestInfo | undefined, cont
 }
 
 /**
- * The labels of a request.
+ * Returns the labels for a request.
  *
- * @param isServed Whether its kind is served: else its names are the client's choice, and are left out.
+ * @param isServed Whether the kind is served. If not, its names are arbitrary client input and are omitted.
  */
 export function requestLabels(
   method: string,

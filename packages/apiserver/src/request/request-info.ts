@@ -41,7 +41,7 @@ export function booleanParameter(query: URLSearchParams, name: string): boolean 
   return value !== null && value !== "0" && value.toLowerCase() !== "false";
 }
 
-// Maps, because a method is any word: an object also has a member called `constructor`.
+// Looked up through Maps, because a method can be any word, including `constructor`.
 const writeVerbs = [
   ["POST", "create"],
   ["PUT", "update"],
@@ -86,7 +86,7 @@ function decodePath(rawPath: string): string {
   }
 }
 
-/** A regular expression for the end would look at every run of slashes again for each of its slashes. */
+/** Avoids a regular expression, which would take quadratic time on runs of slashes. */
 function withoutOuterSlashes(path: string): string {
   let start = 0;
   let end = path.length;

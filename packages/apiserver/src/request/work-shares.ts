@@ -1,17 +1,17 @@
 import { ApiStatusError, failure, type Payer } from "@slipway/objects";
 
-/** What all clients together may order in a second, in the steps of a `Budget`: half of what a processor does. */
+/** Total capacity in `Budget` steps per second, about half of one CPU core. */
 const stepsPerSecond = 1_000_000;
-/** This part of what somebody has ordered still counts a second later. So the last ten seconds or so matter. */
+/** The fraction of usage that still counts after one second, giving a window of about ten seconds. */
 const keptPerSecond = 0.9;
 const capacity = stepsPerSecond / (1 - keptPerSecond);
-/** What every request costs. */
+/** The base cost of a request. */
 const stepsPerRequest = 300;
-/** An account with less is forgotten: that takes longer than a request may. */
+/** Accounts below this usage are dropped. Decaying this far takes longer than the request timeout. */
 const fewestSteps = 0.1;
 const longestWaitSeconds = 10;
 
-/** What one client has ordered of late. */
+/** One client's recent usage. */
 class WorkAccount implements Payer {
   used = 0;
 
@@ -23,15 +23,15 @@ class WorkAccount implements Payer {
 export type { WorkAccount };
 
 /**
- * Shares the server's time out among its clients. While they order more than there is, whoever has had more than a fair
- * share waits: those who want little always get it, and what they leave is for the others in equal parts.
+ * Divides server time fairly among clients. When demand exceeds capacity, clients above their fair share must wait.
+ * Light users are always served, and the others split the rest equally.
  */
 export class WorkShares {
   readonly #accounts = new Map<string, WorkAccount>();
   #share = Number.POSITIVE_INFINITY;
   #second = 0;
 
-  /** The account that pays for one more request of a client. */
+  /** Charges a client for one request and returns its account. */
   accountOf(client: string): WorkAccount {
     const account = this.#accounts.get(client) ?? new WorkAccount();
     this.#accounts.set(client, account);
@@ -50,7 +50,7 @@ export class WorkShares {
     throw new ApiStatusError(failure("TooManyRequests", message, { retryAfterSeconds }));
   }
 
-  /** Once a second: lets the past fade, and finds the share that makes all together fit. */
+  /** Once a second, decays past usage and computes the fair share that fits the capacity. */
   #settle(second: number): void {
     if (second === this.#second) return;
     const kept = keptPerSecond ** (second - this.#second);

@@ -20,27 +20,25 @@ export interface CheckOptions {
    */
   readonly readSchema?: ReadCustomSchema | undefined;
   /**
-   * Finds wrong values in objects of Kubernetes' own kinds whose fields are right: `findBuiltInErrors` of
-   * `@slipway/apiserver/validation/built-in` has the rules of a cluster.
-   * @default only names and types of fields are checked
+   * Validates the values of built-in objects whose structure is correct. `findBuiltInErrors` from
+   * `@slipway/apiserver/validation/built-in` implements a cluster's rules. @default only field names and types are
+   * checked
    */
   readonly findErrors?: FindErrors | undefined;
   /**
-   * Definitions that are not among the objects themselves. Asked once, and only when there is an object of a kind that none
-   * of them defines.
-   * @default there are none
+   * Returns additional definitions. Called at most once, and only if an object's kind is not defined in the input.
+   * @default none
    */
   readonly findDefinitions?: (() => Iterable<JsonObject>) | undefined;
 }
 
 /**
- * Finds what a cluster would refuse in `objects`: kinds and versions that do not exist, unknown and missing fields, values of
- * a wrong type, selectors that select nothing. The newest Kubernetes is meant.
+ * Finds problems in `objects` for the latest Kubernetes version: nonexistent kinds and versions, unknown and missing
+ * fields, values of the wrong type, and selectors that match nothing.
  *
- * Nothing is said of custom kinds without a definition, and what depends on the objects in a cluster only the cluster can
- * tell.
+ * Does not check custom kinds without a definition, or anything that depends on cluster state.
  *
- * @returns in the order of the objects
+ * @returns the problems, in object order
  */
 export function checkObjects(objects: Iterable<unknown>, options: CheckOptions = {}): ObjectProblem[] {
   const checker = new ObjectChecker(options);
@@ -53,11 +51,11 @@ export interface WrittenObject {
   readonly value: unknown;
   /** As YAML. */
   readonly text?: string | undefined;
-  /** Says the same as `value`, when that is not made yet. */
+  /** An equivalent of `value`, available before `value` has been built. */
   readonly source?: unknown;
 }
 
-/** As {@link checkObjects}, for objects that come one by one. */
+/** An incremental version of {@link checkObjects}. */
 export class ObjectChecker {
   readonly #options: CheckOptions;
   readonly #problems: ObjectProblem[] = [];
@@ -73,12 +71,12 @@ export class ObjectChecker {
     this.#customKinds = new CustomKinds(options.readSchema);
   }
 
-  /** @param object Anything; what is no object is left to others. */
+  /** @param object Any value. Non-objects are reported elsewhere. */
   add(object: unknown): void {
     this.#addNext(object, undefined);
   }
 
-  /** As {@link add}, in less time when the object says the same as one before it but for its name. */
+  /** Like {@link add}, but faster if the object differs from an earlier one only in its name. */
   addWritten(written: WrittenObject): void {
     const object = written.source ?? written.value;
     const key = isJsonObject(object) ? this.#sound.keyOf(object, written.text) : undefined;
@@ -114,7 +112,7 @@ export class ObjectChecker {
     if (mismatch !== undefined) this.#report(subject, { code: "UNMATCHED_SELECTOR", ...mismatch });
   }
 
-  /** The same for all objects of a kind. */
+  /** Returns the facts shared by all objects of a kind. */
   #factsOf(apiVersion: JsonValue | undefined, kind: JsonValue | undefined): KindFacts {
     let ofVersion = this.#kinds.get(apiVersion);
     if (ofVersion === undefined) {
@@ -139,7 +137,7 @@ export class ObjectChecker {
     this.#problems.push({ code, severity, index, object: describe(object), field, fact });
   }
 
-  /** Looks at the fields of an object of Kubernetes' own, and at their values when all fields are right. */
+  /** Checks a built-in object's structure and, if that is correct, its values. */
   #isSound(subject: Subject, kind: KubernetesKind, shape: Shape): boolean {
     const { object } = subject;
     const count = this.#problems.length;
@@ -164,7 +162,7 @@ export class ObjectChecker {
     this.#report(subject, { code: "UNUSED_NAMESPACE", field: "metadata.namespace", fact }, "warning");
   }
 
-  /** What can be told when all objects are known. */
+  /** Runs the checks that need all objects, and returns the problems. */
   finish(): ObjectProblem[] {
     this.#findDefinitions();
     for (const subject of this.#customObjects) this.#checkCustomObject(subject);
@@ -191,7 +189,7 @@ export class ObjectChecker {
   }
 }
 
-/** What all kinds have in common: a ConfigMap needs nothing else. */
+/** The shape common to all kinds. ConfigMap serves for this because it has no other required fields. */
 const anyObject: Shape = { type: "struct", struct: structOf("core.v1.ConfigMap") };
 
 interface Subject {
@@ -202,7 +200,7 @@ interface Subject {
 
 interface KindFacts {
   readonly finding: KindFinding;
-  /** Of a kind of Kubernetes. */
+  /** Set for built-in kinds. */
   readonly shape: Shape | undefined;
 }
 
@@ -211,7 +209,7 @@ function describe(object: JsonObject): string {
   return formatReference({ ...reference, kind: reference.kind || "object" });
 }
 
-/** kubectl applies what is in a list. */
+/** kubectl applies the items of a List. */
 function isList(object: JsonObject): object is JsonObject & { readonly items: JsonArray } {
   return typeof object.kind === "string" && object.kind.endsWith("List") && isJsonArray(object.items);
 }

@@ -6,14 +6,14 @@ import type { FieldProblemOptions } from "./field-problems.ts";
 import type { FieldProblem } from "./object-problem.ts";
 import { suggest } from "./suggest.ts";
 
-/** What a server says of an object of a custom kind. */
+/** The result of validating a custom resource. */
 export interface CustomFindings {
   /** Paths of fields that the schema does not know. */
   readonly unknown: readonly string[];
   readonly errors: readonly FieldError[];
 }
 
-/** Reads `openAPIV3Schema` of a CustomResourceDefinition; what comes back looks at one object after another. */
+/** Builds a reusable validator from a CustomResourceDefinition's `openAPIV3Schema`. */
 export type ReadCustomSchema = (schema: JsonValue) => CustomCheck;
 export type CustomCheck = (object: JsonObject) => CustomFindings;
 
@@ -54,7 +54,7 @@ export class CustomKinds {
     return this.#byGroup.get(parseApiVersion(String(apiVersion)).group);
   }
 
-  /** Nothing is said of a kind that is not defined, unless its name is nearly that of one that is. */
+  /** An undefined kind is reported only if its name is close to a defined one. */
   check(object: JsonObject): readonly FieldProblem[] {
     const { apiVersion, kind } = object;
     const { group, version } = parseApiVersion(String(apiVersion));
@@ -89,7 +89,7 @@ export class CustomKinds {
   }
 }
 
-/** @param options `hidesValues`: for objects whose values nobody may read in a log */
+/** @param options set `hidesValues` for objects whose values must not be logged */
 export function problemOf(
   error: FieldError,
   { hidesValues }: FieldProblemOptions = { hidesValues: false },
@@ -126,7 +126,7 @@ function readCustomResourceDefinition(spec: JsonObject): DefinedKind | undefined
   return { group, kind, isNamespaced: scope === "Namespaced", versions: schemas };
 }
 
-/** An application platform's own way to define a kind: the schema is that of `spec`, as text. */
+/** Reads an ApplicationDefinition, which holds the schema of `spec` as a string. */
 function readApplicationDefinition({ application }: JsonObject): DefinedKind | undefined {
   if (!isJsonObject(application)) return undefined;
   const { kind, openAPISchema } = application;
@@ -138,7 +138,7 @@ function readApplicationDefinition({ application }: JsonObject): DefinedKind | u
 
 const preserved: JsonObject = { type: "object", "x-kubernetes-preserve-unknown-fields": true };
 
-/** Whoever serves the definition says what is wrong with its text. */
+/** Ignores syntax errors, which the server reports when it loads the definition. */
 function readJson(text: string): JsonValue | undefined {
   try {
     return parseJson(text);

@@ -7,11 +7,11 @@ import { fits, type Shape, type Struct } from "./shape.ts";
 import { suggest } from "./suggest.ts";
 
 export interface FieldProblemOptions {
-  /** For objects whose values nobody may read in a log. */
+  /** Set for objects whose values must not be logged. */
   readonly hidesValues: boolean;
 }
 
-/** What is wrong with the fields of `object`, a kind of Kubernetes, in the order in which they stand. */
+/** Returns the field problems of a built-in object, in document order. */
 export function fieldProblems(object: JsonObject, root: Struct, { hidesValues }: FieldProblemOptions): FieldProblem[] {
   const problems: FieldProblem[] = [];
   const add = (code: FieldProblem["code"], field: string, fact: string): void =>
@@ -60,14 +60,14 @@ export function fieldProblems(object: JsonObject, root: Struct, { hidesValues }:
   return problems;
 }
 
-/** The field that was meant: a neighbour of a similar name, or one of the same name elsewhere in the object. */
+/** Suggests the intended field: a sibling with a similar name, or a field with the same name elsewhere. */
 function findMeant(name: string, value: JsonValue, struct: Struct, root: Struct): string | undefined {
   const neighbour = suggest(name, struct.fields.keys());
   if (neighbour?.toLowerCase() === name.toLowerCase()) return neighbour;
   return findField(name, value, root) ?? neighbour;
 }
 
-/** No further down than the fields of a container in a CronJob. */
+/** Deep enough to reach a container's fields in a CronJob. */
 const MAX_DEPTH = 8;
 
 /** The shortest path to a field called `name` that may have `value`. */
@@ -81,7 +81,7 @@ function findField(name: string, value: JsonValue, root: Struct): string | undef
     });
     if (found !== undefined) return `${found.path}${name}`;
     level = level.flatMap(({ struct, path }) => {
-      // What everybody has comes first: containers before initContainers.
+      // Prefer required fields, such as containers over initContainers.
       const fields = [...struct.fields].sort(([a], [b]) => Number(struct.requires(b)) - Number(struct.requires(a)));
       return fields.flatMap(([field, { type, items, struct: own }]) => {
         const inside = own ?? (type === "list" ? items?.struct : undefined);
@@ -109,7 +109,7 @@ const wantedWords: Readonly<Record<Shape["type"], string>> = {
   time: "a time such as 2026-01-31T08:00:00Z",
 };
 
-/** `undefined` when it is right after all. */
+/** Returns `undefined` if the value is valid. */
 function scalarProblem(value: JsonValue, { type }: Shape, hidesValue: boolean): string | undefined {
   if (type === "int64" && typeof value === "bigint" && BigInt.asIntN(64, value) === value) return undefined;
   if (type === "quantity" && isQuantity(value)) return undefined;
@@ -131,7 +131,7 @@ function isQuantity(value: JsonValue): boolean {
   }
 }
 
-/** The same value as it should have been written, when only the quotes are wrong. */
+/** Suggests the corrected value if only its quoting is wrong. */
 function corrected(value: JsonValue, type: Shape["type"]): string | undefined {
   if (type === "string" && (typeof value === "number" || typeof value === "boolean"))
     return JSON.stringify(String(value));

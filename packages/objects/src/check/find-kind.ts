@@ -5,13 +5,13 @@ import type { FieldProblem } from "./object-problem.ts";
 import { removedIn } from "./removed-versions.ts";
 import { suggest } from "./suggest.ts";
 
-/** What can be said of an apiVersion and a kind without asking a cluster. */
+/** What is known about an apiVersion and kind without contacting a cluster. */
 export type KindFinding =
   | { readonly is: "of Kubernetes"; readonly kind: KubernetesKind }
   | { readonly is: "wrong"; readonly problem: FieldProblem }
-  /** Other definitions say what it is. */
+  /** A kind that needs a custom definition. */
   | { readonly is: "custom" }
-  /** Of an alpha or beta version, which clusters serve when they are told to. */
+  /** An alpha or beta version, which clusters serve only if it is enabled. */
   | { readonly is: "uncertain" };
 
 export function findKind(apiVersion: unknown, name: unknown): KindFinding {

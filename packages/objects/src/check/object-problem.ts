@@ -11,9 +11,9 @@ export type ObjectProblemCode =
 /** One thing wrong with one object. */
 export interface ObjectProblem {
   readonly code: ObjectProblemCode;
-  /** `error`: a cluster refuses the object. `warning`: it takes the object, which does not do what it says. */
+  /** `error`: a cluster would reject the object. `warning`: it would be accepted but would not work as intended. */
   readonly severity: "error" | "warning";
-  /** The place of the object among those that were checked. */
+  /** The object's index in the input. */
   readonly index: number;
   /** `Kind/namespace/name`. */
   readonly object: string;

@@ -4,7 +4,7 @@ import { formatLabels, formatSelector, PodLabels, selects } from "./selectors.ts
 
 const template = ["spec", "template", "metadata", "labels"] as const;
 
-/** Kinds that make pods, with the place of the pods' labels. */
+/** Kinds that create pods, with the path to the pod labels. */
 const makers: ReadonlyMap<unknown, readonly string[]> = new Map<string, readonly string[]>([
   ["CronJob", ["spec", "jobTemplate", ...template]],
   ["DaemonSet", template],
@@ -18,7 +18,7 @@ const makers: ReadonlyMap<unknown, readonly string[]> = new Map<string, readonly
 
 interface SelectorPlace {
   readonly path: readonly string[];
-  /** It consists of labels alone, without `matchLabels` around them. */
+  /** The selector is a plain label map, without `matchLabels`. */
   readonly isPlain?: true;
 }
 
@@ -53,12 +53,12 @@ interface Selecting<Subject> {
   readonly field: string;
 }
 
-/** Compares the selectors in a set of Kubernetes' own objects with the pods that the set makes. */
+/** Checks the selectors in a set of built-in objects against the pods that the set creates. */
 export class PodSelectors<Subject extends { readonly object: JsonObject }> {
   readonly #pods = new PodLabels();
   readonly #selecting: Selecting<Subject>[] = [];
 
-  /** @returns What is wrong when the object does not select its own pods, which a cluster refuses. */
+  /** @returns A problem if the object does not select its own pods, which a cluster would reject. */
   add(subject: Subject): SelectorProblem<Subject> | undefined {
     const { object } = subject;
     const other = otherSelectors.get(object.kind);
@@ -78,12 +78,12 @@ export class PodSelectors<Subject extends { readonly object: JsonObject }> {
     return { subject, field: selected.field, fact };
   }
 
-  /** Controllers that nobody here knows may make pods for `object`. */
+  /** Records that an unknown controller may create pods for `object`. */
   addUnknown(object: JsonObject): void {
     this.#pods.expectOthers(namespaceOf(object));
   }
 
-  /** Selectors that select no pod. A cluster takes them. */
+  /** Yields the selectors that match no pod. A cluster accepts these. */
   *findUnmatched(): Generator<SelectorProblem<Subject>> {
     for (const { subject, namespace, selector: wanted, field } of this.#selecting) {
       const missed = this.#pods.findMissed(namespace, wanted);

@@ -1,5 +1,5 @@
 /**
- * What Kubernetes served once, by apiVersion: the release that removed it, and the kinds.
+ * Removed APIs: maps each apiVersion to the removing releases and their kinds.
  * @see https://kubernetes.io/docs/reference/using-api/deprecation-guide/
  */
 const removed: Readonly<Record<string, Readonly<Record<string, string>>>> = {

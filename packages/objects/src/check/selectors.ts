@@ -2,7 +2,7 @@ import { getMember, isJsonArray, isJsonObject, type JsonObject, type JsonValue }
 
 type Labels = JsonObject;
 
-/** Whether a label selector, as `spec.selector` of a Deployment has it, selects what has these labels. */
+/** Whether a LabelSelector, such as a Deployment's `spec.selector`, matches the labels. */
 export function selects(selector: JsonObject, labels: Labels): boolean {
   const { matchLabels, matchExpressions } = selector;
   if (isJsonObject(matchLabels)) {
@@ -37,7 +37,7 @@ export function formatLabels(labels: Labels): string {
   return pairs.length === 0 ? "no labels" : pairs.join(",");
 }
 
-/** Of so many, the first ones are compared with a selector that selects none. */
+/** Maximum number of pods to examine for the closest match to a selector. */
 const MAX_COMPARED = 1_000;
 
 /** The pods that a set of objects makes, to find selectors that select none of them. */
@@ -64,8 +64,8 @@ export class PodLabels {
   }
 
   /**
-   * The pods that `selector` comes nearest to, if it selects none but should: one at most. `undefined` when it selects one,
-   * or when the pods may be somebody else's.
+   * For a selector that should match a pod but does not, returns at most one closest match. Returns `undefined` if it
+   * matches, or if its pods may be created elsewhere.
    */
   findMissed(namespace: string, selector: JsonObject): readonly Pod[] | undefined {
     const pods = this.#byNamespace.get(namespace);
@@ -77,7 +77,7 @@ export class PodLabels {
       .slice(0, MAX_COMPARED)
       .map((pod) => ({ pod, shared: countShared(pod) }))
       .reduce((best, each) => (each.shared > best.shared ? each : best));
-    // Labels such as part-of are shared by many pods: among those of others only a single wrong label is a mistake.
+    // Many pods share labels such as part-of. If other pods may exist, report only a mismatch in a single label.
     if (pods.mayHaveOthers && (nearest.shared === 0 || nearest.shared < wanted.length - 1)) return undefined;
     if (nearest.shared === 0) return pods.all.length === 1 ? pods.all : [];
     return [nearest.pod];
@@ -94,7 +94,7 @@ class NamespacePods {
   mayHaveOthers = false;
   #byLabel: ReadonlyMap<string, readonly Pod[]> | undefined;
 
-  /** Those with the first label that `selector` asks for: there may be thousands of both. */
+  /** Returns the pods with the selector's first label. Indexed, as there may be thousands of pods and selectors. */
   candidates({ matchLabels }: JsonObject): readonly Pod[] {
     const [first] = isJsonObject(matchLabels) ? Object.entries(matchLabels) : [];
     if (first === undefined) return this.all;
