@@ -2,7 +2,7 @@ import { type Compiled, createValue } from "./compiled.ts";
 import type { YamlReader } from "./yaml-reader.ts";
 
 export interface CompileManifestsOptions {
-  /** The name of the text in messages: its path, or what has written it. */
+  /** Identifies the input in messages: a file path or the tool that produced it. */
   readonly source: string;
   /** The app or release that it belongs to. @default "" */
   readonly instance?: string | undefined;

@@ -1,6 +1,6 @@
 import { getMember, isJsonArray, isJsonObject, type JsonValue } from "./json.ts";
 
-/** Steps from an object or list to what is inside: names of members, and indexes. */
+/** A path into an object or list, made of field names and indexes. */
 export type ValuePath = readonly (string | number)[];
 
 /**
@@ -10,9 +10,9 @@ export type ValuePath = readonly (string | number)[];
 export interface Value {
   /** Whether there is anything: what was looked up may be absent. */
   exists(): boolean;
-  /** Never throws: where the path leads nowhere, the answer does not exist. */
+  /** Never throws. For a missing path, returns a value whose `exists()` is false. */
   lookup(path: ValuePath): Value;
-  /** Does the work of exporting, each time. May throw. */
+  /** Exports the value on every call, without caching. May throw. */
   toJSON(): JsonValue;
 }
 
@@ -23,7 +23,7 @@ export interface SourceLocation {
   readonly line: number;
 }
 
-/** One rendered object, and who made it. */
+/** A rendered object and its origin. */
 export interface Compiled {
   readonly value: Value;
   /** Name of the app or release that produced it. */
@@ -36,7 +36,7 @@ export interface Compiled {
   readonly location?: SourceLocation | undefined;
 }
 
-/** A value that is there already. Nothing is copied. */
+/** Wraps existing JSON as a Value, without copying it. */
 export function createValue(json: JsonValue | undefined): Value {
   return new PlainValue(json);
 }
@@ -56,7 +56,7 @@ class PlainValue implements Value {
     return new PlainValue(path.reduce(stepInto, this.#json));
   }
 
-  /** @throws {TypeError} when there is none. */
+  /** @throws {TypeError} if the value does not exist. */
   toJSON(): JsonValue {
     if (this.#json === undefined) throw new TypeError("there is no value");
     return this.#json;

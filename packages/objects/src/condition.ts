@@ -20,7 +20,7 @@ export function findCondition(conditions: readonly Condition[] | undefined, type
   return conditions?.find((condition) => condition.type === type);
 }
 
-/** Whether there is such a condition, and its status is this one. */
+/** Whether a condition of this type exists and has the given status. */
 export function hasCondition(
   conditions: readonly Condition[] | undefined,
   type: string,
@@ -30,8 +30,8 @@ export function hasCondition(
 }
 
 /**
- * `conditions` with `change` in place of the one of its type, or at the end. The time of transition is that of `change`
- * or `now` when the status changes, and otherwise stays. When nothing changes the result is `conditions`.
+ * Replaces the condition of the same type, or appends `change`. If the status changes, lastTransitionTime is taken from
+ * `change` or set to `now`. Returns `conditions` itself if nothing changes.
  *
  * @see k8s.io/apimachinery, meta.SetStatusCondition
  */
@@ -49,7 +49,7 @@ export function setCondition(conditions: readonly Condition[], change: Condition
   return conditions.map((condition) => (condition === present ? merged : condition));
 }
 
-/** As {@link setCondition}, one after the other. */
+/** Calls {@link setCondition} for each change, in order. */
 export function setConditions(
   conditions: readonly Condition[],
   changes: Iterable<Condition>,
@@ -60,13 +60,13 @@ export function setConditions(
   return result;
 }
 
-/** Without those of `type`; `conditions` itself when there are none. */
+/** Removes the conditions of `type`. Returns `conditions` itself if there are none. */
 export function removeCondition(conditions: readonly Condition[], type: string): readonly Condition[] {
   const kept = conditions.filter((condition) => condition.type !== type);
   return kept.length === conditions.length ? conditions : kept;
 }
 
-/** Whether two conditions say the same; when they began to does not count. */
+/** Whether two conditions are equal, ignoring lastTransitionTime. */
 export function conditionsEqual(a: Condition, b: Condition): boolean {
   return (
     a.type === b.type &&

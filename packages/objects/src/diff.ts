@@ -12,7 +12,7 @@ import { maskSecretPair } from "./mask.ts";
 import { compareQuantities, parseQuantity, type Quantity } from "./quantity.ts";
 import { normalizeSecret } from "./secret.ts";
 
-/** One thing that differs. A member or item that is only on one side comes as a whole. */
+/** A single difference. An added or removed field or item is reported as a whole. */
 export type Difference =
   | { readonly change: "added"; readonly path: string; readonly after: JsonValue }
   | { readonly change: "removed"; readonly path: string; readonly before: JsonValue }
@@ -34,11 +34,11 @@ export interface DiffOptions {
 }
 
 /**
- * What differs between two states of one object, by meaning: amounts of resources by their value (`1000m` is `1`),
- * lists with a key by that key (containers by name, ports by number and protocol), other lists by position, a Secret as
- * the server keeps it. Null, absent and empty are three things. Values of Secrets are masked.
+ * Computes a semantic diff between two states of an object. Quantities are compared by value (`1000m` equals `1`),
+ * keyed lists by key (containers by name, ports by number and protocol), other lists by position, and Secrets in their
+ * stored form. Null, absent and empty are distinct. Secret values are masked.
  *
- * Paths are written like `spec.containers[name="web"].image`.
+ * Paths look like `spec.containers[name="web"].image`.
  */
 export function diffObjects(before: JsonObject, after: JsonObject, options: DiffOptions = {}): Difference[] {
   const normal = [normalizeSecret(before), normalizeSecret(after)] as const;
@@ -48,7 +48,7 @@ export function diffObjects(before: JsonObject, after: JsonObject, options: Diff
 
 interface Place {
   readonly path: string;
-  /** Whether a scalar here is an amount of a resource. */
+  /** Whether a scalar here is a resource quantity. */
   readonly isAmount: boolean;
 }
 
@@ -108,7 +108,7 @@ function* diffKeyedLists(before: KeyedList, after: KeyedList, { path }: Place): 
   if (left.some((key, index) => key !== right[index])) yield { change: "reordered", path, before: left, after: right };
 }
 
-/** The members that tell the items of a list apart, by the name of the list; several sets where kinds differ. */
+/** The key fields of each list, by list name. There are several alternatives where kinds differ. */
 const listKeys: Readonly<Record<string, readonly (readonly string[])[]>> = {
   conditions: [["type"]],
   containers: [["name"]],
@@ -130,10 +130,10 @@ const listKeys: Readonly<Record<string, readonly (readonly string[])[]>> = {
   webhooks: [["name"]],
 };
 
-/** What Kubernetes fills in where a member of a key is missing. */
+/** Kubernetes' defaults for missing key fields. */
 const keyDefaults: Readonly<Record<string, string>> = { protocol: "TCP" };
 
-/** The items by their keys; `undefined` when the list has no keys, or an item lacks its own, or two have the same. */
+/** Indexes items by key. Returns `undefined` if the list is not keyed, or a key is missing or duplicated. */
 function byKey(list: JsonArray, path: string): KeyedList | undefined {
   const name = /[A-Za-z]+$/.exec(path)?.[0] ?? "";
   const candidates = Object.hasOwn(listKeys, name) ? (listKeys[name] ?? []) : [];
@@ -160,7 +160,7 @@ function keyOf(item: JsonValue, members: readonly string[]): string | undefined 
   return parts.join(",");
 }
 
-/** Whose members are amounts of resources, whatever they are called. */
+/** Fields whose children are all resource quantities. */
 const amountParents: ReadonlySet<string> = new Set([
   ..."allocatable capacity default defaultRequest hard limits max maxLimitRequestRatio min podFixed requests used".split(
     " ",
@@ -182,7 +182,7 @@ function isSame(before: JsonValue, after: JsonValue, isAmount: boolean): boolean
   return left !== undefined && right !== undefined && compareQuantities(left, right) === 0;
 }
 
-/** A program may hold as a number what was read as a bigint. */
+/** The same integer may be a number in a program and a bigint when parsed. */
 function isSameInteger(before: JsonValue, after: JsonValue): boolean {
   const [left, right] = [before, after].map((value) =>
     typeof value === "number" && Number.isInteger(value) ? BigInt(value) : value,
@@ -199,7 +199,7 @@ function readAmount(value: JsonValue): Quantity | undefined {
   }
 }
 
-/** A line for people: `spec.replicas: 1 → 2`. */
+/** Formats a difference for display: `spec.replicas: 1 → 2`. */
 export function formatDifference(difference: Difference): string {
   const { path } = difference;
   switch (difference.change) {

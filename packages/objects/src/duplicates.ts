@@ -3,11 +3,11 @@ import { SlipwayError } from "./errors.ts";
 import { goQuote } from "./go-quote.ts";
 import { formatIdentity, groupOf, type Identity, identityOfCompiled, objectKey } from "./identity.ts";
 
-/** Who rendered one of several objects that are one. */
+/** The origin of one copy of a duplicated object. */
 export interface Producer {
   readonly component: string;
   readonly transformer: string;
-  /** As that object has it. */
+  /** The apiVersion of this copy. */
   readonly apiVersion: string;
   readonly location?: SourceLocation | undefined;
 }
@@ -27,8 +27,8 @@ export interface DuplicateOptions {
 }
 
 /**
- * The objects that were rendered more than once, in the order they were first rendered. Two are one when API group,
- * kind, namespace and name agree; the version does not count. What has no kind or no name is skipped.
+ * Finds objects that were rendered more than once, in order of first appearance. Objects are duplicates if their group,
+ * kind, namespace and name match, regardless of version. Values without a kind or name are skipped.
  */
 export function duplicates(
   compiled: Iterable<Compiled | undefined | null>,
@@ -63,7 +63,7 @@ function toProducer({ identity, compiled }: { identity: Identity; compiled: Comp
   return location === undefined ? producer : { ...producer, location };
 }
 
-/** Rendered objects share an identity: of each only the last would stay in the cluster. */
+/** Several rendered objects share an identity, so the last would overwrite the others. */
 export class DuplicateIdentitiesError extends SlipwayError {
   override readonly name: string = "DuplicateIdentitiesError";
   readonly duplicates: readonly Duplicate[];

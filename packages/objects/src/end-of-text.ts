@@ -1,6 +1,6 @@
 /**
- * Where `text` ends without the characters of `blanks` behind it. The regular expression for it, `/[ ]*$/`, takes a square
- * of the time where there are many blanks before the end.
+ * Returns the length of `text` without trailing `blanks`. Avoids `/[ ]*$/`, which takes quadratic time on long runs of
+ * blanks inside the text.
  */
 export function endOfText(text: string, blanks: string): number {
   let end = text.length;

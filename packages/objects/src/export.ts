@@ -3,7 +3,7 @@ import { formatJson, type JsonObject } from "./json.ts";
 import { findJsonProblem } from "./json-problem.ts";
 import { decodeObject, type Resource } from "./resource.ts";
 
-/** What one resource exported. It holds no value, so it pins nothing. */
+/** The exported form of a resource. It does not reference the Value, so the build can be garbage-collected. */
 export interface Exported {
   /** As the value emitted it, members in its order. */
   readonly json: string;
@@ -14,7 +14,7 @@ export interface Exported {
   readonly transformer: string;
 }
 
-/** `marshal`: the value would not export. `decode`: what it exported is no object. */
+/** `marshal`: exporting the value failed. `decode`: the result is not an object. */
 export type ExportStep = "marshal" | "decode";
 
 const stepNames = { decode: "json decode", marshal: "value export" } as const satisfies Record<ExportStep, string>;
@@ -22,7 +22,7 @@ const stepNames = { decode: "json decode", marshal: "value export" } as const sa
 /** The first resource that could not be exported. */
 export class ExportError extends SlipwayError {
   override readonly name: string = "ExportError";
-  /** Among the resources given, from 0. */
+  /** The resource's zero-based index in the input. */
   readonly index: number;
   /** `Kind/namespace/name`; `<nil>` for a missing resource, `<no value>` for one without a value. */
   readonly resource: string;
@@ -70,7 +70,7 @@ function exportResource(resource: Resource | undefined | null, index: number): E
   }
 }
 
-/** `JSON.stringify` would make null of what is no JSON value. */
+/** Validates first, because `JSON.stringify` would turn non-JSON values into null. */
 function marshal({ value }: Resource): string {
   const json = value.toJSON();
   const problem = findJsonProblem(json);

@@ -40,14 +40,14 @@ export interface FieldError {
   readonly detail?: string | undefined;
 }
 
-/** Without the path, as it stands in a Status cause: `Invalid value: -1: must not be negative`. */
+/** Formats the error without its path, as in a Status cause: `Invalid value: -1: must not be negative`. */
 export function formatFieldErrorBody({ type, value, hidesValue, detail }: FieldError): string {
   const head =
     withoutValue.has(type) || hidesValue === true ? labels[type] : `${labels[type]}: ${formatValue(value ?? null)}`;
   return detail === undefined || detail === "" ? head : `${head}: ${detail}`;
 }
 
-/** A value may be as large as the object, and the client has it already. In characters. */
+/** Maximum characters of a value to quote. Values can be huge, and the client already has them. */
 const maxValueLength = 16_384;
 
 /** As Go prints it: strings by `%q`, floats by `%v`, objects and lists as JSON that is safe inside HTML. */

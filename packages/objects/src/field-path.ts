@@ -1,10 +1,10 @@
-/** Longer paths are shown with their two ends. Those of real objects have less than a fifth of it. */
+/** Longer paths are shortened in the middle. Real paths are less than a fifth of this length. */
 const maxLength = 1_000;
 const shownAtEachEnd = 200;
 
 /**
- * `path` with one more part, `.name` or `[0]`. Keys may be as long as a body, and each error below them names its path: a
- * path that gets too long loses its middle, so that a thousand errors are still a short answer.
+ * Appends a segment, `.name` or `[0]`. Keys can be huge and every error repeats its path, so long paths are shortened
+ * in the middle to keep the response small.
  */
 export function extendPath(path: string, part: string): string {
   const extended = path + part;
@@ -12,7 +12,7 @@ export function extendPath(path: string, part: string): string {
   return `${extended.slice(0, shownAtEachEnd)}…${extended.slice(-shownAtEachEnd)}`;
 }
 
-/** The member `name` of what stands at `path`; `""` is the object itself. */
+/** Returns the path of the field `name` under `path`. `""` is the root. */
 export function memberPath(path: string, name: string): string {
   return extendPath(path, path === "" ? name : `.${name}`);
 }

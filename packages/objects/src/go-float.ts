@@ -1,6 +1,6 @@
 /**
- * A floating-point number as Go prints it by `%v`, in the fewest digits that give it back: `1.5`, but `1e+06` from a
- * million on and `1e-05` below a ten thousandth. With 32 `bits`, the fewest that give back the nearest 32-bit float.
+ * Formats a float like Go's `%v`, with the fewest digits that round-trip: `1.5`, but `1e+06` from one million up and
+ * `1e-05` below 0.0001. With `bits` set to 32, the digits round-trip to the nearest 32-bit float.
  */
 export function goFloat(value: number, bits: 32 | 64 = 64): string {
   const number = bits === 32 ? Math.fround(value) : value;

@@ -10,7 +10,7 @@ const named: Readonly<Record<string, string>> = {
   "\r": "\\r",
 };
 
-/** What Go calls unprintable: all but the space among the separators, controls, and what is not assigned. */
+/** Characters that Go considers unprintable: separators other than space, controls and unassigned code points. */
 const unprintable = /["\\]|[^\p{L}\p{M}\p{N}\p{P}\p{S} ]/gu;
 
 /** `text` in double quotes as Go's `%q` prints it. A lone surrogate becomes U+FFFD, since Go has no such strings. */

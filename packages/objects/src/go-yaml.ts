@@ -3,9 +3,9 @@ import { isJsonArray, type JsonArray, type JsonObject, type JsonValue } from "./
 import { resolvePlainScalar } from "./yaml-scalar.ts";
 
 /**
- * `value` as a YAML document that ends with a newline, byte for byte as Kubernetes' servers and kubectl print it
- * (sigs.k8s.io/yaml on go-yaml 2): members sorted, two blanks of indentation, lists as far to the left as their key,
- * long lines folded. Members that are `undefined` are left out.
+ * Formats `value` as a newline-terminated YAML document, byte for byte like Kubernetes servers and kubectl
+ * (sigs.k8s.io/yaml on go-yaml 2): sorted keys, two-space indentation, unindented lists and folded long lines.
+ * `undefined` members are omitted.
  */
 export function goYaml(value: JsonValue): string {
   const emitter = new Emitter();
@@ -13,10 +13,10 @@ export function goYaml(value: JsonValue): string {
   return emitter.end();
 }
 
-/** A text goes on in the next line at the first blank behind this column. */
+/** Strings are folded at the first space after this column. */
 const width = 80;
 
-/** Longer keys, in bytes, get a question mark. */
+/** Keys longer than this many bytes use the explicit `?` syntax. */
 const maxKeyBytes = 128;
 
 class Emitter {
@@ -30,7 +30,7 @@ class Emitter {
     return this.#lines.join("");
   }
 
-  /** `inline`: the first line is begun already, and stands at `indent`. */
+  /** `inline`: the first line has already been started and is at `indent`. */
   node(value: JsonValue, indent: number, inline: boolean): void {
     if (isJsonArray(value) && value.length > 0) this.#sequence(value, indent, inline);
     else if (typeof value === "object" && value !== null && !isJsonArray(value) && hasMembers(value)) {
@@ -90,7 +90,7 @@ class Emitter {
     this.node(value, indent + 2, true);
   }
 
-  /** `indent`: where further lines of it begin. */
+  /** `indent` applies to continuation lines. */
   #scalar(value: JsonValue, indent: number): void {
     if (typeof value === "string") this.#text(value, Math.max(indent, 2), "value");
     else this.#put(plainScalar(value));
@@ -109,7 +109,7 @@ class Emitter {
     else this.#doubleQuoted(text, indent, mayFold);
   }
 
-  /** Writes `text`, and goes on in the next line instead of at a blank where `mayBreak` lets it. */
+  /** Writes `text`, folding at spaces where `mayBreak` allows it. */
   #folding(text: string, indent: number, mayFold: boolean, mayBreak: (text: string, index: number) => boolean): void {
     let start = 0;
     let column = this.#column;
@@ -176,7 +176,7 @@ function isBlock(value: JsonValue): boolean {
   return isJsonArray(value) ? value.length > 0 : hasMembers(value);
 }
 
-/** Everything but text and what has lines of its own. */
+/** Formats a non-string value that fits on one line. */
 function plainScalar(value: Exclude<JsonValue, string>): string {
   if (typeof value === "number") return Number.isInteger(value) ? plainInteger(value) : goFloat(value);
   if (typeof value === "object" && value !== null) return isJsonArray(value) ? "[]" : "{}";
@@ -197,10 +197,10 @@ function isSimpleKey(name: string): boolean {
   return !/[\n\r\x85\u2028\u2029]/.test(name) && new TextEncoder().encode(name).length <= maxKeyBytes;
 }
 
-/** In the numbers with colons that YAML 1.1 had. */
+/** Matches YAML 1.1 base-60 numbers, such as 12:30. */
 const base60 = /^[-+]?[0-9][0-9_]*(?::[0-5]?[0-9])+(?:\.[0-9_]*)?$/;
 
-/** Whether `text` without quotes would be read as what it is. */
+/** Whether `text` would be read back as a string without quotes. */
 function isStringWithoutQuotes(text: string): boolean {
   return resolvePlainScalar(text).type === "str" && !base60.test(text) && !isTimestamp(text);
 }
@@ -208,7 +208,7 @@ function isStringWithoutQuotes(text: string): boolean {
 const timestamp =
   /^(\d{4})-(\d{1,2})-(\d{1,2})(?:[Tt](\d{1,2}):(\d{1,2}):(\d{1,2})(?:[.,]\d+)?(?:Z|[+-](\d\d):(\d\d))| (\d{1,2}):(\d{1,2}):(\d{1,2})(?:[.,]\d+)?)?$/;
 
-/** Whether go-yaml takes it for a time: the day must exist. */
+/** Whether go-yaml parses the text as a timestamp, which requires a valid date. */
 function isTimestamp(text: string): boolean {
   const [, year, month, day, ...parts] = timestamp.exec(text) ?? [];
   if (year === undefined) return false;
@@ -228,8 +228,8 @@ function isTimestamp(text: string): boolean {
 }
 
 /**
- * What go-yaml does not print as it is: controls, what lies beyond 16 bits, and two that are no characters. And two line
- * breaks of YAML 1.1, which it prints and then reads as blanks.
+ * Characters that go-yaml escapes: controls, astral characters and two noncharacters. Also includes two YAML 1.1 line
+ * breaks, which go-yaml prints verbatim but reads back as spaces.
  */
 const unprintable = /[^\n\x20-\x7e\xa0-\u2027\u202a-\ud7ff\ue000-\ufefe\uff00-\ufffd]/u;
 const needsEscape = /[^\x20-\x7e\xa0-\u2027\u202a-\ud7ff\ue000-\ufefe\uff00-\ufffd]|["\\]/gu;
@@ -277,10 +277,7 @@ function allowedStyles(text: string): {
   };
 }
 
-/**
- * go-yaml's order of keys: letters behind everything else, numbers inside them by their value.
- * @see go-yaml 2, keyList
- */
+/** go-yaml's key order: letters after all other characters, and embedded numbers by value. @see go-yaml 2, keyList */
 function byGoYaml(left: string, right: string): number {
   const quick = compareLetters(left, right);
   if (quick !== 0) return quick;
@@ -298,7 +295,7 @@ function byGoYaml(left: string, right: string): number {
   return a.length - b.length;
 }
 
-/** The usual case: they first differ in two letters of ASCII. 0 when they do not. */
+/** Fast path for keys that first differ in an ASCII letter. Returns 0 otherwise. */
 function compareLetters(left: string, right: string): number {
   let index = 0;
   while (index < left.length && left.charCodeAt(index) === right.charCodeAt(index)) index++;
@@ -323,7 +320,7 @@ function compareNumbers(a: readonly string[], b: readonly string[], index: numbe
   return one.end - other.end;
 }
 
-/** Whether a zero here has digits before it that count. */
+/** Whether a zero at `index` follows significant digits. */
 function isInNumber(a: readonly string[], b: readonly string[], index: number): boolean {
   if (a[index] !== "0" && b[index] !== "0") return false;
   for (let before = index - 1; before >= 0 && isDigit.test(a[before] ?? ""); before--) {
@@ -340,7 +337,7 @@ function readNumber(
   let value = from;
   let end = start;
   for (; end < text.length && isDigit.test(text[end] ?? ""); end++) {
-    // An int64 that overflows goes on with the bits that are left.
+    // Wrap around on overflow, like an int64.
     value = BigInt.asIntN(64, value * 10n + BigInt((text[end]?.codePointAt(0) ?? 0) - 0x30));
   }
   return { value, end };

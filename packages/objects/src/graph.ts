@@ -4,11 +4,11 @@ import { SlipwayError } from "./errors.ts";
 export interface Edge<Node> {
   readonly before: Node;
   readonly after: Node;
-  /** How `after` uses `before`: a field, or words. */
+  /** Why `after` depends on `before`: a field path or a description. */
   readonly reason?: string | undefined;
 }
 
-/** Some nodes need each other in a circle, so that none can be first. */
+/** The nodes have a circular dependency and cannot be ordered. */
 export class DependencyCycleError<Node> extends SlipwayError {
   override readonly name: string = "DependencyCycleError";
   /** Each node needs the next; the last is the first again. */
@@ -28,10 +28,10 @@ export interface OrderOptions<Node> {
 }
 
 /**
- * The nodes, each after those it needs: depth first, in input order, so that only what is needed moves ahead. What is
- * needed and not among `nodes` is added. Each node comes once.
+ * Sorts nodes topologically, depth first and in input order, so that only dependencies move forward. Dependencies
+ * missing from `nodes` are added. Each node appears once.
  *
- * @throws {DependencyCycleError} with the path, also for a node that needs itself.
+ * @throws {DependencyCycleError} with the cycle's path, including for a self-dependency.
  */
 export function orderByNeed<Node>(
   nodes: Iterable<Node>,
@@ -39,7 +39,7 @@ export function orderByNeed<Node>(
   options: OrderOptions<Node> = {},
 ): Node[] {
   const ordered = new Set<Node>();
-  /** From a node down to what it needs, each with what is left to visit: no recursion, since chains may be long. */
+  /** An explicit stack of nodes and their unvisited dependencies, because chains may be too long for recursion. */
   const stack: { readonly node: Node; readonly needs: Iterator<Node> }[] = [];
   const open = new Set<Node>();
   const enter = (node: Node): void => {
@@ -67,7 +67,7 @@ export function orderByNeed<Node>(
   return [...ordered];
 }
 
-/** As {@link orderByNeed}, with the needs given as edges. An edge to what is not among `nodes` does not count. */
+/** Like {@link orderByNeed}, with dependencies given as edges. Edges to nodes outside `nodes` are ignored. */
 export function orderByEdges<Node>(
   nodes: readonly Node[],
   edges: Iterable<Edge<Node>>,

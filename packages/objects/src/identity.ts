@@ -5,7 +5,7 @@ import { Resource } from "./resource.ts";
 
 declare const brand: unique symbol;
 
-/** What an object is called, as it was written. `namespace` is `""` for cluster scope or when none is named. */
+/** An object's identifying fields, as written. `namespace` is `""` if the object is cluster-scoped or omits it. */
 export interface Identity {
   readonly apiVersion: string;
   readonly kind: string;
@@ -14,8 +14,8 @@ export interface Identity {
 }
 
 /**
- * Group, kind, namespace and name in one string, equal for two objects exactly when they are one. The version is left
- * out on purpose: the server serves one object under every version of its group.
+ * A string of group, kind, namespace and name that uniquely identifies an object. It omits the version, because a
+ * server exposes the same object in every version of its group.
  */
 export type ObjectKey = string & { readonly [brand]: "ObjectKey" };
 
@@ -28,7 +28,7 @@ export interface ObjectKeyParts {
   readonly name: string;
 }
 
-/** `apps/v1 Deployment web-system/web`, without what is empty. */
+/** Formats an identity as `apps/v1 Deployment web-system/web`, omitting empty parts. */
 export function formatIdentity({ apiVersion, kind, namespace, name }: Identity): string {
   const path = namespace === "" ? name : `${namespace}/${name}`;
   return apiVersion === "" ? `${kind} ${path}` : `${apiVersion} ${kind} ${path}`;
@@ -49,7 +49,7 @@ export function formatObjectKey({ group, kind, namespace, name }: ObjectKeyParts
   return `${escapePart(group)}/${escapePart(kind)}/${escapePart(namespace)}/${escapePart(name)}` as ObjectKey;
 }
 
-/** Undoes {@link formatObjectKey}; `undefined` for a text that it does not give. */
+/** The inverse of {@link formatObjectKey}. Returns `undefined` for an invalid key. */
 export function parseObjectKey(text: string): ObjectKeyParts | undefined {
   const parts = text.split("/");
   if (parts.length !== 4 || /%(?!25|2F)/.test(text)) return undefined;
@@ -65,7 +65,7 @@ function unescapePart(part: string): string {
   return part.replaceAll("%2F", "/").replaceAll("%25", "%");
 }
 
-/** The identity of an object; `undefined` for what has no kind or no name, and so is no Kubernetes object. */
+/** Returns an object's identity, or `undefined` if it has no kind or no name. */
 export function identityOf(object: JsonObject): Identity | undefined {
   const apiVersion = getMember(object, "apiVersion");
   return identified({ apiVersion: typeof apiVersion === "string" ? apiVersion : "", ...referenceOf(object) });

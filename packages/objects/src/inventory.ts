@@ -17,14 +17,14 @@ export interface InventoryEntry extends ObjectKeyParts {
 /** What a set owns. One object has one entry, whatever its version. */
 export type Inventory = ReadonlyMap<ObjectKey, InventoryEntry>;
 
-/** Of two entries for one object the later counts, in the place of the first. */
+/** If an object has two entries, the later one wins but keeps the position of the first. */
 export function createInventory(entries: Iterable<InventoryEntry>): Inventory {
   const inventory = new Map<ObjectKey, InventoryEntry>();
   for (const entry of entries) inventory.set(formatObjectKey(entry), entry);
   return inventory;
 }
 
-/** Of the objects that have a kind and a name, in their order. */
+/** Builds an inventory from the objects that have a kind and a name, preserving their order. */
 export function inventoryOf(objects: Iterable<JsonObject>): Inventory {
   const entries: InventoryEntry[] = [];
   for (const object of objects) {
@@ -40,7 +40,7 @@ function toEntry({ apiVersion, kind, namespace, name }: Identity): InventoryEntr
   return { group, version, kind, namespace, name };
 }
 
-/** How the API is asked for the entry: `apps/v1`. */
+/** Returns the entry's apiVersion, such as `apps/v1`. */
 export function apiVersionOf({ group, version }: InventoryEntry): string {
   return formatApiVersion(group, version);
 }
@@ -50,12 +50,12 @@ export function subtractInventory(owned: Inventory, desired: Inventory): Invento
   return filterInventory(owned, (key) => !desired.has(key));
 }
 
-/** What is in both, as `a` has it. */
+/** Returns the entries of `a` that are also in `b`. */
 export function intersectInventories(a: Inventory, b: Inventory): Inventory {
   return filterInventory(a, (key) => b.has(key));
 }
 
-/** What is in either: first what `a` has, then the rest of `b`. For what is in both, the entry of `b`. */
+/** Returns the union: the objects in `a`, then the rest of `b`. For objects in both, the entry from `b` wins. */
 export function uniteInventories(a: Inventory, b: Inventory): Inventory {
   return new Map([...a, ...b]);
 }

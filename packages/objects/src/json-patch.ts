@@ -23,37 +23,33 @@ export type JsonPatchOperation =
 
 export interface JsonPatchOptions {
   /**
-   * Read and apply as kube-apiserver does (evanphx/json-patch 4), not as the RFCs say:
-   * - `replace` of a missing member adds it, `copy` of one adds null; the parent must be there all the same;
-   * - indexes may be negative, counted from the end, and carry zeros in front;
-   * - a path without a leading slash loses its first segment, and `~` stands for itself before other characters;
-   * - a missing `value` is null, and `test` holds null and a missing member for the same;
-   * - the whole document can be tested, and replaced by an object or a list, and nothing else;
-   * - what an operation lacks is found when its turn comes, and counts as failed.
+   * Follow kube-apiserver (evanphx/json-patch 4) instead of the RFCs:
+   * - `replace` adds a missing member and `copy` from one adds null, but the parent must exist;
+   * - indexes may be negative (counted from the end) and have leading zeros;
+   * - a path without a leading slash loses its first segment, and `~` is literal outside valid escapes;
+   * - a missing `value` is null, and `test` treats null and a missing member as equal;
+   * - the root can only be tested, or replaced by an object or a list;
+   * - an incomplete operation is detected only when it runs, and counts as failed.
    * @default false
    */
   readonly lenient?: boolean | undefined;
   /**
-   * Refuse when the values that `copy` duplicates take more than this as JSON, in bytes, all operations together.
-   * @default 3_145_728 the limit of kube-apiserver
+   * Limit on the total JSON size of the values duplicated by `copy`, in bytes. @default 3_145_728 as in kube-apiserver
    */
   readonly maxCopiedBytes?: number | undefined;
-  /**
-   * Pays for what an operation does to all members or items of a container: copies, moves or compares them.
-   * @default one of the usual size for this patch
-   */
+  /** Charged for copying, moving or comparing the contents of containers. @default a new budget of the default size */
   readonly budget?: Budget | undefined;
 }
 
 const defaults = { lenient: false, maxCopiedBytes: 3 * 1024 * 1024 } as const satisfies JsonPatchOptions;
 
-/** Which operation is wrong, and how. The three are `undefined` when the patch is no list at all. */
+/** Describes a bad operation. `index`, `op` and `pointer` are `undefined` if the patch is not a list. */
 export interface JsonPatchProblem {
   readonly index: number | undefined;
   readonly op: string | undefined;
   /** The `path` or `from` at fault. */
   readonly pointer: string | undefined;
-  /** `malformed`: no document can make it work. `failed`: it does not fit this document. */
+  /** `malformed`: the patch is invalid for any document. `failed`: it cannot be applied to this one. */
   readonly kind: "malformed" | "failed";
 }
 
@@ -80,8 +76,8 @@ function isOperationName(op: string): op is JsonPatchOperation["op"] {
 }
 
 /**
- * The operations that `value` stands for. Members that the RFC does not name are dropped.
- * @throws {JsonPatchError} at the first operation that is not one.
+ * Parses `value` as patch operations, dropping members that the RFC does not define.
+ * @throws {JsonPatchError} at the first invalid operation.
  * @see RFC 6902, sections 3 and 4
  */
 export function readJsonPatch(value: JsonValue, options: JsonPatchOptions = {}): JsonPatchOperation[] {
@@ -153,23 +149,23 @@ export function applyJsonPatch(
   return draft.root;
 }
 
-/** A copy into what was copied doubles the levels each time. */
+/** Needed because copying a value into itself doubles the depth each time. */
 const MAX_DEPTH = 512;
-/** To move an item within its list is a thousandth of the work for a value. */
+/** Shifting a list item costs a thousandth of a step. */
 const ITEMS_MOVED_PER_STEP = 1_000;
 
 type Container = JsonValue[] | MutableJsonObject;
 
-/** A document under change: a container is copied once, before it is first written to. */
+/** A copy-on-write document: each container is copied once, before its first change. */
 class Draft {
   root: JsonValue;
   readonly #lenient: boolean;
   readonly #maxCopiedBytes: number;
   readonly #budget: Budget;
-  /** The containers that nobody else can see. */
+  /** Containers that are private copies and safe to mutate. */
   readonly #owned: WeakSet<object> = new WeakSet();
   #copiedBytes = 0;
-  /** The operation at work, for errors. */
+  /** The current operation, for errors. */
   #at: Place = { index: 0 };
 
   constructor(document: JsonValue, options: JsonPatchOptions) {
@@ -230,7 +226,7 @@ class Draft {
     return value;
   }
 
-  /** What stands behind an item that comes or goes moves by one place. */
+  /** Charges for shifting the items after an insertion or removal. */
   #payForMoving(items: number): void {
     this.#budget.spend(items / ITEMS_MOVED_PER_STEP);
   }
@@ -262,7 +258,7 @@ class Draft {
     return value;
   }
 
-  /** What was copied can be seen from two places now. */
+  /** Marks a copied value as shared, since it is now referenced from two places. */
   #share(value: JsonValue): void {
     if (!isContainer(value)) return;
     this.#owned.delete(value);
@@ -287,7 +283,7 @@ class Draft {
     return value;
   }
 
-  /** The container that `pointer`'s last segment is looked up in, fit to be written to, and that segment. */
+  /** Returns a mutable version of the pointer's parent container, and the pointer's last segment. */
   #writableParent(pointer: string): [Container, string] {
     const segments = this.#segments(pointer);
     const name = segments.pop() ?? "";
@@ -327,7 +323,7 @@ class Draft {
     return container[this.#index(container, segment, pointer, "read")];
   }
 
-  /** Where in `list` the segment points; for `insert` also behind the last item, which `-` means. */
+  /** Resolves a segment to a list index. `insert` also allows the position after the last item, written `-`. */
   #index(list: JsonArray, segment: string, pointer: string, use: "read" | "insert"): number {
     if (use === "insert" && segment === "-") return list.length;
     const pattern = this.#lenient ? /^[+-]?[0-9]+$/ : /^(0|[1-9][0-9]*)$/;
@@ -338,7 +334,7 @@ class Draft {
     throw failed({ ...this.#at, pointer }, `${quote(segment)} is no index of a list with ${list.length} items`);
   }
 
-  /** Names the longest part of `pointer` that is known to lead nowhere: `cut` segments from the end, the last kept. */
+  /** Builds the error for a missing path. It names `pointer` without its last `cut` segments. */
   #missing(pointer: string, cut = 0): JsonPatchError {
     const segments = pointer.split("/");
     const part = segments.slice(0, Math.max(1, segments.length - cut)).join("/");
@@ -347,7 +343,7 @@ class Draft {
   }
 }
 
-/** Of its members or items themselves, not of what is below them. */
+/** Counts the direct members or items only. */
 function sizeOf(container: JsonArray | JsonObject): number {
   return isJsonArray(container) ? container.length : Object.keys(container).length;
 }

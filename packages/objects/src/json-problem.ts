@@ -1,6 +1,6 @@
 import { isJsonArray } from "./json.ts";
 
-/** Why a value is no JSON value, and where. */
+/** Why and where a value is not valid JSON. */
 export interface JsonProblem {
   /** As Kubernetes writes it: `spec.ports[0].name`; `""` for the value itself. */
   readonly path: string;
@@ -8,10 +8,7 @@ export interface JsonProblem {
 }
 
 export interface JsonCheckOptions {
-  /**
-   * Lists and objects inside each other beyond this are a problem.
-   * @default 512
-   */
+  /** Maximum nesting depth of lists and objects. @default 512 */
   readonly maxDepth?: number | undefined;
 }
 
@@ -32,7 +29,7 @@ const loneSurrogate = /[\ud800-\udfff]/u;
 
 class Search {
   readonly #maxDepth: number;
-  /** The containers around the value at hand, from the outermost in. */
+  /** The ancestors of the current value, outermost first. */
   readonly #around: object[] = [];
   readonly #path: (string | number)[] = [];
 

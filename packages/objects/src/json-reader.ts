@@ -6,44 +6,38 @@ import { shorten } from "./shorten.ts";
 import { SourceText } from "./source-text.ts";
 
 export interface JsonReadOptions {
-  /**
-   * Lists and objects inside each other beyond this are refused.
-   * @default 512
-   */
+  /** Maximum nesting depth of lists and objects. @default 512 */
   readonly maxDepth?: number | undefined;
 }
 
-/** Is told of the members of a text in their order, and whether their object has had the key before. */
+/** Called for each member in source order. `isRepeated` is true for a duplicate key. */
 export type MemberListener = (field: string, isRepeated: boolean) => void;
 
 export interface JsonParseOptions extends JsonReadOptions {
-  /**
-   * What a key that comes twice in one object means: an error, or that the last one wins.
-   * @default "refuse"
-   */
+  /** Whether a duplicate key is an error or the last value wins. @default "refuse" */
   readonly duplicates?: "refuse" | "last" | undefined;
 }
 
 export interface JsonReadResult {
   readonly value: JsonValue;
-  /** Fields whose key comes more than once, each named once, as Kubernetes writes them: `spec.a[0].b`. The first hundred. */
+  /** The first 100 distinct paths of duplicate keys, in Kubernetes notation: `spec.a[0].b`. */
   readonly duplicates: readonly string[];
 }
 
 const defaults = { maxDepth: 512, duplicates: "refuse" } as const satisfies JsonParseOptions;
 
-/** A text is no JSON, or JSON that cannot be kept whole. */
+/** The input is not valid JSON, or cannot be parsed without losing data. */
 export class JsonSyntaxError extends SlipwayError {
   override readonly name: string = "JsonSyntaxError";
-  /** In UTF-16 code units from the start of the text; its length where more was expected. */
+  /** The offset in UTF-16 code units. Equals the input's length if it ended unexpectedly. */
   readonly offset: number;
   /** From 1. */
   readonly line: number;
   /** In UTF-16 code units, from 1. */
   readonly column: number;
-  /** In the words of Go's encoding/json, which API servers answer with. */
+  /** The message that Go's encoding/json, and therefore an API server, would give. */
   readonly reason: string;
-  /** `syntax`: not JSON. `loss`: JSON that cannot be kept whole, for a key that comes twice or a number too large. */
+  /** `syntax`: invalid JSON. `loss`: valid JSON with a duplicate key or a number that is too large. */
   readonly kind: "syntax" | "loss";
 
   constructor(
@@ -81,7 +75,7 @@ export function parseJson(text: string, options: JsonParseOptions = {}): JsonVal
 }
 
 /**
- * As {@link parseJson}, for bodies whose sender is told about duplicate keys and not refused. In `value` the last wins.
+ * Like {@link parseJson}, but reports duplicate keys instead of rejecting them. The last value wins.
  * @throws {JsonSyntaxError}
  */
 export function readJson(text: string, options: JsonReadOptions = {}): JsonReadResult {
@@ -93,12 +87,12 @@ export function readJson(text: string, options: JsonReadOptions = {}): JsonReadR
   return { value: reader.read(), duplicates: [...reader.duplicates] };
 }
 
-/** Goes through a text that was read before, for what the order of its members tells. */
+/** Visits the members of previously parsed JSON in source order. */
 export function visitMembers(text: string, onMember: MemberListener): void {
   new JsonReader(text, Number.POSITIVE_INFINITY, false, onMember).read();
 }
 
-/** A value, and where it stands in its text. */
+/** A value and its position in the source. */
 export interface JsonSequenceItem {
   readonly value: JsonValue;
   readonly start: number;
@@ -106,8 +100,8 @@ export interface JsonSequenceItem {
 }
 
 /**
- * The values of a text that has several, one after another with or without blanks between, as Go's decoder reads them.
- * At the first error it stops and tells it. A key that comes twice is an error.
+ * Parses concatenated JSON values with optional whitespace between them, like Go's decoder. Stops at the first error
+ * and returns it. Duplicate keys are an error.
  */
 export function readJsonSequence(
   text: string,
@@ -125,8 +119,8 @@ export function readJsonSequence(
 }
 
 /**
- * The value when `JSON.parse` loses nothing, which is proved by counting: it has as many members as the text.
- * The texts that come here have no number that it would round; a text that is wrong is left to those who say how.
+ * Fast path using `JSON.parse`. The result is lossless if it has as many members as the source; the caller has already
+ * ruled out numbers that would be rounded. Invalid input falls back to the slow path for a precise error.
  */
 function readFast(text: string, members: number | undefined): JsonValue | undefined {
   let value: JsonValue;
@@ -148,7 +142,7 @@ function countMembersOf(container: JsonArray | JsonObject): number {
     return members;
   }
   const object = container as JsonObject;
-  // Faster than Object.keys. Were something inherited, the count would be too high, and the text be read slowly.
+  // Faster than Object.keys. Inherited properties would only inflate the count and trigger the slow path.
   for (const name in object) {
     members += 1;
     const member = object[name];
@@ -181,8 +175,8 @@ const CLOSE_BRACE = 0x7d;
 const EXACT_DIGITS = 15;
 
 /**
- * How many members the objects in `text` have, duplicates counted each time; right when the text is valid JSON.
- * `undefined` when it nests too deep, or has a number that has to be looked at: long, or with an exponent.
+ * Counts the object members in valid JSON, including duplicates. Returns `undefined` if the nesting is too deep or a
+ * number needs the slow path (it is long or has an exponent).
  */
 function countMembers(text: string, maxDepth: number): number | undefined {
   let members = 0;
@@ -238,11 +232,11 @@ const AT_VALUE = "looking for beginning of value";
 const AT_KEY = "looking for beginning of object key string";
 const AT_HEX = "in \\u hexadecimal character escape";
 
-/** Kubernetes' decoder tells no more either. */
+/** Kubernetes' decoder has the same limit. */
 const MAX_DUPLICATES = 100;
-/** Of an integer. To read and print one takes longer than it is long. */
+/** Maximum digits in an integer, because parsing and printing take superlinear time. */
 const MAX_DIGITS = 10_000;
-/** What errors show of a number. */
+/** Maximum digits to quote in an error. */
 const MAX_SHOWN_DIGITS = 100;
 
 /** `.spec.a[0]` as Kubernetes writes it. */
@@ -250,7 +244,7 @@ function fieldOf(path: string): string {
   return path.startsWith(".") ? path.slice(1) : path;
 }
 
-/** Recursive descent over the text. It knows all that `JSON.parse` does not say: where, why, which, and how exactly. */
+/** A recursive descent parser. Unlike `JSON.parse`, it gives precise errors, duplicate keys and exact integers. */
 class JsonReader {
   readonly duplicates: Set<string> = new Set();
   readonly #text: string;
@@ -259,7 +253,7 @@ class JsonReader {
   readonly #onMember: MemberListener | undefined;
   #offset = 0;
   #depth = 0;
-  /** The first thing that would be lost. It waits for the end: like Go, we look for wrong syntax first. */
+  /** The first data loss error. It is deferred because, as in Go, syntax errors take precedence. */
   #loss: JsonSyntaxError | undefined;
 
   constructor(text: string, maxDepth: number, refuseDuplicates: boolean, onMember?: MemberListener) {
@@ -288,7 +282,7 @@ class JsonReader {
     return { value, start, end: this.#offset };
   }
 
-  /** @param path where it stands: `.spec.a[0]` */
+  /** @param path the value's path, such as `.spec.a[0]` */
   #value(path: string): JsonValue {
     const code = this.#code();
     if (code === QUOTE) return this.#string();
@@ -335,7 +329,7 @@ class JsonReader {
     }
   }
 
-  /** Only what stands in a container has a path worth making. */
+  /** Paths are only worth building for containers. */
   #atContainer(): boolean {
     const code = this.#code();
     return code === OPEN_BRACE || code === OPEN_BRACKET;
@@ -457,13 +451,13 @@ class JsonReader {
     while (isDigit(this.#code())) this.#offset += 1;
   }
 
-  /** Between two tokens, or inside a string, the end of the text is called just that. */
+  /** Between tokens or inside a string, Go reports the end of input as such. */
   #unexpected(where: string): JsonSyntaxError {
     if (this.#offset >= this.#text.length) return this.#error("unexpected end of JSON input", this.#offset);
     return this.#broken(where);
   }
 
-  /** Inside a token Go feeds itself a blank at the end, and complains about that. */
+  /** If the input ends inside a token, Go appends a space and reports that as the invalid character. */
   #broken(where: string): JsonSyntaxError {
     const code = this.#text.codePointAt(this.#offset) ?? SPACE;
     return this.#error(`invalid character ${quoteByte(firstByte(code))} ${where}`, this.#offset);
@@ -474,7 +468,7 @@ class JsonReader {
   }
 }
 
-/** Of the character in UTF-8: Go reads bytes, and names the first that does not fit. */
+/** Returns the character's first UTF-8 byte, because Go reports the first invalid byte. */
 function firstByte(code: number): number {
   if (code < 0x80) return code;
   if (code < 0x800) return 0xc0 | (code >> 6);

@@ -39,9 +39,9 @@ export function setMember(object: MutableJsonObject, name: string, value: JsonVa
 }
 
 /**
- * Equality by value; the order of members does not count, a member that is `undefined` is absent.
+ * Deep equality that ignores member order and treats `undefined` members as absent.
  *
- * @param budget pays a step for each member and item that is looked at. @default it is free
+ * @param budget charged one step per member or item visited. @default no charge
  */
 export function jsonEquals(a: JsonValue | undefined, b: JsonValue | undefined, budget?: Budget): boolean {
   if (a === b) return true;
@@ -74,27 +74,27 @@ export function formatJson(value: JsonValue, pretty = false): string {
 }
 
 /**
- * The same as Go writes it: characters that mean something to HTML are escaped, and an object that has a number among its
- * keys is sorted, because JavaScript would put that key first and Go sorts its maps.
+ * Serializes JSON as Go does. HTML-sensitive characters are escaped. Objects with numeric keys are sorted, because
+ * JavaScript would move those keys to the front whereas Go sorts its maps.
  */
 export function wireJson(value: JsonValue, pretty = false): string {
   return escaped(orderedJson(value, pretty));
 }
 
-/** In characters. Objects that can be written are hardly ever longer. */
+/** Maximum length of an unchunked result, in characters. Storable objects are rarely longer. */
 const maxWholeLength = 4 * 1024 * 1024;
 const pieceLength = 64 * 1024;
 
 /**
- * As {@link wireJson}, but what is very long comes in pieces. V8 ends the process over a string beyond its limit, and an
- * object that was stored before objects had a limit may be near it, and six times as long once it is escaped.
+ * Like {@link wireJson}, but returns very long output in chunks. V8 aborts the process if a string exceeds its limit.
+ * An object stored before the size limit existed may be close to that, and escaping can make it six times longer.
  */
 export function wireText(value: JsonValue, pretty = false): string | LongText {
   const text = orderedJson(value, pretty);
   return text.length <= maxWholeLength ? escaped(text) : new LongText("", text, "");
 }
 
-/** A text in pieces, each made when it is asked for. */
+/** A string that is generated lazily, in chunks. */
 export class LongText implements Iterable<string> {
   readonly #before: string;
   readonly #text: string;
@@ -134,7 +134,7 @@ const special = /[<>&\u2028\u2029]/;
 /** JSON has none of these characters outside of strings, so the text as a whole can be searched. */
 function escaped(text: string): string {
   if (!special.test(text)) return text;
-  // One by one: a function that is called for each of them takes ten times as long.
+  // Separate passes are ten times faster than one pass with a replacer function.
   return text
     .replaceAll("&", "\\u0026")
     .replaceAll("<", "\\u003c")
@@ -147,7 +147,7 @@ function escaped(text: string): string {
 const numericKey = /"(?:0|[1-9]\d{0,9})":/;
 
 interface Layout {
-  /** What stands between two lines: a line feed and the indentation; `""`: there is one line. */
+  /** A newline plus indentation, or `""` for single-line output. */
   readonly lineBreak: string;
   /** Whether the members of an object with a numeric key are sorted. */
   readonly sortsMaps: boolean;
@@ -173,7 +173,7 @@ function print(value: JsonValue, { lineBreak, sortsMaps }: Layout): string {
   return enclose("{", members, "}");
 }
 
-/** Whether lists and objects stand inside each other on more than `levels` levels. */
+/** Whether lists and objects are nested more than `levels` deep. */
 export function nestsDeeperThan(value: JsonValue, levels: number): boolean {
   if (typeof value !== "object" || value === null) return false;
   if (levels === 0) return true;

@@ -6,7 +6,7 @@ export interface ObjectRef extends GroupVersionKind {
   /** `""` for cluster scope. */
   readonly namespace: string;
   readonly name: string;
-  /** What stands below the object: `status`, `scale`. Only `get` and `patch` look at it. @default the object itself */
+  /** A subresource such as `status` or `scale`. Used only by `get` and `patch`. @default the object itself */
   readonly subresource?: string | undefined;
 }
 
@@ -14,7 +14,7 @@ export interface RequestOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** Which objects of a kind are meant. */
+/** Selects objects of a kind. */
 export interface ObjectSelection extends RequestOptions {
   /** @default "" all namespaces */
   readonly namespace?: string | undefined;
@@ -24,9 +24,8 @@ export interface ObjectSelection extends RequestOptions {
 
 export interface ListOptions extends ObjectSelection {
   /**
-   * As `resourceVersionMatch` says. A version that is no longer kept rejects with reason `Expired`, one that is not
-   * reached in time with reason `Timeout`.
-   * @default the most recent state
+   * Interpreted according to `resourceVersionMatch`. A compacted version rejects with reason `Expired`, and one that is
+   * not reached in time with `Timeout`. @default the most recent state
    */
   readonly resourceVersion?: string | undefined;
   /** `Exact`: the state at that version. `NotOlderThan`: that one or a later one. */
@@ -46,8 +45,7 @@ export interface WatchOptions extends ObjectSelection {
    */
   readonly resourceVersion?: string | undefined;
   /**
-   * Also with a `resourceVersion`: the present state first, then one bookmark with `initialEventsEnd`.
-   * @default false
+   * Sends the current state and then an `initialEventsEnd` bookmark, even if `resourceVersion` is set. @default false
    */
   readonly sendInitialEvents?: boolean | undefined;
 }
@@ -61,31 +59,31 @@ export type WatchEvent =
       readonly initialEventsEnd: boolean;
     };
 
-/** What has happened to an object. One of the two is there. */
+/** A change to an object. At least one of `object` and `before` is set. */
 export interface ObjectChange {
-  /** `undefined`: it is gone. */
+  /** `undefined` if the object was deleted. */
   readonly object: KubernetesObject | undefined;
-  /** `undefined`: it is new. Its resourceVersion is that of the change. */
+  /** The previous state, with the change's resourceVersion. `undefined` if the object is new. */
   readonly before: KubernetesObject | undefined;
 }
 
-/** The objects of one kind, for somebody who is told of their changes. */
+/** A subscription to the objects of one kind. */
 export interface FollowedObjects {
-  /** All that there are now. */
+  /** All current objects. */
   readonly objects: readonly KubernetesObject[];
-  /** The newest version of the cluster: every change up to it has been told. */
+  /** The cluster's latest version. All changes up to it have been delivered. */
   readonly version: number;
-  /** From here on nothing is told. */
+  /** Ends the subscription. */
   end(): void;
 }
 
 export interface FollowedKind extends FollowedObjects {
-  /** Aborts when the kind is served in another way: what happens then is not told any more. */
+  /** Aborts when the served kind is replaced. No further changes are delivered. */
   readonly ended: AbortSignal;
 }
 
 export interface WriteOptions extends RequestOptions {
-  /** Everything is checked and answered, nothing is stored. @default false */
+  /** Runs all checks and responds as usual, but stores nothing. @default false */
   readonly dryRun?: boolean | undefined;
   readonly fieldManager?: string | undefined;
 }
@@ -93,9 +91,9 @@ export interface WriteOptions extends RequestOptions {
 export interface ApplyOptions extends WriteOptions {
   /** Owns the fields of the object from now on. */
   readonly fieldManager: string;
-  /** Takes fields that another manager has set to another value. @default false: they are refused as conflicts */
+  /** Takes ownership of conflicting fields instead of failing. @default false */
   readonly force?: boolean | undefined;
-  /** What stands below the object: `status`. It creates nothing. @default the object itself */
+  /** A subresource such as `status`. Applying to one never creates the object. @default the object itself */
   readonly subresource?: string | undefined;
 }
 
@@ -112,7 +110,7 @@ export interface DeleteOptions extends WriteOptions {
   readonly gracePeriodSeconds?: number | undefined;
 }
 
-/** Who asks. Groups carry `system:authenticated` for everyone who is known. */
+/** The user making a request. All authenticated users are in the group `system:authenticated`. */
 export interface UserInfo {
   readonly name: string;
   readonly uid?: string | undefined;
@@ -130,32 +128,32 @@ export interface ApiResource extends GroupVersionKind {
 }
 
 export interface KindsOptions extends RequestOptions {
-  /** Ask the cluster again instead of answering from what it said before. @default false */
+  /** Bypasses the discovery cache. @default false */
   readonly refresh?: boolean | undefined;
 }
 
 /**
- * What the tiers above need from a cluster, and no more. Implemented in process by `apiserver`, over HTTP by `deploy`.
+ * The minimal cluster interface that the higher layers need. `apiserver` implements it in process, and `deploy` over
+ * HTTP.
  *
- * Refusals of the server reject with `ApiStatusError`. Objects given are never changed.
+ * Server errors reject with `ApiStatusError`. Arguments are never mutated.
  */
 export interface KubeClient {
   /**
-   * The same cluster as another user sees it: with the rights of that user, who is named as the author of what is written.
-   * Needs the right to act as somebody else.
+   * Returns a client that impersonates `user`: it has that user's permissions, and writes are attributed to them.
+   * Requires permission to impersonate.
    */
   as(user: UserInfo): KubeClient;
   /** Resolves to `undefined` when the object does not exist; any other failure rejects. */
   get(ref: ObjectRef, options?: RequestOptions): Promise<KubernetesObject | undefined>;
   list(kind: GroupVersionKind, options?: ListOptions): Promise<ObjectList>;
-  /** As `list`, but of each object only apiVersion, kind and metadata: values of Secrets never leave the server. */
+  /** Like `list`, but returns only apiVersion, kind and metadata, so Secret values never leave the server. */
   listMetadata(kind: GroupVersionKind, options?: ListOptions): Promise<ObjectList>;
   /** Ends when the signal aborts or the consumer leaves the loop; refusals and ERROR events are thrown. */
   watch(kind: GroupVersionKind, options?: WatchOptions): AsyncIterable<WatchEvent>;
   /**
-   * Tells `listener` of each change before its writer gets an answer, those of several kinds in the order in which they
-   * happen. Only a cluster in this process can do that.
-   * @default absent: there is a network in between
+   * Calls `listener` for each change before the writer gets its response, preserving order across kinds. Only
+   * in-process clusters support this. @default absent for remote clusters
    */
   follow?(kind: GroupVersionKind, listener: (change: ObjectChange) => void): Promise<FollowedKind>;
   create(object: KubernetesObject, options?: WriteOptions): Promise<KubernetesObject>;
@@ -170,6 +168,6 @@ export interface KubeClient {
   patch(ref: ObjectRef, operations: readonly JsonPatchOperation[], options?: WriteOptions): Promise<KubernetesObject>;
   /** Resolves to the object when something still holds it (a finalizer), to `undefined` when it is gone. */
   delete(ref: ObjectRef, options?: DeleteOptions): Promise<KubernetesObject | undefined>;
-  /** Every kind that the cluster serves, in every version; the preferred version of a group stands before its others. */
+  /** Returns all served kinds in all versions, with each group's preferred version first. */
   kinds(options?: KindsOptions): Promise<readonly ApiResource[]>;
 }

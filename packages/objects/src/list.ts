@@ -1,21 +1,21 @@
 import { getMember, isJsonArray, isJsonObject, type JsonObject, type JsonValue } from "./json.ts";
 
-/** What was in a List, or is none, and the way to it. */
+/** A value from a flattened List (or a non-List value itself), with its path. */
 export interface ListedValue {
   readonly value: JsonValue;
-  /** From the value that was opened: `["items", 0]`. */
+  /** Relative to the flattened value, such as `["items", 0]`. */
   readonly path: readonly (string | number)[];
 }
 
 /**
- * The objects of a value that may be a List: its items, and theirs, in order. Anything else is itself alone. As kubectl
- * reads it, a List is what has a kind that ends in `List`, and `items`; these may be null, which is none.
+ * Recursively flattens a List into its items. Any other value is returned as the only item. As in kubectl, a List has a
+ * kind ending in `List` and an `items` field; null `items` means empty.
  */
 export function openList(value: JsonValue): JsonValue[] {
   return openListAt(value).map((each) => each.value);
 }
 
-/** As {@link openList}, with the way to each. `value` itself stands at `start`. */
+/** Like {@link openList}, but includes each item's path. `start` is the path of `value`. */
 export function openListAt(value: JsonValue, start: ListedValue["path"] = []): ListedValue[] {
   const opened: ListedValue[] = [];
   const open = (each: ListedValue): void => {
@@ -27,7 +27,7 @@ export function openListAt(value: JsonValue, start: ListedValue["path"] = []): L
   return opened;
 }
 
-/** `undefined` when it is no List. */
+/** Returns `undefined` if the object is not a List. */
 function itemsOf(object: JsonObject): readonly JsonValue[] | undefined {
   const kind = getMember(object, "kind");
   const items = getMember(object, "items");

@@ -10,13 +10,13 @@ import {
 } from "./json.ts";
 import { isSecret } from "./secret.ts";
 
-/** Stands for a value that must not be seen. */
+/** The placeholder for a hidden value. */
 export const MASK = "***";
 
 const BEFORE: string = `${MASK} (before)`;
 const AFTER: string = `${MASK} (after)`;
 
-/** Where `kubectl apply` keeps what it has applied: a whole Secret again. */
+/** `kubectl apply` stores a full copy of the object here, including a Secret's data. */
 export const lastAppliedAnnotation = "kubectl.kubernetes.io/last-applied-configuration";
 
 /** `value` with all values of Secrets hidden, also of those in a List. Names of keys stay. The input is not changed. */
@@ -28,8 +28,8 @@ export function maskSecrets(value: JsonValue): JsonValue {
 }
 
 /**
- * Two states of one object for a comparison. Of a Secret, equal values are hidden alike, and different ones so that they
- * still differ: `*** (before)` and `*** (after)`.
+ * Masks two states of a Secret for a diff. Equal values get the same mask; different values become `*** (before)` and
+ * `*** (after)`.
  */
 export function maskSecretPair(before: JsonObject, after: JsonObject): readonly [JsonObject, JsonObject] {
   return isSecret(before) || isSecret(after) ? maskPair(before, after) : [before, after];
@@ -52,7 +52,7 @@ function maskPair(before: JsonObject, after: JsonObject | undefined): readonly [
   return [left, right];
 }
 
-/** Hides the values inside `member` of both sides; all of it where it is no object. */
+/** Masks the values inside `member` on both sides, or the whole member if it is not an object. */
 function maskMembers(
   left: MutableJsonObject,
   right: MutableJsonObject,

@@ -55,7 +55,7 @@ function mergeObjects(target: JsonObject | undefined, patch: JsonObject, options
   return result ?? target ?? {};
 }
 
-/** Null items stay, null members of objects at any depth go. */
+/** Removes null object members at any depth, but keeps null list items. */
 function withoutNulls(list: JsonArray): JsonArray {
   return list.map((item) => mergePatch(undefined, item, { lenient: true }));
 }

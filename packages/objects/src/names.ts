@@ -4,7 +4,7 @@ import { utf8Length } from "./utf8.ts";
 /** The limit on the keys and values of all annotations of one object together. */
 export const MAX_ANNOTATIONS_BYTES: number = 256 * 1024;
 
-/** A regular expression, and the sentence that Kubernetes says when a text does not match all of it. */
+/** A pattern and the error message that Kubernetes gives if a string does not fully match it. */
 interface Syntax {
   readonly pattern: RegExp;
   readonly mismatch: string;
@@ -47,7 +47,7 @@ const syntaxes = {
   ),
 };
 
-/** The double blank between two examples is Kubernetes' own. */
+/** The double space between examples matches Kubernetes. */
 function syntax(source: string, rule: string, examples: readonly string[]): Syntax {
   const list = examples.map((example) => `'${example}', `).join(" or ");
   return {
@@ -64,10 +64,7 @@ function mismatches(value: string, { pattern, mismatch }: Syntax): string[] {
   return pattern.test(value) ? [] : [mismatch];
 }
 
-/**
- * What is wrong with `value` as a DNS label of RFC 1123, in Kubernetes' words; empty when nothing is.
- * Namespaces are such labels.
- */
+/** Validates an RFC 1123 DNS label, such as a namespace name. Returns Kubernetes' error messages, if any. */
 export function dns1123Label(value: string): string[] {
   const problems = tooLong(value, 63, "characters");
   if (syntaxes.dns1123Label.pattern.test(value)) return problems;
@@ -75,17 +72,17 @@ export function dns1123Label(value: string): string[] {
   return [...problems, isSubdomain ? "must not contain dots" : syntaxes.dns1123Label.mismatch];
 }
 
-/** As {@link dns1123Label}, for labels joined by dots. The names of most kinds, and of all custom ones, are such. */
+/** Like {@link dns1123Label}, for dot-separated labels. Used for the names of most kinds and all custom resources. */
 export function dns1123Subdomain(value: string): string[] {
   return [...tooLong(value, 253, "characters"), ...mismatches(value, syntaxes.dns1123Subdomain)];
 }
 
-/** As {@link dns1123Label}, for labels that begin with a letter (RFC 1035). The names of services are such. */
+/** Like {@link dns1123Label}, for labels that start with a letter (RFC 1035). Used for Service names. */
 export function dns1035Label(value: string): string[] {
   return [...tooLong(value, 63, "characters"), ...mismatches(value, syntaxes.dns1035Label)];
 }
 
-/** What is wrong with `value` as the key of a label: `name`, or `prefix/name` with a DNS subdomain before the slash. */
+/** Validates a label key: `name` or `prefix/name`, where the prefix is a DNS subdomain. */
 export function qualifiedName(value: string): string[] {
   const parts = value.split("/");
   if (parts.length > 2) {
@@ -108,7 +105,7 @@ function prefixProblems(prefix: string): string[] {
   return [...tooLong(prefix, 253, "bytes"), ...mismatches(prefix, syntaxes.dns1123Subdomain)];
 }
 
-/** What is wrong with `value` as the value of a label. The empty string is a good one. */
+/** Validates a label value. The empty string is valid. */
 export function labelValue(value: string): string[] {
   return [...tooLong(value, 63, "bytes"), ...mismatches(value, syntaxes.labelValue)];
 }
@@ -125,7 +122,10 @@ export function validateLabels(labels: Readonly<Record<string, string>>, field: 
   ]);
 }
 
-/** Keys are those of labels, except that the prefix may have capitals; values are free within {@link MAX_ANNOTATIONS_BYTES}. */
+/**
+ * Keys follow the label rules, but the prefix may have capitals. Values are limited only by {@link
+ * MAX_ANNOTATIONS_BYTES}.
+ */
 export function validateAnnotations(annotations: Readonly<Record<string, string>>, field: string): FieldError[] {
   const errors: FieldError[] = [];
   let bytes = 0;
@@ -143,7 +143,7 @@ export function validateAnnotations(annotations: Readonly<Record<string, string>
   return errors;
 }
 
-/** Each is a qualified name; the garbage collector's two exclude each other. One finalizer may stand twice. */
+/** Finalizers must be qualified names and may repeat. The two garbage collector finalizers are mutually exclusive. */
 export function validateFinalizers(finalizers: readonly string[], field: string): FieldError[] {
   const errors = finalizers.flatMap((name) => qualifiedName(name).map(invalidValue(field, name)));
   if (finalizers.includes("orphan") && finalizers.includes("foregroundDeletion")) {

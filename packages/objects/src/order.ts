@@ -1,4 +1,4 @@
-/** The order of text everywhere in Slipway: by UTF-16 code unit, the same on every machine. For `sort`. */
+/** Slipway's standard string comparator. Compares UTF-16 code units, so the order is the same on every machine. */
 export function byCodeUnit(a: string, b: string): number {
   return a < b ? -1 : a > b ? 1 : 0;
 }

@@ -1,7 +1,7 @@
 /**
- * A copy of what was cut out of a text with wide characters, for which V8 takes two bytes each. It leaves such a part wide,
- * whatever is in it. A key that the process sees first in that form stays so, and with it the JSON of every object that has it:
- * twice as large, and slower to make and to send.
+ * Copies a substring so that V8 can store it with one byte per character. A slice of a two-byte string stays two-byte
+ * whatever it contains. If a key is first seen in that form, the JSON of every object with that key becomes two-byte
+ * too: twice as large, and slower to build and send.
  */
 export function ownText(part: string): string {
   return JSON.parse(JSON.stringify(part));

@@ -7,10 +7,10 @@ export type QuantityFormat = "DecimalSI" | "BinarySI" | "DecimalExponent";
 /** An amount of a resource: `unscaled` × 10 ** `exponent`. */
 export interface Quantity {
   readonly unscaled: bigint;
-  /** At least -9: Kubernetes rounds what is finer up, away from zero. */
+  /** At least -9. Kubernetes rounds finer precision away from zero. */
   readonly exponent: number;
   readonly format: QuantityFormat;
-  /** The text itself, where Kubernetes prints that again. */
+  /** The original text, if Kubernetes would print it unchanged. */
   readonly text?: string | undefined;
 }
 
@@ -45,7 +45,7 @@ const WRONG_SUFFIX = "unable to parse quantity's suffix";
 
 /** Finer parts are not kept. */
 const NANO = -9;
-/** Quantities with a binary suffix end here. */
+/** The cap for quantities with a binary suffix. */
 const MAX_INT64 = 2n ** 63n - 1n;
 
 /**
@@ -58,7 +58,7 @@ export function parseQuantity(text: string): Quantity {
   const digits = BigInt(whole + fraction);
   const unscaled = sign === "-" ? -digits : digits;
   const power = binarySuffixes.get(suffix);
-  // No digits at all are zero to Kubernetes, where it computes with 64 bits; where it does not, they are an error.
+  // Kubernetes treats a number without digits as zero on its 64-bit path, and as an error otherwise.
   const isMissing = !/[0-9]/.test(text.slice(0, text.length - suffix.length));
   if (power !== undefined) {
     if (isMissing && power >= 50) throw invalidQuantity(WRONG_NUMBER);
@@ -81,7 +81,7 @@ function readExponent(suffix: string): number {
   return number;
 }
 
-/** What is below one is decimal from then on: it could not be printed otherwise. */
+/** Values below one switch to the decimal format, because no binary suffix can represent them. */
 function toBinary(unscaled: bigint, exponent: number, text: string | undefined): Quantity {
   const rounded = roundUp(unscaled, exponent);
   const magnitude = abs(rounded.unscaled);
@@ -91,7 +91,7 @@ function toBinary(unscaled: bigint, exponent: number, text: string | undefined):
   return { unscaled: rounded.unscaled < 0n ? -MAX_INT64 : MAX_INT64, exponent: 0, format: "BinarySI", text };
 }
 
-/** Without what is finer than 10 ** `finest`, rounded away from zero: who asks for something gets something. */
+/** Rounds to a multiple of 10 ** `finest`, away from zero, so a nonzero request never becomes zero. */
 export function roundQuantityUp(quantity: Quantity, finest: number): Quantity {
   if (quantity.exponent >= finest) return quantity;
   return { format: quantity.format, ...roundUp(quantity.unscaled, quantity.exponent, finest) };
@@ -111,7 +111,7 @@ function roundUp(
   return { unscaled: unscaled < 0n ? -rounded : rounded, exponent: finest };
 }
 
-/** Kubernetes holds small numbers in 64 bits, and prints the text of one again that it takes for canonical. */
+/** Kubernetes keeps the original text of a number that fits in 64 bits if it considers that text canonical. */
 function isDecimalAsPrinted(digits: string, exponent: number): boolean {
   return digits.length <= 18 && exponent % 3 === 0 && !digits.endsWith("000") && !digits.startsWith("0");
 }
@@ -123,9 +123,9 @@ function isBinaryAsPrinted(whole: string, power: number): boolean {
 }
 
 /**
- * As Kubernetes prints it: without needless zeros, with the largest suffix that leaves a whole number, decimal where
- * binary would not be exact or is small. Beyond `E`, where Kubernetes prints no suffix and another value with it, an
- * exponent stands.
+ * Formats a quantity as Kubernetes does: no redundant zeros, the largest suffix that leaves an integer, and decimal if
+ * binary would be inexact or the value is small. Beyond `E` it uses an exponent, whereas Kubernetes drops the suffix
+ * and so changes the value.
  */
 export function formatQuantity({ unscaled, exponent, format, text }: Quantity): string {
   if (text !== undefined) return text;
@@ -163,7 +163,7 @@ function formatDecimal(unscaled: bigint, exponent: number, format: QuantityForma
   return power === 0 ? number : `${number}e${power}`;
 }
 
-/** The sum, written as the first of the two that is not zero. */
+/** Returns the sum, in the format of the first nonzero operand. */
 export function addQuantities(a: Quantity, b: Quantity): Quantity {
   const exponent = Math.min(a.exponent, b.exponent);
   const scaled = ({ unscaled, exponent: own }: Quantity): bigint => unscaled * 10n ** BigInt(own - exponent);
@@ -175,7 +175,7 @@ export function compareQuantities(a: Quantity, b: Quantity): -1 | 0 | 1 {
   const signs = [signOf(a), signOf(b)] as const;
   if (signs[0] !== signs[1]) return signs[0] < signs[1] ? -1 : 1;
   if (signs[0] === 0) return 0;
-  // The exponents may be huge: only numbers of one length are written out.
+  // Exponents may be huge, so compare magnitudes first and expand the numbers only if those are equal.
   const lengths = [lengthOf(a), lengthOf(b)] as const;
   if (lengths[0] !== lengths[1]) return lengths[0] < lengths[1] === signs[0] > 0 ? -1 : 1;
   const exponent = Math.min(a.exponent, b.exponent);

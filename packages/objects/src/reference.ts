@@ -1,6 +1,6 @@
 import { getMember, isJsonObject, type JsonObject } from "./json.ts";
 
-/** What people call an object by. An empty namespace is none. */
+/** The parts of an object's display name. The namespace may be empty. */
 export interface Reference {
   readonly kind: string;
   readonly namespace: string;
@@ -12,7 +12,7 @@ export function formatReference({ kind, namespace, name }: Reference): string {
   return namespace === "" ? `${kind}/${name}` : `${kind}/${namespace}/${name}`;
 }
 
-/** The reference of an object that may be anything: what is missing or no string is `""`. */
+/** Returns the reference of an unvalidated object. Missing or non-string parts become `""`. */
 export function referenceOf(object: JsonObject): Reference {
   const metadata = getMember(object, "metadata");
   const member = (of: unknown, name: string): string => {

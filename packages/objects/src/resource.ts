@@ -5,7 +5,7 @@ import { formatJson, isJsonObject, type JsonObject, type JsonValue } from "./jso
 import { parseJson } from "./json-reader.ts";
 import { formatReference } from "./reference.ts";
 
-/** A compiled object with what people ask about it. The accessors never throw: what cannot be read is empty. */
+/** A compiled object with convenient accessors. They never throw; unreadable fields are empty. */
 export class Resource implements Compiled {
   readonly value: Value;
   readonly instance: string;
@@ -113,8 +113,8 @@ export function resources(compiled: Iterable<Compiled | undefined | null>): Reso
 }
 
 /**
- * @throws {SlipwayError} `INVALID_OBJECT` when the text is JSON but no object.
- * @throws {JsonSyntaxError} when it is no JSON.
+ * @throws {SlipwayError} `INVALID_OBJECT` if the JSON is not an object.
+ * @throws {JsonSyntaxError} if the text is not valid JSON.
  */
 export function decodeObject(json: string): JsonObject {
   const object = parseJson(json);

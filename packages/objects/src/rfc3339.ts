@@ -10,10 +10,7 @@ export function isDate(text: string): boolean {
   return date.getUTCMonth() === Number(month) - 1 && date.getUTCDate() === Number(day);
 }
 
-/**
- * Whether `text` is a `date-time` as the validation of schemas has it: case does not count and the offset is not checked
- * for sense.
- */
+/** Whether `text` matches the schema format `date-time`. Case is ignored, and the offset's range is not checked. */
 export function isDateTime(text: string): boolean {
   const [date = "", time] = text.toLowerCase().split("t", 2);
   if (time === undefined || !isDate(date)) return false;
@@ -22,7 +19,7 @@ export function isDateTime(text: string): boolean {
   return hour !== "" && hour <= "23" && minute <= "59" && second <= "59";
 }
 
-/** Milliseconds since 1970, or `undefined` when `text` is no RFC 3339 timestamp. Leap seconds are none. */
+/** Parses an RFC 3339 timestamp to epoch milliseconds. Returns `undefined` if it is invalid or a leap second. */
 export function parseTimestamp(text: string): number | undefined {
   const [, date = "", hour, minute, second, fraction, , sign, offsetHour, offsetMinute] = timestamp.exec(text) ?? [];
   if (!isDate(date)) return undefined;

@@ -1,7 +1,7 @@
 import { findType, type KubernetesType, type TypeField } from "../kubernetes/types.ts";
 import { parseTimestamp } from "../rfc3339.ts";
 
-/** How Kubernetes reads a value. `struct` has fields of its own, `map` any. */
+/** How Kubernetes decodes a value. A `struct` has fixed fields; a `map` has arbitrary keys. */
 type ShapeType =
   | "anything"
   | "boolean"
@@ -18,7 +18,7 @@ type ShapeType =
 
 export interface Shape {
   readonly type: ShapeType;
-  /** Of the items of a list, or the values of a map. */
+  /** The shape of a list's items or a map's values. */
   readonly items?: Shape | undefined;
   readonly struct?: Struct | undefined;
 }
@@ -45,7 +45,7 @@ const scalars: Readonly<Record<string, Shape>> = {
   JSONSchemaPropsOrStringArray: anything,
 };
 
-/** Published as required, yet a server takes objects without them: their zero value means something. */
+/** Fields that OpenAPI marks as required but servers allow to be omitted, because their zero value is meaningful. */
 const optionalAllTheSame: ReadonlySet<string> = new Set([
   "apiextensions.v1.CustomResourceDefinitionVersion.served",
   "apiextensions.v1.CustomResourceDefinitionVersion.storage",
@@ -63,7 +63,7 @@ const optionalAllTheSame: ReadonlySet<string> = new Set([
 export class Struct {
   readonly #type: KubernetesType;
   #fields: ReadonlyMap<string, Shape> | undefined;
-  /** Fields that an object is refused without, and those that have such fields in them. */
+  /** The required fields, including those that contain required fields. */
   readonly required: readonly string[];
 
   constructor(type: KubernetesType) {
@@ -82,12 +82,12 @@ export class Struct {
     return this.#fields;
   }
 
-  /** Whether `name` itself has to be there, not only what is in it. */
+  /** Whether `name` itself is required, rather than only something inside it. */
   requires(name: string): boolean {
     return this.#type.fields.get(name)?.isRequired === true;
   }
 
-  /** A status is the server's to write: whatever is sent with a new object is dropped. */
+  /** Status is not checked, because the server drops it on create. */
   #shapeOf(name: string, field: TypeField): Shape {
     return name === "status" && this.#type.isObject ? anything : shapeOfField(field);
   }
@@ -127,10 +127,7 @@ export function structOf(name: string): Struct | undefined {
 
 const MAX_INT32 = 2 ** 31 - 1;
 
-/**
- * Whether there is nothing wrong with `value`. It is run for every object, so it says no more than that; it may be in
- * doubt about values that are right.
- */
+/** A fast validity check that runs on every object. It gives no details and may return false for valid values. */
 export function fits(value: unknown, { type, items, struct }: Shape): boolean {
   if (value === null || value === undefined) return true;
   switch (type) {

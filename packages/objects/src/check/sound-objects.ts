@@ -1,21 +1,21 @@
 import { isJsonObject, type JsonObject } from "../json.ts";
 
-/** Kinds that programs make by the thousand. Their rules ask of the name only that it is one. */
+/** Kinds that programs create by the thousand. Their validation only requires the name to be well-formed. */
 const repeatedKinds: ReadonlySet<unknown> = new Set(["DaemonSet", "Deployment", "ReplicaSet", "StatefulSet"]);
 
-/** What every rule for names allows, wherever it stands. */
+/** Matches names that are valid under every naming rule. */
 const plainName = /^[a-z][a-z0-9]*(?:-[a-z0-9]+)*$/;
 const MAX_LABEL = 63;
 
 /**
- * Remembers objects in which nothing was wrong. Most objects of a large program differ from others in their name alone, and a
- * second look at them would find nothing new.
+ * Caches objects that passed validation. In a large program most objects differ only by name, so checking each one
+ * would find nothing new.
  */
 export class SoundObjects {
   readonly #keys = new Set<string>();
 
   /**
-   * Equal for objects that are right or wrong together; `undefined` for one that has to be looked at.
+   * Returns a key shared by objects that validate identically, or `undefined` if the object must be checked.
    * @param text The object as YAML.
    */
   keyOf({ kind, metadata }: JsonObject, text: string | undefined): string | undefined {

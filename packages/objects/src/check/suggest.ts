@@ -1,4 +1,4 @@
-/** The one of `candidates` that `name` is most likely a misspelling of; `undefined` when none is near. */
+/** Returns the candidate that `name` most likely misspells, or `undefined` if none is close. */
 export function suggest(name: string, candidates: Iterable<string>): string | undefined {
   let best: string | undefined;
   let least = Math.max(1, Math.floor(name.length / 3)) + 1;
@@ -10,7 +10,7 @@ export function suggest(name: string, candidates: Iterable<string>): string | un
   return best;
 }
 
-/** Letters that are missing, superfluous, different, or swapped with their neighbour. */
+/** Counts insertions, deletions, substitutions and adjacent transpositions. */
 function editDistance(a: string, b: string): number {
   let beforeLast: number[] = [];
   let last = Array.from({ length: b.length + 1 }, (_, index) => index);

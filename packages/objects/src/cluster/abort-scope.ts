@@ -1,13 +1,13 @@
 /**
- * The reason of an abort when nobody waits for the work any more. It is what `AbortController.abort()` gives by itself,
- * but made once: a new one collects a stack trace, and where a thousand watches end at once that is most of the work.
+ * The abort reason for work that is no longer needed. It matches the default of `AbortController.abort()` but is
+ * shared, because capturing stack traces dominates the cost when a thousand watches end at once.
  */
 export const noLongerNeeded: DOMException = new DOMException("This operation was aborted", "AbortError");
 
 /** An abort signal for one piece of work, and what ends it. */
 export interface AbortScope {
   readonly signal: AbortSignal;
-  /** Aborts the signal and lets go of its parent and its timer. Call it when the work is over, however it ended. */
+  /** Aborts the signal and releases its parent and timer. Always call this when the work ends. */
   end(): void;
 }
 
@@ -22,11 +22,11 @@ interface Following {
 const followings = new WeakMap<AbortSignal, Following>();
 
 /**
- * A signal that aborts with the first of its parents and for the same reason, or after `timeoutMs`, or when the work ends.
+ * Creates a signal that aborts when any parent does (with the same reason), after `timeoutMs`, or on `end()`.
  *
- * `AbortSignal.any` and `AbortSignal.timeout` would do it in one line, but Node 20 may collect such signals as garbage
- * while somebody still waits for them, and then they never abort. However many scopes a parent has, it gets one
- * listener: at the eleventh Node warns of a leak, and one signal for a whole program is usual.
+ * Avoids `AbortSignal.any` and `AbortSignal.timeout`, because Node 20 can garbage-collect those signals while they are
+ * in use, and then they never fire. All scopes of a parent share one listener: programs often have a single signal, and
+ * Node warns of a leak above ten listeners.
  */
 export function abortScope(
   parents?: AbortSignal | readonly AbortSignal[] | undefined,
@@ -67,7 +67,7 @@ function leave(parent: AbortSignal, follow: Follower): void {
   followings.delete(parent);
 }
 
-/** Resolves after so many milliseconds, or at once when the signal aborts; it never rejects. */
+/** Resolves after `ms` milliseconds, or as soon as the signal aborts. Never rejects. */
 export function pause(ms: number, signal: AbortSignal): Promise<void> {
   return new Promise((resolve) => {
     const scope = abortScope(signal, ms);
@@ -76,7 +76,7 @@ export function pause(ms: number, signal: AbortSignal): Promise<void> {
   });
 }
 
-/** Settles like `work`, but rejects with the signal's reason when that comes first; the work itself goes on for others. */
+/** Settles like `work`, or rejects with the signal's reason if it aborts first. Does not cancel `work`. */
 export async function untilAborted<T>(work: Promise<T>, signal: AbortSignal | undefined): Promise<T> {
   if (signal === undefined) return work;
   let refuse: () => void = () => {};

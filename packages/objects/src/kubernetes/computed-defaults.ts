@@ -1,12 +1,12 @@
 import { isJsonArray, isJsonObject, type JsonObject, type JsonValue } from "../json.ts";
 import { podResources } from "./pod-resources.ts";
 
-/** A copy of an object that is being filled. What stands in it may be shared, and is never changed. */
+/** A shallow copy of an object being defaulted. Its nested values may be shared and must not be mutated. */
 export type Draft = { [name: string]: JsonValue | undefined };
 
 const THREE_HOURS = 10_800;
 
-/** What follows from other fields, by type. Runs after the constants of the type, before those of its members. */
+/** Defaults derived from other fields, by type. They run after the type's constant defaults and before its members'. */
 export const computedDefaults: Readonly<Record<string, (draft: Draft) => void>> = {
   "apiextensions.v1.CustomResourceDefinition": storedVersions,
   "apiextensions.v1.CustomResourceDefinitionNames": definitionNames,
@@ -34,7 +34,7 @@ export const computedDefaults: Readonly<Record<string, (draft: Draft) => void>> 
     status.allocatable ??= status.capacity;
   },
   "core.v1.Pod": pod,
-  // The older name of the field says the same.
+  // Keep the deprecated `serviceAccount` field in sync with `serviceAccountName`.
   "core.v1.PodSpec": (spec) => {
     const account = isUnset(spec.serviceAccountName) ? spec.serviceAccount : spec.serviceAccountName;
     if (!isUnset(account)) Object.assign(spec, { serviceAccountName: account, serviceAccount: account });
@@ -72,7 +72,7 @@ function objectsOf(value: JsonValue | undefined): readonly JsonObject[] {
   return isJsonArray(value) ? value.filter(isJsonObject) : [];
 }
 
-/** Fills a member that is an object, or makes it. */
+/** Applies defaults to an object-valued field, creating it if needed. */
 function fill(draft: Draft, name: string, defaults: JsonObject): void {
   const member = objectOf(draft[name]);
   const missing = Object.entries(defaults).filter(([key]) => (member[key] ?? null) === null);
@@ -150,7 +150,7 @@ function replicationController(draft: Draft): void {
   }
 }
 
-/** What Docker takes for the name of an image, with tag and digest. */
+/** Matches a Docker image reference, with optional tag and digest. */
 const imageName =
   /^(?:(?:localhost|[a-zA-Z0-9.-]*[.A-Z][a-zA-Z0-9.-]*|[a-zA-Z0-9.-]+(?=:)|\[[a-fA-F0-9:]+\])(?::\d+)?\/)?[a-z0-9]+(?:(?:\.|__?|-+|\/)[a-z0-9]+)*(?::([\w][\w.-]{0,127}))?(@[A-Za-z][\w+.-]*:[0-9a-fA-F]{32,})?$/;
 
@@ -169,7 +169,7 @@ function limitRangeItem(item: Draft): void {
   item.defaultRequest = { ...objectOf(item.min), ...limits, ...objectOf(item.defaultRequest) };
 }
 
-/** Unless the name is yet to be generated. */
+/** Adds the name label, unless the name has yet to be generated. */
 function namespaceLabel(namespace: Draft): void {
   const metadata = objectOf(namespace.metadata);
   if (isUnset(metadata.name)) return;
@@ -192,7 +192,7 @@ function pod(draft: Draft): void {
   draft.spec = spec as JsonObject;
 }
 
-/** Who may use something is taken to ask for it. */
+/** Requests default to limits. */
 function withRequests(container: JsonObject): JsonObject {
   const resources = objectOf(container.resources);
   if (!isJsonObject(resources.limits)) return container;
@@ -210,7 +210,7 @@ function withHostPorts(container: JsonObject, hostNetwork: boolean): JsonObject 
 
 const isHugePages = (resource: string): boolean => resource.startsWith("hugepages-");
 
-/** Limits and requests of the whole pod, where it has some, are completed from those of its containers. */
+/** If the pod has pod-level resources, fills in the missing ones from its containers. */
 function resourcesOfPod(spec: Draft): void {
   const resources = objectOf(spec.resources);
   let limits = objectOf(resources.limits);

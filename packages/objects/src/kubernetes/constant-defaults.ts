@@ -11,8 +11,8 @@ const container: JsonObject = { terminationMessagePath: "/dev/termination-log", 
 const roleRef: JsonObject = { apiGroup: "rbac.authorization.k8s.io" };
 
 /**
- * What the functions in Kubernetes' defaults.go put where nothing stands, by type. Defaults that the types declare
- * themselves are in their fields.
+ * The constant defaults from Kubernetes' defaults.go files, by type. Defaults declared on the types themselves are part
+ * of the field definitions.
  */
 export const constantDefaults: Readonly<Record<string, JsonObject>> = {
   "admissionregistration.v1.MatchResources": { matchPolicy: "Equivalent", namespaceSelector: {}, objectSelector: {} },

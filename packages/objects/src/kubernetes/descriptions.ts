@@ -1,10 +1,14 @@
 import { findType } from "./types.ts";
 
-/** What Kubernetes says of its types and their fields. */
+/** Kubernetes' documentation for its types and fields. */
 export interface Descriptions {
-  /** @param field the whole type when absent. Empty when nothing is said. */
+  /**
+   * Returns the description, or `""` if there is none.
+   *
+   * @param field omit it to describe the type itself
+   */
   of(type: string, field?: string): string;
-  /** What the field may be, or the items of its list or map. Absent when nothing is said. */
+  /** Returns the allowed values of a field, or of its list or map items, if they are documented. */
   valuesOf(type: string, field: string): readonly string[] | undefined;
 }
 

@@ -1,6 +1,6 @@
 /**
- * Kubernetes' own kinds, as data: what a server offers by default, how it reads, fills and publishes their objects.
- * Nothing is unpacked before it is asked for.
+ * Built-in kinds as data: which ones a server offers by default, and how it decodes, defaults and publishes them. All
+ * data is unpacked lazily.
  */
 export { withKubernetesDefaults } from "./defaults.ts";
 export { type Descriptions, loadDescriptions } from "./descriptions.ts";

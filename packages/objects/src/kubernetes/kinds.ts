@@ -24,7 +24,7 @@ export interface KubernetesKind {
   readonly createOnUpdate: boolean;
   /** Whether PUT without a resourceVersion is accepted. */
   readonly unconditionalUpdate: boolean;
-  /** Fields that lists can be selected by, beside `metadata.name` and `metadata.namespace`. */
+  /** Fields usable in field selectors, in addition to `metadata.name` and `metadata.namespace`. */
   readonly selectableFields: readonly string[];
   /** Paths that a write to the kind itself leaves as they are: `status`. */
   readonly resetFields: readonly string[];

@@ -5,7 +5,7 @@ interface OwnForm {
   readonly openApiSchema: JsonObject;
 }
 
-/** Types whose JSON is not that of their Go struct, by the names that `TypeField.type` gives them. */
+/** Types with custom JSON marshalling in Go, keyed by `TypeField.type`. */
 export const ownForms: Readonly<Record<string, OwnForm>> = {
   Time: {
     openApiName: "io.k8s.apimachinery.pkg.apis.meta.v1.Time",

@@ -10,8 +10,8 @@ export function podResources(spec: JsonObject, kind: "limits" | "requests"): Rea
 }
 
 /**
- * What the containers of a pod need of each resource, from their `requests` or `limits`: the sum of those that run, or
- * what the most demanding init container needs beside the sidecars that started before it.
+ * Computes a pod's effective `requests` or `limits` from its containers. Each is the greater of the sum over running
+ * containers and the largest init container plus the sidecars started before it.
  */
 function podAmounts(spec: JsonObject, kind: "limits" | "requests"): Amounts {
   const amountsOf = (container: JsonObject): Amounts => readAmounts(container, kind);
@@ -31,7 +31,7 @@ function podAmounts(spec: JsonObject, kind: "limits" | "requests"): Amounts {
   return largest(running, initial);
 }
 
-/** The same, but for what the pod asks for as a whole. */
+/** Like {@link podAmounts}, but pod-level resources take precedence. */
 export function wholePodAmounts(spec: JsonObject, kind: "limits" | "requests"): Amounts {
   return new Map([...podAmounts(spec, kind), ...readAmounts(spec, kind)]);
 }

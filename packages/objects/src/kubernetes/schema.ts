@@ -22,10 +22,10 @@ const text: StructuralSchema = { ...empty, type: "string" };
 const time: StructuralSchema = { ...text, format: "date-time" };
 const anything: StructuralSchema = { ...empty, preserveUnknownFields: true };
 
-/** Of scalars and of types with a form of their own. */
+/** Schemas for scalars and for types with custom JSON marshalling. */
 const simple: Readonly<Record<string, StructuralSchema>> = {
   string: text,
-  // Base64, but the format refuses the empty text, which is no bytes.
+  // Base64, but without the `byte` format, which would reject a valid empty string.
   bytes: text,
   bool: { ...empty, type: "boolean" },
   int32: { ...empty, type: "integer", format: "int32" },
@@ -43,19 +43,20 @@ const simple: Readonly<Record<string, StructuralSchema>> = {
   JSONSchemaPropsOrStringArray: anything,
 };
 
-/** What Go writes for a scalar that has no value. */
+/** Go's zero value for each scalar type. */
 const zeros: Readonly<Record<string, JsonValue>> = { string: "", bool: false, int32: 0, int64: 0, float64: 0 };
 
 const schemas = new Map<string, StructuralSchema>();
 
 /**
- * The schema of a type as custom kinds have theirs, so that one validator and one apply engine do for both. Defaults are
- * those that OpenAPI publishes, Go's zero values among them: see `withKubernetesDefaults` for what a server fills in.
+ * Returns a built-in type as a structural schema, so that built-in and custom kinds share one validator and apply
+ * engine. Defaults are those published in OpenAPI, including Go's zero values; see `withKubernetesDefaults` for
+ * server-side defaulting.
  *
- * Schemas unfold as one goes down, and that of a CustomResourceDefinition has no end: follow a value, not the schema.
+ * Schemas expand lazily, and the CustomResourceDefinition schema is recursive, so traverse a value, not the schema.
  *
- * @param type its name: `apps.v1.Deployment`
- * @throws {TypeError} when there is no such type
+ * @param type the type's name, such as `apps.v1.Deployment`
+ * @throws {TypeError} if there is no such type
  */
 export function kubernetesSchema(type: string): StructuralSchema {
   let schema = schemas.get(type);

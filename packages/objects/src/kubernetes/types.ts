@@ -7,7 +7,7 @@ export interface KubernetesType {
   readonly name: string;
   /** Whether it has `apiVersion` and `kind`, which are not among its fields. */
   readonly isObject: boolean;
-  /** Whether apply takes it as one value. */
+  /** Whether server-side apply treats it as atomic. */
   readonly isAtomic: boolean;
   /** By JSON name, in the order in which Go prints them. Fields of embedded structs are among them. */
   readonly fields: ReadonlyMap<string, TypeField>;
@@ -34,13 +34,13 @@ export interface TypeField {
    * `JSONSchemaPropsOrStringArray`), `[]string`, or the name of a {@link KubernetesType}.
    */
   readonly type: string;
-  /** What Go calls a scalar type that has a name: `v1.Protocol`. */
+  /** The Go name of a named scalar type, such as `v1.Protocol`. */
   readonly goName?: string | undefined;
   readonly isRequired: boolean;
   readonly listType?: "atomic" | "set" | "map" | undefined;
   /** The fields that tell the items of a list of type `map` apart. */
   readonly listMapKeys: readonly string[];
-  /** Overrules what the type of the value says. */
+  /** Overrides the map type declared by the value's type. */
   readonly mapType?: "atomic" | "granular" | undefined;
   /** `merge`, `replace`, `retainKeys`, or several of them with commas. */
   readonly patchStrategy?: string | undefined;

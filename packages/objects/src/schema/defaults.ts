@@ -13,14 +13,13 @@ import { rewriteItems, rewriteMembers } from "./rewrite.ts";
 import type { StructuralSchema } from "./structural.ts";
 
 /**
- * `value` with the defaults of `schema` filled in: where a member is absent, or null and not nullable.
+ * Applies the defaults in `schema` to members that are absent, or null and not nullable.
  *
- * Defaults of nested fields apply only where their parent exists or was itself defaulted; the default of `schema`
- * itself is not used. Parts that gain nothing are shared with `value`; defaults are shared with `schema`, which is safe
- * because they are frozen: two objects never change each other through them.
+ * Nested defaults apply only if their parent exists or was defaulted; the root schema's own default is ignored.
+ * Unchanged parts are shared with `value`. Defaults are shared with `schema`, which is safe because they are frozen.
  *
- * @param budget pays for what is filled in, which may be many times as large as the value
- * @throws {ApiStatusError} `RequestEntityTooLarge` when the defaults are more than that
+ * @param budget charged for the inserted defaults, which can be far larger than the value
+ * @throws {ApiStatusError} `RequestEntityTooLarge` if the budget is exceeded
  */
 export function applyDefaults(value: JsonValue, schema: StructuralSchema, budget: Budget = new Budget()): JsonValue {
   if (isJsonArray(value)) {
@@ -59,11 +58,11 @@ interface Default {
   readonly cost: number;
 }
 
-/** Eight million characters are all that a budget of the usual size buys. */
+/** The default budget allows eight million characters. */
 const charactersPerStep = 4;
 const known = new WeakMap<StructuralSchema, readonly Default[]>();
 
-/** The properties that have a default. Most have none, and objects are filled in whenever they are read. */
+/** Returns the properties that have a default. Cached, because few do and defaulting runs on every read. */
 function defaultsOf(schema: StructuralSchema): readonly Default[] {
   const present = known.get(schema);
   if (present !== undefined) return present;

@@ -5,10 +5,10 @@ import { dns1035Label } from "../names.ts";
 import { memberSchema } from "./member-schema.ts";
 import type { StructuralSchema } from "./structural.ts";
 
-/** Checks the metadata of an embedded resource, which stands at `field`. */
+/** Validates the metadata of an embedded resource at `field`. */
 export type MetadataCheck = (metadata: JsonValue, field: string) => readonly FieldError[];
 
-/** apiVersion, kind and metadata of the resources embedded in `value`, which stands at `path`. */
+/** Validates the apiVersion, kind and metadata of resources embedded in `value`, which is at `path`. */
 export function validateEmbedded(
   value: JsonValue,
   schema: StructuralSchema,
@@ -61,7 +61,7 @@ function kindProblem(kind: string): string | undefined {
   return problems.length === 0 ? undefined : `may have mixed case, but should otherwise match: ${problems.join(",")}`;
 }
 
-/** Fields are joined by dots; keys of maps stand in brackets. */
+/** Fields are joined with dots; map keys use brackets. */
 export function schemaPath(schema: StructuralSchema, path: string, name: string): string {
   return schema.properties.has(name) ? memberPath(path, name) : extendPath(path, `[${name}]`);
 }

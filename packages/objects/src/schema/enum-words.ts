@@ -34,7 +34,7 @@ function isContainer(value: JsonValue): boolean {
   return typeof value === "object" && value !== null;
 }
 
-/** The same for equal values. */
+/** Returns a canonical string, identical for equal values. */
 function textOf(value: JsonValue): string {
   return formatJson(sortMembers(value));
 }

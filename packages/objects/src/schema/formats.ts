@@ -2,10 +2,10 @@ import { dns1123Label, dns1123Subdomain } from "../names.ts";
 import { isDate, isDateTime } from "../rfc3339.ts";
 
 /**
- * The string formats that Kubernetes checks, each under its name without dashes, which is how it looks them up.
- * Every other format is a remark.
+ * The string formats that Kubernetes validates, keyed by name without dashes, as it looks them up. Other formats are
+ * informational only.
  *
- * Each test takes time linear in the text, which comes from clients.
+ * Every check runs in linear time, because the input is untrusted.
  */
 const formats: ReadonlyMap<string, (text: string) => boolean> = new Map([
   ["bsonobjectid", (text) => /^[0-9a-f]{24}$/i.test(text)],
@@ -100,10 +100,12 @@ function isHostname(text: string): boolean {
   return hostname.test(text) && bytes(text) <= 255 && text.split(".").every((label) => bytes(label) <= 63);
 }
 
-/** Units as Go and Scala write them, by what they start with or are. */
+/** Duration units in Go and Scala notation, matched exactly or by prefix. */
 const durationUnits = /^(?:ns|us|µs|ms|s|m|h|hr|d|w|wk)$|^(?:nano|micro|milli|sec|min|hour|day|week)/;
 
-/** `1h30m`, `2 days`: a number with a unit anywhere in the text is enough, if none is too large. Or Go's bare zero. */
+/**
+ * Accepts `1h30m`, `2 days` or Go's bare zero. One number with a unit anywhere is enough, unless a number overflows.
+ */
 function isDuration(text: string): boolean {
   if (/^[-+]?0$/.test(text)) return true;
   const isUnitCharacter = (character: string): boolean => /[A-Za-zµ]/.test(character);
@@ -140,7 +142,7 @@ function isEmail(text: string): boolean {
   return bracket !== -1 && displayName.test(trimmed.slice(0, bracket)) && address.test(trimmed.slice(bracket + 1, -1));
 }
 
-/** What may stand in the first line of an HTTP request: an absolute URI or an absolute path. */
+/** Whether the text is a valid HTTP request target: an absolute URI or an absolute path. */
 function isRequestUri(text: string): boolean {
   // biome-ignore lint/suspicious/noControlCharactersInRegex: they are what is refused
   if (text === "" || /[\x00-\x1f\x7f]/.test(text)) return false;
@@ -194,7 +196,7 @@ function isIsbn13(text: string): boolean {
   return [...digits].reduce((total, digit, index) => total + Number(digit) * (index % 2 === 0 ? 1 : 3), 0) % 10 === 0;
 }
 
-/** Prefix and length of the large issuers, and the check digit of Luhn. */
+/** Checks the prefix and length against the major issuers, and the Luhn check digit. */
 function isCreditCard(text: string): boolean {
   const digits = digitsOf(text);
   const issuers =

@@ -15,7 +15,7 @@ import { schemaPath } from "./embedded.ts";
 import { memberSchema } from "./member-schema.ts";
 import type { StructuralSchema } from "./structural.ts";
 
-/** Items that stand twice in lists of type `set`, or whose keys do in lists of type `map`. `value` stands at `path`. */
+/** Finds duplicate items in `set` lists and duplicate keys in `map` lists. `path` is the path of `value`. */
 export function validateListTypes(value: JsonValue, schema: StructuralSchema, path: string): FieldError[] {
   if (isJsonArray(value)) {
     const { items } = schema;
@@ -46,10 +46,10 @@ function checkList(list: JsonArray, schema: StructuralSchema, path: string): Fie
   );
 }
 
-/** The members that tell an item of a list of type `map` from others, in the order of `names`. */
+/** Returns the key fields of an item in a `map` list, in the order of `names`. */
 export function keysOf(item: JsonObject, names: ReadonlyMap<string, number>): JsonObject {
   const keys: MutableJsonObject = {};
-  // Through the members of the item, not through the names: a schema may have thousands, and a list many items.
+  // Iterate over the item's members: a schema may have thousands of key names, and a list many items.
   const present = Object.keys(item).filter((name) => names.has(name) && item[name] !== undefined);
   for (const name of present.sort((a, b) => (names.get(a) ?? 0) - (names.get(b) ?? 0))) {
     setMember(keys, name, item[name] ?? null);
@@ -59,7 +59,7 @@ export function keysOf(item: JsonObject, names: ReadonlyMap<string, number>): Js
 
 const known = new WeakMap<StructuralSchema, ReadonlyMap<string, number>>();
 
-/** The names that {@link keysOf} looks for, with their places. Made once: a value may have many lists of one schema. */
+/** Returns the key names and positions for {@link keysOf}. Cached, because many lists can share a schema. */
 export function mapKeyNames(schema: StructuralSchema): ReadonlyMap<string, number> {
   const names = known.get(schema) ?? new Map(schema.listMapKeys.map((name, index) => [name, index]));
   known.set(schema, names);

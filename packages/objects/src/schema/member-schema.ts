@@ -1,6 +1,6 @@
 import type { StructuralSchema } from "./structural.ts";
 
-/** What describes the member `name` of an object: its own property, or the schema of further ones. */
+/** Returns the schema for the member `name`, from `properties` or else `additionalProperties`. */
 export function memberSchema(schema: StructuralSchema, name: string): StructuralSchema | undefined {
   const { additionalProperties } = schema;
   return schema.properties.get(name) ?? (typeof additionalProperties === "object" ? additionalProperties : undefined);

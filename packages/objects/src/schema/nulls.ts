@@ -4,10 +4,10 @@ import { rewriteItems, rewriteMembers } from "./rewrite.ts";
 import type { StructuralSchema } from "./structural.ts";
 
 /**
- * `value` without the null members whose schema is neither nullable nor has a default: a null there means "absent".
+ * Removes null members whose schema is not nullable and has no default; there, null means absent.
  *
- * Those with a default stay, for {@link applyDefaults} to replace; so do null items of lists and members without a
- * schema. Parts that lose nothing are shared.
+ * Nulls with a default are left for {@link applyDefaults} to replace. Null list items and members without a schema are
+ * also kept. Unchanged parts are shared.
  */
 export function dropNulls(value: JsonValue, schema: StructuralSchema): JsonValue {
   if (isJsonArray(value)) {

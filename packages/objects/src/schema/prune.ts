@@ -5,20 +5,14 @@ import { rewriteItems, rewriteMembers } from "./rewrite.ts";
 import type { StructuralSchema } from "./structural.ts";
 
 export interface PruneOptions {
-  /**
-   * Where `value` stands: the start of every reported path.
-   * @default "" the object itself
-   */
+  /** The path of `value`, used as the prefix of reported paths. @default "" (the root) */
   readonly path?: string | undefined;
   /**
    * Keeps apiVersion, kind and metadata of `value` itself as they are, whatever the schema says.
    * @default false
    */
   readonly isResourceRoot?: boolean | undefined;
-  /**
-   * Looks at embedded resources. What it throws passes through.
-   * @default keeps them as they are
-   */
+  /** Processes embedded resources. Its errors propagate. @default they are left unchanged */
   readonly embedded?: EmbeddedReader | undefined;
 }
 
@@ -39,11 +33,11 @@ export interface Pruned {
 const resourceMembers: ReadonlySet<string> = new Set(["apiVersion", "kind", "metadata"]);
 
 /**
- * `value` without the members that `schema` does not know. Parts that lose nothing are shared.
+ * Removes the members that `schema` does not declare. Unchanged parts are shared.
  *
- * An object keeps undeclared members where the schema says `x-kubernetes-preserve-unknown-fields`, and all that stands
- * below them; or has `additionalProperties`. Without a schema (`true`, and `false`, which is for validation to refuse)
- * those keep scalars and lists, and objects without their members.
+ * With `x-kubernetes-preserve-unknown-fields`, undeclared members are kept in full. They are also kept with
+ * `additionalProperties`. If that is a boolean (`false` is enforced by validation), scalars and lists are kept but
+ * objects are emptied.
  */
 export function prune(value: JsonValue, schema: StructuralSchema, options: PruneOptions = {}): Pruned {
   const pruning = new Pruning(options.embedded);
@@ -55,7 +49,7 @@ export function prune(value: JsonValue, schema: StructuralSchema, options: Prune
   return { value: pruned, unknown: pruning.unknown() };
 }
 
-/** Of so many the order is not worth its time: nobody is told more than the first hundred. */
+/** Longer lists are not worth sorting, since only the first hundred entries are reported. */
 const maxSorted = 10_000;
 
 function sorted(paths: readonly string[]): readonly string[] {
@@ -80,7 +74,7 @@ class Pruning {
     return [...sorted(this.#unknown), ...sorted(this.#unknownMetadata)];
   }
 
-  /** `preserved`: a list above keeps unknown members, and so do its items. */
+  /** `preserved`: an enclosing list preserves unknown fields, which also applies to its items. */
   value(value: JsonValue, schema: StructuralSchema, path: string, preserved = false): JsonValue {
     const keepsUnknown = preserved || schema.preserveUnknownFields;
     if (isJsonArray(value)) {
@@ -108,7 +102,7 @@ class Pruning {
     });
   }
 
-  /** Where there is no schema, as for `additionalProperties: true`, Kubernetes knows of no members. */
+  /** Without a schema, as with `additionalProperties: true`, Kubernetes treats all members as unknown. */
   #withoutMembers(value: JsonValue, path: string): JsonValue {
     if (isJsonArray(value))
       return rewriteItems(value, (item, index) => this.#withoutMembers(item, itemPath(path, index)));

@@ -1,7 +1,7 @@
 import type { JsonArray, JsonObject, JsonValue, MutableJsonObject } from "../json.ts";
 import { setMember } from "../json.ts";
 
-/** `object` with every member replaced by what `rewrite` makes of it; `undefined` drops it. Shared when nothing changed. */
+/** Maps each member through `rewrite`, dropping `undefined` results. Returns `object` itself if nothing changed. */
 export function rewriteMembers(
   object: JsonObject,
   rewrite: (name: string, member: JsonValue) => JsonValue | undefined,
@@ -30,7 +30,7 @@ function pick(object: JsonObject, names: readonly string[]): MutableJsonObject {
   return picked;
 }
 
-/** `list` with every item replaced by what `rewrite` makes of it. Shared when nothing changed. */
+/** Maps each item through `rewrite`. Returns `list` itself if nothing changed. */
 export function rewriteItems(list: JsonArray, rewrite: (item: JsonValue, index: number) => JsonValue): JsonArray {
   const rewritten = list.map(rewrite);
   return rewritten.every((item, index) => item === list[index]) ? list : rewritten;

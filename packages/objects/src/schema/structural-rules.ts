@@ -6,7 +6,7 @@ import { prune } from "./prune.ts";
 import type { SchemaType, StructuralSchema } from "./structural.ts";
 import { validate } from "./validate.ts";
 
-/** Where a schema stands; it decides how a missing type is worded and what metadata may be. */
+/** A schema's position, which determines the message for a missing type and the rules for metadata. */
 type Level = "root" | "field" | "item";
 
 const missingType = {
@@ -16,11 +16,11 @@ const missingType = {
 } as const satisfies Record<Level, string>;
 
 /**
- * What keeps `schema` from being that of a CustomResourceDefinition, in the words of Kubernetes. A schema's own problems
- * come before those of its parts.
+ * Validates `schema` for use in a CustomResourceDefinition, with Kubernetes' messages. A schema's own errors come
+ * before those of its subschemas.
  *
- * Rules of `x-kubernetes-validations` are not looked at.
- * @see the specification of structural schemas in the documentation of CustomResourceDefinition
+ * Does not check `x-kubernetes-validations` rules.
+ * @see the specification of structural schemas in the CustomResourceDefinition documentation
  */
 export function structuralErrors(schema: StructuralSchema, path: string): FieldError[] {
   const problems: FieldError[] = [];
@@ -34,7 +34,7 @@ interface Context {
   readonly isMetadata: boolean;
   /** Defaults are checked here; not below `additionalProperties`. */
   readonly allowsDefault: boolean;
-  /** Pays for checking all defaults: each may hold those below it. */
+  /** Shared by all checks of defaults, since each default may contain the nested ones. */
   readonly budget: Budget;
 }
 
@@ -205,7 +205,7 @@ function checkAdditionalProperties(schema: StructuralSchema, path: string, level
   return problems;
 }
 
-/** apiVersion, kind and metadata: every resource has them, so a schema may restrict little of them. */
+/** Every resource has apiVersion, kind and metadata, so a schema can restrict them only in limited ways. */
 function checkResourceMembers(schema: StructuralSchema, path: string, level: Level): FieldError[] {
   if (level !== "root" && !schema.embeddedResource) return [];
   const problems: FieldError[] = [];
@@ -234,7 +234,7 @@ function restrictsOnlyNames(metadata: StructuralSchema): boolean {
   );
 }
 
-/** Whether `schema` says nothing, apart from the members named. */
+/** Whether `schema` is empty apart from the keywords in `except`. */
 function isBlank(schema: StructuralSchema, except: ReadonlySet<string>): boolean {
   return Object.entries(schema).every(([name, value]) => except.has(name) || isAbsent(value));
 }
@@ -355,7 +355,7 @@ function invalid(field: string, value: JsonValue, detail: string): FieldError {
   return fieldError("FieldValueInvalid", field, detail, value);
 }
 
-/** A type that is absent is required, one that is there is invalid. */
+/** Returns a Required error for a missing type, or an Invalid error for a wrong one. */
 function wrongType(field: string, type: string | undefined, detail: string): FieldError {
   return type === undefined ? required(field, detail) : invalid(field, type, detail);
 }

@@ -85,7 +85,7 @@ export interface ParsedSchema {
   readonly schema?: StructuralSchema | undefined;
   /** Each names its path: `properties[spec].type: Required value: must not be empty for specified object fields`. */
   readonly problems: readonly string[];
-  /** The same one by one, as they stand in an answer. */
+  /** The same problems as structured field errors. */
   readonly errors: readonly FieldError[];
 }
 
@@ -97,16 +97,13 @@ export interface ParseSchemaOptions {
    * @default "structural"
    */
   readonly rules?: "structural" | "lenient" | undefined;
-  /**
-   * Where the schema stands: the start of every path in `problems`.
-   * @default "" paths are relative to the schema
-   */
+  /** The schema's path, used as the prefix in `problems`. @default "" (paths are relative to the schema) */
   readonly path?: string | undefined;
 }
 
-/** Levels of JSON. A property takes two of them, so schemas nest about a hundred levels deep. */
+/** Maximum JSON depth. Each property takes two levels, so schemas can nest about a hundred deep. */
 const MAX_DEPTH = 200;
-/** Values of JSON in the whole schema. The largest published definitions have about a fifth of that. */
+/** Maximum number of JSON values in a schema. The largest published definitions use about a fifth of this. */
 const MAX_VALUES = 200_000;
 
 /**
@@ -122,7 +119,7 @@ export function parseStructuralSchema(raw: JsonValue, options: ParseSchemaOption
   const strict = rules === "structural";
   const unreadable: FieldError[] = [];
   const schema = readSchema(raw, path, { errors: unreadable, strict, pattern: createPatternCompiler() });
-  // Like Kubernetes: what cannot be read is told alone, since it would break rules that it does not mean to break.
+  // As in Kubernetes, parse errors are reported alone, because they would cause spurious structural errors.
   const errors = unreadable.length === 0 && strict ? structuralErrors(schema, path) : unreadable;
   return errors.length === 0 ? { schema, problems: [], errors } : refused(errors);
 }
@@ -151,7 +148,7 @@ function findExcess(raw: JsonValue): string | undefined {
 
 interface Reading {
   readonly errors: FieldError[];
-  /** Reports values that a lenient reading takes for absent. */
+  /** Whether to report values that lenient parsing treats as absent. */
   readonly strict: boolean;
   readonly pattern: PatternCompiler;
 }
@@ -215,7 +212,7 @@ function readSchema(raw: JsonValue, path: string, reading: Reading): StructuralS
   });
 }
 
-/** Reads the keywords of one schema. What has the wrong JSON type is reported and counts as absent; null is absent. */
+/** Reads one schema's keywords. Values of the wrong JSON type are reported and ignored. Null counts as absent. */
 class Keywords {
   readonly #raw: JsonObject;
   readonly #path: string;
@@ -368,7 +365,7 @@ class Keywords {
   }
 }
 
-/** Names the type that is there, as Kubernetes does. */
+/** Reports the actual type, as Kubernetes does. */
 function wrongType(field: string, value: JsonValue, detail: string): FieldError {
   const type = isJsonArray(value) ? "array" : value === null ? "null" : typeof value;
   return { type: "FieldValueInvalid", field, value: type, detail };
