@@ -23,11 +23,11 @@ export interface ApplyContext {
 
 export interface Applied {
   readonly action: AppliedAction;
-  /** As the server answered. */
+  /** The object that the server returned. */
   readonly object: KubernetesObject;
 }
 
-/** Does what a change says; `undefined` for one that writes nothing. */
+/** Executes a change. Returns `undefined` if it needs no write. */
 export async function applyChange(change: Change, context: ApplyContext): Promise<Applied | undefined> {
   switch (change.action) {
     case "unchanged":
@@ -52,7 +52,7 @@ function apply(body: KubernetesObject, force: boolean, context: ApplyContext): P
   return client.apply(body, { fieldManager, force, signal });
 }
 
-/** Patches an object as it is now, again when somebody was faster. One that is gone needs no patch. */
+/** Patches the live object, retrying on conflict. Does nothing if the object is gone. */
 export async function patchLive(
   ref: ObjectRef,
   patchOf: (live: KubernetesObject) => readonly JsonPatchOperation[] | undefined,
@@ -70,7 +70,7 @@ export async function patchLive(
   }
 }
 
-/** The fields of kubectl apply, and of the tool that had the object, become ours; then apply can remove them. */
+/** Takes ownership of the fields from kubectl apply and the previous tool, so that our apply can remove them. */
 function takeOver(ref: ObjectRef, context: ApplyContext): Promise<void> {
   const { manager, takesFrom } = context;
   return patchLive(
@@ -108,7 +108,7 @@ async function recreate(
   return apply(body, false, context);
 }
 
-/** Deletes one incarnation of an object; what is gone or was made anew is left alone. */
+/** Deletes the object with this uid. Does nothing if it is already gone or has been recreated. */
 export async function deleteObject(
   client: KubeClient,
   ref: ObjectRef,
@@ -125,7 +125,7 @@ export async function deleteObject(
   }
 }
 
-/** How often an object is looked at that is to go, in milliseconds. */
+/** The polling interval while waiting for a deletion, in milliseconds. */
 const LOOK_MS = 200;
 
 /** Resolves when this incarnation of an object is gone. */

@@ -17,7 +17,7 @@ export type Change =
       readonly target: Target;
       readonly live: KubernetesObject;
       readonly differences: readonly Difference[];
-      /** What is sent, where conflicts were settled in it. */
+      /** The object to send, with conflicts resolved. */
       readonly body: KubernetesObject;
       readonly force: boolean;
       /** Fields of the input that stay as other managers have set them. */
@@ -46,7 +46,7 @@ export type Change =
       readonly action: "unchanged";
       readonly target: Target;
       readonly live: KubernetesObject;
-      /** The mark that says to leave it alone. */
+      /** The marker that excludes the object from changes. */
       readonly reason?: string;
       /** Fields of the input that stay as other managers have set them: another policy may change them. */
       readonly left?: readonly Conflict[];
@@ -55,15 +55,15 @@ export type Change =
       readonly action: "blocked";
       readonly target: Target;
       readonly reason: string;
-      /** What can be done about it, when that is the same for many objects. */
+      /** A suggested fix, if it is shared by many objects. */
       readonly remedy?: string | undefined;
       readonly conflicts: readonly Conflict[];
     };
 
-/** What will happen to an object that the set has put into the cluster and that is no longer in the input. */
+/** The planned action for an object that the set applied earlier but that is no longer in the input. */
 export type Removal =
   | { readonly action: "delete"; readonly ref: ObjectRef; readonly uid: string; readonly reason: string }
-  /** It leaves the record. With `live` it stays in the cluster, and still has our entry in its managed fields. */
+  /** Removes it from the record. If `live` is set, it stays in the cluster and still has our managedFields entry. */
   | {
       readonly action: "forget";
       readonly ref: ObjectRef;

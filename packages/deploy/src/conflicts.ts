@@ -27,7 +27,7 @@ export type ConflictPolicy = "fail" | "take" | "share" | "give-up";
 
 const CAUSE = "FieldManagerConflict";
 
-/** The conflicts that a refusal lists; empty for any other refusal. */
+/** Extracts the field conflicts from an error. Empty for other errors. */
 export function conflictsOf(
   error: ApiStatusError,
   body: KubernetesObject,
@@ -87,7 +87,7 @@ export function resolveConflicts(
   const policies = conflicts.map((conflict) => ({ conflict, policy: policyOf(conflict) }));
   if (policies.some(({ policy }) => policy === "fail")) return undefined;
   const left = policies.filter(({ policy }) => policy !== "take");
-  // From the end, so that removing an item does not move those that are still to be settled.
+  // Work backwards, so that removing an item does not shift the remaining ones.
   const settled = left
     .flatMap(({ conflict, policy }) => {
       const steps = locateField(body, conflict.field);

@@ -29,10 +29,7 @@ import { explain } from "./verdict.ts";
 import { type Awaited, waitUntilReady } from "./wait.ts";
 
 export interface DeployOptions extends Omit<PlanOptions, "checksCreations"> {
-  /**
-   * Called with the plan before anything is changed; `false` ends the run there.
-   * @default goes on
-   */
+  /** Called with the plan before any change. Return `false` to cancel the run. @default no confirmation */
   readonly confirm?: ((plan: Plan) => Promise<boolean>) | undefined;
   /** Wait until everything is ready. @default true */
   readonly waits?: boolean | undefined;
@@ -42,11 +39,11 @@ export interface DeployOptions extends Omit<PlanOptions, "checksCreations"> {
   readonly idleMs?: number | undefined;
   /** Names this run to others that find the set locked: `<user>@<host>/<pid>`. @default "slipway" */
   readonly holder?: string | undefined;
-  /** Of slipway, noted in the record. @default "0.0.0" */
+  /** The Slipway version to store in the record. @default "0.0.0" */
   readonly version?: string | undefined;
   /**
-   * Aborting starts nothing new, finishes what is under way and writes the record. `signal` aborts everything at once;
-   * the next run then goes on where this one was stopped.
+   * Stops gracefully: starts no new work, finishes pending work and writes the record. By contrast, `signal` aborts
+   * immediately and leaves the next run to resume.
    */
   readonly stop?: AbortSignal | undefined;
 }
@@ -60,13 +57,13 @@ const defaults = {
 } as const satisfies Partial<DeployOptions>;
 
 /**
- * Makes a cluster hold exactly these objects, stage by stage, waits until they are ready, and deletes what an earlier run
- * has put there and the input no longer has. Interrupted at any point, the next run goes on from there.
+ * Applies the objects in stages, waits until they are ready, and prunes objects from earlier runs that are no longer in
+ * the input. If interrupted at any point, the next run resumes.
  *
- * When the plan has an object that cannot be applied, nothing is changed: the last event then counts it as failed.
+ * If the plan contains an object that cannot be applied, nothing changes and the last event counts it as failed.
  * Leaving the loop aborts the run.
  *
- * @throws {SlipwayError} `INVALID_OBJECT` for input that is wrong, `SET_LOCKED` when another run works on the set.
+ * @throws {SlipwayError} `INVALID_OBJECT` for invalid input; `SET_LOCKED` if another run holds the set's lock.
  */
 export function deploy(
   compiled: readonly Compiled[],
@@ -156,7 +153,7 @@ class Run {
     });
   }
 
-  /** Shows a plan, and asks about it unless it is empty. One with obstacles ends the run. */
+  /** Emits the plan and asks for confirmation unless it is empty. A blocked plan ends the run. */
   async #mayGoOn(plan: Plan): Promise<boolean> {
     const { confirm } = this.#options;
     this.#emit({ type: "planned", plan });
@@ -197,7 +194,7 @@ class Run {
     await this.#locked(async () => {
       const home = removals.filter(({ ref }) => isHome(ref, this.#set));
       const left = without(stored.record, await this.#remove(removals.filter((removal) => !home.includes(removal))));
-      // The home goes last, and the record with it: a run that is killed before leaves one that says what is left.
+      // Delete the namespace that holds the record last, so that a killed run leaves a record of what remains.
       const isHomeLeft = left.size > 0 && left.size === home.length;
       if (isHomeLeft && (await this.#remove(home)).size > 0) return;
       if (left.size === 0) await deleteRecord(this.#client, this.#set, stored, { signal });
@@ -229,7 +226,7 @@ class Run {
 
   async #execute(plan: Plan, applied: Map<ObjectKey, KubernetesObject>): Promise<void> {
     const begun = await this.#write(intentOf(plan), plan.stored);
-    // Before the first object is taken over: a run that is killed in between leaves nothing that helm could delete.
+    // Remove release records before adopting, so that Helm cannot delete adopted objects if this run is killed.
     for (const release of plan.releases) await forgetRelease(release, this.#client, { signal: this.#options.signal });
     const isWhole = await this.#applyStages(plan, applied);
     const gone = isWhole ? await this.#remove(plan.removals) : new Set<ObjectKey>();
@@ -238,7 +235,7 @@ class Run {
     this.#finish();
   }
 
-  /** @returns whether everything was applied, so that what is no longer wanted may go */
+  /** @returns whether everything was applied, so that pruning is safe */
   async #applyStages(plan: Plan, applied: Map<ObjectKey, KubernetesObject>): Promise<boolean> {
     for (const { items, clusterDefinitions } of plan.stages) {
       const byTarget = new Map<Target, Change>(items.map((change) => [change.target, change]));
@@ -279,7 +276,7 @@ class Run {
     }
   }
 
-  /** Later stages need these to be there, not merely asked for. */
+  /** Waits until the definitions are usable, because later stages depend on them. */
   async #awaitDefinitions(
     items: readonly Change[],
     applied: ReadonlyMap<ObjectKey, KubernetesObject>,
@@ -288,7 +285,7 @@ class Run {
     if (!isReady || !items.some(isWrite)) return isReady;
     const { signal } = this.#options;
     const defined = [...applied.values()].flatMap(servedKinds);
-    // A version that is new in a definition is served a moment after the definition says that it is established.
+    // A new version appears in discovery shortly after its definition reports Established.
     for (let waitedMs = 0; ; waitedMs += DISCOVERY_PAUSE_MS) {
       const served = await this.#client.kinds({ refresh: true, signal });
       const isServed = ({ group, version, kind }: GroupVersionKind): boolean =>
@@ -382,7 +379,7 @@ class Run {
     });
   }
 
-  /** Nothing is to be changed; only fingerprints may be new, after a run that was interrupted. */
+  /** Handles a plan with no changes. Fingerprints may still need saving after an interrupted run. */
   async #settle(plan: Plan): Promise<void> {
     const record = await this.#outcomeOf(plan, new Map(), new Set());
     const isKnown = [...record].every(([key, entry]) => {
@@ -412,7 +409,7 @@ function isHome({ group, kind, name }: ObjectRef, set: DeploySet): boolean {
 
 const definitionKinds: ReadonlySet<string> = new Set(["CustomResourceDefinition", "Namespace"]);
 
-/** What the record says before the first change: whatever a run may touch is in it, so the next one finds it. */
+/** The record written before the first change. It lists everything the run may touch, so the next run can recover. */
 function intentOf(plan: Plan): SetRecord {
   const desired = membersOf(plan).map(({ target }) => plan.stored.record.get(target.key) ?? intentionOf(target));
   return new Map([...plan.stored.record, ...createRecord(desired)]);
@@ -435,7 +432,7 @@ function without(record: SetRecord, gone: ReadonlySet<ObjectKey>): SetRecord {
 }
 
 const DISCOVERY_PAUSE_MS = 250;
-/** What is not served by then is found by whoever applies it. */
+/** After this time, a kind that is still not served is left to fail when it is applied. */
 const DISCOVERY_PATIENCE_MS = 10_000;
 
 /** The kinds that a CustomResourceDefinition wants to be served; none for other objects. */

@@ -27,7 +27,7 @@ export interface Summary {
   readonly durationMs: number;
 }
 
-/** Passes events from work that calls back to a loop that asks. */
+/** Bridges callback-based producers to an async iterator. */
 export class EventQueue<Event> {
   readonly #events: Event[] = [];
   #wake: () => void = () => {};
@@ -39,7 +39,7 @@ export class EventQueue<Event> {
     this.#wake();
   }
 
-  /** Resolves when the loop has worked on every event so far, and asks for the next. */
+  /** Resolves once the consumer has processed all events so far and asks for the next. */
   seen(): Promise<void> {
     return new Promise((resolve) => {
       this.#onSeen = resolve;

@@ -28,15 +28,15 @@ export interface ExamineContext {
   readonly manager: string;
   readonly homeNamespace: string;
   readonly kinds: readonly ApiResource[];
-  /** Whether new objects are tried as well. An apply does not: it is about to find out. */
+  /** Whether to dry-run new objects too. Apply skips this, because it is about to create them anyway. */
   readonly checksCreations: boolean;
-  /** Whether objects are taken over from tools that would come back for them. */
+  /** Whether to adopt objects from tools that would otherwise reclaim them. */
   readonly adopts: boolean;
   /** Field managers whose fields are taken over besides those of kubectl apply. */
   readonly takesFrom: ReadonlySet<string>;
   readonly mayRecreate: (target: Target) => boolean;
   readonly policyOf: (conflict: Conflict, target: Target) => ConflictPolicy;
-  /** Everything in the input: what is missing now may be created by the same run. */
+  /** All objects in the input. A missing dependency may be created by the same run. */
   readonly desired: ReadonlySet<ObjectKey>;
   /** Namespaces that the run creates. */
   readonly newNamespaces: ReadonlySet<string>;
@@ -95,7 +95,7 @@ function isServed({ group, version, kind }: ObjectRef, kinds: readonly ApiResour
   return kinds.some((each) => each.kind === kind && each.group === group && each.version === version);
 }
 
-/** In a namespace that does not exist yet nothing can be tried, so the object is tried in another one. */
+/** A dry run needs an existing namespace, so objects for a new namespace are checked in another one. */
 async function probeElsewhere(target: Target, context: ExamineContext): Promise<Change> {
   const { client, host, manager, signal, homeNamespace } = context;
   const namespace = context.newNamespaces.has(homeNamespace) ? "default" : homeNamespace;
@@ -112,8 +112,8 @@ function isAboutPlace({ status: { code, message = "" } }: ApiStatusError): boole
 }
 
 /**
- * A 404 about another object: a binding is refused while its role is missing, in the name of the role. An apply never
- * misses the object that it is about.
+ * Detects a 404 caused by another object, such as a binding's missing role. An apply never returns 404 for its own
+ * object.
  */
 function awaitedObject(error: unknown, { key }: Target, { desired }: ExamineContext): string | undefined {
   if (!ApiStatusError.isApiStatusError(error) || error.status.code !== 404) return undefined;
@@ -173,7 +173,7 @@ async function examineChange(
 
 type Attempt = (Resolution & { readonly answer: KubernetesObject }) | { readonly change: Change };
 
-/** A dry run of the apply, with the conflicts settled that can be. */
+/** Dry-runs the apply, resolving conflicts where possible. */
 async function tryApply(
   target: Target,
   live: KubernetesObject,
@@ -208,7 +208,7 @@ async function tryApply(
   }
 }
 
-/** Tells fields that cannot change from an object that is wrong in itself. */
+/** Distinguishes a change to an immutable field from an invalid object. */
 async function explainRefusal(
   target: Target,
   live: KubernetesObject,
@@ -233,7 +233,7 @@ async function explainRefusal(
   return { action: "recreate", target, live, fields, consented: context.mayRecreate(target) };
 }
 
-/** The version under which an object was written so far, and the one from now on. */
+/** Describes the change from the previously applied apiVersion to the new one. */
 function versionMove({ apiVersion: after }: KubernetesObject, live: KubernetesObject): Difference {
   const before = managedFieldsOf(live).find(({ apiVersion }) => apiVersion !== after)?.apiVersion ?? live.apiVersion;
   return { change: "changed", path: "apiVersion", before, after };
@@ -250,7 +250,7 @@ async function previewTakeOver(
   return client.update({ ...next, metadata }, { dryRun: true, signal });
 }
 
-/** What an apply can change: without the members that a server keeps for itself. */
+/** Strips the server-managed fields, leaving those that an apply can change. */
 function comparable(object: KubernetesObject): KubernetesObject {
   const { managedFields: _m, resourceVersion: _r, generation: _g, ...metadata } = object.metadata;
   const { status: _s, ...rest } = object;

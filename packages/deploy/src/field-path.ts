@@ -62,7 +62,7 @@ export function readField(value: JsonValue, steps: FieldSteps): JsonValue | unde
   }, value);
 }
 
-/** `value` with another value in the place of a field, or without the field when that is `undefined`. */
+/** Returns `value` with the field replaced, or removed if `replacement` is `undefined`. */
 export function replaceField(value: JsonValue, steps: FieldSteps, replacement: JsonValue | undefined): JsonValue {
   const [step, ...rest] = steps;
   if (step === undefined) return replacement ?? null;

@@ -3,10 +3,10 @@ import { appliedBy } from "./managed-fields.ts";
 import { sha256 } from "./record.ts";
 
 /**
- * A text that stays the same for as long as another apply of `body` would change nothing. `live` needs its metadata only.
+ * Returns a fingerprint that stays the same while reapplying `body` would be a no-op. Only `live`'s metadata is used.
  *
- * Whoever changes, removes or takes over a field of ours also changes our entry in `managedFields`. The one change that
- * it misses is another order of a keyed list, and for most kinds that counts up the generation, which is kept beside it.
+ * Changing, removing or taking over one of our fields also changes our `managedFields` entry. Only reordering a keyed
+ * list goes undetected; for most kinds that increments the generation, which is recorded separately.
  */
 export async function fingerprintOf(body: KubernetesObject, live: KubernetesObject, manager: string): Promise<string> {
   const { apiVersion = "", fieldsV1 = {} } = appliedBy(live, manager) ?? {};

@@ -20,7 +20,7 @@ import type { Change } from "./change.ts";
 export interface HelmRelease {
   readonly namespace: string;
   readonly name: string;
-  /** Where helm has written down its revisions: with these, `helm uninstall` would delete what is the set's by then. */
+  /** Helm's revision records. If they stayed, `helm uninstall` would delete the adopted objects. */
   readonly records: readonly { readonly ref: ObjectRef; readonly uid: string }[];
   /** Objects of the release that the input does not have, as `Kind/namespace/name`. They stay, and nobody manages them. */
   readonly others: readonly string[];
@@ -31,7 +31,7 @@ const recordKinds = [
   { group: "", version: "v1", kind: "ConfigMap" }, // with HELM_DRIVER=configmap
 ] as const;
 
-/** The releases that lose objects to `changes`. */
+/** Finds the releases whose objects `changes` would adopt. */
 export async function findReleases(
   changes: Iterable<Change>,
   isDesired: (key: ObjectKey) => boolean,

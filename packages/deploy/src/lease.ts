@@ -19,7 +19,7 @@ export interface LeaseOptions {
   /** `<user>@<host>/<pid>/<random>`: who holds the set, for the people who have to wait. */
   readonly holder: string;
   readonly signal?: AbortSignal | undefined;
-  /** Told when the set cannot be locked because the user may not write leases. */
+  /** Called if the set cannot be locked because the user may not write Leases. */
   readonly onWarning: (text: string) => void;
 }
 
@@ -32,9 +32,9 @@ export interface Lease {
 }
 
 /**
- * Takes the lease of a set, from a former holder once it has stood still for 15 seconds of our clock.
+ * Acquires a set's lease, taking it over if it goes unrenewed for 15 seconds on our clock.
  *
- * @throws {SlipwayError} `SET_LOCKED` when another run holds it.
+ * @throws {SlipwayError} `SET_LOCKED` if another run holds it.
  */
 export async function takeLease(client: KubeClient, set: DeploySet, options: LeaseOptions): Promise<Lease> {
   const ref: ObjectRef = {
@@ -93,7 +93,7 @@ async function acquire(client: KubeClient, ref: ObjectRef, options: LeaseOptions
   const { holderIdentity = "", leaseTransitions = 0, renewTime } = specOf(present);
   if (holderIdentity === options.holder) return present; // only the answer was lost
   if (holderIdentity !== "") {
-    // The clocks of two machines may differ: only that the time stands still says that nobody renews it.
+    // Clocks may differ between machines, so wait and see whether the renewal time changes.
     await host.sleep(durations.lease, signal);
     const later = await client.get(ref, { signal });
     if (later === undefined) return acquire(client, ref, options);
@@ -161,7 +161,7 @@ function specOf({ spec }: KubernetesObject): Readonly<Record<string, string | nu
   return isJsonObject(spec) ? (spec as Record<string, string | number>) : {}; // a Lease has nothing else in it
 }
 
-/** Leases want exactly six digits of a second. */
+/** Lease timestamps require exactly six fractional digits. */
 function microTime(date: Date): string {
   return date.toISOString().replace("Z", "000Z");
 }

@@ -77,7 +77,7 @@ export function subtractFields(a: FieldTree, b: FieldTree): FieldTree {
   return rest;
 }
 
-/** `value` without the fields of `fields`. What a removal leaves empty stays, as the server keeps it. */
+/** Removes `fields` from `value`. Containers that become empty are kept, as on the server. */
 export function removeFields(value: JsonValue, fields: FieldTree): JsonValue {
   if (isJsonArray(value)) return removeItems(value, fields);
   if (!isJsonObject(value)) return value;
@@ -93,7 +93,7 @@ export function removeFields(value: JsonValue, fields: FieldTree): JsonValue {
   return kept;
 }
 
-/** A leaf, or a place that is listed itself with everything that is in it. */
+/** Whether `below` is a leaf, or covers the container itself and all its contents. */
 function removesAll(value: JsonValue, below: FieldTree): boolean {
   if (Object.keys(below).length === 0) return true;
   if (getMember(below, ".") === undefined) return false;
@@ -126,7 +126,7 @@ function removesItem(item: JsonValue, below: FieldTree): boolean {
   return !isJsonObject(left) || Object.keys(left).length === 0;
 }
 
-/** An item that stays in a list although `manager` no longer wants it, because somebody else holds it as well. */
+/** A list item that `manager` no longer wants, but that stays because another manager also owns it. */
 export interface SharedItem {
   /** `spec.ports[port=80,protocol="TCP"]` */
   readonly path: string;

@@ -10,7 +10,7 @@ interface GroupScopes {
   readonly cluster?: string;
 }
 
-/** What kube-apiserver 1.36.3 serves when all its versions and features are on, by group. */
+/** The kinds that kube-apiserver 1.36.3 serves with all versions and features enabled, by group. */
 const builtIns: Readonly<Record<string, GroupScopes>> = {
   "": {
     namespaced:
@@ -95,8 +95,8 @@ export function definedScopes(objects: Iterable<JsonObject>): KindScope[] {
 }
 
 /**
- * Answers for any kind: first what comes with Kubernetes, then `known` in its order, which is usually what the
- * definitions in the set say and then what the cluster says. `undefined` when nobody knows.
+ * Returns a scope lookup that checks built-in kinds first, then `known` in order (usually the set's definitions, then
+ * the cluster's discovery). It returns `undefined` for unknown kinds.
  */
 export function createScopes(known: Iterable<KindScope>): (kind: GroupKind) => Scope | undefined {
   const scopes = new Map<string, Scope>();

@@ -1,7 +1,7 @@
 import { groupOf } from "./identity.ts";
 import { getMember, isJsonObject, type JsonObject, type JsonValue, type MutableJsonObject, setMember } from "./json.ts";
 
-/** Whether this is a Secret of Kubernetes. */
+/** Whether the value is a core Secret. */
 export function isSecret(value: JsonValue | undefined): boolean {
   if (!isJsonObject(value) || getMember(value, "kind") !== "Secret") return false;
   const apiVersion = getMember(value, "apiVersion");
@@ -9,8 +9,8 @@ export function isSecret(value: JsonValue | undefined): boolean {
 }
 
 /**
- * A Secret as the server keeps it: `stringData` is in `data`, in base64, where it wins over what was there. Anything else,
- * and a Secret whose `stringData` is no map of strings, is returned as it is.
+ * Converts a Secret to its stored form: `stringData` is base64-encoded into `data`, overriding existing keys. Other
+ * objects, and Secrets whose `stringData` is not a string map, are returned unchanged.
  */
 export function normalizeSecret(object: JsonObject): JsonObject {
   const plain = isSecret(object) ? getMember(object, "stringData") : undefined;
@@ -25,7 +25,7 @@ export function normalizeSecret(object: JsonObject): JsonObject {
   return { ...rest, data };
 }
 
-/** Of the UTF-8 bytes of `text`. */
+/** Base64-encodes the UTF-8 bytes of `text`. */
 function encodeBase64(text: string): string {
   let bytes = "";
   for (const byte of new TextEncoder().encode(text)) bytes += String.fromCharCode(byte);

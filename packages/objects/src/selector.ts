@@ -4,7 +4,7 @@ import { labelValue, qualifiedName } from "./names.ts";
 import { byCodeUnit } from "./order.ts";
 import { tellFirst } from "./tell-first.ts";
 
-/** In the words of Kubernetes' selection package; `exists` and `!` have no values, only `in` and `notin` several. */
+/** Named as in Kubernetes' selection package. `exists` and `!` take no values; only `in` and `notin` take several. */
 export type LabelOperator = "exists" | "!" | "=" | "==" | "!=" | "in" | "notin" | "gt" | "lt";
 
 export interface LabelRequirement {
@@ -30,9 +30,9 @@ export interface FieldRequirement {
 }
 
 /**
- * The selector that `labelSelector` means in a query: `env in (dev,prod),!tier`. The empty text selects everything.
+ * Parses a `labelSelector` query parameter, such as `env in (dev,prod),!tier`. An empty string matches everything.
  *
- * @throws {SlipwayError} `INVALID_SELECTOR`; the message is Kubernetes' own.
+ * @throws {SlipwayError} `INVALID_SELECTOR`, with Kubernetes' message.
  * @see Kubernetes documentation, "Labels and Selectors"
  */
 export function parseLabelSelector(text: string): LabelSelector {
@@ -66,7 +66,7 @@ export function formatLabelRequirement({ key, operator, values }: LabelRequireme
   }
 }
 
-/** All that a selector asks of one label. */
+/** The combined requirements for one label. */
 interface LabelRule {
   isNeeded: boolean;
   isForbidden: boolean;
@@ -78,7 +78,7 @@ interface LabelRule {
   below?: bigint | undefined;
 }
 
-/** One rule for each key, so that an object costs what its labels cost, however many requirements there are. */
+/** Combines requirements by key, so that matching time depends only on the number of labels. */
 function labelRules(requirements: readonly LabelRequirement[]): ReadonlyMap<string, LabelRule> {
   const rules = new Map<string, LabelRule>();
   for (const requirement of requirements) {
@@ -154,7 +154,7 @@ interface Token {
 
 const symbolOrWord = /(==|!=|[=!(),><])|([^=!(),>< \t\r\n]+)/g;
 
-/** `in` and `notin` come out as words of their own; where an identifier may stand they are identifiers. */
+/** `in` and `notin` are keyword tokens, but are also accepted wherever an identifier is. */
 function tokenize(text: string): Token[] {
   const tokens: Token[] = [];
   for (const [, symbol, word = ""] of text.matchAll(symbolOrWord)) {
@@ -235,7 +235,7 @@ class LabelParser {
     return next.text;
   }
 
-  /** Also `()`, `(,a)` and `(a,)`: between commas and parentheses nothing is the empty value. */
+  /** Also accepts `()`, `(,a)` and `(a,)`, where an omitted value is the empty string. */
   #valueSet(): string[] {
     const open = this.#take();
     if (open.kind !== "(") throw unparsable(`found '${open.text}' expected: '('`);
@@ -296,10 +296,10 @@ function invalidValue(field: string, value: string, detail: string): FieldError 
 }
 
 /**
- * The requirements that `fieldSelector` means in a query: `metadata.name=a,spec.mode!=Auto`; all of them must hold.
- * They are sorted as terms. Which fields may be asked for is the caller's business.
+ * Parses a `fieldSelector` query parameter, such as `metadata.name=a,spec.mode!=Auto`, into sorted requirements that
+ * must all match. The caller must check that the fields are selectable.
  *
- * @throws {SlipwayError} `INVALID_SELECTOR`; the message is Kubernetes' own.
+ * @throws {SlipwayError} `INVALID_SELECTOR`, with Kubernetes' message.
  */
 export function parseFieldSelector(text: string): FieldRequirement[] {
   const requirements: FieldRequirement[] = [];
@@ -315,10 +315,7 @@ export function parseFieldSelector(text: string): FieldRequirement[] {
   return requirements;
 }
 
-/**
- * Whether a field may have a value, by the name of the field. Fields without requirements are not in it. However many
- * requirements there are, a test takes one step.
- */
+/** Returns a constant-time predicate for each field that has requirements. */
 export function fieldTests(requirements: readonly FieldRequirement[]): ReadonlyMap<string, (value: string) => boolean> {
   const rules = new Map<string, { readonly wanted: Set<string>; readonly refused: Set<string> }>();
   for (const { field, operator, value } of requirements) {
@@ -333,7 +330,7 @@ export function fieldTests(requirements: readonly FieldRequirement[]): ReadonlyM
   return new Map([...rules].map(([field, rule]) => [field, testOf(rule)]));
 }
 
-/** Cuts at commas that no backslash escapes; escapes stay as they are. */
+/** Splits at unescaped commas, leaving escapes intact. */
 function splitTerms(text: string): string[] {
   const terms: string[] = [];
   let start = 0;

@@ -1,6 +1,6 @@
 /**
- * `text`, or its two ends when it has more than `maxLength` characters, with the number of those left out between them.
- * For texts of clients that errors repeat.
+ * Shortens `text` if it exceeds `maxLength`, replacing the middle with the number of characters omitted. Use it when
+ * quoting client input in errors.
  */
 export function shorten(text: string, maxLength: number): string {
   if (text.length <= maxLength) return text;

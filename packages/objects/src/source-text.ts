@@ -1,12 +1,12 @@
-/** A place in a text, and what is wrong there. */
+/** A problem at a position in the source. */
 export interface SourceProblem {
   /** In UTF-16 code units. */
   readonly offset: number;
-  /** The fact, and what to do. */
+  /** What is wrong and how to fix it. */
   readonly message: string;
 }
 
-/** From 1, both; the column counts UTF-16 code units. */
+/** A one-based position. Columns count UTF-16 code units. */
 interface SourcePosition {
   readonly line: number;
   readonly column: number;

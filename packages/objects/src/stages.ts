@@ -2,17 +2,17 @@ import { type Edge, orderByEdges } from "./graph.ts";
 import type { GroupVersionKind } from "./gvk.ts";
 import { type GroupKind, groupByWeight, type KindWeight } from "./weights.ts";
 
-/** What is applied together, in order, before the next stage begins. Never empty. */
+/** A non-empty group of items that are applied, in order, before the next stage begins. */
 export interface Stage<Item> {
   readonly items: readonly Item[];
-  /** Whoever applies waits until these are there: a definition established, a namespace existing. */
+  /** If true, the caller must wait until these definitions are established and these namespaces exist. */
   readonly clusterDefinitions: boolean;
 }
 
 export interface StageOptions<Item> {
-  /** Weights for kinds of the caller's own. */
+  /** Custom weights for kinds. */
   readonly weights?: readonly KindWeight[] | undefined;
-  /** Refine the order of items of one weight. Between weights they change nothing: see {@link findContradictions}. */
+  /** Dependencies that order items of equal weight. They never override weights; see {@link findContradictions}. */
   readonly edges?: readonly Edge<Item>[] | undefined;
   /** Names an item in errors. @default String */
   readonly nameOf?: ((item: Item) => string) | undefined;
@@ -42,14 +42,14 @@ export function stages<Item>(
   return first.length === 0 ? others : [{ items: first, clusterDefinitions: true }, ...others];
 }
 
-/** In any version. A ClusterRole is none: nothing has to wait for it. */
+/** Matches CustomResourceDefinitions and Namespaces in any version. ClusterRoles need no waiting, so are excluded. */
 function isClusterDefinition({ group, kind }: GroupKind): boolean {
   return (
     (group === "apiextensions.k8s.io" && kind === "CustomResourceDefinition") || (group === "" && kind === "Namespace")
   );
 }
 
-/** The edges that an order does not keep: `before` comes after `after`. */
+/** Returns the edges that `order` violates. */
 export function findContradictions<Item>(order: readonly Item[], edges: readonly Edge<Item>[]): Edge<Item>[] {
   const positions = new Map(order.map((item, index) => [item, index]));
   return edges.filter(({ before, after }) => (positions.get(before) ?? -1) > (positions.get(after) ?? Infinity));

@@ -45,7 +45,7 @@ export interface StatusDetails extends JsonObject {
   readonly retryAfterSeconds?: number | undefined;
 }
 
-/** The body of every refusal, and of a deletion that is complete (meta/v1 Status). */
+/** The response body for errors and completed deletions (meta/v1 Status). */
 export interface Status extends JsonObject {
   readonly kind: "Status";
   readonly apiVersion: "v1";
@@ -57,13 +57,13 @@ export interface Status extends JsonObject {
   readonly code: number;
 }
 
-/** Messages repeat what clients have sent, and must stay short whatever that was. In characters. */
+/** Maximum message length in characters. Messages quote client input, which can be any size. */
 const maxMessageLength = 65_536;
-/** The same for names. Kubernetes has none beyond 253. */
+/** Maximum length of a quoted name. Valid names have at most 253 characters. */
 const maxNameLength = 1_000;
-/** What one error may say of its value. */
+/** Maximum length of a single error. */
 const maxErrorLength = 16_384;
-/** More than this are counted and not told. */
+/** Errors beyond this number are counted but not listed. */
 const maxErrors = 100;
 
 /** A failure Status. `details` and an empty `reason` are left out, as Kubernetes does; a very long message is cut. */
@@ -149,14 +149,14 @@ export function expired(message: string): ApiStatusError {
   return new ApiStatusError(failure("Expired", message));
 }
 
-/** 413: what the request holds or orders is more than the server gives one request. */
+/** 413: the request is too large or needs too much work. */
 export function requestTooLarge(why: string): ApiStatusError {
   return new ApiStatusError(failure("RequestEntityTooLarge", `Request entity too large: ${why}`));
 }
 
 /**
- * 422 with the errors as causes. `errors` must not be empty; exact duplicates are reported once in the message. The first
- * hundred are told, fewer when they are long, and how many more there are.
+ * 422 with `errors`, which must not be empty, as causes. Exact duplicates appear once in the message. Lists up to 100
+ * errors (fewer if they are long) and counts the rest.
  */
 export function invalid(
   kind: { readonly group: string; readonly kind: string },
@@ -181,13 +181,13 @@ export function invalid(
   );
 }
 
-/** 500 for what went wrong behind the server, and is told. */
+/** 500 for a backend failure whose reason is shown to the client. */
 export function internalError(why: string, options?: { readonly cause?: unknown }): ApiStatusError {
   const status = failure("InternalError", `Internal error occurred: ${why}`, { causes: [{ message: why }] });
   return new ApiStatusError(status, options);
 }
 
-/** 500 with a message and no reason: what Kubernetes makes of an error that it has no class for. */
+/** 500 with a message but no reason, as Kubernetes returns for an unclassified error. */
 export function unclassified(message: string): ApiStatusError {
   const { reason: _, ...status } = failure("InternalError", message);
   return new ApiStatusError(status);
@@ -197,7 +197,7 @@ function countMore(more: number): string {
   return more === 1 ? "1 more error" : `${more} more errors`;
 }
 
-/** The errors that are told. Only these are put into words: each may name a value as large as the object. */
+/** Formats only the errors that will be reported, because each may quote a very large value. */
 function tellErrors(errors: readonly FieldError[]): StatusCause[] {
   const causes: StatusCause[] = [];
   let length = 0;

@@ -1,6 +1,6 @@
 const maxTold = 100;
 
-/** The first hundred of `items` in words, and in one more text how many there are beside them. */
+/** Describes the first 100 items, followed by a count of the rest. */
 export function tellFirst<Item>(items: readonly Item[], describe: (item: Item) => string = String): readonly string[] {
   const more = items.length - maxTold;
   const told = items.slice(0, maxTold).map((item) => describe(item));

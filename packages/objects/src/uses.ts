@@ -4,11 +4,11 @@ import { getMember, isJsonArray, isJsonObject, type JsonObject, type JsonValue }
 
 /** A field that holds the name of another object. */
 interface NameField {
-  /** Members from one to the next; `[]` stands for each item of a list. */
+  /** A dotted field path, where `[]` means every item of a list. */
   readonly path: string;
   readonly group: string;
   readonly kind: string;
-  /** Cluster-wide, or in the namespace of the one that uses it. */
+  /** Whether the referenced object is cluster-scoped rather than in the referrer's namespace. */
   readonly clusterWide?: boolean;
 }
 
@@ -36,7 +36,7 @@ function inPod(podSpec: string): NameField[] {
 
 const ingressBackend = { group: "", kind: "Service" };
 
-/** By group and kind of the one that uses. */
+/** Keyed by the referrer's group and kind. */
 const nameFields: ReadonlyMap<string, readonly NameField[]> = new Map([
   ["/Pod", inPod("spec")],
   ["/ReplicationController", inPod("spec.template.spec")],
@@ -80,9 +80,9 @@ const serviceFields: ReadonlyMap<string, string> = new Map([
 ]);
 
 /**
- * Which objects use which others of the same set: a binding its role, a workload its ConfigMaps, a webhook the service
- * behind it, a custom resource its definition, whatever is in a namespace that namespace. What is used and not in the
- * set is not in the answer.
+ * Finds references between objects: from a binding to its role, a workload to its ConfigMaps, a webhook to its Service,
+ * a custom resource to its definition, and an object to its Namespace. References to objects outside the set are
+ * ignored.
  */
 export function findUses<Item extends JsonObject>(objects: readonly Item[]): Edge<Item>[] {
   const present = new Map<string, Item>();

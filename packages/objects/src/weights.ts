@@ -3,9 +3,9 @@ import type { GroupVersionKind } from "./gvk.ts";
 /** The version is not looked at: an object is the same thing under every version of its group. */
 export type GroupKind = Pick<GroupVersionKind, "group" | "kind">;
 
-/** A weight of the caller's own. */
+/** A custom weight for a kind. */
 export interface KindWeight extends GroupKind {
-  /** Lower is applied first, deleted last. Those of Kubernetes are in {@link Weight}. */
+  /** Lower weights are applied first and deleted last. See {@link Weight} for the built-in ones. */
   readonly weight: number;
 }
 
@@ -50,7 +50,7 @@ export const Weight = {
 
 const { CustomResourceDefinition, Namespace, ClusterRole, Class, Other, Webhook, ...inAnyGroup } = Weight;
 
-/** What exists for the whole cluster and may be needed by anything. Another group may use these names for else. */
+/** Cluster-scoped kinds that anything may depend on. Keyed by group too, since other groups may reuse the names. */
 const definitions: ReadonlyMap<string, number> = new Map([
   ["apiextensions.k8s.io/CustomResourceDefinition", CustomResourceDefinition],
   ["/Namespace", Namespace],
@@ -65,12 +65,12 @@ const kinds: ReadonlyMap<string, number> = new Map<string, number>([
   ["MutatingWebhookConfiguration", Webhook],
 ]);
 
-/** The weight of a kind, before or after the caller's own ones. */
+/** Returns a kind's weight. Custom weights in `own` take precedence. */
 export function weightOf(gvk: GroupKind, own: readonly KindWeight[] = []): number {
   return explainWeight(gvk, own).weight;
 }
 
-/** As {@link weightOf}, with the reason. Of several own weights for one kind the last counts. */
+/** Like {@link weightOf}, but includes the reason. If a kind has several custom weights, the last wins. */
 export function explainWeight({ group, kind }: GroupKind, own: readonly KindWeight[] = []): WeightRule {
   const chosen = own.findLast((each) => each.group === group && each.kind === kind);
   if (chosen !== undefined) return { weight: chosen.weight, reason: `a weight given for ${kind}` };

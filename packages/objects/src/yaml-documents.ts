@@ -27,21 +27,16 @@ import { readSimpleYaml } from "./yaml-simple.ts";
 export interface YamlReadOptions {
   /** Names the text in errors, usually by its file name. */
   readonly source: string;
-  /**
-   * Lists and mappings inside each other beyond this are refused.
-   * @default 512
-   */
+  /** Maximum nesting depth of lists and mappings. @default 512 */
   readonly maxDepth?: number | undefined;
   /**
-   * Documents with more lists, mappings and scalars are refused when only a parser can read them, which takes some 15 µs
-   * and a kilobyte for each.
+   * Maximum number of nodes in a document that needs the full parser, which uses about 15 µs and 1 KB per node.
    * @default 1_500_000
    */
   readonly maxValues?: number | undefined;
   /**
-   * Called for a key that stands in its mapping already, with the line where its value begins. The last one counts then,
-   * as it does for Kubernetes.
-   * @default it is refused
+   * Called for each duplicate key, with the line where its value starts. The last value then wins, as in Kubernetes.
+   * @default duplicate keys are an error
    */
   readonly onDuplicateKey?: ((key: string, line: number) => void) | undefined;
 }
@@ -52,14 +47,17 @@ export interface YamlDocument {
   readonly value: JsonValue;
   /** Where the value begins, from 1. */
   readonly line: number;
-  /** What kubectl takes without a word and the writer may not have meant, each with its place. */
+  /** Likely mistakes that kubectl accepts silently, with their positions. */
   readonly warnings: readonly string[];
 }
 
 /** More than this are counted and not shown. */
 const MAX_PROBLEMS = 100;
 
-/** @see `YamlReader`, whose members these functions are. Scalars are what {@link resolvePlainScalar} says. */
+/**
+ * Implements the `YamlReader` method of the same name. Scalars are resolved by {@link resolvePlainScalar}. @see
+ * `YamlReader`
+ */
 export function readYamlDocuments(text: string, options: YamlReadOptions, library: () => YamlLibrary): YamlDocument[] {
   const maxDepth = options.maxDepth ?? defaults.maxDepth;
   const content = text.replace(/^\ufeff/, "");
@@ -74,7 +72,7 @@ export function readYamlDocuments(text: string, options: YamlReadOptions, librar
       documents.push(...new ChunkReader(content, chunk, lines, { ...options, maxDepth }, problems, library).read());
     }
   }
-  // A text that was meant as JSON is told what is wrong with it as JSON.
+  // If the input looked like JSON, report the JSON error instead of the YAML errors.
   throwProblems(json.problem !== undefined && problems.length > 0 ? [json.problem] : problems, lines, options.source);
   return documents.map(({ value, offset, warnings }) => ({
     value,
@@ -119,15 +117,15 @@ interface RawDocument {
 
 interface JsonAttempt {
   readonly documents: readonly RawDocument[];
-  /** Where to go on as YAML; `undefined` when all is read. */
+  /** The offset at which to continue as YAML, or `undefined` if everything was read. */
   readonly rest?: number | undefined;
-  /** What to say when that fails as well. */
+  /** The error to report if YAML parsing also fails. */
   readonly problem?: YamlProblem | undefined;
 }
 
 /**
- * Like kubectl: JSON values one after another; when the first or the second is none, the rest is read as YAML.
- * @throws {SlipwayError} when it cannot be anything but JSON.
+ * Reads a stream of JSON values like kubectl. If the first or second is invalid, the rest is read as YAML.
+ * @throws {SlipwayError} for an error in input that can only be JSON.
  */
 function readAsJson(text: string, maxDepth: number, { source, onDuplicateKey }: YamlReadOptions): JsonAttempt {
   try {
@@ -153,7 +151,7 @@ interface Chunk {
   readonly end: number;
 }
 
-/** Cuts at lines that begin with `---`, before any YAML is looked at: that is what kubectl does. */
+/** Splits at lines that start with `---` before parsing any YAML, as kubectl does. */
 function splitDocuments(text: string, from: number, problems: YamlProblem[]): Chunk[] {
   const chunks: Chunk[] = [];
   let start = from;
@@ -176,7 +174,7 @@ function chunkAround(text: string, offset: number): Chunk {
   return { start: text.lastIndexOf("\n---", offset) + 1, end: end === -1 ? text.length : end + 1 };
 }
 
-/** Everything is text to the parser: what a scalar means, what merges and what is equal is decided here. */
+/** The parser returns only strings. Scalar types, merges and key equality are resolved in this module. */
 const parseOptions = {
   schema: "failsafe",
   merge: false,
@@ -186,7 +184,7 @@ const parseOptions = {
   logLevel: "silent",
 } as const satisfies ParseOptions & SchemaOptions & { logLevel: string };
 
-/** The documents up to the point where the parser has met so many errors that nobody reads on. */
+/** Parses documents, stopping early once there are too many errors to report. */
 function parseDocuments(text: string, { Composer, Parser }: YamlLibrary): readonly Document.Parsed[] {
   function* untilHopeless(): Generator<CST.Token> {
     let errors = 0;
@@ -216,7 +214,7 @@ const directive = /^(?:[ \t]*(?:#.*)?\r?\n)*%/;
 /** Line breaks of YAML 1.1, which the parser (of YAML 1.2) takes for ordinary characters. */
 const oldLineBreaks = /[\x85\u2028\u2029]/g;
 
-/** Reads one document. It reports all problems it finds, and makes null of what has one. */
+/** Reads one document, reporting all problems and replacing invalid nodes with null. */
 class ChunkReader {
   readonly #lines: SourceText;
   readonly #start: number;
@@ -231,7 +229,7 @@ class ChunkReader {
   readonly #targets: Map<Alias, ParsedNode> = new Map();
   /** The collections that are being read, from the outermost in. */
   readonly #open: Set<ParsedNode> = new Set();
-  /** Offsets of old line breaks that kubectl reads as we do. */
+  /** Offsets of YAML 1.1 line breaks that we and kubectl read the same way. */
   readonly #harmless: Set<number> = new Set();
   readonly #expansion: ExpansionBound = new ExpansionBound();
   /** Whether the collection being read is in braces or brackets. */
@@ -250,7 +248,7 @@ class ChunkReader {
     this.#lines = lines;
     this.#library = library;
     this.#start = start;
-    // A single CR is a line break to kubectl, and here none. And kubectl ends the last line.
+    // Match kubectl, which treats a lone CR as a line break and terminates the last line.
     this.#source = text
       .slice(start, end)
       .replace(/\r(?!\n)/g, "\n")
@@ -294,7 +292,7 @@ class ChunkReader {
     return value === null ? [] : [{ value, offset: this.#start + contents.range[0], warnings: this.#warnings }];
   }
 
-  /** Loaded only now: most texts are simple. */
+  /** Loaded lazily, because most input takes the fast path. */
   get #yaml(): YamlLibrary {
     this.#loaded ??= this.#library();
     return this.#loaded;
@@ -319,7 +317,7 @@ class ChunkReader {
     return this.#isHidden(offset) ? `${word.slice(0, 1)}…` : shorten(word, MAX_SHOWN);
   }
 
-  /** Whether the parser need not look, since the text has what it would let pass. */
+  /** Rejects input that the parser would wrongly accept. Returns true if it did, so that parsing can be skipped. */
   #refuseText(): boolean {
     const character = notAllowed.exec(this.#source);
     if (character !== null) {
@@ -344,7 +342,7 @@ class ChunkReader {
     }
   }
 
-  /** An alias stands for the last node before it, or around it, that has the anchor. */
+  /** An alias refers to the nearest preceding or enclosing node with that anchor. */
   #findTargets(contents: ParsedNode): void {
     const anchors = new Map<string, ParsedNode>();
     this.#yaml.visit(contents, (_, node) => {
@@ -416,7 +414,7 @@ class ChunkReader {
     return result;
   }
 
-  /** In order, as go-yaml does it: a key takes the place of what was merged before it, a merge of any key before it. */
+  /** As in go-yaml, later entries win: a key overrides an earlier merge, and a merge overrides earlier keys. */
   #readMapping(mapping: YAMLMap.Parsed, object: MutableJsonObject): void {
     const keys = new Map<string, number>();
     let merges = 0;
@@ -499,7 +497,7 @@ class ChunkReader {
     return scalar;
   }
 
-  /** The parser takes what kubectl refuses: a slash, halves of a surrogate pair; and folds one thing otherwise. */
+  /** The parser accepts escaped slashes and surrogates, which kubectl rejects, and folds one case differently. */
   #checkEscapes([start, end]: readonly number[]): void {
     const escapes =
       /(?:\\u[Dd][89A-Fa-f][0-9A-Fa-f]{2}|\\U0000[Dd][89A-Fa-f][0-9A-Fa-f]{2})+|\\(?:\r?\n[ \t]*\r?\n|.)/gs;
@@ -515,7 +513,9 @@ class ChunkReader {
     }
   }
 
-  /** Where kubectl has to guess the indentation it takes no tab; where it is told, the parser loses blanks at the end. */
+  /**
+   * kubectl rejects tabs when it infers the indentation. With explicit indentation, the parser drops trailing spaces.
+   */
   #checkBlock([start, blockEnd]: readonly number[]): void {
     const text = this.#source.slice(start, blockEnd);
     const [header = "", digit] = /^[|>][+-]?([1-9])?.*\n?/.exec(text) ?? [];
@@ -552,7 +552,7 @@ class ChunkReader {
     }
   }
 
-  /** The name that sigs.k8s.io/yaml gives to a key; `undefined` after reporting that there is none. */
+  /** Converts a key to a string as sigs.k8s.io/yaml does. Reports a problem and returns `undefined` if it cannot. */
   #key(node: ParsedNode): string | undefined {
     if (!this.#mayGoOn(node)) return undefined;
     if (this.#yaml.isAlias(node)) return this.#expand(node, (target) => this.#key(target));
@@ -585,11 +585,12 @@ class ChunkReader {
   }
 }
 
-/** A long text that is repeated takes no room until somebody writes the object down. In characters. */
+/** Limit in characters on strings repeated by aliases, which use no memory until the object is serialized. */
 const MAX_EXPANDED_LENGTH = 16 * 1024 * 1024;
 
 /**
- * go-yaml's bound on aliases: while little is read nearly all may come from them, of four million nodes a tenth.
+ * go-yaml's limit on alias expansion. Aliases may produce nearly all nodes of a small document, falling to 10% at four
+ * million nodes.
  * @see go-yaml 2, allowedAliasRatio
  */
 class ExpansionBound {
@@ -598,7 +599,7 @@ class ExpansionBound {
   #expandedLength = 0;
   #depth = 0;
 
-  /** Counts one node with a text of that length; `false` when that is too much. */
+  /** Counts a node whose string has this length. Returns `false` if a limit is exceeded. */
   visit(length: number): boolean {
     this.#nodes += 1;
     if (this.#depth > 0) {
@@ -624,7 +625,7 @@ class ExpansionBound {
   }
 }
 
-/** What the parser has found, in words that say what to do. */
+/** Converts the parser's errors to actionable messages. */
 function* findSyntaxErrors(
   documents: readonly Document.Parsed[],
   isHidden: (offset: number) => boolean,
@@ -648,7 +649,7 @@ interface TextRange {
   readonly end: number;
 }
 
-/** Where the texts in quotes stand, in order. */
+/** Returns the ranges of all quoted scalars, in order. */
 function findQuotes(contents: ParsedNode | null, { visit }: YamlLibrary): readonly TextRange[] {
   const quotes: TextRange[] = [];
   if (contents === null) return quotes;
@@ -661,7 +662,7 @@ function findQuotes(contents: ParsedNode | null, { visit }: YamlLibrary): readon
   return quotes;
 }
 
-/** Where the text in quotes begins that `offset` ends. */
+/** Returns the start of the quoted scalar that ends at `offset`. */
 function quoteAround(quotes: readonly TextRange[], offset: number): number | undefined {
   let [low, high] = [0, quotes.length];
   while (low < high) {
@@ -680,7 +681,7 @@ function isMerge(key: ParsedNode, { isScalar }: YamlLibrary): boolean {
   return key.tag === undefined ? key.type === "PLAIN" : key.tag === "!" || key.tag === "tag:yaml.org,2002:merge";
 }
 
-/** What to do, for the errors of the parser whose text does not say it. */
+/** Advice for parser errors whose message offers none. */
 const advice: Readonly<Partial<Record<ErrorCode, string>>> = {
   ALIAS_PROPS: "Remove the tag or anchor.",
   BAD_DQ_ESCAPE: "Double the backslash, or use single quotes.",
@@ -717,17 +718,17 @@ const MAX_SHOWN = 1_000;
 const quote = (text: string): string => JSON.stringify(shorten(text, MAX_SHOWN));
 
 interface YamlProblem extends SourceProblem {
-  /** Whether the text there may be that of a Secret, and must not be shown. */
+  /** Whether the source here may belong to a Secret and must be hidden. */
   readonly isHidden: boolean;
 }
 
-/** The kind of the object, where nothing but the document itself can have it. */
+/** Matches a top-level `kind` line. */
 const kindLine = /^(["']?)kind\1:[ \t]+(["']?)([A-Za-z]\w*)\2[ \t]*(?:#[^\r\n]*)?\r?$/m;
 const kindOfJson = /^\s*\{\s*(?:"apiVersion"\s*:\s*"[^"\\]*"\s*,\s*)?"kind"\s*:\s*"([A-Za-z]\w*)"/;
 /** A kubeconfig has tokens and keys, and a list may have Secrets. */
 const secretKind = /^(?:Secret|Config|\w*List)$/;
 
-/** From here on the text of a document may be shown: its kind stands before, and none in it is Secret. */
+/** Returns the offset from which a document is safe to quote: after its kind, provided that it holds no Secret. */
 function shownFrom(text: string): number {
   const match = kindOfJson.exec(text) ?? kindLine.exec(text);
   const kind = match?.at(-1);
@@ -736,7 +737,7 @@ function shownFrom(text: string): number {
   return match.index + match[0].length;
 }
 
-/** Whether `Secret` stands behind a `kind:`, in its line and before the next comma. */
+/** Whether `Secret` follows a `kind:` on the same line, before the next comma. */
 function namesSecret(text: string): boolean {
   const kind = /\bkind["']?\s*:/g;
   const end = /[\n,]|$/g;
@@ -749,7 +750,7 @@ function namesSecret(text: string): boolean {
   return false;
 }
 
-/** An error of a parser without what it repeats of the text. */
+/** Removes quoted source text from a parser error. */
 function withoutQuotes(message: string): string {
   return message
     .replace(/(?<=\S): .*$/s, "")
@@ -765,7 +766,7 @@ function describeProblem(problem: YamlProblem, lines: SourceText, source: string
   return `${text.slice(0, text.indexOf("\n"))}\n  ${line} | (not shown, since it may be part of a Secret)`;
 }
 
-/** Sorted by place; what an alias repeats is said once. */
+/** Sorts problems by position and drops duplicates caused by aliases. */
 function throwProblems(problems: readonly YamlProblem[], lines: SourceText, source: string): void {
   if (problems.length === 0) return;
   const distinct = new Map(problems.map((problem) => [`${problem.offset} ${problem.message}`, problem]));

@@ -5,11 +5,11 @@ import { SourceText } from "./source-text.ts";
 import { readYamlDocuments, type YamlReadOptions } from "./yaml-documents.ts";
 import type { YamlLibrary } from "./yaml-library.ts";
 
-/** An object as a file has it. */
+/** An object read from a manifest file. */
 export interface Manifest {
-  /** Has a kind and an apiVersion. What is in its metadata has the types that Kubernetes wants. */
+  /** Has a kind, an apiVersion and correctly typed metadata. */
   readonly object: JsonObject;
-  /** Where the document that it is in begins, from 1. */
+  /** The one-based line on which its document starts. */
   readonly line: number;
 }
 
@@ -26,10 +26,7 @@ export interface ManifestReadOptions extends YamlReadOptions {
    * @default false
    */
   readonly skipEmpty?: boolean | undefined;
-  /**
-   * Take the items of a document that is a list, as jsonnet and CUE write it. kubectl refuses it.
-   * @default false
-   */
+  /** Accept top-level arrays of objects, as written by jsonnet and CUE. kubectl rejects them. @default false */
   readonly opensArrays?: boolean | undefined;
 }
 
@@ -68,7 +65,7 @@ function* findFaults(value: JsonValue): Generator<Fault> {
   }
 }
 
-/** Null is as good as absent to Kubernetes. */
+/** Finds values that should be strings. Kubernetes treats null as absent. */
 function* findNoText(object: JsonObject, path: readonly string[]): Generator<Fault> {
   const value = read(object, path);
   if (value === undefined || value === null || typeof value === "string") return;
@@ -97,7 +94,7 @@ function describeType(value: JsonValue): string {
   return `a ${typeof value === "bigint" ? "number" : typeof value === "string" ? "text" : typeof value}`;
 }
 
-/** `12:9: metadata.name is a boolean. Quote it.` What comes by an alias or a merge is named with where that stands. */
+/** Formats `12:9: metadata.name is a boolean. Quote it.` Aliased or merged values use the alias or merge position. */
 function describe({ path, problem }: Fault, text: string, line: number, yaml: YamlLibrary): string {
   const content = text.replace(/^\ufeff/, "");
   const start = content.split("\n", line - 1).reduce((sum, { length }) => sum + length + 1, 0);

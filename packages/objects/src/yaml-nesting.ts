@@ -4,11 +4,11 @@ import type { YamlLibrary } from "./yaml-library.ts";
 const scalarMark = "\x1f";
 
 /**
- * Whether collections in `text` nest deeper than `limit`; there may be twice as many levels before it says so. Never for a
- * text that keeps to the limit.
+ * Conservatively checks whether `text` nests deeper than `limit`. It has no false positives, but may allow up to twice
+ * as many levels.
  *
- * To be asked before a text is parsed: the parser calls itself for each level, and where that exhausts the stack while V8
- * compiles a regular expression, V8 ends the process instead of throwing.
+ * Call this before parsing. The parser is recursive, and if the stack overflows while V8 is compiling a regular
+ * expression, V8 aborts the process instead of throwing.
  */
 export function nestsFarBeyond(text: string, limit: number, library: Pick<YamlLibrary, "Lexer">): boolean {
   if (!mayNest(text, limit)) return false;
@@ -23,7 +23,7 @@ export function nestsFarBeyond(text: string, limit: number, library: Pick<YamlLi
   return false;
 }
 
-/** What is quick to see: a level takes a bracket, or an indicator with a blank or a line end behind it. */
+/** A quick precheck: each level needs a bracket, or an indicator followed by a space or line break. */
 function mayNest(text: string, limit: number): boolean {
   let count = 0;
   for (let offset = 0; offset < text.length; offset++) {
@@ -37,11 +37,11 @@ function mayNest(text: string, limit: number): boolean {
   return false;
 }
 
-/** How deep the lexer is, by what it has met so far. A collection counts once or twice. */
+/** Estimates the nesting depth from the tokens so far. Each collection counts once or twice. */
 class Levels {
-  /** The columns at which block collections have begun that are still open. */
+  /** The start columns of the open block collections. */
   readonly #block: number[] = [];
-  /** The pairs that are open in each flow collection that is. */
+  /** The number of open pairs in each open flow collection. */
   readonly #flow: number[] = [];
   #pairs = 0;
   #column = 0;
@@ -73,7 +73,7 @@ class Levels {
     this.#column += lexeme.length;
   }
 
-  /** The first token of a line closes the collections that are further in. */
+  /** The first token of a line closes all collections that are indented further. */
   #startLine(): void {
     if (!this.#isLineStart) return;
     this.#isLineStart = false;

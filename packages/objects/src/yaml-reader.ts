@@ -23,30 +23,28 @@ export interface YamlReader {
    */
   readonly readYaml: (text: string, options: YamlReadOptions) => JsonValue;
   /**
-   * The documents of a YAML or JSON file, with the values that kubectl reads (sigs.k8s.io/yaml on go-yaml 2, that is
-   * YAML 1.1 without base 60). Documents that are empty or null are left out.
+   * Parses a YAML or JSON file to the same values as kubectl (sigs.k8s.io/yaml on go-yaml 2, which is YAML 1.1 without
+   * base 60). Empty and null documents are skipped.
    *
-   * Unlike kubectl it keeps all digits of an integer, and refuses what kubectl loses: the first of two equal keys, and
-   * what follows a document after `...`.
+   * Unlike kubectl, it keeps integers exact and rejects input that would lose data: duplicate keys, and content after
+   * `...`.
    *
-   * @throws {SlipwayError} `INVALID_YAML` with all that is wrong in the text, each with file, line and column, and with
-   *   the line itself unless it may be part of a Secret.
+   * @throws {SlipwayError} `INVALID_YAML`, listing every problem with file, line and column. The source line is quoted
+   * unless it may belong to a Secret.
    */
   readonly readYamlDocuments: (text: string, options: YamlReadOptions) => YamlDocument[];
   /**
-   * The objects in the text of a YAML or JSON file, as kubectl takes them: documents in their order, each List opened.
+   * Returns the objects in a YAML or JSON file as kubectl reads them: in order, with Lists flattened.
    *
-   * @throws {SlipwayError} `INVALID_YAML`, as {@link YamlReader.readYamlDocuments} does; and when a document is no object,
-   *   or a text in its metadata is none as YAML reads it (`name: y`): all of a file at once, each with file, line and
-   *   column.
+   * @throws {SlipwayError} `INVALID_YAML` like {@link YamlReader.readYamlDocuments}, and also if a document is not an
+   * object or a metadata string parses as another type (`name: y`). Lists all problems with file, line and column.
    */
   readonly readManifests: (text: string, options: ManifestReadOptions) => Manifest[];
   /**
-   * For those who read another dialect with the same library.
+   * Reports syntax errors for callers that parse another YAML dialect with the same library.
    *
-   * @param documents What `parseAllDocuments` made of `text` with `prettyErrors: false`.
-   * @throws {SlipwayError} `INVALID_YAML` with all errors of the documents, as {@link YamlReader.readYamlDocuments} words
-   *   them.
+   * @param documents The result of `parseAllDocuments` on `text` with `prettyErrors: false`.
+   * @throws {SlipwayError} `INVALID_YAML` with all errors, formatted as by {@link YamlReader.readYamlDocuments}.
    */
   readonly refuseSyntaxErrors: (
     documents: readonly Document.Parsed[],
@@ -55,7 +53,7 @@ export interface YamlReader {
   ) => void;
 }
 
-/** @param library Called once a text is not simple: a YAML library takes a while to load. */
+/** @param library Called only when the fast path cannot handle the input, because the library is slow to load. */
 export function createYamlReader(library: () => YamlLibrary): YamlReader {
   return {
     readYaml: (text, options) => readYaml(text, options, library),

@@ -1,4 +1,4 @@
-/** What a YAML scalar is to Kubernetes. A float may be NaN or infinite here, since keys may be. */
+/** A YAML scalar as Kubernetes resolves it. Floats may be NaN or infinite here, because those are valid as keys. */
 export type YamlScalar =
   | { readonly type: "null"; readonly value: null }
   | { readonly type: "bool"; readonly value: boolean }
@@ -6,7 +6,7 @@ export type YamlScalar =
   | { readonly type: "float"; readonly value: number }
   | { readonly type: "str"; readonly value: string };
 
-/** The words of YAML 1.1, in go-yaml's spellings: `nO` is a string. */
+/** The YAML 1.1 keywords, in the spellings that go-yaml accepts. `nO`, for example, is a string. */
 const words: ReadonlyMap<string, YamlScalar> = new Map([
   ...named({ type: "bool", value: true }, "y Y yes Yes YES true True TRUE on On ON"),
   ...named({ type: "bool", value: false }, "n N no No NO false False FALSE off Off OFF"),
@@ -22,9 +22,9 @@ function named(scalar: YamlScalar, spellings: string): [string, YamlScalar][] {
 }
 
 /**
- * What go-yaml 2 makes of a scalar without quotes or tag, and kubectl with it: YAML 1.1, without base 60 and without
- * times (`12:30:45` and `2001-01-01` are strings). Integers beyond 2^53 are `bigint`, also beyond the 64 bits where
- * go-yaml begins to round. A float that no double holds is a string, as it is there.
+ * Resolves a plain, untagged scalar like go-yaml 2 and kubectl: YAML 1.1 without base 60 or timestamps (`12:30:45` and
+ * `2001-01-01` are strings). Integers beyond 2^53 become `bigint`, even beyond 64 bits, where go-yaml rounds. As in
+ * go-yaml, a float outside the range of a double is a string.
  */
 export function resolvePlainScalar(text: string): YamlScalar {
   const word = words.get(text);
@@ -36,11 +36,11 @@ export function resolvePlainScalar(text: string): YamlScalar {
 
 const integer = /^([+-]?)(?:(0x[0-9a-f]+|0o[0-7]+|0b[01]+)|0([0-7]+)|(0|[1-9][0-9]*))$/i;
 const float = /^[+-]?(\.[0-9]+|[0-9]+(\.[0-9]*)?)(e[+-]?[0-9]+)?$/i;
-/** Only here go-yaml lets Go decide where underscores may stand. */
+/** This is the only form for which go-yaml applies Go's own rules for underscores. */
 const pointFirst = /^\.[0-9]+(_[0-9]+)*(e[+-]?[0-9]+(_[0-9]+)*)?$/i;
-/** Integers beyond it are what go-yaml takes them for: strings, since no double holds them. */
+/** Longer integers are strings, as in go-yaml, because they overflow a double. */
 const maxDigits = 10_000;
-/** An accident of go-yaml: the sign after the base. */
+/** A go-yaml quirk: the sign may follow the base prefix. */
 const signInside = /^(0b[+-]|-0b)([01]+)$/;
 
 function resolveNumber(text: string): YamlScalar | undefined {
@@ -66,7 +66,7 @@ function exact(sign: string | undefined, digits: string): YamlScalar & { type: "
   return { type: "int", value: Number.isSafeInteger(number) ? number : integer };
 }
 
-/** In 64 bits: unsigned only when there is no sign at all. */
+/** Whether the value fits in an int64, or in a uint64 if it has no sign. */
 function fitsGo(sign: string | undefined, value: number | bigint): boolean {
   const integer = BigInt(value);
   return BigInt.asIntN(64, integer) === integer || (sign === "" && BigInt.asUintN(64, integer) === integer);
@@ -80,8 +80,8 @@ function finite(text: string): YamlScalar | undefined {
 const yamlTags = "tag:yaml.org,2002:";
 
 /**
- * A scalar with a tag, whether in quotes or not; `undefined` when the text is none of what the tag names.
- * Tags that YAML does not define leave the text as it stands.
+ * Resolves a tagged scalar, quoted or not. Returns `undefined` if the text is invalid for the tag. Unknown tags leave
+ * the text unchanged.
  */
 export function resolveTaggedScalar(text: string, tag: string): YamlScalar | undefined {
   const plain = resolvePlainScalar(text);

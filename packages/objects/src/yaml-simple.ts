@@ -2,23 +2,23 @@ import type { JsonValue, MutableJsonObject } from "./json.ts";
 import { ownText } from "./own-text.ts";
 import { resolvePlainScalar } from "./yaml-scalar.ts";
 
-/** Neither tabs, CR nor anything that is white space or a line break to anyone. */
+/** Characters that rule out the fast path, including tabs, CR and any other Unicode whitespace or line break. */
 const otherCharacter = /[^\n\x20-\x7e\xa1-\u167f\u1681-\u1fff\u2010-\u2027\u2030-\u205e\u2060-\u2fff\u3001-\ud7ff]/;
 const entry = /(?:[A-Za-z_][\w./-]{0,250}|"[^"\\\n]{0,250}"):(?: +|(?=\n))/y;
 const MAX_DEPTH = 100;
 /** Regular expressions that try alternatives for each character run out of stack on many millions of them. */
 const MAX_LINE = 100_000;
 
-/** Thrown where the text is not simple; the parser decides about it. */
+/** Thrown to fall back to the full parser. */
 const notSimple = new Error("not simple");
 
 /**
- * Reads the YAML that most files consist of, many times faster than the parser: mappings and lists in lines, scalars of
- * one line, `|` blocks, and the plainest lists in brackets. `undefined` when there is anything else in it, valid or not:
- * what is read here means the same to the parser.
+ * A fast path for common YAML, many times faster than the parser. Supports block mappings and lists, single-line
+ * scalars, `|` blocks and simple flow lists, with the same results as the parser. Returns `undefined` for anything
+ * else, valid or not.
  *
- * @param text ends with a line break.
- * @param isWide see `SourceText.isWide`, of the whole of which the text is a part
+ * @param text must end with a line break.
+ * @param isWide `SourceText.isWide` of the file that contains the text
  */
 export function readSimpleYaml(
   text: string,
@@ -55,7 +55,7 @@ class SimpleReader {
     return { value, offset };
   }
 
-  /** To the first line from `start` on that is neither blank nor a comment. */
+  /** Advances to the first line at or after `start` that is neither blank nor a comment. */
   #goTo(start: number): void {
     let line = start;
     while (line < this.#text.length) {
@@ -90,7 +90,7 @@ class SimpleReader {
     return this.#leave(object, indent);
   }
 
-  /** `entry` stands behind it afterwards. */
+  /** Reads a key and leaves `entry.lastIndex` just after it. */
   #key(): string {
     const start = this.#offset;
     entry.lastIndex = start;
@@ -126,14 +126,14 @@ class SimpleReader {
     if (this.#depth > MAX_DEPTH) throw notSimple;
   }
 
-  /** What follows must not belong to it: that would be more of a scalar, or an error. */
+  /** The next line must not be indented further, which would be a multi-line scalar or an error. */
   #leave(value: JsonValue, indent: number): JsonValue {
     if (this.#indent > indent) throw notSimple;
     this.#depth -= 1;
     return value;
   }
 
-  /** From `start` in a line, of a key or dash at `indent`; goes to the line behind it. */
+  /** Reads the value at `start` for a key or dash at `indent`, and advances to the following line. */
   #value(start: number, indent: number, ofKey: boolean): JsonValue {
     const end = this.#text.indexOf("\n", start);
     const text = this.#text.slice(start, end).trimEnd();
@@ -177,7 +177,7 @@ class SimpleReader {
   }
 }
 
-/** What begins with a letter is text, but for words of up to five letters. */
+/** A scalar that starts with a letter is a string unless it is a keyword, and those have at most five letters. */
 function isSurelyText(plain: string): boolean {
   const letter = plain.charCodeAt(0) | 0x20;
   return plain.length > 5 && letter >= 0x61 && letter <= 0x7a;
@@ -215,7 +215,7 @@ const words = /^\[[A-Za-z][\w./-]*(?:, *[A-Za-z][\w./-]*)*\]$/;
 /** At most 99 lists in all, so that they do not nest deep either. */
 const quotedTexts = /^(?=(?:[^[]*\[){1,99}[^[]*$)(?:"[^"\\]*"|[[\], ])+$/;
 
-/** In one line: of words, or of lists and texts in double quotes as in JSON. */
+/** Reads a single-line flow list of plain words, or of JSON-style lists and double-quoted strings. */
 function flowList(text: string): JsonValue {
   if (words.test(text)) return text.slice(1, -1).split(/, */).map(scalar);
   if (!quotedTexts.test(text)) throw notSimple;

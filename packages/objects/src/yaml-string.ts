@@ -2,11 +2,11 @@ import { endOfText } from "./end-of-text.ts";
 import { resolvePlainScalar } from "./yaml-scalar.ts";
 
 /**
- * A string as the value of a key or as an item of a list: bare, in quotes, or as a literal block whose lines stand
- * behind `indent`. With an empty `indent` it is a whole document.
+ * Formats a string value as a plain scalar, a quoted scalar or a literal block indented by `indent`. An empty `indent`
+ * means that the string is the whole document.
  *
- * The bytes are those of the `yaml` package (2.9.1, version 1.1, lines of any length) wherever kubectl reads those as
- * the same text; where it does not, the text is quoted and escaped.
+ * The output matches the `yaml` package (2.9.1, YAML 1.1, no line folding), except that strings kubectl would misread
+ * are quoted and escaped.
  */
 export function formatYamlString(text: string, indent: string): string {
   if (isSimple(text)) return text;
@@ -31,26 +31,26 @@ export function formatYamlKey(text: string, indent: string): string {
   return isPlain ? text : quote(text, undefined);
 }
 
-/** What kubectl takes for a line break, and the `yaml` package does not. */
+/** Characters that kubectl treats as line breaks but the `yaml` package does not. */
 const lineSeparator = /[\u2028\u2029]/;
 
 /**
- * Not allowed in YAML but as escapes: controls, halves of surrogate pairs, and two that are no characters. And the byte
- * order mark: kubectl drops another character when a piece of its input happens to begin with one.
+ * Characters that YAML allows only as escapes: controls, lone surrogates and two noncharacters. Also the byte order
+ * mark, which makes kubectl drop another character if it happens to start an input chunk.
  */
 const needsEscapes = /[^\t\n -~\xa0-\ud7ff\ue000-\ufefe\uff00-\ufffd\u{10000}-\u{10ffff}]/u;
 
-/** What ends or begins a document, or is a directive, when a line begins with it. */
+/** Matches document markers and directives at the start of a line. */
 const atMargin = /^(?:%|---|\.\.\.)/m;
 
-/** Before it looks for YAML, kubectl looks for a brace behind blanks of any kind. */
+/** kubectl tries JSON first if the input starts with a brace after any whitespace. */
 const looksLikeJson = /^\s+\{/;
 
-/** What a character of ASCII may do. */
+/** Where each ASCII character is safe in a plain scalar. */
 const characters = {
-  /** Stand anywhere but at the start. */
+  /** Safe after the first position. */
   inside: mark("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_-./+=@$%^&*()[]{}<>~|;,!?'\"`\\"),
-  /** Stand at the start too: no word and no number begins with it. */
+  /** Also safe in the first position, because no keyword or number starts with them. */
   first: mark("ABCDGHIJKLMPQRSUVWXZabcdghijklmpqrsuvwxz_/$^();=\\"),
 };
 
@@ -63,21 +63,21 @@ function mark(marked: string): Uint8Array {
 const COLON = 0x3a;
 const SPACE = 0x20;
 
-/** Whether a quick look shows that `text` can stand bare everywhere. Most strings of Kubernetes objects pass. */
+/** A quick check that `text` never needs quotes. Most strings in Kubernetes objects pass. */
 function isSimple(text: string): boolean {
   const { first, inside } = characters;
   if (first[text.charCodeAt(0)] !== 1 && !beginsLongWord(text)) return false;
   for (let index = 1; index < text.length; index += 1) {
     const code = text.charCodeAt(index);
     if (inside[code] === 1) continue;
-    // A colon or a blank between two of the others.
+    // A colon or space is allowed between two safe characters.
     if ((code !== COLON && code !== SPACE) || inside[text.charCodeAt(index + 1)] !== 1) return false;
     index += 1;
   }
   return true;
 }
 
-/** The words have up to five letters; `e5` is a number. */
+/** Keywords have at most five letters, and `e5` is a number. */
 function beginsLongWord(text: string): boolean {
   return text.length > 5 ? /^[fnotyFNOTY]|^[eE][A-Za-z]/.test(text) : /^[eE][A-Za-z]/.test(text);
 }
@@ -90,13 +90,13 @@ function isFitForPlain(text: string): boolean {
   return text !== "" && !notPlain.test(text) && !isOtherType(text);
 }
 
-/** Words that stand for something else in YAML 1.1. */
+/** YAML 1.1 keywords that do not resolve to strings. */
 const words: ReadonlySet<string> = new Set([
   ..."y Y yes Yes YES n N no No NO on On ON off Off OFF".split(" "),
   ..."true True TRUE false False FALSE null Null NULL ~".split(" "),
 ]);
 
-/** What YAML 1.1 takes for numbers, also in base 60, and for times. */
+/** YAML 1.1 numbers (including base 60) and timestamps. */
 const numbers: readonly RegExp[] = [
   /^[-+]?(?:0b[01_]+|0x[\da-fA-F_]+|\d[\d_]*)$/,
   /^[-+]?(?:\d[\d_]*)?(?:\.[\d_]*)?[eE][-+]?\d+$/,
@@ -106,10 +106,10 @@ const numbers: readonly RegExp[] = [
   /^\d{4}-\d\d?-\d\d?(?:(?:[tT]|[ \t]+)\d\d?:\d\d?:\d\d?(?:\.\d+)?(?:[ \t]*(?:Z|[-+][012]?\d(?::\d\d)?))?)?$/,
 ];
 
-/** Letters that no number and no time has: most quantities have one. */
+/** Letters that never occur in a number or timestamp. Most quantities contain one. */
 const inNoNumber = /[g-hj-mp-su-wyG-HJ-MP-SU-WY]/;
 
-/** Whether YAML 1.1 or kubectl, which knows more numbers and no times, would not read it as a string. */
+/** Whether YAML 1.1 or kubectl (which has more number formats but no timestamps) would read it as a non-string. */
 function isOtherType(text: string): boolean {
   if (words.has(text)) return true;
   if (!/^[-+.\deE]/.test(text) || inNoNumber.test(text)) return false;
@@ -123,12 +123,12 @@ function quote(text: string, indent: string | undefined): string {
   return isSingle && keepsSeparators(quoted, indent) ? quoted : doubleQuote(text, indent);
 }
 
-/** Whether kubectl reads the line separators in `quoted` as they are. In a key it takes none. */
+/** Whether kubectl preserves the line separators in `quoted`. It does not allow them in keys. */
 function keepsSeparators(quoted: string, indent: string | undefined): boolean {
   return !lineSeparator.test(quoted) || (indent !== undefined && !foldedSeparator.test(quoted));
 }
 
-/** Beside a blank or another line break, with which it would be folded, or where it seems to end the document. */
+/** Matches a separator that would be folded with adjacent whitespace, or that appears to end the document. */
 const foldedSeparator = /[\s\\][\u2028\u2029]|[\u2028\u2029](?:\s|---|\.\.\.)/;
 
 const escapes: Readonly<Record<string, string>> = {
@@ -149,7 +149,7 @@ const escapes: Readonly<Record<string, string>> = {
 
 const toEscape = /["\\]|[^\n -~\xa0-\ud7ff\ue000-\ufefe\uff00-\ufffd\u{10000}-\u{10ffff}]/gu;
 
-/** From this many characters on, as JSON, a text in double quotes has lines. */
+/** Double-quoted strings may span lines once their JSON form reaches this length. */
 const MIN_LENGTH_OF_LINES = 40;
 
 function doubleQuote(text: string, indent: string | undefined): string {
@@ -157,7 +157,7 @@ function doubleQuote(text: string, indent: string | undefined): string {
   return keepsSeparators(quoted, indent) ? quoted : quoted.replace(/[\u2028\u2029]/g, escapeCharacter);
 }
 
-/** What is left of `text` to escape, its line breaks, as `\n` or as an empty line. */
+/** Encodes the line breaks in an otherwise escaped string, as `\n` or as blank lines. */
 function escapeLines(escaped: string, text: string, indent: string | undefined): string {
   if (!text.includes("\n")) return escaped;
   const kept = escaped.replaceAll(" \n", "\\ \n"); // a blank before a line break would be dropped
@@ -185,8 +185,8 @@ function isFitForBlock(text: string, indent: string): boolean {
 }
 
 /**
- * The lines after `|`, a digit when the first of them begins with a blank, and `-` or `+` when the text does not end
- * with exactly one newline.
+ * Formats a `|` block. Adds an indentation indicator if the first line starts with a space, and `-` or `+` unless the
+ * text ends with exactly one newline.
  */
 function literalBlock(text: string, indent: string): string {
   const behind = indent === "" && atMargin.test(text) ? "  " : indent;

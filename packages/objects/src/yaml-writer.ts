@@ -6,15 +6,13 @@ import { formatYamlKey, formatYamlString } from "./yaml-string.ts";
 
 export interface YamlWriteOptions {
   /**
-   * Write what is no JSON value as cdk8s does: `undefined` as null, also where a member has it, NaN as `.nan`,
-   * infinities as `.inf`, half of a surrogate pair as an escape. kubectl refuses or changes all but the first.
-   * @default false
+   * Write non-JSON values as cdk8s does: `undefined` as null (even in members), NaN as `.nan`, infinities as `.inf` and
+   * lone surrogates as escapes. kubectl rejects or alters all but the first. @default false
    */
   readonly lenient?: boolean | undefined;
   /**
-   * Called when a value is written all the same that kubectl would refuse or that may have lost digits: those of
-   * `lenient`, but for members that are `undefined`, and integers beyond 2^53 that are no `bigint`.
-   * @default - nobody is told
+   * Called when writing a value that kubectl would reject or that may have lost precision: anything that needs
+   * `lenient` (except `undefined` members), and non-`bigint` integers beyond 2^53. @default - no callback
    */
   readonly onDoubt?: (() => void) | undefined;
 }
@@ -44,17 +42,17 @@ export function createYamlFormatter(options: YamlWriteOptions = {}): (value: Jso
 }
 
 export interface TidyYamlOptions extends Pick<YamlWriteOptions, "onDoubt"> {
-  /** Members in the order of their names, but for those of the document itself. */
+  /** Sorts keys at every level except the top. */
   readonly sortKeys: boolean;
-  /** Whether this mapping or list is data and nothing else. It is asked about each before anything in it is looked at. */
+  /** Whether a mapping or list is plain data. Called for each container before its contents are read. */
   readonly accept: (container: object) => boolean;
 }
 
 /**
- * {@link createYamlFormatter} for what a program gave, which need not be copied first: members that are null are left
- * out, and the others can be put in order. It is lenient as cdk8s is.
+ * Like {@link createYamlFormatter}, but formats a program's objects without copying them first. It omits null members,
+ * can sort keys, and is lenient like cdk8s.
  *
- * The answer is `undefined` when something is not accepted or cannot be written.
+ * The formatter returns `undefined` if a value is not accepted or cannot be written.
  */
 export function createTidyYamlFormatter(options: TidyYamlOptions): (value: JsonObject) => string | undefined {
   const writer = new YamlWriter({ lenient: true, onDoubt: options.onDoubt }, options);
@@ -82,10 +80,10 @@ export function formatYamlStream(values: Iterable<JsonValue | undefined>, option
 const MIN_CHUNK_LENGTH = 65_536;
 
 /**
- * What {@link formatYamlStream} gives, in pieces of whole documents of some 64 thousand characters together. `values`
- * is read as the pieces are taken, so no more than one of them is in memory.
+ * Like {@link formatYamlStream}, but yields chunks of whole documents, about 64K characters each. `values` is consumed
+ * lazily, so only one chunk is in memory at a time.
  *
- * @throws {SlipwayError} as {@link formatYamlDocument}, when the turn of that document comes.
+ * @throws {SlipwayError} like {@link formatYamlDocument}, when it reaches the invalid document.
  */
 export function* formatYamlChunks(
   values: Iterable<JsonValue | undefined>,
@@ -108,13 +106,13 @@ export function* formatYamlChunks(
   if (length > 0) yield documents.join("");
 }
 
-/** As deep as our readers read. */
+/** The same limit as in our readers. */
 const MAX_DEPTH = 512;
 
-/** Longer keys get a question mark. */
+/** Longer keys use the explicit `?` syntax. */
 const MAX_KEY_LENGTH = 1024;
 
-/** A key in a mapping of one depth, as the first in a line that is begun already or as one of the others. */
+/** A preformatted key for one depth. `first` continues a line that has been started; `other` starts a new one. */
 interface KeyLine {
   readonly name: string;
   readonly first: LineStart;
@@ -122,15 +120,15 @@ interface KeyLine {
   readonly hasLoneSurrogate: boolean;
 }
 
-/** A key with what stands before and after it. */
+/** A key with its surrounding indentation and punctuation. */
 class LineStart {
   /** Before a scalar, or an empty list or mapping. */
   readonly scalar: string;
-  /** Before lines of their own. */
+  /** Before a block collection. */
   readonly block: string;
-  /** After a question mark the first of these lines goes on in the line of the colon. */
+  /** With an explicit `?` key, the block starts on the same line as the colon. */
   readonly isExplicit: boolean;
-  /** The text that stood here last, and its line: objects of one kind have much in common. */
+  /** Caches the last value and its formatted line, because objects of a kind often repeat values. */
   #text: string | undefined;
   #line = "";
 
@@ -140,7 +138,7 @@ class LineStart {
     this.isExplicit = isExplicit;
   }
 
-  /** The whole line of `text`, if it is the one that stood here last. */
+  /** Returns the cached line if `text` equals the last value. */
   lineOf(text: string): string | undefined {
     return text === this.#text ? this.#line : undefined;
   }
@@ -152,16 +150,16 @@ class LineStart {
   }
 }
 
-/** In UTF-16 code units: what is longer is hardly ever there twice. */
+/** Longer strings (in UTF-16 code units) rarely repeat and are not cached. */
 const MAX_REMEMBERED = 256;
 
-/** The names of a mapping, as it lists them, and its keys as they are written. */
+/** A mapping's property names in their original order, and its formatted keys in output order. */
 interface Shape {
   readonly names: readonly string[];
   readonly keys: readonly KeyLine[];
 }
 
-/** What all mappings and lists of one depth share. Most keys come again and again, and most with the same others. */
+/** Formatting caches for one depth. Most keys, and most combinations of keys, recur. */
 class Level {
   readonly indent: string;
   readonly lineBreak: string;
@@ -179,7 +177,7 @@ class Level {
     this.item = `${this.lineBreak}- `;
   }
 
-  /** Of `object`, in the order in which they are written. */
+  /** Returns the object's formatted keys in output order. */
   keysOf(object: JsonObject): readonly KeyLine[] {
     const names = Object.keys(object);
     const [first] = names;
@@ -221,14 +219,14 @@ class Level {
   }
 }
 
-/** More different keys than this are those of data, and not worth keeping. */
+/** Beyond this many distinct keys, they are user data and not worth caching. */
 const MAX_KEYS = 1000;
 
-/** Mappings of more members, or of more different ones, are data as well. */
+/** Mappings that are larger or more varied than this are also treated as user data. */
 const MAX_SHAPE_LENGTH = 32;
 const MAX_SHAPES = 500;
 
-/** With one first name: they are looked at one after another. */
+/** Maximum cached shapes with the same first key. They are searched linearly. */
 const MAX_ALIKE = 8;
 
 function areAlike(names: readonly string[], others: readonly string[]): boolean {
@@ -258,7 +256,7 @@ class YamlWriter {
     return `${text}\n`;
   }
 
-  /** `goesOn`: the first line is begun already. */
+  /** `goesOn`: the first line has already been started. */
   #block(container: JsonArray | JsonObject, depth: number, goesOn: boolean): string {
     if (depth >= MAX_DEPTH) throw this.#refusal();
     const level = this.#level(depth);
@@ -283,13 +281,13 @@ class YamlWriter {
     return text;
   }
 
-  /** As a member of a mapping. */
+  /** Whether a mapping member is omitted. */
   #isAbsent(member: JsonValue | undefined): boolean {
     if (member === undefined) return !this.#lenient || this.#tidy !== undefined;
     return member === null && this.#tidy !== undefined;
   }
 
-  /** Whether it is written in lines of its own. */
+  /** Whether the value is written as a block collection. */
   #hasLines(value: JsonValue | undefined): value is JsonArray | JsonObject {
     if (typeof value !== "object" || value === null) return false;
     if (this.#tidy?.accept(value) === false) throw NOT_ACCEPTED;
@@ -362,7 +360,7 @@ class YamlWriter {
     return level;
   }
 
-  /** Only now it is worth the time to find out where in the document we are. */
+  /** The error's path is computed only on failure, to keep the normal path fast. */
   #refusal(): SlipwayError {
     const { path, fact } = findJsonProblem(this.#document, { maxDepth: MAX_DEPTH }) ?? { path: "", fact: "unknown" };
     return new SlipwayError(`${path === "" ? "the value" : path}: ${fact}. Put a JSON value there.`, {

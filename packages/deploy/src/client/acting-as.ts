@@ -1,11 +1,11 @@
 import type { UserInfo } from "@slipway/objects";
 import type { Transport, TransportRequest } from "./transport.ts";
 
-/** What a server adds by itself to whoever is known. */
+/** The group that servers add to every authenticated user. */
 const authenticated = "system:authenticated";
 
 /**
- * Sends each request as `user` would: the server lets whoever carries it act as somebody else, or refuses.
+ * Adds impersonation headers for `user` to each request. The server decides whether to allow it.
  * @see Kubernetes, "User impersonation"
  */
 export function actingAs(transport: Transport, { name, uid, groups, extra = {} }: UserInfo): Transport {
@@ -19,7 +19,7 @@ export function actingAs(transport: Transport, { name, uid, groups, extra = {} }
   return { send: (request) => transport.send({ ...request, headers: { ...request.headers, ...headers } }) };
 }
 
-/** Names of headers are ASCII, and in any case. */
+/** Header names are case-insensitive ASCII. */
 function encodeKey(key: string): string {
   return encodeURIComponent(key).replace(/[()]/g, (character) => `%${character.charCodeAt(0).toString(16)}`);
 }

@@ -16,10 +16,10 @@ import {
 import { noUsableAnswer } from "./errors.ts";
 import type { HttpMethod, TransportResponse } from "./transport.ts";
 
-/** What a request was about, for the words of its refusal. */
+/** Describes a request for error messages. */
 export interface Subject {
   readonly method: HttpMethod;
-  /** Absent for requests that are about no kind, such as discovery. */
+  /** Absent for non-resource requests, such as discovery. */
   readonly resource?: GroupResource | undefined;
   /** `""` for collections. */
   readonly name: string;
@@ -55,7 +55,7 @@ export function parseAnswer(text: string, request: string): JsonObject {
   throw noUsableAnswer(`${request}: the answer is no object. Check that the server is a Kubernetes API server.`);
 }
 
-/** The error that an answer with an HTTP status of failure means. */
+/** Converts a failed HTTP response to an error. */
 export function refusal(
   text: string,
   { status: code, headers }: Pick<TransportResponse, "status" | "headers">,
@@ -74,12 +74,12 @@ export function eventRefusal(object: JsonObject): ApiStatusError {
   return new ApiStatusError(status ?? failure("InternalError", "the watch ended with an error that says nothing"));
 }
 
-/** Whether the server has said, by a Status of its own, that the object named is not there. */
+/** Whether the server returned a Status saying that the named object does not exist. */
 export function isObjectMissing(error: unknown): boolean {
   return isRefusal(error, 404) && !isUnexplained(error) && (error.status.details?.name ?? "") !== "";
 }
 
-/** Whether the server has said that there is nothing at such an address: the kind, or its whole group, is not served. */
+/** Whether the server returned 404 because the kind or its group is not served. */
 export function isKindMissing(error: unknown): boolean {
   return isRefusal(error, 404) && !isObjectMissing(error);
 }
@@ -104,7 +104,7 @@ function readStatus(text: string, code: number): Status | undefined {
   }
 }
 
-/** `code` when the Status has none. Kind and apiVersion may be missing: kube-apiserver's own deadline says neither. */
+/** Uses `code` if the Status has none. kube-apiserver's timeout response also omits kind and apiVersion. */
 function toStatus(value: JsonObject, code: number): Status | undefined {
   const { kind = "Status", apiVersion = "v1", metadata = {}, status, message, reason, details, code: own } = value;
   if (kind !== "Status" || apiVersion !== "v1" || status !== "Failure") return undefined;
@@ -138,7 +138,7 @@ function isOptionalText(value: JsonValue | undefined): value is string | undefin
   return value === undefined || typeof value === "string";
 }
 
-/** In characters, as client-go shows of a text that is no Status. */
+/** Maximum characters to show from a non-Status body, as in client-go. */
 const MAX_SHOWN = 2_048;
 
 interface GenericAnswer {

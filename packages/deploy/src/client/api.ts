@@ -14,7 +14,7 @@ export interface ApiOptions {
 /** Resolves after so many milliseconds; rejects with the signal's reason when it aborts. */
 export type Sleep = (ms: number, signal?: AbortSignal) => Promise<void>;
 
-/** How often a request is sent again at most. @see client-go, rest/with_retry.go */
+/** The maximum number of retries. @see client-go, rest/with_retry.go */
 const MAX_REPEATS = 10;
 
 export interface ApiRequest {
@@ -27,13 +27,13 @@ export interface ApiRequest {
   /** @default "application/json" */
   readonly accept?: string | undefined;
   readonly signal?: AbortSignal | undefined;
-  /** What the words of a refusal are about. */
+  /** The resource to name in error messages. */
   readonly resource?: GroupResource | undefined;
   /** @default "" */
   readonly name?: string | undefined;
 }
 
-/** Requests in the language of an API server: JSON both ways, refusals as `ApiStatusError`, warnings handed on. */
+/** Sends JSON requests to an API server, throws failures as `ApiStatusError`, and forwards warnings. */
 export class Api {
   readonly #options: ApiOptions;
 
@@ -47,7 +47,7 @@ export class Api {
     return parseAnswer(await readText(response, this.#options.maxAnswerBytes), `${request.method} ${request.path}`);
   }
 
-  /** The bytes of an answer that does not end by itself. Leaving the loop closes it. */
+  /** Opens a streaming response. Leaving the loop closes it. */
   async open(request: ApiRequest): Promise<AsyncIterable<Uint8Array>> {
     return (await this.#send(request, true)).body;
   }
@@ -61,7 +61,7 @@ export class Api {
     throw refusal(text, response, { method, resource, name } satisfies Subject);
   }
 
-  /** Servers that are too busy say when to come again. Reads are also repeated when their connection is cut. */
+  /** Retries when a busy server sends Retry-After. Reads are also retried after a dropped connection. */
   async #sendUntilTaken({ method, signal }: ApiRequest, encoded: TransportRequest): Promise<TransportResponse> {
     const { transport, sleep, maxAnswerBytes } = this.#options;
     for (let repeats = 0; ; repeats += 1) {
@@ -100,7 +100,7 @@ export class Api {
   }
 }
 
-/** A connection that was kept may have ended on the other side by the time it is used again. */
+/** The server may close a keep-alive connection before it is reused. */
 const cuts: ReadonlySet<unknown> = new Set(["ECONNRESET", "EPIPE", "UND_ERR_SOCKET"]);
 
 function isCut(error: unknown): boolean {

@@ -16,17 +16,17 @@ import { isRefusal } from "./answers.ts";
 import type { Api } from "./api.ts";
 import { groupVersionPath } from "./paths.ts";
 
-/** Which kinds a server has, and under which names. What it said once is kept. */
+/** Cached discovery of a server's kinds and resource names. */
 export interface Discovery {
   /**
-   * A kind that is not in what is kept is looked for once more: its definition may have come since.
+   * Refreshes the cache once on a miss, because the kind may have been defined since.
    *
-   * @throws {SlipwayError} `INVALID_OBJECT` when the server has no such kind.
+   * @throws {SlipwayError} `INVALID_OBJECT` if the server has no such kind.
    */
   find(kind: GroupVersionKind, options?: RequestOptions): Promise<ApiResource>;
   /** All kinds. Groups whose server does not answer are left out. */
   all(options?: KindsOptions): Promise<readonly ApiResource[]>;
-  /** What is kept about the group of `kind` has proved wrong. */
+  /** Invalidates the cache for the group of `kind`. */
   forget(kind: GroupVersionKind): void;
 }
 
@@ -38,16 +38,16 @@ export function createDiscovery(api: Api): Discovery {
 type Index = ReadonlyMap<string, IndexedVersion>;
 
 interface IndexedVersion {
-  /** The server behind it could not be asked: what it has is not known. */
+  /** The aggregated server was unreachable, so its resources are unknown. */
   readonly isStale: boolean;
   readonly resources: readonly ApiResource[];
 }
 
-/** `/api` or `/apis`: what is known of the groups below. */
+/** The cached groups under `/api` or `/apis`. */
 interface Root {
   /** `undefined` when the server has no aggregated discovery. */
   readonly index: Promise<Index | undefined>;
-  /** Documents of single group versions by their path, where the index does not tell. */
+  /** Discovery documents, by path, for group versions that the index does not cover. */
   readonly versions: Map<string, Promise<readonly ApiResource[]>>;
 }
 
@@ -68,7 +68,7 @@ class CachedDiscovery implements Discovery {
     const kept = this.#roots.get(path);
     const found = await untilAborted(this.#lookUp(kind), signal);
     if (found !== undefined) return found;
-    // Somebody else's miss may have renewed it meanwhile.
+    // A concurrent cache miss may already have refreshed it.
     if (kept !== undefined && this.#roots.get(path) === kept) this.#roots.delete(path);
     const foundLater = kept === undefined ? undefined : await untilAborted(this.#lookUp(kind), signal);
     if (foundLater !== undefined) return foundLater;

@@ -1,6 +1,6 @@
 import { SlipwayError } from "@slipway/objects";
 
-/** No answer, the rest of one does not come, or it is not what a Kubernetes API server answers. */
+/** The error for a response that is missing, incomplete or not from a Kubernetes API server. */
 export function noUsableAnswer(message: string, options?: ErrorOptions): SlipwayError {
   return new SlipwayError(message, { ...options, code: "READ_FAILED" });
 }

@@ -1,7 +1,7 @@
 import { isJsonObject, type JsonObject, JsonSyntaxError, type JsonValue, parseJson } from "@slipway/objects";
 import { noUsableAnswer } from "./errors.ts";
 
-/** One line of a watch, not looked into yet. */
+/** An unvalidated watch event. */
 export interface RawEvent {
   readonly type: string;
   readonly object: JsonObject;
@@ -34,10 +34,10 @@ export async function* decodeEvents(
 
 const NEWLINE = 0x0a;
 
-/** Splits at the byte of `\n`, which is in no character of UTF-8 but itself, so that no character is ever cut. */
+/** Splits on the `\n` byte, which never occurs inside a multi-byte UTF-8 character. */
 class LineSplitter {
   readonly #maxBytes: number;
-  /** What has come of the present line. */
+  /** The chunks of the current line received so far. */
   #parts: Uint8Array[] = [];
   #bytes = 0;
 
@@ -56,7 +56,7 @@ class LineSplitter {
     }
   }
 
-  /** What is left of the present line; the next one begins. */
+  /** Returns the buffered line and starts a new one. */
   rest(): Uint8Array {
     const [only = new Uint8Array(), ...others] = this.#parts;
     const line = others.length === 0 ? only : joined(this.#parts, this.#bytes);

@@ -33,15 +33,15 @@ export interface KubeconfigEntry {
 export interface ConnectionSettings {
   /** `https://host:port`, with a path when the API is below one, without a slash at its end. */
   readonly server: string;
-  /** What the context works in unless told otherwise; `default` when it does not say. */
+  /** The context's namespace, or `default` if it has none. */
   readonly namespace: string;
   readonly tls: TlsSettings;
   readonly token?: string | undefined;
-  /** Counts before `token`. Such files are renewed while clients run: read it again now and then. */
+  /** Takes precedence over `token`. These files are rotated while clients run, so reread it periodically. */
   readonly tokenFile?: string | undefined;
   /** Hands out the credentials, when the kubeconfig has none itself. */
   readonly exec?: ExecPlugin | undefined;
-  /** Whom the server is to take the user for. */
+  /** The user to impersonate. */
   readonly actAs?: UserInfo | undefined;
   /** The URL of the proxy in front of the server. Absent: that of the environment, if any. */
   readonly proxy?: string | undefined;
@@ -56,9 +56,9 @@ export interface ExecPlugin {
   readonly args: readonly string[];
   readonly env: Readonly<Record<string, string>>;
   readonly interactiveMode: "Never" | "IfAvailable" | "Always";
-  /** For people who do not have the program. */
+  /** Shown if the program is not installed. */
   readonly installHint?: string | undefined;
-  /** What it is told of the cluster, when it wants to know. */
+  /** Cluster information for the plugin, if it asks for it. */
   readonly cluster?: JsonObject | undefined;
 }
 
@@ -69,7 +69,7 @@ export interface TlsSettings {
   readonly clientCertificate?: string | undefined;
   /** PEM. */
   readonly clientKey?: string | undefined;
-  /** What the server's certificate must be for, when that is not the host in the URL. */
+  /** The name to verify the server's certificate against, if it differs from the URL's host. */
   readonly serverName?: string | undefined;
   readonly insecureSkipVerify: boolean;
 }
@@ -77,15 +77,15 @@ export interface TlsSettings {
 export interface KubeconfigSelection {
   /** @default the file's current-context */
   readonly context?: string | undefined;
-  /** The text of a file that the kubeconfig refers to, by its path. */
+  /** Reads a file referenced by the kubeconfig. */
   readonly readFile: (path: string) => Promise<string>;
 }
 
 /**
- * What a kubeconfig file says. `source` is its path: messages name it, and paths in the file are relative to its folder.
- * An empty file has no entries.
+ * Parses a kubeconfig. `source` is its path, used in messages and to resolve relative paths. An empty file has no
+ * entries.
  *
- * @throws {SlipwayError} `INVALID_YAML`; `INVALID_OBJECT` with everything that is not as a kubeconfig has it.
+ * @throws {SlipwayError} `INVALID_YAML`, or `INVALID_OBJECT` listing all structural problems.
  */
 export function parseKubeconfig(text: string, source: string): Kubeconfig {
   const problems = new Problems();
@@ -121,13 +121,13 @@ function readDocuments(text: string, source: string): YamlDocument[] {
   }
 }
 
-/** The reader shows the lines that it cannot read. Those of a kubeconfig may hold a token or a key. */
+/** Removes source excerpts from parse errors, because a kubeconfig may contain tokens or keys. */
 function withoutExcerpts({ message, code }: SlipwayError): SlipwayError {
   const lines = message.split("\n").filter((line) => !/^\s*\d*\s*\|/.test(line));
   return new SlipwayError(lines.join("\n"), { code });
 }
 
-/** As kubectl merges the files of KUBECONFIG: the first that has an entry, or a current-context, decides it whole. */
+/** Merges files as kubectl does for KUBECONFIG: the first to define an entry or current-context wins entirely. */
 export function mergeKubeconfigs(files: readonly Kubeconfig[]): Kubeconfig {
   const merged = (pick: (file: Kubeconfig) => ReadonlyMap<string, KubeconfigEntry>): Map<string, KubeconfigEntry> =>
     new Map(files.toReversed().flatMap((file) => [...pick(file)]));
@@ -141,10 +141,10 @@ export function mergeKubeconfigs(files: readonly Kubeconfig[]): Kubeconfig {
 }
 
 /**
- * The server and the user of one context.
+ * Resolves the server and user of one context.
  *
- * @throws {SlipwayError} `USAGE` when there is no such context, or it wants what this client cannot do; `INVALID_OBJECT`
- *   with everything that is wrong with its cluster and its user. What `readFile` throws passes.
+ * @throws {SlipwayError} `USAGE` if the context is missing or needs an unsupported feature; `INVALID_OBJECT` listing
+ * all problems with its cluster and user. Errors from `readFile` propagate.
  */
 export async function selectConnection(
   config: Kubeconfig,
@@ -281,7 +281,7 @@ function findContext({ sources, contexts, currentContext }: Kubeconfig, name: st
 
 type Entries = ReadonlyMap<string, KubeconfigEntry>;
 
-/** `clusters: [{name, cluster}]` and its sisters. */
+/** Reads a named list, such as `clusters: [{name, cluster}]`. */
 function readEntries(config: JsonObject, source: string, list: string, member: string, problems: Problems): Entries {
   const entries = new Map<string, KubeconfigEntry>();
   const items = getMember(config, list);
@@ -320,7 +320,7 @@ function readServer(cluster: Stanza): string {
 }
 
 const useOthers = "Use a user with a token or a client certificate";
-/** What changes who asks. Leaving it out silently would be worse than not connecting. */
+/** Unsupported fields that affect the user's identity. Ignoring them would be worse than failing to connect. */
 const unsupportedUserFields: Readonly<Record<string, string>> = {
   "auth-provider": `kubectl itself no longer has auth providers. ${useOthers}.`,
   username: `API servers no longer take passwords. ${useOthers}.`,
@@ -400,7 +400,7 @@ class Stanza {
     return slash === -1 ? path : `${this.#entry.source.slice(0, slash)}/${path}`;
   }
 
-  /** What stands in `NAME-data` as base64, or in the file that `NAME` says. */
+  /** Reads base64 content from `NAME-data`, or from the file referenced by `NAME`. */
   async content(name: string, readFile: KubeconfigSelection["readFile"]): Promise<string | undefined> {
     const data = getText(this.texts(`${name}-data`), `${name}-data`);
     const path = this.path(name);
@@ -426,7 +426,7 @@ function getText(texts: Readonly<Record<string, string | undefined>>, name: stri
   return texts[name];
 }
 
-/** Everything that is wrong is told at once, one line each. */
+/** Collects problems to report together, one per line. */
 class Problems {
   readonly #lines: string[] = [];
 

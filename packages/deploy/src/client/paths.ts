@@ -6,27 +6,26 @@ export function groupVersionPath({ group, version }: { readonly group: string; r
 }
 
 /**
- * Where the objects of a kind are listed and created. `namespace` does not count for a kind without namespaces; `""` is
- * all of them, where that may be.
+ * Returns a kind's collection path. `namespace` is ignored for cluster-scoped kinds, and `""` means all namespaces.
  *
- * @throws {SlipwayError} `INVALID_OBJECT` when the namespace cannot stand in a URL.
+ * @throws {SlipwayError} `INVALID_OBJECT` if the namespace is not a valid path segment.
  */
 export function collectionPath(resource: ApiResource, namespace: string): string {
   const below = resource.namespaced && namespace !== "" ? `/namespaces/${pathName("namespace", namespace)}` : "";
   return `${groupVersionPath(resource)}${below}/${segment(resource.resource)}`;
 }
 
-/** As {@link collectionPath}, where a namespaced kind needs a namespace: an object is created in one, not in all. */
+/** Like {@link collectionPath}, but requires a namespace for namespaced kinds. */
 export function creationPath(resource: ApiResource, namespace: string): string {
   requireNamespace(resource, namespace);
   return collectionPath(resource, namespace);
 }
 
 /**
- * Where one object is read, replaced and deleted.
+ * Returns an object's path.
  *
- * @throws {SlipwayError} `INVALID_OBJECT` when the name or the namespace is missing or cannot stand in a URL. Without
- *   that check an empty name would be the whole collection, and `..` another kind.
+ * @throws {SlipwayError} `INVALID_OBJECT` if the name or namespace is missing or not a valid path segment. Without this
+ * check, an empty name would address the whole collection, and `..` another kind.
  */
 export function objectPath(resource: ApiResource, namespace: string, name: string, subresource?: string): string {
   requireNamespace(resource, namespace);
@@ -48,7 +47,7 @@ function pathName(what: "name" | "namespace", text: string): string {
   return segment(text);
 }
 
-/** Colons stay readable: names of RBAC objects have them, and a path may. */
+/** Leaves colons unescaped: they are valid in paths and common in RBAC names. */
 function segment(text: string): string {
   return encodeURIComponent(text).replaceAll("%3A", ":");
 }

@@ -8,9 +8,9 @@ import {
 import { noUsableAnswer } from "./errors.ts";
 
 /**
- * An object in an answer. Items of a list of a built-in kind say neither kind nor apiVersion; they are those asked for.
+ * Reads an object from a response. Items in built-in lists omit kind and apiVersion, which are taken from `asked`.
  *
- * @throws {SlipwayError} `READ_FAILED` when it is no object, with `where` to say which answer it was in.
+ * @throws {SlipwayError} `READ_FAILED` if the value is not an object; `where` identifies the response.
  */
 export function readObject(value: JsonValue | undefined, asked: GroupVersionKind, where: string): KubernetesObject {
   if (isJsonObject(value) && isJsonObject(value.metadata)) {

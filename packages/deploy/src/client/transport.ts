@@ -4,13 +4,10 @@ export interface TransportRequest {
   readonly method: HttpMethod;
   /** From the server's root, with the query: `/api/v1/pods?limit=1`. */
   readonly path: string;
-  /** Names in lower case; a list is sent as several headers. Who asks is the transport's business. */
+  /** Lower-case names; an array is sent as several headers. The transport adds the credentials. */
   readonly headers: Readonly<Record<string, string | string[]>>;
   readonly body?: string | undefined;
-  /**
-   * The answer goes on for as long as the server likes, as that of a watch does: no pause in it is too long.
-   * @default false
-   */
+  /** Disables the idle timeout, for streaming responses such as watches. @default false */
   readonly isOpenEnded?: boolean | undefined;
   readonly signal?: AbortSignal | undefined;
 }
@@ -23,13 +20,13 @@ export interface TransportResponse {
   readonly body: AsyncIterable<Uint8Array>;
 }
 
-/** What carries requests to one server, as one user: the client's only way to the outside. */
+/** Sends requests to one server as one user. All of the client's I/O goes through it. */
 export interface Transport {
   /**
-   * One request, one streamed answer. It resolves for every status, and neither repeats nor redirects.
+   * Sends one request and streams the response. Resolves for any status, without retries or redirects.
    *
-   * Rejects with the signal's reason after an abort, and with a `SlipwayError` with code `READ_FAILED` when no answer
-   * comes. The body throws the same when the rest of it does not come.
+   * Rejects with the signal's reason on abort, and with `READ_FAILED` if there is no response. The body throws the same
+   * errors if it is cut short.
    */
   send(request: TransportRequest): Promise<TransportResponse>;
 }

@@ -1,13 +1,13 @@
 import { getMember, isJsonArray, isJsonObject, type JsonArray, type JsonObject, type JsonValue } from "../json.ts";
 
 /**
- * Tells which parts of a value are as they were. A part is compared once, also when the parts around it are asked about
- * first: otherwise each level would be compared again for all levels above it.
+ * Detects unchanged parts of a value. Results are memoized; otherwise each level would be compared again for every
+ * ancestor.
  */
 export class Unchanged {
   readonly #known = new WeakMap<JsonArray | JsonObject, { readonly old: JsonValue; readonly isEqual: boolean }>();
 
-  /** Equality by value, as of `jsonEquals`. */
+  /** Deep equality, like `jsonEquals`. */
   equals(value: JsonValue, old: JsonValue): boolean {
     if (value === old) return true;
     if (typeof value !== "object" || value === null || typeof old !== "object" || old === null) return false;

@@ -23,9 +23,8 @@ import { Unchanged } from "./unchanged.ts";
 
 export interface ValidateOptions {
   /**
-   * What stands before `path` in the field of every error, but not in its sentence. Kubernetes validates a status with
-   * `path` `""` under `status`: `status.replicas: Invalid value: -1: replicas in body should be …`.
-   * @default "" nothing
+   * A prefix for each error's field path that does not appear in its message. Kubernetes validates a status with `path`
+   * `""` under `status`: `status.replicas: Invalid value: -1: replicas in body should be …`. @default ""
    */
   readonly under?: string | undefined;
   /**
@@ -33,23 +32,19 @@ export interface ValidateOptions {
    * @default accepts all
    */
   readonly embeddedMetadata?: MetadataCheck | undefined;
-  /**
-   * Pays for the work, which may be that of many values.
-   * @default one of the usual size for this value
-   */
+  /** The work budget, which may be shared across values. @default a new budget of the default size */
   readonly budget?: Budget | undefined;
 }
 
 /**
- * Everything wrong with `value`, in the words of Kubernetes. `path` is where it stands: `spec`, or `""` for the object
- * itself.
+ * Returns all validation errors for `value`, with Kubernetes' messages. `path` is its location: `spec`, or `""` for the
+ * root.
  *
- * Errors come in three parts: what the schema refuses, in the order of its properties; then apiVersion and kind of
- * embedded resources; then duplicates in lists of type `set` and `map`. Rules of `x-kubernetes-validations` are not
- * evaluated. An integer is a number without fraction within 64 bits, whether `number` or `bigint`.
+ * Errors come in three groups: schema violations in property order, then apiVersion and kind of embedded resources,
+ * then duplicates in `set` and `map` lists. `x-kubernetes-validations` rules are not evaluated. An integer is a whole
+ * `number` or `bigint` that fits in 64 bits.
  *
- * Never throws. When schema and value together make more work than the budget allows, the last error says so and what
- * follows is not checked.
+ * Never throws. If the budget runs out, validation stops and the last error says so.
  */
 export function validate(
   value: JsonValue,
@@ -65,10 +60,10 @@ export function validate(
 }
 
 /**
- * The first part of {@link validate}: what the keywords of the schema refuse.
+ * The first phase of {@link validate}: checks the schema's keywords.
  *
- * @param options.old what `value` was before: whatever is as it was may stay, right or wrong, and so may items of lists of
- * type `map` wherever they stand now (KEP-4008)
+ * @param options.old the previous value, for ratcheting (KEP-4008). Unchanged parts are accepted even if invalid,
+ * including items of `map` lists that have only moved.
  */
 export function validateKeywords(
   value: JsonValue,
@@ -83,15 +78,15 @@ export function validateKeywords(
   return withoutRepetition(errors);
 }
 
-/** Not `push(...more)`: a long list may have more errors than a call may have arguments. */
+/** Avoids `push(...more)`, because the number of errors can exceed the argument limit. */
 function append(errors: FieldError[], more: readonly FieldError[]): void {
   for (const error of more) errors.push(error);
 }
 
-/** Twice as many errors as anybody is told. */
+/** Twice the number of errors that are reported. */
 const MAX_COMPARED = 200;
 
-/** A junctor and its branches may find the same fault. Kubernetes tells it once. */
+/** A junctor and its branches may find the same error. Kubernetes reports it once. */
 function withoutRepetition(errors: readonly FieldError[]): FieldError[] {
   if (errors.length < 2) return [...errors];
   const compared = errors.slice(0, MAX_COMPARED).map((error) => [formatFieldError(error), error] as const);
@@ -104,7 +99,7 @@ function joinFields(under: string, path: string): string {
   return `${under}.${field}`;
 }
 
-/** What a JSON value is to a schema. Integers beyond 64 bits are numbers. */
+/** The schema type of a JSON value. Integers beyond 64 bits count as numbers. */
 type ValueType = SchemaType | "null";
 
 function typeOf(value: JsonValue): ValueType {
@@ -138,7 +133,7 @@ function typesOf(schema: StructuralSchema): readonly SchemaType[] {
   return schema.type === undefined ? noTypes : single[schema.type];
 }
 
-/** How Go's types are called in the one message that names them. */
+/** Go's type names, for the one message that uses them. */
 const goFormats: Readonly<Partial<Record<ValueType, string>>> = { integer: "int64", number: "float64" };
 
 /** The format, if it is one that means something for the type. */
@@ -152,21 +147,21 @@ function formatOf({ format, type, intOrString: isIntOrString }: StructuralSchema
   return undefined;
 }
 
-/** What a step of the budget buys beside one value that meets one schema. */
+/** Conversion rates to budget steps. One step is validating one value against one schema. */
 const MATCHER_STEPS_PER_STEP = 250;
 const CHARACTERS_PER_STEP = 250;
 const NAMES_PER_STEP = 16;
-/** Characters that a message repeats of a text. */
+/** Maximum characters of a string to quote in a message. */
 const MAX_SHOWN = 1_000;
-/** An error takes the room of many values. */
+/** An error uses as much memory as many values. */
 const STEPS_PER_ERROR = 10;
 
 const MAX_INT32 = 2_147_483_647;
 const MAX_FLOAT32 = 3.4028234663852886e38;
 
 /**
- * One walk over a value. Every `check…` appends to `errors` and returns how many checks passed: that number decides
- * which branch of a junctor is told when none fits, so it counts exactly as Kubernetes counts.
+ * One validation pass over a value. Each `check…` method appends to `errors` and returns the number of checks passed.
+ * That count decides which junctor branch is reported if none matches, so it must match Kubernetes exactly.
  */
 class Validation {
   readonly #under: string;
@@ -187,7 +182,7 @@ class Validation {
     return { type: "InternalError", field: this.#field(""), detail };
   }
 
-  /** @param old what `value` was; `undefined`: nothing, or it is not known */
+  /** @param old the previous value, or `undefined` if it was absent or is unknown */
   check(value: JsonValue, schema: StructuralSchema, path: string, errors: FieldError[], old?: JsonValue): number {
     this.#budget.count(1);
     if (this.isExhausted) return 0;
@@ -294,7 +289,7 @@ class Validation {
     return { passed: this.check(value, schema, path, errors), errors };
   }
 
-  /** Length and pattern: the first that fails; and the format. */
+  /** Reports the first length or pattern failure, and checks the format. */
   #checkString(text: string, schema: StructuralSchema, path: string, errors: FieldError[]): number {
     this.#budget.count(text.length / CHARACTERS_PER_STEP);
     const error = this.#lengthError(text, schema, path) ?? this.#patternError(text, schema, path);
@@ -307,7 +302,7 @@ class Validation {
   }
 
   #lengthError(text: string, { maxLength, minLength }: StructuralSchema, path: string): FieldError | undefined {
-    // Code units are at least as many as code points, and those at least half as many.
+    // The number of code points is between `text.length / 2` and `text.length`.
     if (maxLength !== undefined && text.length > maxLength && codePoints(text) > maxLength) {
       const detail = `may not be more than ${maxLength} byte${maxLength === 1 ? "" : "s"}`;
       return { type: "FieldValueTooLong", field: this.#field(path), detail };
@@ -442,7 +437,7 @@ class Validation {
     return passed;
   }
 
-  /** The members that are no properties. */
+  /** Validates additional properties. */
   #checkFurther(
     object: JsonObject,
     names: readonly string[],
@@ -497,13 +492,13 @@ class Validation {
     return this.#plainError(`${goQuote(path)} ${sentence}`);
   }
 
-  /** Kubernetes does not know the field of these, so they stand at the object itself. */
+  /** Kubernetes has no field path for these errors, so it reports them at the root. */
   #plainError(detail: string): FieldError {
     return this.#invalid("", "", detail);
   }
 }
 
-/** What an item was before, for lists whose items have keys; nothing else tells which was which. */
+/** Returns a lookup for an item's previous value. Only items in keyed lists can be correlated. */
 export function oldItems(
   old: JsonValue | undefined,
   schema: StructuralSchema,
