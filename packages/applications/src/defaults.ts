@@ -10,11 +10,11 @@ import {
 } from "@slipway/objects";
 
 /**
- * The spec that is shown of `values`: schema defaults filled in, the way Cozystack does it and its charts rely on.
+ * Returns `values` with schema defaults applied, the way Cozystack does it and its charts expect.
  *
- * It differs from the defaulting of a CustomResourceDefinition: a value of the wrong type in the place of an object
- * or a list is shown as its default, or empty; so is null, unless the schema is nullable; the default of the root does
- * not count; unknown members stay. Only for showing: what is stored is what was sent. Parts of `schema` are shared.
+ * Unlike CustomResourceDefinition defaulting, a wrongly typed value in place of an object or list becomes its default
+ * or empty, and so does null unless the schema is nullable. The root's default is ignored, and unknown members are
+ * kept. The result is for responses only and is never stored. It shares data with `schema`.
  */
 export function showDefaults(values: JsonValue | undefined, schema: StructuralSchema): JsonObject {
   return showObject(isJsonObject(values) ? values : {}, schema);
@@ -56,7 +56,7 @@ function showObject(value: JsonObject, schema: StructuralSchema): JsonObject {
   return result;
 }
 
-/** A schema without a type says by its keywords what it is for. */
+/** Infers the type from the keywords if the schema declares none. */
 function effectiveType({
   type,
   properties,

@@ -37,7 +37,7 @@ export interface LiveDefinitionsOptions {
 
 /** What is wrong with a definition. */
 export interface DefinitionProblems {
-  /** Of the ApplicationDefinition. */
+  /** The name of the ApplicationDefinition. */
   readonly name: string;
   readonly problems: readonly string[];
 }
@@ -45,16 +45,16 @@ export interface DefinitionProblems {
 export interface LiveDefinitions extends AsyncDisposable {
   /** What is served now, by name of the definition. */
   readonly kinds: readonly Definition[];
-  /** Definitions that are not served as they are. */
+  /** Definitions whose current state was rejected. */
   readonly refused: readonly DefinitionProblems[];
 }
 
 /**
- * Serves the kinds of all ApplicationDefinitions, and follows their changes. Whoever holds a name keeps it, also over a
- * restart. Of a definition that has become wrong the last good state is served on; what is wrong stands in its status and in
- * an event.
+ * Serves the kinds of all ApplicationDefinitions and follows their changes. A definition keeps its names, even across
+ * restarts. If it becomes invalid, its last valid state is still served, and the problem is reported in its status and
+ * an Event.
  *
- * Resolves when the definitions that exist are served; rejects when they cannot be read.
+ * Resolves once the existing definitions are served. Rejects if they cannot be read.
  */
 export async function serveDefinitions(options: LiveDefinitionsOptions): Promise<LiveDefinitions> {
   const stop = new AbortController();
@@ -98,7 +98,7 @@ export async function serveDefinitions(options: LiveDefinitionsOptions): Promise
   };
 }
 
-/** Tells whoever writes an ApplicationDefinition what keeps it from being served. */
+/** Warns the client if the ApplicationDefinition it writes cannot be served. */
 export function definitionWarnings(flags: ReleaseFlags, catalog: () => Catalog): AdmissionStep {
   return {
     async validate(caller, { kind, object }) {
@@ -124,7 +124,7 @@ class ServedDefinitions {
   readonly #options: LiveDefinitionsOptions;
   readonly #signal: AbortSignal;
   readonly #known = new Map<string, KnownDefinition>();
-  /** Deleted, with applications that are left, by name. */
+  /** Deleted definitions that still have applications, by name. */
   readonly #retired = new Map<string, Definition>();
   #hasBegun = false;
 
@@ -146,7 +146,7 @@ class ServedDefinitions {
     return [...this.#known].sort(([a], [b]) => byCodeUnit(a, b));
   }
 
-  /** Serves the definitions that there are: first those that were served before, which keep their names. */
+  /** Serves the existing definitions. Previously served ones go first, so that they keep their names. */
   begin(): void {
     if (this.#hasBegun) return;
     this.#hasBegun = true;
@@ -163,7 +163,7 @@ class ServedDefinitions {
     else this.#settle(object);
   }
 
-  /** Its kind is served on while there are applications of it: they must not be lost from sight while they run. */
+  /** Keeps serving a deleted definition's kind while applications exist, so that they remain visible. */
   deleted({ metadata: { name = "" } }: KubernetesObject): void {
     const served = this.#known.get(name)?.served;
     this.#known.delete(name);
@@ -202,7 +202,7 @@ class ServedDefinitions {
     this.#lookAgain();
   }
 
-  /** Names have been given up: perhaps somebody waits for them. */
+  /** Retries the rejected definitions after names have been released. */
   #lookAgain(): void {
     for (const { object, problems } of [...this.#known.values()]) if (problems.length > 0) this.#settle(object);
   }
@@ -221,7 +221,7 @@ class ServedDefinitions {
 
   #offer(definition: Definition): readonly string[] {
     const { server } = this.#options;
-    // Whoever declares the kind again takes its applications over.
+    // A definition that declares the kind again takes over its applications.
     for (const { name, kind, release } of [...this.#retired.values()]) {
       if (kind !== definition.kind || release.prefix !== definition.release.prefix) continue;
       this.#retired.delete(name);
@@ -235,7 +235,7 @@ class ServedDefinitions {
     return clashes;
   }
 
-  /** Writes the status, and an event when there is something new to say. */
+  /** Writes the status, and records an Event if there is anything new to report. */
   async #tell(object: KubernetesObject, problems: readonly string[], warnings: readonly string[]): Promise<void> {
     const { client, host } = this.#options;
     const { name = "" } = object.metadata;
@@ -254,7 +254,7 @@ class ServedDefinitions {
       await client.patch(ref, [{ op: "add", path: "/status", value: { conditions: [condition] } }], options);
       if (!isRight) await client.create(eventAbout(object, message, now, host.nameSuffix()), options);
     } catch (error) {
-      // Gone meanwhile, or the definitions of that cluster have no status.
+      // The definition was deleted, or definitions have no status subresource in this cluster.
       const isMissing = ApiStatusError.isApiStatusError(error) && error.status.reason === "NotFound";
       if (!this.#signal.aborted && !isMissing) host.logError(`${ownerOf(name)}: its status cannot be written`, error);
     }
@@ -272,7 +272,7 @@ function isAccepted(object: KubernetesObject): boolean {
   return conditionOf(object)?.status === "True";
 }
 
-/** What else changes in a definition, its status above all, changes nothing about its kind. */
+/** Only the spec and annotations affect the served kind. */
 function saysTheSame(a: KubernetesObject, b: KubernetesObject): boolean {
   return jsonEquals(a.spec, b.spec) && jsonEquals(a.metadata.annotations, b.metadata.annotations);
 }
@@ -281,10 +281,10 @@ function ownerOf(name: string): string {
   return `ApplicationDefinition/${name}`;
 }
 
-/** Under which the end of the last application of a deleted definition is told. */
+/** The name used for the notification that a deleted definition's last application is gone. */
 const retiredName = (name: string): string => `${name} (deleted)`;
 
-/** The names of the definition that others have. */
+/** Reports the definition's names that are already taken. */
 function clashesOf({ name, kind, plural, singular }: Definition, catalog: Catalog): string[] {
   const names = { kind, plural, singular };
   return catalog.clashesOf(ownerOf(name), [{ group: applicationGroup, names }]).map((clash) =>

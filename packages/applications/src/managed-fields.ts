@@ -3,7 +3,7 @@ import { managedFieldsAnnotation } from "./derived-names.ts";
 
 type StringMap = Readonly<Record<string, string>>;
 
-/** The managedFields of what an object is shown as, which it keeps in an annotation. Undoes {@link storedManagers}. */
+/** Reads a view's managedFields from the backing object's annotation. The inverse of {@link storedManagers}. */
 export function shownManagers({ annotations = {} }: ObjectMeta): Pick<ObjectMeta, "managedFields"> {
   const text = annotations[managedFieldsAnnotation];
   if (text === undefined) return {};

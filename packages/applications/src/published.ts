@@ -5,7 +5,7 @@ export const conditionName = "io.k8s.apimachinery.pkg.apis.meta.v1.Condition";
 
 const schemas = "#/components/schemas/";
 
-/** OpenAPI 3.0 ignores what stands beside a `$ref`, hence the list of one. */
+/** OpenAPI 3.0 ignores siblings of `$ref`, hence the single-item `allOf`. */
 export function reference(name: string): JsonObject {
   return { default: {}, allOf: [{ $ref: schemas + name }] };
 }
@@ -31,7 +31,7 @@ export const publishedCondition: JsonObject = {
   },
 };
 
-/** The schema that bodies are read with, of one that is published with references to others. */
+/** Resolves the references in a published schema to get the schema for decoding bodies. */
 export function readableSchema(
   published: JsonObject,
   definitions: Readonly<Record<string, JsonObject>> = {},

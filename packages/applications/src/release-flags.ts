@@ -1,6 +1,6 @@
 import type { Nanoseconds } from "@slipway/apiserver";
 
-/** What every release gets, whatever its kind; a definition's annotations override some of it. */
+/** Settings for all releases. A definition's annotations can override some of them. */
 export interface ReleaseFlags {
   /** `--helmrelease-interval` @default 5m */
   readonly interval: Nanoseconds;

@@ -5,16 +5,13 @@ import { securityGroup } from "./tenants/security-groups.ts";
 import { tenantClusterRoles } from "./tenants/tenant-roles.ts";
 
 const rbac = "rbac.authorization.k8s.io";
-/** Everybody may ask which tenants there are, and is told of their own. */
+/** Anyone may list tenants, but sees only their own. */
 const tenantsRole = "tenantnamespaces-read";
 
 const read = ["get", "list", "watch"];
 const write = ["create", "delete", "deletecollection", "patch", "update"];
 
-/**
- * Lets whoever may view or edit a namespace do so with its applications, through Kubernetes' roles `view`, `edit` and `admin`;
- * and the roles of tenants.
- */
+/** The tenant roles, plus roles that extend Kubernetes' `view`, `edit` and `admin` to applications. */
 export const applicationRoles: readonly KubernetesObject[] = [
   clusterRole("view", [
     { apiGroups: [applicationGroup, securityGroup.group], resources: ["*"], verbs: read },

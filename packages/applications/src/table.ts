@@ -9,7 +9,7 @@ export const column = (name: string, description: string): TableColumn => ({
   priority: 0,
 });
 
-/** What `kubectl get` prints of what a release is shown as. Ages are texts here, so clients do not compute them. */
+/** The `kubectl get` columns for kinds backed by a release. Ages are preformatted strings. */
 const releaseColumns = (kind: string): TableColumns => ({
   columns: [
     column("NAME", `Name of the ${kind}`),

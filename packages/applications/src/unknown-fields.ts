@@ -1,15 +1,15 @@
 import type { StructuralSchema } from "@slipway/apiserver";
 import { isJsonArray, isJsonObject, type JsonValue } from "@slipway/objects";
 
-/** Paths that are told: each may be as long as its keys are, and nobody reads more. */
+/** Maximum number of paths to report. Each one can be very long. */
 const maxTold = 100;
 
 /**
- * Paths of the first hundred members of `value` that its schema does not know, such as `spec.backup.enabeld`. `path` is
- * that of `value`.
+ * Returns the paths of the first 100 unknown members in `value`, such as `spec.backup.enabeld`. `path` is the path of
+ * `value`.
  *
- * A schema knows the members of an object when it names some of them or forbids further ones. An object of which it
- * names none may hold anything, and so may one with `x-kubernetes-preserve-unknown-fields` or `additionalProperties`.
+ * An object is checked only if its schema declares some properties or forbids additional ones. It may hold anything if
+ * it declares none, preserves unknown fields or allows `additionalProperties`.
  */
 export function unknownFields(value: JsonValue, schema: StructuralSchema, path: string): string[] {
   const found: string[] = [];

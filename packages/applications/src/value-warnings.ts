@@ -1,9 +1,9 @@
 import { getMember, goFloat, isJsonArray, isJsonObject, type JsonValue } from "@slipway/objects";
 
-/** How many one write gets. */
+/** Maximum number of warnings per write. */
 const maxWarnings = 10;
 
-/** Sizes that charts still know under their old names. */
+/** Maps the legacy preset names that charts still accept to their current names. */
 const presets: Readonly<Record<string, string>> = {
   nano: "t1.nano",
   micro: "t1.micro",
@@ -15,9 +15,8 @@ const presets: Readonly<Record<string, string>> = {
 };
 
 /**
- * What the writer of a spec should know although it is right: numbers that a chart prints otherwise than they were written,
- * because Helm reads all of them as floating-point ones, so that a template makes `1e+06` of 1000000; and old names of sizes.
- * Only values that `before` does not have count, and no more than the first ten.
+ * Returns up to ten warnings about valid values that are not in `before`. Warns about legacy preset names, and about
+ * numbers that a chart would print differently: Helm reads all numbers as floats, so 1000000 becomes `1e+06`.
  */
 export function valueWarnings(values: JsonValue | undefined, before?: JsonValue | undefined): string[] {
   const warnings: string[] = [];

@@ -10,7 +10,7 @@ import { sanitizeValue } from "./sanitize.ts";
 import { findSelfReference } from "./self-reference.ts";
 import { chartOf, rootOf } from "./tree.ts";
 
-/** What an object is made of. Members that are not named here go into it as they are. */
+/** The contents of an object. Additional properties are passed through unchanged. */
 export interface ApiObjectProps {
   /**
    * Name, namespace and labels have defaults from the chart.
@@ -32,13 +32,13 @@ export interface GroupVersionKind {
 /** One Kubernetes object. */
 export class ApiObject extends Construct {
   private readonly props: ApiObjectProps;
-  /** That of the metadata, or the one that the chart generates from the path. */
+  /** The name from the metadata, or one that the chart generates from the construct path. */
   readonly name: string;
   readonly apiVersion: string;
   /** `"core"` for the core group. */
   readonly apiGroup: string;
   readonly kind: string;
-  /** The nearest chart above. */
+  /** The nearest enclosing chart. */
   readonly chart: Chart;
   readonly metadata: ApiObjectMetadataDefinition;
   private patches: JsonPatch[] | undefined;
@@ -55,8 +55,8 @@ export class ApiObject extends Construct {
   }
 
   /**
-   * The object that `c` is or stands for: itself, or its child with the id `Default` or `Resource`, and so on down.
-   * @throws {Error} when there is none, or when it is not clear which child it is.
+   * Returns `c` if it is an ApiObject. Otherwise follows its default child (id `Default` or `Resource`) recursively.
+   * @throws {Error} if there is no such object or the default child is ambiguous.
    */
   static of(c: IConstruct): ApiObject {
     let construct = c;
@@ -94,30 +94,30 @@ export class ApiObject extends Construct {
     mark(this, API_OBJECT);
   }
 
-  /** Has this object come after `dependencies`: objects, or constructs or charts with all objects in them. */
+  /** Orders this object after `dependencies`. A construct or chart stands for all the objects in it. */
   addDependency(...dependencies: IConstruct[]): void {
     this.node.addDependency(...dependencies);
   }
 
-  /** Operations on the rendered object, after everything else and in the order they were added. */
+  /** Adds patches to apply to the rendered object. They run last, in the order they were added. */
   addJsonPatch(...ops: JsonPatch[]): void {
     this.patches ??= [];
     for (const op of ops) this.patches.push(op);
   }
 
   /**
-   * The object as it is written: everything resolved, members sorted by name (unless `CDK8S_DISABLE_SORT` is set)
-   * without those that are null, patches applied, then `apiVersion`, `kind` and `metadata` first.
+   * Renders the object: resolves values, drops null members, sorts keys (unless `CDK8S_DISABLE_SORT` is set), applies
+   * patches, and moves `apiVersion`, `kind` and `metadata` to the front.
    *
-   * @throws {Error} when it cannot be rendered; the message names the construct.
+   * @throws {Error} if rendering fails; the message names the construct.
    */
   toJson(): any {
     return this.#guard(() => this.#render(this.#collect(), !isSortDisabled()));
   }
 
   /**
-   * What {@link toJson} begins with, when nothing but the built-in resolvers can change it: it is what is written, if it
-   * turns out to be data alone. `undefined` when more has to be done.
+   * Returns the input of {@link toJson} if only the built-in resolvers could change it, so that plain data can be
+   * written directly. Returns `undefined` if full rendering is needed.
    * @internal
    */
   collect(): Record<string, unknown> | undefined {
@@ -125,10 +125,7 @@ export class ApiObject extends Construct {
     return areBuiltIn(resolversOf(this)) ? this.#guard(() => this.#collect()) : undefined;
   }
 
-  /**
-   * What {@link toJson} makes of `collected`.
-   * @internal
-   */
+  /** Renders `collected` as {@link toJson} would. @internal */
   render(collected: Record<string, unknown>, sortKeys: boolean): any {
     return this.#guard(() => this.#render(collected, sortKeys));
   }
@@ -160,7 +157,7 @@ export class ApiObject extends Construct {
     }
   }
 
-  /** A value that contains itself shows as a stack that is too small. */
+  /** A circular reference surfaces as a stack overflow. */
   #explain(error: unknown): string {
     const path = error instanceof RangeError ? findSelfReference(this.props) : undefined;
     return path === undefined ? String(error) : `${path}: it contains itself`;
@@ -185,7 +182,7 @@ function parseApiGroup(apiVersion: string): string {
   );
 }
 
-/** Its names are in order for most kinds: `data` is what comes before `kind`. */
+/** Whether the identity fields already come first. They usually do, unless a key such as `data` sorts earlier. */
 function isLed(json: object): boolean {
   const names = Object.keys(json);
   return names[0] === "apiVersion" && names[1] === "kind" && (names[2] === "metadata" || !("metadata" in json));
@@ -193,7 +190,7 @@ function isLed(json: object): boolean {
 
 const identityMembers = ["apiVersion", "kind", "metadata"] as const;
 
-/** `apiVersion`, `kind` and `metadata` first, those that are there. */
+/** Moves `apiVersion`, `kind` and `metadata` to the front, if present. */
 export function leadWithIdentity(json: any): any {
   if (isLed(json)) return json;
   const result: Record<string, unknown> = {};

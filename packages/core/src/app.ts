@@ -49,15 +49,9 @@ export const YamlOutputType: {
 });
 
 export interface AppProps {
-  /**
-   * Folder that {@link App.synth} writes to, made when it is not there.
-   * @default - CDK8S_OUTDIR, or "dist"
-   */
+  /** The output folder for {@link App.synth}, created if needed. @default - CDK8S_OUTDIR, or "dist" */
   readonly outdir?: string;
-  /**
-   * End of each file's name.
-   * @default ".k8s.yaml"
-   */
+  /** The extension of output files. @default ".k8s.yaml" */
   readonly outputFileExtension?: string;
   /**
    * @default YamlOutputType.FILE_PER_CHART
@@ -68,18 +62,15 @@ export interface AppProps {
    * @default - whether CDK8S_RECORD_CONSTRUCT_METADATA is "true"
    */
   readonly recordConstructMetadata?: boolean;
-  /**
-   * Asked before the built-in resolvers, in this order.
-   * @default - none
-   */
+  /** Custom resolvers, run in order before the built-in ones. @default - none */
   readonly resolvers?: IResolver[];
   /**
-   * What is done about each kind of problem that {@link App.synth} and {@link App.synthYaml} look for.
-   * @default - what would be lost is an error, what a cluster would refuse is a warning
+   * The severity of each problem that {@link App.synth} and {@link App.synthYaml} check for.
+   * @default - data loss is an error; anything a cluster would reject is a warning
    */
   readonly checks?: Checks;
   /**
-   * Remember the line of the program that made each object, for messages. It costs some microseconds for each.
+   * Record the source line that created each object, for use in messages. Costs a few microseconds per object.
    * @default - whether SLIPWAY_TRACE is set
    */
   readonly trace?: boolean;
@@ -92,14 +83,14 @@ export interface SynthRun {
   readonly instance: string;
   readonly outdir: string;
   readonly outputs: readonly SynthOutput[];
-  /** Folders that are made even when nothing goes into them. */
+  /** Folders to create even if they stay empty. */
   readonly folders: readonly string[];
   readonly problems: readonly SynthProblem[];
   readonly recordsConstructMetadata: boolean;
   compile(): Compiled[];
 }
 
-/** Whoever runs the program and wants what it synthesises: see {@link App.synth}. */
+/** The global key under which a runner registers to receive the output; see {@link App.synth}. */
 const SYNTH_HOST: unique symbol = Symbol.for("slipway.synth.host");
 
 interface SynthHost {
@@ -109,12 +100,12 @@ interface SynthHost {
 /** An App has no name of its own. */
 const INSTANCE = "app";
 
-/** The root of a tree of constructs. It writes what the charts in it consist of. */
+/** The root of a construct tree. Synthesises its charts to manifests. */
 export class App extends Construct {
   readonly outdir: string;
   readonly outputFileExtension: string;
   readonly yamlOutputType: YamlOutputType;
-  /** Asked in this order for each value of each object. */
+  /** Run in this order on every value of every object. */
   readonly resolvers: IResolver[];
   private readonly recordConstructMetadata: boolean;
   /** @internal */
@@ -131,7 +122,7 @@ export class App extends Construct {
     return synthChart(chart);
   }
 
-  /** The root of the tree of `c`, whatever it is. */
+  /** Returns the root of the tree that contains `c`, even if it is not an App. */
   static of(c: IConstruct): App {
     return rootOf(c) as App;
   }
@@ -154,7 +145,7 @@ export class App extends Construct {
   }
 
   /**
-   * The charts of this App, those that others depend on first. Only what was declared to depend on something counts.
+   * The App's charts, dependencies first. Only explicitly declared dependencies are considered.
    * @throws {SlipwayError} `DEPENDENCY_CYCLE`.
    */
   get charts(): Chart[] {
@@ -162,14 +153,14 @@ export class App extends Construct {
   }
 
   /**
-   * Validates all constructs and writes the files of all charts. They are complete or not there: a failure leaves those
-   * of an earlier run as they were. Problems that are warnings are reported on stderr.
+   * Validates all constructs and writes the files for all charts. Files are replaced atomically, so a failure leaves
+   * the previous output intact. Warnings go to stderr.
    *
-   * A program that is run by something that has put a host at `Symbol.for("slipway.synth.host")` of `globalThis`
-   * writes nothing: the host gets what would have been written, and all problems.
+   * If a host is registered at `globalThis[Symbol.for("slipway.synth.host")]`, nothing is written. The host receives
+   * the output and all problems instead.
    *
-   * @throws {SlipwayError} `DEPENDENCY_CYCLE`, or with the code of the first of all problems that are errors.
-   * @throws {Error} when a construct is not valid, or an object cannot be rendered; the message names it.
+   * @throws {SlipwayError} `DEPENDENCY_CYCLE`, or the code of the first problem that is an error.
+   * @throws {Error} if a construct is invalid or an object cannot be rendered; the message names it.
    */
   synth(): void {
     const constructs = findAll(this);
@@ -187,8 +178,8 @@ export class App extends Construct {
   }
 
   /**
-   * All objects of all charts, as one text.
-   * @throws as {@link synth}.
+   * Returns the objects of all charts as one YAML string.
+   * @throws like {@link synth}.
    */
   synthYaml(): string {
     const charts = this.#chartsForText();
@@ -200,11 +191,10 @@ export class App extends Construct {
   }
 
   /**
-   * All objects of all charts with who made them, in the order in which they are applied: by weight, and those of one
-   * weight in the order in which they are written. Hooks of Helm charts are left out. Writes nothing, and checks nothing
-   * but what stands in the way of an order.
+   * Returns all objects with their origins, in apply order: by weight, then in output order. Helm hooks are omitted.
+   * Writes nothing, and checks only for problems that prevent ordering.
    *
-   * @throws as {@link synth}, but for what only writing would show.
+   * @throws like {@link synth}, except for problems that are found while writing.
    */
   compile(): Compiled[] {
     const charts = this.#chartsForText();
@@ -219,7 +209,7 @@ export class App extends Construct {
     return orderConstructs(dependencies).filter(isChart);
   }
 
-  /** Charts that render themselves come back to this App, which then need not validate once more. */
+  /** Charts that override `toJson` call back into this App, which does not need to validate again. */
   #asValidated<Result>(work: () => Result): Result {
     this.isValidated = true;
     try {

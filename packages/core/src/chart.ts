@@ -6,24 +6,15 @@ import { synthChart } from "./synth.ts";
 import { chartOf } from "./tree.ts";
 
 export interface ChartProps {
-  /**
-   * Of the objects in this chart that name none.
-   * @default - none
-   */
+  /** The default namespace for objects in this chart. @default - none */
   readonly namespace?: string;
-  /**
-   * On all objects of this chart; those of an object win.
-   * @default - none
-   */
+  /** Labels for all objects in this chart. An object's own labels take precedence. @default - none */
   readonly labels?: { [name: string]: string };
-  /**
-   * Generated names end without a hash. They are prettier, and no longer sure to be unique.
-   * @default false
-   */
+  /** Omit the hash suffix from generated names. They are then no longer guaranteed to be unique. @default false */
   readonly disableResourceNameHashes?: boolean;
 }
 
-/** Kubernetes adds eleven characters to the name of a CronJob for that of each Job. */
+/** Kubernetes appends eleven characters to a CronJob's name to name each Job. */
 const MAX_CRON_JOB_NAME_LENGTH = 52;
 
 /** A set of objects that are written together, with a namespace and labels of their own. */
@@ -70,8 +61,9 @@ export class Chart extends Construct {
   }
 
   /**
-   * The name of an object of this chart that has none: from its path, at most 63 characters, 52 for a CronJob. A chart
-   * that overrides this names its objects as it likes. `kind` and `apiVersion` of the object are set by then, `name` and
+   * Generates a name from the construct path for an object without one: at most 63 characters, or 52 for a CronJob.
+   *
+   * Override this to customize names. The object's `kind` and `apiVersion` are available at this point, but `name` and
    * `metadata` are not.
    */
   generateObjectName(apiObject: ApiObject): string {
@@ -82,14 +74,14 @@ export class Chart extends Construct {
     );
   }
 
-  /** Has this chart come after `dependencies`: charts, or constructs or objects in other charts. */
+  /** Orders this chart after `dependencies`, which may be charts, or constructs or objects in other charts. */
   addDependency(...dependencies: IConstruct[]): void {
     this.node.addDependency(...dependencies);
   }
 
   /**
-   * The objects of this chart as they are written, those that others need first. Charts within are not part of it.
-   * @throws {Error} when a construct of the App is not valid, dependencies form a cycle, or an object cannot be rendered.
+   * Renders this chart's objects, dependencies first. Nested charts are not included.
+   * @throws {Error} if a construct in the App is invalid, dependencies form a cycle, or an object cannot be rendered.
    */
   toJson(): any[] {
     return synthChart(this);

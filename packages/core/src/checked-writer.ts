@@ -9,8 +9,8 @@ import type { Checks, SynthProblem } from "./problem.ts";
 import { isPlain } from "./resolve.ts";
 
 /**
- * Writes the documents of one synthesis as YAML, and looks for problems in each when it has been written: by then it is
- * known whether its values need a closer look.
+ * Formats documents as YAML and checks each one afterwards, because formatting reveals whether its values need closer
+ * inspection.
  */
 export class CheckedWriter {
   readonly #search: ProblemSearch;
@@ -29,7 +29,7 @@ export class CheckedWriter {
     this.#formatAny = createDocumentFormatter({ onDoubt });
   }
 
-  /** Each file is to be read before the next one is asked for. */
+  /** Each file must be consumed before the next is requested. */
   *write(outputs: Iterable<PlannedOutput>): Generator<OutputFile> {
     for (const { name, documents, isOfObjects, text } of outputs) {
       this.#search.addOutput(name);
@@ -38,16 +38,15 @@ export class CheckedWriter {
   }
 
   /**
-   * `documents` as one text, in pieces.
-   * @param areOfObjects Objects rendered all of them for this synthesis. What charts with a `toJson` of their own give
-   *   may be anything.
+   * Formats `documents` as one YAML stream, in chunks.
+   * @param areOfObjects Whether all were freshly rendered by ApiObjects. A chart's custom `toJson` can return anything.
    */
   format(documents: Iterable<SynthDocument>, areOfObjects: boolean): Iterable<string> {
     return joinDocuments(this.#texts(documents, areOfObjects ? this.#formatTree : this.#formatAny));
   }
 
   /**
-   * The documents of `output` with their texts, for a host that writes them itself. What cannot be written is one more problem.
+   * Returns the formatted documents for a host that writes them itself. Formatting failures are recorded as problems.
    */
   handOver({ name, documents, isOfObjects }: PlannedOutput): WrittenDocument[] {
     this.#search.addOutput(name);
@@ -81,7 +80,7 @@ export class CheckedWriter {
     return { text, source };
   }
 
-  /** In everything that has been written. */
+  /** Returns the problems in everything written so far. */
   findProblems(): SynthProblem[] {
     return this.#search.finish();
   }

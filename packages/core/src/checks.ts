@@ -24,13 +24,13 @@ interface Identity {
   readonly namespace: JsonValue | undefined;
 }
 
-/** What is kept of an object to recognise a second one. */
+/** The data kept per object to detect duplicates. */
 interface Claim extends Maker, Identity {
   /** The file that it goes into, in lower case. */
   readonly output: string;
 }
 
-/** Of objects of one group and kind, by namespace and name: one, or all of several. */
+/** The claims for one group and kind, by namespace and name. An array means that there are duplicates. */
 type Claims = Map<string, Map<string, Claim | Claim[]>>;
 
 interface ObjectParts extends Maker, Identity {
@@ -39,7 +39,7 @@ interface ObjectParts extends Maker, Identity {
   readonly facts: KindFacts;
 }
 
-/** Looks for everything in what a program makes that would be lost, or refused by a cluster. */
+/** Finds anything in a program's output that would be lost, or rejected by a cluster. */
 export class ProblemSearch {
   readonly #checks: Checks | undefined;
   readonly #problems: SynthProblem[] = [];
@@ -49,7 +49,7 @@ export class ProblemSearch {
   readonly #claims = new Map<string, Claims>();
   readonly #duplicates: Claim[][] = [];
   #output = "";
-  /** Keys and values of labels and annotations that are known to be good: the same few stand on many objects. */
+  /** Label and annotation keys and values already found valid. The same few appear on many objects. */
   readonly #goodKeys = new Set<string>();
   readonly #goodValues = new Set<string>();
 
@@ -66,9 +66,7 @@ export class ProblemSearch {
     else names.push(name);
   }
 
-  /**
-   * @param isInDoubt Whether a value may be one that JSON cannot hold; when that is not known, it is looked for.
-   */
+  /** @param isInDoubt Whether the document may contain non-JSON values. If omitted, it is scanned for them. */
   addDocument(document: SynthDocument, isInDoubt?: boolean): void {
     const parts = this.#partsOf(document);
     if (parts === undefined) return;
@@ -99,7 +97,7 @@ export class ProblemSearch {
     });
   }
 
-  /** All problems: of single objects in the order they came, then of several. */
+  /** Returns the problems of individual objects in order, followed by those involving several objects. */
   finish(): SynthProblem[] {
     for (const claims of this.#duplicates) this.#addDuplicate(claims);
     for (const names of this.#outputs.values()) if (names.length > 1) this.#addCollision(names);
@@ -160,7 +158,7 @@ export class ProblemSearch {
     }
     const message = `${rendered}: the last apply would silently overwrite the first. Give one of them another name.`;
     this.#add("DUPLICATE_OBJECT", { path: first.path, object, field: "", message });
-    // That they are also one file is the same mistake.
+    // A file name collision caused by the same duplicate is not reported separately.
     if (severity === "error" && claims.length === this.#outputs.get(first.output)?.length) {
       if (claims.every(({ output }) => output === first.output)) this.#outputs.delete(first.output);
     }
@@ -219,7 +217,7 @@ export class ProblemSearch {
     return problem;
   }
 
-  /** Of a ConfigMap or a Secret. Values are not printed: they may be secret. */
+  /** Checks the data of a ConfigMap or Secret. Values are never printed, because they may be secret. */
   #checkData(parts: ObjectParts): void {
     for (const member of ["data", "stringData", "binaryData"] as const) {
       const map = parts.object[member];
@@ -253,7 +251,7 @@ export class ProblemSearch {
   }
 }
 
-/** kubectl applies what is in a list, which has no name itself. */
+/** kubectl applies a List's items; the List itself has no name. */
 function isList({ kind, object }: ObjectParts): boolean {
   return kind.endsWith("List") && Array.isArray(object.items);
 }
@@ -271,7 +269,7 @@ function describe({ kind, name, namespace }: Identity): string {
   return reference.name === "" ? kind : formatReference(reference);
 }
 
-/** Whether it does not depend on the namespace that kubectl is given. */
+/** Whether the objects are duplicates regardless of kubectl's default namespace. */
 function areCertainlyOne(claims: readonly Claim[]): boolean {
   const isNamed = ({ namespace }: Claim): boolean => typeof namespace === "string";
   const [first] = claims as readonly [Claim];
@@ -353,7 +351,7 @@ function isBase64(text: string): boolean {
   return kept.length % 4 === 0 && /^[A-Za-z0-9+/]*={0,2}$/.test(kept);
 }
 
-/** Whether there is nothing in `value` that needs a closer look. Most objects have no problem: this is all they cost. */
+/** A fast check that nothing in `value` needs closer inspection. Most objects need no further work. */
 function isClean(value: unknown): boolean {
   switch (typeof value) {
     case "string":

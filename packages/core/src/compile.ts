@@ -5,10 +5,7 @@ import type { SynthDocument } from "./outputs.ts";
 import { transformerOf } from "./transformer.ts";
 import { findChart } from "./tree.ts";
 
-/**
- * `documents` with who made them, in the order in which they are applied: by weight, and those of one weight as they
- * come. Hooks of Helm charts are not applied, so they are not among them.
- */
+/** Returns `documents` with their origins in apply order, stably sorted by weight. Helm hooks are omitted. */
 export function compileDocuments(documents: readonly SynthDocument[], instance: string): Compiled[] {
   const objects = documents.filter(({ value }) => value !== undefined && hooksOf(value).length === 0);
   const compiled = objects.map((document) => ({ document, compiled: compileDocument(document, instance) }));

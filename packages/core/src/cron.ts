@@ -18,7 +18,7 @@ export interface CronOptions {
   readonly weekDay?: string | undefined;
 }
 
-/** A schedule in cron's notation. Fields are not checked: what the cluster does not know, it refuses. */
+/** A cron schedule. Fields are not validated here; the cluster rejects invalid ones. */
 export class Cron {
   static everyMinute(): Cron {
     return new Cron();

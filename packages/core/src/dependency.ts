@@ -11,9 +11,7 @@ import { declaredDependencies, dependencyCycle, findRoots, orderConstructs } fro
 export class DependencyGraph {
   private readonly _fosterParent: DependencyVertex;
 
-  /**
-   * @throws {Error} when dependencies form a cycle, or one is no construct.
-   */
+  /** @throws {Error} if dependencies form a cycle or one is not a construct. */
   constructor(node: Node) {
     const dependencies = declaredDependencies(hostOf(node));
     orderConstructs(dependencies); // finds a cycle at once, where looking at each edge would take the square of it
@@ -99,8 +97,8 @@ export class DependencyVertex {
   }
 
   /**
-   * Has this depend on `dep`.
-   * @throws {Error} when `dep` is this, or depends on it.
+   * Adds a dependency on `dep`.
+   * @throws {Error} if that would create a cycle.
    */
   addChild(dep: DependencyVertex): void {
     const cycle = dep.findRoute(this);
@@ -111,7 +109,7 @@ export class DependencyVertex {
     DependencyVertex.link(this, dep);
   }
 
-  /** The shortest way from this to `destination`, both included. */
+  /** Returns the shortest path from this vertex to `destination`, inclusive. */
   private findRoute(destination: DependencyVertex): DependencyVertex[] | undefined {
     const cameFrom = new Map<DependencyVertex, DependencyVertex | undefined>([[this, undefined]]);
     for (const [vertex] of cameFrom) {

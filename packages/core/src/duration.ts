@@ -1,8 +1,5 @@
 export interface TimeConversionOptions {
-  /**
-   * Throw when the result is not whole.
-   * @default true
-   */
+  /** Throw if the result is not an integer. @default true */
   readonly integral?: boolean | undefined;
 }
 
@@ -54,11 +51,11 @@ export class Duration {
   }
 
   /**
-   * The duration that `PT[nD][nH][nM][nS]` stands for, in milliseconds. Fields are whole numbers and at least one is there.
+   * Parses `PT[nD][nH][nM][nS]` to a duration in milliseconds. Fields are integers, and at least one is required.
    *
-   * The days stand behind the T, where `toIsoString` writes them; ISO 8601 has them in front.
+   * Days follow the T, matching `toIsoString`, whereas ISO 8601 puts them before it.
    *
-   * @throws {Error} for any other text.
+   * @throws {Error} for any other format.
    */
   static parse(duration: string): Duration {
     const fields = isoPattern.exec(duration)?.groups;
@@ -114,8 +111,8 @@ export class Duration {
   }
 
   /**
-   * The two largest parts, for people: `1 day`, `1 minute 30 seconds`, `250 millis`. It is the text of cdk8s, which programs
-   * compare in their tests: an hour reads `60 minutes`.
+   * Formats the two largest units: `1 day`, `1 minute 30 seconds`, `250 millis`. Matches cdk8s exactly because tests
+   * compare this text, so one hour is `60 minutes`.
    */
   toHumanString(): string {
     if (this.amount === 0) return formatCount(0, this.unit);
@@ -144,7 +141,7 @@ function convert(amount: number, from: TimeUnit, to: TimeUnit, { integral = true
     if (integral && !Number.isInteger(amount)) throw new Error(`${amount} must be a whole number of ${to.label}.`);
     return amount;
   }
-  // One of the two quotients is whole. By that one the result is rounded once; multiplying by 1/60 rounds twice.
+  // Use whichever ratio is an integer, so that the result is rounded once. Multiplying by 1/60 would round twice.
   const value =
     from.inMillis > to.inMillis ? amount * (from.inMillis / to.inMillis) : amount / (to.inMillis / from.inMillis);
   if (integral && !Number.isInteger(value)) {
@@ -157,7 +154,7 @@ function formatCount(count: number, { label }: TimeUnit): string {
   return `${count} ${count === 1 ? label.slice(0, -1) : label}`;
 }
 
-/** Cut into minutes and a rest while the numbers are whole: 61.001 seconds have no exact remainder. */
+/** Splits off the minutes while still in milliseconds, because 61.001 seconds has no exact remainder. */
 function formatIsoMillis(millis: number): string {
   const rest = millis % MINUTES.inMillis;
   const minutes = (millis - rest) / MINUTES.inMillis;

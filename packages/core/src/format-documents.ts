@@ -14,14 +14,13 @@ import { surveyForYaml } from "./yaml-survey.ts";
 
 export interface FormatOptions {
   /**
-   * All documents are known to be fresh trees of plain objects, arrays and scalars, as rendered objects are. They are
-   * not searched for anything else then, and what stands in two places is written twice.
-   * @default false
+   * Whether all documents are fresh trees of plain objects, arrays and scalars, like rendered objects. If so, they are
+   * not scanned for other values, and shared references are written out twice. @default false
    */
   readonly areTrees?: boolean | undefined;
   /**
-   * Called before the next document is read when the one at hand holds what kubectl would refuse, or may.
-   * @default - nobody is told
+   * Called if the current document may contain a value that kubectl rejects, before the next one is read. @default - no
+   * callback
    */
   readonly onDoubt?: (() => void) | undefined;
 }
@@ -32,13 +31,12 @@ const defaults = { areTrees: false } as const satisfies FormatOptions;
 const MIN_CHUNK_LENGTH = 65_536;
 
 /**
- * `documents` as cdk8s writes them, `---` between them, in pieces of whole documents. They are read as the pieces are
- * taken.
+ * Lazily formats `documents` as cdk8s does, separated by `---`, in chunks of whole documents.
  *
- * `undefined` is an empty document, and null inside one. The bytes are those of the `yaml` package (2.9.1, version 1.1,
- * lines of any length), and where kubectl would read another value from them, text is quoted.
+ * `undefined` becomes an empty document at the top level and null elsewhere. The output matches the `yaml` package
+ * (2.9.1, YAML 1.1, no line folding), except that strings kubectl would misread are quoted.
  *
- * @throws {SlipwayError} `INVALID_VALUE` for a function or symbol, with its path, when the turn of that document comes.
+ * @throws {SlipwayError} `INVALID_VALUE` with the path when it reaches a function or symbol.
  */
 export function formatDocuments(
   documents: Iterable<unknown>,
@@ -59,7 +57,7 @@ export function createDocumentFormatter(options: FormatOptions): (document: unkn
   return (document) => formatDocument(document, areTrees, formatTree, onDoubt);
 }
 
-/** `texts` with `---` between them, in pieces of whole ones. The next is taken when the one before has been dealt with. */
+/** Lazily joins `texts` with `---`, yielding chunks of whole documents. */
 export function* joinDocuments(texts: Iterable<string>): Generator<string, void, undefined> {
   let chunk = "";
   let separator = "";
@@ -101,7 +99,7 @@ function refusal(document: unknown, problem: string): SlipwayError {
   return new SlipwayError(`${subject}${problem} cannot be written as YAML. Put data there.`, { code: "INVALID_VALUE" });
 }
 
-/** What cdk8s hands to the library, but for texts that kubectl would take for something else. */
+/** Calls the library as cdk8s does, but quotes strings that kubectl would misread. */
 function formatWithLibrary(document: unknown): string {
   const { Document, visit } = yamlLibrary();
   const options = { customTags: withoutMerge, keepUndefined: true, lineWidth: 0, version: "1.1" } as const;
@@ -117,7 +115,7 @@ function formatWithLibrary(document: unknown): string {
   return tree.toString(options);
 }
 
-/** Otherwise the library writes the text `<<` bare whatever it is told. */
+/** With the merge tag enabled, the library never quotes the string `<<`. */
 function withoutMerge(tags: Tags): Tags {
   return tags.filter((tag) => typeof tag === "string" || tag.tag !== "tag:yaml.org,2002:merge");
 }

@@ -4,11 +4,11 @@ import { getMember, isJsonObject } from "@slipway/objects";
 const HOOK_ANNOTATION = "helm.sh/hook";
 
 /**
- * When Helm would run `object` instead of keeping it as part of a release: `["pre-install", "post-upgrade"]`, `["test"]`.
- * Empty for an ordinary object. `test-success` is the old name of `test`. Names that Helm does not know are among them: it
- * does not make such an object part of a release either.
+ * Returns the object's Helm hook events, such as `["pre-install", "post-upgrade"]` or `["test"]`, or none for an
+ * ordinary object. `test-success` is the old name of `test`. Unknown events are included, because Helm also excludes
+ * such objects from the release.
  *
- * @see Helm, pkg/releaseutil: a list with commas, in which neither case nor blanks count
+ * @see Helm, pkg/releaseutil: a comma-separated list that ignores case and whitespace
  */
 export function hooksOf(object: unknown): string[] {
   const metadata = isJsonObject(object) ? getMember(object, "metadata") : undefined;

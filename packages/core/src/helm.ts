@@ -23,10 +23,7 @@ export interface HelmProps {
    * @example "^2.0.0"
    */
   readonly version?: string;
-  /**
-   * Handed to helm. Objects of charts that do not write it into their templates do not get it.
-   * @default - none
-   */
+  /** The namespace passed to Helm. It appears on objects only if the chart's templates set it. @default - none */
   readonly namespace?: string;
   /**
    * Name of the release.
@@ -59,14 +56,14 @@ export interface HelmProps {
 /** Helm refuses longer release names. */
 const MAX_RELEASE_NAME_LENGTH = 53;
 
-/** The objects that `helm template` makes of a chart. */
+/** Includes the objects that `helm template` renders from a chart. */
 export class Helm extends Include {
   readonly releaseName: string;
 
   /**
-   * Hooks and tests of the chart are among the objects: see {@link Helm.hooks}.
+   * The objects include the chart's hooks and tests; see {@link Helm.hooks}.
    *
-   * @throws {SlipwayError} `READ_FAILED` when helm cannot be run or fails, with what it says; and as `Include`.
+   * @throws {SlipwayError} `READ_FAILED` with Helm's output if it fails or cannot be run, and any error from `Include`.
    */
   constructor(scope: Construct, id: string, props: HelmProps) {
     const releaseName = props.releaseName ?? Names.toDnsLabel(scope, { maxLen: MAX_RELEASE_NAME_LENGTH, extra: [id] });
@@ -80,8 +77,8 @@ export class Helm extends Include {
   }
 
   /**
-   * Those of the objects that Helm does not keep as part of the release but runs at some moment: hooks, and tests of the
-   * chart. Applied with the others, a hook for deletion would delete at once.
+   * The chart's hooks and tests, which Helm runs at specific times rather than keeping in the release. If applied with
+   * the other objects, a deletion hook would run immediately.
    */
   get hooks(): ApiObject[] {
     return this.apiObjects.filter((object) => hooksOf({ metadata: object.metadata.toJson() }).length > 0);

@@ -18,10 +18,10 @@ export interface IncludeProps {
   readonly allowDuplicateKeys?: boolean;
 }
 
-/** A text that was loaded already; `url` names it in errors. */
+/** The key for manifests that are already loaded. `url` is then used only in errors. */
 export const TEXT: unique symbol = Symbol("text of the manifests");
 
-/** What `Include` takes from constructs that bring the text with them. */
+/** Props for constructs that supply the manifest text themselves. */
 export interface IncludedText extends IncludeProps {
   readonly [TEXT]?: string;
 }
@@ -29,8 +29,8 @@ export interface IncludedText extends IncludeProps {
 const { readManifests } = createYamlReader(yamlLibrary);
 
 /**
- * The objects of a file or URL, read as kubectl reads them, each List opened. They keep their names; chart and labels are
- * those of any other object.
+ * Includes the objects from a file or URL, parsed as kubectl does and with Lists flattened. They keep their names, and
+ * belong to the chart and get its labels like any other object.
  */
 export class Include extends Construct {
   /**

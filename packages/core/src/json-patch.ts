@@ -5,10 +5,10 @@ type Operation =
   | { readonly op: "copy" | "move"; readonly from: string; readonly path: string };
 
 /**
- * One change to a document, in the manner of JSON patch (RFC 6902). Paths are JSON pointers.
+ * A JSON patch operation (RFC 6902). Paths are JSON pointers.
  *
- * Patches are applied as cdk8s applies them, which is less strict than the RFC: what `remove` does not find is no
- * error, `replace` adds what is missing, an index past the end is the end, and members of text and numbers are not set.
+ * Patches follow cdk8s, which is more lenient than the RFC: removing a missing value is not an error, `replace` adds a
+ * missing value, an index past the end means the end, and setting a member on a string or number does nothing.
  */
 export class JsonPatch {
   /**
@@ -63,7 +63,7 @@ export class JsonPatch {
   }
 }
 
-/** Without patches the document comes back at once: synthesis asks this of every object. */
+/** Returns immediately if there are no patches, because this runs for every object. */
 function applyJsonPatches(document: unknown, patches: readonly JsonPatch[]): unknown {
   if (patches.length === 0) return document;
   const operations: Operation[] = copyJson(patches.map((patch) => patch._toJson()));
@@ -187,7 +187,7 @@ function valueAt(document: unknown, pointer: string): unknown {
   return getOwn(parent, key);
 }
 
-/** Never a member of a prototype: a patch reaches the document and nothing that all objects share. */
+/** Reads own properties only, so that a patch cannot reach shared prototypes. */
 function getOwn(parent: unknown, key: string | number): unknown {
   if (parent === null || parent === undefined) {
     throw new TypeError(`Cannot read properties of ${parent} (reading '${key}')`);

@@ -4,11 +4,11 @@ export interface IAnyProducer {
   produce(): any;
 }
 
-/** A value that is computed when the object it stands in is rendered. */
+/** A value that is computed when its containing object is rendered. */
 export class Lazy {
   private readonly producer: IAnyProducer;
 
-  /** Stands for what `producer` will give, wherever a value may stand. */
+  /** Returns a placeholder for the result of `producer`, usable in place of any value. */
   static any(producer: IAnyProducer): any {
     return new Lazy(producer);
   }
@@ -17,7 +17,7 @@ export class Lazy {
     this.producer = producer;
   }
 
-  /** Asks the producer, each time. */
+  /** Calls the producer. The result is not cached. */
   produce(): any {
     return this.producer.produce();
   }
@@ -32,8 +32,7 @@ export class Lazy {
   }
 
   /**
-   * What cdk8s looks for in values that it does not know (its ImplicitTokenResolver): with it, our Lazy works in an App
-   * of cdk8s.
+   * Called by cdk8s's ImplicitTokenResolver, so that our Lazy also works in a cdk8s App.
    * @internal
    */
   resolve(): any {

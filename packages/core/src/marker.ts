@@ -5,7 +5,7 @@
 export const API_OBJECT: unique symbol = Symbol.for("cdk8s.ApiObject");
 export const CHART: unique symbol = Symbol.for("cdk8s.Chart");
 
-/** Marks `instance` for good, and so that nobody who lists its properties sees it. */
+/** Adds a permanent, non-enumerable marker to `instance`. */
 export function mark(instance: object, marker: symbol): void {
   Object.defineProperty(instance, marker, { value: true });
 }

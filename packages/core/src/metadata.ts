@@ -4,31 +4,20 @@ import { areBuiltIn, areInOrder, type IResolver, Renderer, resolve } from "./res
 import { sanitizeValue, setOwn } from "./sanitize.ts";
 import { rootOf } from "./tree.ts";
 
-/** Metadata of an object. Members that are not named here go into the object as they are. */
+/** An object's metadata. Additional properties are passed through unchanged. */
 export interface ApiObjectMetadata {
   /**
    * Unique within the namespace. Cannot be changed once the object is in a cluster.
    * @default - generated from the path of the construct
    */
   readonly name?: string;
-  /**
-   * For tools, not for selecting.
-   * @default - none
-   */
+  /** Arbitrary metadata for tools. Not usable in selectors. @default - none */
   readonly annotations?: { [key: string]: string };
-  /**
-   * For selecting, together with those of the chart.
-   * @default - those of the chart
-   */
+  /** Labels for selectors, merged with the chart's labels. @default - the chart's labels */
   readonly labels?: { [key: string]: string };
-  /**
-   * @default - that of the chart
-   */
+  /** @default - the chart's namespace */
   readonly namespace?: string;
-  /**
-   * What must be done before the object is gone.
-   * @default - none
-   */
+  /** Finalizers that must be removed before the object is deleted. @default - none */
   readonly finalizers?: string[];
   /**
    * When all of these are gone, the object is deleted.
@@ -39,17 +28,14 @@ export interface ApiObjectMetadata {
 }
 
 export interface ApiObjectMetadataDefinitionOptions extends ApiObjectMetadata {
-  /** The object that this is the metadata of: its App's resolvers apply. */
+  /** The object that owns this metadata. Its App's resolvers are used. */
   readonly apiObject: ApiObject;
 }
 
 /** Another object that this one belongs to, in the same namespace or cluster-wide. */
 export interface OwnerReference {
   readonly apiVersion: string;
-  /**
-   * Whether the owner, deleted in the foreground, stays until this object is gone.
-   * @default false
-   */
+  /** Whether foreground deletion of the owner waits for this object to be removed. @default false */
   readonly blockOwnerDeletion?: boolean;
   /**
    * Whether the owner is the one controller of this object.
@@ -61,7 +47,7 @@ export interface OwnerReference {
   readonly uid: string;
 }
 
-/** What an object knows about its metadata when it is made. Its labels are its own. */
+/** The metadata that an object computes on construction. `labels` is its own copy. */
 export interface OwnMetadata {
   readonly name: string;
   readonly namespace: string | undefined;
@@ -70,8 +56,8 @@ export interface OwnMetadata {
 }
 
 /**
- * Metadata that a program may add to until the object is rendered. Apps have many of these, and most have labels alone:
- * what is not there is not made.
+ * Metadata that can be extended until the object is rendered. Collections are allocated lazily, because apps have many
+ * objects and most have only labels.
  */
 export class ApiObjectMetadataDefinition {
   readonly name?: string;
@@ -81,17 +67,15 @@ export class ApiObjectMetadataDefinition {
   private finalizers: string[] | undefined;
   private ownerReferences: OwnerReference[] | undefined;
   private readonly apiObject: ApiObject;
-  /** Members without a method of their own, among the others: those count for their place alone. */
+  /** Attributes without a dedicated method. The others are also present, but only to preserve key order. */
   private readonly _additionalAttributes: { [key: string]: any };
-  /** Some have no method of their own; these attributes are a copy then. */
+  /** Whether any attribute lacks a dedicated method. If so, `_additionalAttributes` is a copy. */
   readonly #hasAdditional: boolean;
   #added: { [key: string]: any } | undefined;
-  /** The name comes first, and namespace and labels after what the program gave. */
+  /** If true, the name comes first, and namespace and labels follow the program's own attributes. */
   readonly #isOwn: boolean;
 
-  /**
-   * `options` is not changed, and changes to its collections do not count later.
-   */
+  /** Does not mutate `options`. Later changes to its collections have no effect. */
   constructor(options: ApiObjectMetadataDefinitionOptions);
   /** @internal */
   constructor(options: ApiObjectMetadata, own: OwnMetadata);
@@ -135,15 +119,15 @@ export class ApiObjectMetadataDefinition {
     this.ownerReferences.push(owner);
   }
 
-  /** Sets a member that has no method of its own. Those that have one cannot be changed with this. */
+  /** Sets an arbitrary attribute. Cannot change attributes that have a dedicated method. */
   add(key: string, value: any): void {
     this.#added ??= {};
     this.#added[key] = value;
   }
 
   /**
-   * The metadata with its members in the order of their names, without those that are null, empty lists or empty maps;
-   * `undefined` when nothing is left.
+   * Renders the metadata with sorted keys, omitting nulls, empty lists and empty maps. Returns `undefined` if nothing
+   * remains.
    */
   toJson(): any {
     const { resolvers } = rootOf(this.apiObject) as unknown as { readonly resolvers: readonly IResolver[] };
@@ -170,7 +154,7 @@ export class ApiObjectMetadataDefinition {
     };
   }
 
-  /** What the caller has added to its options since does not count. */
+  /** Ignores anything that the caller added to the options after construction. */
   #given(): Record<string, unknown> {
     const given: Record<string, unknown> = {};
     for (const [key, value] of Object.entries(this._additionalAttributes)) {
@@ -179,7 +163,7 @@ export class ApiObjectMetadataDefinition {
     return given;
   }
 
-  /** Most metadata is text alone, and needs neither resolving nor cleaning. */
+  /** Most metadata contains only strings and needs no resolving or cleaning. */
   #isPlain(): boolean {
     if (this.#hasAdditional || this.#added !== undefined) return false;
     return (

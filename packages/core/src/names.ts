@@ -3,10 +3,7 @@ import { usesLegacyHash } from "./node/environment.ts";
 import { sha1Hex, sha256Hex } from "./node/hash.ts";
 
 export interface NameOptions {
-  /**
-   * Most characters of the result.
-   * @default 63
-   */
+  /** The maximum length of the result. @default 63 */
   readonly maxLen?: number;
   /**
    * Further components, after those of the path. They are not part of the hash.
@@ -33,13 +30,13 @@ const HASH_LENGTH = 8;
 /** Names for Kubernetes objects and values for their labels, from the path of a construct. */
 export class Names {
   /**
-   * A name from the path of `scope`: its components in lower case and a hash, the earliest components cut first when it
-   * is too long. A path of one component that is a DNS label already stays as it is, without a hash.
+   * Generates a name from the path of `scope`: its lower-cased components plus a hash. If it is too long, leading
+   * components are trimmed first. A single-component path that is already a DNS label is returned without a hash.
    *
-   * As in cdk8s the result may hold `.` and `_`, words that are `default` or `resource` are left out, and a delimiter of
-   * several characters may make it longer than `maxLen`.
+   * As in cdk8s, the result may contain `.` and `_`, the words `default` and `resource` are omitted, and a
+   * multi-character delimiter can make it exceed `maxLen`.
    *
-   * @throws {Error} when `maxLen` is below 8 and a hash is asked for.
+   * @throws {Error} if a hash is requested and `maxLen` is below 8.
    */
   static toDnsLabel(scope: Construct, options: NameOptions = {}): string {
     const maxLen = options.maxLen ?? defaults.maxLen;
@@ -60,10 +57,10 @@ export class Names {
   }
 
   /**
-   * A label value from the path of `scope`: as {@link Names.toDnsLabel}, in the case it has. The first character is a
-   * letter or digit, the last one need not be.
+   * Generates a label value like {@link Names.toDnsLabel}, but preserves case. The first character is alphanumeric; the
+   * last may not be.
    *
-   * @throws {Error} when `maxLen` is below 8 and a hash is asked for, or `delimiter` may not stand in a label value.
+   * @throws {Error} if a hash is requested and `maxLen` is below 8, or `delimiter` is invalid in a label value.
    */
   static toLabelValue(scope: Construct, options: NameOptions = {}): string {
     const maxLen = options.maxLen ?? defaults.maxLen;
@@ -87,7 +84,7 @@ export class Names {
 /** Components of lower case letters, digits and single hyphens, two or more. */
 const plainPath = /^[0-9a-z]+(?:-[0-9a-z]+)*(?:\/[0-9a-z]+(?:-[0-9a-z]+)*)+$/;
 
-/** Whether nothing of a path is changed on its way into a DNS label, as with most: then it need not be taken apart. */
+/** Whether the path needs no normalization for a DNS label. Most paths do not, and can skip being split. */
 function staysAsItIs(path: string, maxLen: number): boolean {
   if (path.length + 1 + HASH_LENGTH > maxLen || !plainPath.test(path)) return false;
   return !path.includes("default") && !path.includes("resource") && !hasNeighboursAlike(path);
@@ -124,14 +121,14 @@ function hashOf(scope: Construct): string {
   return hash.slice(0, HASH_LENGTH);
 }
 
-/** What `node.addr` gives, which takes three times as long. Nearly every object needs it for its name. */
+/** Equivalent to `node.addr`, but three times faster. Nearly every object needs it for its name. */
 function addressOf({ node: { scopes } }: Construct): string {
   let text = "";
   for (const { node } of scopes) if (node.id !== "Default") text += `${node.id}\n`;
   return `c8${sha1Hex(text)}`;
 }
 
-/** The later a component stands, the more it tells: it is the first ones that are cut. */
+/** Later components are more specific, so the leading ones are trimmed first. */
 function toHumanForm(components: readonly string[], delimiter: string, maxLen: number): string {
   const kept = keepLast(components, maxLen).filter((component) => component !== "");
   const words = kept.join(delimiter).split(delimiter);
@@ -139,8 +136,8 @@ function toHumanForm(components: readonly string[], delimiter: string, maxLen: n
 }
 
 /**
- * The last components that fit, the first of them cut at its end. One that repeats the next is left out. A separator
- * counts as one character whatever the delimiter.
+ * Keeps the trailing components that fit, truncating the first of them. Consecutive duplicates are dropped. A separator
+ * counts as one character regardless of the delimiter.
  */
 function keepLast(components: readonly string[], maxLen: number): string[] {
   const kept: string[] = [];

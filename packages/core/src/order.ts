@@ -4,14 +4,11 @@ import { API_OBJECT, CHART, isMarked } from "./marker.ts";
 import { chartOf, findAll, isIndexLike } from "./tree.ts";
 
 export interface OrderOptions {
-  /**
-   * Take a dependency of a construct on itself as none; otherwise it is a cycle.
-   * @default false
-   */
+  /** Ignore self-dependencies instead of treating them as cycles. @default false */
   readonly ignoreSelf?: boolean | undefined;
 }
 
-/** A tree with all that its constructs need, declared and implied: what {@link orderConstructs} puts in order. */
+/** A construct tree with its declared and implied dependencies. The input of {@link orderConstructs}. */
 export interface Dependencies {
   /** Everything at or below the scope, each construct before its children. */
   readonly constructs: readonly IConstruct[];
@@ -21,20 +18,17 @@ export interface Dependencies {
   readonly graph: Graph;
 }
 
-/**
- * Numbers stand for constructs, by their place in the list of them, and from the length of that list on for groups of
- * objects.
- */
+/** Vertices are numbers: first the indexes of the constructs, then groups of objects. */
 interface Graph {
-  /** Of each construct; no list at all when none needs anything. */
+  /** The dependencies of each construct. Empty if no construct has any. */
   readonly needs: readonly (readonly number[] | undefined)[];
-  /** Members of each group: constructs, and groups that stand before it. */
+  /** The members of each group, which are constructs or earlier groups. */
   readonly groups: readonly (readonly number[])[];
 }
 
 /**
- * What the constructs at and below `scope` declare to need there. What they declare to need elsewhere does not count.
- * @throws {Error} when a dependency is no construct.
+ * Returns the declared dependencies within `scope`, ignoring those on constructs outside it.
+ * @throws {Error} if a dependency is not a construct.
  */
 export function declaredDependencies(scope: IConstruct, options: OrderOptions = {}): Dependencies {
   const constructs = findAll(scope);
@@ -42,19 +36,17 @@ export function declaredDependencies(scope: IConstruct, options: OrderOptions = 
 }
 
 /**
- * What a construct and everything below it need there, as cdk8s has it:
+ * Returns the dependencies within a construct tree, including those that cdk8s infers:
  *
- * - a chart needs the charts directly in it;
- * - the chart of a construct needs the chart of what the construct needs;
- * - each object of a construct, in the construct's own chart, needs each object of what the construct needs, in the
- *   chart of that.
+ * - a chart depends on the charts directly inside it;
+ * - if A depends on B, A's chart depends on B's chart;
+ * - if A depends on B, each of A's objects (in A's chart) depends on each of B's objects (in B's chart).
  *
- * cdk8s stores the last as one dependency for each pair of objects. Here the objects of what is needed are a group,
- * which stands in the order like a construct that needs its members, and what a construct needs, when it is much, is a
- * group of groups: so everything stays linear.
+ * cdk8s stores the last rule as one edge per pair of objects. To stay linear, we represent B's objects as a group
+ * vertex that depends on its members, and a long list of dependencies as a group of groups.
  *
- * @param constructs What `findAll` gives for the construct.
- * @throws {Error} when a construct that needs something, or what it needs, is in no chart.
+ * @param constructs The result of `findAll` for the root.
+ * @throws {Error} if either end of a dependency is outside any chart.
  */
 export function impliedDependencies(constructs: readonly IConstruct[], options: OrderOptions = {}): Dependencies {
   if (!constructs.some(needsSomething)) {
@@ -71,7 +63,7 @@ function isNestedChart(construct: IConstruct): boolean {
   return isMarked(construct, CHART) && isMarked(construct.node.scope, CHART);
 }
 
-/** Of each construct the constructs it needs, in the order they were declared. */
+/** Returns each construct's dependencies, in declaration order. */
 function readNeeds(constructs: readonly IConstruct[], { ignoreSelf }: OrderOptions): (number[] | undefined)[] {
   const indexOf = new Map(constructs.map((construct, index) => [construct, index]));
   return constructs.map(({ node: { dependencies } }, index) => {
@@ -85,18 +77,18 @@ function readNeeds(constructs: readonly IConstruct[], { ignoreSelf }: OrderOptio
   });
 }
 
-/** With fewer needs each is an edge of its own, so that a cycle is named as cdk8s names it. */
+/** Below this count, dependencies stay separate edges, so that cycles are reported as in cdk8s. */
 const MIN_BUNDLE = 16;
 
-/** One derivation of what is implied. */
+/** Computes the implied dependencies of one tree. */
 class Implication {
   readonly #constructs: readonly IConstruct[];
-  /** Of each construct the place of the last one below it, plus one. */
+  /** For each construct, the index just past its last descendant. */
   readonly #ends: Int32Array;
-  /** Of each construct its nearest chart in the scope, or -1. */
+  /** For each construct, its nearest chart within the scope, or -1. */
   readonly #charts: Int32Array;
   readonly #parents: Int32Array;
-  /** Of each chart its objects, not those of charts within; of -1 those in no chart of the scope. */
+  /** Each chart's objects, excluding nested charts. Key -1 holds the objects outside any chart in the scope. */
   readonly #objectsOf = new Map<number, number[]>();
   readonly #needs: (Set<number> | undefined)[];
   #hasDependentCharts = false;
@@ -118,7 +110,7 @@ class Implication {
     const declaresNothing = this.#needs.every((needs) => needs === undefined);
     this.#addNestedCharts();
     this.#addNeedsOfCharts();
-    // Then objects need those of charts within alone, and come in the order of the tree anyway.
+    // With nothing declared, objects depend only on those in nested charts, and are in tree order anyway.
     const needs = declaresNothing ? this.#needs.map((set) => set && [...set]) : this.#withObjects();
     return {
       constructs: this.#constructs,
@@ -128,7 +120,7 @@ class Implication {
   }
 
   #readTree(): void {
-    /** The constructs around the one at hand, from the scope in. */
+    /** The ancestors of the current construct, outermost first. */
     const around: number[] = [];
     for (const [index, construct] of this.#constructs.entries()) {
       const scope = index === 0 ? undefined : construct.node.scope;
@@ -168,7 +160,7 @@ class Implication {
     }
   }
 
-  /** From what was declared, also where that is no longer in the tree, or not in this scope. */
+  /** Uses all declared dependencies, even on constructs that were removed or are outside this scope. */
   #addNeedsOfCharts(): void {
     const indexOf = new Map(this.#constructs.map((construct, index) => [construct, index]));
     for (const construct of this.#constructs) {
@@ -182,7 +174,7 @@ class Implication {
     }
   }
 
-  /** The needs of all constructs, with those that objects have from the constructs around them. */
+  /** Returns all dependencies, including those that objects inherit from their ancestors. */
   #withObjects(): (number[] | undefined)[] {
     return this.#needs.map((needs, index) => {
       if (!isMarked(this.#constructs[index], API_OBJECT)) return needs === undefined ? needs : [...needs];
@@ -216,8 +208,8 @@ class Implication {
   }
 
   /**
-   * All that `source` needs, as a group of groups: where it needs much, not each object in it needs all of that one by
-   * one. There is none where an object in it may be part of what is needed.
+   * Bundles a long list of dependencies into a group of groups, so that each object in `source` needs only one edge.
+   * Returns `undefined` if one of those objects may itself be among the dependencies.
    */
   #bundleFor(source: number): number | undefined {
     const targets = this.#needs[source];
@@ -258,7 +250,7 @@ class Implication {
   }
 }
 
-/** Where `index` stands in `sorted`, or would. */
+/** Returns the position of `index` in `sorted`, or its insertion point. */
 function placeOf(index: number, sorted: readonly number[]): number {
   let [low, high] = [0, sorted.length];
   while (low < high) {
@@ -270,11 +262,11 @@ function placeOf(index: number, sorted: readonly number[]): number {
 }
 
 /**
- * The constructs of `dependencies`, each after everything it needs. Otherwise they stay as they are in the tree, those
- * whose path reads as an index first, and what several need comes where the first of them does.
+ * Sorts constructs so that each follows its dependencies. Otherwise tree order is kept, except that paths that look
+ * like array indexes come first. A shared dependency is placed before its first dependent.
  *
- * @throws {SlipwayError} `DEPENDENCY_CYCLE` that names the constructs of one cycle.
- * @see the order of cdk8s: depth first from the constructs that nothing needs
+ * @throws {SlipwayError} `DEPENDENCY_CYCLE`, naming the constructs in one cycle.
+ * @see the order in cdk8s: depth first, starting from constructs without dependents
  */
 export function orderConstructs({ constructs, graph }: Dependencies): readonly IConstruct[] {
   if (graph.needs.length === 0 && !constructs.some(isIndexed)) return constructs;
@@ -285,7 +277,7 @@ export function orderConstructs({ constructs, graph }: Dependencies): readonly I
   return visit.order.map((index) => constructs[index] as IConstruct);
 }
 
-/** The constructs that nothing needs, those first whose path reads as an index. */
+/** Returns the constructs without dependents. Paths that look like array indexes come first. */
 export function findRoots(constructs: readonly IConstruct[], { needs, groups }: Graph): number[] {
   const isNeeded = new Uint8Array(constructs.length + groups.length);
   for (const list of needs) {
@@ -306,7 +298,7 @@ export function findRoots(constructs: readonly IConstruct[], { needs, groups }: 
   return first.length === 0 ? rest : [...first, ...rest];
 }
 
-/** Only the path of the topmost constructs can be one word of digits. */
+/** Only top-level constructs can have a purely numeric path. */
 function isIndexed({ node }: IConstruct): boolean {
   return isIndexLike(node.id) && isIndexLike(node.path);
 }
@@ -317,7 +309,7 @@ class Visit {
   readonly order: number[] = [];
   readonly #graph: Graph;
   readonly #count: number;
-  /** 1 while what a vertex needs is visited, 2 from then on. */
+  /** 1 while a vertex's dependencies are being visited, and 2 afterwards. */
   readonly #states: Uint8Array;
 
   constructor(graph: Graph, count: number) {
@@ -369,8 +361,8 @@ export function dependencyCycle(paths: readonly string[]): SlipwayError {
 }
 
 /**
- * The cycle that cdk8s would meet first: it adds dependencies one after another, construct by construct, and stops at
- * the one that closes a cycle. The answer begins and ends with what that one leads to.
+ * Finds the cycle that cdk8s would report. It adds edges in construct order and stops at the first that closes a cycle.
+ * The result starts and ends with that edge's target.
  */
 function findCycle(graph: Graph): number[] {
   const edges = graph.needs.flatMap((needs, from) => (needs ?? []).map((to) => ({ from, to })));
@@ -402,7 +394,7 @@ function hasCycle(graph: Graph): boolean {
   return !graph.needs.every((_, index) => visit.from(index));
 }
 
-/** The shortest way from one vertex to another, both included. There is one. */
+/** Returns the shortest path between two vertices, inclusive. A path must exist. */
 function findRoute({ needs, groups }: Graph, start: number, end: number): number[] {
   const cameFrom = new Map<number, number>();
   const queue = [start];

@@ -1,6 +1,6 @@
 import { getMember, isJsonObject, type JsonValue } from "@slipway/objects";
 
-/** What stands at the end of a path of names; `undefined` where it leads nowhere. */
+/** Returns the value at a path of member names, or `undefined` if it does not exist. */
 export function memberAt(value: JsonValue | undefined, ...path: readonly string[]): JsonValue | undefined {
   return path.reduce<JsonValue | undefined>(
     (parent, name) => (isJsonObject(parent) ? getMember(parent, name) : undefined),

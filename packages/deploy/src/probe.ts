@@ -17,10 +17,10 @@ export interface ProbeOptions extends RequestOptions {
 }
 
 /**
- * Whether the server would take `body` as a new object: a dry run under a name that is free. It tells an object that is
- * wrong from one that is right and merely cannot be reached from its present state.
+ * Checks whether the server would accept `body` as a new object, using a dry run under an unused name. This
+ * distinguishes an invalid object from an invalid update.
  *
- * @returns the refusal, or `undefined` when it would be taken
+ * @returns the error, or `undefined` if it would be accepted
  */
 export async function probe(
   body: KubernetesObject,
@@ -40,7 +40,7 @@ export async function probe(
   }
 }
 
-/** A Service without addresses and node ports, which only one Service can have. */
+/** Strips a Service's IP addresses and node ports, which must be unique. */
 function withoutAllocated(body: KubernetesObject): KubernetesObject {
   if (body.kind !== "Service" || !isJsonObject(body.spec)) return body;
   const { clusterIP, clusterIPs: _, healthCheckNodePort: __, ports, ...spec } = body.spec;

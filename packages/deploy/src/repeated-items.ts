@@ -10,8 +10,8 @@ import { findKind, kubernetesSchema } from "@slipway/objects/kubernetes";
 import { memberSchema, type StructuralSchema } from "@slipway/objects/schema";
 
 /**
- * Items of a list that are one to the server, which refuses to apply them without saying where they are:
- * `spec.ports[0] and [2]: both have port 80, protocol "TCP"`. Looks at Kubernetes' own kinds only.
+ * Finds list items with the same key, which the server rejects without giving their location: `spec.ports[0] and [2]:
+ * both have port 80, protocol "TCP"`. Checks built-in kinds only.
  */
 export function findRepeatedItems(object: KubernetesObject): readonly string[] {
   const { group, version } = parseApiVersion(object.apiVersion);
@@ -39,7 +39,7 @@ function* repeatedItems(value: JsonValue, schema: StructuralSchema, path: string
   }
 }
 
-/** By what the server tells an item from others; `undefined` when it does not. */
+/** Returns the key that identifies a list item, or `undefined` if the list is not keyed. */
 function keyOf(item: JsonValue, { listType, listMapKeys, items }: StructuralSchema): string | undefined {
   if (listType === "set") return `the value ${JSON.stringify(item)}`;
   if (listType !== "map" || !isJsonObject(item)) return undefined;

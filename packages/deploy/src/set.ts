@@ -8,10 +8,10 @@ export interface DeploySet {
   readonly namespace: string;
 }
 
-/** With the prefix of the record's name, a set name still fits into a DNS label. */
+/** Leaves room for the record's prefix within a DNS label. */
 const MAX_NAME_LENGTH = 53;
 
-/** @throws {SlipwayError} `USAGE` when the name or the namespace is no DNS label, or the name is too long. */
+/** @throws {SlipwayError} `USAGE` if the name or namespace is not a DNS label, or the name is too long. */
 export function checkSet({ name, namespace }: DeploySet): void {
   for (const [what, text] of [
     ["name", name],
@@ -27,12 +27,12 @@ export function checkSet({ name, namespace }: DeploySet): void {
   }
 }
 
-/** The field manager of a set. Conflicts of other tools name it, so that people see which set holds a field. */
+/** Returns a set's field manager. It appears in other tools' conflict errors, showing which set owns a field. */
 export function fieldManagerOf({ name, namespace }: DeploySet): string {
   return `slipway/${namespace}/${name}`;
 }
 
-/** The set that a field manager stands for; `undefined` for managers that are no sets. */
+/** Returns the set that a field manager belongs to, or `undefined` if it is not a set's manager. */
 export function setOfManager(manager: string): DeploySet | undefined {
   const [prefix, namespace, name, ...rest] = manager.split("/");
   if (prefix !== "slipway" || namespace === undefined || name === undefined || rest.length > 0) return undefined;

@@ -2,9 +2,9 @@ import { readdir, readFile } from "node:fs/promises";
 import { byCodeUnit, type KubernetesObject, SlipwayError } from "@slipway/objects";
 import { readYaml } from "@slipway/objects/yaml";
 
-/** Beside the sources and beside what is built from them. */
+/** Resolves correctly from both the sources and the build output. */
 const folder = new URL("../../crds/", import.meta.url);
-/** Those whose schema is less than that of the project that owns them, so that nobody should install them. */
+/** Definitions with a reduced version of the upstream schema. They should not be installed in a real cluster. */
 const embeddedOnly = new URL("embedded/", folder);
 
 /**

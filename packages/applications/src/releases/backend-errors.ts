@@ -10,7 +10,7 @@ import type { Definition } from "../definition.ts";
 import { applicationGroup, releaseName, storedKeyPrefix } from "../derived-names.ts";
 import { releaseKind } from "./release.ts";
 
-/** Whether `error` is a refusal of that reason. */
+/** Whether `error` is an API error with this reason. */
 export function isRefusal(
   error: unknown,
   reason: "AlreadyExists" | "Conflict" | "Expired" | "NotFound",
@@ -19,10 +19,10 @@ export function isRefusal(
 }
 
 /**
- * A refusal by the cluster behind, in the words of the application: its resource, its name, its fields. Reason, code
- * and causes stay. Anything else is returned as it is.
+ * Rewrites an error from the backing cluster to use the application's resource, name and fields. Reason, code and
+ * causes are preserved. Other errors are returned unchanged.
  *
- * @param name of the application; `""` for requests about many
+ * @param name the application's name, or `""` for collection requests
  */
 export function inApplicationWords(error: unknown, definition: Definition, name: string): unknown {
   if (!ApiStatusError.isApiStatusError(error)) return error;

@@ -15,14 +15,13 @@ import {
 } from "@slipway/objects";
 
 /**
- * `stored` with exactly the differences between `shown` and `changed` applied.
+ * Applies the differences between `shown` and `changed` to `stored`.
  *
- * A client patches what it was shown: the stored values with defaults filled in and reserved keys hidden. What it
- * did not touch stays as it is stored: defaults that were only shown stay out, hidden members stay in. Lists are
- * aligned: equal items at both ends keep their stored form, items between them are carried over one by one when
- * their number is the same, and otherwise by equality.
+ * Clients patch the shown values, which include defaults and hide reserved keys. Untouched values keep their stored
+ * form, so defaults are not persisted and hidden members are not lost. In lists, the common prefix and suffix keep
+ * their stored form. Items in between are matched by position if their count is unchanged, and otherwise by equality.
  *
- * `undefined` is an absent value. The result shares what did not change.
+ * `undefined` means absent. Unchanged parts are shared.
  */
 export function carryOver(
   stored: JsonValue | undefined,
@@ -77,11 +76,10 @@ function carryMiddle(stored: JsonArray, shown: JsonArray, changed: JsonArray): J
 }
 
 /**
- * `stored` with the members of `changed` that a client has set, also where they are as the defaults show them: a later
- * default must not change what somebody has chosen.
+ * Copies explicitly set members from `changed` to `stored`, even if they equal the default, so that a later change of
+ * the default does not override the user's choice.
  *
- * @param set names the members, as a merge patch would, and items of lists by their index; anything but an object or a
- *   list stands for the whole value
+ * @param set the members, shaped like a merge patch with list items keyed by index; a scalar selects the whole value
  */
 export function keepSet(
   stored: JsonValue | undefined,
@@ -108,10 +106,10 @@ export function keepSet(
 }
 
 /**
- * The members of the spec that a patch sets, for {@link keepSet}. `kubectl apply` leaves out of its patch what is shown
- * already; the file that it was given then stands in an annotation.
+ * Returns the spec members that a patch sets, for {@link keepSet}. `kubectl apply` omits values that already match, so
+ * its last-applied annotation is consulted too.
  *
- * @param sets the members of the whole object
+ * @param sets the members set in the whole object
  */
 export function setMembersOfSpec({ metadata }: KubernetesObject, sets: JsonObject): JsonValue[] {
   const { spec, metadata: ofMetadata = {} } = sets;
@@ -135,14 +133,14 @@ function parseFile(text: string): JsonObject | undefined {
 }
 
 /**
- * As {@link carryOver}, until what is shown of the result is what the client asked for.
+ * Repeats {@link carryOver} until the shown result matches the client's request.
  *
- * One pass is not always enough: a map's default is shown only while the map is absent, so adding one key to it would
- * make the default's own keys vanish. They are then carried over too. What cannot be had is left: a default that the
- * client removed is shown again.
+ * One pass is not always enough: a map's default applies only while the map is absent, so adding a key would hide the
+ * default's other keys. The next pass stores those too. A default that the client removed cannot be suppressed and
+ * reappears.
  *
- * @param show what is shown of stored values
- * @param sets what the client has set, see {@link keepSet}
+ * @param show converts stored values to shown values
+ * @param sets the members that the client set; see {@link keepSet}
  */
 export function carryOverShown(
   stored: JsonValue | undefined,

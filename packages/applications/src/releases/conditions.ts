@@ -1,8 +1,8 @@
 import { getMember, isJsonArray, isJsonObject, type JsonObject, type KubernetesObject } from "@slipway/objects";
 
-/** What counts of one WorkloadMonitor. */
+/** The relevant state of one WorkloadMonitor. */
 export interface MonitorState {
-  /** Absent: nobody has looked yet. */
+  /** Absent if the workload has not been checked yet. */
   readonly operational?: boolean | undefined;
   /** RFC 3339, or `""`. */
   readonly since: string;
@@ -20,7 +20,7 @@ export function monitorState(monitor: KubernetesObject): MonitorState {
   return typeof operational === "boolean" ? { operational, since } : { since };
 }
 
-/** What tells since when a condition has its status, where the cluster does not say. */
+/** Used to derive lastTransitionTime when the cluster does not provide it. */
 export interface ConditionHistory {
   /** The conditions that were shown last; empty when none were. */
   readonly before: readonly JsonObject[];
@@ -44,7 +44,7 @@ export function releaseConditions(release: KubernetesObject, history: ConditionH
     });
 }
 
-/** A condition without a generation of its own was set for the generation that the whole status is about. */
+/** A condition without its own observedGeneration inherits the one in the status. */
 function isOutdated(condition: JsonObject, release: KubernetesObject): boolean {
   const status = getMember(release, "status");
   const { observedGeneration = isJsonObject(status) ? getMember(status, "observedGeneration") : undefined } = condition;
@@ -53,14 +53,14 @@ function isOutdated(condition: JsonObject, release: KubernetesObject): boolean {
   return typeof observedGeneration === "number" && observedGeneration >= 0 && observedGeneration < (generation ?? 0);
 }
 
-/** Since when the condition has `status`, judged by what was shown last; `undefined` when it was not shown. */
+/** Derives lastTransitionTime from the previously shown condition. Returns `undefined` if there was none. */
 function transitionTime({ type }: JsonObject, status: string, { before, now }: ConditionHistory): string | undefined {
   const last = before.find((condition) => condition.type === type);
   if (last === undefined) return undefined;
   return last.status === status ? textOf(last, "lastTransitionTime") : formatTime(now);
 }
 
-/** Member order as metav1.Condition has it; `observedGeneration` is of the release and would mislead. */
+/** Uses the field order of metav1.Condition. Omits `observedGeneration`, which refers to the release. */
 function shownCondition(condition: JsonObject): JsonObject {
   return {
     type: textOf(condition, "type"),
@@ -91,11 +91,11 @@ const verdicts = {
 } as const;
 
 /**
- * The condition `WorkloadsReady`; `undefined` when the application has no monitor.
+ * Computes the `WorkloadsReady` condition, or `undefined` if the application has no monitor.
  *
- * One workload that is down outweighs any that nobody has looked at. Monitors do not say when they changed, so
- * `lastTransitionTime` is when a change of the status was first seen. Of a condition that was not shown before it is the
- * newest time known of the release and its monitors.
+ * A failed workload takes precedence over unchecked ones. Monitors do not record when they changed, so
+ * `lastTransitionTime` is when the change was first observed. For a new condition, it is the latest timestamp on the
+ * release and its monitors.
  */
 export function workloadsReady(
   reading: MonitorReading,

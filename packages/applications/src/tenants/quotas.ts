@@ -21,10 +21,10 @@ const quotaKind: GroupVersionKind = { group: "", version: "v1", kind: "ResourceQ
 const field = "spec.resourceQuotas";
 
 const zero: Quantity = parseQuantity("0");
-/** More is nothing that anybody has, and slow to reckon with: `1e999999999`. */
+/** Larger values, such as `1e999999999`, are unrealistic and slow to compute with. */
 const most: Quantity = parseQuantity("9E");
 
-/** Names that a ResourceQuota has without `limits.` before them. */
+/** ResourceQuota keys that take no `limits.` prefix. */
 const countedAsTheyAre = new Set([
   "configmaps",
   "persistentvolumeclaims",
@@ -38,7 +38,7 @@ const countedAsTheyAre = new Set([
   "services.nodeports",
 ]);
 
-/** What the chart of tenants makes of a name: so it is counted in the status of a ResourceQuota. */
+/** Maps a resource name to its ResourceQuota key, as the tenant chart does. */
 export function countedAs(name: string): string {
   if (name === "storage") return "requests.storage";
   return countedAsTheyAre.has(name) ? name : `limits.${name}`;
@@ -51,28 +51,28 @@ export function quotasOf(release: KubernetesObject): Amounts {
   return readQuotas(storedValues(release)).amounts;
 }
 
-/** Whether a release takes anything from a tenant above it. */
+/** Whether a release claims any quota from an ancestor tenant. */
 export function hasQuotas(release: KubernetesObject): boolean {
   const { amounts, errors } = readQuotas(storedValues(release));
   return amounts.size + errors.length > 0;
 }
 
-/** A tenant as far as quotas go. */
+/** The parts of a tenant that matter for quotas. */
 interface Tenant {
   /** Where it is declared: the namespace of its parent. */
   readonly declaredIn: string;
-  /** The one that it opens. */
+  /** The tenant's own namespace. */
   readonly opens: string;
   readonly quotas: Amounts;
 }
 
 /**
- * What is wrong with the quotas that a tenant is given: it may have no more of a resource than is left of what the nearest
- * tenant above it that has a quota for it has. What others there have been given counts, and what is used without a quota
- * of its own. What it had before it may keep.
+ * Validates a tenant's quotas. For each resource, the quota must fit in what is left at the nearest ancestor with a
+ * quota for it, after subtracting other tenants' quotas and usage that has no quota of its own. A tenant may always
+ * keep its previous quota.
  *
- * @param release as it is to be stored
- * @param before as it is stored; absent for a new one
+ * @param release the release to store
+ * @param before the stored release; absent on create
  * @param present all releases
  */
 export async function quotaErrors(
@@ -137,7 +137,10 @@ function tenantOf(definition: Definition, release: KubernetesObject): Tenant {
   };
 }
 
-/** The nearest tenant above that has a quota for `resource`. The root tenant is declared in its own namespace: nobody is above. */
+/**
+ * Returns the nearest ancestor with a quota for `resource`. The root tenant is declared in its own namespace and has no
+ * parent.
+ */
 function boundsOf(tenants: ReadonlyMap<string, Tenant>, tenant: Tenant, resource: string): Tenant | undefined {
   let { declaredIn, opens } = tenant;
   while (declaredIn !== opens) {
@@ -149,7 +152,7 @@ function boundsOf(tenants: ReadonlyMap<string, Tenant>, tenant: Tenant, resource
 }
 
 interface ReadQuotas {
-  /** Those that make sense. */
+  /** The valid quotas. */
   readonly amounts: Amounts;
   readonly errors: readonly FieldError[];
 }
@@ -183,7 +186,7 @@ function negative({ unscaled, exponent, format }: Quantity): Quantity {
   return { unscaled: -unscaled, exponent, format };
 }
 
-/** Of several quotas in a namespace the one that counts most is right: the others may look at fewer objects. */
+/** Uses the highest usage among the namespace's quotas, because the others may cover fewer objects. */
 function usedIn(namespace: string, resource: string, quotas: readonly KubernetesObject[]): Quantity {
   return quotas
     .filter(({ metadata }) => metadata.namespace === namespace)

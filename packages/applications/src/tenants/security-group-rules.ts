@@ -21,7 +21,7 @@ import { securityGroupSchema, securityGroupTypes } from "./security-group-schema
 import { membershipPrefix, securityGroup } from "./security-groups.ts";
 import { checkTypes } from "./typed-body.ts";
 
-/** Words that select more than pods of one tenant in a policy of Cilium. */
+/** Cilium entities, which select more than one tenant's pods. */
 const entities = [
   "all",
   "cluster",
@@ -37,9 +37,9 @@ const entities = [
 const protocols = ["TCP", "UDP", "SCTP", "ANY"];
 
 /**
- * What a group names need not be there.
+ * Validates a group. The objects that it references need not exist.
  *
- * @throws {ApiStatusError} `BadRequest` for a value of the wrong type, `Invalid` with everything else that is wrong
+ * @throws {ApiStatusError} `BadRequest` for a value of the wrong type, or `Invalid` listing all other problems
  */
 function check(group: KubernetesObject): void {
   checkTypes(group, { schema: securityGroupSchema, definitions: securityGroupTypes });
@@ -142,7 +142,7 @@ function portProblems(port: string): readonly string[] {
   return isRight ? [] : ["port number must be between 1 and 65535"];
 }
 
-/** Groups are checked by what they say; what else a policy must be, the cluster behind says. */
+/** Validates only the group's own fields. The backing cluster validates the resulting policy. */
 export function securityGroupLifecycle({ nameSuffix }: Pick<ServerHost, "nameSuffix">): Lifecycle {
   return {
     unconditionalUpdate: true,

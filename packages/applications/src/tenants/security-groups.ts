@@ -28,11 +28,11 @@ const policyKind: GroupVersionKind = { group: "cilium.io", version: "v2", kind: 
 const marker = "sdn.cozystack.io/securitygroup";
 /** Holds the members as JSON: a policy has no place for them. */
 const attachmentsAnnotation = "sdn.cozystack.io/attachments";
-/** Somebody else puts this label on the pods of members, and this finalizer on the policy for as long as it stands there. */
+/** An external controller puts this label on member pods, and keeps this finalizer on the policy while they have it. */
 export const membershipPrefix = "securitygroup.sdn.cozystack.io/";
 const membershipFinalizer = "sdn.cozystack.io/securitygroup-membership";
 
-/** Firewalls of tenants: each is a policy of Cilium, which they neither see nor may write themselves. */
+/** Tenant firewalls. Each is backed by a Cilium policy that tenants cannot read or write directly. */
 export const securityGroups: WritableViews = {
   resource: { group: securityGroup.group, resource: "securitygroups" },
   namespaced: true,
@@ -75,7 +75,7 @@ function shownAttachments(text: string | undefined): readonly JsonObject[] {
 
 const listed = (name: string, list: readonly JsonValue[]): JsonObject => (list.length === 0 ? {} : { [name]: list });
 
-/** `from` or `to`: how the members of a rule begin, there and here. */
+/** The prefix of a rule's field names, in both policies and groups. */
 type Direction = "from" | "to";
 
 const showRule =
@@ -105,7 +105,7 @@ function shownGroup(labels: Labels): string[] {
   return others.length === 0 && key.startsWith(membershipPrefix) ? [key.slice(membershipPrefix.length)] : [];
 }
 
-/** What rules have in the same form there and here. */
+/** Copies the rule fields that have the same form in policies and groups. */
 function copied(rule: JsonObject, direction: Direction): JsonObject {
   const ports = objectsAt(rule, "toPorts").map((each) => listed("ports", objectsAt(each, "ports").map(inCapitals)));
   return {
@@ -120,7 +120,7 @@ function inCapitals(port: JsonObject): JsonObject {
   return protocol === "" ? port : { ...port, protocol };
 }
 
-/** What a policy has beside its group stays, and so do the rules that nobody has changed: others may have added to them. */
+/** Preserves the policy's other fields and its unchanged rules, which others may have extended. */
 function storeGroup(sent: KubernetesObject, live?: KubernetesObject): KubernetesObject {
   const { name = "" } = sent.metadata;
   const rules = (list: "ingress" | "egress", direction: Direction): readonly JsonObject[] => {

@@ -33,7 +33,7 @@ export interface TenantKinds extends Disposable {
 const secretKind: GroupVersionKind = { group, version, kind: "TenantSecret" };
 const schemaPrefix = "com.github.cozystack.cozystack.pkg.apis.core.v1alpha1";
 
-/** What a platform shows its tenants beside their applications. All of it is kept as objects of the cluster. */
+/** The tenant-facing kinds other than applications. All are backed by objects in the cluster. */
 export function tenantKinds(options: TenantKindsOptions): TenantKinds {
   const { client, host } = options;
   const namespaces = new TenantNamespaces(options);
@@ -148,7 +148,7 @@ function readable(
   };
 }
 
-/** What is the same for all that can be written. */
+/** The settings shared by all writable kinds. */
 function writable(
   { group, version, kind }: GroupVersionKind,
   schema: StructuralSchema,

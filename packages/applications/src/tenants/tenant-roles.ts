@@ -7,7 +7,7 @@ const rbac = "rbac.authorization.k8s.io";
 const read = ["get", "list", "watch"];
 const write = ["create", "update", "patch", "delete"];
 
-/** Kinds that the administrators of a tenant may order. Others, such as tenants below it, are for those above them. */
+/** Kinds that tenant administrators may create. Others, such as child tenants, need a higher role. */
 const ordered = [
   "buckets",
   "clickhouses",
@@ -49,15 +49,15 @@ const workloads = [
 ];
 
 interface TenantRole {
-  /** Of a ClusterRole, and of the RoleBinding in each tenant's namespace. */
+  /** The name of the ClusterRole, and of the RoleBinding in each tenant's namespace. */
   readonly role: string;
-  /** Who has it in a tenant, beside the accounts: groups `TENANT-GROUP`. */
+  /** The groups (`TENANT-GROUP`) bound to the role, in addition to the service accounts. */
   readonly groups: readonly string[];
-  /** Beside those of the role before it. */
+  /** Rules added to those of the previous role. */
   readonly rules: readonly JsonObject[];
 }
 
-/** For programs: the accounts of tenants. */
+/** The role for tenants' service accounts. */
 const account: TenantRole = {
   role: "cozy:tenant",
   groups: [],
@@ -69,7 +69,7 @@ const account: TenantRole = {
   ],
 };
 
-/** For people. Each has what the one before has. */
+/** The roles for people. Each includes the previous one. */
 const levels: readonly TenantRole[] = [
   {
     role: "cozy:tenant:view",
@@ -107,7 +107,7 @@ export const tenantRoles: readonly TenantRole[] = [account, ...levels];
 
 const aggregateTo = (role: string): string => `rbac.cozystack.io/aggregate-to-${role.slice(5).replaceAll(":", "-")}`;
 
-/** Rules that carry the label of a role join it, also those of others. */
+/** Each role aggregates all ClusterRoles that carry its label, including third-party ones. */
 export const tenantClusterRoles: readonly KubernetesObject[] = tenantRoles.flatMap(({ role, rules }) => {
   const above = levels.slice(levels.findIndex((level) => level.role === role) + 1);
   const joined = role === account.role ? [] : above.map((level) => [aggregateTo(level.role), "true"]);

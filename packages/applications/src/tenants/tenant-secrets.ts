@@ -15,7 +15,7 @@ import { viewedMetadata } from "./views.ts";
 
 const secretKind: GroupVersionKind = { group: "", version: "v1", kind: "Secret" };
 const marker = "internal.cozystack.io/tenantresource";
-/** Labels under it are the platform's. Who leaves them out does not remove them. */
+/** Labels with this prefix belong to the platform and are kept if a client omits them. */
 const platformPrefix = "internal.cozystack.io/";
 
 /** The Secrets that a platform shows its tenants: passwords of their databases, and those that they make themselves. */
@@ -45,7 +45,7 @@ export const tenantSecrets: WritableViews = {
   },
 };
 
-/** `stringData` repeats `data` as it stands, in base64: clients of Cozystack read it there. */
+/** `stringData` duplicates `data`, still in base64, because Cozystack clients read it there. */
 function showSecret(secret: KubernetesObject): KubernetesObject {
   const data = dataOf(secret, "data");
   const { type } = secret;
@@ -64,8 +64,8 @@ function dataOf(object: KubernetesObject, name: "data" | "stringData"): JsonObje
 }
 
 /**
- * What to store of the values that were sent. A text in `stringData` counts before `data`, unless it is only what was shown
- * there. Without either the values stay.
+ * Returns the data to store. `stringData` overrides `data` unless it merely echoes the value that was shown. If neither
+ * is sent, the data is unchanged.
  */
 function sentData(sent: KubernetesObject, live: JsonObject): JsonObject {
   const data = dataOf(sent, "data");
@@ -97,7 +97,7 @@ export const secretSchema: JsonObject = {
   },
 };
 
-/** Names, sizes and types are a matter of the Secret. */
+/** Names, sizes and types are validated on the backing Secret. */
 export const tenantSecretLifecycle: Lifecycle = {
   unconditionalUpdate: true,
   begin: (_caller, sent) => checkTypes(sent, { schema: secretSchema }),

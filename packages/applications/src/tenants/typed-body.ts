@@ -11,14 +11,14 @@ import { referredName } from "../published.ts";
 import { goType } from "../rules.ts";
 import { version } from "./names.ts";
 
-/** What a body must be, as it is published. */
+/** The published schema of a request body. */
 export interface PublishedType {
   readonly schema: JsonObject;
   /** Those that `schema` refers to. */
   readonly definitions?: Readonly<Record<string, JsonObject>> | undefined;
 }
 
-/** @throws {ApiStatusError} `BadRequest` for the first value of another type, in the words of Go's JSON decoder */
+/** @throws {ApiStatusError} `BadRequest` for the first value of the wrong type, with Go's JSON decoder message */
 export function checkTypes(sent: KubernetesObject, { schema, definitions = {} }: PublishedType): KubernetesObject {
   const why = wrongMember(sent, schema, { definitions, struct: sent.kind, path: [] });
   if (why === undefined) return sent;

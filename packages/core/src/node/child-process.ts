@@ -1,4 +1,4 @@
 import { spawnSync } from "node:child_process";
 
-/** How programs are run. Tests of cdk8s programs replace the member, so it is looked up at every call. */
+/** Tests of cdk8s programs mock `spawnSync` here, so it is looked up on every call. */
 export const _child_process: { spawnSync: typeof spawnSync } = { spawnSync };

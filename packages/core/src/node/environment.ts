@@ -10,17 +10,17 @@ export function recordsConstructMetadata(): boolean {
   return process.env.CDK8S_RECORD_CONSTRUCT_METADATA === "true";
 }
 
-/** `CDK8S_DISABLE_SORT`: members keep the order that the program gave them. Any text that is not empty counts. */
+/** `CDK8S_DISABLE_SORT`: if non-empty, keys keep the program's order. */
 export function isSortDisabled(): boolean {
   return Boolean(process.env.CDK8S_DISABLE_SORT);
 }
 
-/** `CDK8S_LEGACY_HASH`: names end with a hash as cdk8s made it once. Any text that is not empty counts. */
+/** `CDK8S_LEGACY_HASH`: if non-empty, names use cdk8s's old hash. */
 export function usesLegacyHash(): boolean {
   return Boolean(process.env.CDK8S_LEGACY_HASH);
 }
 
-/** `SLIPWAY_TRACE`: objects remember the file and line that made them. Any text that is not empty counts. */
+/** `SLIPWAY_TRACE`: if non-empty, objects record the file and line that created them. */
 export function isTraceRequested(): boolean {
   return Boolean(process.env.SLIPWAY_TRACE);
 }

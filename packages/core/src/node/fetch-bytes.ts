@@ -4,24 +4,23 @@ import { SlipwayError } from "@slipway/objects";
 export interface FetchOptions {
   /** Names the URL in errors. */
   readonly source: string;
-  /** Give up when nothing comes for this long, in milliseconds. */
+  /** The idle timeout in milliseconds. */
   readonly idleTimeoutMs: number;
 }
 
 type Answer = { readonly body: Uint8Array } | { readonly error: string };
 
-/** Of a text in memory, which is about what a string can hold. */
+/** Roughly the maximum length of a string. */
 const MAX_BYTES = 512 * 1024 * 1024;
 
 /** As many as cdk8s follows. */
 const MAX_REDIRECTS = 21;
 
 /**
- * The body that a server answers to a GET, redirects followed and compression undone. Nothing else runs in this thread
- * until it is there: constructs are made synchronously, so another thread has the connection.
+ * Fetches a URL synchronously, following redirects and decompressing the body. Constructs are created synchronously, so
+ * this thread blocks while a worker makes the request.
  *
- * @throws {SlipwayError} `READ_FAILED` for another status than 200, for trouble of the network, and when nothing comes
- *   for `idleTimeoutMs`.
+ * @throws {SlipwayError} `READ_FAILED` for a status other than 200, a network error or an idle timeout.
  */
 export function fetchBytes(url: string, { source, idleTimeoutMs }: FetchOptions): Uint8Array {
   const progress = new Int32Array(new SharedArrayBuffer(4));
@@ -46,7 +45,7 @@ export function fetchBytes(url: string, { source, idleTimeoutMs }: FetchOptions)
   }
 }
 
-/** `progress` counts what has come. */
+/** `progress` increases as data arrives. */
 function waitForAnswer(progress: Int32Array, port: MessageChannel["port1"], idleTimeoutMs: number): Answer {
   for (;;) {
     const seen = Atomics.load(progress, 0);
@@ -58,10 +57,7 @@ function waitForAnswer(progress: Int32Array, port: MessageChannel["port1"], idle
   }
 }
 
-/**
- * What the other thread runs: text, so that it needs no file beside this one, compiled or bundled. The words of errors
- * are those of cdk8s.
- */
+/** The worker's source, inlined so that no separate file has to be compiled or bundled. Error messages match cdk8s. */
 const fetcher = `"use strict";
 const { workerData: { url, port, progress, maxBytes, maxRedirects } } = require("node:worker_threads");
 const clients = { "http:": require("node:http"), "https:": require("node:https") };

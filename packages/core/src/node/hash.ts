@@ -1,6 +1,6 @@
 import { hash } from "node:crypto";
 
-/** In lower case. At once: a hash object for each text would cost several times as much. */
+/** Returns lower-case hex. One-shot hashing is several times faster than creating a Hash object. */
 export function sha1Hex(text: string): string {
   return hash("sha1", text);
 }

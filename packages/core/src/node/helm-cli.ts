@@ -18,13 +18,13 @@ export interface RenderOptions {
   readonly helmFlags?: readonly string[] | undefined;
 }
 
-/** In bytes: what cdk8s allows. More output is asked for again, with room for it. */
+/** The output limit of cdk8s, in bytes. If it is exceeded, Helm is run again with a larger buffer. */
 const USUAL_OUTPUT = 10 * 1024 * 1024;
 const MAX_OUTPUT = 1024 * 1024 * 1024;
 
 /**
- * What `helm template` prints. Values go through a file, which is removed again.
- * @throws {SlipwayError} `READ_FAILED` when helm cannot be run or fails, with what it says.
+ * Returns the output of `helm template`. Values are passed in a temporary file.
+ * @throws {SlipwayError} `READ_FAILED` with Helm's output if it fails or cannot be run.
  */
 export function renderChart(options: RenderOptions): string {
   const { values } = options;
@@ -63,7 +63,7 @@ function hasOverflowed({ error }: SpawnSyncReturns<Buffer>): boolean {
   return (error as NodeJS.ErrnoException | undefined)?.code === "ENOBUFS";
 }
 
-/** The words are those of cdk8s. */
+/** The error messages match cdk8s. */
 function refuseFailure({ error, status, signal, stderr }: SpawnSyncReturns<Buffer>, program: string): void {
   if (error !== undefined && error !== null) {
     if (error.message.includes("ENOENT")) {

@@ -14,8 +14,8 @@ export interface LoadOptions {
 const defaults = { idleTimeoutMs: 60_000 } as const satisfies LoadOptions;
 
 /**
- * The text of a file, or of what a server answers to an `http` or `https` URL: a path that exists is a file. Relative
- * paths are below the current folder.
+ * Reads a file or an `http` or `https` URL. An existing path is always treated as a file. Relative paths are resolved
+ * against the working directory.
  *
  * @throws {SlipwayError} `READ_FAILED`.
  */
@@ -23,7 +23,7 @@ export function loadText(urlOrFile: string, options: LoadOptions = {}): string {
   return decode(isFile(urlOrFile) ? readFile(urlOrFile) : fetchUrl(urlOrFile, options), describeSource(urlOrFile));
 }
 
-/** `urlOrFile` as messages name it: without a password. */
+/** Formats `urlOrFile` for messages, masking any password. */
 export function describeSource(urlOrFile: string): string {
   return urlOrFile === "" ? '""' : urlOrFile.replace(/^(\w+:\/\/[^/@:]*:)[^/@]*(?=@)/, "$1***");
 }

@@ -3,9 +3,9 @@ import { basename, dirname, join, sep, resolve as toAbsolute } from "node:path";
 import { SlipwayError } from "@slipway/objects";
 
 /**
- * Where the file or folder called `name` of an output folder is written: links inside of the folder are followed.
+ * Resolves `name` within the output folder, following symbolic links.
  *
- * @throws {SlipwayError} `STORAGE_FAILED` when the name or a link leads out of the folder.
+ * @throws {SlipwayError} `STORAGE_FAILED` if the name or a link leads outside the folder.
  */
 export function outputPath(folder: string, name: string): string {
   const path = join(folder, name);
@@ -21,7 +21,7 @@ function isBelow(path: string, folder: string): boolean {
   return path.startsWith(folder.endsWith(sep) ? folder : folder + sep);
 }
 
-/** Also of what is not there yet, and of what a link to nothing leads to. */
+/** Like `realpathSync`, but also handles missing paths and dangling links. */
 function realPath(path: string): string {
   try {
     return realpathSync(path);
@@ -48,8 +48,8 @@ function linkTarget(path: string): string | undefined {
 }
 
 /**
- * Makes a folder with those above it. Node's own `recursive` never returns where a folder cannot be made and the system
- * says that something is missing, as in `/proc`.
+ * Creates a folder and its parents. Avoids Node's `recursive` option, which hangs where mkdir keeps failing with
+ * ENOENT, as in `/proc`.
  */
 export function makeFolder(path: string): void {
   try {
@@ -65,7 +65,7 @@ function makeOne(path: string): void {
   try {
     mkdirSync(path);
   } catch (error) {
-    // What is there may be read-only, or the root: the system has several codes for that.
+    // An existing folder can cause several error codes, for example if it is read-only or the root.
     if (statSync(path, { throwIfNoEntry: false })?.isDirectory() !== true) throw error;
   }
 }

@@ -12,23 +12,23 @@ export interface OutputFile {
 }
 
 export interface WriteOptions {
-  /** Made even when nothing goes into them. */
+  /** Created even if they stay empty. */
   readonly subfolders: readonly string[];
-  /** When everything is written and nothing is in its place. Throwing undoes it all. */
+  /** Called after all files are staged and before any is moved into place. Throw to discard them. */
   readonly beforePlacing: () => void;
 }
 
 const DRAFT_PREFIX = ".synth-";
 
-/** In milliseconds. No synthesis takes so long: what is older was left by a process that was killed. */
+/** In milliseconds. No synthesis takes this long, so older drafts were left by a killed process. */
 const MAX_DRAFT_AGE = 3_600_000;
 
 /**
- * Writes files into `folder`, which is made when it is not there. They are written beside first and then put in their
- * places, so that a failure leaves every earlier file as it was. Of two files with one name the last is kept.
+ * Writes files to `folder`, creating it if needed. Files are staged and then moved into place, so a failure leaves
+ * existing files intact. If two have the same name, the last wins.
  *
- * @throws {SlipwayError} `STORAGE_FAILED` when a name or a link leads out of the folder, or a folder stands where a file is
- * to be written. Other errors are those of the file system.
+ * @throws {SlipwayError} `STORAGE_FAILED` if a name or link leads outside the folder, or a target is a folder. File
+ * system errors pass through.
  */
 export function writeFiles(folder: string, files: Iterable<OutputFile>, options: WriteOptions): void {
   makeFolder(folder);
@@ -57,12 +57,12 @@ function removeOldDrafts(folder: string): void {
     try {
       if (Date.now() - lstatSync(draft).mtimeMs > MAX_DRAFT_AGE) rmSync(draft, { recursive: true, force: true });
     } catch {
-      // It is gone, or somebody else's: it harms nobody.
+      // The draft is already gone or belongs to another user. Either is harmless.
     }
   }
 }
 
-/** A link stays, and what it leads to is replaced. */
+/** A symbolic link is kept, and its target is replaced. */
 function targetOf(folder: string, name: string): string {
   const target = outputPath(folder, name);
   if (lstatSync(target, { throwIfNoEntry: false })?.isDirectory() !== true) return target;

@@ -1,6 +1,6 @@
 import process from "node:process";
 
-/** Something for the person who runs the program, who may have its output piped elsewhere. */
+/** Writes a message to stderr, because stdout may be piped. */
 export function report(text: string): void {
   process.stderr.write(`${text}\n`);
 }

@@ -1,12 +1,12 @@
 import { Buffer } from "node:buffer";
 import { closeSync, openSync, writeSync } from "node:fs";
 
-/** In bytes. Most pieces fit, and then need no memory of their own. */
+/** Size of the shared buffer in bytes. Most chunks fit and need no allocation. */
 const BUFFER_SIZE = 262_144;
 
 /**
- * Writes a file in UTF-8, over the one that is there. Its folder must exist. The pieces are read as they are written, so
- * it may be longer than a string can be.
+ * Writes or overwrites a UTF-8 file in an existing folder. Chunks are streamed, so the file can exceed the maximum
+ * string length.
  */
 export function writeChunks(path: string, chunks: Iterable<string>): void {
   const file = openSync(path, "w");
@@ -19,7 +19,7 @@ export function writeChunks(path: string, chunks: Iterable<string>): void {
 
 let shared: Buffer | undefined;
 
-/** Good until the next call. */
+/** The result is valid only until the next call. */
 function encode(text: string): Uint8Array {
   if (text.length * 3 > BUFFER_SIZE) return Buffer.from(text);
   shared ??= Buffer.allocUnsafeSlow(BUFFER_SIZE);

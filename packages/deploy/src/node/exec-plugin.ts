@@ -5,7 +5,7 @@ import { formatJson, isJsonObject, type JsonObject, parseJson, SlipwayError } fr
 import type { ExecPlugin } from "../client/kubeconfig.ts";
 import type { Environment } from "./proxy.ts";
 
-/** What a user shows to the server. */
+/** The credentials that a user presents to the server. */
 export interface Credentials {
   readonly token?: string | undefined;
   /** PEM. */
@@ -18,7 +18,7 @@ interface Granted extends Credentials {
   readonly expiresMs: number;
 }
 
-/** Credentials that a program hands out, such as `aws eks get-token`. They are kept until they expire or are refused. */
+/** Credentials from an exec plugin such as `aws eks get-token`, cached until they expire or are rejected. */
 export class ExecCredentials {
   readonly #plugin: ExecPlugin;
   readonly #env: Environment;
@@ -30,7 +30,7 @@ export class ExecCredentials {
     this.#env = env;
   }
 
-  /** @throws {SlipwayError} `READ_FAILED` when the program gives none. */
+  /** @throws {SlipwayError} `READ_FAILED` if the plugin returns no credentials. */
   async get(): Promise<Credentials> {
     if (this.#granted !== undefined && this.#granted.expiresMs > Date.now()) return this.#granted;
     this.#asking ??= ask(this.#plugin, this.#env).finally(() => {
@@ -40,7 +40,7 @@ export class ExecCredentials {
     return this.#granted;
   }
 
-  /** The server does not take these any more: the next request asks the program again. */
+  /** Discards credentials that the server rejected, so that the next request runs the plugin again. */
   refuse(credentials: Credentials): void {
     if (this.#granted === credentials) this.#granted = undefined;
   }
@@ -79,7 +79,7 @@ async function ask(
   }
 }
 
-/** What it prints is secret, so no error may show it. */
+/** The plugin's output is secret and must never appear in an error. */
 function readCredentials(output: string, wanted: string): Granted | undefined {
   let value: unknown;
   try {

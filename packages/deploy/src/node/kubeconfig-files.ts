@@ -8,14 +8,14 @@ type Environment = Readonly<Record<string, string | undefined>>;
 
 export interface KubeconfigFilesOptions {
   /**
-   * One file, as `--kubeconfig` names it; it must be there.
-   * @default the files of KUBECONFIG that are there, else ~/.kube/config
+   * A single file, as with `--kubeconfig`. It must exist. @default the existing files in KUBECONFIG, or else
+   * ~/.kube/config
    */
   readonly kubeconfig?: string | undefined;
   /** @default process.env */
   readonly env?: Environment | undefined;
   /**
-   * In a pod: whether its service account counts before ~/.kube/config, as for servers, or after it, as for kubectl.
+   * Whether a pod's service account takes precedence over ~/.kube/config, as it does for servers but not for kubectl.
    * @default false
    */
   readonly prefersPod?: boolean | undefined;
@@ -26,9 +26,9 @@ export interface KubeconfigFilesOptions {
 const usualPodFolder = "/var/run/secrets/kubernetes.io/serviceaccount";
 
 /**
- * The kubeconfig that kubectl would use. In a pod without one: that of its service account.
+ * Loads the kubeconfig that kubectl would use. In a pod, falls back to the service account.
  *
- * @throws {SlipwayError} `READ_FAILED` when a file cannot be read, or there is none at all; what `parseKubeconfig` throws.
+ * @throws {SlipwayError} `READ_FAILED` if a file is unreadable or none exists, and any error from `parseKubeconfig`.
  */
 export async function readKubeconfig(options: KubeconfigFilesOptions = {}): Promise<Kubeconfig> {
   const env = options.env ?? process.env;
@@ -51,7 +51,7 @@ export async function readKubeconfig(options: KubeconfigFilesOptions = {}): Prom
   });
 }
 
-/** A file that a kubeconfig refers to, or is. @throws {SlipwayError} `READ_FAILED` */
+/** Reads a kubeconfig or a file that it references. @throws {SlipwayError} `READ_FAILED` */
 export async function readKubeconfigFile(path: string): Promise<string> {
   try {
     return await readFile(path, "utf8");
@@ -60,7 +60,7 @@ export async function readKubeconfigFile(path: string): Promise<string> {
   }
 }
 
-/** `undefined` outside of pods. The token is renewed while a pod lives, so it stays a file. */
+/** Returns the in-cluster config, or `undefined` outside a pod. The token is rotated, so it is referenced by path. */
 function podKubeconfig(env: Environment, folder: string): Kubeconfig | undefined {
   const { KUBERNETES_SERVICE_HOST: host = "", KUBERNETES_SERVICE_PORT: port = "" } = env;
   if (host === "" || port === "") return undefined;

@@ -20,7 +20,7 @@ export function proxyFromEnvironment(server: URL, env: Environment): string | un
 
 const protocols: ReadonlySet<string> = new Set(["http:", "https:", "socks5:"]);
 
-/** @param where what holds the text, for the error */
+/** @param where the source of the URL, for error messages */
 export function readProxyUrl(text: string, where: string): string {
   if (URL.canParse(text) && protocols.has(new URL(text).protocol)) return text;
   // It may hold a password, so it is not shown.
@@ -49,7 +49,10 @@ function familyOf(address: string): "ipv4" | "ipv6" {
   return isIPv6(address) ? "ipv6" : "ipv4";
 }
 
-/** `*`, `example.com` with everything below it, `.example.com` without itself, `10.1.2.3`, `10.0.0.0/8`; each may have a port. */
+/**
+ * Matches a NO_PROXY list: `*`, `example.com` (and subdomains), `.example.com` (subdomains only), `10.1.2.3` or
+ * `10.0.0.0/8`, each with an optional port.
+ */
 function isExcepted(server: URL, list: string): boolean {
   const host = hostOf(server);
   const port = server.port === "" ? (server.protocol === "https:" ? "443" : "80") : server.port;

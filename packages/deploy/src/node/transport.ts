@@ -15,30 +15,25 @@ export interface TransportOptions {
    */
   readonly connectTimeoutMs?: number | undefined;
   /**
-   * How long the server may take to begin an answer, and how long a pause in it may be, in milliseconds. Pauses of watches
-   * are not limited: a connection that is dead is found by the probes of TCP. The default is above the 60 s after which
-   * API servers give up themselves and say so.
-   * @default 75_000
+   * Timeout in milliseconds for a response to start, and for pauses within it. Watches may pause indefinitely; TCP
+   * keep-alive detects dead connections. The default exceeds the API server's own 60 s timeout. @default 75_000
    */
   readonly answerTimeoutMs?: number | undefined;
-  /**
-   * Names proxies, and is that of credential plugins.
-   * @default process.env
-   */
+  /** The environment for proxy settings and credential plugins. @default process.env */
   readonly env?: Environment | undefined;
 }
 
 const transportDefaults = { connectTimeoutMs: 10_000, answerTimeoutMs: 75_000 } as const satisfies TransportOptions;
 
-/** API servers end idle connections after 90 s, balancers in front of them after 60: we do so before. */
+/** Close idle connections before load balancers (60 s) or API servers (90 s) do. */
 const KEEP_ALIVE_MS = 30_000;
 const KEEP_ALIVE_PROBE_MS = 30_000;
 
 /**
- * Requests over TLS, HTTP/1.1, with as many connections as there are requests at once. They are kept for later requests.
- * Disposing ends all of them, whatever they are doing.
+ * Creates an HTTP/1.1 transport over TLS, with one keep-alive connection per concurrent request. Disposing closes all
+ * connections, including active ones.
  *
- * @throws {SlipwayError} `USAGE` when certificates or keys in `settings` cannot be used, or the proxy is none.
+ * @throws {SlipwayError} `USAGE` if the certificates, keys or proxy in `settings` are invalid.
  */
 export function createTransport(
   settings: ConnectionSettings,
@@ -58,7 +53,7 @@ export function createTransport(
   const prefix = url.pathname.replace(/\/+$/, "");
 
   let connections = { certificate: tls.clientCertificate, dispatcher: connectTo(url, tls, proxy, options) };
-  /** A connection belongs to whoever has opened it, so another certificate needs others. */
+  /** A connection is tied to its client certificate, so a new certificate needs new connections. */
   function dispatcherFor({ clientCertificate, clientKey }: Credentials): Dispatcher {
     if (clientCertificate !== undefined && clientCertificate !== connections.certificate) {
       void connections.dispatcher.close(); // once its requests are over
@@ -155,7 +150,7 @@ function authorization({ token }: Credentials): Readonly<Record<string, string>>
   return token === undefined || token === "" ? {} : { authorization: `Bearer ${token}` };
 }
 
-/** A token file is read for each request: what is in it is renewed while we run. */
+/** The token file is read for each request, because it can be rotated at any time. */
 async function readToken({ token, tokenFile }: ConnectionSettings): Promise<string | undefined> {
   return tokenFile === undefined ? token : (await readTokenFile(tokenFile)).trim();
 }
@@ -209,7 +204,7 @@ function usable(server: string, problem: string, check: () => void): void {
   }
 }
 
-/** Aborts pass as they are; anything else is told with the request, the fact, and what to do. */
+/** Passes aborts through, and wraps other errors with the request, the cause and a remedy. */
 function failureOf(cause: unknown, { method, path, signal }: TransportRequest, { server, proxy }: Route): unknown {
   if (signal?.aborted === true) return signal.reason;
   const way = proxy === undefined ? "" : ` through the proxy ${new URL(proxy).host}`;
@@ -234,7 +229,7 @@ const remedies: Readonly<Record<string, string>> = {
   CERT_HAS_EXPIRED: "the server's certificate has expired. Have it renewed.",
 };
 
-/** OpenSSL's ways to say that nobody we trust has signed. */
+/** OpenSSL's error codes for an untrusted certificate. */
 const untrusted: ReadonlySet<string> = new Set([
   "DEPTH_ZERO_SELF_SIGNED_CERT",
   "SELF_SIGNED_CERT_IN_CHAIN",
@@ -254,7 +249,7 @@ function describe(cause: unknown): string {
   return remedy === undefined ? `no answer (${reason}).` : `${remedy} (${reason})`;
 }
 
-/** Of the error or, where several addresses were tried, of the first attempt. */
+/** Returns the error's code, or the first attempt's if several addresses were tried. */
 function codeOf(error: unknown): string | undefined {
   if (!(error instanceof Error)) return undefined;
   if ("code" in error && typeof error.code === "string") return error.code;
