@@ -1,4 +1,4 @@
-# The `slipway` command. The default is `slipway serve`, with the rights of the pod.
+# An image that runs `slipway serve`. Its arguments are the flags of that command.
 FROM node:24-slim AS build
 WORKDIR /src
 COPY . .
@@ -9,9 +9,12 @@ COPY --from=build /packages /packages
 WORKDIR /slipway
 RUN npm init --yes >/dev/null && npm install --offline --omit=dev --ignore-scripts --no-audit /packages/*.tgz
 
-FROM node:24-slim
+# `--target cozystack-api` fits the unchanged Deployment of cozystack-api, which needs root: it listens on port 443 and
+# mounts its key with mode 0400.
+FROM node:24-slim AS cozystack-api
 ENV NODE_ENV=production
 COPY --from=install /slipway /slipway
+ENTRYPOINT ["node", "/slipway/node_modules/@slipway/cli/dist/bin.js", "serve"]
+
+FROM cozystack-api
 USER 1000:1000
-ENTRYPOINT ["node", "/slipway/node_modules/@slipway/cli/dist/bin.js"]
-CMD ["serve"]

@@ -80,6 +80,6 @@ test("the Dockerfile installs the same packages, and an ordinary user can run th
   const script = `mkdir ${target} && cd ${target} && ${inHere(install)}`;
   expect(spawnSync("sh", ["-ec", script], { env, encoding: "utf8" })).toMatchObject({ status: 0 });
   const [, command = "", ...args] = JSON.parse(/^ENTRYPOINT (.*)$/m.exec(dockerfile)?.[1] ?? "[]");
-  const ran = spawnSync(process.execPath, [inHere(command), ...args, "serve", "--help"], { encoding: "utf8" });
+  const ran = spawnSync(process.execPath, [inHere(command), ...args, "--help"], { encoding: "utf8" });
   expect(ran.stdout).toContain("behind its aggregation layer");
 });

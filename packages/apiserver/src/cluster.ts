@@ -127,7 +127,8 @@ export function startCluster(options: ClusterOptions): Cluster {
     ...(tokens === undefined ? [] : [serviceAccountAuthenticator(tokens)]),
   ]);
   /** A late-bound client for admission steps, which are created before the server. */
-  const own: Pick<KubeClient, "create" | "follow" | "get" | "list" | "patch" | "watch"> = {
+  const own: Pick<KubeClient, "create" | "follow" | "get" | "kinds" | "list" | "patch" | "watch"> = {
+    kinds: (...asked) => client.kinds(...asked),
     create: (...asked) => client.create(...asked),
     get: (...asked) => client.get(...asked),
     list: (...asked) => client.list(...asked),

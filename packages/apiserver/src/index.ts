@@ -75,7 +75,7 @@ export { auditLog } from "./request/audit.ts";
 export type { HealthCheck, HealthEndpoint } from "./request/health.ts";
 export type { InFlightCounts, RequestKind } from "./request/in-flight.ts";
 export type { LogFormat, LogLineOptions } from "./request/log-line.ts";
-export { errorLogLine, requestLogLevel, requestLogLine } from "./request/log-line.ts";
+export { errorLogLine, infoLogLine, requestLogLevel, requestLogLine } from "./request/log-line.ts";
 export type { RequestLabels, RequestSeries, ServerGauges, ServerMetrics } from "./request/metrics.ts";
 export type {
   ApiRequest,

@@ -12,6 +12,7 @@ import { type Impersonation, impersonation } from "./access/impersonation.ts";
 import type { AdmissionStep } from "./admission/chain.ts";
 import { Catalog, type Offer } from "./catalog.ts";
 import { checkDocumentRoute, checkRoute, unknownMethod } from "./dialects/installed-routes.ts";
+import type { GroupVersion } from "./discovery/discovery.ts";
 import { Documents } from "./discovery/documents.ts";
 import type { Handler } from "./handlers/call.ts";
 import { createOne } from "./handlers/create.ts";
@@ -50,6 +51,8 @@ export interface ApiServerOptions {
   readonly version: JsonObject;
   /** Title and version of OpenAPI documents. */
   readonly info: { readonly title: string; readonly version: string };
+  /** Published in discovery even while they have no kinds, which keeps their APIServices available. @default none */
+  readonly groupVersions?: readonly GroupVersion[] | undefined;
   /** Additional documents to serve, keyed by path. @default none */
   readonly documents?: Readonly<Record<string, ServeDocument>> | undefined;
   /** Health checks in addition to `ping`. @default none */
@@ -121,7 +124,7 @@ class Server implements ApiServer {
     this.authorize = options.authorize;
     this.#impersonate = impersonation(options.authorize);
     this.#operation = new Operation(options.operation ?? {}, options.host);
-    this.#documents = new Documents(() => this.catalog.kinds, options.info, options.host.now);
+    this.#documents = new Documents(() => this.catalog.kinds, options.info, options.host.now, options.groupVersions);
   }
 
   readonly handle: RequestHandler = (request) =>

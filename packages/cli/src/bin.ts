@@ -13,7 +13,7 @@ async function runSynth(): Promise<number> {
 }
 
 async function runMain(): Promise<number> {
-  if (name === "dev") keepHeapSmall();
+  if (name === "dev" || name === "serve") keepHeapSmall();
   const [{ processHost }, { main }] = await Promise.all([import("./host.ts"), import("./main.ts")]);
   return main(process.argv.slice(2), processHost());
 }

@@ -11,7 +11,7 @@ const timeoutMs = 10_000;
  * @param client needs the right to create TokenReviews: ClusterRole `system:auth-delegator`
  */
 export function askingAuthenticator(client: Pick<KubeClient, "create">, options: AskingOptions = {}): Authenticator {
-  const answers = new RecentAnswers<UserInfo | undefined>(options);
+  const answers = new RecentAnswers<UserInfo | undefined>(options, (user) => user === undefined);
   return async (request) => {
     const token = bearerToken(request);
     if (token === undefined) return undefined;

@@ -11,7 +11,7 @@ const timeoutMs = 10_000;
  * @param client needs the right to create SubjectAccessReviews: ClusterRole `system:auth-delegator`
  */
 export function askingAuthorizer(client: Pick<KubeClient, "create">, options: AskingOptions = {}): Authorizer {
-  const answers = new RecentAnswers<Decision>(options);
+  const answers = new RecentAnswers<Decision>(options, ({ allowed }) => !allowed);
   return (user, access) => {
     if (user.groups.includes(mastersGroup)) return true;
     const spec = questionOf(user, access);

@@ -37,9 +37,12 @@ export const usualFrontProxyHeaders: Omit<FrontProxySettings, "allowedNames"> = 
  */
 export function frontProxyAuthenticator(settings: () => FrontProxySettings): Authenticator {
   return async (request) => {
-    if (request.certificate?.authority !== "front-proxy") return undefined;
+    const { authority = "client", commonName = "" } = request.certificate ?? {};
+    if (authority === "client") return undefined;
     const { allowedNames, usernameHeaders, uidHeaders, groupHeaders, extraHeaderPrefixes } = settings();
-    if (allowedNames.length > 0 && !allowedNames.includes(request.certificate.commonName)) throw unauthorized();
+    // With a shared CA, only the name tells the proxy from a user.
+    if (authority === "both" && !allowedNames.includes(commonName)) return undefined;
+    if (allowedNames.length > 0 && !allowedNames.includes(commonName)) throw unauthorized();
     const name = firstValue(request, usernameHeaders);
     if (name === "") return undefined;
     const uid = firstValue(request, uidHeaders);
@@ -127,8 +130,10 @@ export function followClientTrust(
   changed: (trust: ClientTrust) => void,
   options: Pick<FollowOptions, "signal" | "onError">,
 ): Promise<void> {
+  let isFound = false;
   const follower = {
     changed(configMap: KubernetesObject): void {
+      isFound = true;
       try {
         changed(readClientTrust(configMap));
       } catch (error) {
@@ -136,6 +141,10 @@ export function followClientTrust(
       }
     },
     deleted: (): void => {},
+    complete(): void {
+      const message = "not found. Enable the aggregation layer of the cluster's API server.";
+      if (!isFound) options.onError(new SlipwayError(message, { code: "READ_FAILED" }));
+    },
   };
   const selection = { namespace: trustNamespace, fieldSelector: `metadata.name=${trustName}` };
   return followObjects(client, { group: "", version: "v1", kind: "ConfigMap" }, follower, { ...options, selection });

@@ -1,42 +1,55 @@
-import { BoundedCache } from "@slipway/objects";
-
 export interface AskingOptions {
-  /** How long an answer holds. @default 10_000, as for the API servers behind a kube-apiserver */
+  /** How long an answer is cached, in milliseconds. @default 10_000, as in Kubernetes' extension API servers */
   readonly holdsMs?: number | undefined;
-  /** Milliseconds on a clock that is never set. @default () => performance.now() */
+  /** The same for a denial. @default `holdsMs` */
+  readonly denialHoldsMs?: number | undefined;
+  /** A monotonic clock, in milliseconds. @default () => performance.now() */
   readonly monotonicMs?: (() => number) | undefined;
 }
 
 interface Answer<T> {
   readonly value: Promise<T>;
-  readonly until: number;
+  readonly askedAtMs: number;
+  holdsMs: number;
 }
 
-/** Limit for all cached questions together, in characters: about 8,000 access reviews. */
-const cacheSize = 4_000_000;
-/** A longer question is asked every time: users choose its length. */
+const maxAnswers = 8_192;
+/** Longer questions are not cached: users choose their length. */
 const maxQuestionLength = 10_000;
 
-/** What another cluster has answered a moment ago. */
+/** A small LRU cache for the reviews of another cluster. Concurrent identical questions share one request. */
 export class RecentAnswers<T> {
   readonly #holdsMs: number;
+  readonly #denialHoldsMs: number;
   readonly #monotonicMs: () => number;
-  readonly #answers = new BoundedCache<Answer<T>>(cacheSize);
+  readonly #isDenial: (value: T) => boolean;
+  /** Least recently used first. */
+  readonly #answers = new Map<string, Answer<T>>();
 
-  constructor({ holdsMs = 10_000, monotonicMs = () => performance.now() }: AskingOptions) {
+  constructor(options: AskingOptions, isDenial: (value: T) => boolean) {
+    const { holdsMs = 10_000, denialHoldsMs = holdsMs, monotonicMs = () => performance.now() } = options;
     this.#holdsMs = holdsMs;
+    this.#denialHoldsMs = denialHoldsMs;
     this.#monotonicMs = monotonicMs;
+    this.#isDenial = isDenial;
   }
 
-  /** The answer to `question` if there is a recent one, else what `ask` resolves to. Failures are not kept. */
-  get(question: string, ask: () => Promise<T>): Promise<T> {
+  /** The cached answer to `question`, or else the result of `ask`. Failures are not cached. */
+  async get(question: string, ask: () => Promise<T>): Promise<T> {
     const known = this.#answers.get(question);
+    this.#answers.delete(question);
     const now = this.#monotonicMs();
-    const answer = known !== undefined && now < known.until ? known : { value: ask(), until: now + this.#holdsMs };
+    const isFresh = known !== undefined && now < known.askedAtMs + known.holdsMs;
+    const answer = isFresh ? known : { value: ask(), askedAtMs: now, holdsMs: this.#holdsMs };
     if (question.length <= maxQuestionLength) this.#answers.set(question, answer);
-    return answer.value.catch((error: unknown) => {
+    if (this.#answers.size > maxAnswers) this.#answers.delete(this.#answers.keys().next().value ?? "");
+    try {
+      const value = await answer.value;
+      if (this.#isDenial(value)) answer.holdsMs = this.#denialHoldsMs;
+      return value;
+    } catch (error) {
       if (this.#answers.get(question) === answer) this.#answers.delete(question);
       throw error;
-    });
+    }
   }
 }

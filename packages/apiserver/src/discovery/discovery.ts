@@ -62,12 +62,12 @@ async function storageVersionHash(groupVersionKind: string): Promise<string> {
 }
 
 /** Answer of `GET /apis/GROUP`. The first version is the preferred one. `group` must have a resource. */
-export function apiGroup(group: string, resources: readonly ServedKind[]): JsonObject {
+export function apiGroup(group: string, resources: readonly GroupVersion[]): JsonObject {
   return { kind: "APIGroup", apiVersion: "v1", ...groupEntry(group, resources) };
 }
 
 /** Answer of `GET /apis`: every group but the core group, Kubernetes' own before all others. */
-export function apiGroupList(resources: readonly ServedKind[]): JsonObject {
+export function apiGroupList(resources: readonly GroupVersion[]): JsonObject {
   const groups = groupsOf(resources).filter((group) => group !== "");
   return {
     kind: "APIGroupList",
@@ -76,7 +76,7 @@ export function apiGroupList(resources: readonly ServedKind[]): JsonObject {
   };
 }
 
-function groupEntry(name: string, resources: readonly ServedKind[]): JsonObject {
+function groupEntry(name: string, resources: readonly GroupVersion[]): JsonObject {
   const versions = versionsOf(name, resources).map((version) => ({
     groupVersion: formatApiVersion(name, version),
     version,
@@ -89,14 +89,17 @@ function groupEntry(name: string, resources: readonly ServedKind[]): JsonObject 
  * Answer of `GET /apis` for clients that ask for `APIGroupDiscoveryList`: the groups of `resources`, whichever they are.
  * For `GET /api` pass the resources of the core group only, for `GET /apis` the others.
  */
-export function aggregatedDiscovery(resources: readonly ServedKind[]): JsonObject {
+export function aggregatedDiscovery(
+  resources: readonly ServedKind[],
+  versions: readonly GroupVersion[] = resources,
+): JsonObject {
   return {
     kind: "APIGroupDiscoveryList",
     apiVersion: "apidiscovery.k8s.io/v2",
     metadata: {},
-    items: groupsOf(resources).map((group) => ({
+    items: groupsOf(versions).map((group) => ({
       metadata: group === "" ? {} : { name: group },
-      versions: versionsOf(group, resources).map((version) => ({
+      versions: versionsOf(group, versions).map((version) => ({
         version,
         resources: resources
           .filter((resource) => resource.group === group && resource.version === version)
@@ -157,13 +160,13 @@ const groupPriority: readonly string[] = [
   "flowcontrol.apiserver.k8s.io",
 ];
 
-function groupsOf(resources: readonly ServedKind[]): string[] {
+function groupsOf(resources: readonly GroupVersion[]): string[] {
   const served = new Set(resources.map(({ group }) => group));
   const others = [...served].filter((group) => !groupPriority.includes(group)).sort(byCodeUnit);
   return [...groupPriority.filter((group) => served.has(group)), ...others];
 }
 
-function versionsOf(group: string, resources: readonly ServedKind[]): string[] {
+function versionsOf(group: string, resources: readonly GroupVersion[]): string[] {
   const versions = resources.filter((resource) => resource.group === group).map(({ version }) => version);
   return [...new Set(versions)].sort(compareVersions);
 }

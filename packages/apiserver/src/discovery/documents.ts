@@ -31,12 +31,20 @@ export class Documents {
   readonly #served: () => readonly ServedKind[];
   /** What the documents that are kept describe. */
   #described: readonly ServedKind[] = [];
+  /** Published even while they have no kinds. */
+  readonly #permanent: readonly GroupVersion[];
   readonly #info: OpenApiInfo;
   readonly #now: () => Date;
   readonly #kept = new Map<string, Promise<Document>>();
   #openApiV2Bytes: Uint8Array | undefined;
 
-  constructor(served: () => readonly ServedKind[], info: OpenApiInfo, now: () => Date) {
+  constructor(
+    served: () => readonly ServedKind[],
+    info: OpenApiInfo,
+    now: () => Date,
+    permanent: readonly GroupVersion[] = [],
+  ) {
+    this.#permanent = permanent;
     this.#served = served;
     this.#info = info;
     this.#now = now;
@@ -61,11 +69,11 @@ export class Documents {
     if (parts[0] !== "apis" || parts.length > 3) return undefined;
     const [, group, version] = parts;
     if (group === undefined) return this.#root(request, query, false);
-    const served = this.#kinds().filter((resource) => resource.group === group);
+    const served = this.#groupVersions().filter((resource) => resource.group === group);
     if (served.length === 0) return undefined;
     if (version === undefined) return plain(apiGroup(group, served), request, query);
     if (!served.some((resource) => resource.version === version)) return undefined;
-    return plain(await apiResourceList({ group, version }, served), request, query);
+    return plain(await apiResourceList({ group, version }, this.#kinds()), request, query);
   }
 
   /** The answer for `/openapi/v2` and what is below `/openapi/v3`; `undefined` for any other path. */
@@ -118,7 +126,8 @@ export class Documents {
 
   #groupVersions(): readonly GroupVersion[] {
     const seen = new Map<string, GroupVersion>();
-    for (const { group, version } of this.#kinds()) seen.set(openApiKey({ group, version }), { group, version });
+    for (const { group, version } of [...this.#kinds(), ...this.#permanent])
+      seen.set(openApiKey({ group, version }), { group, version });
     return [...seen.values()];
   }
 
@@ -145,18 +154,19 @@ export class Documents {
 
   async #root(request: ApiRequest, query: URLSearchParams, core: boolean): Promise<ApiResponse> {
     const resources = this.#kinds().filter(({ group }) => (group === "") === core);
+    const versions = this.#groupVersions().filter(({ group }) => (group === "") === core);
     for (const { type, parameters } of parseAccept(request.headers.accept)) {
       const as = parameters.get("as");
       const isJson = ["application/json", "application/*", "*/*"].includes(type);
       if (as === undefined && (isJson || type === "application/yaml")) break;
       const aggregated = isJson && as === "APIGroupDiscoveryList" && parameters.get("v") === "v2";
       if (!aggregated || parameters.get("g") !== "apidiscovery.k8s.io") continue;
-      const { text, hash } = await this.#keep(`discovery ${core}`, () => aggregatedDiscovery(resources));
+      const { text, hash } = await this.#keep(`discovery ${core}`, () => aggregatedDiscovery(resources, versions));
       const headers = { etag: `"${hash}"`, vary: "Accept", "cache-control": "public" };
       if (request.headers["if-none-match"] === headers.etag) return { status: 304, headers };
       return { status: 200, headers: { ...headers, "content-type": aggregatedType }, body: text };
     }
-    return plain(core ? apiVersions(request) : apiGroupList(resources), request, query);
+    return plain(core ? apiVersions(request) : apiGroupList(versions), request, query);
   }
 
   async #legacy(

@@ -62,6 +62,8 @@ export class Connections {
   readonly #streamCounts = new WeakMap<object, number>();
   /** Of the HTTP/2 sessions whose clients are sent away. */
   readonly #farewells = new WeakMap<Http2Session, Farewell>();
+  /** HTTP/1.1 connections that are closed after their next response. */
+  readonly #untrusted = new WeakSet<Socket>();
   #isLeaving = false;
   #isStopping = false;
 
@@ -87,6 +89,24 @@ export class Connections {
   /** From now on whoever gets an answer is told to take another connection next time. Everything is answered as before. */
   leave(): void {
     this.#isLeaving = true;
+  }
+
+  /**
+   * Checks the client certificates of open connections against the current CAs. A connection whose certificate is not trusted
+   * loses its identity and is closed gracefully: only a new handshake can verify it against a CA that was just added.
+   */
+  reverify(): void {
+    for (const session of this.#sessions) {
+      if (!session.destroyed && !this.#reverify(session, session.socket as TLSSocket)) session.close();
+    }
+    for (const socket of this.#http1) if (!this.#reverify(socket, socket)) this.#untrusted.add(socket);
+  }
+
+  /** Returns whether the connection can stay open. */
+  #reverify(connection: object, socket: TLSSocket): boolean {
+    if (socket.getPeerCertificate()?.raw === undefined) return true;
+    this.#identify(connection, socket);
+    return this.#connections.get(connection)?.peer !== undefined;
   }
 
   /**
@@ -197,7 +217,7 @@ export class Connections {
       // The answer before it was the last one of this connection.
       if (socket.destroyed || response.socket === null) return;
       const wire = http1Wire(request, response);
-      if (this.#isLeaving) wire.makeLast();
+      if (this.#isLeaving || this.#untrusted.has(socket)) wire.makeLast();
       await this.#serve(wire, connection, handler).closed;
       connection.memory.release(bytes);
     });
@@ -240,7 +260,8 @@ function neverFull(socket: TLSSocket): void {
 
 function formatAddress({ remoteAddress = "", remotePort }: Socket): string {
   if (remotePort === undefined) return "";
-  return `${remoteAddress.includes(":") ? `[${remoteAddress}]` : remoteAddress}:${remotePort}`;
+  const host = remoteAddress.replace(/^::ffff:(?=.*\.)/, ""); // IPv4 on a dual-stack socket
+  return `${host.includes(":") ? `[${host}]` : host}:${remotePort}`;
 }
 
 function keepUntilClose<T extends { once(event: "close", listener: () => void): unknown }>(set: Set<T>, item: T): void {

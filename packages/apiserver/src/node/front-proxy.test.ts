@@ -1,3 +1,5 @@
+import { once } from "node:events";
+import { connect } from "node:http2";
 import { request as requestHttps } from "node:https";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { certificateAuthenticator, firstOf } from "../access/authentication.ts";
@@ -114,4 +116,25 @@ test("authorities can change while the server runs", async () => {
   listener.trust({ clientCa: users.certificate, frontProxyCa: nextProxies.certificate });
   expect(await ask(next, remote)).toMatchObject({ name: "jane" });
   expect(await ask(old, remote)).toBe("nobody");
+});
+
+test("a rotation closes open connections of the removed CA and of the added one, and no others", async () => {
+  listener.trust({ clientCa: users.certificate, frontProxyCa: proxies.certificate });
+  const open = async (authority: KeyPair) => {
+    const { certificate: cert, key } = leaf(authority, { commonName: "front-proxy" });
+    const session = connect(listener.url, { ca: users.certificate, cert, key });
+    await once(session.request().resume(), "end");
+    return session;
+  };
+  const [removed, added, kept] = await Promise.all([open(proxies), open(nextProxies), open(users)]);
+  listener.trust({ clientCa: users.certificate, frontProxyCa: nextProxies.certificate });
+  await Promise.all([once(removed, "goaway"), once(added, "goaway")]);
+  expect(String(await once(kept.request(), "data"))).toContain('"name":"front-proxy"');
+  kept.close();
+});
+
+test("when one CA signs users and proxies, only an allowed name is a proxy", async () => {
+  listener.trust({ clientCa: users.certificate, frontProxyCa: users.certificate });
+  expect(await ask(leaf(users, { commonName: "front-proxy" }), remote)).toMatchObject({ name: "jane" });
+  expect(await ask(leaf(users, { commonName: "joe" }), remote)).toMatchObject({ name: "joe" });
 });

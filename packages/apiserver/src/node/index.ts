@@ -12,7 +12,7 @@ export type { CertificateSubject, KeyPair, LeafRequest, Validity } from "./issue
 export { issueAuthority, issueLeaf } from "./issue-certificate.ts";
 export type { KubeconfigOptions } from "./kubeconfig.ts";
 export { formatKubeconfig, writeKubeconfig } from "./kubeconfig.ts";
-export type { Listener, ListenOptions } from "./listener.ts";
+export type { Listener, ListenOptions, ProtocolOptions } from "./listener.ts";
 export { listen } from "./listener.ts";
 export type { MetricsOptions } from "./metrics.ts";
 export { createMetrics } from "./metrics.ts";

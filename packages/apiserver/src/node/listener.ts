@@ -10,8 +10,22 @@ import { createGzip } from "./gzip.ts";
 import type { KeyPair } from "./issue-certificate.ts";
 import type { ClientAuthorities } from "./peer-certificate.ts";
 
-export interface ListenOptions {
-  /** @default "127.0.0.1" */
+/** TLS and HTTP/2 settings. */
+export interface ProtocolOptions {
+  /** @default "TLSv1.2" */
+  readonly minVersion?: "TLSv1.2" | "TLSv1.3" | undefined;
+  /** An OpenSSL cipher list. @default Node's list */
+  readonly ciphers?: string | undefined;
+  /** Picks a certificate by the requested server name (SNI); `undefined` picks the default one. */
+  readonly certificateFor?: ((serverName: string) => KeyPair | undefined) | undefined;
+  /** Whether HTTP/2 is offered. @default true */
+  readonly http2?: boolean | undefined;
+  /** Per HTTP/2 connection. @default 1_000 */
+  readonly maxConcurrentStreams?: number | undefined;
+}
+
+export interface ListenOptions extends ProtocolOptions {
+  /** As in Go, `0.0.0.0` includes IPv6. @default "127.0.0.1" */
   readonly host?: string | undefined;
   /** 0 takes any free port. */
   readonly port: number;
@@ -92,7 +106,7 @@ export interface Listener {
   readonly port: number;
   /** `https://127.0.0.1:6443`. */
   readonly url: string;
-  /** Checks the certificates of new connections against other authorities from now on, as after a rotation. */
+  /** Replaces the client CAs, as after a rotation. This also applies to open connections. */
   trust(authorities: ClientAuthorities): void;
   /**
    * Shows new connections another certificate from now on, as after a renewal.
@@ -133,10 +147,11 @@ const MAX_SESSION_MEMORY = 256;
 export async function listen(handler: RequestHandler, options: ListenOptions): Promise<Listener> {
   const settings = withDefaults(options);
   const { host, onError, requestTimeoutMs, answerTimeoutMs, stallTimeoutMs, now } = settings;
-  const server = createServer(settings);
   let authorities: ClientAuthorities = settings;
   let identity: KeyPair = settings;
-  const renew = (): void => server.setSecureContext(secureContext({ ...identity, ...authorities }));
+  const contextOf = (pair: KeyPair): SecureContextOptions => secureContext(pair, authorities, settings);
+  const server = createServer(settings, contextOf);
+  const renew = (): void => server.setSecureContext(contextOf(identity));
   const connections = new Connections(server, {
     handler,
     onError,
@@ -161,6 +176,7 @@ export async function listen(handler: RequestHandler, options: ListenOptions): P
     trust(changed) {
       authorities = changed;
       renew();
+      connections.reverify();
     },
     identify(pair) {
       createSecureContext({ cert: pair.certificate, key: pair.key });
@@ -206,9 +222,17 @@ interface Http1Settings {
   connectionsCheckingInterval: number;
 }
 
-function createServer(settings: Settings): Http2SecureServer {
+function createServer(settings: Settings, contextOf: (pair: KeyPair) => SecureContextOptions): Http2SecureServer {
+  const { certificateFor, http2 = true, maxConcurrentStreams = MAX_CONCURRENT_STREAMS } = settings;
   const server = createSecureServer({
-    ...secureContext(settings),
+    ...contextOf(settings),
+    SNICallback(name, done) {
+      const pair = certificateFor?.(name);
+      done(null, pair && createSecureContext(contextOf(pair)));
+    },
+    ...(http2
+      ? {}
+      : { ALPNCallback: ({ protocols }: { protocols: string[] }) => protocols.find((name) => name === "http/1.1") }),
     allowHTTP1: true,
     requestCert: true,
     rejectUnauthorized: false,
@@ -218,7 +242,7 @@ function createServer(settings: Settings): Http2SecureServer {
     keepAliveInitialDelay: KEEP_ALIVE_PROBE_MS,
     maxSessionMemory: MAX_SESSION_MEMORY,
     maxHeaderListPairs: MAX_HEADER_PAIRS,
-    settings: { maxConcurrentStreams: MAX_CONCURRENT_STREAMS, maxHeaderListSize: MAX_HEADER_BYTES },
+    settings: { maxConcurrentStreams, maxHeaderListSize: MAX_HEADER_BYTES },
   });
   Object.assign(server, {
     keepAliveTimeout: KEEP_ALIVE_MS,
@@ -231,17 +255,17 @@ function createServer(settings: Settings): Http2SecureServer {
   return server;
 }
 
-function secureContext({
-  certificate,
-  key,
-  clientCa,
-  frontProxyCa,
-}: KeyPair & ClientAuthorities): SecureContextOptions {
+function secureContext(
+  { certificate, key }: KeyPair,
+  { clientCa, frontProxyCa }: ClientAuthorities,
+  { minVersion = "TLSv1.2", ciphers }: ProtocolOptions,
+): SecureContextOptions {
   return {
     cert: certificate,
     key,
     ca: frontProxyCa === undefined ? clientCa : [clientCa, frontProxyCa],
-    minVersion: "TLSv1.2",
+    minVersion,
+    ciphers,
     // No resumed sessions: every connection proves its certificate in full.
     secureOptions: constants.SSL_OP_NO_TICKET,
   };
@@ -251,7 +275,7 @@ function bind(server: Http2SecureServer, host: string, port: number): Promise<nu
   return new Promise((resolve, reject) => {
     const onError = (cause: NodeJS.ErrnoException): void => reject(cannotListen(host, port, cause));
     server.once("error", onError);
-    server.listen({ host, port }, () => {
+    server.listen({ host: host === "0.0.0.0" ? undefined : host, port }, () => {
       server.off("error", onError);
       resolve((server.address() as AddressInfo).port);
     });

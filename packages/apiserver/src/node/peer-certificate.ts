@@ -16,7 +16,7 @@ export interface ClientAuthorities {
   /** Of users. */
   readonly clientCa: string;
   /**
-   * Of front proxies, whose headers name the user. An authority that stands in both counts as that of users.
+   * Of front proxies, whose headers name the user.
    * @default there are no front proxies
    */
   readonly frontProxyCa?: string | undefined;
@@ -59,10 +59,7 @@ const maxChainLength = 10;
  * Whose authority has signed the certificate, which TLS has verified against all of them together. Every link is verified
  * again: clients choose which certificates they send along.
  */
-function authorityOf(
-  peer: DetailedPeerCertificate,
-  authorities: ClientAuthorities,
-): "client" | "front-proxy" | undefined {
+function authorityOf(peer: DetailedPeerCertificate, authorities: ClientAuthorities): VerifiedCertificate["authority"] {
   if (authorities.frontProxyCa === undefined) return "client";
   const [clients, proxies] = [parseBundle(authorities.clientCa), parseBundle(authorities.frontProxyCa)];
   let link = peer;
@@ -70,7 +67,7 @@ function authorityOf(
     const certificate = new X509Certificate(link.raw);
     const isSignedBy = (issuer: X509Certificate): boolean =>
       certificate.checkIssued(issuer) && certificate.verify(issuer.publicKey);
-    if (clients.some(isSignedBy)) return "client";
+    if (clients.some(isSignedBy)) return proxies.some(isSignedBy) ? "both" : "client";
     if (proxies.some(isSignedBy)) return "front-proxy";
     const { issuerCertificate: issuer } = link;
     if (issuer === undefined || issuer === link || !isSignedBy(new X509Certificate(issuer.raw))) return undefined;

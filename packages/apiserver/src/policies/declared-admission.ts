@@ -20,17 +20,21 @@ export interface DeclaredAdmissionOptions {
   readonly surroundings: PolicySurroundings;
   readonly authorize: Authorizer;
   readonly callWebhook: CallWebhook;
+  /** Admission plugins that are off, by their names in Kubernetes: `MutatingAdmissionWebhook`. @default none */
+  readonly disabledPlugins?: readonly string[] | undefined;
 }
 
 /** What the policies and webhooks of a cluster demand of every write, in the order of kube-apiserver. */
 export function declaredAdmission(options: DeclaredAdmissionOptions): readonly AdmissionStep[] {
   const { client, signal, host, surroundings, authorize, callWebhook } = options;
   const present = (kind: string): PresentObjects =>
-    presentObjects(
-      client,
-      { group: "admissionregistration.k8s.io", version: "v1", kind },
-      { signal, onError: (error) => host.logError(`${kind} objects are not obeyed`, error) },
-    );
+    options.disabledPlugins?.includes(pluginOf(kind)) === true
+      ? async () => none
+      : presentObjects(
+          client,
+          { group: "admissionregistration.k8s.io", version: "v1", kind },
+          { signal, onError: (error) => host.logError(`watch of ${kind} objects`, error) },
+        );
   return [
     mutatingPolicies({
       policies: storedPolicies({
@@ -61,4 +65,11 @@ export function declaredAdmission(options: DeclaredAdmissionOptions): readonly A
       uuid: host.uuid,
     }),
   ];
+}
+
+const none = [] as const;
+
+/** The admission plugin that objects of `kind` configure. */
+function pluginOf(kind: string): string {
+  return kind.replace("Binding", "").replace("WebhookConfiguration", "AdmissionWebhook");
 }

@@ -34,7 +34,7 @@ export interface Misfit<P extends Policy> {
 }
 
 export interface PolicySurroundings extends MatchSurroundings {
-  readonly client: Pick<KubeClient, "get" | "list">;
+  readonly client: Pick<KubeClient, "get" | "list" | "kinds">;
 }
 
 /** Questions to the server, of which nothing is stored. Webhooks hear of them, policies do not. */
@@ -52,7 +52,8 @@ export async function invocationsFor<P extends Policy>(
     try {
       const matched = await matchReview(review, policy.constraints, surroundings);
       if (matched === undefined) continue;
-      const paramKind = policy.paramKind === undefined ? undefined : findParamKind(policy.paramKind, surroundings);
+      const paramKind =
+        policy.paramKind === undefined ? undefined : await findParamKind(policy.paramKind, surroundings);
       for (const binding of bindings) {
         try {
           if ((await matchReview(review, binding.constraints, surroundings)) === undefined) continue;
@@ -82,10 +83,14 @@ interface ServedParams extends GroupVersionKind {
   readonly namespaced: boolean;
 }
 
-function findParamKind({ apiVersion, kind }: ParamKind, { kinds }: PolicySurroundings): ServedParams {
+/** In an aggregated server, parameters are usually of a kind that only its cluster serves. */
+async function findParamKind({ apiVersion, kind }: ParamKind, { client }: PolicySurroundings): Promise<ServedParams> {
   const { group, version } = parseApiVersion(apiVersion);
-  const served = kinds().find((each) => each.group === group && each.version === version && each.names.kind === kind);
-  if (served !== undefined) return { group, version, kind, namespaced: served.namespaced };
+  for (const refresh of [false, true]) {
+    const kinds = await client.kinds({ refresh });
+    const served = kinds.find((each) => each.group === group && each.version === version && each.kind === kind);
+    if (served !== undefined) return { group, version, kind, namespaced: served.namespaced };
+  }
   const name = formatKind({ group, version, kind });
   throw new ConfigurationError(`failed to find resource referenced by paramKind: '${name}'`);
 }

@@ -44,6 +44,13 @@ export function errorLogLine(message: string, error: unknown, options: LogLineOp
   return `${header("E", "server", options)} ${quote(message)} err=${detail}\n`;
 }
 
+/** A notice as one line, with its newline. */
+export function infoLogLine(message: string, options: LogLineOptions): string {
+  if (options.format === "json")
+    return json({ ts: options.time.getTime(), caller: caller("server"), msg: message, v: 0 }, []);
+  return `${header("I", "server", options)} ${quote(message)}\n`;
+}
+
 /** Readers of klog lines expect a file and a line; there is none to name. */
 function caller(part: string): string {
   return `${part}:0`;

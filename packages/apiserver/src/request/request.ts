@@ -5,10 +5,10 @@
 /** The client certificate of a connection whose chain was verified against one of the server's authorities. */
 export interface VerifiedCertificate {
   /**
-   * `front-proxy`: it is that of a proxy, which says in headers for whom it asks.
+   * `front-proxy`: it is that of a proxy, which says in headers for whom it asks. `both`: one CA signs users and proxies.
    * @default "client"
    */
-  readonly authority?: "client" | "front-proxy" | undefined;
+  readonly authority?: "client" | "front-proxy" | "both" | undefined;
   readonly commonName: string;
   readonly organizations: readonly string[];
   /** Lower case hex SHA-256 of the DER bytes. */

@@ -51,12 +51,15 @@ export interface WebhooksOptions {
   readonly client: Pick<KubeClient, "get" | "list">;
   /** At least 0, less than 1: chooses among the endpoints of a service. */
   readonly random: () => number;
+  /** Whether cluster IPs are routed, as in a pod. EndpointSlices are then needed for headless Services only. @default false */
+  readonly reachesClusterIps?: boolean | undefined;
 }
 
 /** An object is at most a tenth of this. */
 const maxAnswerBytes = 16 * 1024 * 1024;
 
-export function createWebhooks({ https, client, random }: WebhooksOptions): CallWebhook {
+export function createWebhooks(options: WebhooksOptions): CallWebhook {
+  const { https } = options;
   return async ({ url, service, caBundle = "" }, { review, timeoutMs, signal }) => {
     const ca = readBundle(caBundle);
     const base = url ?? (service === undefined ? "" : serviceUrl(service));
@@ -64,7 +67,7 @@ export function createWebhooks({ https, client, random }: WebhooksOptions): Call
     const target = `${base}?timeout=${Math.ceil(timeoutMs / 1000)}s`;
     let address: Endpoint | undefined;
     if (service !== undefined) {
-      address = await findEndpoint(service, client, random).catch((error: unknown) => {
+      address = await findEndpoint(service, options).catch((error: unknown) => {
         if (error instanceof SimulatedWebhook) throw error;
         throw new WebhookError(`Post ${goQuote(target)}: ${messageOf(error)}`, { cause: error });
       });
@@ -106,23 +109,23 @@ interface Endpoint {
 }
 
 /**
- * Where a service leads to. Its cluster IP is no place to connect to: that takes a kube-proxy.
+ * Resolves a Service to an address. Its cluster IP can only be used where kube-proxy routes it.
  *
  * @see Kubernetes, ResolveEndpoint in apiserver/pkg/util/proxy
  */
 async function findEndpoint(
   { namespace, name, port = 443 }: ServiceReference,
-  client: WebhooksOptions["client"],
-  random: () => number,
+  { client, random, reachesClusterIps = false }: WebhooksOptions,
 ): Promise<Endpoint> {
   const service = (await client.get({ group: "", version: "v1", kind: "Service", namespace, name })) as
     | (KubernetesObject & { readonly spec: ServiceSpec })
     | undefined;
   if (service === undefined) throw new Error(`service ${goQuote(name)} not found`);
-  const { type, externalName = "", ports = [] } = service.spec;
+  const { type, externalName = "", clusterIP = "None", ports = [] } = service.spec;
   if (type === "ExternalName") return { host: externalName, port };
   const servicePort = ports.find((each) => each.port === port);
   if (servicePort === undefined) throw new Error(`no service port ${port} found for service ${goQuote(name)}`);
+  if (reachesClusterIps && clusterIP !== "None") return { host: clusterIP, port };
   const { items } = await client.list(
     { group: "discovery.k8s.io", version: "v1", kind: "EndpointSlice" },
     { namespace, labelSelector: `kubernetes.io/service-name=${name}` },
@@ -155,6 +158,7 @@ async function isSimulated(name: string, client: WebhooksOptions["client"]): Pro
 interface ServiceSpec {
   readonly type?: string;
   readonly externalName?: string;
+  readonly clusterIP?: string;
   readonly ports?: readonly { readonly name?: string; readonly port: number }[];
 }
 

@@ -8,7 +8,7 @@ import { inUsualPlace } from "./install.ts";
 export const doctorCommand: CliCommand = {
   register(program, host, run) {
     addClusterFlags(program.command("doctor"))
-      .description("Say what is wrong with the slipway serve of a cluster, and what to do. Ends with 1 if anything is.")
+      .description("Say what is wrong with the slipway serve of a cluster, and what to do. Exits with 1 on errors.")
       .action((flags: ClusterFlags) => run(() => doctor(flags, host)));
   },
 };
@@ -17,7 +17,7 @@ async function doctor(flags: ClusterFlags, host: CliHost): Promise<ExitCode> {
   await using cluster = await openCluster(inUsualPlace(flags), [], host);
   const { client, set } = cluster;
   const findings = await examineInstallation({ client, namespace: set.namespace, now: host.server.now() });
-  for (const { problem, remedy } of findings) host.stdout.write(`${problem}\n  ${remedy}\n`);
+  for (const { severity, problem, remedy } of findings) host.stdout.write(`${severity}: ${problem}\n  ${remedy}\n`);
   if (findings.length === 0) host.stdout.write("nothing is wrong\n");
-  return findings.length === 0 ? exitCodes.success : exitCodes.failure;
+  return findings.some(({ severity }) => severity === "error") ? exitCodes.failure : exitCodes.success;
 }

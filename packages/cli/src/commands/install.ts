@@ -13,6 +13,7 @@ import { type RemovalFlags, removeSet } from "./delete.ts";
 interface InstallFlags extends ClusterFlags, RunFlags {
   readonly image: string;
   readonly replicas: number;
+  readonly certManager: boolean;
   readonly adopt?: boolean;
   readonly export?: boolean;
   readonly chart?: string;
@@ -27,7 +28,8 @@ export const installCommand: CliCommand = {
     addRunFlags(addClusterFlags(program.command("install")))
       .description("Install slipway serve into a cluster, so that it serves the kinds that the cluster declares.")
       .requiredOption("--image <name>", "the image with slipway in it; the Dockerfile of the project makes one")
-      .option("--replicas <number>", "how many copies run", parseReplicas, 2)
+      .option("--replicas <number>", "number of replicas", parseReplicas, 2)
+      .option("--cert-manager", "let cert-manager issue the serving certificate, instead of the server itself", false)
       .option("--adopt", "take over an installation that helm, Flux or another tool manages")
       .option("--export", "print the manifests instead of applying them")
       .option("--chart <folder>", "write a Helm chart that installs the same, instead of applying anything")
@@ -48,7 +50,7 @@ export const uninstallCommand: CliCommand = {
 };
 
 function parseReplicas(text: string): number {
-  if (!/^[1-9]\d{0,2}$/.test(text)) throw new InvalidArgumentError("At least one copy has to run.");
+  if (!/^[1-9]\d{0,2}$/.test(text)) throw new InvalidArgumentError("Expected a number from 1 to 999.");
   return Number(text);
 }
 
@@ -62,7 +64,8 @@ export function inUsualPlace<Flags extends ClusterFlags>(
 async function install(given: InstallFlags, host: CliHost): Promise<ExitCode> {
   const flags = inUsualPlace(given);
   if (flags.chart !== undefined) {
-    await writeHelmChart(resolve(host.cwd, flags.chart), { image: flags.image, replicas: flags.replicas });
+    const { image, replicas, certManager } = flags;
+    await writeHelmChart(resolve(host.cwd, flags.chart), { image, replicas, certManager });
     return exitCodes.success;
   }
   const app = new App();

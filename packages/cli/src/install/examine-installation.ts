@@ -1,25 +1,18 @@
-import { X509Certificate } from "node:crypto";
-import { askingAuthorizer } from "@slipway/apiserver";
-import { definitionKind } from "@slipway/applications";
-import {
-  ApiStatusError,
-  getMember,
-  isJsonArray,
-  isJsonObject,
-  type JsonObject,
-  type KubeClient,
-  type KubernetesObject,
-  type ObjectRef,
-} from "@slipway/objects";
-import { apiServices, certificateSecret, serverName, serverRules } from "./server-chart.ts";
+import type { X509Certificate } from "node:crypto";
+import { objectAt, objectsAt, textAt, textsAt, valueAt } from "@slipway/apiserver";
+import { defaultReleaseFlags, definitionKind, readDefinition } from "@slipway/applications";
+import { ApiStatusError, type JsonObject, type KubeClient, type KubernetesObject } from "@slipway/objects";
+import { isKindAbsent } from "@slipway/objects/cluster";
+import { apiServiceKind, apiServices, certificateSecret, secretKind, serverName } from "../serve/names.ts";
+import { certificateRotation, delegation, features, findDeniedFeatures } from "../serve/permissions.ts";
+import { parseBundle } from "../serve/serving-certificate.ts";
 
-/** Something that keeps an installation from working. */
 export interface Finding {
+  /** An error breaks the installation; with a warning it works, but not in full. */
+  readonly severity: "error" | "warning";
   /** The object, and what is wrong with it. */
   readonly problem: string;
   readonly remedy: string;
-  /** Whether other findings would only follow from it. @default false */
-  readonly isCause?: boolean | undefined;
 }
 
 export interface Installation {
@@ -28,141 +21,214 @@ export interface Installation {
   readonly now: Date;
 }
 
-type Examination = (installation: Installation) => Promise<readonly Finding[]>;
+const error = (problem: string, remedy: string): Finding => ({ severity: "error", problem, remedy });
+const warning = (problem: string, remedy: string): Finding => ({ severity: "warning", problem, remedy });
 
-/** All that is wrong with the `slipway serve` of a cluster, what others depend on first. */
+/** Causes come before their effects. */
+const checks: Readonly<Record<string, (installation: Installation) => Promise<Finding[]>>> = {
+  backends: checkBackends,
+  permissions: checkPermissions,
+  certificate: checkCertificate,
+  APIServices: checkApiServices,
+  definitions: checkDefinitions,
+  "chart sources": checkChartSources,
+};
+
+/** Everything that is wrong with the `slipway serve` of a cluster. A check that the user may not run is reported too. */
 export async function examineInstallation(installation: Installation): Promise<readonly Finding[]> {
-  // Each of these explains what comes after it.
-  for (const examine of [examineKinds, examineApiServices]) {
-    const findings = await examine(installation);
-    if (findings.some(({ isCause }) => isCause === true)) return findings;
+  const findings = Object.entries(checks).map(([name, check]) =>
+    check(installation).catch((cause: unknown) => {
+      if (!ApiStatusError.isApiStatusError(cause) || cause.status.reason !== "Forbidden") throw cause;
+      return warning(`${name}: not checked: ${cause.message}`, "Run slipway doctor as a cluster administrator.");
+    }),
+  );
+  return (await Promise.all(findings)).flat();
+}
+
+const applyCrds = "Apply its CustomResourceDefinition from the crds folder of @slipway/applications.";
+const backends = [
+  ["ApplicationDefinition.cozystack.io", error, "the server cannot start", applyCrds],
+  [
+    "HelmRelease.helm.toolkit.fluxcd.io",
+    error,
+    "applications cannot be stored",
+    "Install Flux with its helm-controller.",
+  ],
+  ["WorkloadMonitor.cozystack.io", warning, "applications show no workload status", applyCrds],
+  [
+    "CiliumNetworkPolicy.cilium.io",
+    warning,
+    "SecurityGroups cannot be created",
+    "Install Cilium if tenants need them.",
+  ],
+] as const;
+
+async function checkBackends({ client }: Installation): Promise<Finding[]> {
+  const served = new Set((await client.kinds()).map(({ kind, group }) => `${kind}.${group}`));
+  return backends
+    .filter(([kind]) => !served.has(kind))
+    .map(([kind, report, effect, remedy]) => report(`${kind}: not installed, so ${effect}`, remedy));
+}
+
+/** The spec of the server's pods; `undefined` when there is no Deployment. */
+async function readPod({ client, namespace }: Installation): Promise<JsonObject | undefined> {
+  const deployment = await client.get({
+    group: "apps",
+    version: "v1",
+    kind: "Deployment",
+    namespace,
+    name: serverName,
+  });
+  return deployment && objectAt(deployment, "spec", "template", "spec");
+}
+
+function issuesOwnCertificate(pod: JsonObject): boolean {
+  return textsAt(objectsAt(pod, "containers")[0], "args").some((arg) => arg.startsWith("--certificate-secret"));
+}
+
+async function checkPermissions(installation: Installation): Promise<Finding[]> {
+  const { client, namespace } = installation;
+  const pod = await readPod(installation);
+  if (pod === undefined) {
+    return [
+      error(`Deployment/${namespace}/${serverName}: not found`, "Run slipway install, or name its namespace with -n."),
+    ];
   }
-  const examinations: readonly Examination[] = [
-    examineApiServices,
-    examineCertificate,
-    examineRights,
-    examineDefinitions,
-  ];
-  return (await Promise.all(examinations.map((examine) => examine(installation)))).flat();
-}
-
-const neededKinds: readonly { readonly group: string; readonly kind: string; readonly remedy: string }[] = [
-  { group: "helm.toolkit.fluxcd.io", kind: "HelmRelease", remedy: "Install Flux with its helm-controller." },
-  { group: definitionKind.group, kind: definitionKind.kind, remedy: "Apply packages/applications/crds." },
-  { group: definitionKind.group, kind: "WorkloadMonitor", remedy: "Apply packages/applications/crds." },
-];
-
-async function examineKinds({ client }: Installation): Promise<Finding[]> {
-  const kinds = await client.kinds({ refresh: true });
-  return neededKinds
-    .filter(({ group, kind }) => !kinds.some((served) => served.group === group && served.kind === kind))
-    .map(({ group, kind, remedy }) => ({
-      problem: `${kind}.${group}: the cluster does not serve this kind`,
-      remedy,
-      isCause: true,
-    }));
-}
-
-async function examineApiServices({ client, namespace }: Installation): Promise<Finding[]> {
-  const findings: Finding[] = [];
-  for (const name of apiServices) {
-    const ref = { group: "apiregistration.k8s.io", version: "v1", kind: "APIService", namespace: "", name };
-    const available = conditionOf(await client.get(ref), "Available");
-    if (available?.status === "True") continue;
-    const fact = available === undefined ? "is not there" : `${available.reason}: ${available.message}`;
-    findings.push({
-      problem: `APIService/${name}: ${fact}`,
-      remedy:
-        available === undefined
-          ? "Run slipway install."
-          : `See what its pods say: slipway status --set slipway -n ${namespace}`,
-      isCause: available === undefined,
-    });
-  }
-  return findings;
-}
-
-const dayMs = 86_400_000;
-
-async function examineCertificate({ client, namespace, now }: Installation): Promise<Finding[]> {
-  const ref: ObjectRef = { group: "", version: "v1", kind: "Secret", namespace, name: certificateSecret };
-  const secret = await readable(client.get(ref));
-  const data = secret?.data;
-  const text = isJsonObject(data) ? getMember(data, "tls.crt") : undefined;
-  if (typeof text !== "string") return [];
-  const daysLeft = (Date.parse(new X509Certificate(Buffer.from(text, "base64")).validTo) - now.getTime()) / dayMs;
-  if (daysLeft > 7) return [];
-  const fact = daysLeft > 0 ? `ends in ${Math.floor(daysLeft)} days` : "has ended";
-  return [
-    {
-      problem: `Secret/${namespace}/${certificateSecret}: the certificate ${fact}, and nobody has renewed it`,
-      remedy: `Look for its name in the log of Deployment/${namespace}/${serverName}.`,
-    },
-  ];
-}
-
-async function examineRights({ client, namespace }: Installation): Promise<Finding[]> {
-  const authorize = askingAuthorizer(client);
-  const user = {
-    name: `system:serviceaccount:${namespace}:${serverName}`,
+  const account = textAt(pod, "serviceAccountName") || "default";
+  const wanted = [...delegation, ...features, ...(issuesOwnCertificate(pod) ? [certificateRotation] : [])];
+  const denied = await findDeniedFeatures(client, wanted, {
+    user: `system:serviceaccount:${namespace}:${account}`,
     groups: ["system:serviceaccounts", `system:serviceaccounts:${namespace}`, "system:authenticated"],
-  };
-  const missing: string[] = [];
-  for (const { apiGroups, resources, verbs, resourceNames = [""] } of serverRules) {
-    for (const apiGroup of apiGroups) {
-      for (const path of resources) {
-        const [resource = "", subresource = ""] = path.split("/");
-        const denied: string[] = [];
-        for (const verb of verbs) {
-          const access = {
-            apiGroup,
-            apiVersion: "*",
-            resource,
-            subresource,
-            namespace: "",
-            name: resourceNames[0] ?? "",
-          };
-          const decision = await authorize(user, { isResource: true, verb, ...access });
-          if (!(typeof decision === "boolean" ? decision : decision.allowed)) denied.push(verb);
-        }
-        if (denied.length > 0) missing.push(`${denied.join(", ")} ${path}${apiGroup === "" ? "" : `.${apiGroup}`}`);
-      }
-    }
-  }
-  if (missing.length === 0) return [];
-  return [
-    {
-      problem: `ServiceAccount/${namespace}/${serverName}: may not ${missing.join("; ")}`,
-      remedy: "Run slipway install again, or give the account these rights.",
-    },
-  ];
+  });
+  return denied.map(({ feature, missing }) =>
+    (feature.need === "extra" ? warning : error)(
+      `ServiceAccount/${namespace}/${account}: feature "${feature.name}" is off for lack of permissions`,
+      `Allow it to ${missing}. Then restart the server.`,
+    ),
+  );
 }
 
-async function examineDefinitions({ client }: Installation): Promise<Finding[]> {
-  const { items } = await client.list(definitionKind);
-  return items.flatMap((definition) => {
-    const accepted = conditionOf(definition, "Accepted");
-    if (accepted?.status !== "False") return [];
-    return {
-      problem: `${definitionKind.kind}/${definition.metadata.name}: ${accepted.message}`,
-      remedy: "Correct the definition; its last good state is served until then.",
-    };
+async function checkCertificate(installation: Installation): Promise<Finding[]> {
+  const { client, namespace } = installation;
+  const pod = await readPod(installation);
+  if (pod === undefined) return [];
+  const remedy = issuesOwnCertificate(pod)
+    ? `A running server repairs this. Read its log: kubectl logs -n ${namespace} deployment/${serverName}`
+    : `Check cert-manager and its cainjector: kubectl describe certificate -n ${namespace} ${serverName}`;
+  const ref = `Secret/${namespace}/${certificateSecret}`;
+  const secret = await client.get({ ...secretKind, namespace, name: certificateSecret });
+  const chain = parseBundle(textAt(secret, "data", "tls.crt"));
+  const problem = secret === undefined ? "not found" : certificateProblem(chain[0], installation);
+  if (problem !== undefined) return [error(`${ref}: ${problem}`, remedy)];
+  return (await readApiServices(client)).flatMap(([name, apiService]) => {
+    if (apiService === undefined) return [];
+    if (valueAt(apiService, "spec", "insecureSkipTLSVerify") === true) {
+      return warning(
+        `APIService/${name}: the server's certificate is not verified`,
+        "Remove spec.insecureSkipTLSVerify.",
+      );
+    }
+    const authorities = parseBundle(textAt(apiService, "spec", "caBundle"));
+    const isTrusted = chain.some((link) => authorities.some(({ publicKey }) => link.verify(publicKey)));
+    return isTrusted ? [] : error(`APIService/${name}: spec.caBundle lacks the CA of ${ref}`, remedy);
   });
 }
 
-function conditionOf(object: KubernetesObject | undefined, type: string): JsonObject | undefined {
-  const conditions = isJsonObject(object?.status) ? getMember(object.status, "conditions") : undefined;
-  return isJsonArray(conditions)
-    ? conditions.filter(isJsonObject).find((condition) => condition.type === type)
-    : undefined;
+const weekMs = 7 * 86_400_000;
+
+function certificateProblem(
+  certificate: X509Certificate | undefined,
+  { namespace, now }: Installation,
+): string | undefined {
+  if (certificate === undefined) return "tls.crt is not a PEM certificate";
+  const host = `${serverName}.${namespace}.svc`;
+  if (certificate.checkHost(host, { subject: "never" }) === undefined)
+    return `the certificate is not valid for ${host}`;
+  const end = new Date(certificate.validTo);
+  if (end.getTime() - now.getTime() > weekMs) return undefined;
+  return `the certificate ${end > now ? "expires" : "expired"} on ${end.toISOString().slice(0, 10)}`;
 }
 
-/** `undefined` also for what the user may not see. */
-async function readable(object: Promise<KubernetesObject | undefined>): Promise<KubernetesObject | undefined> {
+function readApiServices(client: KubeClient): Promise<(readonly [string, KubernetesObject | undefined])[]> {
+  return Promise.all(
+    apiServices.map(async (name) => [name, await client.get({ ...apiServiceKind, namespace: "", name })] as const),
+  );
+}
+
+async function checkApiServices({ client, namespace }: Installation): Promise<Finding[]> {
+  return (await readApiServices(client)).flatMap(([name, apiService]) => {
+    if (apiService === undefined) return error(`APIService/${name}: not found`, "Run slipway install.");
+    const { status, reason = "Unknown", message = "not probed yet" } = conditionOf(apiService, "Available");
+    if (status === "True") return [];
+    return error(
+      `APIService/${name}: not available (${reason}): ${message}`,
+      `Check the pods: kubectl describe pods -n ${namespace} -l app=${serverName}`,
+    );
+  });
+}
+
+async function readDefinitions(client: KubeClient): Promise<readonly KubernetesObject[]> {
   try {
-    return await object;
-  } catch (error) {
-    if (ApiStatusError.isApiStatusError(error) && error.status.reason === "Forbidden") return undefined;
-    throw error;
+    return (await client.list(definitionKind)).items;
+  } catch (cause) {
+    if (isKindAbsent(cause)) return []; // reported with the backends
+    throw cause;
   }
+}
+
+/** The definitions are validated here as well, because the server may not be allowed to write their status. */
+async function checkDefinitions({ client }: Installation): Promise<Finding[]> {
+  const definitions = await readDefinitions(client);
+  return definitions.flatMap((definition) => {
+    const { status, message } = conditionOf(definition, "Accepted");
+    const problems =
+      status === "False"
+        ? [message]
+        : [
+            ...readDefinition(definition, defaultReleaseFlags).problems,
+            ...(status === "True" ? [] : sharedNames(definition, definitions)),
+          ];
+    if (problems.length === 0) return [];
+    return error(
+      `${definitionKind.kind}/${definition.metadata.name}: ${problems.join("; ")}`,
+      "Correct the definition. Other kinds are not affected.",
+    );
+  });
+}
+
+function sharedNames(definition: KubernetesObject, all: readonly KubernetesObject[]): string[] {
+  return ["kind", "plural"].flatMap((field) => {
+    const nameOf = (object: KubernetesObject): string => textAt(object, "spec", "application", field);
+    const other = all.find((each) => each !== definition && nameOf(each) === nameOf(definition));
+    return other === undefined ? [] : `spec.application.${field} is also used by ${other.metadata.name}`;
+  });
+}
+
+const shownSources = 3;
+
+async function checkChartSources({ client }: Installation): Promise<Finding[]> {
+  const kinds = (await client.kinds()).filter(({ group }) => group === "source.toolkit.fluxcd.io");
+  const problems = new Set<string>();
+  for (const definition of await readDefinitions(client)) {
+    const [kind, namespace = "", name = ""] = ["kind", "namespace", "name"].map((field) =>
+      textAt(definition, "spec", "release", "chartRef", field),
+    );
+    if (namespace === "" || name === "") continue; // each release has its own source
+    const served = kinds.find((each) => each.kind === kind);
+    const source = served && (await client.get({ ...served, namespace, name }));
+    if (conditionOf(source, "Ready").status === "True") continue;
+    problems.add(`${kind}/${namespace}/${name} is ${source === undefined ? "missing" : "not ready"}`);
+  }
+  if (problems.size === 0) return [];
+  const more = problems.size > shownSources ? `, and ${problems.size - shownSources} more` : "";
+  return [
+    warning(
+      `chart sources: ${[...problems].slice(0, shownSources).join(", ")}${more}`,
+      "Flux cannot install applications that use them. Create or repair the sources, or correct spec.release.chartRef.",
+    ),
+  ];
+}
+
+function conditionOf(object: KubernetesObject | undefined, type: string): JsonObject {
+  return objectsAt(object, "status", "conditions").find((condition) => condition.type === type) ?? {};
 }

@@ -4,7 +4,7 @@ import { App, Yaml } from "@slipway/core";
 import { slipwayVersion } from "../version.ts";
 import { ServerChart, type ServerChartProps } from "./server-chart.ts";
 
-/** What the values of a chart stand in for. Unusual enough to be nowhere else in the manifests. */
+/** Placeholders for the values of the chart, chosen to appear nowhere else in the manifests. */
 const placeholders = {
   namespace: "value-of-namespace",
   image: "value.of/image",
@@ -17,14 +17,19 @@ const expressions: readonly (readonly [placeholder: string, expression: string])
   [String(placeholders.replicas), "{{ .Values.replicas }}"],
 ];
 
-/** The files of a Helm chart that installs the same as `slipway install`, by their paths. */
-export function helmChart(values: Pick<ServerChartProps, "image" | "replicas">): Readonly<Record<string, string>> {
+function template(certManager: boolean): string {
   const app = new App();
-  new ServerChart(app, "server", { ...placeholders, hasNamespace: false });
-  const manifests = expressions.reduce(
+  new ServerChart(app, "server", { ...placeholders, certManager, hasNamespace: false });
+  return expressions.reduce(
     (text, [placeholder, expression]) => text.replaceAll(placeholder, expression),
     app.synthYaml(),
   );
+}
+
+/** The files of a Helm chart that installs the same objects as `slipway install`, by path. */
+function helmChart(
+  values: Pick<ServerChartProps, "image" | "replicas" | "certManager">,
+): Readonly<Record<string, string>> {
   const chart = {
     apiVersion: "v2",
     name: "slipway",
@@ -35,7 +40,7 @@ export function helmChart(values: Pick<ServerChartProps, "image" | "replicas">):
   return {
     "Chart.yaml": Yaml.stringify(chart),
     "values.yaml": Yaml.stringify(values),
-    "templates/server.yaml": manifests,
+    "templates/server.yaml": `{{- if .Values.certManager }}\n${template(true)}{{- else }}\n${template(false)}{{- end }}\n`,
   };
 }
 

@@ -22,7 +22,10 @@ export interface AuditFile extends AsyncDisposable {
  * @returns `undefined` when nobody asks for it
  * @throws {SlipwayError} `USAGE` for flags and policies that cannot be used, `READ_FAILED`
  */
-export async function openAuditFile(flags: AuditFlags, { cwd, server }: CliHost): Promise<AuditFile | undefined> {
+export async function openAuditFile(
+  flags: AuditFlags,
+  { cwd, server, stdout }: CliHost,
+): Promise<AuditFile | undefined> {
   const { auditPolicyFile, auditLogPath } = flags;
   if (auditPolicyFile === undefined && auditLogPath === undefined) return undefined;
   if (auditPolicyFile === undefined || auditLogPath === undefined) {
@@ -32,6 +35,9 @@ export async function openAuditFile(flags: AuditFlags, { cwd, server }: CliHost)
   }
   const source = resolve(cwd, auditPolicyFile);
   const policy = readYaml(await readFile(source, "utf8").catch(cannotOpen(source)), { source });
+  if (auditLogPath === "-") {
+    return { log: auditLog({ policy, now: server.now, write: stdout.write }), [Symbol.asyncDispose]: async () => {} };
+  }
   const path = resolve(cwd, auditLogPath);
   const file = createWriteStream(path, { flags: "a", mode: 0o600 });
   const log = auditLog({ policy, now: server.now, write: (line) => void file.write(line) });

@@ -1,11 +1,13 @@
 import {
   errorLogLine,
+  infoLogLine,
   type LogFormat,
   type RequestLog,
   requestLogLevel,
   requestLogLine,
   type ServerHost,
 } from "@slipway/apiserver";
+import { SlipwayError } from "@slipway/objects";
 import type { CliHost } from "../host.ts";
 
 export interface LogSettings {
@@ -19,16 +21,23 @@ export interface ServerLog {
   readonly server: ServerHost;
   /** `undefined`: requests are not logged. */
   readonly requestLog: RequestLog | undefined;
+  /** Logs a notice. */
+  readonly tell: (line: string) => void;
 }
 
 /** The log of a server on stderr. Unless somebody asks for a log, failures stay as the host shows them to people. */
 export function serverLog({ server, stderr }: CliHost, { verbosity, format }: LogSettings): ServerLog {
   const options = () => ({ format, time: server.now(), processId: process.pid });
   const isAskedFor = verbosity > 0 || format === "json";
+  const logError = (message: string, error: unknown): void => {
+    // An unreachable cluster or a refusal is not a bug, so its stack would only be noise.
+    const detail = SlipwayError.isSlipwayError(error) && error.code !== "STORAGE_FAILED" ? error.message : error;
+    if (isAskedFor) stderr.write(errorLogLine(message, detail, options()));
+    else server.logError(message, detail);
+  };
   return {
-    server: isAskedFor
-      ? { ...server, logError: (message, error) => stderr.write(errorLogLine(message, error, options())) }
-      : server,
+    server: { ...server, logError },
+    tell: (line) => stderr.write(isAskedFor ? infoLogLine(line, options()) : `${line}\n`),
     requestLog: verbosity >= requestLogLevel ? (entry) => stderr.write(requestLogLine(entry, options())) : undefined,
   };
 }

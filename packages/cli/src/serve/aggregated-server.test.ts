@@ -6,7 +6,7 @@ import { readCustomResourceDefinitions } from "@slipway/applications/node";
 import { isJsonObject, type KubernetesObject } from "@slipway/objects";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { type AggregatedServer, startAggregatedServer } from "./aggregated-server.ts";
-import { ownCertificate } from "./serving-certificate.ts";
+import { temporaryCertificate } from "./serving-certificate.ts";
 
 const hour = 3_600_000;
 const validity = { notBefore: new Date(Date.now() - hour), notAfter: new Date(Date.now() + hour) };
@@ -66,7 +66,7 @@ beforeAll(async () => {
     client: cluster.client,
     address: "127.0.0.1",
     port: 0,
-    certificate: async () => ownCertificate(new Date()),
+    certificate: temporaryCertificate,
     flags: defaultReleaseFlags,
     host: {
       now: () => new Date(),

@@ -1,66 +1,71 @@
 import {
+  type AdmissionStep,
   type ApiServer,
-  askingAuthenticator,
-  askingAuthorizer,
-  certificateAuthenticator,
   createApiServer,
   createWebhooks,
   declaredAdmission,
-  firstOf,
-  frontProxyAuthenticator,
   namespaceLifecycle,
-  orAnonymous,
   type RequestLog,
   type ServerHost,
 } from "@slipway/apiserver";
-import { createHttpsClient, createMetrics, type KeyPair, listen } from "@slipway/apiserver/node";
+import {
+  createHttpsClient,
+  createMetrics,
+  type KeyPair,
+  type Listener,
+  listen,
+  type ProtocolOptions,
+} from "@slipway/apiserver/node";
 import { type ReleaseFlags, serveDefinitions } from "@slipway/applications";
 import type { KubeClient } from "@slipway/objects";
 import { CleanUp, giveUpAfterAbort } from "../clean-up.ts";
 import { versionInfo } from "../version.ts";
 import { awaitDefinitions } from "./await-definitions.ts";
-import { followNamespaces, followTrust } from "./cluster-facts.ts";
+import { awaitPermissions } from "./await-permissions.ts";
+import { type FactsOptions, type FindNamespace, followNamespaces } from "./cluster-facts.ts";
+import { type AccessOptions, type DelegatedAccess, delegateAccess } from "./delegated-access.ts";
+import { servedGroups } from "./names.ts";
+import { unblockNamespaceDeletion } from "./namespace-deletion.ts";
+import { mutatingPolicies } from "./permissions.ts";
+import { type CertificateSource, followNamedCertificates, type NamedCertificate } from "./serving-certificate.ts";
 
 export interface AggregatedServerOptions {
-  /** The cluster that keeps the releases, knows the users and decides what they may do. */
+  /** The cluster that stores the releases, knows the users and decides what they may do. */
   readonly client: KubeClient;
   readonly address: string;
-  /** 0 takes any free port. */
+  /** 0 picks a free port. */
   readonly port: number;
-  /** Asked when the cluster answers. */
-  readonly certificate: () => Promise<ServingCertificate>;
+  readonly certificate: CertificateSource;
+  /** @default none */
+  readonly namedCertificates?: readonly NamedCertificate[] | undefined;
+  readonly protocols?: ProtocolOptions | undefined;
+  readonly access?: AccessOptions | undefined;
+  /** Admission plugins that are off. @default none */
+  readonly disabledPlugins?: readonly string[] | undefined;
   readonly flags: ReleaseFlags;
   readonly host: ServerHost;
-  /** Is told why the start takes so long. */
+  /** Logs what the start is waiting for, and which features are off. */
   readonly tell: (line: string) => void;
-  /** Ends the start when it aborts; afterwards it has no effect. */
+  /** Cancels the start. It has no effect afterwards. */
   readonly signal: AbortSignal;
-  /** Is told of every request. @default nobody is told */
+  /** @default requests are not logged */
   readonly requestLog?: RequestLog | undefined;
-}
-
-export interface ServingCertificate {
-  readonly pair: KeyPair;
-  /** Calls back with each later one. Resolves when the signal aborts. */
-  follow(renewed: (pair: KeyPair) => void, signal: AbortSignal): Promise<void>;
 }
 
 export interface AggregatedServer extends AsyncDisposable {
   /** `https://0.0.0.0:443` */
   readonly url: string;
-  /** How many kinds are served at the start. */
+  /** The number of application kinds at the start. */
   readonly kinds: number;
-  /** From now on `/readyz` fails, so that nobody sends new clients here. */
+  /** Makes `/readyz` fail, so that no new clients are routed here. */
   startShutdown(): void;
-  /** Sends those that are here elsewhere. Call it once `/readyz` has been noticed, or they come back. */
+  /** Asks connected clients to reconnect. Call it once the failing `/readyz` has been noticed, or they come back. */
   leave(): void;
 }
 
 /**
- * Serves the kinds that a cluster declares, behind its aggregation layer. Nothing is kept here: objects are Helm releases of
- * that cluster, so there can be any number of these servers.
- *
- * Resolves when requests are answered. Waits for a cluster that does not answer yet, and says so.
+ * Serves the kinds that a cluster declares, behind its aggregation layer. The server is stateless, so any number of replicas can
+ * run. Waits for an unreachable cluster, and resolves when requests are being served.
  *
  * @throws {SlipwayError} `PORT_IN_USE`, `USAGE`; `API_STATUS` when the cluster has not answered for half an hour. When `signal`
  * aborts, its reason.
@@ -75,55 +80,88 @@ export async function startAggregatedServer(options: AggregatedServerOptions): P
   }
 }
 
+/** A write that waits for webhooks may take this long. */
+const drainTimeoutMs = 35_000;
+
 async function start(options: AggregatedServerOptions, started: CleanUp): Promise<AggregatedServer> {
   const { client, flags, host } = options;
   await awaitDefinitions(options);
-  const certificate = await options.certificate();
+  const denied = await awaitPermissions(options);
+  const disabledPlugins = [
+    ...(options.disabledPlugins ?? []),
+    ...(denied.includes(mutatingPolicies) ? [mutatingPolicies.name] : []),
+  ];
   const stop = new AbortController();
   started.use({ [Symbol.asyncDispose]: async () => stop.abort() });
   const facts = { client, host, signal: stop.signal };
-  const [trust, findNamespace] = await Promise.all([followTrust(facts), followNamespaces(facts)]);
-  const authorize = askingAuthorizer(client);
-  const server: ApiServer = createApiServer({
-    host,
-    authenticate: orAnonymous(
-      firstOf([
-        frontProxyAuthenticator(() => trust.current().frontProxy),
-        certificateAuthenticator(),
-        askingAuthenticator(client),
-      ]),
-    ),
-    authorize,
-    admission: [
-      namespaceLifecycle((_caller, name) => findNamespace(name)),
-      // The API server in front of this one asks them about its own kinds only.
-      ...declaredAdmission({
-        ...facts,
-        authorize,
-        surroundings: { client, findNamespace, kinds: () => server.catalog.kinds },
-        callWebhook: createWebhooks({ https: started.use(createHttpsClient()), client, random: host.random }),
-      }),
-    ],
-    version: versionInfo(),
-    info: { title: "Cozy", version: "v0.1.0" },
-    operation: { metrics: await createMetrics(), requestLog: options.requestLog },
-  });
+
+  // Certificates and CAs may be rotated at any time, also before the listener exists.
+  let listener: Listener | undefined;
+  let identity: KeyPair = { certificate: "", key: "" };
+  const rotate = (): void => {
+    listener?.identify(identity);
+    listener?.trust(access.trust());
+  };
+  await options.certificate((pair) => {
+    identity = pair;
+    rotate();
+  }, facts);
+  const access = await delegateAccess(options.access ?? {}, facts, rotate);
+  const findNamespace = await followNamespaces(facts);
+  const server = await createServer({ ...options, ...facts, disabledPlugins, findNamespace }, access, started);
   const live = started.use(await serveDefinitions({ client, server, flags, host }));
-  const listener = await listen(server.handle, {
+  listener = await listen(unblockNamespaceDeletion(server.handle, access.authenticate, findNamespace), {
     host: options.address,
     port: options.port,
-    ...certificate.pair,
-    ...trust.current(),
+    certificateFor: await followNamedCertificates(options.namedCertificates ?? [], facts),
+    ...options.protocols,
+    ...identity,
+    ...access.trust(),
+    drainTimeoutMs,
     onError: (error) => host.logError("connection", error),
   });
-  started.use({ [Symbol.asyncDispose]: () => listener.close() });
-  trust.onChange((authorities) => listener.trust(authorities));
-  void certificate.follow((pair) => listener.identify(pair), stop.signal);
+  started.use({ [Symbol.asyncDispose]: listener.close });
+  rotate();
   return {
     url: listener.url,
     kinds: live.kinds.length,
     startShutdown: () => server.startShutdown(),
-    leave: () => listener.leave(),
+    leave: listener.leave,
     [Symbol.asyncDispose]: () => started[Symbol.asyncDispose](),
   };
+}
+
+interface ServerParts extends FactsOptions, Pick<AggregatedServerOptions, "requestLog"> {
+  readonly disabledPlugins: readonly string[];
+  readonly findNamespace: FindNamespace;
+}
+
+async function createServer(
+  parts: ServerParts,
+  { authenticate, authorize }: DelegatedAccess,
+  started: CleanUp,
+): Promise<ApiServer> {
+  const { client, host, findNamespace, disabledPlugins, requestLog } = parts;
+  const https = started.use(createHttpsClient());
+  // kube-apiserver runs no admission for the requests that it proxies.
+  const admission: AdmissionStep[] = [
+    ...(disabledPlugins.includes("NamespaceLifecycle") ? [] : [namespaceLifecycle((_, name) => findNamespace(name))]),
+    ...declaredAdmission({
+      ...parts,
+      authorize,
+      surroundings: { client, findNamespace, kinds: () => server.catalog.kinds },
+      callWebhook: createWebhooks({ https, client, random: host.random, reachesClusterIps: true }),
+    }),
+  ];
+  const server: ApiServer = createApiServer({
+    host,
+    authenticate,
+    authorize,
+    admission,
+    groupVersions: servedGroups,
+    version: versionInfo(),
+    info: { title: "Cozy", version: "v0.1.0" },
+    operation: { metrics: await createMetrics(), requestLog },
+  });
+  return server;
 }

@@ -1,118 +1,134 @@
-import type { ServerHost } from "@slipway/apiserver";
+import { X509Certificate } from "node:crypto";
+import { textAt, valueAt } from "@slipway/apiserver";
 import { type KeyPair, type RenewedCertificates, renewCertificates } from "@slipway/apiserver/node";
 import {
   ApiStatusError,
-  getMember,
-  isJsonObject,
-  type JsonObject,
+  type GroupVersionKind,
   type KubeClient,
   type KubernetesObject,
-  type ObjectRef,
+  SlipwayError,
 } from "@slipway/objects";
-import { pause } from "@slipway/objects/cluster";
-import type { ServingCertificate } from "./aggregated-server.ts";
+import { abortScope, followObjects, pause } from "@slipway/objects/cluster";
+import type { FactsOptions } from "./cluster-facts.ts";
+import { apiServiceKind, apiServices, secretKind, serverName } from "./names.ts";
+import { type CertificateSource, parseBundle } from "./serving-certificate.ts";
 
-export interface KeptCertificateOptions {
-  readonly client: KubeClient;
-  readonly host: ServerHost;
-  /** Where the certificate and its authority are kept, for all copies of the server. */
-  readonly secret: { readonly namespace: string; readonly name: string };
-  /** The Service through which the cluster asks, in the namespace of the Secret. */
-  readonly service: string;
-  /** Names of the APIServices that are told whom to trust. */
-  readonly apiServices: readonly string[];
-}
+type SecretName = { readonly namespace: string; readonly name: string };
 
-const lookEveryMs = 60 * 60_000;
+const resyncMs = 10 * 60_000;
+const retryMs = 5_000;
+/** The aggregator gets this long to load a new CA before its certificate is used. It also limits the rate of syncs. */
+const propagationMs = 1_000;
 
 /**
- * A certificate that the copies of the server make and renew themselves. It lies in a Secret, together with its authority, which
- * the APIServices are told of.
+ * A certificate that the replicas issue and renew themselves. They share it and its CA through a Secret, and publish the CA in the
+ * APIServices. Deleting the Secret rotates both. The previous CA stays trusted for ten to twenty minutes.
  */
-export async function certificateInSecret(options: KeptCertificateOptions): Promise<ServingCertificate> {
-  const first = await ensure(options);
-  return {
-    pair: first,
-    async follow(renewed, signal) {
-      for (let known = first; ; ) {
-        await pause(lookEveryMs, signal);
-        if (signal.aborted) return;
-        try {
-          const next = await ensure(options);
-          if (next.certificate !== known.certificate) renewed(next);
-          known = next;
-        } catch (error) {
-          options.host.logError(`Secret/${options.secret.namespace}/${options.secret.name}`, error);
-        }
-      }
-    },
+export function certificateInSecret(secret: SecretName): CertificateSource {
+  return async (use, facts) => {
+    use(await sync(secret, facts));
+    void keepSynced(secret, use, facts);
   };
 }
 
-async function ensure(options: KeptCertificateOptions): Promise<KeyPair> {
-  const { ca, server } = await ensureSecret(options);
-  for (const name of options.apiServices) await announce(options.client, name, toBase64(ca.certificate));
-  return server;
-}
-
-/** Several copies may start at once: one of them writes, and the others take what it wrote. */
-async function ensureSecret(options: KeptCertificateOptions): Promise<RenewedCertificates> {
-  const { client, host, service, secret } = options;
-  const ref: ObjectRef = { group: "", version: "v1", kind: "Secret", ...secret };
-  const dnsNames = [`${service}.${secret.namespace}.svc`, `${service}.${secret.namespace}`, service];
+async function keepSynced(secret: SecretName, use: (pair: KeyPair) => void, facts: FactsOptions): Promise<void> {
+  const { host, signal } = facts;
+  const onError = (error: unknown): void => host.logError(`Secret/${secret.namespace}/${secret.name}`, error);
+  let due = abortScope(signal);
+  const watch = (kind: GroupVersionKind, { namespace, name }: SecretName): void => {
+    const wake = (): void => due.end();
+    const selection = { namespace, fieldSelector: `metadata.name=${name}` };
+    void followObjects(facts.client, kind, { changed: wake, deleted: wake }, { signal, onError, selection });
+  };
+  watch(secretKind, secret);
+  for (const name of apiServices) watch(apiServiceKind, { namespace: "", name });
   for (;;) {
-    const kept = await client.get(ref);
-    const names = { commonName: service, dnsNames, ipAddresses: [] };
-    const certificates = renewCertificates(readPairs(kept), names, host.now());
-    if (certificates.renewed.length === 0) return certificates;
-    const next: KubernetesObject = {
-      apiVersion: "v1",
-      kind: "Secret",
-      metadata: kept?.metadata ?? secret,
-      type: "kubernetes.io/tls",
-      data: dataOf(certificates),
-    };
+    await pause(resyncMs, due.signal);
+    due.end();
+    if (signal.aborted) return;
+    due = abortScope(signal);
     try {
-      await (kept === undefined ? client.create(next) : client.update(next));
-      return certificates;
+      const pair = await sync(secret, facts);
+      await pause(propagationMs, signal);
+      use(pair);
     } catch (error) {
-      const reason = ApiStatusError.isApiStatusError(error) ? error.status.reason : undefined;
-      if (reason !== "AlreadyExists" && reason !== "Conflict") throw error;
+      if (!signal.aborted) onError(error);
+      await pause(retryMs, signal);
+      due.end();
     }
   }
 }
 
-function dataOf({ ca, server }: RenewedCertificates): JsonObject {
-  return {
-    "ca.crt": toBase64(ca.certificate),
-    "ca.key": toBase64(ca.key),
-    "tls.crt": toBase64(server.certificate),
-    "tls.key": toBase64(server.key),
-  };
+const issuedAt = "slipway/issued-at";
+
+async function sync(name: SecretName, facts: FactsOptions): Promise<KeyPair> {
+  const secret = await ensureSecret(name, facts);
+  const { ca, server } = readPairs(secret);
+  const isRecent = facts.host.now().getTime() - Date.parse(secret.metadata.annotations?.[issuedAt] ?? "") < resyncMs;
+  await Promise.all(apiServices.map((apiService) => publishCa(facts.client, apiService, ca.certificate, isRecent)));
+  return server;
 }
 
-function readPairs(secret: KubernetesObject | undefined): { readonly ca?: KeyPair; readonly server?: KeyPair } {
-  const data = secret?.data;
-  if (!isJsonObject(data)) return {};
+/** Several replicas may start at once: one of them writes, and the others use what it wrote. */
+async function ensureSecret(secret: SecretName, { client, host }: FactsOptions): Promise<KubernetesObject> {
+  const dnsNames = [`${serverName}.${secret.namespace}.svc`, `${serverName}.${secret.namespace}`, serverName];
+  for (;;) {
+    const kept = await client.get({ ...secretKind, ...secret });
+    refuseForeignSecret(kept);
+    const { ca, server, renewed } = renewCertificates(
+      readPairs(kept),
+      { commonName: serverName, dnsNames, ipAddresses: [] },
+      host.now(),
+    );
+    if (kept !== undefined && renewed.length === 0) return kept;
+    const annotations = { ...kept?.metadata.annotations, [issuedAt]: host.now().toISOString() };
+    const next: KubernetesObject = {
+      apiVersion: "v1",
+      kind: "Secret",
+      metadata: { ...kept?.metadata, ...secret, annotations },
+      type: kept?.type ?? "kubernetes.io/tls",
+      data: {
+        "ca.crt": btoa(ca.certificate),
+        "ca.key": btoa(ca.key),
+        "tls.crt": btoa(server.certificate),
+        "tls.key": btoa(server.key),
+      },
+    };
+    try {
+      return await (kept === undefined ? client.create(next) : client.update(next));
+    } catch (error) {
+      if (!ApiStatusError.isApiStatusError(error) || error.status.code !== 409) throw error;
+    }
+  }
+}
+
+/** cert-manager and this server would overwrite each other forever. */
+function refuseForeignSecret(secret: KubernetesObject | undefined): void {
+  if (secret?.metadata.annotations?.["cert-manager.io/certificate-name"] === undefined) return;
+  const { namespace, name } = secret.metadata;
+  throw new SlipwayError(
+    `Secret/${namespace}/${name}: issued by cert-manager. Install with --cert-manager, or delete the Certificate and the Secret.`,
+    { code: "USAGE" },
+  );
+}
+
+function readPairs(secret: KubernetesObject | undefined): Pick<RenewedCertificates, "ca" | "server"> {
   const read = (name: "ca" | "tls"): KeyPair => ({
-    certificate: fromBase64(getMember(data, `${name}.crt`)),
-    key: fromBase64(getMember(data, `${name}.key`)),
+    certificate: atob(textAt(secret, "data", `${name}.crt`)),
+    key: atob(textAt(secret, "data", `${name}.key`)),
   });
   return { ca: read("ca"), server: read("tls") };
 }
 
-/** One that somebody else keeps is not there yet, or is not ours to make. */
-async function announce(client: KubeClient, name: string, ca: string): Promise<void> {
-  const ref: ObjectRef = { group: "apiregistration.k8s.io", version: "v1", kind: "APIService", namespace: "", name };
-  const found = await client.get(ref);
-  if (found === undefined || !isJsonObject(found.spec) || getMember(found.spec, "caBundle") === ca) return;
-  await client.patch(ref, [{ op: "add", path: "/spec/caBundle", value: ca }], { fieldManager: "slipway-serve" });
-}
-
-function toBase64(text: string): string {
-  return Buffer.from(text, "utf8").toString("base64");
-}
-
-function fromBase64(value: unknown): string {
-  return typeof value === "string" ? Buffer.from(value, "base64").toString("utf8") : "";
+/** @param keepsOthers whether earlier CAs stay in the bundle, because other replicas may still serve their certificates */
+async function publishCa(client: KubeClient, name: string, ca: string, keepsOthers: boolean): Promise<void> {
+  const ref = { ...apiServiceKind, namespace: "", name };
+  const apiService = await client.get(ref);
+  if (apiService === undefined || valueAt(apiService, "spec", "insecureSkipTLSVerify") === true) return;
+  const published = parseBundle(textAt(apiService, "spec", "caBundle")).map(String);
+  const bundle = [...new Set([...(keepsOthers ? published : []), String(new X509Certificate(ca))])].join("");
+  if (bundle === published.join("")) return;
+  await client.patch(ref, [{ op: "add", path: "/spec/caBundle", value: btoa(bundle) }], {
+    fieldManager: "slipway-serve",
+  });
 }

@@ -42,6 +42,6 @@ export function readDuration(flag: string, text: string): Nanoseconds {
   }
 }
 
-function usage(message: string): SlipwayError {
+export function usage(message: string): SlipwayError {
   return new SlipwayError(message, { code: "USAGE" });
 }

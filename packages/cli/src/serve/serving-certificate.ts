@@ -1,70 +1,96 @@
-import { readFile } from "node:fs/promises";
-import type { ServerHost } from "@slipway/apiserver";
+import { X509Certificate } from "node:crypto";
+import { existsSync } from "node:fs";
+import { mkdir, writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { createSecureContext } from "node:tls";
 import { issueAuthority, issueLeaf, type KeyPair } from "@slipway/apiserver/node";
 import { SlipwayError } from "@slipway/objects";
-import { pause } from "@slipway/objects/cluster";
-import type { ServingCertificate } from "./aggregated-server.ts";
+import type { FactsOptions } from "./cluster-facts.ts";
+import { followFiles } from "./reloaded-files.ts";
 
-/** How often the files are looked at, as Kubernetes' servers do. */
-const lookEveryMs = 60_000;
+/** Calls `use` with a certificate, resolves, and calls it again after each renewal. */
+export type CertificateSource = (use: (pair: KeyPair) => void, facts: FactsOptions) => Promise<void>;
 
-/**
- * The certificate in two PEM files. Whoever renews them writes one after the other, so a pair that does not fit is looked at again
- * later.
- *
- * @throws {SlipwayError} `READ_FAILED`
- */
-export async function certificateInFiles(
-  files: { readonly certificate: string; readonly key: string },
-  host: Pick<ServerHost, "logError">,
-): Promise<ServingCertificate> {
-  const pair = await readPair(files);
-  return {
-    pair,
-    async follow(renewed, signal) {
-      for (let known = pair; ; ) {
-        await pause(lookEveryMs, signal);
-        if (signal.aborted) return;
-        try {
-          const next = await readPair(files);
-          if (next.certificate === known.certificate && next.key === known.key) continue;
-          renewed(next);
-          known = next;
-        } catch (error) {
-          host.logError(`${files.certificate}: the renewed certificate is not used`, error);
-        }
-      }
-    },
+/** A certificate in two PEM files. Rejects with `READ_FAILED` or `USAGE`. */
+export function certificateInFiles(certificateFile: string, keyFile: string): CertificateSource {
+  const toPair = ([certificate = "", key = ""]: readonly string[]): KeyPair => {
+    try {
+      createSecureContext({ cert: Buffer.from(certificate), key: Buffer.from(key) });
+      return { certificate, key };
+    } catch (cause) {
+      const message = `${certificateFile}, ${keyFile}: not a PEM certificate and its private key. Check both files.`;
+      throw new SlipwayError(message, { code: "USAGE", cause });
+    }
+  };
+  return (use, facts) => followFiles([certificateFile, keyFile], (texts) => use(toPair(texts)), facts);
+}
+
+/** `apiserver.crt` and `apiserver.key` in a directory. A self-signed pair is written there if both are missing. */
+export function certificateInDirectory(directory: string): CertificateSource {
+  const [certificateFile, keyFile] = [join(directory, "apiserver.crt"), join(directory, "apiserver.key")];
+  return async (use, facts) => {
+    if (!existsSync(certificateFile) && !existsSync(keyFile)) {
+      const { certificate, key } = issueForLocalhost(facts.host.now());
+      await mkdir(directory, { recursive: true });
+      await writeFile(keyFile, key, { mode: 0o600 });
+      await writeFile(certificateFile, certificate);
+    }
+    await certificateInFiles(certificateFile, keyFile)(use, facts);
   };
 }
 
-async function readPair(files: { readonly certificate: string; readonly key: string }): Promise<KeyPair> {
-  const [certificate, key] = await Promise.all([read(files.certificate), read(files.key)]);
-  return { certificate, key };
-}
-
-async function read(path: string): Promise<string> {
-  try {
-    return await readFile(path, "utf8");
-  } catch (cause) {
-    throw new SlipwayError(`${path}: cannot be read. Check the path and its permissions.`, {
-      code: "READ_FAILED",
-      cause,
-    });
-  }
-}
+/** For trying the server out: a self-signed certificate that is kept in memory. */
+export const temporaryCertificate: CertificateSource = async (use, { host }) => use(issueForLocalhost(host.now()));
 
 const yearMs = 365 * 24 * 60 * 60 * 1_000;
 
-/** For trying it out: nobody trusts this certificate, which lasts as long as the process. */
-export function ownCertificate(now: Date): ServingCertificate {
+function issueForLocalhost(now: Date): KeyPair {
   const validity = { notBefore: new Date(now.getTime() - yearMs), notAfter: new Date(now.getTime() + yearMs) };
-  const pair = issueLeaf(issueAuthority("slipway-serve", validity), {
+  const authority = issueAuthority("slipway-serve", validity);
+  const { certificate, key } = issueLeaf(authority, {
     ...validity,
     usage: "server",
     subject: { commonName: "localhost" },
     dnsNames: ["localhost"],
     ipAddresses: ["127.0.0.1"],
   });
-  return { pair, follow: async () => {} };
+  return { certificate: certificate + authority.certificate, key };
+}
+
+/** A certificate for certain server names (SNI). */
+export interface NamedCertificate {
+  readonly source: CertificateSource;
+  /** Host names, or patterns such as `*.example.com`. If empty, the names in the certificate. */
+  readonly names: readonly string[];
+}
+
+/** Returns a function that finds the first certificate for a server name. */
+export async function followNamedCertificates(
+  certificates: readonly NamedCertificate[],
+  facts: FactsOptions,
+): Promise<(serverName: string) => KeyPair | undefined> {
+  const pairs = new Map<NamedCertificate, KeyPair>();
+  for (const each of certificates) await each.source((pair) => pairs.set(each, pair), facts);
+  return (serverName) => {
+    const patterns = [serverName, serverName.replace(/^[^.]+/, "*")].map((name) => name.toLowerCase());
+    return [...pairs].find(([{ names }, { certificate }]) =>
+      names.length === 0
+        ? new X509Certificate(certificate).checkHost(serverName) !== undefined
+        : names.some((name) => patterns.includes(name)),
+    )?.[1];
+  };
+}
+
+/** The certificates of a base64-encoded PEM bundle, as in a Secret or a `caBundle`. Unparsable ones are left out. */
+export function parseBundle(base64: string): X509Certificate[] {
+  const blocks = Buffer.from(base64, "base64")
+    .toString()
+    .match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g);
+  return (blocks ?? []).flatMap((block) => {
+    try {
+      return [new X509Certificate(block)];
+    } catch {
+      return [];
+    }
+  });
 }

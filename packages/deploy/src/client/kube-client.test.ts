@@ -516,3 +516,20 @@ test("a JSON patch and an apply say what they are; a list of metadata has the ki
   expect(sent[0]?.body).toBe('[{"op":"remove","path":"/data"}]');
   expect(sent[2]?.headers.accept).toBe("application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1");
 });
+
+test("a server without the WatchList feature is listed, and watched from there", async () => {
+  const message = "sendInitialEvents is forbidden for watch unless the WatchList feature gate is enabled";
+  const { client, sent } = wire([
+    {
+      status: 422,
+      body: { kind: "Status", apiVersion: "v1", status: "Failure", reason: "Invalid", code: 422, message },
+    },
+    { body: { metadata: { resourceVersion: "7" }, items: [{ metadata: { name: "a" } }] } },
+    { body: "" },
+  ]);
+  const events: WatchEvent[] = [];
+  for await (const event of client.watch({ group: "", version: "v1", kind: "Node" }, { sendInitialEvents: true }))
+    events.push(event);
+  expect(events).toMatchObject([{ type: "ADDED" }, { type: "BOOKMARK", initialEventsEnd: true }]);
+  expect(sent.at(-1)?.path).toBe("/api/v1/nodes?watch=true&allowWatchBookmarks=true&resourceVersion=7");
+});

@@ -50,6 +50,12 @@ export interface KubeClientOptions {
    * @default 16_777_216
    */
   readonly maxEventBytes?: number | undefined;
+  /**
+   * A watch ends after this many milliseconds of silence, because its connection may be half-open. Servers send a bookmark
+   * every minute.
+   * @default no limit
+   */
+  readonly watchIdleMs?: number | undefined;
   /** Waits before a request is repeated that a busy server has sent back. @default by the clock */
   readonly sleep?: Sleep | undefined;
 }
@@ -135,10 +141,19 @@ export function createKubeClient(options: KubeClientOptions): KubeClient {
         kind,
         maxEventBytes,
         openScope: () => abortScope(watchOptions.signal),
-        open: (signal) =>
+        idleMs: options.watchIdleMs,
+        list: (signal) => on(kind, signal, (resource) => listAll(api, resource, { ...watchOptions, signal })),
+        open: (signal, afterList) =>
           on(kind, signal, (resource) => {
             const path = collectionPath(resource, watchOptions.namespace ?? "");
-            return api.open({ method: "GET", path, query: watchQuery(watchOptions), resource, signal });
+            const start = afterList === undefined ? {} : { resourceVersion: afterList, sendInitialEvents: undefined };
+            return api.open({
+              method: "GET",
+              path,
+              query: watchQuery({ ...watchOptions, ...start }),
+              resource,
+              signal,
+            });
           }),
       });
     },

@@ -1,6 +1,12 @@
-import { type GroupVersionKind, isJsonObject, type JsonObject, type WatchEvent } from "@slipway/objects";
+import {
+  type GroupVersionKind,
+  isJsonObject,
+  type JsonObject,
+  type ObjectList,
+  type WatchEvent,
+} from "@slipway/objects";
 import type { AbortScope } from "@slipway/objects/cluster";
-import { eventRefusal } from "./answers.ts";
+import { eventRefusal, isRefusal } from "./answers.ts";
 import { noUsableAnswer } from "./errors.ts";
 import { decodeEvents, type RawEvent } from "./event-decoder.ts";
 import { readObject } from "./read-object.ts";
@@ -8,10 +14,14 @@ import { readObject } from "./read-object.ts";
 export interface WatchSource {
   readonly kind: GroupVersionKind;
   readonly maxEventBytes: number;
+  /** The watch ends after this many milliseconds without an event or a bookmark. */
+  readonly idleMs: number | undefined;
   /** The scope of one watch: below the signal of the caller. */
   openScope(): AbortScope;
   /** Sends the request. The bytes end, or throw, when the signal aborts. */
-  open(signal: AbortSignal): Promise<AsyncIterable<Uint8Array>>;
+  open(signal: AbortSignal, afterList?: string): Promise<AsyncIterable<Uint8Array>>;
+  /** Lists the same objects, for servers that cannot send initial events. */
+  list(signal: AbortSignal): Promise<ObjectList>;
 }
 
 /**
@@ -35,21 +45,40 @@ export function watch(source: WatchSource): AsyncIterable<WatchEvent> {
   };
 }
 
-async function* watchOnce(
-  { kind, maxEventBytes, open }: WatchSource,
-  { signal, end }: AbortScope,
-): AsyncGenerator<WatchEvent, undefined> {
+async function* watchOnce(source: WatchSource, { signal, end }: AbortScope): AsyncGenerator<WatchEvent, undefined> {
+  const { kind, maxEventBytes, idleMs } = source;
+  const startTimer = () => (idleMs === undefined ? undefined : setTimeout(end, idleMs));
+  let idle = startTimer();
   try {
     if (signal.aborted) return;
-    for await (const event of decodeEvents(await open(signal), { maxLineBytes: maxEventBytes })) {
+    for await (const event of decodeEvents(yield* begin(source, signal), { maxLineBytes: maxEventBytes })) {
       if (signal.aborted) return;
+      clearTimeout(idle);
       yield toWatchEvent(event, kind);
+      idle = startTimer();
     }
   } catch (error) {
     if (!signal.aborted) throw error;
   } finally {
+    clearTimeout(idle);
     end();
   }
+}
+
+/** Opens the stream. Where the WatchList feature is off, a list provides the initial events, as in client-go. */
+async function* begin(
+  { open, list }: WatchSource,
+  signal: AbortSignal,
+): AsyncGenerator<WatchEvent, AsyncIterable<Uint8Array>> {
+  try {
+    return await open(signal);
+  } catch (error) {
+    if (!isRefusal(error, 422) || !error.message.includes("WatchList")) throw error;
+  }
+  const { items, resourceVersion } = await list(signal);
+  for (const object of items) yield { type: "ADDED", object };
+  yield { type: "BOOKMARK", resourceVersion, initialEventsEnd: true };
+  return open(signal, resourceVersion);
 }
 
 /** @throws {ApiStatusError} for an ERROR event. */

@@ -1,8 +1,8 @@
-import { ApiStatusError } from "../errors.ts";
 import type { GroupVersionKind } from "../gvk.ts";
 import type { KubeClient, ObjectSelection } from "../kube-client.ts";
 import type { KubernetesObject } from "../object.ts";
 import { pause } from "./abort-scope.ts";
+import { isExpired } from "./watch-errors.ts";
 
 export interface ObjectFollower {
   /** The object is new or has changed; after a lost watch it may also be as it was. */
@@ -17,7 +17,7 @@ export interface FollowOptions {
   readonly signal: AbortSignal;
   /** Is told why a watch was lost, before the next one is opened. */
   readonly onError: (error: unknown) => void;
-  /** Between two watches, in milliseconds; more and more, up to 30 times as much, while all fail. @default 1_000 */
+  /** The pause between two watches, in milliseconds. It grows up to eightfold while they keep failing. @default 1_000 */
   readonly retryMs?: number | undefined;
   /** @default all objects of the kind */
   readonly selection?: Omit<ObjectSelection, "signal"> | undefined;
@@ -34,14 +34,14 @@ export async function followObjects(
   let failures = 0;
   while (!signal.aborted) {
     try {
-      await followWatch(client.watch(kind, { ...selection, signal, sendInitialEvents: true }), follower, known);
-      failures = 0;
+      await followWatch(client.watch(kind, { ...selection, signal, sendInitialEvents: true }), follower, known, () => {
+        failures = 0;
+      });
     } catch (error) {
-      const isExpired = ApiStatusError.isApiStatusError(error) && error.status.reason === "Expired";
-      failures = isExpired ? 0 : failures + 1;
-      if (!signal.aborted && !isExpired) onError(error);
+      failures = isExpired(error) ? 0 : failures + 1;
+      if (!signal.aborted && !isExpired(error)) onError(error);
     }
-    if (!signal.aborted) await pause(retryMs * Math.min(2 ** Math.max(failures - 1, 0), 30), signal);
+    if (!signal.aborted) await pause(retryMs * Math.min(2 ** Math.max(failures - 1, 0), 8), signal);
   }
 }
 
@@ -49,6 +49,7 @@ async function followWatch(
   events: ReturnType<KubeClient["watch"]>,
   follower: ObjectFollower,
   known: Map<string, KubernetesObject>,
+  onSynced: () => void,
 ): Promise<void> {
   const missing = new Set(known.keys());
   for await (const event of events) {
@@ -60,6 +61,7 @@ async function followWatch(
         if (gone !== undefined) follower.deleted(gone);
       }
       missing.clear();
+      onSynced();
       follower.complete?.();
       continue;
     }

@@ -1,5 +1,5 @@
 import fc from "fast-check";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import type { KubeClient, ObjectList, WatchEvent } from "../kube-client.ts";
 import type { KubernetesObject } from "../object.ts";
 import { expired } from "../status.ts";
@@ -145,12 +145,15 @@ test("however late each watch is, changes are told in the order of the cluster, 
           during.map((each) => ({ label: "write", builder: async () => cluster.write(each) })),
         );
         followed = await scheduler.waitFor(following);
+        if (followed.lost.aborted) return;
         check();
         const { done } = await scheduler.waitFor(writing.task);
         expect(done).toBe(true);
         await scheduler.waitFor(followed.reached(cluster.version));
         check();
-        expect(followed.version).toBe(cluster.version);
+        // Only an object that came and went between two lists can be reported late.
+        if (followed.lost.aborted) expect(during.some(({ isDeletion }) => isDeletion)).toBe(true);
+        else expect(followed.version).toBe(cluster.version);
         expect(versions).toEqual([...new Set(versions)].sort((a, b) => a - b));
         followed.end();
       },
@@ -170,6 +173,60 @@ test("who has missed changes is told so", async () => {
   };
   const followed = await followTogether(client, [{ kind: kinds[0] ?? fail() }], () => {}, noErrors);
   if (!followed.lost.aborted) await new Promise((resolve) => followed.lost.addEventListener("abort", resolve));
+});
+
+/** Releases and `monitors` monitors. The first watch of the monitors delivers nothing until `resume` is called. */
+async function withStalledWatch(monitors: number) {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const cluster = new FarCluster(async (value) => value);
+  const write = (kind: string, name: string): void => cluster.write({ kind, name, isDeletion: false });
+  for (let index = 0; index < monitors; index++) write("Monitor", `m${index}`);
+  const far = cluster.client();
+  const { promise, resolve: resume } = promiseWithResolver();
+  const listMetadata = vi.fn(far.listMetadata);
+  const client: KubeClient = {
+    ...far,
+    listMetadata,
+    async *watch(kind, options) {
+      if (kind.kind === "Monitor") {
+        options?.signal?.addEventListener("abort", resume);
+        await promise;
+      }
+      yield* far.watch(kind, options);
+    },
+  };
+  const told: unknown[] = [];
+  const selections = kinds.slice(0, 2).map((kind) => ({ kind }));
+  const followed = await followTogether(
+    client,
+    selections,
+    (_, { object }) => told.push(object?.metadata.name),
+    noErrors,
+  );
+  onTestFinished(() => followed.end());
+  return { write, resume, told, followed, listMetadata };
+}
+
+test("a watch that owes events is reopened", async () => {
+  const { write, told } = await withStalledWatch(1);
+  write("Monitor", "first");
+  write("Release", "second");
+  await vi.advanceTimersByTimeAsync(10_000);
+  expect(told).toEqual(["first", "second"]);
+});
+
+test("a large selection is not listed for each change of another, and its late events are not skipped silently", async () => {
+  const { write, resume, told, followed, listMetadata } = await withStalledWatch(201);
+  write("Monitor", "late");
+  write("Release", "early");
+  await vi.advanceTimersByTimeAsync(1_000);
+  expect(told).toEqual(["early"]);
+  expect(listMetadata.mock.calls.map(([, options]) => options?.fieldSelector)).toEqual(["metadata.name=-"]);
+  expect(followed.lost.aborted).toBe(false);
+  resume();
+  await vi.advanceTimersByTimeAsync(0);
+  expect(followed.lost.aborted).toBe(true);
 });
 
 function fail(): never {

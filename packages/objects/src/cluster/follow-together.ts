@@ -1,8 +1,8 @@
-import { ApiStatusError, SlipwayError } from "../errors.ts";
 import type { GroupVersionKind } from "../gvk.ts";
 import type { FollowedKind, KubeClient, ObjectChange, ObjectSelection, WatchEvent } from "../kube-client.ts";
 import type { KubernetesObject } from "../object.ts";
-import { pause, untilAborted } from "./abort-scope.ts";
+import { type AbortScope, abortScope, pause, untilAborted } from "./abort-scope.ts";
+import { isExpired, isRefusal } from "./watch-errors.ts";
 
 export interface FollowedSelection extends Pick<ObjectSelection, "labelSelector" | "fieldSelector"> {
   readonly kind: GroupVersionKind;
@@ -20,6 +20,8 @@ export interface FollowedTogether {
   readonly isPresent: boolean;
   /** Resolves when everything up to a version has been told, which has to be one that the cluster has reached. */
   reached(version: number, signal?: AbortSignal): Promise<void>;
+  /** Resolves when every change that happened before the call has been told. */
+  catchUp(signal?: AbortSignal): Promise<void>;
   /** Aborts when changes have been missed: whoever wants to go on begins anew. */
   readonly lost: AbortSignal;
   end(): void;
@@ -89,32 +91,35 @@ export async function followTogether(
     },
     isPresent: true,
     reached: async () => {},
+    catchUp: async () => {},
     lost: lost.signal,
     end,
   };
 }
 
-/** An answer, and not a failure on the way to it. */
-function isRefusal(error: unknown): error is Error {
-  if (ApiStatusError.isApiStatusError(error)) return (error.status.code ?? 500) < 500;
-  return SlipwayError.isSlipwayError(error) && error.code === "INVALID_OBJECT"; // the client knows no such kind
-}
+/** Matches nothing, so that a list returns the current version of the cluster at no cost. */
+const noObjects = { namespace: "default", fieldSelector: "metadata.name=-" } as const;
 
-/** How often it is tried whether a cluster shows what it has refused, in milliseconds. */
-const refusedRetryMs = 60_000;
-
+/** Resolves when a kind that was refused can be listed. An API server that has just started refuses everything for a moment. */
 async function untilShown(client: KubeClient, kind: GroupVersionKind, signal: AbortSignal): Promise<void> {
-  for (;;) {
-    await pause(refusedRetryMs, signal);
+  for (let pauseMs = 1_000; ; pauseMs = Math.min(pauseMs * 2, 60_000)) {
+    await pause(pauseMs, signal);
     if (signal.aborted) return;
     try {
-      await client.listMetadata(kind, { fieldSelector: "metadata.name=none", signal });
+      await client.listMetadata(kind, { ...noObjects, namespace: "", signal });
       return;
     } catch {
       // Still refused.
     }
   }
 }
+
+/** Selections up to this size are listed to prove that their watch is up to date. */
+const maxListedObjects = 200;
+/** How long the watch of a larger selection gets to deliver events that the API server is known to have. */
+const deliveryMs = 200;
+/** A watch that owes events and delivers none for this long is reopened: its connection may be half-open. */
+const stalledMs = 3_000;
 
 /** What a watch has brought, and waits for the other watches. */
 interface Arrival {
@@ -133,6 +138,10 @@ class Stream {
   readonly arrived = new Map<string, number>();
   /** Everything up to here has arrived. */
   position = 0;
+  /** The version of the last event or bookmark; the next watch resumes here. */
+  received = 0;
+  /** Of the open watch. */
+  request: AbortScope | undefined;
   refused: string | undefined;
   isAsked = false;
   /** Called when something arrives. */
@@ -152,9 +161,9 @@ class Stream {
 }
 
 /**
- * Watches over a network, each of which is somewhere else. A change is told when all others have come as far. A quiet
- * watch says so by a bookmark now and then; to wait for that would take a minute, so its objects are listed meanwhile.
- * (What was created and deleted between two events may then be told by nobody.)
+ * Merges several watches into one sequence in version order. A change is passed on once all other watches have reached its
+ * version. A quiet watch reports its progress only once a minute, so the API server is asked instead (see `#probe`). An event
+ * that arrives after its turn aborts `lost`: nothing is skipped silently.
  */
 class JoinedWatches implements FollowedTogether {
   readonly isPresent = false;
@@ -195,22 +204,32 @@ class JoinedWatches implements FollowedTogether {
 
   async begin(): Promise<void> {
     await Promise.all(this.#streams.map((stream) => this.#list(stream)));
-    const shown = this.#streams.filter(({ refused }) => refused === undefined);
+    const shown = this.#shown();
     for (const stream of shown) void this.#watch(stream);
     await this.reached(Math.max(...shown.map(({ position }) => position)));
   }
 
   async reached(version: number, signal?: AbortSignal): Promise<void> {
-    if (version <= this.#version || this.#ended.signal.aborted) return;
+    if (version <= this.#version || this.#ended.signal.aborted || this.#shown().length === 0) return;
     const told = new Promise<void>((resolve) => this.#waiting.set(resolve, version));
     this.#settle();
     await untilAborted(told, signal);
   }
 
+  async catchUp(signal?: AbortSignal): Promise<void> {
+    const [stream] = this.#shown();
+    if (stream === undefined) return;
+    const { resourceVersion } = await this.#client.listMetadata(stream.selection.kind, { ...noObjects, signal });
+    await this.reached(Number(resourceVersion), signal);
+  }
+
+  #shown(): Stream[] {
+    return this.#streams.filter(({ refused }) => refused === undefined);
+  }
+
   end(): void {
     this.#ended.abort();
     for (const resolve of this.#waiting.keys()) resolve();
-    for (const { wake } of this.#streams) wake();
   }
 
   #lose(): void {
@@ -226,7 +245,8 @@ class JoinedWatches implements FollowedTogether {
         stream.present.set(keyOf(object), object);
         stream.arrived.set(keyOf(object), versionOf(object));
       }
-      stream.position = Number(resourceVersion);
+      stream.received = Number(resourceVersion);
+      stream.position = stream.received;
     } catch (error) {
       if (optional !== true || !isRefusal(error)) throw error;
       stream.refused = error.message;
@@ -238,24 +258,31 @@ class JoinedWatches implements FollowedTogether {
   /** Servers end watches after a while; the next one goes on where the last one was. */
   async #watch(stream: Stream): Promise<void> {
     const { kind, optional: _, ...selectors } = stream.selection;
-    const { signal } = this.#ended;
-    while (!signal.aborted) {
+    while (!this.#ended.signal.aborted) {
+      stream.request = abortScope(this.#ended.signal);
+      const { signal, end } = stream.request;
       try {
-        const resourceVersion = String(stream.position);
+        const resourceVersion = String(stream.received);
         for await (const event of this.#client.watch(kind, { ...selectors, resourceVersion, signal })) {
-          this.#arrive(stream, event);
+          if (!signal.aborted) this.#arrive(stream, event);
         }
       } catch (error) {
-        if (ApiStatusError.isApiStatusError(error) && error.status.reason === "Expired") return this.#lose();
+        if (isExpired(error) || isRefusal(error)) return this.#lose();
         if (!signal.aborted) this.#options.onError(error);
       }
+      end();
       await this.#pause();
     }
   }
 
   #arrive(from: Stream, event: WatchEvent): void {
     const version = event.type === "BOOKMARK" ? Number(event.resourceVersion) : versionOf(event.object);
-    if (version <= from.position) return;
+    if (version <= from.received) return;
+    from.received = version;
+    if (version <= from.position) {
+      if (event.type !== "BOOKMARK") this.#lose();
+      return;
+    }
     from.position = version;
     if (event.type !== "BOOKMARK") {
       const key = keyOf(event.object);
@@ -270,6 +297,7 @@ class JoinedWatches implements FollowedTogether {
 
   /** Tells what can be told, and asks those who keep the rest waiting. */
   #settle(): void {
+    if (this.#ended.signal.aborted) return;
     const version = Math.min(...this.#streams.map(({ position }) => position));
     while ((this.#arrivals[0]?.version ?? Number.POSITIVE_INFINITY) <= version) {
       const arrival = this.#arrivals.shift();
@@ -305,21 +333,12 @@ class JoinedWatches implements FollowedTogether {
   async #ask(stream: Stream): Promise<void> {
     if (stream.isAsked) return;
     stream.isAsked = true;
-    const { kind, optional: _, ...selectors } = stream.selection;
     const { signal } = this.#ended;
     while (!signal.aborted && stream.position < this.#wanted()) {
       try {
-        const { items, resourceVersion } = await this.#client.listMetadata(kind, { ...selectors, signal });
-        const version = Number(resourceVersion);
-        if (stream.position >= version) continue;
-        if (stream.hasAll(items, version)) {
-          stream.position = version;
-          this.#settle();
-        } else {
-          await new Promise<void>((resolve) => {
-            stream.wake = resolve;
-          });
-        }
+        const version = await this.#probe(stream);
+        stream.position = Math.max(stream.position, version);
+        this.#settle();
       } catch (error) {
         if (signal.aborted) break;
         this.#options.onError(error);
@@ -327,6 +346,34 @@ class JoinedWatches implements FollowedTogether {
       }
     }
     stream.isAsked = false;
+  }
+
+  /**
+   * Returns a version up to which the watch has delivered everything. A small selection is listed and compared. That would cost
+   * too much for a large one, which counts as up to date when its open watch stays silent after the server has reached the version.
+   */
+  async #probe(stream: Stream): Promise<number> {
+    const { kind, optional: _, ...selectors } = stream.selection;
+    const { signal } = this.#ended;
+    const { request } = stream;
+    const isSmall = stream.arrived.size <= maxListedObjects;
+    const list = await this.#client.listMetadata(kind, { ...(isSmall ? selectors : noObjects), signal });
+    const version = Number(list.resourceVersion);
+    if (stream.position >= version || (isSmall && stream.hasAll(list.items, version))) return version;
+    if (await this.#receivesWithin(stream, isSmall ? stalledMs : deliveryMs)) return stream.position;
+    if (isSmall) request?.end();
+    return request?.signal.aborted === false ? version : stream.position;
+  }
+
+  async #receivesWithin(stream: Stream, ms: number): Promise<boolean> {
+    const before = stream.received;
+    const { signal, end } = abortScope(this.#ended.signal);
+    stream.wake = end;
+    // In two halves: after a stall of this process, a timer fires before the sockets are read.
+    await pause(ms / 2, signal);
+    await pause(ms / 2, signal);
+    end();
+    return stream.received > before;
   }
 
   #pause(): Promise<void> {

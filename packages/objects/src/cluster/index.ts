@@ -6,3 +6,4 @@ export type { FollowedSelection, FollowedTogether, FollowTogetherOptions } from 
 export { followTogether } from "./follow-together.ts";
 export type { PresentObjects } from "./present-objects.ts";
 export { presentObjects } from "./present-objects.ts";
+export { isKindAbsent } from "./watch-errors.ts";

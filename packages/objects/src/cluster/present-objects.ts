@@ -1,9 +1,9 @@
-import { ApiStatusError } from "../errors.ts";
 import type { GroupVersionKind } from "../gvk.ts";
 import type { KubeClient } from "../kube-client.ts";
 import type { KubernetesObject } from "../object.ts";
 import { byCodeUnit } from "../order.ts";
 import { type FollowOptions, followObjects, type ObjectFollower } from "./follow-objects.ts";
+import { isKindAbsent } from "./watch-errors.ts";
 
 /**
  * All objects of one kind of the cluster scope, by their names. As long as none has changed it is the same list, so whoever reads it
@@ -13,7 +13,7 @@ export type PresentObjects = () => Promise<readonly KubernetesObject[]>;
 
 /**
  * Follows the objects from the first use on: in process a change is seen by whoever comes after its writer, over a network a moment
- * later. What a cluster does not show counts as not there; `onError` is told so once.
+ * later. A kind that the cluster does not serve has no objects. After any other failure of the first read, callers keep waiting.
  */
 export function presentObjects(
   client: Pick<KubeClient, "follow" | "watch">,
@@ -75,15 +75,7 @@ function fillByWatch(
   options: FollowOptions,
 ): Promise<void> {
   return new Promise((resolve) => {
-    let isRefused = false;
-    const onError = (error: unknown): void => {
-      const code = ApiStatusError.isApiStatusError(error) ? error.status.code : undefined;
-      const isRefusal = code === 403 || code === 404;
-      if (!isRefusal || !isRefused) options.onError(error);
-      if (!isRefusal) return;
-      isRefused = true;
-      resolve();
-    };
+    const onError = (error: unknown): void => (isKindAbsent(error) ? resolve() : options.onError(error));
     void followObjects(client, kind, { ...follower, complete: resolve }, { ...options, onError });
   });
 }
