@@ -1,4 +1,4 @@
-/** What was started, stopped in reverse order. `AsyncDisposableStack` is younger than Node 20. */
+/** Disposes resources in reverse order. Replaces `AsyncDisposableStack`, which Node 20 lacks. */
 export class CleanUp implements AsyncDisposable {
   readonly #started: AsyncDisposable[] = [];
   readonly #signal: AbortSignal | undefined;
@@ -8,7 +8,7 @@ export class CleanUp implements AsyncDisposable {
     this.#signal = signal;
   }
 
-  /** Throws the reason of the signal when it has aborted: each step of a start is a place to end it. */
+  /** Registers a resource. Throws the signal's reason if it has aborted, so startup can be cancelled at each step. */
   use<T extends AsyncDisposable>(resource: T): T {
     this.#started.push(resource);
     if (this.#isStopped) void this[Symbol.asyncDispose](); // nobody waits any more
@@ -22,10 +22,10 @@ export class CleanUp implements AsyncDisposable {
   }
 }
 
-/** How long a start that was aborted has to come to its next step, where it ends. */
+/** How long an aborted startup may take to reach its next cancellation point. */
 const abortPatienceMs = 2000;
 
-/** Rejects with the reason of `signal` when `work` does not notice that it was aborted, since it hangs. */
+/** Rejects with the signal's reason if `work` hangs after an abort. */
 export async function giveUpAfterAbort<T>(work: Promise<T>, signal: AbortSignal | undefined): Promise<T> {
   if (signal === undefined) return work;
   let timer: NodeJS.Timeout | undefined;

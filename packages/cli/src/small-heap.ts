@@ -1,20 +1,20 @@
 import { setFlagsFromString } from "node:v8";
 
-/** By then a server is up. */
+/** The time by which a server has finished starting. */
 const startMs = 2_000;
 
 /**
- * Keeps the memory of this process nearer to what it uses. What V8 does by itself is fine for a program that is over in a
- * minute; a server would hold as much garbage as objects for weeks.
+ * Tunes V8 to keep the heap close to the size of live data. The defaults suit short-lived programs, but a server would
+ * hold as much garbage as live data for weeks.
  *
- * For the program that owns the process, before it loads anything large.
+ * Call this only from the process's entry point, before loading anything large.
  */
 export function keepHeapSmall(): void {
-  // The heap is collected when it has doubled since the last time; V8 would let it grow fourfold. Less room than this
-  // costs lists, tables and many watchers more time than it saves memory.
+  // Collect when the heap has doubled, instead of V8's fourfold. A lower factor slows down lists, tables and watches
+  // too much for the memory it saves.
   setFlagsFromString("--heap-growing-percent=100");
-  // All that is loaded at the start survives, for which V8 would widen the young generation from 2 to 32 MB; it does not
-  // make it smaller again. Later load may widen it: with thousands of watchers that spares a lot of work.
+  // Everything loaded at startup survives, so V8 would permanently grow the young generation from 2 to 32 MB. It may
+  // still grow later under load, which saves a lot of work with thousands of watchers.
   setFlagsFromString("--semi-space-growth-factor=1");
   setTimeout(() => setFlagsFromString("--semi-space-growth-factor=2"), startMs).unref();
 }

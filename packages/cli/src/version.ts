@@ -1,10 +1,10 @@
-/** Of this program; the same in every package of Slipway. */
+/** Slipway's version, shared by its packages. */
 export const slipwayVersion = "0.1.0";
 
-/** The Kubernetes whose wire behaviour the server has: what clients compare themselves with. */
+/** The Kubernetes version that the server emulates, which clients use to check for version skew. */
 const kubernetesVersion = { major: "1", minor: "36" } as const;
 
-/** What `/version` of a server answers. */
+/** Returns the response to `/version`. */
 export function versionInfo(): Record<string, string> {
   const { major, minor } = kubernetesVersion;
   return {

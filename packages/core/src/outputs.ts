@@ -17,23 +17,17 @@ export interface SynthDocument {
 
 /** One object as it was written. */
 export interface WrittenDocument extends SynthDocument {
-  /** As YAML. `undefined` when something in the object cannot be written, which is a problem then. */
+  /** The YAML text, or `undefined` if formatting failed (which is reported as a problem). */
   readonly text?: string | undefined;
-  /**
-   * What the program gave, when that is data alone. It says the same as `value`, which is only made when it is asked for: there
-   * nothing is null, and all members are sorted.
-   */
+  /** The program's input, if it is plain data. `value` is the lazily built equivalent, sorted and without nulls. */
   readonly source?: Record<string, unknown> | undefined;
 }
 
-/** An object that is rendered when its value is asked for, once. */
+/** An object that is rendered once, on first access to its value. */
 export class ObjectDocument implements SynthDocument {
   readonly path: string;
   readonly construct: ApiObject;
-  /**
-   * What the object is made of, the members in the order in which they are written, when it may be data alone: then it is
-   * not rendered at all.
-   */
+  /** The object's contents in output order, if they may be plain data. Plain data skips rendering entirely. */
   readonly source: Record<string, unknown> | undefined;
   readonly #sortKeys: boolean;
   readonly #collected: Record<string, unknown> | undefined;
@@ -44,7 +38,7 @@ export class ObjectDocument implements SynthDocument {
     this.path = construct.node.path;
     this.construct = construct;
     this.#sortKeys = sortKeys;
-    // Objects of another copy of the library have `toJson` alone.
+    // Objects from another copy of the library have only `toJson`.
     this.#collected = typeof construct.collect === "function" ? construct.collect() : undefined;
     this.source = this.#collected === undefined ? undefined : arrange(this.#collected, sortKeys);
   }
@@ -67,49 +61,49 @@ function arrange(collected: Record<string, unknown>, sortKeys: boolean): Record<
 
 /** A file to be written. */
 export interface SynthOutput {
-  /** Below the output folder, with slashes. */
+  /** Relative to the output folder, with forward slashes. */
   readonly name: string;
-  /** What goes into it, with `---` between them; none for an empty file. */
+  /** The file's documents, to be separated by `---`. Empty for an empty file. */
   readonly documents: readonly WrittenDocument[];
-  /** What goes into it instead, as it is. */
+  /** Literal contents to write instead of `documents`. */
   readonly text?: string | undefined;
 }
 
 /** A file that is rendered while it is written, so that no more than one object is in memory. */
 export interface PlannedOutput extends Pick<SynthOutput, "name" | "text"> {
-  /** To be read once, and before the next output is asked for. */
+  /** Must be consumed once, before the next output is requested. */
   readonly documents: Iterable<SynthDocument>;
-  /** Everything in it is made by objects, not by charts that render themselves in their own way. */
+  /** Whether all documents come from ApiObjects rather than a chart's custom `toJson`. */
   readonly isOfObjects: boolean;
 }
 
 export interface OutputOptions {
   readonly charts: readonly IConstruct[];
-  /** Some chart has to be applied after another: the names of files say in which order. */
+  /** Whether charts depend on each other, so that file names get an index prefix. */
   readonly isIndexed: boolean;
   readonly extension: string;
   readonly recordConstructMetadata: boolean;
-  /** Objects of several namespaces may have one file, the last of them: what cdk8s does. */
+  /** Whether objects in different namespaces may share a file name. The last one then wins, as in cdk8s. */
   readonly sharesFiles: boolean;
 }
 
 type OutputMode = (options: OutputOptions) => Iterable<PlannedOutput>;
 
-/** By number of a `YamlOutputType`. Any other number writes nothing, as in cdk8s. */
+/** Indexed by `YamlOutputType`. Any other number writes nothing, as in cdk8s. */
 const modes: readonly OutputMode[] = [filePerApp, filePerChart, filePerResource, folderPerChart];
 
-/** What an App writes, in the order of the charts. Objects are rendered as it is read, if at all. */
+/** Yields an App's output files in chart order. Objects are rendered lazily. */
 export function* planOutputs(mode: number, options: OutputOptions): Generator<PlannedOutput> {
   yield* modes[mode]?.(options) ?? [];
   if (options.recordConstructMetadata) yield constructMetadata(options);
 }
 
-/** Folders that are made even when nothing goes into them. */
+/** Returns the folders to create even if they stay empty. */
 export function foldersOf(mode: number, options: OutputOptions): string[] {
   return modes[mode] === folderPerChart ? options.charts.map((chart, index) => chartName(chart, index, options)) : [];
 }
 
-/** What `chart` consists of. A chart that renders itself in its own way is asked, any other is looked into. */
+/** Yields a chart's documents. Calls its `toJson` if that is overridden, and otherwise walks its objects. */
 function* renderChart(chart: IConstruct): Generator<SynthDocument> {
   if (rendersItself(chart)) {
     for (const value of Object.values(chart.toJson())) yield { value, path: chart.node.path, construct: chart };
@@ -152,7 +146,7 @@ function* filePerResource({ charts, extension, sharesFiles }: OutputOptions): Ge
   }
 }
 
-/** Here the names come from the constructs, not from what they render, and a chart's own `toJson` is not asked. */
+/** In this mode, names come from the constructs rather than their output, and a chart's custom `toJson` is ignored. */
 function* folderPerChart(options: OutputOptions): Generator<PlannedOutput> {
   for (const [index, chart] of options.charts.entries()) {
     const folder = chartName(chart, index, options);
@@ -175,9 +169,9 @@ interface NameAndNamespace {
   readonly namespace?: unknown;
 }
 
-/** The files of single objects in one folder. */
+/** Assigns per-object file names within one folder. */
 class ResourceNames {
-  /** The namespaces of those that have taken a name, in lower case: it does not count on all disks. */
+  /** The namespace using each name. Names are lower-cased, because some file systems are case-insensitive. */
   readonly #taken = new Map<string, unknown>();
   readonly #sharesFiles: boolean;
 
@@ -185,7 +179,7 @@ class ResourceNames {
     this.#sharesFiles = sharesFiles;
   }
 
-  /** `Kind.name`, as cdk8s has it; with the namespace when an object of another namespace has that already. */
+  /** Returns `Kind.name`, as in cdk8s. Adds the namespace if an object in another namespace already has that name. */
   take(kind: unknown, metadata: NameAndNamespace): string {
     const short = fileNameOf(kind, metadata.name);
     if (this.#sharesFiles) return short;

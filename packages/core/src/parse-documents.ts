@@ -6,24 +6,23 @@ export interface ParseOptions {
   /** Names the text in errors. */
   readonly source: string;
   /**
-   * Make what can be made of a text that is not YAML, as cdk8s does: a broken document may come back as two, with parts
-   * of it missing.
+   * Parse invalid YAML on a best-effort basis, as cdk8s does. A broken document may be split in two or lose content.
    * @default false
    */
   readonly lenient?: boolean | undefined;
 }
 
-/** As deep as our other readers read. */
+/** The same limit as in our other readers. */
 const MAX_DEPTH = 512;
 
 const { refuseSyntaxErrors } = createYamlReader(yamlLibrary);
 
 /**
- * The documents of a text as cdk8s reads them: YAML 1.1 with numbers in base 60 (`12:30` is 750) and times, which come as
- * text. Large integers are rounded. Documents that are null, `[]` or `{}` are left out.
+ * Parses documents as cdk8s does: YAML 1.1 with base-60 numbers (`12:30` is 750) and timestamps, which are returned as
+ * strings. Large integers are rounded. Documents that are null, `[]` or `{}` are skipped.
  *
- * @throws {SlipwayError} `INVALID_YAML` with all syntax errors, unless `lenient`; for aliases that have no anchor or expand
- *   to too much; and for a text that nests far deeper than 512 levels, at which the parser would take the process along.
+ * @throws {SlipwayError} `INVALID_YAML` for syntax errors (unless `lenient`), unresolved aliases, excessive alias
+ * expansion, and nesting far beyond 512 levels, which would crash the process.
  */
 export function parseDocuments(text: string, { source, lenient }: ParseOptions): unknown[] {
   const content = text.replace(/^\ufeff/, "");

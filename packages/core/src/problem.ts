@@ -1,6 +1,6 @@
 import { SlipwayError } from "@slipway/objects";
 
-/** What a synthesis looks for. */
+/** The checks that run during synthesis. */
 export type CheckCode =
   | "CHART_HOOK"
   | "DEPENDENCY_CYCLE"
@@ -17,7 +17,7 @@ export type CheckSeverity = "error" | "warning" | "ignore";
 
 export type Checks = Readonly<Partial<Record<CheckCode, CheckSeverity>>>;
 
-/** What would be lost is an error; what the cluster would refuse is a warning. */
+/** Data loss is an error; anything a cluster would reject is a warning. */
 const defaultChecks = {
   CHART_HOOK: "warning",
   DEPENDENCY_CYCLE: "error",
@@ -35,7 +35,7 @@ export function severityOf(code: CheckCode, checks: Checks | undefined): CheckSe
   return checks?.[code] ?? defaultChecks[code];
 }
 
-/** Something in what a program makes that would be lost, or refused by a cluster. */
+/** Something in a program's output that would be lost, or rejected by a cluster. */
 export interface SynthProblem {
   readonly code: CheckCode;
   readonly severity: "error" | "warning";
@@ -45,11 +45,11 @@ export interface SynthProblem {
   readonly object: string;
   /** As Kubernetes writes it: `spec.ports[0].name`; `""` when it is about the object as a whole. */
   readonly field: string;
-  /** All of it in one sentence or two: the object first. */
+  /** The full description in one or two sentences, starting with the object. */
   readonly message: string;
 }
 
-/** One error for all of `problems`, of which there is at least one. Its code is that of the first. */
+/** Combines one or more problems into a single error with the first problem's code. */
 export function synthError(problems: readonly SynthProblem[]): SlipwayError {
   const [first] = problems;
   const codes = [...new Set(problems.map(({ code }) => code))];
@@ -63,7 +63,7 @@ export function formatWarnings(problems: readonly SynthProblem[]): string {
   return `${list(head, problems)}\n${optOut(codes)}`;
 }
 
-/** Who has hundreds of these needs to see what they are, not all of them. */
+/** With hundreds of problems, a sample is enough. */
 const MAX_LISTED = 50;
 
 function list(head: string, problems: readonly SynthProblem[]): string {

@@ -5,7 +5,7 @@ import { Lazy } from "./lazy.ts";
 import { isDictionary, setOwn } from "./sanitize.ts";
 import { rootOf } from "./tree.ts";
 
-/** One value on its way into a rendered object, as a resolver sees it. */
+/** The value being resolved and its context, as passed to a resolver. */
 export class ResolutionContext {
   /** The object that is rendered. */
   readonly obj: ApiObject;
@@ -23,7 +23,7 @@ export class ResolutionContext {
     this.value = value;
   }
 
-  /** Puts `newValue` in place of the value. It is resolved in its turn; the last call counts. */
+  /** Replaces the value with `newValue`, which is then resolved too. The last call wins. */
   replaceValue(newValue: any): void {
     this.replacedValue = newValue;
     this.replaced = true;
@@ -31,11 +31,11 @@ export class ResolutionContext {
 }
 
 export interface IResolver {
-  /** Looks at a value, and replaces it or leaves it: the first resolver that replaces a value has it. */
+  /** Inspects a value and optionally replaces it. The first resolver to replace a value wins. */
   resolve(context: ResolutionContext): void;
 }
 
-/** Replaces a {@link Lazy} by what its producer gives. */
+/** Replaces a {@link Lazy} with its producer's result. */
 export class LazyResolver implements IResolver {
   resolve(context: ResolutionContext): void {
     const { value } = context;
@@ -43,7 +43,7 @@ export class LazyResolver implements IResolver {
   }
 }
 
-/** Replaces what has a method `resolve`, of any class or none, by what it answers. */
+/** Replaces any value that has a `resolve` method with that method's result. */
 export class ImplicitTokenResolver implements IResolver {
   resolve(context: ResolutionContext): void {
     if (typeof context.value.resolve === "function") context.replaceValue(context.value.resolve());
@@ -68,11 +68,10 @@ function isUnion(value: object): value is { readonly value: number | string } {
 }
 
 /**
- * `value` with everything in it that a resolver of the App replaces, replaced. Lists and maps are copied; instances of
- * classes that nobody replaces stay.
+ * Recursively applies the App's resolvers to `value`. Lists and maps are copied; unresolved class instances are kept.
  *
- * @param key Members and indexes that lead to `value`.
- * @throws {TypeError} when the root of `apiObject` is no App.
+ * @param key The path to `value`.
+ * @throws {TypeError} if the root of `apiObject` is not an App.
  */
 export function resolve(key: string[], value: any, apiObject: ApiObject): any {
   return resolveWithin(rootOf(apiObject) as ResolverHolder, key, value, apiObject);
@@ -106,14 +105,14 @@ const builtIn = [LazyResolver, ImplicitTokenResolver, NumberStringUnionResolver]
 );
 
 /**
- * Whether these are our three resolvers in their order, and none besides: then {@link Renderer} gives the same. A root
- * that is no App has none; {@link resolve} says so.
+ * Whether these are exactly the three built-in resolvers in order, so that {@link Renderer} gives the same result. A
+ * root that is not an App has no resolvers, which {@link resolve} reports.
  */
 export function areBuiltIn(resolvers: readonly IResolver[] | undefined): boolean {
   return resolvers?.length === builtIn.length && builtIn.every((method, index) => resolvers[index]?.resolve === method);
 }
 
-/** Whether neither the built-in resolvers nor sanitizing do anything to this map or list, whatever is in it. */
+/** Whether the built-in resolvers and sanitizing leave this container itself unchanged, regardless of its contents. */
 export function isPlain(container: object): boolean {
   if (typeof (container as { readonly resolve?: unknown }).resolve === "function") return false;
   return Array.isArray(container) || isDictionary(container);
@@ -128,7 +127,7 @@ interface RenderOptions {
   readonly dropEmpty?: boolean;
 }
 
-/** What resolving with the built-in resolvers and sanitizing give together, in one pass. */
+/** Combines the built-in resolvers and sanitizing in a single pass. */
 export class Renderer {
   readonly #sortKeys: boolean;
   readonly #dropEmpty: boolean;
@@ -180,7 +179,7 @@ function setPresent(map: Record<string, unknown>, name: string, member: unknown)
   if (member !== undefined && member !== null) setOwn(map, name, member);
 }
 
-/** By UTF-16 code unit. Most are, and need not be sorted. */
+/** Whether the names are sorted by UTF-16 code unit. Most are, so sorting can be skipped. */
 export function areInOrder(names: readonly string[]): boolean {
   for (let index = 1; index < names.length; index += 1) {
     if ((names[index] as string) < (names[index - 1] as string)) return false;

@@ -19,10 +19,10 @@ export interface SanitizeOptions {
 }
 
 /**
- * A fresh copy of `value` without members that are null or undefined. What is left out of a list leaves `undefined` in
- * its place. Functions, symbols and numbers of any kind stay as they are.
+ * Returns a copy of `value` without null or undefined members. Omitted list items become `undefined`. Functions,
+ * symbols and all numbers are kept as is.
  *
- * @throws {Error} for an instance of a class.
+ * @throws {Error} for a class instance.
  */
 export function sanitizeValue(value: any, options: SanitizeOptions = {}): any {
   if (value === null || value === undefined) return undefined;
@@ -46,8 +46,8 @@ export function sanitizeValue(value: any, options: SanitizeOptions = {}): any {
 }
 
 /**
- * Whether `value` is a map of values, not an instance of a class: of this realm or another (jest runs tests in one of
- * their own), without a prototype, or with another map as its prototype.
+ * Whether `value` is a plain map rather than a class instance. Accepts objects from other realms (such as Jest's), and
+ * those whose prototype is null or another map.
  */
 export function isDictionary(value: object): value is Record<string, unknown> {
   const prototype = Object.getPrototypeOf(value);

@@ -1,10 +1,7 @@
-/**
- * Where in `value` something stands that contains itself, as Kubernetes writes a path: `spec.a[0]`; `undefined` when
- * nothing does.
- */
+/** Returns the path of a circular reference in `value`, such as `spec.a[0]`, or `undefined` if there is none. */
 export function findSelfReference(value: unknown): string | undefined {
   const around = new Set<unknown>();
-  /** Each is entered with its members still to be looked at. */
+  /** Each entry holds a container and its unvisited members. */
   const stack: { readonly value: object; readonly path: string; readonly rest: [string, unknown][] }[] = [];
   const enter = (inner: unknown, path: string): boolean => {
     if (typeof inner !== "object" || inner === null) return false;

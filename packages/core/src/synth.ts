@@ -4,16 +4,16 @@ import { API_OBJECT, isMarked } from "./marker.ts";
 import { impliedDependencies, type OrderOptions, orderConstructs } from "./order.ts";
 import { findAll, findChart, rootOf } from "./tree.ts";
 
-/** What synthesis asks of the root of a tree. Any construct may be one; an App of ours has an answer to each. */
+/** The properties that synthesis reads from a tree's root. Any construct can be a root; our App provides them all. */
 interface Root extends IConstruct {
   readonly orderOptions?: OrderOptions;
-  /** The App has validated its constructs already, in the synthesis that is going on. */
+  /** Whether the App has already validated its constructs during the current synthesis. */
   readonly isValidated?: boolean;
 }
 
 /**
- * The objects of `chart` as they are written, those that others need first.
- * @throws {Error} as `Chart.toJson`.
+ * Renders the objects of `chart`, dependencies first.
+ * @throws {Error} like `Chart.toJson`.
  */
 export function synthChart(chart: IConstruct): any[] {
   const root: Root = rootOf(chart);
@@ -25,7 +25,7 @@ export function synthChart(chart: IConstruct): any[] {
   return objectsOf(chart).map((object) => object.toJson());
 }
 
-/** The objects whose nearest chart is `chart`, those that others need first. */
+/** Returns the objects whose nearest chart is `chart`, dependencies first. */
 export function objectsOf(chart: IConstruct): ApiObject[] {
   const root: Root = rootOf(chart);
   const constructs = orderConstructs(impliedDependencies(findAll(chart), root.orderOptions));

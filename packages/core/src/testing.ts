@@ -4,7 +4,7 @@ import { createTemporaryFolder } from "./node/temporary-folder.ts";
 
 /** Apps and charts for tests. */
 export class Testing {
-  /** An App that writes to a fresh folder for temporary files, unless `props` names another. */
+  /** Creates an App that writes to a new temporary folder, unless `props` sets `outdir`. */
   static app(props?: AppProps): App {
     const outdir = props?.outdir ?? createTemporaryFolder("cdk8s.outdir.");
     return new App({ outdir, ...props });
@@ -15,7 +15,7 @@ export class Testing {
     return new Chart(Testing.app(), "test");
   }
 
-  /** The objects of `chart` as they are written. */
+  /** Returns the rendered objects of `chart`. */
   static synth(chart: Chart): any[] {
     return chart.toJson();
   }

@@ -1,7 +1,7 @@
 import type { IConstruct } from "constructs";
 import { CHART, isMarked } from "./marker.ts";
 
-/** What jsii puts on each class that it compiles, cdk8s-plus among them: the name with that of the package. */
+/** jsii stores the fully qualified name under this symbol on each class it compiles, such as those of cdk8s-plus. */
 const JSII: unique symbol = Symbol.for("jsii.rtti");
 
 interface JsiiClass {
@@ -10,9 +10,8 @@ interface JsiiClass {
 }
 
 /**
- * The class that renders `object`, with its package and version where they are known: `cdk8s-plus-33.Deployment@2.5.57`,
- * or `ApiObject`. An object that is what a construct around it stands for (its id is `Default` or `Resource`) is
- * rendered by that construct.
+ * Returns the class that renders `object`, with package and version if known: `cdk8s-plus-33.Deployment@2.5.57` or
+ * `ApiObject`. A default child (id `Default` or `Resource`) is attributed to its enclosing construct.
  */
 export function transformerOf(object: IConstruct): string {
   let construct = object;
@@ -21,7 +20,7 @@ export function transformerOf(object: IConstruct): string {
     construct = scope;
   }
   const type = construct.constructor as unknown as JsiiClass;
-  // A class that extends one of a package inherits the mark, and is not what the mark says.
+  // Subclasses inherit the jsii marker, but it does not describe them.
   const known = Object.hasOwn(type, JSII) ? type[JSII] : undefined;
   return known === undefined ? type.name : `${known.fqn}@${known.version}`;
 }

@@ -1,18 +1,18 @@
 /** How a value has to be written as YAML. */
 export interface YamlSurvey {
-  /** Something that only the YAML library writes the way cdk8s does: see {@link surveyForYaml}. */
+  /** Whether the YAML library is needed to match cdk8s's output; see {@link surveyForYaml}. */
   readonly needsLibrary: boolean;
-  /** What nobody can write, and where: `spec.ports[0]: a function`. */
+  /** An unserializable value and its path: `spec.ports[0]: a function`. */
   readonly problem?: string | undefined;
 }
 
-/** As deep as our writer goes. */
+/** The same limit as in our writer. */
 const MAX_DEPTH = 512;
 
 /**
- * Looks at all of `value`. Our writer takes trees of plain objects, arrays and scalars. The library is for what stands
- * in several places (it gets an anchor) or inside itself, for dates, maps, sets, bytes, boxed scalars, instances of
- * classes, whatever has a `toJSON` or an iterator, and for what is very deep. Functions and symbols are no data.
+ * Decides how to serialize `value`. Our writer handles trees of plain objects, arrays and scalars. The library handles
+ * shared references (as anchors), cycles, dates, maps, sets, bytes, boxed scalars, class instances, anything with
+ * `toJSON` or an iterator, and very deep nesting. Functions and symbols cannot be serialized.
  */
 export function surveyForYaml(value: unknown): YamlSurvey {
   const survey = new Survey();
@@ -67,7 +67,7 @@ function isBoxed(object: object): boolean {
   return object instanceof Number || object instanceof Boolean || object instanceof BigInt; // a String has an iterator
 }
 
-/** Also in another realm, as that of a test runner. */
+/** Also recognizes plain objects from another realm, such as a test runner's. */
 function isPlain(object: object): boolean {
   const prototype: unknown = Object.getPrototypeOf(object);
   return prototype === null || Object.getPrototypeOf(prototype) === null;

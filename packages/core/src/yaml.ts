@@ -6,9 +6,8 @@ import { parseDocuments } from "./parse-documents.ts";
 
 export interface LoadOptions {
   /**
-   * Make what can be made of a text that is not YAML, as cdk8s does, instead of an error: a broken document may come
-   * back as two, with parts of it missing.
-   * @default false
+   * Parse invalid YAML on a best-effort basis, as cdk8s does, instead of throwing. A broken document may be split in
+   * two or lose content. @default false
    */
   readonly lenient?: boolean | undefined;
 }
@@ -21,8 +20,8 @@ export class Yaml {
   }
 
   /**
-   * Writes a file of YAML documents, over the one that is there.
-   * @throws {SlipwayError} as {@link Yaml.stringify}; nothing is written then.
+   * Writes YAML documents to a file, overwriting it.
+   * @throws {SlipwayError} like {@link Yaml.stringify}, before anything is written.
    */
   static save(filePath: string, docs: any[]): void {
     writeChunks(filePath, [...formatDocuments(docs)]);
@@ -36,7 +35,7 @@ export class Yaml {
     return [...formatDocuments(docs)].join("");
   }
 
-  /** The path of a new temporary file with `docs`. It stays until the caller removes it. */
+  /** Writes `docs` to a new temporary file and returns its path. The caller must remove it. */
   static tmp(docs: any[]): string {
     const chunks = [...formatDocuments(docs)];
     const filePath = `${createTemporaryFolder("cdk8s-")}/temp.yaml`;
@@ -45,14 +44,13 @@ export class Yaml {
   }
 
   /**
-   * The documents of a YAML file, or of what a server answers to an `http` or `https` URL. Those that are null, `[]` or
-   * `{}` are left out.
+   * Loads YAML documents from a file or an `http` or `https` URL, skipping those that are null, `[]` or `{}`.
    *
-   * It is YAML 1.1 as cdk8s reads it, which is not what kubectl reads: `12:30` is 750, and large integers are rounded.
-   * `Include` reads as kubectl does.
+   * Parses YAML 1.1 like cdk8s, not like kubectl: `12:30` is 750, and large integers are rounded. `Include` follows
+   * kubectl.
    *
-   * @throws {SlipwayError} `READ_FAILED` when there is nothing to be read there, or a server sends nothing for a minute;
-   *   `INVALID_YAML` with all that is wrong in the text, each with file, line and column.
+   * @throws {SlipwayError} `READ_FAILED` if the source is unreadable or the server is silent for a minute;
+   * `INVALID_YAML` listing every problem with file, line and column.
    */
   static load(urlOrFile: string, options: LoadOptions = {}): any[] {
     return parseDocuments(loadText(urlOrFile), { ...options, source: describeSource(urlOrFile) });

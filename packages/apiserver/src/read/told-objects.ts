@@ -18,9 +18,9 @@ export interface ToldObjectsOptions {
   readonly namespaced: boolean;
   /** See {@link ReaderOptions}. @default false */
   readonly knownFieldsOnly?: boolean | undefined;
-  /** The newest version: every change up to it has been told. */
+  /** Returns the latest version. All changes up to it have been reported. */
   readonly version: () => number;
-  /** Tells what there is, when somebody reads for the first time. @default it is told before */
+  /** Loads the objects on the first read. @default they are loaded in advance */
   readonly fill?: (() => Promise<void>) | undefined;
 }
 
@@ -32,10 +32,7 @@ interface Change {
   readonly previous: Stored | undefined;
 }
 
-/**
- * Objects that are kept elsewhere. Whoever hears of their changes tells them here, in order, and gets lists, pages,
- * selectors and watches for it.
- */
+/** Serves lists, pagination, selectors and watches for external objects. The caller reports their changes, in order. */
 export class ToldObjects {
   readonly reader: ObjectReader;
   readonly #options: ToldObjectsOptions;
@@ -63,7 +60,7 @@ export class ToldObjects {
     };
   }
 
-  /** Changes have been missed. Open watches end; whoever comes back is told what there is, and that it has to list again. */
+  /** Resets after missed changes. Open watches end, and returning clients must list again. */
   forget(): void {
     this.#present.clear();
     this.#changes.clear(this.#changes.start);
@@ -93,7 +90,7 @@ export class ToldObjects {
     });
   }
 
-  /** All that there are now. */
+  /** All current objects. */
   get present(): readonly KubernetesObject[] {
     return [...this.#present.values()].map(({ value }) => value);
   }
@@ -111,7 +108,7 @@ export class ToldObjects {
     return (next === undefined ? this.#present.get(text) : next.previous)?.value;
   }
 
-  /** These are all objects there are; what was before is forgotten. */
+  /** Replaces all state with these objects. */
   begin(objects: readonly KubernetesObject[]): void {
     this.#present.clear();
     this.#changes.clear(this.#options.version());
@@ -121,7 +118,7 @@ export class ToldObjects {
     }
   }
 
-  /** The object is new or has changed; its resourceVersion is that of the change. */
+  /** Adds or updates an object. Its resourceVersion must be that of the change. */
   put(object: KubernetesObject): void {
     const key = this.#keyOf(object.metadata);
     const stored = { key, revision: Number(object.metadata.resourceVersion), value: object };
@@ -131,7 +128,7 @@ export class ToldObjects {
     this.#listener({ type: "put", ...stored, previous: previous?.value });
   }
 
-  /** The object is gone, if it was there. */
+  /** Removes the object, if present. */
   delete(name: ObjectKey, revision: number): void {
     const key = this.#keyOf(name);
     const previous = this.#present.get(key);
@@ -164,7 +161,7 @@ export class ToldObjects {
     return { items: found.slice(0, limit), revision, more: remaining > 0, remaining };
   }
 
-  /** Whoever missed more than the reader remembers lists again. */
+  /** Clients that are further behind than the reader's log must list again. */
   // biome-ignore lint/correctness/useYield: it only refuses
   async *#history(): AsyncGenerator<StorageEvent<KubernetesObject>> {
     throw this.#forgotten();

@@ -13,9 +13,9 @@ import type {
 } from "../storage/storage.ts";
 import { sameBytes } from "./store.ts";
 
-/** Between the bytes that are stored and those of the version that is served. */
+/** Converts between stored bytes and the served version. */
 export interface ByteConversion {
-  /** The value when it takes no waiting to show it. */
+  /** Returns the converted value if it is available synchronously. */
   showNow(value: Uint8Array): Uint8Array | undefined;
   show(values: readonly Uint8Array[]): Promise<readonly Uint8Array[]>;
   store(value: Uint8Array): Promise<Uint8Array>;
@@ -26,7 +26,7 @@ const maxPendingBytes = 32 * 1024 * 1024;
 const maxBatch = 500;
 /** Limit for cached conversions, in stored bytes. Each write is read twice: by its writer and by the watch cache. */
 const cacheBytes = 8 * 1024 * 1024;
-/** How long a failed conversion of changes waits for the next try. Each request tries too. */
+/** The back-off for failed conversions of changes. Each request also triggers a retry. */
 const retryMs = { first: 1_000, most: 30_000 } as const;
 
 interface Shown {
@@ -36,8 +36,8 @@ interface Shown {
 }
 
 /**
- * The objects of one kind in a storage, in a version that takes somebody else to convert. Reads and writes wait for the
- * conversion, and fail with it. Changes are told in their order as soon as they are converted.
+ * A view of one kind's storage in a version that needs external conversion. Reads and writes wait for the conversion
+ * and fail if it does. Changes are delivered in order as they are converted.
  */
 export class ConvertedStorage implements ObjectStorage {
   readonly #storage: ObjectStorage;
@@ -52,9 +52,9 @@ export class ConvertedStorage implements ObjectStorage {
   #retry: ReturnType<typeof setTimeout> | undefined;
   #retryMs: number = retryMs.first;
   #isLost = false;
-  /** Is told when {@link isLost} becomes true. */
+  /** Called when {@link isLost} becomes true. */
   onLost: () => void = () => {};
-  /** Whether somebody waits for changes. Otherwise they are converted when somebody asks. */
+  /** Whether any watch is open. If not, changes are converted on demand. */
   isWatched: () => boolean = () => false;
 
   /** @param prefix what the keys of the kind start with */
@@ -64,12 +64,12 @@ export class ConvertedStorage implements ObjectStorage {
     this.#conversion = conversion;
   }
 
-  /** Whether changes have been dropped, because nobody could convert them. Whoever follows has to begin anew. */
+  /** Whether changes were dropped because conversion failed. Followers must then start over. */
   get isLost(): boolean {
     return this.#isLost;
   }
 
-  /** Resolves when all changes that had happened before the call have been told. Rejects when they cannot be converted. */
+  /** Resolves once all earlier changes have been delivered. Rejects if they cannot be converted. */
   async settled(): Promise<void> {
     const last = this.#pending.at(-1)?.revision;
     while (last !== undefined && (this.#pending[0]?.revision ?? Number.POSITIVE_INFINITY) <= last) {
@@ -77,7 +77,7 @@ export class ConvertedStorage implements ObjectStorage {
     }
   }
 
-  /** How many objects there are. A number needs no conversion. */
+  /** Counts the objects without converting them. */
   async count(): Promise<number> {
     const { items, remaining } = await this.#storage.list(this.#prefix, { limit: 1 });
     return items.length + remaining;
@@ -99,7 +99,7 @@ export class ConvertedStorage implements ObjectStorage {
   async update(key: string, value: Uint8Array, expected: number): Promise<StoredValue> {
     const stored = await this.#conversion.store(value);
     const present = this.#shown.get(key);
-    // What the stored version does not hold makes no difference.
+    // Changes that the storage version cannot represent are a no-op.
     if (present?.revision === expected && sameBytes(present.stored, stored)) {
       return { key, revision: expected, value: await present.value };
     }
@@ -155,7 +155,7 @@ export class ConvertedStorage implements ObjectStorage {
     await this.#storage.assertRoom?.();
   }
 
-  /** The storage below is somebody else's to close. */
+  /** The caller is responsible for closing the underlying storage. */
   async [Symbol.asyncDispose](): Promise<void> {
     clearTimeout(this.#retry);
   }
@@ -164,7 +164,7 @@ export class ConvertedStorage implements ObjectStorage {
     return (await this.#show([stored]))[0] as StoredValue;
   }
 
-  /** Each value is converted once, and all that are not known yet together. */
+  /** Converts all uncached values in one batch. */
   async #show(items: readonly StoredValue[]): Promise<readonly StoredValue[]> {
     const unknown = items.filter(({ key, revision }) => this.#shown.get(key)?.revision !== revision);
     if (unknown.length > 0) {
@@ -183,7 +183,7 @@ export class ConvertedStorage implements ObjectStorage {
     return Promise.all(items.map(async (item) => ({ ...item, value: await this.#known(item) })));
   }
 
-  /** What was converted with others may have failed because of them. */
+  /** A batch may have failed because of another object, so retry this one alone. */
   async #known({ key, value }: StoredValue): Promise<Uint8Array> {
     const alone = async (): Promise<Uint8Array> => (await this.#conversion.show([value]))[0] as Uint8Array;
     return this.#shown.get(key)?.value.catch(alone) ?? alone();
@@ -254,9 +254,7 @@ export class ConvertedStorage implements ObjectStorage {
   }
 }
 
-/**
- * The last change of each object. What nobody could convert and is gone or mended since must not hold up the others.
- */
+/** Keeps each object's last change, so that an unconvertible state that was since fixed or deleted blocks nothing. */
 function latestOnly(events: readonly StorageEvent[]): StorageEvent[] {
   const first = new Map<string, StorageEvent>();
   const last = new Map<string, StorageEvent>();
@@ -299,7 +297,7 @@ export function convertedReader(
     }
   }
   return {
-    /** One object concerns no other, so that those which cannot be converted do not matter. */
+    /** Reads the object directly, so that other unconvertible objects do not affect it. */
     async get(caller, key, notOlderThan = "") {
       const asked = notOlderThan === "" ? 0 : requireRevision(notOlderThan);
       const revision = asked === 0 ? 0 : await storage.revision();

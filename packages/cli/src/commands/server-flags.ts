@@ -7,7 +7,7 @@ export function parsePort(text: string): number {
   return port;
 }
 
-/** Also as kubectl takes it, `-v=3`, of which commander leaves the sign. */
+/** Also accepts kubectl's `-v=3`, for which commander leaves the `=` in the value. */
 export function parseVerbosity(text: string): number {
   const level = text.replace(/^=/, "");
   if (!/^\d{1,2}$/.test(level)) throw new InvalidArgumentError("A verbosity is a number from 0 on.");
@@ -27,7 +27,7 @@ export function aborted(signal: AbortSignal): Promise<void> {
   });
 }
 
-/** What `start` resolves to; `undefined` when the user has asked for the end meanwhile. */
+/** Resolves to the result of `start`, or to `undefined` if the user interrupts it. */
 export async function unlessInterrupted<T>(start: Promise<T>, interrupted: AbortSignal): Promise<T | undefined> {
   try {
     return await start;

@@ -9,7 +9,7 @@ import {
 } from "@slipway/objects/kubernetes";
 import { classImports, docComment, kindClass, memberName } from "./type-text.ts";
 
-/** Types of values that are no structs, by the names of `TypeField.type`. */
+/** TypeScript types for non-struct values, keyed by `TypeField.type`. */
 const scalars: Readonly<Record<string, string>> = {
   string: "string",
   bytes: "string",
@@ -57,7 +57,7 @@ export function kubernetesTypeFiles(descriptions: Descriptions): ReadonlyMap<str
   );
 }
 
-/** What a program writes: the status is the cluster's, and metadata that of all objects. */
+/** Returns the fields that a program sets. Omits status (set by the cluster) and metadata (common to all kinds). */
 function fieldsOf(type: KubernetesType): [string, TypeField][] {
   return [...type.fields].filter(([name]) => !type.isObject || (name !== "status" && name !== "metadata"));
 }
@@ -86,7 +86,7 @@ function typeOfValue(name: string, own: string): string {
   return fileOf(name) === own ? nameOf(type) : `${aliasOf(fileOf(name))}.${nameOf(type)}`;
 }
 
-/** Objects have a class of that name. */
+/** Top-level kinds get a `Props` suffix, because their class uses the plain name. */
 function nameOf({ name, isObject }: KubernetesType): string {
   return `${name.slice(name.lastIndexOf(".") + 1)}${isObject ? "Props" : ""}`;
 }

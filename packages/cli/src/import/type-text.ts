@@ -6,7 +6,7 @@ export function docComment(description: string, indent: string): string {
   return `${indent}/**\n${lines.map((line) => `${indent} * ${line}`.trimEnd()).join("\n")}\n${indent} */\n`;
 }
 
-/** A name as it stands before the colon. */
+/** Formats a property name, quoting it if needed. */
 export function memberName(name: string): string {
   return /^[A-Za-z_$][\w$]*$/.test(name) ? name : JSON.stringify(name);
 }
@@ -19,7 +19,7 @@ export interface KindClass {
   readonly hasOptionalProps: boolean;
 }
 
-/** A class whose objects are of one kind; `<kind>Props` describes what it takes. */
+/** Generates the class for a kind. Its constructor takes `<kind>Props`. */
 export function kindClass({ kind, apiVersion, description, hasOptionalProps }: KindClass): string {
   const identity = `apiVersion: ${JSON.stringify(apiVersion)}, kind: ${JSON.stringify(kind)}`;
   return `${docComment(description, "")}export class ${kind} extends ApiObject {
@@ -34,6 +34,6 @@ function importLine(names: string, from: string): string {
   return `import ${names} from ${JSON.stringify(from)};\n`;
 }
 
-/** What {@link kindClass} refers to. */
+/** The imports that {@link kindClass} needs. */
 export const classImports: string =
   importLine("{ ApiObject, type ApiObjectMetadata }", "@slipway/core") + importLine("type { Construct }", "constructs");

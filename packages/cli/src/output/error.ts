@@ -1,6 +1,6 @@
 import { SlipwayError } from "@slipway/objects";
 
-/** An error as the user reads it: the message; with the chain of causes, since each adds a fact; never a stack. */
+/** Formats an error for the user: its message and chain of causes, without a stack trace. */
 export function formatError(error: unknown): string {
   const lines: string[] = [];
   for (let current: unknown = error; current !== undefined; ) {

@@ -1,10 +1,10 @@
 import { getTsconfig } from "get-tsconfig";
 
-/** What the compiler of a project may do in one of two ways. */
+/** The compiler options that affect runtime behaviour. */
 export interface CompilerSettings {
-  /** Fields of classes are defined as JavaScript does it, not assigned. A field without a value hides an inherited one. */
+  /** Whether class fields use define semantics, so that an uninitialized field shadows an inherited one. */
   readonly definesFields: boolean;
-  /** `@decorators` are those of before the standard. */
+  /** Whether decorators use the legacy, pre-standard semantics. */
   readonly hasLegacyDecorators: boolean;
   readonly emitsDecoratorMetadata: boolean;
 }
@@ -16,7 +16,7 @@ interface CompilerOptions {
   readonly emitDecoratorMetadata?: unknown;
 }
 
-/** From the nearest `tsconfig.json` at or above a folder; what it extends counts. A file that cannot be read says nothing. */
+/** Reads settings from the nearest `tsconfig.json`, following `extends`. Unreadable files are ignored. */
 export class CompilerSettingsReader {
   readonly #byFolder: Map<string, CompilerSettings> = new Map();
 

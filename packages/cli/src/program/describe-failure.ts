@@ -6,12 +6,12 @@ import { SlipwayError } from "@slipway/objects";
 import { type Place, SourceProblem } from "./source-problem.ts";
 import { type Frame, parseFrames, withoutGeneratedNames } from "./stack.ts";
 
-/** More than these are of the same recursion, mostly. */
+/** Further frames are usually just recursion. */
 const MAX_FRAMES = 10;
 
 /**
- * What a program threw, as its author reads it: the place in a file of theirs, the message, the line, and the calls that led
- * there as far as they are in files of theirs. Paths are as seen from `cwd`.
+ * Formats a program's error for its author: location, message, source line, and the stack frames in their own files.
+ * Paths are relative to `cwd`.
  */
 export function describeFailure(error: unknown, cwd: string): string {
   if (error instanceof SourceProblem) return describe(error, error.place, cwd).join("\n");
@@ -38,7 +38,7 @@ export function shortPath(path: string, cwd: string): string {
 function describeError(error: unknown): string {
   if (!(error instanceof Error)) return `${formatThrown(error)} was thrown. Throw an Error, which has a place.`;
   const message = withoutGeneratedNames(error.message).replace(/\nRequire stack:[\s\S]*/, "");
-  // Of an error that says what is wrong, its class says nothing.
+  // For these errors, the class name adds nothing to the message.
   if (error instanceof SourceProblem || SlipwayError.isSlipwayError(error) || error.name === "Error") return message;
   return `${error.name}: ${message}`;
 }
@@ -51,7 +51,7 @@ function formatThrown(value: unknown): string {
   }
 }
 
-/** An error, its cause, the cause of that. */
+/** Returns an error followed by its chain of causes. */
 function chainOf(error: unknown): unknown[] {
   const chain: unknown[] = [];
   for (
@@ -64,7 +64,7 @@ function chainOf(error: unknown): unknown[] {
   return chain;
 }
 
-/** What each cause adds: libraries repeat the message of what they wrap. */
+/** Returns only the causes that add information, since libraries often repeat the message they wrap. */
 function newCauses([first, ...causes]: readonly unknown[]): string[] {
   const messages = [describeError(first)];
   for (const cause of causes) {
@@ -74,7 +74,7 @@ function newCauses([first, ...causes]: readonly unknown[]): string[] {
   return messages.slice(1);
 }
 
-/** Of the first error in the chain that was made in a file of the user: what a library wraps began there. */
+/** Returns the frames of the first error in the chain that came from user code, which a library may have wrapped. */
 function ownFrames(chain: readonly unknown[]): Frame[] {
   const stacks = chain.map((error) => (error instanceof Error ? parseFrames(String(error.stack)) : []));
   const isOwn = ({ file }: Frame): boolean => !isOfLibrary(file);
@@ -82,7 +82,7 @@ function ownFrames(chain: readonly unknown[]): Frame[] {
   return (stack ?? []).filter(isOwn);
 }
 
-/** Node puts `file:line`, the line and carets before the stack of an error of syntax. */
+/** Node prepends `file:line`, the source line and carets to a syntax error's stack. */
 function placeOfSyntaxError(error: unknown): Place | undefined {
   const stack = error instanceof Error ? String(error.stack) : "";
   const match = /^((?:file:\/\/)?\/[^\n]*):(\d+)\n[^\n]*\n( *)\^/.exec(stack);

@@ -2,7 +2,7 @@ import { readFileSync, realpathSync, statSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 
-/** What compiled files are called, and what they may have been compiled from: the source is newer than what came of it. */
+/** Maps compiled extensions to their possible source extensions. Sources are preferred, as output may be stale. */
 const sources: readonly (readonly [end: RegExp, ...sources: string[]])[] = [
   [/\.js$/, ".ts"],
   [/\.mjs$/, ".mts"],
@@ -12,8 +12,8 @@ const sources: readonly (readonly [end: RegExp, ...sources: string[]])[] = [
 const extensions = [".ts", ".mts", ".cts", ".js", ".mjs", ".cjs", ".json"];
 
 /**
- * The file that `./x`, `./x.js` or `./x.ts` means in a program: itself, its TypeScript source, the file with an extension
- * that was left out, or the index of a folder. Links are followed, as Node does it: one file is one module.
+ * Resolves `./x`, `./x.js` or `./x.ts` to the file itself, its TypeScript source, the file with an extension added, or
+ * a folder's index. Follows symbolic links, as Node does, so that each file is loaded once.
  */
 export function findFile(specifier: string, folder: string): string | undefined {
   const path = specifier.startsWith("file:") ? fileURLToPath(specifier) : resolve(folder, specifier);
@@ -40,7 +40,7 @@ export function isTypeScript(path: string): boolean {
 
 export type ModuleFormat = "commonjs" | "module";
 
-/** What the name of a file, or the nearest package.json, says it is; for `.js` and `.ts` CommonJS when neither does. */
+/** Returns the module format from the extension or the nearest package.json. `.js` and `.ts` default to CommonJS. */
 export function formatOf(path: string): ModuleFormat {
   if (/\.m[jt]s$/.test(path)) return "module";
   if (/\.c[jt]s$/.test(path)) return "commonjs";

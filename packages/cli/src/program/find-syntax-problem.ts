@@ -6,7 +6,7 @@ import { transformSource } from "./transform.ts";
 
 const settings = { definesFields: true, hasLegacyDecorators: false, emitsDecoratorMetadata: false };
 
-/** The first error of syntax in `file` and the files beside it that it imports; `undefined` when there is none. */
+/** Returns the first syntax error in `file` or its local imports, if any. */
 export function findSyntaxProblem(file: string): SourceProblem | undefined {
   const files = new Set([file]);
   try {

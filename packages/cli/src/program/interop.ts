@@ -1,4 +1,4 @@
-/** What `import` gives for a CommonJS module: as the compiler does it with `esModuleInterop`, and named members as well. */
+/** Builds the import namespace of a CommonJS module, with `esModuleInterop` semantics and named exports. */
 export function namespaceOf(exports: unknown, importedNames: readonly string[] | undefined): unknown {
   if (isObject(exports) && Reflect.get(exports, "__esModule")) return exports;
   if (importedNames === undefined) return isObject(exports) ? withDefault(exports) : { default: exports };
@@ -11,14 +11,14 @@ export function namespaceOf(exports: unknown, importedNames: readonly string[] |
   return namespace;
 }
 
-/** For `import * as x`: x may be called when what is exported may be. */
+/** With `import * as x`, `x` is callable if the exported value is. */
 function withDefault(exports: object): object {
   return new Proxy(exports, {
     get: (target, name) => (name === "default" && !("default" in target) ? target : Reflect.get(target, name)),
   });
 }
 
-/** Of an ES module of a package: what it has, or else what its default has, for names that Node does not find. */
+/** Returns a package's namespace, falling back to its default export for names that Node does not detect. */
 export function nativeNamespace(namespace: object, importedNames: readonly string[] = []): object {
   const missing = importedNames.filter((name) => !(name in namespace));
   const fallback = Reflect.get(namespace, "default");

@@ -36,13 +36,13 @@ interface ImportMetadata {
 
 type Import = (specifier: string, metadata?: ImportMetadata) => unknown;
 
-/** What an import in the source leads to. */
+/** A resolved import. */
 type Target =
   | { readonly kind: "user"; readonly file: string }
   | { readonly kind: "commonjs"; readonly file: string }
   | { readonly kind: "native"; readonly specifier: string };
 
-/** The package of helpers that the transformer's code imports: ours, wherever the program is. */
+/** The transformer's runtime helpers. They are resolved from Slipway's installation, not from the program's. */
 const HELPERS = "@oxc-project/runtime/";
 
 function resolveHelper(specifier: string): string {
@@ -50,12 +50,11 @@ function resolveHelper(specifier: string): string {
 }
 
 /**
- * Runs the TypeScript of a program, and the ES modules beside it, without writing anything: file by file as they are
- * imported. Packages, and JavaScript in CommonJS, are left to Node.
+ * Runs a program's TypeScript and local ES modules in memory, transforming each file when it is imported. Node itself
+ * loads packages and CommonJS JavaScript.
  *
- * Where package.json does not say that the files are ES modules, `import` means what it does when the compiler makes
- * `require` of it: `__dirname` is there, packages are those that `require` finds, and any member of them can be imported
- * by name.
+ * Unless package.json declares ES modules, `import` behaves as if compiled to `require`: `__dirname` is defined,
+ * packages resolve as for `require`, and any member can be imported by name.
  */
 export class ModuleRunner {
   readonly #settings: CompilerSettingsReader = new CompilerSettingsReader();
@@ -68,7 +67,7 @@ export class ModuleRunner {
     }
   }
 
-  /** The exports of the program in `file`, when it has been evaluated. It is what `require.main` and `process.argv[1]` are. */
+  /** Evaluates `file` as the main module (`require.main`, `process.argv[1]`) and returns its exports. */
   async runMain(file: string): Promise<unknown> {
     const main = this.#adopt(file, this.#createModule(file));
     if (main.format === "commonjs") process.mainModule = main.module;
@@ -76,7 +75,7 @@ export class ModuleRunner {
     return main.module.exports;
   }
 
-  /** Where in its file code of this runner stands; `undefined` for other code. */
+  /** Maps a position in transformed code to its source. Returns `undefined` for files that this runner did not load. */
   locate(file: string, line: number, column: number): { readonly line: number; readonly column: number } | undefined {
     return this.#sources.get(file)?.locate(line, column);
   }
@@ -132,7 +131,7 @@ export class ModuleRunner {
     target.module.loaded = true;
   }
 
-  /** For `require`, which cannot wait. */
+  /** Evaluates synchronously, for `require`. */
   #evaluateRequired(target: UserModule): void {
     this.#compile(
       target,
@@ -161,7 +160,7 @@ export class ModuleRunner {
         : {}),
     };
     const names = ["__vite_ssr_import__", ...Object.keys(parameters)];
-    // The block lets the file declare names of its own that are parameters here.
+    // The extra block lets the file shadow the wrapper's parameters.
     const start = `(${isAsync ? "async " : ""}function (${names.join(", ")}) { "use strict"; {`;
     const code = isAsync ? source.code : source.code.replace(/^(const __vite_ssr_import_\d+__ = )await /gm, "$1");
     const script = compileScript(`${start}${code}\n}})`, { filename: file, columnOffset: -start.length }, isAsync);
@@ -179,7 +178,7 @@ export class ModuleRunner {
   }
 
   #importDynamically(specifier: string, from: UserModule): Promise<unknown> {
-    // Nobody waits for `from` here: its evaluation may be over long ago.
+    // A dynamic import does not block `from`, which may have finished evaluating long ago.
     return this.#import(specifier, { ...from, waitsFor: undefined });
   }
 
@@ -196,7 +195,7 @@ export class ModuleRunner {
   }
 }
 
-/** What the transformer takes and Node does not is a top-level await, where there is no waiting. */
+/** If the transformer accepts code that Node rejects, the cause is a top-level await in a synchronous module. */
 function compileScript(code: string, options: ScriptOptions & { readonly filename: string }, isAsync: boolean): Script {
   try {
     return new Script(code, options);
@@ -210,7 +209,7 @@ function compileScript(code: string, options: ScriptOptions & { readonly filenam
   }
 }
 
-/** Whether `target` cannot go on before `other` does. */
+/** Whether `target` is waiting for `other`, directly or indirectly. */
 function waitsFor(target: UserModule, other: UserModule): boolean {
   for (let module: UserModule | undefined = target; module !== undefined; module = module.waitsFor) {
     if (module.file === other.file) return true;
@@ -230,7 +229,7 @@ function resolvePackage(specifier: string, from: UserModule): Target {
   return from.format === "module" || isModule(file) ? { kind: "native", specifier } : { kind: "commonjs", file };
 }
 
-/** A file beside the program. */
+/** Decides how to load a local file. */
 function targetOf(file: string): Target {
   if (isTypeScript(file)) return { kind: "user", file };
   if (file.endsWith(".json") || file.endsWith(".node")) return { kind: "commonjs", file };
@@ -240,7 +239,7 @@ function targetOf(file: string): Target {
     : { kind: "user", file };
 }
 
-/** Node looks into a `.js` file when no package.json says what it is. */
+/** Node detects a `.js` file's format from its syntax if no package.json declares it. */
 function isModule(file: string): boolean {
   if (!/\.[cm]?js$/.test(file)) return false;
   if (formatOf(file) === "module") return true;
@@ -254,8 +253,8 @@ function missingFile(specifier: string, from: UserModule): SourceProblem {
 }
 
 /**
- * Node's own import, as from the file of `from`.
- * @throws {SourceProblem} when what it names is not there.
+ * Uses Node's own import, resolving relative to `from`.
+ * @throws {SourceProblem} if the module is not found.
  */
 async function importNatively(specifier: string, from: UserModule): Promise<object> {
   const importFrom = createImport(from.file);
@@ -275,13 +274,13 @@ function createImport(file: string): (specifier: string) => Promise<object> {
   });
 }
 
-/** The package that is not there is one that `file` itself imports. */
+/** Whether the error is about a missing package that `file` imports directly. */
 function isMissing(error: unknown, file: string): boolean {
   if (!(error instanceof Error) || !("code" in error) || error.code !== "ERR_MODULE_NOT_FOUND") return false;
   return error.message.endsWith(` imported from ${file}`);
 }
 
-/** `require` of a file, which knows `./x.js` for `./x.ts` as well. */
+/** Creates a `require` for the file that also resolves `./x.js` to `./x.ts`. */
 function createUserRequire(file: string): NodeJS.Require {
   const require = createRequire(file);
   const requireFile = (specifier: string): unknown => {
@@ -303,7 +302,7 @@ function importMeta({ file }: UserModule): object {
   };
 }
 
-/** Names that are there already are not taken over, as in ES modules. */
+/** Implements `export *`. As in ES modules, existing exports are not overwritten. */
 function exportAll(exports: object, from: object): void {
   for (const name of Object.keys(from)) {
     if (name === "default" || Object.hasOwn(exports, name)) continue;

@@ -1,6 +1,6 @@
 import process from "node:process";
 
-/** Does `work` without the warnings of Node that something it needs is new there: nothing that the user could act upon. */
+/** Runs `work` with Node's warnings suppressed, because users cannot act on those about experimental features. */
 export function quietly<Result>(work: () => Result): Result {
   const { emitWarning } = process;
   process.emitWarning = () => {};

@@ -3,25 +3,25 @@ import { pathToFileURL } from "node:url";
 import { SlipwayError } from "@slipway/objects";
 import { findFile, formatOf, hasModuleSyntax, isTypeScript } from "./find-file.ts";
 
-/** How a program came to its end. */
+/** How a program ended. */
 export type ProgramEnd =
-  /** Nothing is left to do. `exports` are those of its file. */
+  /** It ran to completion. `exports` are the main file's exports. */
   | { readonly how: "done"; readonly exports: unknown }
   /** It called `process.exit`, or set an exit code that is not 0. */
   | { readonly how: "exited"; readonly exitCode: number }
-  /** It threw, or a promise was rejected and nobody cared. */
+  /** It threw, or had an unhandled rejection. */
   | { readonly how: "failed"; readonly error: unknown }
-  /** Its file is not evaluated, and nothing is left that it could wait for. */
+  /** The event loop drained before its main file finished evaluating. */
   | { readonly how: "stuck" };
 
-/** Libraries put many calls above the line of the program that an error comes from. */
+/** Library frames can push the program's own frame far down the stack. */
 const STACK_FRAMES = 100;
 
 /**
- * Runs a program in this process until nothing is left to do, as `node FILE` does, and calls `finish` with how it ended:
- * once, and within the last event of the process when the program ends it. What it prints goes to stderr.
+ * Runs a program in this process until the event loop drains, like `node FILE`, with its stdout redirected to stderr.
+ * Calls `finish` once with the outcome; if the program exits the process, that happens in the exit event.
  *
- * @returns What `finish` gives, when the program has not ended the process.
+ * @returns The result of `finish`, unless the program exited the process.
  */
 export function runProgram(
   file: string,
@@ -58,7 +58,7 @@ export function runProgram(
   });
 }
 
-/** stdout is for what is synthesised: what a program prints on the way would damage it. */
+/** Redirects stdout to stderr, so that the program's logging cannot corrupt the synthesised output. */
 function takeStdout(): () => void {
   const { stdout, stderr } = process;
   const write = stdout.write;
@@ -68,14 +68,14 @@ function takeStdout(): () => void {
   };
 }
 
-/** Its exports, once it has been evaluated. Only TypeScript costs more than Node itself. */
+/** Evaluates the file and returns its exports. Only TypeScript adds overhead to Node's own loading. */
 async function load(file: string): Promise<unknown> {
   if (isTypeScript(file)) return loadTransformed(file);
   if (formatOf(file) === "commonjs" && !hasModuleSyntax(file)) return loadCommonJs(file);
   try {
     return await import(pathToFileURL(file).href);
   } catch (error) {
-    // Thrown before anything is evaluated. Node 20 knows no TypeScript, and no Node knows `./x.js` for `./x.ts`.
+    // Thrown before any evaluation. Node 20 cannot load TypeScript, and no version resolves `./x.js` to `./x.ts`.
     if (importsTypeScript(error)) return loadTransformed(file);
     throw (error instanceof SyntaxError ? await findSyntaxProblem(file) : undefined) ?? error;
   }
@@ -94,13 +94,13 @@ async function loadTransformed(file: string): Promise<unknown> {
   return runner.runMain(file);
 }
 
-/** Node does not say where in an ES module an error of syntax is, unless it prints it itself. */
+/** Node gives the location of an ES module's syntax error only when it prints the error itself. */
 async function findSyntaxProblem(file: string): Promise<unknown> {
   const { findSyntaxProblem: find } = await import("./find-syntax-problem.ts");
   return find(file);
 }
 
-/** The transformer is a binary. */
+/** The transformer is a native binary, which may be unavailable on this platform. */
 function refuseTypeScript(cause: unknown): never {
   const message =
     `TypeScript cannot be run here: oxc-transform cannot be loaded (${process.platform}, ${process.arch}). ` +

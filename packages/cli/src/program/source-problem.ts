@@ -1,13 +1,13 @@
 import { readFileSync } from "node:fs";
 
-/** A place in a file of the user. Line and column from 1. */
+/** A position in a user's file, with one-based line and column. */
 export interface Place {
   readonly file: string;
   readonly line: number;
   readonly column: number;
 }
 
-/** What is wrong in the user's own files, with the place where it stands. The message does not repeat the place. */
+/** An error in the user's source. The location is in `place` and is not repeated in the message. */
 export class SourceProblem extends Error {
   override readonly name: string = "SourceProblem";
   readonly place: Place;
@@ -25,7 +25,7 @@ export function placeOf(file: string, text: string, offset: number): Place {
   return { file, line: before.split("\n").length, column: offset - lineStart + 1 };
 }
 
-/** Where `file` imports `specifier` first; its start when the specifier is composed when it runs. */
+/** Returns the position of the first import of `specifier`, or the start of the file if it is computed at runtime. */
 export function placeOfImport(file: string, specifier: string): Place {
   const text = readFileSync(file, "utf8");
   const literal = `["'\`]${specifier.replace(/[^\w/]/g, "\\$&")}["'\`]`;

@@ -1,18 +1,18 @@
 import { fileURLToPath } from "node:url";
 
-/** Where code that was transformed stands in the file it comes from. */
+/** Maps a position in transformed code to its source. */
 export type Locate = (file: string, line: number, column: number) => { line: number; column: number } | undefined;
 
-/** A line of a stack that names a place in a file. */
+/** A stack frame with a file position. */
 export interface Frame {
-  /** `""` at the top of a file. */
+  /** `""` for top-level code. */
   readonly name: string;
   readonly file: string;
   readonly line: number;
   readonly column: number;
 }
 
-/** Makes `stack` of errors name the lines of the user's files. Looking them up happens when a stack is looked at. */
+/** Makes stack traces point to the user's source lines. Positions are mapped lazily, when a stack is read. */
 export function mapStacks(locate: Locate): void {
   Error.prepareStackTrace = (error, sites) => {
     const lines = sites.map((site) => `\n    at ${formatSite(site, locate)}`);
@@ -61,7 +61,7 @@ function pathOf(file: string): string {
   return file.startsWith("file:") ? fileURLToPath(file) : file;
 }
 
-/** What runs a whole file has no name that the user gave it. */
+/** Drops the internal function names of top-level frames. */
 function cleanName(name: string): string {
   const isTop =
     /^(?:async )?(?:Object\.<anonymous>|Timeout\._onTimeout|ModuleRunner\..*|Module\..*|eval|null\.<anonymous>|undefined)?$/.test(

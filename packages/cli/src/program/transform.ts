@@ -3,23 +3,23 @@ import { moduleRunnerTransformSync, type OxcError, type TransformOptions, transf
 import type { CompilerSettings } from "./compiler-settings.ts";
 import { type Place, placeOf, SourceProblem } from "./source-problem.ts";
 
-/** A file of the user as the body of a function: see {@link transformSource}. */
+/** A user's file transformed into a function body; see {@link transformSource}. */
 export interface TransformedSource {
   readonly code: string;
   /** It has `import` or `export`. */
   readonly isModule: boolean;
   /** What it imports with `import` or `export … from`. */
   readonly imports: readonly string[];
-  /** From 1, both, in `code` and in the file; `undefined` for code that stands in no line of it. */
+  /** Maps a one-based position in `code` to the source. Returns `undefined` for generated code. */
   locate(line: number, column: number): { readonly line: number; readonly column: number } | undefined;
 }
 
 /**
- * TypeScript or JavaScript as the body of an async function. What it imports it gets from `__vite_ssr_import__`, and
- * what it exports are getters on `__vite_ssr_exports__`, so that both stay live; the names are those of Vite, whose
- * module runner the transformer was made for.
+ * Transforms TypeScript or JavaScript into the body of an async function. Imports go through `__vite_ssr_import__`, and
+ * exports become getters on `__vite_ssr_exports__`, so bindings stay live. The names come from Vite, whose module
+ * runner the transformer targets.
  *
- * @throws {SourceProblem} for the first error of syntax.
+ * @throws {SourceProblem} for the first syntax error.
  */
 export function transformSource(file: string, text: string, settings: CompilerSettings): TransformedSource {
   const options = transformOptions(file, settings);
@@ -38,7 +38,7 @@ export function transformSource(file: string, text: string, settings: CompilerSe
   };
 }
 
-/** Transforms once more: maps are needed for errors only. */
+/** Transforms the file again with source maps, which are needed only for errors. */
 function createLocator(file: string, text: string, options: TransformOptions): TransformedSource["locate"] {
   const script = transformSync(file, text, { ...options, sourcemap: true });
   const module = moduleRunnerTransformSync(file, script.code, { sourcemap: true });

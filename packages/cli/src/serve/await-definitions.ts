@@ -16,9 +16,9 @@ const longestPauseMs = 120_000;
 const patienceMs = 30 * 60_000;
 
 /**
- * Resolves when the cluster can list its ApplicationDefinitions. Says why it cannot, and tries again.
+ * Waits until ApplicationDefinitions can be listed, reporting failures and retrying.
  *
- * @throws what the cluster says after half an hour. When `signal` aborts, its reason.
+ * @throws the cluster's error after 30 minutes, or the abort reason of `signal`.
  */
 export async function awaitDefinitions({ client, host, tell, signal }: AwaitDefinitionsOptions): Promise<void> {
   const begun = host.now().getTime();

@@ -56,8 +56,8 @@ function collectAllowable(code: string, before: readonly string[]): readonly str
 }
 
 /**
- * @param command has read its command line
- * @throws {SlipwayError} `USAGE` for what contradicts itself.
+ * @param command a command that has parsed its arguments
+ * @throws {SlipwayError} `USAGE` for conflicting options.
  */
 export function readSynthArguments(command: Command): SynthArguments {
   const flags = command.opts<SynthFlags>();

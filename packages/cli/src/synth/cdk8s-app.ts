@@ -6,20 +6,20 @@ import { getMember, isJsonObject } from "@slipway/objects";
 import { SynthFailure } from "./failure.ts";
 import { loadYaml } from "./load-now.ts";
 
-/** An app as the cdk8s command knows it. */
+/** An app configured by a `cdk8s.yaml`. */
 export interface Cdk8sApp {
   readonly file: string;
-  /** For a shell, in the folder of the file. */
+  /** A shell command to run in the file's folder. */
   readonly command: string;
   /** As the file has it. */
   readonly output: string | undefined;
-  /** What the file asks for and is not done, one sentence each. */
+  /** One warning for each setting that is ignored. */
   readonly warnings: readonly string[];
 }
 
 export const CDK8S_FILE = "cdk8s.yaml";
 
-/** The `cdk8s.yaml` that `path` is, or has in it. */
+/** Returns `path` if it is a `cdk8s.yaml`, or that file inside it if it is a folder. */
 export function findCdk8sFile(path: string): string | undefined {
   if (basename(path) === CDK8S_FILE) return path;
   const isFolder = statSync(path, { throwIfNoEntry: false })?.isDirectory() === true;

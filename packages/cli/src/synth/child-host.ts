@@ -1,6 +1,6 @@
 /**
- * Loaded into every process of Node that an app of a `cdk8s.yaml` starts, before its program: Apps of ours hand over what
- * they make, with where it comes from. It costs next to nothing until one does.
+ * Preloaded into every Node process that a `cdk8s.yaml` app starts, so that Slipway Apps hand over their output and its
+ * origins. Costs almost nothing until an App does so.
  */
 import { createRequire } from "node:module";
 import process from "node:process";
@@ -9,13 +9,13 @@ import { quietly } from "../program/quietly.ts";
 import type { DefinitionPlaces } from "./find-object-problems.ts";
 import { receiveRuns } from "./receive-runs.ts";
 
-/** Names the folder in which processes of an app leave what their Apps make. */
+/** Holds the folder in which child processes save their Apps' output. */
 export const RUNS_VARIABLE = "SLIPWAY_SYNTH_RUNS";
 
 /** Has the {@link DefinitionPlaces} as JSON. */
 export const DEFINITIONS_VARIABLE = "SLIPWAY_SYNTH_DEFINITIONS";
 
-/** Of this file, for `node --import`. */
+/** This file's URL, for `node --import`. */
 export const childHostUrl: string = import.meta.url;
 
 const path = process.env[RUNS_VARIABLE];
@@ -29,7 +29,7 @@ if (path !== undefined) {
   });
 }
 
-/** What it needs is loaded when there is something to leave. */
+/** Loaded lazily, once there is output to save. */
 function loadRunFolder(): typeof import("./run-folder.ts").RunFolder {
   const file = fileURLToPath(import.meta.url).replace("child-host", "run-folder");
   return quietly(() => createRequire(import.meta.url)(file)).RunFolder;

@@ -10,12 +10,12 @@ import { formatAllowed, formatDoubts, formatErrors, sortProblems } from "./probl
 import type { SynthHost } from "./synth-host.ts";
 import type { Synthesis } from "./synthesis.ts";
 
-/** Where files go that no App and no flag has a folder for. */
+/** The output folder if neither the App nor a flag sets one. */
 export const DEFAULT_OUTDIR = "dist";
 
 export interface DeliveryOptions
   extends Pick<SynthArguments, "output" | "stdout" | "check" | "format" | "order" | "allow"> {
-  /** The folder of what names none, absolute. */
+  /** The absolute output folder for Apps that do not set one. */
   readonly defaultOutdir: string;
   /** Where the definitions of custom kinds are looked for. */
   readonly definitions: DefinitionPlaces;

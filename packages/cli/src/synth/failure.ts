@@ -1,4 +1,4 @@
-/** Keeps a synthesis from its end. The message is the whole report. */
+/** A fatal synthesis error. The message is the complete report. */
 export class SynthFailure extends Error {
   override readonly name: string = "SynthFailure";
 }

@@ -37,7 +37,7 @@ function filesAt(path: string): string[] {
 
 function readDefinitions(file: string, readManifests: ReadManifests): readonly JsonObject[] {
   const text = readText(file);
-  // Most files beside a program have none, and reading them as YAML takes long.
+  // Most nearby files contain no definitions, and parsing them as YAML is slow.
   if (!/\b(?:CustomResource|Application)Definition\b/.test(text)) return [];
   return readManifests(text, { source: file, skipEmpty: true }).map(({ object }) => object);
 }

@@ -10,7 +10,7 @@ export interface DefinitionPlaces {
   readonly likely: readonly string[];
 }
 
-/** What a cluster would refuse in the objects of all Apps together, those apart that are checked already. */
+/** Validates the objects of all Apps together, skipping those that were already checked. */
 export function findObjectProblems(syntheses: readonly Synthesis[], places: DefinitionPlaces): Problem[] {
   const checker = new ObjectChecker({
     readSchema: (schema) => loadValidation().readCustomSchema(schema),
@@ -39,10 +39,10 @@ export function findObjectProblems(syntheses: readonly Synthesis[], places: Defi
   return problems;
 }
 
-/** Keys and values that an App looks at itself, whose problems say more. */
+/** Fields that the App checks itself, with more detailed messages. */
 const foundByApp = /^(?:metadata\.(?:labels|annotations)$|data\[)/;
 
-/** Charts give their namespace to all their objects, and a cluster does not mind. */
+/** Charts set their namespace even on cluster-scoped objects, which is harmless. */
 function isInherited({ code }: ObjectProblem, { inheritedNamespace }: Origin): boolean {
   return code === "UNUSED_NAMESPACE" && inheritedNamespace !== undefined;
 }

@@ -17,12 +17,12 @@ import {
 import { loadDiff, loadYaml } from "./load-now.ts";
 import type { FolderChange } from "./output-folder.ts";
 
-/** Two texts that have less in common than this many lines are not compared line by line. */
+/** Files that differ in more lines than this are not diffed line by line. */
 const MAX_EDITS = 20_000;
 
 /**
- * `change` as a unified diff, of a file that people know as `path`. Values of Secrets are hidden: those that changed are
- * `*** (before)` and `*** (after)`.
+ * Formats `change` as a unified diff labelled `path`. Secret values are masked; changed ones appear as `*** (before)`
+ * and `*** (after)`.
  */
 export function formatDiff(change: FolderChange, path: string): string {
   const from = change.before === undefined ? "/dev/null" : path;
@@ -41,13 +41,13 @@ export function formatDiff(change: FolderChange, path: string): string {
   return head + hunks.join("");
 }
 
-/** A range of no lines begins at the line before it. */
+/** An empty range starts at the preceding line. */
 function range(start: number, lines: number): string {
   const first = lines === 0 ? start - 1 : start;
   return lines === 1 ? `${first}` : `${first},${lines}`;
 }
 
-/** Where a text may hold a Secret, both are written anew with its values hidden; `undefined` when one cannot be read. */
+/** Reformats both texts with Secret values masked, if they may contain any. Returns `undefined` if parsing fails. */
 function hideSecrets(before: string, after: string, path: string): readonly [string, string] | undefined {
   if (!mayHoldSecret(before) && !mayHoldSecret(after)) return [before, after];
   const [old, fresh] = [readDocuments(before, path), readDocuments(after, path)];
@@ -60,7 +60,7 @@ function hideSecrets(before: string, after: string, path: string): readonly [str
   ];
 }
 
-/** The word stands in every Secret, and in little else. */
+/** The word appears in every Secret and rarely elsewhere. */
 function mayHoldSecret(text: string): boolean {
   return text.includes("Secret");
 }
@@ -76,7 +76,7 @@ function readDocuments(text: string, source: string): JsonValue[] | undefined {
   }
 }
 
-/** Those of a List one by one. */
+/** Returns a document's objects, expanding a List. */
 function objectsIn(document: JsonValue): JsonObject[] {
   if (!isJsonObject(document)) return [];
   const items = getMember(document, "items");

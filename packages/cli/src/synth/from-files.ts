@@ -9,10 +9,10 @@ import type { Problem, Synthesis, SynthProblem, SynthRun } from "./synthesis.ts"
 const CONSTRUCT_METADATA = "construct-metadata.json";
 
 /**
- * What a program on cdk8s has written into `folder`, checked like what an App of ours hands over; `undefined` when there
- * is nothing. Which construct an object comes from is known when the program records it.
+ * Reads the files that a cdk8s program wrote to `folder`, and checks them like a Slipway App's output. Returns
+ * `undefined` if there are none. Construct paths are available if the program recorded them.
  *
- * @throws {SlipwayError} `INVALID_YAML` with everything that Kubernetes would not read as it was meant.
+ * @throws {SlipwayError} `INVALID_YAML`, listing everything that Kubernetes would misread.
  */
 export function synthesisOfFolder(folder: string): Synthesis | undefined {
   const names = listFiles(folder);
@@ -26,8 +26,8 @@ export interface TextFile {
 }
 
 /**
- * @param known What is wrong with them, objects included. They are looked at when it is not given.
- * @throws {SlipwayError} as {@link synthesisOfFolder}.
+ * @param known Problems already found, including those in objects. If omitted, the files are checked.
+ * @throws {SlipwayError} like {@link synthesisOfFolder}.
  */
 export function synthesisOfFiles(files: readonly TextFile[], known?: readonly Problem[]): Synthesis {
   let checked: CheckedFiles | undefined;
@@ -85,7 +85,7 @@ function listFiles(folder: string): string[] | undefined {
   }
 }
 
-/** All that is wrong in all files at once. */
+/** Parses all files and reports their errors together. */
 function readAll(files: readonly TextFile[]): Map<string, JsonObject[]> {
   const { readManifests } = loadYaml();
   const manifests = new Map<string, JsonObject[]>();
@@ -110,11 +110,11 @@ interface CheckedFiles {
   /** By name of the file. */
   readonly manifests: ReadonlyMap<string, readonly JsonObject[]>;
   readonly run: SynthRun;
-  /** By path of the chart that stands for it. */
+  /** File names, keyed by the path of the chart that represents each file. */
   readonly fileByPath: ReadonlyMap<string, string>;
 }
 
-/** Has an App of core look at the objects: one chart for each file, which renders what is in it. */
+/** Runs core's checks by building an App with one chart per file. */
 function runChecks(manifests: ReadonlyMap<string, readonly JsonObject[]>): CheckedFiles {
   const { App, Chart } = loadCore();
   class File extends Chart {
@@ -147,7 +147,7 @@ function capture(synth: () => void): SynthRun {
   return runs[0] as SynthRun;
 }
 
-/** Construct paths by name of the object. A name that stands for several objects says nothing. */
+/** Maps object names to construct paths. Names shared by several objects are ambiguous. */
 function readConstructMetadata(text: string | undefined): ReadonlyMap<string, string> {
   if (text === undefined) return new Map();
   try {

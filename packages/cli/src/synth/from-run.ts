@@ -10,10 +10,10 @@ export interface WantedParts {
 }
 
 /**
- * What an App handed over. It is asked for all that is wanted now: the program may go on with its tree.
+ * Captures an App's output. All wanted parts are read immediately, because the program may change its tree later.
  *
- * @param outdir Absolute; `undefined` when its program names none.
- * @throws {SlipwayError} `USAGE` for an App of a later version, which may mean something else.
+ * @param outdir An absolute path, or `undefined` if the program sets none.
+ * @throws {SlipwayError} `USAGE` for an App from a newer, possibly incompatible version.
  */
 export function synthesisOf(run: SynthRun, outdir: string | undefined, wanted: WantedParts): Synthesis {
   if (run.version !== 1) {
@@ -61,7 +61,7 @@ function originOf(document: WrittenDocument | undefined, file: string): Origin {
   };
 }
 
-/** @throws {SlipwayError} `INVALID_VALUE` for what cannot be written, though that is allowed. */
+/** @throws {SlipwayError} `INVALID_VALUE` for an unserializable value, even if that code is allowed. */
 function textOf({ text, value }: WrittenDocument): string {
   return text ?? loadCore().Yaml.stringify(value);
 }

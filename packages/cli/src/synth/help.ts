@@ -5,7 +5,7 @@ const codes = Object.entries(allowable)
   .map(([code, meaning]) => `  ${code.padEnd(19)} ${meaning}`)
   .join("\n");
 
-/** What the list of options cannot say. */
+/** Additional help text, beyond the list of options. */
 export const helpDetails: string = `
 A program runs as it is: there is no build, and types are not checked. It calls app.synth(), or exports its App
 (export default app). What it prints goes to stderr. Of a cdk8s.yaml, the "app" command is run. Without a program, the

@@ -9,8 +9,8 @@ import {
 } from "@slipway/objects";
 
 /**
- * Objects as one `List` in JSON, which kubectl and jq read. Integers keep their digits.
- * @throws {SlipwayError} `INVALID_VALUE` for what JSON has no word for, which YAML may have.
+ * Formats objects as one JSON `List` for kubectl and jq, keeping integers exact.
+ * @throws {SlipwayError} `INVALID_VALUE` for values that JSON cannot represent, even if YAML can.
  */
 export function formatList(documents: readonly unknown[]): string {
   const items = documents.filter((document) => document !== undefined) as JsonValue[];

@@ -4,8 +4,8 @@ import { quietly } from "../program/quietly.ts";
 const require = createRequire(import.meta.url);
 
 /**
- * A package of ours, without waiting for it: the last event of a process waits for nothing. Most programs bring core along
- * or need neither.
+ * Loads a Slipway package synchronously, because exit handlers cannot await. Most programs have already loaded core or
+ * do not need it.
  */
 export function loadCore(): typeof import("@slipway/core") {
   return loadNow("@slipway/core") as typeof import("@slipway/core");
@@ -36,7 +36,7 @@ export function loadDiff(): typeof import("diff") {
   return loadNow("diff") as typeof import("diff");
 }
 
-/** Some versions of Node warn that it is new to require an ES module. */
+/** Some Node versions warn that requiring an ES module is experimental. */
 function loadNow(name: string): unknown {
   return quietly(() => require(name));
 }

@@ -44,10 +44,10 @@ export interface FolderPlan {
 }
 
 /**
- * What has to change in `folder` so that it holds `files`, in the order of names. Nothing is said about files that are
- * neither among them nor in the list of an earlier run: they are somebody else's.
+ * Returns the changes needed for `folder` to contain `files`, sorted by name. Other files are ignored unless an earlier
+ * run generated them.
  *
- * @throws {SlipwayError} `READ_FAILED` when a file cannot be read; `STORAGE_FAILED` when a name or a link leads out of the
+ * @throws {SlipwayError} `READ_FAILED` if a file is unreadable; `STORAGE_FAILED` if a name or link leads outside the
  * folder.
  */
 export function planFolder(folder: string, files: readonly PlannedFile[]): FolderPlan {
@@ -68,15 +68,15 @@ export function planFolder(folder: string, files: readonly PlannedFile[]): Folde
 
 export interface WriteOptions {
   readonly files: readonly PlannedFile[];
-  /** Folders that are made even when nothing goes into them. */
+  /** Folders to create even if they stay empty. */
   readonly folders: readonly string[];
 }
 
 /**
- * Carries `plan` out. All files are written beside first and then put in their places, so that each is the earlier one or
- * the new one whenever this is interrupted, and what was begun is cleared away by the next run.
+ * Executes `plan`. Files are replaced atomically: after an interrupted run, each is either the old or the new version.
+ * The next run removes leftover drafts.
  *
- * @throws {SlipwayError} `STORAGE_FAILED` when something cannot be written.
+ * @throws {SlipwayError} `STORAGE_FAILED` if a write fails.
  */
 export function writeFolder(folder: string, plan: FolderPlan, { files, folders }: WriteOptions): void {
   try {
@@ -88,7 +88,7 @@ export function writeFolder(folder: string, plan: FolderPlan, { files, folders }
     try {
       const written = plan.changes.filter(({ after }) => after !== undefined);
       for (const [index, { name, after }] of written.entries()) writeDraft(folder, draft, index, name, after ?? "");
-      // What is about to be written is in the list before it is there, what is removed until it is gone.
+      // List new files before writing them, and keep old ones listed until they are removed.
       writeList(folder, draft, [...names, ...readList(folder)]);
       for (const [index, { name }] of written.entries()) place(join(draft, String(index)), outputPath(folder, name));
       for (const { action, name } of plan.changes) if (action === "remove") remove(folder, name);
@@ -102,12 +102,12 @@ export function writeFolder(folder: string, plan: FolderPlan, { files, folders }
   }
 }
 
-/** As it is, or `undefined` when there is no such file. */
+/** Returns the file's contents, or `undefined` if it does not exist. */
 function readIfPresent(path: string): string | undefined {
   try {
     const stats = statSync(path, { throwIfNoEntry: false });
     if (stats?.isFile() === false && !stats.isDirectory()) {
-      // A pipe would be waited for.
+      // Reading a pipe would block.
       throw new SlipwayError(`${path}: no regular file. Move it away.`, { code: "READ_FAILED" });
     }
     return readFileSync(path, "utf8");
@@ -143,7 +143,7 @@ function isRemovable(folder: string, name: string): boolean {
   return `${realpathSync(dirname(path))}${sep}`.startsWith(`${realpathSync(folder)}${sep}`);
 }
 
-/** Keeps the permissions of the file whose place it takes. */
+/** Preserves the permissions of the file that it will replace. */
 function writeDraft(folder: string, draft: string, index: number, name: string, text: string): void {
   const path = join(draft, String(index));
   writeFileSync(path, text);
@@ -151,13 +151,13 @@ function writeDraft(folder: string, draft: string, index: number, name: string, 
   if (mode !== undefined) chmodSync(path, mode & 0o777);
 }
 
-/** @param path where links lead: they stay, and what they lead to is replaced. */
+/** @param path the resolved target, so that symbolic links are kept and their targets replaced. */
 function place(draft: string, path: string): void {
   makeFolder(dirname(path));
   renameSync(draft, path);
 }
 
-/** Also the folders that are empty then. */
+/** Removes a file and any folders that become empty. */
 function remove(folder: string, name: string): void {
   unlinkSync(join(folder, name));
   for (let parent = dirname(name); parent !== "."; parent = dirname(parent)) {
@@ -166,10 +166,10 @@ function remove(folder: string, name: string): void {
   }
 }
 
-/** Younger ones may be those of a run that is going on. */
+/** Newer drafts may belong to a run that is still in progress. */
 const DRAFT_AGE_MS = 600_000;
 
-/** Those of runs that were killed. */
+/** Removes the drafts left by killed runs. */
 function removeDrafts(folder: string): void {
   for (const name of readdirSync(folder)) {
     const path = join(folder, name);

@@ -13,11 +13,11 @@ export interface PlanOptions {
   readonly order: Order;
 }
 
-/** The name of the one file that has everything in the order of apply: that of cdk8s for a file per App. */
+/** The single output file for `--order apply`. Matches cdk8s's name for one file per App. */
 const APPLY_FILE = "app.k8s.yaml";
 
 export interface PlannedFile {
-  /** Below the folder, with slashes. */
+  /** Relative to the folder, with forward slashes. */
   readonly name: string;
   readonly text: string;
 }
@@ -31,7 +31,7 @@ export function planFiles(syntheses: readonly Synthesis[], { format, order }: Pl
   });
 }
 
-/** Everything as one text. Files that hold no objects are no part of it. */
+/** Concatenates all output, skipping files without objects. */
 export function planStream(syntheses: readonly Synthesis[], { format, order }: PlanOptions): string {
   if (format === "compiled")
     return syntheses

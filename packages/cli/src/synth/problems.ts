@@ -2,7 +2,7 @@ import type { CheckCode } from "@slipway/core";
 import type { ObjectProblemCode } from "@slipway/objects/check";
 import type { Problem, Synthesis } from "./synthesis.ts";
 
-/** Every kind of problem that `--allow` lets through, with what it is about. */
+/** The problem codes that `--allow` accepts, with descriptions. */
 export const allowable: Readonly<Partial<Record<CheckCode | ObjectProblemCode, string>>> = {
   CHART_HOOK: "a Helm hook or test that would be applied like any other object",
   DUPLICATE_OBJECT: "several constructs that render one object of the cluster",
@@ -25,7 +25,7 @@ export const allowable: Readonly<Partial<Record<CheckCode | ObjectProblemCode, s
 export interface SortedProblems {
   readonly errors: readonly Problem[];
   readonly allowed: readonly Problem[];
-  /** What a cluster takes although it hardly does what was meant. */
+  /** Likely mistakes that a cluster would accept. */
   readonly doubts: readonly Problem[];
 }
 
@@ -38,8 +38,8 @@ export interface ProblemOptions {
 }
 
 /**
- * All problems are errors, but doubts and those that are allowed. Where everything goes into one stream, no file can take the
- * place of another.
+ * Treats all problems as errors, except doubts and allowed codes. File name collisions do not apply when the output is
+ * a single stream.
  */
 export function sortProblems(
   syntheses: readonly Synthesis[],
@@ -58,7 +58,7 @@ export function sortProblems(
   };
 }
 
-/** One problem for a field: several checks may find the same. */
+/** Keeps one problem per field, since several checks may find the same one. */
 function withoutRepetition(problems: readonly Problem[]): Problem[] {
   const seen = new Set<string>();
   return problems.filter(({ path, object, field }) => {
@@ -70,7 +70,7 @@ function withoutRepetition(problems: readonly Problem[]): Problem[] {
   });
 }
 
-/** Files of several Apps that would be one; those of a single App are found by itself. Case does not count on all disks. */
+/** Finds file name collisions between Apps; each App detects its own. Ignores case, as some file systems do. */
 function findCollisions(syntheses: readonly Synthesis[], folderOf: ProblemOptions["folderOf"]): Problem[] {
   const owners = new Map<string, Synthesis>();
   const problems: Problem[] = [];
@@ -90,7 +90,7 @@ function collision(name: string): Problem {
   return { code: "OUTPUT_COLLISION", severity: "error", path: "", object: "", field: "", message };
 }
 
-/** One entry for each problem: the kind, the construct, and what is wrong and what to do. Files are as seen from `cwd`. */
+/** Formats each problem with its code, construct and message. File paths are relative to `cwd`. */
 function formatProblems(problems: readonly Problem[], cwd: string): string {
   const entries = problems.map(({ code, path, message }) => {
     return `  ${code}${path === "" ? "" : `  ${path}`}\n    ${message.replaceAll(`${cwd}/`, "")}\n`;
@@ -98,7 +98,7 @@ function formatProblems(problems: readonly Problem[], cwd: string): string {
   return entries.join("");
 }
 
-/** What there is, and how to have it all the same. */
+/** Lists the errors and explains how to allow them. */
 export function formatErrors(problems: readonly Problem[], cwd: string): string {
   const head =
     problems.length === 1 ? "1 problem, so nothing is written." : `${problems.length} problems, so nothing is written.`;

@@ -7,7 +7,7 @@ import { appOf, synthesisOf, type WantedParts } from "./from-run.ts";
 import { receiveRuns } from "./receive-runs.ts";
 import type { Synthesis, SynthRun } from "./synthesis.ts";
 
-/** What an App of cdk8s and one of ours have. */
+/** The interface shared by cdk8s and Slipway Apps. */
 interface AnyApp {
   outdir: string;
   synth(): void;
@@ -16,11 +16,11 @@ interface AnyApp {
 /** Receives what the Apps of a program make while it runs in this process. */
 export class ProgramHost {
   readonly #wanted: WantedParts;
-  /** Nobody else looks into it. Apps of cdk8s write to folders in it. */
+  /** A private temporary folder. cdk8s Apps write to its subfolders. */
   readonly #temporary: string = mkdtempSync(join(tmpdir(), "slipway-synth-"));
-  /** Those folders, each with the one that the App names itself. */
+  /** Maps each subfolder to the App's own outdir. */
   readonly #folders: Map<string, string | undefined> = new Map();
-  /** By App: one that is synthesised twice replaces what it made before, as it would its files. */
+  /** Keyed by App, so that synthesising again replaces the earlier output. */
   readonly #runs: Map<object, Synthesis> = new Map();
 
   constructor(wanted: WantedParts) {
@@ -43,8 +43,8 @@ export class ProgramHost {
   }
 
   /**
-   * What the program made. An App among its exports that it has not synthesised is synthesised first.
-   * @param exports Those of its file; `undefined` when they are not known.
+   * Returns the program's output, first synthesising any exported App that has not been synthesised.
+   * @param exports The main file's exports, or `undefined` if unknown.
    */
   collect(exports: unknown): Synthesis[] {
     const written = this.#written();
@@ -77,7 +77,7 @@ export class ProgramHost {
   }
 }
 
-/** `export default app`, `export const app`, and what CommonJS makes of them. */
+/** Finds `export default app`, `export const app` and their CommonJS equivalents. */
 function findApps(exports: unknown): Set<AnyApp> {
   const places = [exports, member(exports, "default")];
   const inside = places.flatMap((place) => [member(place, "default"), member(place, "app")]);

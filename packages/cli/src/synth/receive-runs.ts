@@ -5,8 +5,8 @@ const SYNTH_HOST: unique symbol = Symbol.for("slipway.synth.host");
 type Slot = { [SYNTH_HOST]?: { receive(run: SynthRun): void } | undefined };
 
 /**
- * Has Apps of this process hand over what they make, instead of writing it: `App.synth()` of core looks here.
- * @returns Undoes it.
+ * Makes `App.synth()` pass its output to `receive` instead of writing files.
+ * @returns A function that restores the previous behaviour.
  */
 export function receiveRuns(receive: (run: SynthRun) => void): () => void {
   const slot = globalThis as Slot;

@@ -7,26 +7,26 @@ import { synthesisOfFiles, type TextFile } from "./from-files.ts";
 import { appOf, synthesisOf } from "./from-run.ts";
 import type { Problem, Synthesis, SynthRun } from "./synthesis.ts";
 
-/** What one App leaves in the folder. */
+/** One App's saved output. */
 interface LeftRun {
-  /** Absolute; not there when the program names none. */
+  /** An absolute path. Absent if the program sets none. */
   readonly outdir?: string | undefined;
   readonly folders: readonly string[];
   readonly problems: readonly Problem[];
   readonly files: readonly TextFile[];
 }
 
-/** A folder in which processes leave what their Apps make, for the process that started them. */
+/** A folder through which child processes pass their Apps' output to the parent. */
 export class RunFolder {
   readonly #path: string;
-  /** By App: one that is synthesised twice replaces what it made before. */
+  /** Keyed by App, so that synthesising again replaces the earlier output. */
   readonly #numbers: Map<object, number> = new Map();
 
   constructor(path: string) {
     this.#path = path;
   }
 
-  /** Checks the objects as well: here they are at hand, and so are the lines that made them. */
+  /** Saves a run. Also checks its objects, because their source locations are available in this process. */
   leave(run: SynthRun, places: DefinitionPlaces): void {
     const outdir = run.outdir === process.env.CDK8S_OUTDIR ? undefined : resolve(run.outdir);
     const synthesis = synthesisOf(run, outdir, { order: false, values: false });
@@ -44,7 +44,7 @@ export class RunFolder {
     return number;
   }
 
-  /** Everything that was left. */
+  /** Returns all saved runs. */
   collect(): Synthesis[] {
     return this.#names().map((name) => {
       const { outdir, folders, problems, files }: LeftRun = JSON.parse(readFileSync(join(this.#path, name), "utf8"));

@@ -3,10 +3,10 @@ import process from "node:process";
 import { findKind } from "@slipway/objects/kubernetes";
 import { loadBuiltInValidation, loadCore } from "./load-now.ts";
 
-/** Set for a process that is started before there is something to do. */
+/** Set for a process that is started in advance. */
 export const STANDBY_VARIABLE = "SLIPWAY_SYNTH_STANDBY";
 
-/** Loads what most programs need, and waits for the process that started this one to say that it is time. */
+/** Preloads the modules that most programs need, then waits for the parent's signal to start. */
 export async function standBy(): Promise<void> {
   delete process.env[STANDBY_VARIABLE]; // programs may start processes of their own
   loadCore();

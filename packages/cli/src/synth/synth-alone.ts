@@ -5,8 +5,8 @@ import { exitCodes } from "../exit-codes.ts";
 import { STANDBY_VARIABLE, standBy } from "./stand-by.ts";
 
 /**
- * `slipway synth` as a process of its own. Signals end it at once: programs do not wait, and what was written before is whole
- * whenever that happens.
+ * Runs `slipway synth` as its own process. Signals terminate it immediately, because programs do not yield and files
+ * are written atomically.
  */
 export async function synthAlone(args: readonly string[]): Promise<number> {
   const { stdout, stderr } = process;

@@ -21,8 +21,7 @@ import type { SynthHost } from "./synth-host.ts";
 import type { Synthesis } from "./synthesis.ts";
 
 /**
- * `slipway synth` with these arguments. A program runs in this process and may change it in any way, so this is called once
- * in a process.
+ * Runs `slipway synth`. Call it only once per process, because the program can change any process state.
  *
  * @returns The exit code. Never rejects.
  */
@@ -152,7 +151,7 @@ async function runApp(file: string, args: SynthArguments, host: SynthHost): Prom
 const OUT = "out";
 const RUNS = "runs";
 
-/** What cdk8s sets for an app, and what Apps of ours look for in it. */
+/** The environment variables that cdk8s sets for an app, plus those that Slipway Apps read. */
 function appEnvironment(env: SynthHost["env"], folder: string): NodeJS.ProcessEnv {
   const preload = `--import ${childHostUrl}`;
   return {

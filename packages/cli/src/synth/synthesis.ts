@@ -2,18 +2,18 @@ import type { CheckCode, SynthOutput, SynthProblem, SynthRun, WrittenDocument } 
 import type { Compiled } from "@slipway/objects";
 import type { ObjectProblemCode, WrittenObject } from "@slipway/objects/check";
 
-/** Something in what a program makes that keeps it from being written. */
+/** A problem that prevents a program's output from being written. */
 export interface Problem extends Omit<SynthProblem, "code"> {
   readonly code: CheckCode | ObjectProblemCode;
-  /** A cluster takes the object, which hardly does what was meant. */
+  /** A cluster would accept the object, but it is probably a mistake. */
   readonly isDoubt?: boolean;
 }
 
 /** Where an object of a file comes from. */
 export interface Origin {
-  /** Of the construct; the file itself when the construct is not known. */
+  /** The construct path, or the file name if that is unknown. */
   readonly path: string;
-  /** The same with what else is known: `shop/web by Deployment, main.ts:12`. */
+  /** The path with any further details: `shop/web by Deployment, main.ts:12`. */
   readonly description: string;
   /** The namespace that the object has from its chart. */
   readonly inheritedNamespace?: string | undefined;
@@ -21,25 +21,25 @@ export interface Origin {
 
 /** A file that was synthesised. */
 export interface OutputFile {
-  /** Below the output folder, with slashes. */
+  /** Relative to the output folder, with forward slashes. */
   readonly name: string;
   /** The objects in it; `undefined` for a file that holds none, like `construct-metadata.json`. */
   readonly documents: readonly WrittenObject[] | undefined;
   /** @param index of an object among {@link documents} */
   originOf(index: number): Origin;
-  /** As YAML, or as the file is. Made when it is asked for. */
+  /** Returns the YAML, or the file's literal contents. Generated on demand. */
   text(): string;
 }
 
 /** What an App of a program would write. */
 export interface Synthesis {
-  /** The folder that it names, absolute; `undefined` when it leaves that to others. */
+  /** The App's absolute output folder, or `undefined` if it sets none. */
   readonly outdir: string | undefined;
   readonly files: readonly OutputFile[];
-  /** Folders that are made even when nothing goes into them. */
+  /** Folders to create even if they stay empty. */
   readonly folders: readonly string[];
   readonly problems: readonly Problem[];
-  /** `problems` has what is wrong with the fields of objects, too. */
+  /** Whether `problems` already includes field validation. */
   readonly areObjectsChecked: boolean;
   /** In the order in which they are applied. */
   compile(): readonly Compiled[];

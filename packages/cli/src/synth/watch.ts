@@ -12,12 +12,12 @@ import type { SynthHost } from "./synth-host.ts";
 /** Editors write a file in several steps. */
 const SETTLE_MS = 15;
 
-/** Files that programs are made of, or read. What else changes may be written by the program itself, such as a log. */
+/** Matches source and data files. Other files, such as logs, may be written by the program itself. */
 const inputPattern = /\.(?:[cm]?[jt]sx?|json|ya?ml|toml|tpl|tgz|env)$/;
 
 /**
- * Runs `slipway synth` with the arguments of this process, and again whenever a file changes, each time in a process of its own.
- * The next one is started in advance, so that a change has to wait for the program alone. Never ends by itself.
+ * Runs `slipway synth` with this process's arguments, and again in a new process whenever a file changes. Each process
+ * is started in advance to hide its startup time. Never returns.
  */
 export async function watchProgram({ program = "." }: SynthArguments, { cwd, stderr }: SynthHost): Promise<never> {
   const path = resolve(cwd, program);
@@ -45,7 +45,7 @@ async function run(child: ChildProcess): Promise<void> {
   await ended;
 }
 
-/** Changes of the files in a folder and those below, without packages and without what `slipway synth` writes. */
+/** Watches a folder recursively, ignoring packages and the output of `slipway synth`. */
 class FolderChanges {
   readonly #folder: string;
   readonly #watchers = new Map<string, FSWatcher>();
