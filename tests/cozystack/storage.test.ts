@@ -93,7 +93,7 @@ describe("create", () => {
       reason: "AlreadyExists",
       message:
         'kuberneteses.apps.cozystack.io "nodes-x" already exists: ' +
-        'it would be stored as what KubernetesNodes "x" is stored as',
+        'its release name is used by KubernetesNodes "x". Choose another name',
     });
     expect((await platform.request("GET", path("nodes-x", "kuberneteses"))).status).toBe(404);
   });
@@ -105,7 +105,7 @@ describe("create", () => {
       metadata: { name: "redis-db", namespace },
       spec: { interval: "5m", chartRef: { kind: "HelmChart", name: "x" } },
     });
-    expect(refusal(await post(redis("db"))).message).toMatch(/belongs to no application$/);
+    expect(refusal(await post(redis("db"))).message).toMatch(/belongs to no application\. Choose another name$/);
   });
 
   test("a namespace that does not exist is 404", async () => {
@@ -651,7 +651,8 @@ describe("the schema", () => {
     const strict = await send("Strict");
     expect(refusal(strict).message).toMatch(/strict decoding error: .*unknown field "spec\.resources\.cpuu"/);
     expect(strict.status).toBe(method === "PATCH" ? 422 : 400);
-    expect((await send("Ignore&dryRun=All")).headers.warning).toBeUndefined();
+    const preview = ['299 - "derived names: Helm release \\"redis-db\\" (8 of 53 characters)"'];
+    expect((await send("Ignore&dryRun=All")).headers.warning).toEqual(method === "POST" ? preview : undefined);
     const warned = await send("Warn");
     expect([warned.headers.warning].flat().toSorted()).toEqual([
       '299 - "unknown field \\"spec.nope\\""',

@@ -22,6 +22,7 @@ export { portName } from "./built-in/names.ts";
 export { parseAddress, parseNetwork } from "./built-in/networks.ts";
 export type { NameClash, Offer } from "./catalog.ts";
 export { Catalog } from "./catalog.ts";
+export { findSyntaxError } from "./cel/compile.ts";
 export { findRuleProblems } from "./cel/rule-problems.ts";
 export type { RuleFindings, SchemaRules } from "./cel/rules.ts";
 export { readRules } from "./cel/rules.ts";

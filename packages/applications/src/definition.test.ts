@@ -72,7 +72,7 @@ test.for<readonly [string, JsonObject, string]>([
   [
     "a rule that cannot be read",
     { "x-kubernetes-validations": [{ rule: "self +" }] },
-    "; no rule of the schema counts",
+    "; none of the schema's rules is enforced",
   ],
 ])("a schema with %s is published, and its kind served with a warning", ([, schema, warning]) => {
   const { definition, problems, warnings } = read({

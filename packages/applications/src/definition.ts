@@ -16,14 +16,16 @@ import {
   isJsonArray,
   isJsonObject,
   type JsonObject,
+  JsonSyntaxError,
   type JsonValue,
   type KubernetesObject,
   parseApiVersion,
   parseJson,
-  SlipwayError,
+  tellFirst,
   validateLabels,
 } from "@slipway/objects";
 import { maxNameLength } from "./derived-names.ts";
+import { errorAt, type Finding, findingOf } from "./finding.ts";
 import type { ReleaseFlags } from "./release-flags.ts";
 
 /** A CEL expression set that tells helm-controller when an object of a release is healthy. */
@@ -78,24 +80,39 @@ export interface ReadDefinition {
   readonly definition?: Definition | undefined;
   /** Each names its field: `spec.application.kind: Required value`. */
   readonly problems: readonly string[];
-  /** What is served otherwise than it is meant, in the same form. */
+  /** Parts of the definition that have no effect, in the same form. */
   readonly warnings: readonly string[];
 }
+
+export const schemaField = "spec.application.openAPISchema";
 
 /**
  * Reads an ApplicationDefinition (`cozystack.io/v1alpha1`) as untrusted input. Never throws: everything wrong with it
  * is in `problems`, and its kind is then not served.
  */
 export function readDefinition(object: KubernetesObject, flags: ReleaseFlags): ReadDefinition {
+  const { draft, findings } = examineDefinition(object, flags);
+  const messages = (wanted: Finding["severity"]): readonly string[] =>
+    tellFirst(
+      findings.filter(({ severity }) => severity === wanted),
+      ({ message }) => message,
+    );
+  const [problems, warnings] = [messages("error"), messages("warning")];
+  return problems.length > 0 ? { problems, warnings } : { definition: draft, problems, warnings };
+}
+
+/** Reads as much of a definition as possible. The draft must not be served if any finding is an error. */
+export function examineDefinition(
+  object: KubernetesObject,
+  flags: ReleaseFlags,
+): { readonly draft: Definition; readonly findings: readonly Finding[] } {
   const fields = new Fields();
   if (object.kind !== "ApplicationDefinition" || parseApiVersion(object.apiVersion).group !== "cozystack.io") {
-    fields.add({
-      type: "FieldValueInvalid",
-      field: "kind",
-      value: `${object.kind} in ${object.apiVersion}`,
-      detail: "must be ApplicationDefinition in cozystack.io/v1alpha1",
-    });
-    return { problems: fields.problems, warnings: [] };
+    fields.invalid(
+      "kind",
+      `${object.kind} in ${object.apiVersion}`,
+      "must be ApplicationDefinition in cozystack.io/v1alpha1",
+    );
   }
   const spec = fields.object(object, "spec", "");
   const application = fields.object(spec, "application", "spec");
@@ -103,9 +120,7 @@ export function readDefinition(object: KubernetesObject, flags: ReleaseFlags): R
   const schema = readSchema(application, fields);
   const release = readRelease(fields.object(spec, "release", "spec"), fields);
   const tuning = readAnnotations(object.metadata.annotations ?? {}, flags, fields);
-  const { problems, warnings } = fields;
-  if (problems.length > 0) return { problems, warnings };
-  const definition: Definition = {
+  const draft: Definition = {
     name: object.metadata.name ?? "",
     ...names,
     ...schema,
@@ -117,7 +132,7 @@ export function readDefinition(object: KubernetesObject, flags: ReleaseFlags): R
       maxHistory: flags.maxHistory,
     },
   };
-  return { definition, problems, warnings };
+  return { draft, findings: fields.findings };
 }
 
 function readNames(
@@ -146,7 +161,7 @@ function readSchema(
   application: JsonObject | undefined,
   fields: Fields,
 ): Pick<Definition, "schema" | "rawSchema" | "rules"> {
-  const at = "spec.application.openAPISchema";
+  const at = schemaField;
   if (application === undefined) return {};
   const text = getMember(application, "openAPISchema");
   if (typeof text !== "string") {
@@ -160,24 +175,26 @@ function readSchema(
   if (text.trim() === "") return {};
   const raw = readSchemaText(text, at, fields);
   if (raw === undefined) return {};
-  const { schema, problems, errors } = parseStructuralSchema(raw, { rules: "lenient" });
-  if (errors.some(({ field }) => field === "")) {
-    for (const problem of problems) fields.problems.push(`${at}: ${problem}`);
+  const { schema, errors } = parseStructuralSchema(raw, { rules: "lenient", path: at });
+  if (errors.some(({ field }) => field === at)) {
+    for (const error of errors) fields.add(error);
     return {};
   }
-  const unread =
-    schema === undefined || (schema.type ?? "object") === "object"
-      ? problems
-      : [`type: Invalid value: "${schema.type}": must be object at the root`];
-  if (schema === undefined || unread.length > 0) {
-    for (const problem of unread)
-      fields.warnings.push(`${at}: ${problem}; specs are neither checked nor given defaults`);
+  const unchecked = "specs are neither checked nor given defaults";
+  for (const error of errors) fields.warn(error, unchecked);
+  if (schema === undefined) return { rawSchema: raw };
+  const { type = "object" } = schema;
+  if (type !== "object") {
+    fields.warn(
+      { type: "FieldValueInvalid", field: `${at}.type`, value: type, detail: "must be object at the root" },
+      unchecked,
+    );
     return { rawSchema: raw };
   }
-  // What a rule may cost is counted when it is evaluated; these schemas set few limits that an estimate could build on.
-  const wrongRules = findRuleProblems(schema, at).filter(({ type }) => type !== "FieldValueForbidden");
+  // Chart schemas rarely set the limits that a cost estimate needs, so cost is enforced during evaluation only.
+  const wrongRules = findRuleProblems(schema, at).filter((problem) => problem.type !== "FieldValueForbidden");
   if (wrongRules.length === 0) return { schema, rawSchema: raw, rules: readRules(schema, "spec") };
-  for (const problem of wrongRules) fields.warnings.push(`${formatFieldError(problem)}; no rule of the schema counts`);
+  for (const problem of wrongRules) fields.warn(problem, "none of the schema's rules is enforced");
   return { schema, rawSchema: raw };
 }
 
@@ -185,10 +202,10 @@ function readSchemaText(text: string, at: string, fields: Fields): JsonObject | 
   try {
     const raw = parseJson(text);
     if (isJsonObject(raw)) return raw;
-    fields.problems.push(`${at}: must be a JSON object`);
+    fields.findings.push(errorAt(at, "must be a JSON object"));
   } catch (error) {
-    if (!SlipwayError.isSlipwayError(error)) throw error;
-    fields.problems.push(`${at}: ${error.message}`);
+    if (!(error instanceof JsonSyntaxError)) throw error;
+    fields.findings.push({ ...errorAt(at, `invalid JSON at its ${error.message}`), offset: error.offset });
   }
   return undefined;
 }
@@ -277,7 +294,7 @@ function readHealthChecks(release: JsonObject | undefined, fields: Fields): Heal
   });
 }
 
-const annotationKeys = {
+export const annotationKeys = {
   installTimeout: "release.cozystack.io/helm-install-timeout",
   upgradeTimeout: "release.cozystack.io/helm-upgrade-timeout",
   disableWait: "release.cozystack.io/helm-install-disable-wait",
@@ -333,11 +350,18 @@ function readTimeout(raw: string, key: string, fields: Fields): Nanoseconds {
 
 /** Reads members one by one and collects what is wrong with them. A missing parent is reported once, by itself. */
 class Fields {
-  readonly problems: string[] = [];
-  readonly warnings: string[] = [];
+  readonly findings: Finding[] = [];
 
   add(error: FieldError): void {
-    this.problems.push(formatFieldError(error));
+    this.findings.push(findingOf(error));
+  }
+
+  warn(error: FieldError, consequence: string): void {
+    this.findings.push({
+      severity: "warning",
+      field: error.field,
+      message: `${formatFieldError(error)}; ${consequence}`,
+    });
   }
 
   invalid(field: string, value: JsonValue, detail: string): void {
@@ -351,7 +375,11 @@ class Fields {
   }
 
   badAnnotation(key: string, reason: string): void {
-    this.problems.push(`invalid ${key} annotation: ${reason}`);
+    this.findings.push({
+      severity: "error",
+      field: `metadata.annotations[${key}]`,
+      message: `invalid ${key} annotation: ${reason}`,
+    });
   }
 
   object(parent: JsonObject | undefined, name: string, at: string): JsonObject | undefined {
@@ -366,9 +394,9 @@ class Fields {
 
   /** `""` when it is missing or of another type, which has been reported. */
   text(parent: JsonObject | undefined, name: string, at: string): string {
-    const before = this.problems.length;
+    const before = this.findings.length;
     const value = this.optionalText(parent, name, at) ?? "";
-    if (value === "" && parent !== undefined && this.problems.length === before) {
+    if (value === "" && parent !== undefined && this.findings.length === before) {
       this.add({ type: "FieldValueRequired", field: `${at}.${name}` });
     }
     return value;

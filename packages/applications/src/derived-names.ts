@@ -1,4 +1,4 @@
-import { byCodeUnit } from "@slipway/objects";
+import { byCodeUnit, type Reference } from "@slipway/objects";
 
 /** The group of every application, and the version served. */
 export const applicationGroup = "apps.cozystack.io";
@@ -44,7 +44,14 @@ export function maxNameLength(prefix: string): number {
   return maxReleaseNameLength - prefix.length;
 }
 
-const rootTenant = "tenant-root";
+/** Every tenant namespace starts with this. */
+export const tenantPrefix = "tenant-";
+export const rootTenant = "tenant-root";
+
+/** Whether applications of this kind open a namespace of their own. */
+export function isTenant({ kind }: { readonly kind: string }): boolean {
+  return kind === "Tenant";
+}
 
 /** The namespace that the tenant `name`, declared in `parent`, opens. */
 export function tenantNamespace(parent: string, prefix: string, name: string): string {
@@ -62,6 +69,24 @@ export function tenantsOf(namespace: string, prefix: string): { readonly namespa
   return [...candidates.values()].filter(
     (tenant) => tenant.namespace !== "" && tenantNamespace(tenant.namespace, prefix, tenant.name) === namespace,
   );
+}
+
+/** A name computed from the name of an application, and the limit it must fit. */
+export interface DerivedName {
+  readonly of: "Helm release" | "namespace";
+  readonly name: string;
+  readonly maxLength: number;
+}
+
+export function derivedNames({ kind, namespace, name }: Reference, prefix: string): DerivedName[] {
+  const release = { of: "Helm release", name: releaseName(prefix, name), maxLength: maxReleaseNameLength } as const;
+  if (!isTenant({ kind })) return [release];
+  return [release, { of: "namespace", name: tenantNamespace(namespace, prefix, name), maxLength: maxNamespaceLength }];
+}
+
+/** `Helm release "postgres-db" (11 of 53 characters)` */
+export function formatDerivedName({ of, name, maxLength }: DerivedName): string {
+  return `${of} "${name}" (${name.length} of ${maxLength} characters)`;
 }
 
 type StringMap = Readonly<Record<string, string>>;

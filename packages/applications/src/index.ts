@@ -1,3 +1,5 @@
+export type { ApplicationBackend, ChangeSink, ChangeSource, KindBackend } from "./backend.ts";
+export { carryOver, carryOverShown } from "./carry-over.ts";
 export { showDefaults } from "./defaults.ts";
 export type {
   ChartReference,
@@ -7,27 +9,35 @@ export type {
   ReleaseTemplate,
 } from "./definition.ts";
 export { readDefinition } from "./definition.ts";
+export type { DerivedName } from "./derived-names.ts";
 export {
   applicationGroup,
   applicationLabels,
   applicationName,
   applicationVersion,
+  derivedNames,
+  formatDerivedName,
   maxNameLength,
   releaseName,
   tenantNamespace,
 } from "./derived-names.ts";
+export type { Finding } from "./finding.ts";
 export { applicationKind } from "./kind.ts";
+export type { ApplicationOptions } from "./lifecycle.ts";
+export { lintDefinitions } from "./lint/lint-definitions.ts";
 export type { DefinitionProblems, LiveDefinitions, LiveDefinitionsOptions } from "./live-definitions.ts";
 export { definitionKind, definitionWarnings, serveDefinitions } from "./live-definitions.ts";
+export { createMemoryBackend } from "./memory-backend.ts";
 export type { ReleaseFlags } from "./release-flags.ts";
 export { defaultReleaseFlags } from "./release-flags.ts";
-export { carryOver, carryOverShown } from "./releases/carry-over.ts";
 export type { MonitorReading, MonitorState } from "./releases/conditions.ts";
+export { releaseKind } from "./releases/release.ts";
 export type { ReleasesOptions } from "./releases/releases.ts";
 export { Releases } from "./releases/releases.ts";
-export type { ApplicationOptions } from "./releases/store.ts";
 export { applicationRoles } from "./roles.ts";
 export { applicationColumns } from "./table.ts";
 export { tenantChart } from "./tenants/tenant-chart.ts";
+export { tenantHosts } from "./tenants/tenant-hosts.ts";
 export type { TenantKinds, TenantKindsOptions } from "./tenants/tenant-kinds.ts";
 export { tenantKinds } from "./tenants/tenant-kinds.ts";
+export { shownSpec, updatedValues } from "./values.ts";

@@ -2,9 +2,12 @@ import {
   aggregatedDialect,
   type FieldManager,
   KindFieldManager,
+  type ObjectReader,
+  type ObjectStore,
   type ServedKind,
   type StructuralSchema,
   singleField,
+  ToldObjects,
 } from "@slipway/apiserver";
 import {
   formatApiVersion,
@@ -17,20 +20,30 @@ import {
   type MutableJsonObject,
   setMember,
 } from "@slipway/objects";
+import type { ApplicationBackend, KindBackend } from "./backend.ts";
 import type { Definition } from "./definition.ts";
 import { applicationGroup, applicationVersion } from "./derived-names.ts";
+import { type ApplicationOptions, applicationLifecycle } from "./lifecycle.ts";
 import { conditionName, publishedCondition, readableSchema, reference } from "./published.ts";
-import { Applications } from "./releases/applications.ts";
-import { shownSpec, visibleValues } from "./releases/release.ts";
-import type { Releases } from "./releases/releases.ts";
-import { type ApplicationOptions, ApplicationStore, applicationLifecycle } from "./releases/store.ts";
 import { applicationColumns } from "./table.ts";
 import { unknownFields } from "./unknown-fields.ts";
+import { shownSpec, visibleValues } from "./values.ts";
 
-/** A definition as a kind that the API server serves. It takes the place of what was made of an earlier state of it. */
-export function applicationKind(definition: Definition, releases: Releases, options: ApplicationOptions): ServedKind {
-  const applications = new Applications(definition, releases);
+/** Builds the served kind for a definition. It supersedes any kind built from an earlier state of that definition. */
+export function applicationKind(
+  definition: Definition,
+  backend: ApplicationBackend,
+  options: ApplicationOptions,
+): ServedKind {
   const { kind, plural, singular, schema } = definition;
+  const cache = new ToldObjects({
+    resource: { group: applicationGroup, resource: plural },
+    namespaced: true,
+    knownFieldsOnly: true,
+    version: () => opened.source.version,
+    fill: () => opened.source.start(),
+  });
+  const opened: KindBackend = backend.open(definition, cache);
   const envelope = envelopeSchema();
   const apiVersion = formatApiVersion(applicationGroup, applicationVersion);
   const schemaName = `com.github.cozystack.cozystack.pkg.apis.apps.v1alpha1.${kind}`;
@@ -40,9 +53,9 @@ export function applicationKind(definition: Definition, releases: Releases, opti
     names: { kind, plural, singular },
     namespaced: true,
     verbs: ["create", "delete", "deletecollection", "get", "list", "patch", "update", "watch"],
-    reader: applications,
-    store: new ApplicationStore(definition, releases.client, applications),
-    lifecycle: applicationLifecycle(definition, options),
+    reader: applicationReader(cache.reader, opened.store),
+    store: opened.store,
+    lifecycle: applicationLifecycle(definition, opened, options),
     fieldManager: seeingDefaults(
       definition,
       new KindFieldManager({
@@ -69,6 +82,20 @@ export function applicationKind(definition: Definition, releases: Releases, opti
         },
       },
       definitions: { [`${schemaName}Status`]: publishedStatus, [conditionName]: publishedCondition },
+    },
+  };
+}
+
+function applicationReader(cache: ObjectReader, store: ObjectStore): ObjectReader {
+  return {
+    // The store knows whether the cache can be behind, and lets it catch up.
+    get: async (caller, key, notOlderThan) => (await store.read(caller, key)) && cache.get(caller, key, notOlderThan),
+    list: (caller, request) => cache.list(caller, request),
+    watch(caller, request) {
+      // As in Cozystack, a watch without a resourceVersion starts with the current state even if it opts out.
+      const { resourceVersion = "", sendInitialEvents } = request;
+      const isOverridden = (resourceVersion === "" || resourceVersion === "0") && sendInitialEvents === false;
+      return cache.watch(caller, isOverridden ? { ...request, sendInitialEvents: undefined } : request);
     },
   };
 }

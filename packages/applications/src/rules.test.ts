@@ -2,7 +2,6 @@ import { ApiStatusError, type JsonObject, type JsonValue, type KubernetesObject,
 import { describe, expect, test } from "vitest";
 import { type Definition, readDefinition } from "./definition.ts";
 import { defaultReleaseFlags } from "./release-flags.ts";
-import { newRelease } from "./releases/release.ts";
 import { checkCreate, checkUpdate } from "./rules.ts";
 
 const ownSchema: JsonObject = {
@@ -184,8 +183,6 @@ test.for<readonly [JsonObject, readonly string[]]>([
   expect(details?.causes?.map(({ field }) => field).toSorted()).toEqual(fields.toSorted());
 });
 
-const stored = (spec: JsonValue): KubernetesObject => newRelease(redis, application("a", spec));
-
 test.for([
   { rule: "an untouched error", before: { size: 11 }, after: { size: 11, mode: "b" }, refused: false },
   { rule: "an error with another value", before: { size: 11 }, after: { size: 12 }, refused: true },
@@ -200,7 +197,7 @@ test.for([
   { rule: "a member that is missing now", before: { nodes: [{ name: "x" }] }, after: { nodes: [{}] }, refused: true },
   { rule: "values that were no object", before: "text", after: { mode: "c" }, refused: true },
 ])("an update and $rule", ({ before, after, refused }) => {
-  const update = (): void => checkUpdate(redis, application("a", after), stored(before));
+  const update = (): void => checkUpdate(redis, application("a", after), before);
   if (refused) expect(update).toThrow();
   else expect(update).not.toThrow();
 });
@@ -232,14 +229,14 @@ describe("rules in the schema", () => {
     ["what was wrong before", { replicas: 2 }, { replicas: 2, storageClass: "replicated" }, undefined],
     ["what is wrong otherwise than before", { replicas: 2 }, { replicas: 4 }, "must be odd"],
   ])("judge in an update %s", ([, before, after, problem]) => {
-    const update = (): void => checkUpdate(definition, application("a", after), stored(before ?? null));
+    const update = (): void => checkUpdate(definition, application("a", after), before ?? null);
     if (problem === undefined) expect(update).not.toThrow();
     else expect(refusal(update).message).toContain(problem);
   });
 });
 
 test("an update does not judge the name, and does judge the form and the metadata", () => {
-  const old = stored({});
+  const old = {};
   expect(() => checkUpdate(redis, application("Odd_Name"), old)).not.toThrow();
   expect(() => checkUpdate(redis, application("a", [1]), old)).toThrow(/json: cannot unmarshal array/);
   expect(() => checkUpdate(redis, application("a", { _x: 1 }), old)).toThrow(/reserved/);

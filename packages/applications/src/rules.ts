@@ -8,10 +8,12 @@ import {
   invalid,
   isJsonArray,
   isJsonObject,
+  itemPath,
   type JsonObject,
   type JsonValue,
   jsonEquals,
   type KubernetesObject,
+  memberPath,
   validateAnnotations,
   validateFinalizers,
   validateLabels,
@@ -19,13 +21,14 @@ import {
 import type { Definition } from "./definition.ts";
 import {
   applicationGroup,
+  isTenant,
   maxNameLength,
   maxNamespaceLength,
   storedKeyPrefix,
   tenantNamespace,
   toStoredKeys,
 } from "./derived-names.ts";
-import { isTenant, reservedKeyPrefix, storedValues } from "./releases/release.ts";
+import { reservedKeyPrefix } from "./values.ts";
 
 const tenantName = /^[a-z][a-z0-9]*$/;
 const tenantNameRule =
@@ -57,13 +60,12 @@ export function checkCreate(definition: Definition, application: KubernetesObjec
  * with its defaults, does not have the same one at the same field with the same value. A field whose value changes
  * must be right afterwards.
  *
- * @param release the stored state
+ * @param stored the values stored before this update
  * @throws {ApiStatusError} as {@link checkCreate}
  */
-export function checkUpdate(definition: Definition, application: KubernetesObject, release: KubernetesObject): void {
+export function checkUpdate(definition: Definition, application: KubernetesObject, stored: JsonValue = {}): void {
   const { name = "" } = application.metadata;
   checkSpecForm(application);
-  const stored = storedValues(release) ?? {};
   const spec = getMember(application, "spec");
   const before = new Map<string, FieldError>(); // there may be thousands, and as many now
   for (const error of [...specErrors(definition, stored), ...ruleErrors(definition, stored)]) {
@@ -148,7 +150,24 @@ export function goType(value: JsonValue): string {
 }
 
 function specErrors({ schema }: Definition, spec: JsonValue | undefined): FieldError[] {
-  return schema === undefined ? [] : validate(withDefaults(spec, schema), schema, "spec");
+  const errors = schema === undefined ? [] : validate(withDefaults(spec, schema), schema, "spec");
+  collectPlatformKeys(spec, "spec", errors);
+  return errors;
+}
+
+/** Helm passes nested values to subcharts, where these keys would impersonate the platform's own settings. */
+const platformKeys: ReadonlySet<string> = new Set(["_cluster", "_namespace"]);
+
+function collectPlatformKeys(value: JsonValue | undefined, path: string, errors: FieldError[]): void {
+  if (typeof value !== "object" || value === null) return;
+  for (const [key, member] of Object.entries(value)) {
+    const isReserved = platformKeys.has(key);
+    if (!isReserved && typeof member !== "object") continue;
+    const field = isJsonArray(value) ? itemPath(path, Number(key)) : memberPath(path, key);
+    const detail = "this key is reserved for the platform at any depth";
+    if (isReserved) errors.push({ type: "FieldValueForbidden", field, value: member ?? null, detail });
+    else collectPlatformKeys(member, field, errors);
+  }
 }
 
 /** What the rules of the schema refuse, such as a change of what cannot change. Theirs is a spec without other errors. */

@@ -27,6 +27,7 @@ import {
   definitionWarnings,
   serveDefinitions,
   tenantChart,
+  tenantHosts,
 } from "@slipway/applications";
 import { readCustomResourceDefinitions } from "@slipway/applications/node";
 import {
@@ -125,7 +126,7 @@ async function start(options: ControlPlaneOptions, stack: CleanUp): Promise<Cont
       storage,
       host,
       definitions: await readCustomResourceDefinitions(),
-      admission: [definitionWarnings(flags, () => cluster.server.catalog)],
+      admission: [definitionWarnings(flags, () => cluster.server.catalog), tenantHosts(() => cluster.client)],
       garbageCollection: isSimulated,
       https: stack.use(createHttpsClient()),
       authenticate: certificateAuthenticator(),

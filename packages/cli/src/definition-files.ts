@@ -82,7 +82,7 @@ async function filesOf(folder: string): Promise<string[]> {
 }
 
 /** Pipes, sockets and devices may never end, and some never begin. */
-async function readRegularFile(path: string): Promise<string> {
+export async function readRegularFile(path: string): Promise<string> {
   // Asked before it is opened, which has effects on some devices; and after, since it may be another file by then.
   if (!(await stat(path)).isFile()) throw notRegular(path);
   const file = await open(path, constants.O_RDONLY | (constants.O_NONBLOCK ?? 0));

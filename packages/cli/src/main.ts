@@ -13,6 +13,8 @@ const commands: Readonly<Record<string, () => Promise<CliCommand>>> = {
   adopt: async () => (await import("./commands/apply.ts")).adoptCommand,
   delete: async () => (await import("./commands/delete.ts")).deleteCommand,
   status: async () => (await import("./commands/status.ts")).statusCommand,
+  explain: async () => (await import("./commands/explain.ts")).explainCommand,
+  definitions: async () => (await import("./commands/definitions.ts")).definitionsCommand,
   dev: async () => (await import("./commands/dev.ts")).devCommand,
   serve: async () => (await import("./commands/serve.ts")).serveCommand,
   install: async () => (await import("./commands/install.ts")).installCommand,

@@ -9,6 +9,7 @@ export { changesOf, createPlan, isEmptyPlan, obstaclesOf } from "./plan.ts";
 export type { Note } from "./prepare.ts";
 export type { Readiness, ReadinessContext, ReadinessState } from "./readiness.ts";
 export { readinessOf } from "./readiness.ts";
+export { findReason } from "./reasons.ts";
 export type { DeploySet } from "./set.ts";
 export type { MemberStatus } from "./status.ts";
 export { readStatus } from "./status.ts";

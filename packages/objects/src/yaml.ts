@@ -5,6 +5,7 @@ import type { Compiled } from "./compiled.ts";
 import { createYamlReader, type YamlReader } from "./yaml-reader.ts";
 
 export type { CompileManifestsOptions } from "./compile-manifests.ts";
+export { createFieldLocator, type FieldAddress } from "./yaml-locate.ts";
 export type { Manifest, ManifestReadOptions, YamlDocument, YamlReader, YamlReadOptions } from "./yaml-reader.ts";
 
 const reader: YamlReader = createYamlReader(() => library);

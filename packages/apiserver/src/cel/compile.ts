@@ -99,3 +99,13 @@ function compileWithin(source: string, environment: Environment): Program {
 function refuse(source: string, issues: readonly Issue[]): void {
   if (issues.length > 0) throw new CompileError(`compilation failed: ${formatIssues(source, issues)}`);
 }
+
+/** The first syntax error of an expression whose variables and functions are not known here. */
+export function findSyntaxError(source: string): Issue | undefined {
+  try {
+    return withinLimits(() => parse(source, macros).issues[0]);
+  } catch (error) {
+    if (!(error instanceof LimitExceeded)) throw error;
+    return { at: undefined, message: "expression is too complex" };
+  }
+}

@@ -1,4 +1,4 @@
-import type { KubernetesObject, ObjectRef } from "@slipway/objects";
+import { type JsonObject, type KubernetesObject, type ObjectRef, parseApiVersion } from "@slipway/objects";
 import type { ObjectKey } from "../kinds/objects.ts";
 import { namespaces } from "./frame/kinds.ts";
 import type { ObservedCluster } from "./frame/observed-cluster.ts";
@@ -59,6 +59,15 @@ export async function bringIn(
     if (found !== undefined && isFrom(found, keyOf(release))) await client.delete(ref, { signal });
   }
   return true;
+}
+
+/** `status.inventory` of a HelmRelease that has installed these objects. */
+export function fluxInventory({ present }: ChartObjects): JsonObject {
+  const entries = present.map(({ apiVersion, kind, metadata: { namespace = "", name = "" } }) => {
+    const { group, version } = parseApiVersion(apiVersion);
+    return { id: [namespace, name.replaceAll(":", "__"), group, kind].join("_"), v: version };
+  });
+  return { entries };
 }
 
 /** The namespaces that a release has brought go with it, and all that is in them. */

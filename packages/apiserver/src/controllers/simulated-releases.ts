@@ -4,7 +4,7 @@ import { formatTime } from "../host.ts";
 import { type Condition, isTrue, withCondition } from "./frame/conditions.ts";
 import { helmReleases, namespaces } from "./frame/kinds.ts";
 import type { Controller } from "./frame/run-controller.ts";
-import { bringIn, originOf, type SimulatedChart, takeAway } from "./simulated-charts.ts";
+import { bringIn, fluxInventory, originOf, type SimulatedChart, takeAway } from "./simulated-charts.ts";
 import { failureAnnotation } from "./simulated-pod.ts";
 
 const component = "helm-controller";
@@ -66,7 +66,7 @@ export const simulatedReleases = (chart: SimulatedChart = () => undefined): Cont
     if (brought !== undefined && !(await bringIn(release, brought, cluster))) return actionMs;
     const digest = await digestOf(objectAt(release, "spec", "values"));
     const { status, event } = finishedStatus(release, digest, formatTime(now));
-    await cluster.writeStatus(release, status);
+    await cluster.writeStatus(release, { ...status, ...(brought && { inventory: fluxInventory(brought) }) });
     await cluster.tell(release, { ...event, component });
     return undefined;
   },

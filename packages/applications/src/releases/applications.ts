@@ -1,19 +1,12 @@
-import {
-  type Caller,
-  type ListRequest,
-  type ListResult,
-  type ObjectKey,
-  type ObjectReader,
-  type RestEvent,
-  ToldObjects,
-  type WatchRequest,
-} from "@slipway/apiserver";
+import type { ObjectKey } from "@slipway/apiserver";
 import type { KubernetesObject, ObjectMeta, ObjectRef } from "@slipway/objects";
+import type { ChangeSink, ChangeSource } from "../backend.ts";
+import { catchUp } from "../catch-up.ts";
 import type { Definition } from "../definition.ts";
-import { applicationGroup, applicationName, releaseName, tenantsOf } from "../derived-names.ts";
+import { applicationName, isTenant, releaseName, tenantsOf } from "../derived-names.ts";
 import { inApplicationWords } from "./backend-errors.ts";
 import { conditionsOf, monitorState } from "./conditions.ts";
-import { belongsTo, isTenant, monitorNamespace, releaseKind, saysTheSame, toApplication } from "./release.ts";
+import { belongsTo, monitorNamespace, releaseKind, saysTheSame, toApplication } from "./release.ts";
 import type { PresentReleases, ReleaseFollower, Releases } from "./releases.ts";
 
 /** An application and the release that it is a view of, as they are now. */
@@ -26,43 +19,24 @@ export interface ReadApplication {
  * The applications of one kind, as everybody sees them: made of their releases once for each change, and not once for each
  * reader. The resourceVersion of an application is the highest one of all that it shows.
  */
-export class Applications implements ObjectReader, ReleaseFollower {
+export class Applications implements ChangeSource, ReleaseFollower {
   readonly kind: string;
   readonly #definition: Definition;
   readonly #releases: Releases;
-  readonly #told: ToldObjects;
+  readonly #told: ChangeSink;
   #filled: Promise<PresentReleases> | undefined;
   #present: PresentReleases | undefined;
 
-  constructor(definition: Definition, releases: Releases) {
+  constructor(definition: Definition, releases: Releases, sink: ChangeSink) {
     this.kind = definition.kind;
     this.#definition = definition;
     this.#releases = releases;
-    this.#told = new ToldObjects({
-      resource: { group: applicationGroup, resource: definition.plural },
-      namespaced: true,
-      knownFieldsOnly: true,
-      version: () => this.#present?.together.version ?? 0,
-      fill: () => this.ready(),
-    });
+    this.#told = sink;
     releases.tell(definition.name, this);
   }
 
-  async get(caller: Caller, key: ObjectKey, notOlderThan?: string): Promise<KubernetesObject | undefined> {
-    const found = await this.read(key, caller.signal);
-    return found && this.#told.reader.get(caller, key, notOlderThan);
-  }
-
-  list(caller: Caller, request: ListRequest): Promise<ListResult> {
-    return this.#told.reader.list(caller, request);
-  }
-
-  /** As Cozystack does, a watch from nowhere begins with the present state also when it asks for no initial events. */
-  watch(caller: Caller, request: WatchRequest): AsyncIterable<RestEvent> {
-    const { resourceVersion = "", sendInitialEvents } = request;
-    const isFromNowhere = resourceVersion === "" || resourceVersion === "0";
-    const initial = isFromNowhere && sendInitialEvents === false ? undefined : sendInitialEvents;
-    return this.#told.reader.watch(caller, { ...request, sendInitialEvents: initial });
+  get version(): number {
+    return this.#present?.together.version ?? 0;
   }
 
   /** Asks the cluster only where it may know more than is known here. `undefined` also for a release of something else. */
@@ -80,7 +54,7 @@ export class Applications implements ObjectReader, ReleaseFollower {
   }
 
   /** Resolves when changes are followed: from here on no version that somebody sees is too old to go on from. */
-  async ready(): Promise<void> {
+  async start(): Promise<void> {
     await this.#inWords("", () => this.#fill());
   }
 
@@ -107,16 +81,12 @@ export class Applications implements ObjectReader, ReleaseFollower {
 
   /** Resolves when all changes are known that have happened before the call. */
   async upToNow(signal: AbortSignal): Promise<void> {
-    const { together } = await this.#fill();
-    if (together.isPresent) return;
-    const nothing = { fieldSelector: "metadata.name=none", signal };
-    const { resourceVersion } = await this.#releases.client.listMetadata(releaseKind, nothing);
-    await together.reached(Number(resourceVersion), signal);
+    await catchUp((await this.#fill()).together, this.#releases.client, releaseKind, signal);
   }
 
   /** Whether the application was the same to its users at an earlier version, as far back as that is known. */
   isSameAsAt({ live, shown }: ReadApplication, version: number): boolean {
-    if (version > (this.#present?.together.version ?? 0)) return false;
+    if (version > this.version) return false;
     if (Number(live.metadata.resourceVersion) <= version) return true;
     const { namespace = "", name = "" } = shown.metadata;
     const then = this.#told.at({ namespace, name }, version);

@@ -2,7 +2,8 @@ import type { KubernetesObject } from "@slipway/objects";
 import { expect, test } from "vitest";
 import { type Definition, readDefinition } from "../definition.ts";
 import { defaultReleaseFlags } from "../release-flags.ts";
-import { hiddenValues, newRelease, shownSpec, toApplication, updatedRelease } from "./release.ts";
+import { reservedValues, shownSpec } from "../values.ts";
+import { newRelease, toApplication, updatedRelease } from "./release.ts";
 
 function read(
   kind: string,
@@ -262,5 +263,5 @@ test("specs are shown sorted, with defaults, without reserved keys", () => {
   const { schema: _schema, ...schemaless } = postgres;
   expect(shownSpec(schemaless, undefined)).toBeUndefined();
   expect(shownSpec(schemaless, { a: 1, _b: 2 })).toEqual({ a: 1 });
-  expect(hiddenValues({ a: 1, _b: 2 })).toEqual({ _b: 2 });
+  expect(reservedValues({ a: 1, _b: 2 })).toEqual({ _b: 2 });
 });

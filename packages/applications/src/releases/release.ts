@@ -10,9 +10,7 @@ import {
   type MutableJsonObject,
   type ObjectMeta,
   type OwnerReference,
-  sortMembers,
 } from "@slipway/objects";
-import { showDefaults } from "../defaults.ts";
 import type { Definition, ReleaseTemplate } from "../definition.ts";
 import {
   applicationGroup,
@@ -21,6 +19,7 @@ import {
   applicationVersion,
   foreignKeys,
   fromStoredKeys,
+  isTenant,
   managedFieldsAnnotation,
   ownersAnnotation,
   releaseName,
@@ -30,19 +29,13 @@ import {
   toStoredKeys,
 } from "../derived-names.ts";
 import { shownManagers, storedManagers } from "../managed-fields.ts";
+import { shownSpec, visibleValues } from "../values.ts";
 import { type ConditionHistory, type MonitorReading, releaseConditions, workloadsReady } from "./conditions.ts";
 
 export const releaseKind: GroupVersionKind = { group: "helm.toolkit.fluxcd.io", version: "v2", kind: "HelmRelease" };
 
 /** The Secret in every namespace that holds the platform's own values, `_cluster` and `_namespace`. */
 const platformValues: JsonObject = { kind: "Secret", name: "cozystack-values" };
-
-/** The kind whose objects open a namespace of their own. */
-const tenantKind = "Tenant";
-
-export function isTenant({ kind }: Pick<Definition, "kind">): boolean {
-  return kind === tenantKind;
-}
 
 /** Whether a release belongs to an application of this kind. The name is not looked at. */
 export function belongsTo({ kind }: Pick<Definition, "kind">, release: KubernetesObject): boolean {
@@ -103,6 +96,13 @@ function usersOwners({ annotations = {}, ownerReferences = [] }: ObjectMeta): re
   return ownerReferences.filter(({ uid }) => uids.includes(uid));
 }
 
+/** Naming an owner that the platform set must not make it the user's: their next update could remove it. */
+function withoutForeignOwners({ ownerReferences = [] }: ObjectMeta, live: ObjectMeta): readonly OwnerReference[] {
+  const own = usersOwners(live);
+  const foreign = (live.ownerReferences ?? []).filter((owner) => !own.includes(owner));
+  return ownerReferences.filter(({ uid }) => !foreign.some((owner) => owner.uid === uid));
+}
+
 /** Finalizers and owners keep their places, so that a write of what is there changes nothing. */
 function heldBy(
   { finalizers = [], ownerReferences = [] }: ObjectMeta,
@@ -128,7 +128,8 @@ function ownedMetadata(
   application: KubernetesObject,
   live: ObjectMeta,
 ): Pick<ObjectMeta, "labels" | "annotations" | "finalizers" | "ownerReferences"> {
-  const { name = "", labels = {}, annotations = {}, ownerReferences = [] } = application.metadata;
+  const { name = "", labels = {}, annotations = {} } = application.metadata;
+  const ownerReferences = withoutForeignOwners(application.metadata, live);
   const liveLabels = live.labels ?? {};
   const kept = Object.entries(liveLabels).filter(([key]) => key === shardLabel || key === applicationLabels.name);
   const { [ownersAnnotation]: _o, [managedFieldsAnnotation]: _m, ...foreign } = foreignKeys(live.annotations ?? {});
@@ -150,7 +151,7 @@ function ownedMetadata(
       ...Object.fromEntries(kept),
     },
     ...(Object.keys(allAnnotations).length === 0 ? {} : { annotations: allAnnotations }),
-    ...heldBy(application.metadata, live),
+    ...heldBy({ ...application.metadata, ownerReferences }, live),
   };
 }
 
@@ -195,37 +196,10 @@ function replaceMembers(object: JsonObject, next: Readonly<Record<string, JsonVa
   return result;
 }
 
-/** Members of a spec that begin so are the platform's: users neither see nor send them. */
-export const reservedKeyPrefix = "_";
-
 /** The values of a release as they are stored; `undefined` when there are none. */
 export function storedValues(release: KubernetesObject): JsonValue | undefined {
   const spec = getMember(release, "spec");
   return isJsonObject(spec) ? (getMember(spec, "values") ?? undefined) : undefined;
-}
-
-/** The members of `values` that are hidden from users. */
-export function hiddenValues(values: JsonValue | undefined): JsonObject {
-  if (!isJsonObject(values)) return {};
-  return Object.fromEntries(Object.entries(values).filter(([name]) => name.startsWith(reservedKeyPrefix)));
-}
-
-/** The members of `values` that users see; none when it is no object. */
-export function visibleValues(values: JsonValue | undefined): JsonObject {
-  if (!isJsonObject(values)) return {};
-  return Object.fromEntries(Object.entries(values).filter(([name]) => !name.startsWith(reservedKeyPrefix)));
-}
-
-/**
- * The spec that is shown of stored values: without reserved keys, with the schema's defaults, members sorted.
- *
- * Values that are no object are shown as an empty one: only so can a user see and repair them.
- */
-export function shownSpec(definition: Definition, values: JsonValue | undefined): JsonValue | undefined {
-  const { schema } = definition;
-  if (values === undefined && schema === undefined) return undefined;
-  const visible = visibleValues(values);
-  return sortMembers(schema === undefined ? visible : showDefaults(visible, schema));
 }
 
 /** What is known of an application beside its release. */

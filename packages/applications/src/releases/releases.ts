@@ -10,8 +10,12 @@ import {
   type ObjectMeta,
 } from "@slipway/objects";
 import { type FollowedTogether, followTogether } from "@slipway/objects/cluster";
+import type { ApplicationBackend, ChangeSink, KindBackend } from "../backend.ts";
+import type { Definition } from "../definition.ts";
 import { applicationGroup, applicationLabels } from "../derived-names.ts";
-import { releaseKind } from "./release.ts";
+import { Applications, releaseOf } from "./applications.ts";
+import { releaseKind, storedValues } from "./release.ts";
+import { ApplicationStore } from "./store.ts";
 
 const monitorKind: GroupVersionKind = { group: "cozystack.io", version: "v1alpha1", kind: "WorkloadMonitor" };
 const serviceKind: GroupVersionKind = { group: "", version: "v1", kind: "Service" };
@@ -44,7 +48,7 @@ export interface ReleaseFollower {
  * address. All kinds of applications share it. It is followed from the first use on, so that reads ask the cluster for
  * nothing that is known.
  */
-export class Releases implements Disposable {
+export class Releases implements ApplicationBackend, Disposable {
   readonly client: KubeClient;
   readonly host: ReleasesOptions["host"];
   /** By name of the definition: a new one takes the place of the old one. */
@@ -55,6 +59,15 @@ export class Releases implements Disposable {
   constructor({ client, host }: ReleasesOptions) {
     this.client = client;
     this.host = host;
+  }
+
+  open(definition: Definition, sink: ChangeSink): KindBackend {
+    const source = new Applications(definition, this, sink);
+    return {
+      source,
+      store: new ApplicationStore(definition, this.client, source),
+      storedValues: (application) => storedValues(releaseOf(application)),
+    };
   }
 
   /** @param definition its name; whoever had it is told nothing any more */

@@ -1,46 +1,32 @@
-import type {
-  Caller,
-  DeleteHow,
-  DeleteResult,
-  Lifecycle,
-  LiveObject,
-  ObjectKey,
-  ObjectStore,
-  ServerHost,
-  WriteHow,
+import {
+  type Caller,
+  type DeleteHow,
+  type DeleteResult,
+  type LiveObject,
+  type ObjectKey,
+  type ObjectStore,
+  valueAt,
+  type WriteHow,
 } from "@slipway/apiserver";
 import {
   ApiStatusError,
   alreadyExists,
-  badRequest,
   failure,
-  forbidden,
   type GroupResource,
-  getMember,
   invalid,
-  type JsonObject,
-  type JsonValue,
   jsonEquals,
   type KubeClient,
   type KubernetesObject,
   notFound,
 } from "@slipway/objects";
 import type { Definition } from "../definition.ts";
-import { applicationGroup, applicationLabels, maxNameLength } from "../derived-names.ts";
-import { maxLabelLength, withName } from "../generated-names.ts";
-import { checkCreate, checkUpdate } from "../rules.ts";
+import { applicationGroup, applicationLabels, derivedNames, formatDerivedName, isTenant } from "../derived-names.ts";
 import { hasQuotas, quotaErrors } from "../tenants/quotas.ts";
 import { valueWarnings } from "../value-warnings.ts";
-import { type Applications, type ReadApplication, releaseOf } from "./applications.ts";
+import { updatedValues } from "../values.ts";
+import type { Applications, ReadApplication } from "./applications.ts";
 import { inApplicationWords, isRefusal } from "./backend-errors.ts";
-import { carryOverShown, setMembersOfSpec } from "./carry-over.ts";
-import { belongsTo, hiddenValues, isTenant, newRelease, shownSpec, storedValues, updatedRelease } from "./release.ts";
-
-export interface ApplicationOptions {
-  readonly host: Pick<ServerHost, "now" | "nameSuffix">;
-  /** Why nobody can create applications of the kind. @default they can */
-  readonly retired?: string | undefined;
-}
+import { belongsTo, newRelease, storedValues, updatedRelease } from "./release.ts";
 
 interface TenantWrite {
   /** Of the application. */
@@ -52,6 +38,9 @@ interface TenantWrite {
 
 /** Writers of one object that may come in between, before a write gives up. Each round one of them succeeds. */
 const maxAttempts = 32;
+
+const suspendedDeletion =
+  "the release is suspended, so Flux will not uninstall its workloads. Ask an administrator to remove them.";
 
 /** Writes the applications of one kind as Helm releases in the cluster behind `client`. Nothing else is stored. */
 export class ApplicationStore implements ObjectStore {
@@ -74,8 +63,12 @@ export class ApplicationStore implements ObjectStore {
     const { signal } = caller;
     const release = newRelease(this.#definition, application);
     for (const warning of valueWarnings(storedValues(release))) caller.warn(warning);
-    await this.#applications.ready();
+    await this.#applications.start();
     const { dryRun, fieldManager } = how;
+    if (dryRun) {
+      const names = derivedNames({ kind: this.#definition.kind, namespace, name }, this.#definition.release.prefix);
+      caller.warn(`derived names: ${names.map(formatDerivedName).join(", ")}`);
+    }
     try {
       return await this.#withinQuotas(caller, { name, release }, async () => {
         const created = await this.#client.create(release, { dryRun, fieldManager, signal });
@@ -116,10 +109,10 @@ export class ApplicationStore implements ObjectStore {
     caller: Caller,
     { live, shown }: ReadApplication,
     application: KubernetesObject,
-    { dryRun, fieldManager, patch, sets }: WriteHow,
+    how: WriteHow,
   ): Promise<KubernetesObject | undefined> {
-    const values =
-      patch === true ? this.#patchedValues(live, application, sets?.() ?? {}) : givenValues(live, application);
+    const { dryRun, fieldManager } = how;
+    const values = updatedValues(this.#definition, storedValues(live), application, how);
     const next = updatedRelease(this.#definition, application, live, values);
     if (jsonEquals(next, live)) return shown;
     for (const warning of valueWarnings(storedValues(next), storedValues(live))) caller.warn(warning);
@@ -128,6 +121,8 @@ export class ApplicationStore implements ObjectStore {
     return this.#ifUnchanged(shown, () =>
       this.#withinQuotas(caller, { name, release: next, before: live }, async () => {
         const updated = await this.#client.update(next, { dryRun, fieldManager, signal });
+        // Removing the last finalizer deletes the release, and the answer does not carry the version of that deletion.
+        if (updated.metadata.deletionTimestamp !== undefined) await this.#applications.upToNow(signal);
         return this.#applications.written(updated, dryRun, signal);
       }),
     );
@@ -157,15 +152,6 @@ export class ApplicationStore implements ObjectStore {
     return written;
   }
 
-  /** A patch was made from what was shown; only what it sets is stored, so that other defaults stay defaults. */
-  #patchedValues(live: KubernetesObject, changed: KubernetesObject, sets: JsonObject): JsonValue | undefined {
-    const spec = getMember(changed, "spec") ?? undefined;
-    const stored = storedValues(live);
-    if (spec === undefined) return givenValues(live, changed);
-    const show = (values: JsonValue | undefined): JsonValue | undefined => shownSpec(this.#definition, values);
-    return carryOverShown(stored, spec, show, setMembersOfSpec(changed, sets));
-  }
-
   async #remove(
     caller: Caller,
     { live, shown }: ReadApplication,
@@ -174,6 +160,7 @@ export class ApplicationStore implements ObjectStore {
   ): Promise<DeleteResult | undefined> {
     // A release whose label names another application is not deleted under this name: the root tenant's.
     if (live.metadata.labels?.[applicationLabels.name] !== key.name) throw notFound(this.#resource, key.name);
+    if (valueAt(live, "spec", "suspend") === true) caller.warn(suspendedDeletion);
     return this.#ifUnchanged(shown, async () => {
       const { uid, resourceVersion } = live.metadata;
       const left = await this.#client.delete(this.#applications.releaseOf(key), {
@@ -201,48 +188,10 @@ export class ApplicationStore implements ObjectStore {
   }
 }
 
-/**
- * What is decided about applications: their names, and whether they fit their kind. Everything else about their life is a
- * matter of their releases.
- */
-export function applicationLifecycle(definition: Definition, { host, retired }: ApplicationOptions): Lifecycle {
-  return {
-    unconditionalUpdate: true,
-    begin(_caller, sent) {
-      if (retired !== undefined) {
-        const resource = { group: applicationGroup, resource: definition.plural };
-        throw forbidden(resource, sent.metadata.name ?? "", retired);
-      }
-      const { resourceVersion = "" } = sent.metadata;
-      if (resourceVersion !== "" && resourceVersion !== "0") {
-        throw badRequest("resourceVersion should not be set on objects to be created");
-      }
-      // The release's name must fit too, not only the application's.
-      const longest = Math.min(maxNameLength(definition.release.prefix), maxLabelLength);
-      const application = withName(sent, longest, host.nameSuffix);
-      checkCreate(definition, application);
-      return application;
-    },
-    change(_caller, next, current) {
-      checkUpdate(definition, next, releaseOf(current));
-      return next;
-    },
-    end: () => undefined,
-    isOver: () => false,
-  };
-}
-
-/** What a PUT stores: what was sent, and the platform's own values, which clients can neither see nor send. */
-function givenValues(live: KubernetesObject, { spec }: KubernetesObject): JsonValue | undefined {
-  const hidden = hiddenValues(storedValues(live));
-  if (Object.keys(hidden).length === 0) return spec ?? undefined;
-  return { ...hidden, ...(spec as object) };
-}
-
 function holderOf(release: KubernetesObject): string {
   const { labels = {} } = release.metadata;
   const [kind, name] = [labels[applicationLabels.kind], labels[applicationLabels.name]];
   return kind === undefined || name === undefined
-    ? "what it would be stored as is there and belongs to no application"
-    : `it would be stored as what ${kind} "${name}" is stored as`;
+    ? "its release name is used by a release that belongs to no application. Choose another name"
+    : `its release name is used by ${kind} "${name}". Choose another name`;
 }

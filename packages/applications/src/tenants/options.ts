@@ -97,6 +97,9 @@ const sources: Readonly<Record<string, (place: Place) => Promise<readonly Item[]
   },
 };
 
+/** The names that `x-cozystack-options` in a schema can refer to. */
+export const optionSources: readonly string[] = Object.keys(sources);
+
 /** The devices that virtual machines may use, and how many there are on which nodes. */
 async function gpus({ list }: Place): Promise<readonly Item[]> {
   const [kubevirt] = await list(kindOf("kubevirt.io", "v1", "KubeVirt"), { namespace: "cozy-kubevirt" });

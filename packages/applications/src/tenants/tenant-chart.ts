@@ -7,13 +7,18 @@ import {
   type KubernetesObject,
   type ObjectRef,
 } from "@slipway/objects";
-import { applicationGroup, applicationLabels, applicationName, tenantNamespace } from "../derived-names.ts";
+import {
+  applicationGroup,
+  applicationLabels,
+  applicationName,
+  tenantPrefix as prefix,
+  rootTenant as root,
+  tenantNamespace,
+} from "../derived-names.ts";
 import { belongsTo, storedValues } from "../releases/release.ts";
 import { countedAs, quotasOf } from "./quotas.ts";
 import { tenantRoles } from "./tenant-roles.ts";
 
-const prefix = "tenant-";
-const root = "tenant-root";
 const rbac = "rbac.authorization.k8s.io";
 
 /** What a namespace says of the services that its tenant shares with those above. */
@@ -34,6 +39,8 @@ export function tenantChart(release: KubernetesObject, home: KubernetesObject | 
   const { namespace: parent = "", name = "" } = release.metadata;
   const tenant = applicationName(prefix, name);
   const namespace = tenantNamespace(parent, prefix, tenant);
+  // The root namespace exists already, and must not be deleted together with a release inside it.
+  if (!parent.startsWith(prefix) || namespace === root) return undefined;
   const lineage = lineageOf(namespace);
   const values = storedValues(release);
   const around = surroundings(namespace, tenant, isJsonObject(values) ? values : {}, home);
@@ -89,8 +96,13 @@ function surroundings(
     ...(rootServices as Record<string, string>),
     ...above,
     ...Object.fromEntries(own),
-    host: host ?? `${tenant}.${above.host ?? rootHost}`,
+    host: host ?? inheritedHost(tenant, home),
   };
+}
+
+/** The domain of a tenant without `spec.host`: a subdomain of the one that the parent's namespace records. */
+export function inheritedHost(tenant: string, home: KubernetesObject | undefined): string {
+  return `${tenant}.${home?.metadata.labels?.[`${inherited}host`] ?? rootHost}`;
 }
 
 function binding(

@@ -1,5 +1,6 @@
 import {
   type Caller,
+  type LabelMatcher,
   type ListRequest,
   type ListResult,
   type ObjectKey,
@@ -18,15 +19,15 @@ import {
   type UserInfo,
 } from "@slipway/objects";
 import { abortScope } from "@slipway/objects/cluster";
-import { apiVersion, group } from "./names.ts";
+import { tenantPrefix as prefix } from "../derived-names.ts";
+import { apiVersion, group, privilegedGroups } from "./names.ts";
 import { Views, type ViewsOptions, viewedMetadata } from "./views.ts";
 
 const resource = "tenantnamespaces";
-const prefix = "tenant-";
 const namespaceKind: GroupVersionKind = { group: "", version: "v1", kind: "Namespace" };
 const roleKinds = ["ClusterRole", "ClusterRoleBinding", "Role", "RoleBinding"];
-/** Their members see every tenant. */
-const privileged = ["system:masters", "cozystack-cluster-admin"];
+/** The API server sets this label on every namespace, and nobody can change it. */
+const nameLabel = "kubernetes.io/metadata.name";
 
 interface OpenWatch {
   readonly user: UserInfo;
@@ -36,16 +37,13 @@ interface OpenWatch {
 }
 
 /**
- * The namespaces of tenants, each for those who have a RoleBinding in it, or a role in the whole cluster that lets them
- * read something inside of namespaces.
+ * The namespaces of tenants. A user sees those in which they may read at least one namespaced resource.
  */
 export class TenantNamespaces implements ObjectReader, Disposable {
   readonly #views: Views;
-  readonly #roles = new RoleIndex();
+  #roles = new RoleIndex();
   readonly #options: ViewsOptions;
   readonly #watches = new Set<OpenWatch>();
-  /** Resources of the whole cluster, as `group/resource`. To read one of them shows nothing of any tenant. */
-  #clusterWide: Promise<ReadonlySet<string>> | undefined;
 
   constructor(options: ViewsOptions) {
     this.#options = options;
@@ -62,7 +60,10 @@ export class TenantNamespaces implements ObjectReader, Disposable {
         onOther: ({ object, before }) => {
           if (object !== undefined) this.#roles.put(object);
           else if (before !== undefined) this.#roles.remove(before);
-          void this.#compare();
+          this.#compare().catch((error: unknown) => options.host.logError(`watch of ${resource}`, error));
+        },
+        onLost: () => {
+          this.#roles = new RoleIndex();
         },
       },
       options,
@@ -79,9 +80,12 @@ export class TenantNamespaces implements ObjectReader, Disposable {
   }
 
   async list(caller: Caller, request: ListRequest): Promise<ListResult> {
-    const { remainingItemCount: _, ...list } = await this.#views.list(caller, request);
+    await this.#views.ready();
     const isVisible = await this.#visibility(caller.user);
-    return { ...list, items: list.items.filter(({ metadata }) => isVisible(metadata.name ?? "")) };
+    // Filter before paging: a continue token names the last item of its page.
+    const matches: LabelMatcher["matches"] = (labels) =>
+      isVisible(labels[nameLabel] ?? "") && request.labels.matches(labels);
+    return this.#views.list(caller, { ...request, labels: { ...request.labels, empty: false, matches } });
   }
 
   watch(caller: Caller, request: WatchRequest): AsyncIterable<RestEvent> {
@@ -126,6 +130,7 @@ export class TenantNamespaces implements ObjectReader, Disposable {
   }
 
   async #compare(): Promise<void> {
+    if (this.#watches.size === 0) return;
     const names = this.#views.present.map(({ metadata }) => metadata.name ?? "");
     for (const { user, seen, expire } of [...this.#watches]) {
       const isVisible = await this.#visibility(user);
@@ -134,22 +139,28 @@ export class TenantNamespaces implements ObjectReader, Disposable {
   }
 
   async #visibility(user: UserInfo): Promise<(namespace: string) => boolean> {
-    if (privileged.some((name) => user.groups.includes(name))) return () => true;
-    this.#clusterWide ??= this.#options.client.kinds().then(clusterWide);
-    const hidden = await this.#clusterWide;
-    const readsInside = this.#roles
-      .rulesFor(user, "")
-      .rules.some(
-        ({ verbs, apiGroups, resources }) =>
-          ["get", "list", "watch", "*"].some((verb) => verbs.includes(verb)) &&
-          apiGroups.some((of) => resources.some((name) => !hidden.has(`${of}/${name}`))),
-      );
-    return readsInside ? () => true : (namespace) => this.#roles.isBoundIn(user, namespace);
+    if (privilegedGroups.some((name) => user.groups.includes(name))) return () => true;
+    const kinds = await this.#options.client.kinds();
+    const everywhere = this.#roles.rulesFor(user, "");
+    if (everywhere.rules.some((rule) => readsNamespaced(rule, kinds))) return () => true;
+    return (namespace) => {
+      if (!this.#roles.isBoundIn(user, namespace)) return false;
+      const { rules, problems } = this.#roles.rulesFor(user, namespace);
+      // As in Cozystack, a binding to a role that does not exist yet counts as membership.
+      return problems.length > everywhere.problems.length || rules.some((rule) => readsNamespaced(rule, kinds));
+    };
   }
 }
 
-function clusterWide(kinds: readonly ApiResource[]): ReadonlySet<string> {
-  return new Set(kinds.filter(({ namespaced }) => !namespaced).map(({ group: of, resource: name }) => `${of}/${name}`));
+type Rule = ReturnType<RoleIndex["rulesFor"]>["rules"][number];
+
+/** Rules for cluster-scoped resources, for URLs and for resources that the cluster does not serve reveal no tenant. */
+function readsNamespaced({ verbs, apiGroups, resources }: Rule, kinds: readonly ApiResource[]): boolean {
+  const covers = (granted: readonly string[], name: string): boolean => granted.includes("*") || granted.includes(name);
+  return (
+    ["get", "list", "watch"].some((verb) => covers(verbs, verb)) &&
+    kinds.some((kind) => kind.namespaced && covers(apiGroups, kind.group) && covers(resources, kind.resource))
+  );
 }
 
 function accessDenied(name: string): ApiStatusError {

@@ -58,8 +58,9 @@ export class ViewStore implements ObjectStore {
     const preconditions = { ...how.preconditions, uid };
     const ref = { ...this.#views.viewed.kind, namespace, name };
     const left = await this.#client.delete(ref, { ...how, preconditions, signal });
-    if (left === undefined) return { done: true, object };
-    return { done: false, object: await this.#shown(left, how.dryRun, signal) };
+    if (left !== undefined) return { done: false, object: await this.#shown(left, how.dryRun, signal) };
+    await this.#reader.upToNow(signal);
+    return { done: true, object };
   }
 
   async #shown(stored: KubernetesObject, dryRun: boolean, signal: AbortSignal): Promise<KubernetesObject> {

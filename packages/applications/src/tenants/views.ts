@@ -22,6 +22,7 @@ import {
   unclassified,
 } from "@slipway/objects";
 import { type FollowedSelection, type FollowedTogether, followTogether } from "@slipway/objects/cluster";
+import { catchUp } from "../catch-up.ts";
 import { managedFieldsAnnotation } from "../derived-names.ts";
 import { shownManagers } from "../managed-fields.ts";
 
@@ -43,6 +44,8 @@ export interface ViewedObjects {
   readonly others?: readonly FollowedSelection[] | undefined;
   /** Called for each of `others` at the start, and for its changes. */
   readonly onOther?: ((change: ObjectChange) => void) | undefined;
+  /** Called when changes were missed. `onOther` then starts over, and does not report what was deleted meanwhile. */
+  readonly onLost?: (() => void) | undefined;
 }
 
 /** Reads and watches of views: the cluster is followed from the first use on, and asked only where it may know more. */
@@ -106,6 +109,11 @@ export class Views implements ObjectReader, Disposable {
     await (await this.#follow()).reached(Number(metadata.resourceVersion), signal);
   }
 
+  /** Resolves when lists reflect every earlier write. Needed after a deletion, whose answer carries no version. */
+  async upToNow(signal: AbortSignal): Promise<void> {
+    await catchUp(await this.#follow(), this.#options.client, this.#views.viewed.kind, signal);
+  }
+
   [Symbol.dispose](): void {
     this.#isDisposed = true;
     void this.#following?.then((together) => together.end()).catch(() => {}); // it never began
@@ -146,6 +154,7 @@ export class Views implements ObjectReader, Disposable {
       this.#together = undefined;
       this.#following = undefined;
       this.#told.forget();
+      this.#views.onLost?.();
     });
     if (this.#isDisposed) together.end();
     return together;

@@ -30,6 +30,12 @@ export function connectOptions({ kubeconfig, context }: ConnectionFlags, host: C
   };
 }
 
+/** The default namespace of the selected kubeconfig context. */
+export async function contextNamespace(flags: ConnectionFlags, host: CliHost): Promise<string> {
+  const kubeconfig = await readKubeconfig(connectOptions(flags, host));
+  return (await selectConnection(kubeconfig, { context: flags.context, readFile: readKubeconfigFile })).namespace;
+}
+
 /** Which cluster, which set: what commands that work with a set take. */
 export interface ClusterFlags extends ConnectionFlags {
   readonly namespace?: string;
@@ -129,12 +135,8 @@ export async function openCluster(
       code: "USAGE",
     });
   }
-  const options = connectOptions(flags, host);
-  const { namespace } = await selectConnection(await readKubeconfig(options), {
-    context: flags.context,
-    readFile: readKubeconfigFile,
-  });
-  const client = await connect(options);
+  const namespace = await contextNamespace(flags, host);
+  const client = await connect(connectOptions(flags, host));
   return {
     client,
     set: { name, namespace: flags.namespace ?? namespace },

@@ -159,7 +159,7 @@ function formatSums(plan: Plan): string {
 }
 
 /** `deployment.apps/web`, as kubectl names objects. */
-function formatResourceName({ group, kind, name }: ObjectRef): string {
+export function formatResourceName({ group, kind, name }: ObjectRef): string {
   return `${kind.toLowerCase()}${group === "" ? "" : `.${group}`}/${name}`;
 }
 

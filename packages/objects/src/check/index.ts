@@ -9,3 +9,4 @@ export type { CustomCheck, CustomFindings, DefinedKind, ReadCustomSchema } from 
 export { readKindDefinition } from "./custom-kinds.ts";
 export { formatObjectProblem, type ObjectProblem, type ObjectProblemCode } from "./object-problem.ts";
 export { structOf } from "./shape.ts";
+export { suggest } from "./suggest.ts";

@@ -1,0 +1,46 @@
+import type { Lifecycle, ServerHost } from "@slipway/apiserver";
+import { badRequest, forbidden } from "@slipway/objects";
+import type { KindBackend } from "./backend.ts";
+import type { Definition } from "./definition.ts";
+import { applicationGroup, isTenant, maxNameLength, rootTenant, tenantPrefix } from "./derived-names.ts";
+import { withName } from "./generated-names.ts";
+import { checkCreate, checkUpdate } from "./rules.ts";
+
+export interface ApplicationOptions {
+  readonly host: Pick<ServerHost, "now" | "nameSuffix">;
+  /** The reason why creation is refused. @default creation is allowed */
+  readonly retired?: string | undefined;
+}
+
+/** Names and validates applications. The back end assigns uids and handles finalizers. */
+export function applicationLifecycle(
+  definition: Definition,
+  backend: Pick<KindBackend, "storedValues">,
+  { host, retired }: ApplicationOptions,
+): Lifecycle {
+  return {
+    unconditionalUpdate: true,
+    begin(caller, sent) {
+      const { name = "", namespace = "", resourceVersion = "" } = sent.metadata;
+      if (retired !== undefined)
+        throw forbidden({ group: applicationGroup, resource: definition.plural }, name, retired);
+      if (resourceVersion !== "" && resourceVersion !== "0") {
+        throw badRequest("resourceVersion should not be set on objects to be created");
+      }
+      const application = withName(sent, maxNameLength(definition.release.prefix), host.nameSuffix);
+      checkCreate(definition, application);
+      if (isTenant(definition) && !namespace.startsWith(tenantPrefix)) {
+        caller.warn(
+          `"${namespace}" is not a tenant's namespace, so this Tenant will not open one. Create it in ${rootTenant} or below.`,
+        );
+      }
+      return application;
+    },
+    change(_caller, next, current) {
+      checkUpdate(definition, next, backend.storedValues(current));
+      return next;
+    },
+    end: () => undefined,
+    isOver: () => false,
+  };
+}

@@ -1,0 +1,50 @@
+import type { WriteHow } from "@slipway/apiserver";
+import { isJsonObject, type JsonObject, type JsonValue, type KubernetesObject, sortMembers } from "@slipway/objects";
+import { carryOverShown, setMembersOfSpec } from "./carry-over.ts";
+import { showDefaults } from "./defaults.ts";
+import type { Definition } from "./definition.ts";
+
+/** Top-level values with this prefix belong to the platform. Users can neither read nor write them. */
+export const reservedKeyPrefix = "_";
+
+function pickValues(values: JsonValue | undefined, isPicked: (name: string) => boolean): JsonObject {
+  return isJsonObject(values) ? Object.fromEntries(Object.entries(values).filter(([name]) => isPicked(name))) : {};
+}
+
+export function reservedValues(values: JsonValue | undefined): JsonObject {
+  return pickValues(values, (name) => name.startsWith(reservedKeyPrefix));
+}
+
+/** `values` without reserved keys; empty if it is not an object. */
+export function visibleValues(values: JsonValue | undefined): JsonObject {
+  return pickValues(values, (name) => !name.startsWith(reservedKeyPrefix));
+}
+
+/**
+ * The spec that clients see for stored values: reserved keys removed, schema defaults applied, keys sorted.
+ * Values that are not an object appear as an empty spec, so that the user can still repair or delete the application.
+ */
+export function shownSpec({ schema }: Definition, values: JsonValue | undefined): JsonValue | undefined {
+  if (values === undefined && schema === undefined) return undefined;
+  const visible = visibleValues(values);
+  return sortMembers(schema === undefined ? visible : showDefaults(visible, schema));
+}
+
+/**
+ * The values to store after an update. A PUT stores the spec as sent. A patch stores only the fields it sets, so the
+ * other fields keep following the schema defaults. Reserved keys survive both.
+ */
+export function updatedValues(
+  definition: Definition,
+  stored: JsonValue | undefined,
+  application: KubernetesObject,
+  { patch, sets }: WriteHow,
+): JsonValue | undefined {
+  const spec = application.spec ?? undefined;
+  if (patch === true && spec !== undefined) {
+    const set = setMembersOfSpec(application, sets?.() ?? {});
+    return carryOverShown(stored, spec, (values) => shownSpec(definition, values), set);
+  }
+  const reserved = reservedValues(stored);
+  return Object.keys(reserved).length === 0 ? spec : { ...reserved, ...visibleValues(spec) };
+}

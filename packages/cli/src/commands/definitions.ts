@@ -1,0 +1,70 @@
+import { readdir, stat } from "node:fs/promises";
+import { join, resolve } from "node:path";
+import { byCodeUnit, SlipwayError } from "@slipway/objects";
+import { Option } from "commander";
+import type { CliCommand } from "../command.ts";
+import { readRegularFile } from "../definition-files.ts";
+import { type ExitCode, exitCodes } from "../exit-codes.ts";
+import type { CliHost } from "../host.ts";
+import { type LintReport, lintFiles, type SourceFile } from "../lint/lint-files.ts";
+import { formatData } from "../output/data.ts";
+
+interface LintFlags {
+  readonly output: "text" | "json" | "yaml";
+  readonly strict?: boolean;
+}
+
+export const definitionsCommand: CliCommand = {
+  register(program, host, run) {
+    program
+      .command("definitions")
+      .description("Work with the definitions of a platform's kinds.")
+      .command("lint")
+      .description(
+        "Check ApplicationDefinitions and CustomResourceDefinitions without a cluster. Exits with 1 on errors.",
+      )
+      .argument("<file...>", "files, folders, or - for standard input; they are also checked against each other")
+      .option("--strict", "exit with 1 on warnings too")
+      .addOption(new Option("-o, --output <format>", "how to print").choices(["text", "json", "yaml"]).default("text"))
+      .action((paths: readonly string[], flags: LintFlags) => run(() => lint(paths, flags, host)));
+  },
+};
+
+async function lint(paths: readonly string[], { output, strict }: LintFlags, host: CliHost): Promise<ExitCode> {
+  const sources = (await Promise.all(paths.map((path) => readSources(path, host)))).flat();
+  const distinct = new Map(sources.map((source) => [resolve(host.cwd, source.file), source]));
+  const report = await lintFiles([...distinct.values()]);
+  host.stdout.write(output === "text" ? formatReport(report) : formatData(report, output));
+  const hasFailed = report.diagnostics.some(({ severity }) => strict === true || severity === "error");
+  return hasFailed ? exitCodes.failure : exitCodes.success;
+}
+
+async function readSources(path: string, host: CliHost): Promise<SourceFile[]> {
+  if (path === "-") return [{ file: "stdin", text: (await host.readInput?.()) ?? "" }];
+  const read = async (file: string): Promise<SourceFile> => ({
+    file,
+    text: await readRegularFile(resolve(host.cwd, file)),
+  });
+  try {
+    if (!(await stat(resolve(host.cwd, path))).isDirectory()) return [await read(path)];
+    const names = (await readdir(resolve(host.cwd, path))).filter((name) => /\.(?:ya?ml|json)$/.test(name));
+    if (names.length === 0)
+      throw new SlipwayError(`${path}: the folder has no *.yaml, *.yml or *.json files.`, { code: "USAGE" });
+    return await Promise.all(names.sort(byCodeUnit).map((name) => read(join(path, name))));
+  } catch (cause) {
+    if (SlipwayError.isSlipwayError(cause)) throw cause;
+    throw new SlipwayError(`${path}: cannot be read. Check the path and its permissions.`, {
+      code: "READ_FAILED",
+      cause,
+    });
+  }
+}
+
+function formatReport({ definitions, diagnostics }: LintReport): string {
+  const count = (amount: number, noun: string): string => `${amount} ${noun}${amount === 1 ? "" : "s"}`;
+  const errors = diagnostics.filter(({ severity }) => severity === "error").length;
+  const lines = diagnostics.map(
+    ({ file, line, column, severity, message }) => `${file}:${line}:${column}: ${severity}: ${message}\n`,
+  );
+  return `${lines.join("")}${count(definitions, "definition")} checked: ${count(errors, "error")}, ${count(diagnostics.length - errors, "warning")}\n`;
+}

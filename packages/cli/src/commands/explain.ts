@@ -1,0 +1,101 @@
+import { textAt } from "@slipway/apiserver";
+import { connect } from "@slipway/deploy/node";
+import {
+  formatReference,
+  isJsonObject,
+  type JsonValue,
+  parseApiVersion,
+  type Reference,
+  referenceOf,
+  SlipwayError,
+} from "@slipway/objects";
+import type { CliCommand } from "../command.ts";
+import { type ExitCode, exitCodes } from "../exit-codes.ts";
+import { explainObject } from "../explain/explain-object.ts";
+import { findTarget, parseTarget, spellingsOf } from "../explain/find-target.ts";
+import { formatExplanation, rowsOf } from "../explain/format-explanation.ts";
+import type { CliHost } from "../host.ts";
+import {
+  addConnectionFlags,
+  type ConnectionFlags,
+  connectOptions,
+  contextNamespace,
+  type OutputFormat,
+  outputOption,
+} from "../launch/flags.ts";
+import { formatResourceName } from "../launch/format-plan.ts";
+import { readInput } from "../launch/input.ts";
+import { formatData } from "../output/data.ts";
+
+interface ExplainFlags extends ConnectionFlags {
+  readonly namespace?: string;
+  readonly filename?: string;
+  readonly output: OutputFormat;
+}
+
+/** One result in each form that `--output` can ask for. */
+interface Report {
+  readonly text: string;
+  readonly names: readonly string[];
+  readonly data: object;
+}
+
+export const explainCommand: CliCommand = {
+  register(program, host, run) {
+    addConnectionFlags(program.command("explain"))
+      .description("Show an application or any other object with all its children, and why it is not ready.")
+      .argument("<kind/name>", "the object, for example postgres/orders")
+      .option("-n, --namespace <name>", "the namespace of the object (default: that of the context)")
+      .option("-f, --filename <path>", "instead, show which construct, file and line of a program or folder defines it")
+      .addOption(outputOption())
+      .action((target: string, flags: ExplainFlags) =>
+        run(() => explain(parseTarget(target, flags.namespace), flags, host)),
+      );
+  },
+};
+
+async function explain(target: Reference, flags: ExplainFlags, host: CliHost): Promise<ExitCode> {
+  const { filename, output } = flags;
+  const { text, names, data } = await (filename === undefined
+    ? inCluster(target, flags, host)
+    : inSource(target, filename, host));
+  if (output === "name") host.stdout.write(`${names.join("\n")}\n`);
+  else host.stdout.write(output === "text" ? text : formatData(data as JsonValue, output));
+  return exitCodes.success;
+}
+
+async function inCluster(target: Reference, flags: ExplainFlags, host: CliHost): Promise<Report> {
+  const namespace = target.namespace || (await contextNamespace(flags, host));
+  // The search lists every kind, and warnings about deprecated ones would only distract.
+  await using client = await connect({ ...connectOptions(flags, host), onWarning: () => {} });
+  const object = await findTarget({ ...target, namespace }, client, host.interrupted);
+  const data = await explainObject(object, client, host.interrupted);
+  return { data, text: formatExplanation(data), names: rowsOf(data.tree).map(({ node }) => formatResourceName(node)) };
+}
+
+async function inSource(target: Reference, path: string, host: CliHost): Promise<Report> {
+  const data = (await readInput([path], host, { isRecursive: true })).flatMap(({ value, ...origin }) => {
+    const object = value.toJSON();
+    if (!isJsonObject(object)) return [];
+    const ref = { ...parseApiVersion(textAt(object, "apiVersion")), ...referenceOf(object) };
+    const isElsewhere = target.namespace !== "" && ref.namespace !== "" && ref.namespace !== target.namespace;
+    const isTarget = ref.name === target.name && !isElsewhere && spellingsOf(ref).includes(target.kind.toLowerCase());
+    return isTarget ? { ...ref, ...origin } : [];
+  });
+  if (data.length === 0) {
+    throw new SlipwayError(`${path} does not define ${formatReference(target)}. Check the kind and the name.`, {
+      code: "READ_FAILED",
+    });
+  }
+  const entries = data.map(({ instance, component, transformer, location, ...ref }) => {
+    const facts = {
+      source: location && `${location.file}:${location.line}`,
+      instance,
+      construct: component,
+      class: transformer,
+    };
+    const lines = Object.entries(facts).flatMap(([name, fact]) => (fact ? `  ${`${name}:`.padEnd(11)}${fact}\n` : []));
+    return `${formatReference(ref)}\n${lines.join("")}`;
+  });
+  return { data, text: entries.join(""), names: data.map(formatResourceName) };
+}

@@ -1,0 +1,62 @@
+import { formatDerivedName } from "@slipway/applications";
+import { formatReference, type ObjectRef } from "@slipway/objects";
+import type { Explanation, ObjectTree } from "./explain-object.ts";
+
+interface Row {
+  readonly branch: string;
+  readonly node: ObjectTree;
+}
+
+/** The nodes of a tree from top to bottom, each with the lines that connect it to its parent. */
+export function rowsOf(node: ObjectTree, branch = "", indent = ""): Row[] {
+  const below = node.children.flatMap((child, index) =>
+    index === node.children.length - 1
+      ? rowsOf(child, `${indent}└─ `, `${indent}   `)
+      : rowsOf(child, `${indent}├─ `, `${indent}│  `),
+  );
+  return [{ branch, node }, ...below];
+}
+
+export function formatExplanation({ tree, causes, derivedNames, unlisted }: Explanation): string {
+  const title = (ref: ObjectRef): string =>
+    formatReference(ref.namespace === tree.namespace ? { ...ref, namespace: "" } : ref);
+  const rows = rowsOf(tree).map(({ branch, node }) => ({ label: branch + title(node), ...node }));
+  const width = Math.max(...rows.map(({ label }) => label.length));
+  const sections = [
+    rows.map(
+      ({ label, state, message }) =>
+        `${label.padEnd(width)}  ${state.padEnd(7)}  ${state === "ready" ? "" : brief(message)}`,
+    ),
+    section("Derived names:", derivedNames.map(formatDerivedName)),
+    section(
+      "Not ready because:",
+      causes.map((cause) => `${title(cause)}: ${oneLine(cause.message)}`),
+    ),
+    unlisted.length === 0 ? [] : [`The tree may be incomplete: you cannot list ${summarize(unlisted)}.`],
+  ];
+  return sections
+    .filter((lines) => lines.length > 0)
+    .map((lines) => lines.map((line) => `${line.trimEnd()}\n`).join(""))
+    .join("\n");
+}
+
+function section(heading: string, lines: readonly string[]): string[] {
+  return lines.length === 0 ? [] : [heading, ...lines.map((line) => `  ${line}`)];
+}
+
+function summarize(resources: readonly string[]): string {
+  if (resources.length <= 3) return resources.join(", ");
+  return `${resources.includes("helmreleases") ? "helmreleases" : resources[0]} and ${resources.length - 1} other resources`;
+}
+
+/** Messages come from the cluster, and must not be able to control the terminal. */
+function oneLine(message: string): string {
+  return message.replace(/[\s\p{Cc}]+/gu, " ");
+}
+
+const maxBriefLength = 60;
+
+function brief(message: string): string {
+  const line = oneLine(message);
+  return line.length <= maxBriefLength ? line : `${line.slice(0, maxBriefLength).replace(/ \S*$/, "")} …`;
+}
