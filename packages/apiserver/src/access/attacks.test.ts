@@ -340,3 +340,22 @@ describe("acting as somebody else", () => {
 });
 
 async function* nothing(): AsyncGenerator<Uint8Array> {}
+
+test("all rights in one namespace reach no cluster-scoped object, whatever its kind", async () => {
+  await bind("blue", "owner", "ClusterRole/cluster-admin", "owner");
+  const headers = { "impersonate-user": "owner" };
+  const served: string[] = [];
+  for (const { group, version, names } of cluster.server.catalog.kinds.filter(({ namespaced }) => !namespaced)) {
+    const collection = `${group === "" ? "/api" : `/apis/${group}`}/${version}/namespaces/blue/${names.plural}`;
+    for (const [method, path] of [
+      ["GET", collection],
+      ["POST", collection],
+      ["DELETE", `${collection}/red`],
+    ] as const) {
+      const { status } = await cluster.request(method, path, { headers });
+      if (status !== 404) served.push(`${method} ${path}: ${status}`);
+    }
+  }
+  expect(served).toEqual([]);
+  expect((await cluster.request("GET", "/api/v1/namespaces/blue", { headers })).status).toBe(200);
+});

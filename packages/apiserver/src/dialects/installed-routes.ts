@@ -62,9 +62,11 @@ export function unknownMethod(info: ResourceRequestInfo, kind: ServedKind): ApiS
 /** A namespaced object's path must include its namespace. A collection may omit it to span all namespaces. */
 function requireAddress(info: ResourceRequestInfo, kind: ServedKind): void {
   const { namespace, name, subresource, rest } = info;
-  const placed = kind.namespaced ? namespace !== "" || name === "" : namespace === "";
+  // A Namespace is authorized as if it were inside itself. Under any other path, rights in one namespace would reach the rest.
+  const home = isNamespaceKind(kind) ? name : "";
+  const placed = kind.namespaced ? namespace !== "" || name === "" : namespace === home;
   const known = subresource === "" || kind.subresources?.some((below) => below.name === subresource) === true;
-  if (!(placed || isNamespaceKind(kind)) || !known || rest !== "") throw unknownResource();
+  if (!placed || !known || rest !== "") throw unknownResource();
 }
 
 function hasRoute({ verb, namespace, name, subresource }: ResourceRequestInfo, kind: ServedKind): boolean {
