@@ -45,7 +45,7 @@ export interface ChartReference extends JsonObject {
 
 /** What every release of a kind carries. Durations are in Go's form: `10m0s`. */
 export interface ReleaseTemplate {
-  /** Before the application's name; may be empty. */
+  /** Prepended to the application's name. May be empty. */
   readonly prefix: string;
   readonly labels: Readonly<Record<string, string>>;
   readonly chartRef: ChartReference;
@@ -61,13 +61,13 @@ export interface ReleaseTemplate {
 
 /** A kind as an ApplicationDefinition declares it, checked. */
 export interface Definition {
-  /** Of the ApplicationDefinition. */
+  /** The name of the ApplicationDefinition. */
   readonly name: string;
   readonly kind: string;
   readonly plural: string;
   readonly singular: string;
   readonly release: ReleaseTemplate;
-  /** Of the application's spec; absent also when its text is none that can be checked. */
+  /** The schema of the application's spec. Absent if there is none or it cannot be used for validation. */
   readonly schema?: StructuralSchema | undefined;
   /** As it was written, for publishing. Absent for a kind without a schema. */
   readonly rawSchema?: JsonObject | undefined;
@@ -153,9 +153,9 @@ function readNames(
 }
 
 /**
- * The schema's text holds a JSON document; blank text means that the spec has no schema. One that says what Kubernetes does
- * not know, such as `$ref`, is published as far as clients understand it, and nothing else comes of it: so its kind lives on
- * when it was made for a server that checks nothing.
+ * Parses the schema from its JSON string; a blank string means no schema. A schema with unsupported keywords, such as
+ * `$ref`, is published as far as clients understand it but is not enforced. This keeps kinds working that were written
+ * for a server without validation.
  */
 function readSchema(
   application: JsonObject | undefined,
@@ -234,7 +234,7 @@ function readRelease(release: JsonObject | undefined, fields: Fields): ReleaseOf
     fields.oneOf(`${at}.waitStrategy`, waitStrategy, ["poller", "legacy"]);
     return { prefix, labels, chartRef, healthCheckExprs, waitStrategy };
   }
-  // Health checks mean something to the poller only, so it is chosen where they are given.
+  // Only the poller strategy uses health checks, so select it when there are any.
   return healthCheckExprs.length === 0
     ? { prefix, labels, chartRef, healthCheckExprs }
     : { prefix, labels, chartRef, healthCheckExprs, waitStrategy: "poller" };

@@ -4,7 +4,7 @@ import { byCodeUnit, type Reference } from "@slipway/objects";
 export const applicationGroup = "apps.cozystack.io";
 export const applicationVersion = "v1alpha1";
 
-/** What a user's label, annotation or finalizer is called on the release: this, then its own name. */
+/** The prefix added to a user's labels, annotations and finalizers on the release. */
 export const storedKeyPrefix = "apps.cozystack.io-";
 
 /** Which application a release or a workload monitor belongs to. */
@@ -53,7 +53,7 @@ export function isTenant({ kind }: { readonly kind: string }): boolean {
   return kind === "Tenant";
 }
 
-/** The namespace that the tenant `name`, declared in `parent`, opens. */
+/** Returns the namespace of the tenant `name` declared in `parent`. */
 export function tenantNamespace(parent: string, prefix: string, name: string): string {
   if (parent !== rootTenant) return `${parent}-${name}`;
   return releaseName(prefix, name) === rootTenant ? rootTenant : `tenant-${name}`;

@@ -100,7 +100,7 @@ function applicationReader(cache: ObjectReader, store: ObjectStore): ObjectReade
   };
 }
 
-/** What a body may hold beside apiVersion, kind and metadata. The spec is a matter of the storage. */
+/** The schema for fields other than apiVersion, kind and metadata. The storage layer handles the spec. */
 function envelopeSchema(): StructuralSchema {
   return readableSchema(
     {
@@ -137,8 +137,8 @@ const publishedStatus: JsonObject = {
 };
 
 /**
- * The schema of a spec as clients see it. One that names no members may hold any, which is said unless the schema itself
- * says something about further members. Vendor keywords stay.
+ * Returns the spec schema to publish. A schema without properties is marked as preserving unknown fields, unless it has
+ * its own rule for additional ones. Vendor extensions are kept.
  */
 export function publishedSpec(rawSchema: JsonObject | undefined): JsonObject {
   const open = { "x-kubernetes-preserve-unknown-fields": true };
@@ -151,7 +151,7 @@ export function publishedSpec(rawSchema: JsonObject | undefined): JsonObject {
 
 const schemaKeywords = new Set(["additionalProperties", "items", "not"]);
 const listKeywords = new Set(["allOf", "anyOf", "oneOf"]);
-/** Of JSON Schema, and not of what Kubernetes publishes. Those that say which members there are leave the object open. */
+/** JSON Schema keywords that Kubernetes does not publish. Dropping one that defines members makes the object open. */
 const foreignKeywords: ReadonlyMap<string, "opens" | "goes"> = new Map([
   ["$ref", "opens"],
   ["additionalItems", "opens"],
@@ -165,10 +165,9 @@ const foreignKeywords: ReadonlyMap<string, "opens" | "goes"> = new Map([
 ]);
 
 /**
- * A schema without boolean `additionalProperties` at any depth: one of them crashes the type checker of
- * kube-controller-manager, and with it the cluster's control plane. `true` becomes
- * `x-kubernetes-preserve-unknown-fields`, `false` goes. So do references, which lead nowhere in a document of ours: one of
- * them stops kubectl for the whole group.
+ * Recursively removes boolean `additionalProperties`, which crashes kube-controller-manager's type checker and with it
+ * the control plane. `true` becomes `x-kubernetes-preserve-unknown-fields`, and `false` is dropped. Also removes
+ * references, which would dangle in our documents and break kubectl for the whole group.
  */
 function sanitize(schema: JsonObject): JsonObject {
   const result: MutableJsonObject = {};
@@ -191,7 +190,7 @@ function sanitize(schema: JsonObject): JsonObject {
   return result;
 }
 
-/** `[string, null]` is a text that may be null. Of several types none can be said. */
+/** `[string, null]` becomes a nullable string. With several non-null types, the type is omitted. */
 function oneType(types: JsonArray): JsonObject {
   const [type, ...others] = types.filter((each) => each !== "null");
   return {
@@ -214,7 +213,7 @@ function sanitizeKeyword(keyword: string, value: JsonValue): JsonValue {
   return value;
 }
 
-/** Defaults are shown and not stored: somebody who leaves them out in a list has changed nothing. */
+/** Defaults are shown but not stored, so omitting them from a list does not count as a change. */
 function seeingDefaults(definition: Definition, managers: FieldManager): FieldManager {
   return {
     apply: (current, applied, options) => managers.apply(current, applied, options),

@@ -35,13 +35,12 @@ const tenantNameRule =
   "tenant names must start with a lowercase letter and contain only lowercase letters and digits; dashes are not allowed";
 
 /**
- * Refuses a new application that breaks a rule: first those on names, then the form of its spec, then the schema and
- * the metadata together.
+ * Validates a new application: first its name, then the shape of its spec, then schema and metadata together.
  *
- * The schema judges a copy with defaults filled in and forbidden nulls dropped, as a CustomResourceDefinition would;
- * what is stored is what was sent.
+ * As with a CustomResourceDefinition, the schema is checked against a copy with defaults applied and disallowed nulls
+ * dropped. The spec is stored as sent.
  *
- * @throws {ApiStatusError} `Invalid`, or `BadRequest` for a spec that is no object or has reserved keys
+ * @throws {ApiStatusError} `Invalid`, or `BadRequest` if the spec is not an object or has reserved keys
  */
 export function checkCreate(definition: Definition, application: KubernetesObject): void {
   const { name = "" } = application.metadata;
@@ -80,7 +79,7 @@ export function checkUpdate(definition: Definition, application: KubernetesObjec
   if (errors.length > 0) throw invalid(kindOf(definition), name, errors);
 }
 
-/** What is wrong where, whatever the value. */
+/** Identifies an error independently of its value. */
 function factOf({ type, field, detail }: FieldError): string {
   return `${type} ${field} ${detail}`;
 }
@@ -126,7 +125,7 @@ function nameProblems(definition: Definition, name: string): string[] {
   return dns1035Label(name);
 }
 
-/** The words are those of Go's JSON decoder, which reads the spec as a map. */
+/** The messages match Go's JSON decoder, which reads the spec as a map. */
 function checkSpecForm(application: KubernetesObject): void {
   const spec = getMember(application, "spec");
   if (spec === undefined || spec === null) return;
@@ -170,7 +169,7 @@ function collectPlatformKeys(value: JsonValue | undefined, path: string, errors:
   }
 }
 
-/** What the rules of the schema refuse, such as a change of what cannot change. Theirs is a spec without other errors. */
+/** Evaluates the schema's CEL rules, such as immutability. The spec must have no other errors. */
 function ruleErrors(
   { schema, rules }: Definition,
   spec: JsonValue | undefined,
@@ -186,8 +185,8 @@ function withDefaults(spec: JsonValue | undefined, schema: StructuralSchema): Js
 }
 
 /**
- * Labels, annotations and finalizers are stored under longer names, so there is less room for the user's own. What is
- * wrong is said of the name as the user wrote it.
+ * Labels, annotations and finalizers are stored with a prefix, which reduces their maximum length. Errors use the name
+ * that the user wrote.
  */
 function metadataErrors({
   metadata: { labels = {}, annotations = {}, finalizers = [] },

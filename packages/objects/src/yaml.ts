@@ -1,4 +1,4 @@
-/** Reading YAML, apart from the rest because only this needs a YAML library. */
+/** YAML reading is a separate entry point, because only it needs a YAML library. */
 import * as library from "yaml";
 import { type CompileManifestsOptions, compileManifests as compile } from "./compile-manifests.ts";
 import type { Compiled } from "./compiled.ts";
@@ -20,10 +20,10 @@ export const readYaml: YamlReader["readYaml"] = reader.readYaml;
 export const readYamlDocuments: YamlReader["readYamlDocuments"] = reader.readYamlDocuments;
 
 /**
- * What another renderer has written (`helm template`, `cue export`, `jsonnet`), with where it comes from: documents, Lists
- * and plain lists of objects, in YAML or JSON.
+ * Reads another renderer's output (`helm template`, `cue export`, `jsonnet`) and records its origin. Accepts documents,
+ * Lists and plain arrays of objects, in YAML or JSON.
  *
- * @throws {SlipwayError} `INVALID_YAML`, as {@link readManifests} does.
+ * @throws {SlipwayError} `INVALID_YAML`, like {@link readManifests}.
  */
 export function compileManifests(text: string, options: CompileManifestsOptions): Compiled[] {
   return compile(text, options, reader);

@@ -5,10 +5,10 @@ import { type AskingOptions, RecentAnswers } from "./recent-answers.ts";
 const timeoutMs = 10_000;
 
 /**
- * Another cluster knows whose bearer tokens are: each new one is a TokenReview there. A token that is revoked there can hold
- * here until the last answer is forgotten.
+ * Delegates bearer token authentication to another cluster through TokenReviews. A revoked token may keep working until
+ * its cached result expires.
  *
- * @param client needs the right to create TokenReviews: ClusterRole `system:auth-delegator`
+ * @param client needs permission to create TokenReviews (ClusterRole `system:auth-delegator`)
  */
 export function askingAuthenticator(client: Pick<KubeClient, "create">, options: AskingOptions = {}): Authenticator {
   const answers = new RecentAnswers<UserInfo | undefined>(options, (user) => user === undefined);

@@ -5,10 +5,10 @@ import { type AskingOptions, RecentAnswers } from "./recent-answers.ts";
 const timeoutMs = 10_000;
 
 /**
- * Another cluster decides, by its own roles: each question is a SubjectAccessReview there. A right that is taken away there can
- * hold here until the last answer is forgotten.
+ * Delegates authorization to another cluster through SubjectAccessReviews. A revoked permission may keep working until
+ * its cached result expires.
  *
- * @param client needs the right to create SubjectAccessReviews: ClusterRole `system:auth-delegator`
+ * @param client needs permission to create SubjectAccessReviews (ClusterRole `system:auth-delegator`)
  */
 export function askingAuthorizer(client: Pick<KubeClient, "create">, options: AskingOptions = {}): Authorizer {
   const answers = new RecentAnswers<Decision>(options, ({ allowed }) => !allowed);
@@ -18,7 +18,7 @@ export function askingAuthorizer(client: Pick<KubeClient, "create">, options: As
     return answers
       .get(JSON.stringify(spec), () => ask(client, spec))
       .catch((error: unknown) => {
-        // Not as it is: a refusal there is about this server, not about the user.
+        // Wrap the error: a denial from that cluster concerns this server's permissions, not the user's.
         throw new Error("the cluster that decides what users may do gives no answer", { cause: error });
       });
   };

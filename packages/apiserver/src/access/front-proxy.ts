@@ -10,9 +10,9 @@ import { type FollowOptions, followObjects } from "@slipway/objects/cluster";
 import { type ApiRequest, headerValues } from "../request/request.ts";
 import { type Authenticator, unauthorized, withAuthenticated } from "./authentication.ts";
 
-/** In which headers front proxies name the user for whom they ask. Names of headers count in any case. */
+/** The headers in which front proxies pass the user's identity. Header names are case-insensitive. */
 export interface FrontProxySettings {
-  /** Common names that the certificate of a proxy may have. Empty: any. */
+  /** The allowed common names for a proxy's certificate. If empty, any name is allowed. */
   readonly allowedNames: readonly string[];
   readonly usernameHeaders: readonly string[];
   readonly uidHeaders: readonly string[];
@@ -29,10 +29,10 @@ export const usualFrontProxyHeaders: Omit<FrontProxySettings, "allowedNames"> = 
 };
 
 /**
- * Believes what a front proxy says in its headers. Only a connection whose certificate the authority of front proxies has
- * signed is one; from everybody else these headers mean nothing.
+ * Authenticates users from front proxy headers. The headers are ignored unless the connection's certificate is signed
+ * by the front proxy CA.
  *
- * @param settings asked for each request, so that they can change
+ * @param settings called for each request, so that the settings can change
  * @see Kubernetes, "Configure the Aggregation Layer"
  */
 export function frontProxyAuthenticator(settings: () => FrontProxySettings): Authenticator {
@@ -60,7 +60,7 @@ function firstValue(request: ApiRequest, names: readonly string[]): string {
   return names.flatMap((name) => headerValues(request, name.toLowerCase())).find((value) => value !== "") ?? "";
 }
 
-/** What headers say whose names begin with a prefix; the rest of the name is the key, percent-encoded. */
+/** Collects the values of headers that start with a prefix. The rest of the name is the percent-encoded key. */
 export function extraValues(request: ApiRequest, prefixes: readonly string[]): UserInfo["extra"] {
   const extra = new Map<string, readonly string[]>();
   for (const prefix of prefixes.map((name) => name.toLowerCase())) {
@@ -83,9 +83,9 @@ function decodeKey(text: string): string {
 }
 
 /**
- * What a cluster tells the servers behind it in its ConfigMap `extension-apiserver-authentication`.
+ * Reads the front proxy settings from the ConfigMap `extension-apiserver-authentication`.
  *
- * @throws {SlipwayError} `INVALID_OBJECT` when a value is no list of texts
+ * @throws {SlipwayError} `INVALID_OBJECT` if a value is not a list of strings
  */
 function readFrontProxySettings(configMap: KubernetesObject): FrontProxySettings {
   const { data } = configMap as { readonly data?: Readonly<Record<string, string>> };
@@ -106,22 +106,22 @@ function readFrontProxySettings(configMap: KubernetesObject): FrontProxySettings
   };
 }
 
-/** Whom a server behind a cluster believes who its clients are. */
+/** The trust settings that an aggregated API server uses to authenticate clients. */
 export interface ClientTrust {
-  /** PEM: who signs certificates of users. */
+  /** The CA for user certificates, in PEM format. */
   readonly clientCa: string;
-  /** PEM: who signs certificates of front proxies. */
+  /** The CA for front proxy certificates, in PEM format. */
   readonly frontProxyCa: string;
   readonly frontProxy: FrontProxySettings;
 }
 
-/** Where a cluster tells the servers behind it whom they can believe. */
+/** Where a cluster publishes the trust settings for aggregated API servers. */
 const trustNamespace = "kube-system";
 const trustName = "extension-apiserver-authentication";
 
 /**
- * Tells `changed` whom the cluster behind `client` lets its servers believe, now and after each rotation. What cannot be read
- * goes to `onError`, and the last settings hold on. Resolves when the signal aborts.
+ * Calls `changed` with the cluster's trust settings, initially and after each rotation. If they cannot be read, the
+ * error goes to `onError` and the previous settings stay in effect. Resolves when the signal aborts.
  *
  * @param client needs the Role `extension-apiserver-authentication-reader` in kube-system
  */

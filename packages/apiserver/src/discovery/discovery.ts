@@ -133,8 +133,8 @@ function resourceDiscovery(resource: ServedKind): JsonObject {
 }
 
 /**
- * Kubernetes' own groups, by priority. kubectl takes a name such as `ingress` for the kind of the first group that has it, so
- * these come before all others.
+ * Built-in groups, by priority. They come before all others because kubectl resolves a name such as `ingress` to the
+ * first group that has it.
  */
 const groupPriority: readonly string[] = [
   "",

@@ -14,7 +14,7 @@ import { type Document, serveDocument } from "./serve-document.ts";
 const aggregatedType = "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList";
 
 const jsonOnly = { "application/json": "application/json" };
-/** What is asked for, to what is answered: there are two spellings of protobuf, and one is answered. */
+/** Maps requested types to response types. Both spellings of the protobuf type get the same response type. */
 const openApiV2Types = {
   ...jsonOnly,
   "application/com.github.proto-openapi.spec.v2@v1.0+protobuf":
@@ -29,7 +29,7 @@ const openApiV2Types = {
  */
 export class Documents {
   readonly #served: () => readonly ServedKind[];
-  /** What the documents that are kept describe. */
+  /** The kinds that the cached documents describe. */
   #described: readonly ServedKind[] = [];
   /** Published even while they have no kinds. */
   readonly #permanent: readonly GroupVersion[];
@@ -50,7 +50,7 @@ export class Documents {
     this.#now = now;
   }
 
-  /** The kinds that are served now. What was made of others is forgotten. */
+  /** Returns the currently served kinds, and clears the cache if they have changed. */
   #kinds(): readonly ServedKind[] {
     const kinds = this.#served();
     if (kinds !== this.#described) {
@@ -98,7 +98,7 @@ export class Documents {
       const location = `/openapi/v3/${openApiKey(groupVersion)}?hash=${document.hash}`;
       return { status: 301, headers: { ...headers, etag: `"${document.hash}"`, location } };
     }
-    // The address names the content: it can be kept for good.
+    // The URL is content-addressed, so the response can be cached forever.
     const expires = new Date(this.#now());
     expires.setUTCFullYear(expires.getUTCFullYear() + 1);
     return serveDocument(document, request, {
@@ -131,7 +131,7 @@ export class Documents {
     return [...seen.values()];
   }
 
-  /** Whatever is accepted: the index is always JSON. */
+  /** The index is always JSON, regardless of `Accept`. */
   async #openApiIndex(request: ApiRequest): Promise<ApiResponse> {
     const documents = await Promise.all(
       this.#groupVersions().map(async (groupVersion) => ({

@@ -35,7 +35,7 @@ export interface ConnectionsOptions extends ExchangeOptions {
   readonly idleTimeoutMs: number;
 }
 
-/** What is flushed once the last request is answered may take this long. */
+/** Time allowed for flushing after the last response. */
 const GOODBYE_MS = 1_000;
 
 /** What is known of a connection. */
@@ -54,13 +54,13 @@ export class Connections {
   readonly #http1 = new Set<TLSSocket>();
   readonly #sessions = new Set<ServerHttp2Session>();
   readonly #exchanges = new Set<Exchange>();
-  /** Of each accepted socket, by the address of its peer: TLS sockets do not name the socket below them. */
+  /** Keyed by peer address, because TLS sockets do not expose their underlying socket. */
   readonly #memories = new Map<string, ConnectionMemory>();
   /** By TLS socket for HTTP/1.1, by session for HTTP/2. */
   readonly #connections = new WeakMap<object, Connection>();
   readonly #pipelines = new WeakMap<Socket, Pipeline>();
   readonly #streamCounts = new WeakMap<object, number>();
-  /** Of the HTTP/2 sessions whose clients are sent away. */
+  /** The HTTP/2 sessions that are being closed gracefully. */
   readonly #farewells = new WeakMap<Http2Session, Farewell>();
   /** HTTP/1.1 connections that are closed after their next response. */
   readonly #untrusted = new WeakSet<Socket>();
@@ -86,7 +86,7 @@ export class Connections {
     );
   }
 
-  /** From now on whoever gets an answer is told to take another connection next time. Everything is answered as before. */
+  /** Keeps serving requests, but tells each client to use a new connection for its next one. */
   leave(): void {
     this.#isLeaving = true;
   }
@@ -110,8 +110,8 @@ export class Connections {
   }
 
   /**
-   * Takes no new connection, sends HTTP/2 clients away, asks streams to end, and waits for what is being answered; after
-   * `timeoutMs` everything is ended.
+   * Stops accepting connections, sends GOAWAY, asks streams to end and waits for in-flight requests. Closes everything
+   * after `timeoutMs`.
    */
   async drain(timeoutMs: number): Promise<void> {
     this.#isStopping = true;
@@ -214,7 +214,7 @@ export class Connections {
     const bytes = requestBytes(request.rawHeaders, request.url);
     connection.memory.hold(bytes);
     this.#pipelines.get(socket)?.add(bytes, async () => {
-      // The answer before it was the last one of this connection.
+      // The previous response closed the connection.
       if (socket.destroyed || response.socket === null) return;
       const wire = http1Wire(request, response);
       if (this.#isLeaving || this.#untrusted.has(socket)) wire.makeLast();
@@ -238,7 +238,7 @@ export class Connections {
   }
 }
 
-/** The request is worked on at once; its answer waits. */
+/** Handles the request immediately, but delays its response until `moment`. */
 function answerAfter(moment: Promise<void>, handler: RequestHandler): RequestHandler {
   return async (request) => {
     const [answer] = await Promise.all([handler(request), moment]);
@@ -246,7 +246,7 @@ function answerAfter(moment: Promise<void>, handler: RequestHandler): RequestHan
   };
 }
 
-/** What is asked of this server beyond a request itself, it does not do. @see RFC 9110, section 10.1.1 */
+/** Rejects unsupported `Expect` headers. @see RFC 9110, section 10.1.1 */
 const expectationFailed: RequestHandler = async () => ({ status: 417, headers: {} });
 
 /**

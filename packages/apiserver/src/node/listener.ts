@@ -41,8 +41,8 @@ export interface ListenOptions extends ProtocolOptions {
    */
   readonly frontProxyCa?: string | undefined;
   /**
-   * What went wrong inside: a handler that rejected, a body that threw, clients that were cut off because they held too
-   * much memory. The client is told nothing of it.
+   * Called for internal errors: a rejected handler, a failing body, or clients disconnected for using too much memory.
+   * Clients never see the details.
    */
   readonly onError?: ((error: unknown) => void) | undefined;
   /**
@@ -56,36 +56,25 @@ export interface ListenOptions extends ProtocolOptions {
    */
   readonly headersTimeoutMs?: number | undefined;
   /**
-   * How long a request may take to come in whole; then its connection ends. More than the server's own
-   * `requestTimeoutMs`, which answers first and says why.
-   * @default 75_000
+   * Time limit for receiving a whole request, after which the connection is closed. Exceeds the server's own
+   * `requestTimeoutMs`, so that the client gets an error response first. @default 75_000
    */
   readonly requestTimeoutMs?: number | undefined;
-  /**
-   * How long a client may take to read an answer that is no stream. Watches are not limited.
-   * @default 60_000
-   */
+  /** Time limit for a client to read a non-streaming response. Watches are exempt. @default 60_000 */
   readonly answerTimeoutMs?: number | undefined;
-  /**
-   * How long a client may take nothing of what waits for it.
-   * @default 120_000
-   */
+  /** How long a client may leave pending data unread. @default 120_000 */
   readonly stallTimeoutMs?: number | undefined;
   /**
-   * How much memory clients may hold together that have not authenticated, in bytes: by open connections (64 KiB each),
-   * requests that are not answered yet, and answers that are not read yet. Beyond it those that hold most are cut off.
-   * @default 134_217_728
+   * Total memory limit for unauthenticated clients, in bytes. Counts open connections (64 KiB each), in-flight requests
+   * and unread responses. Above it, the heaviest users are disconnected. @default 134_217_728
    */
   readonly maxAnonymousBytes?: number | undefined;
   /**
-   * The same for clients that have. At least as much as the largest lists that are read at the same time.
-   * @default 1_073_741_824
+   * The same limit for authenticated clients. It must fit the largest lists that are read concurrently. @default
+   * 1_073_741_824
    */
   readonly maxAuthenticatedBytes?: number | undefined;
-  /**
-   * The clock that tells when the certificate of a long connection has ended.
-   * @default () => new Date()
-   */
+  /** The clock used to detect certificates that expire during a connection. @default () => new Date() */
   readonly now?: (() => Date) | undefined;
 }
 
@@ -109,15 +98,15 @@ export interface Listener {
   /** Replaces the client CAs, as after a rotation. This also applies to open connections. */
   trust(authorities: ClientAuthorities): void;
   /**
-   * Shows new connections another certificate from now on, as after a renewal.
+   * Replaces the serving certificate for new connections, for example after a renewal.
    *
-   * @throws {Error} when certificate and key do not fit; then the one before stays
+   * @throws {Error} if the certificate and key do not match; the previous pair stays in use
    */
   identify(pair: KeyPair): void;
   /**
-   * Sends clients to other servers as they ask; everything is still answered. A client of HTTP/2 waits up to two seconds for the
-   * first answer, so that none of its requests is lost. Call this when new clients no longer come here, and `close()` a few
-   * seconds later.
+   * Keeps serving requests, but makes each client reconnect elsewhere afterwards. An HTTP/2 client's first response is
+   * delayed by up to two seconds, so that none of its requests is lost. Call this once new clients are no longer routed
+   * here, and `close()` a few seconds later.
    */
   leave(): void;
   /**
@@ -134,7 +123,7 @@ const HANDSHAKE_TIMEOUT_MS = 10_000;
 /** Users may be in many groups, and tokens are long. */
 const MAX_HEADER_BYTES = 256 * 1024;
 const MAX_HEADER_PAIRS = 4_096;
-/** What kube-apiserver grants: an informer for each kind may share one connection. */
+/** The same limit as in kube-apiserver, so that informers for every kind can share one connection. */
 const MAX_CONCURRENT_STREAMS = 1_000;
 /** In megabytes. Node refuses new streams of a session whose unsent answers exceed it. */
 const MAX_SESSION_MEMORY = 256;
@@ -212,7 +201,7 @@ function withDefaults(options: ListenOptions): Settings {
   };
 }
 
-/** The HTTP/1.1 half of an `Http2SecureServer` reads these as `https.Server` does; the types know of neither. */
+/** HTTP/1.1 settings that `Http2SecureServer` honours like `https.Server`, but that are missing from its types. */
 interface Http1Settings {
   keepAliveTimeout: number;
   maxHeaderSize: number;

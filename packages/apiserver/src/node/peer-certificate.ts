@@ -2,7 +2,7 @@ import { X509Certificate } from "node:crypto";
 import type { DetailedPeerCertificate, TLSSocket } from "node:tls";
 import type { VerifiedCertificate } from "../request/request.ts";
 
-/** A verified client certificate and when it ends: a connection may live longer than the certificate it began with. */
+/** A verified client certificate and its expiry. A connection can outlive its certificate. */
 export interface PeerCertificate {
   readonly certificate: VerifiedCertificate;
   readonly validToMs: number;
@@ -15,10 +15,7 @@ export type PeerSocket = Pick<TLSSocket, "authorized" | "getPeerCertificate">;
 export interface ClientAuthorities {
   /** Of users. */
   readonly clientCa: string;
-  /**
-   * Of front proxies, whose headers name the user.
-   * @default there are no front proxies
-   */
+  /** The CA for front proxies, which name the user in headers. @default no front proxies */
   readonly frontProxyCa?: string | undefined;
 }
 
@@ -52,12 +49,12 @@ export function certificateAt(peer: PeerCertificate | undefined, now: Date): Ver
   return peer !== undefined && now.getTime() <= peer.validToMs ? peer.certificate : undefined;
 }
 
-/** How many certificates may stand between one and its authority. */
+/** Maximum number of certificates between a leaf and its CA. */
 const maxChainLength = 10;
 
 /**
- * Whose authority has signed the certificate, which TLS has verified against all of them together. Every link is verified
- * again: clients choose which certificates they send along.
+ * Determines which CA signed the certificate; TLS only verified it against all of them together. Each link is verified
+ * again, because the client controls the chain it sends.
  */
 function authorityOf(peer: DetailedPeerCertificate, authorities: ClientAuthorities): VerifiedCertificate["authority"] {
   if (authorities.frontProxyCa === undefined) return "client";
@@ -81,7 +78,7 @@ function parseBundle(pem: string): X509Certificate[] {
   return texts.map((text) => new X509Certificate(text));
 }
 
-/** Node gives a list where a name has several values of one type; its types know of one only. */
+/** Node returns an array for repeated attributes, although its types declare a string. */
 function valuesOf(value: string | readonly string[] | undefined): readonly string[] {
   if (value === undefined) return [];
   return typeof value === "string" ? [value] : value;

@@ -16,8 +16,8 @@ export interface ReadApplication {
 }
 
 /**
- * The applications of one kind, as everybody sees them: made of their releases once for each change, and not once for each
- * reader. The resourceVersion of an application is the highest one of all that it shows.
+ * The applications of one kind, computed from their releases once per change and shared by all readers. An
+ * application's resourceVersion is the highest among the objects that it is derived from.
  */
 export class Applications implements ChangeSource, ReleaseFollower {
   readonly kind: string;
@@ -39,7 +39,7 @@ export class Applications implements ChangeSource, ReleaseFollower {
     return this.#present?.together.version ?? 0;
   }
 
-  /** Asks the cluster only where it may know more than is known here. `undefined` also for a release of something else. */
+  /** Queries the cluster only if the cache may be stale. Returns `undefined` for an unrelated release too. */
   async read(key: ObjectKey, signal: AbortSignal): Promise<ReadApplication | undefined> {
     return this.#inWords(key.name, async () => {
       const ref = this.releaseOf(key);
@@ -53,7 +53,7 @@ export class Applications implements ChangeSource, ReleaseFollower {
     });
   }
 
-  /** Resolves when changes are followed: from here on no version that somebody sees is too old to go on from. */
+  /** Resolves once changes are being followed. A watch can resume from any version seen after that. */
   async start(): Promise<void> {
     await this.#inWords("", () => this.#fill());
   }
@@ -67,7 +67,7 @@ export class Applications implements ChangeSource, ReleaseFollower {
     return { ...releaseKind, namespace, name: releaseName(this.#definition.release.prefix, name) };
   }
 
-  /** What is shown of a release that has just been written; with a dry run of one that is not there. */
+  /** Returns the application for a release that was just written, or would have been in a dry run. */
   async written(release: KubernetesObject, dryRun: boolean, signal: AbortSignal): Promise<KubernetesObject> {
     const present = await this.#fill();
     if (dryRun) return this.#show(present, release);
@@ -143,7 +143,7 @@ export class Applications implements ChangeSource, ReleaseFollower {
     return this.#filled;
   }
 
-  /** One whose name lacks the prefix could be listed, and then neither read nor deleted. */
+  /** Hides releases whose name lacks the prefix, because they could be listed but not read or deleted. */
   #isShown(release: KubernetesObject): boolean {
     return (
       belongsTo(this.#definition, release) &&
@@ -159,7 +159,7 @@ export class Applications implements ChangeSource, ReleaseFollower {
     await (await this.#fill()).together.reached(Number(release.metadata.resourceVersion), signal);
   }
 
-  /** @param version of the change that makes it look anew @default the highest one of what is shown */
+  /** @param version the version of the triggering change @default the highest among the underlying objects */
   #show(present: PresentReleases, release: KubernetesObject, version?: number): KubernetesObject {
     const definition = this.#definition;
     const key = this.#keyOf(release.metadata);

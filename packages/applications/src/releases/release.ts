@@ -67,14 +67,13 @@ export function newRelease(definition: Definition, application: KubernetesObject
 }
 
 /**
- * `live` with what belongs to the application replaced, and everything else as it is.
+ * Updates the parts of `live` that belong to the application.
  *
- * Ours are the user's labels, annotations, finalizers and owners, each as a set; the definition's and the application's
- * labels; and the members of `spec` that {@link newRelease} writes. Finalizers and owners that others have set, `suspend`,
- * `dependsOn`, foreign labels and all else stay, so do the shard that somebody has chosen and a name label that says
- * otherwise.
+ * These are the user's labels, annotations, finalizers and owners (each replaced as a set), the definition's and the
+ * application's labels, and the `spec` fields that {@link newRelease} writes. Everything else is preserved, including
+ * others' finalizers, owners and labels, `suspend`, `dependsOn`, the chosen shard and a differing name label.
  *
- * @param values what to store as the release's values; `undefined`: none
+ * @param values the release's values, or `undefined` for none
  */
 export function updatedRelease(
   definition: Definition,
@@ -103,7 +102,7 @@ function withoutForeignOwners({ ownerReferences = [] }: ObjectMeta, live: Object
   return ownerReferences.filter(({ uid }) => !foreign.some((owner) => owner.uid === uid));
 }
 
-/** Finalizers and owners keep their places, so that a write of what is there changes nothing. */
+/** Preserves the order of finalizers and owners, so that writing back the same state is a no-op. */
 function heldBy(
   { finalizers = [], ownerReferences = [] }: ObjectMeta,
   live: ObjectMeta,
@@ -228,8 +227,8 @@ export function toApplication(
 }
 
 /**
- * Whether two states of a release are one to somebody who changes its application: what a write replaces is the same,
- * and only the status, or what belongs to others, differs.
+ * Whether two states of a release match in all fields that an application update replaces. Status and fields owned by
+ * others are ignored.
  */
 export function saysTheSame(definition: Definition, a: KubernetesObject, b: KubernetesObject): boolean {
   const ofUser = (release: KubernetesObject): JsonValue => {

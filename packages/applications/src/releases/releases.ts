@@ -32,21 +32,21 @@ export interface ReleasesOptions {
   readonly host: Pick<ServerHost, "now" | "logError">;
 }
 
-/** Is told of what has changed about the applications of one kind. */
+/** Receives the changes that affect one kind's applications. */
 export interface ReleaseFollower {
   readonly kind: string;
   releaseChanged(release: ObjectKey, version: number): void;
-  /** @param application where the workloads are, and its name */
+  /** @param application the namespace of the workloads and the application's name */
   monitorsChanged(application: ObjectKey, version: number): void;
   addressesChanged(namespace: string, version: number): void;
-  /** Everything that was known is forgotten: changes have been missed. */
+  /** Called when changes were missed and all cached state is discarded. */
   lost(): void;
 }
 
 /**
- * What applications are shown from: HelmReleases, the monitors of their workloads, and the services that have an external
- * address. All kinds of applications share it. It is followed from the first use on, so that reads ask the cluster for
- * nothing that is known.
+ * A cache of the objects that applications are derived from: HelmReleases, WorkloadMonitors and Services with an
+ * external address. All application kinds share it. It follows the cluster from first use, so reads need not query for
+ * cached data.
  */
 export class Releases implements ApplicationBackend, Disposable {
   readonly client: KubeClient;
@@ -70,7 +70,7 @@ export class Releases implements ApplicationBackend, Disposable {
     };
   }
 
-  /** @param definition its name; whoever had it is told nothing any more */
+  /** @param definition the definition's name; its previous follower is unsubscribed */
   tell(definition: string, follower: ReleaseFollower | undefined): void {
     if (follower === undefined) this.#followers.delete(definition);
     else this.#followers.set(definition, follower);
@@ -109,13 +109,13 @@ export class Releases implements ApplicationBackend, Disposable {
   }
 }
 
-/** The objects as they are at one version of the cluster, and then at the next. */
+/** A consistent view of the objects that advances one cluster version at a time. */
 export class PresentReleases {
   readonly together: FollowedTogether;
   readonly #releases = new Map<string, KubernetesObject>();
   readonly #monitors = new Grouped(monitoredApplication);
   readonly #services = new Grouped(addressedNamespace);
-  /** Why the cluster does not show monitors; `undefined`: it does. */
+  /** Why monitors are unavailable, or `undefined` if they are available. */
   readonly noMonitors: string | undefined;
 
   constructor(together: FollowedTogether) {
@@ -135,7 +135,7 @@ export class PresentReleases {
     return this.#releases.get(textOf(key));
   }
 
-  /** @param application where the workloads are, and its name */
+  /** @param application the namespace of the workloads and the application's name */
   monitors(kind: string, application: ObjectKey): readonly KubernetesObject[] {
     return this.#monitors.of(`${kind} ${textOf(application)}`);
   }

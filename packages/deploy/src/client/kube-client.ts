@@ -30,25 +30,13 @@ import { watch } from "./watch.ts";
 
 export interface KubeClientOptions {
   readonly transport: Transport;
-  /**
-   * Sent with every request. Servers take what is before its slash as the field manager of writes that name none.
-   * @default "slipway"
-   */
+  /** Sent with every request. Servers use the part before the slash as the default field manager. @default "slipway" */
   readonly userAgent?: string | undefined;
-  /**
-   * Called with what the server warns of: unknown fields, deprecated versions.
-   * @default nobody is told
-   */
+  /** Called for server warnings, such as unknown fields or deprecated versions. @default warnings are ignored */
   readonly onWarning?: ((text: string) => void) | undefined;
-  /**
-   * A larger answer is refused, in bytes. Lists come whole.
-   * @default 268_435_456
-   */
+  /** Maximum response size in bytes. Lists are not paginated. @default 268_435_456 */
   readonly maxAnswerBytes?: number | undefined;
-  /**
-   * A watch ends at a larger event, in bytes.
-   * @default 16_777_216
-   */
+  /** Maximum event size in bytes. A larger event ends the watch. @default 16_777_216 */
   readonly maxEventBytes?: number | undefined;
   /**
    * A watch ends after this many milliseconds of silence, because its connection may be half-open. Servers send a bookmark
@@ -56,7 +44,7 @@ export interface KubeClientOptions {
    * @default no limit
    */
   readonly watchIdleMs?: number | undefined;
-  /** Waits before a request is repeated that a busy server has sent back. @default by the clock */
+  /** Waits before retrying a throttled request. @default a real timer */
   readonly sleep?: Sleep | undefined;
 }
 
@@ -216,7 +204,7 @@ function kindOf({ apiVersion, kind }: KubernetesObject): GroupVersionKind {
 
 const METADATA_ONLY = "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1";
 
-/** We ask for no pages, but a server that gives them all the same must not lose the rest of its objects. */
+/** We set no limit, but follow continue tokens in case the server paginates anyway. */
 async function listAll(api: Api, resource: ApiResource, options: ListOptions, accept?: string): Promise<ObjectList> {
   const path = collectionPath(resource, options.namespace ?? "");
   const query = selectionQuery(options);
@@ -234,7 +222,7 @@ async function listAll(api: Api, resource: ApiResource, options: ListOptions, ac
     if (typeof next !== "string" || next === "") {
       return { items, resourceVersion: typeof version === "string" ? version : "" };
     }
-    // The token has the version in it; servers refuse another beside it.
+    // The token contains the version, and servers reject requests that specify both.
     query.delete("resourceVersion");
     query.delete("resourceVersionMatch");
     query.set("continue", next);
@@ -288,8 +276,8 @@ function deletionBody({
 }
 
 /**
- * What is there after a deletion. Servers answer with a Status when the object is gone, or with its last state; only an
- * object that waits for something is marked.
+ * Returns the object if its deletion is still pending. For a removed object, servers return a Status or its last state;
+ * only a pending one is marked for deletion.
  */
 function heldObject(answer: JsonObject, kind: GroupVersionKind, where: string): KubernetesObject | undefined {
   if (answer.kind === "Status" && answer.apiVersion === "v1") return undefined;

@@ -25,9 +25,9 @@ export interface WatchSource {
 }
 
 /**
- * A watch: every loop over it opens one of its own. It ends when the signal aborts, when the consumer leaves (also while
- * it waits for an event), and when the server ends it, which servers do after some time. Going on from the last version
- * seen, with backoff, belongs here, around {@link watchOnce}.
+ * Returns an iterable that opens a new watch for each loop. It ends when the signal aborts, the consumer leaves (even
+ * while waiting), or the server times it out. Logic to resume from the last version with back-off belongs here, around
+ * {@link watchOnce}.
  */
 export function watch(source: WatchSource): AsyncIterable<WatchEvent> {
   return {

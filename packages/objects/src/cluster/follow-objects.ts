@@ -5,17 +5,17 @@ import { pause } from "./abort-scope.ts";
 import { isExpired } from "./watch-errors.ts";
 
 export interface ObjectFollower {
-  /** The object is new or has changed; after a lost watch it may also be as it was. */
+  /** Called for a new or changed object. After a lost watch, it may also be called for unchanged ones. */
   changed(object: KubernetesObject): void;
   /** @param object its last state that was seen */
   deleted(object: KubernetesObject): void;
-  /** Everything that is there has been told. Called once more after each lost watch. @default nobody waits for it */
+  /** Called once all existing objects have been delivered, and again after each lost watch. @default no callback */
   complete?(): void;
 }
 
 export interface FollowOptions {
   readonly signal: AbortSignal;
-  /** Is told why a watch was lost, before the next one is opened. */
+  /** Called with the error when a watch fails, before the next one is opened. */
   readonly onError: (error: unknown) => void;
   /** The pause between two watches, in milliseconds. It grows up to eightfold while they keep failing. @default 1_000 */
   readonly retryMs?: number | undefined;
@@ -23,7 +23,7 @@ export interface FollowOptions {
   readonly selection?: Omit<ObjectSelection, "signal"> | undefined;
 }
 
-/** Tells of all objects of a kind, then of each change. Resolves when the signal aborts. */
+/** Reports all objects of a kind, and then each change. Resolves when the signal aborts. */
 export async function followObjects(
   client: Pick<KubeClient, "watch">,
   kind: GroupVersionKind,

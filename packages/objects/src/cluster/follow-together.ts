@@ -6,42 +6,41 @@ import { isExpired, isRefusal } from "./watch-errors.ts";
 
 export interface FollowedSelection extends Pick<ObjectSelection, "labelSelector" | "fieldSelector"> {
   readonly kind: GroupVersionKind;
-  /** Whether the others are followed also when the cluster does not show these. @default false */
+  /** Whether to continue with the other selections if this one is unavailable. @default false */
   readonly optional?: boolean | undefined;
 }
 
 /** Objects of several kinds as they were at one version of the cluster. */
 export interface FollowedTogether {
-  /** Every change up to here has been told. */
+  /** All changes up to this version have been delivered. */
   readonly version: number;
-  /** The present objects of each selection, perhaps with others of their kind; or why the cluster does not show them. */
+  /** For each selection, its current objects (possibly with others of that kind), or why it is unavailable. */
   readonly selections: readonly (readonly KubernetesObject[] | { readonly refused: string })[];
-  /** Whether each change is told before its writer gets an answer, so that what is known here is always the present. */
+  /** Whether changes are delivered before their writer gets a response, so that this view is never stale. */
   readonly isPresent: boolean;
-  /** Resolves when everything up to a version has been told, which has to be one that the cluster has reached. */
+  /** Resolves once all changes up to `version` have been delivered. The cluster must already have reached it. */
   reached(version: number, signal?: AbortSignal): Promise<void>;
-  /** Resolves when every change that happened before the call has been told. */
+  /** Resolves once all changes made before the call have been delivered. */
   catchUp(signal?: AbortSignal): Promise<void>;
-  /** Aborts when changes have been missed: whoever wants to go on begins anew. */
+  /** Aborts if changes were missed. The caller must then start over. */
   readonly lost: AbortSignal;
   end(): void;
 }
 
 export interface FollowTogetherOptions {
-  /** Is told why a request failed, before it is sent again. */
+  /** Called with the error before a request is retried. */
   readonly onError: (error: unknown) => void;
-  /** Between two tries, in milliseconds. @default 1_000 */
+  /** The delay between retries, in milliseconds. @default 1_000 */
   readonly retryMs?: number | undefined;
 }
 
 type Tell = (selection: number, change: ObjectChange) => void;
 
 /**
- * Follows objects of several kinds, and tells of their changes in the order in which they happened in the cluster,
- * whichever kind they are of. Versions of all kinds that are stored together can be compared.
+ * Follows several kinds and reports their changes in cluster order. This relies on versions being comparable across
+ * kinds that share a storage.
  *
- * Resolves when the present state is known. Whoever reads `selections` and `version` in one turn misses nothing that is
- * told afterwards.
+ * Resolves once the current state is known. Read `selections` and `version` in the same tick to avoid missing changes.
  */
 export async function followTogether(
   client: KubeClient,
@@ -121,7 +120,7 @@ const deliveryMs = 200;
 /** A watch that owes events and delivers none for this long is reopened: its connection may be half-open. */
 const stalledMs = 3_000;
 
-/** What a watch has brought, and waits for the other watches. */
+/** An event that is waiting for the other watches to catch up. */
 interface Arrival {
   readonly from: Stream;
   readonly version: number;
@@ -295,7 +294,7 @@ class JoinedWatches implements FollowedTogether {
     this.#settle();
   }
 
-  /** Tells what can be told, and asks those who keep the rest waiting. */
+  /** Delivers the events that are ready, and probes the streams that hold up the rest. */
   #settle(): void {
     if (this.#ended.signal.aborted) return;
     const version = Math.min(...this.#streams.map(({ position }) => position));
@@ -324,12 +323,12 @@ class JoinedWatches implements FollowedTogether {
     }
   }
 
-  /** How far all streams have to come. */
+  /** The version that all streams must reach. */
   #wanted(): number {
     return Math.max(this.#arrivals.at(-1)?.version ?? 0, ...this.#waiting.values());
   }
 
-  /** Brings a stream to where it is wanted: its watch may have nothing to say for a long time. */
+  /** Advances a stream by probing, because its watch may stay idle for a long time. */
   async #ask(stream: Stream): Promise<void> {
     if (stream.isAsked) return;
     stream.isAsked = true;

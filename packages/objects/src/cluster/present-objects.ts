@@ -6,14 +6,14 @@ import { type FollowOptions, followObjects, type ObjectFollower } from "./follow
 import { isKindAbsent } from "./watch-errors.ts";
 
 /**
- * All objects of one kind of the cluster scope, by their names. As long as none has changed it is the same list, so whoever reads it
- * can keep what was made of it.
+ * Returns all objects of a cluster-scoped kind, sorted by name. The array stays the same until an object changes, so it
+ * can be used as a cache key.
  */
 export type PresentObjects = () => Promise<readonly KubernetesObject[]>;
 
 /**
- * Follows the objects from the first use on: in process a change is seen by whoever comes after its writer, over a network a moment
- * later. A kind that the cluster does not serve has no objects. After any other failure of the first read, callers keep waiting.
+ * Follows the objects from first use. Changes are visible immediately in process, and after a short delay over a
+ * network. A kind that is not served has no objects. After any other failure of the first read, callers keep waiting.
  */
 export function presentObjects(
   client: Pick<KubeClient, "follow" | "watch">,
