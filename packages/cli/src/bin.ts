@@ -4,7 +4,7 @@ import { keepHeapSmall } from "./small-heap.ts";
 
 const [name, ...args] = process.argv.slice(2);
 
-// A program that is synthesised often should not wait for what other commands need.
+// `synth` runs often, so it avoids loading the other commands.
 process.exitCode = name === "synth" ? await runSynth() : await runMain();
 
 async function runSynth(): Promise<number> {

@@ -2,7 +2,7 @@ import { type CliCommand, runCommand } from "./command.ts";
 import type { ExitCode } from "./exit-codes.ts";
 import type { CliHost } from "./host.ts";
 
-/** In the order of `slipway --help`. Each is loaded when it is needed: those that serve bring a whole API server along. */
+/** In `slipway --help` order. Commands are loaded lazily, because some import the whole API server. */
 const commands: Readonly<Record<string, () => Promise<CliCommand>>> = {
   init: async () => (await import("./commands/init.ts")).initCommand,
   import: async () => (await import("./commands/import.ts")).importCommand,

@@ -1,6 +1,6 @@
 import { formatApiVersion } from "@slipway/objects";
 
-/** The group of what a platform shows its tenants beside their applications. */
+/** The API group of the tenant-facing kinds other than applications. */
 export const group = "core.cozystack.io";
 export const version = "v1alpha1";
 export const apiVersion: string = formatApiVersion(group, version);

@@ -36,9 +36,9 @@ interface Item {
 }
 
 interface Place {
-  /** Those of a kind; none in the whole cluster when they are asked for in a namespace. */
+  /** Lists the objects of a kind. Cluster-scoped objects are not returned if a namespace is given. */
   list(kind: GroupVersionKind, selection?: ObjectSelection): Promise<readonly KubernetesObject[]>;
-  /** The same in the namespace that is asked about. */
+  /** Lists the objects of a kind in the request's namespace. */
   listHere(kind: GroupVersionKind): Promise<readonly KubernetesObject[]>;
 }
 
@@ -124,7 +124,7 @@ async function gpus({ list }: Place): Promise<readonly Item[]> {
   });
 }
 
-/** Lists of choices for the forms of a dashboard, read from the cluster each time: tenants cannot read what is behind them. */
+/** Choices for dashboard forms, derived on each request from objects that tenants cannot read directly. */
 export class Options implements ObjectReader {
   readonly #client: KubeClient;
 
@@ -142,12 +142,12 @@ export class Options implements ObjectReader {
     }
   }
 
-  /** All lists that can be made; `limit` counts for nothing. */
+  /** Returns all available lists. `limit` is ignored. */
   async list(caller: Caller, { namespace, labels, fields }: ListRequest): Promise<ListResult> {
     return (await this.#all(namespace, caller.signal)).reader.list(caller, { namespace, labels, fields });
   }
 
-  /** What there is, and then nothing: whoever wants to know more asks again. */
+  /** Sends the current state and no further events. Clients must ask again for updates. */
   async *watch(caller: Caller, request: WatchRequest): AsyncGenerator<RestEvent> {
     const all = await this.#all(request.namespace, caller.signal);
     yield* all.reader.watch(caller, request);
@@ -184,7 +184,7 @@ export class Options implements ObjectReader {
   }
 }
 
-/** A kind that the cluster does not have is no failure of anything: it is not installed. */
+/** A missing kind is not a failure; it is just not installed. */
 function reasonOf(error: unknown): string {
   const isMissing =
     isRefusal(error, "NotFound") || (SlipwayError.isSlipwayError(error) && error.code === "INVALID_OBJECT");

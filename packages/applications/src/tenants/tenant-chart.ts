@@ -21,16 +21,16 @@ import { tenantRoles } from "./tenant-roles.ts";
 
 const rbac = "rbac.authorization.k8s.io";
 
-/** What a namespace says of the services that its tenant shares with those above. */
+/** The prefix of the namespace labels that record the services shared with ancestor tenants. */
 const inherited = "namespace.cozystack.io/";
-/** They can be a tenant's own, each by a member of its spec. */
+/** Services that a tenant can run itself, each enabled by a field in its spec. */
 const services = ["etcd", "ingress", "monitoring", "seaweedfs"] as const;
 const rootServices: JsonObject = { ...Object.fromEntries(services.map((name) => [name, root])), gateway: "" };
 const rootHost = "example.org";
 
 /**
- * What the chart of a Tenant makes of its release, as far as a tenant needs it to log in and work: the namespace, with the
- * labels that say whose it is, its quota, account and roles. Network policies and hooks are left out.
+ * Simulates the parts of the Tenant chart that a tenant needs to log in and work: the namespace with its ownership
+ * labels, quota, ServiceAccount and roles. Network policies and hooks are omitted.
  *
  * @see Cozystack, `packages/apps/tenant` at commit `3c780acd`
  */
@@ -116,7 +116,7 @@ function binding(
     kind: "RoleBinding",
     metadata: { name: role, namespace },
     roleRef: { apiGroup: rbac, kind: "ClusterRole", name: role },
-    // Whoever has a role in a tenant has it in those below too.
+    // A role in a tenant also applies to its descendants.
     subjects: lineage.flatMap((each) => [
       { kind: "ServiceAccount", name: each, namespace: each },
       ...groups.map((group) => ({ apiGroup: rbac, kind: "Group", name: `${each}-${group}` })),
@@ -130,7 +130,7 @@ function quotaRef(kind: keyof typeof quotaNames, namespace: string): ObjectRef {
   return { group: "", version: "v1", kind, namespace, name: quotaNames[kind] };
 }
 
-/** A tenth of its processors is what its pods may reserve; of memory all. */
+/** Pods may request a tenth of the CPU quota and all of the memory quota. */
 function quotaObjects(namespace: string, release: KubernetesObject): readonly KubernetesObject[] {
   const amounts = quotasOf(release);
   if (amounts.size === 0) return [];

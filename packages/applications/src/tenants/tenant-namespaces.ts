@@ -31,7 +31,7 @@ const nameLabel = "kubernetes.io/metadata.name";
 
 interface OpenWatch {
   readonly user: UserInfo;
-  /** The tenants that the watch tells of. */
+  /** The tenants that this watch reports. */
   readonly seen: Set<string>;
   readonly expire: () => void;
 }
@@ -74,7 +74,7 @@ export class TenantNamespaces implements ObjectReader, Disposable {
     if (!key.name.startsWith(prefix)) return undefined;
     await this.#views.ready();
     const isVisible = await this.#visibility(caller.user);
-    // Whoever may not see it does not learn whether it is there.
+    // Do not reveal whether it exists to a user who may not see it.
     if (!isVisible(key.name)) throw accessDenied(key.name);
     return this.#views.get(caller, key, notOlderThan);
   }
@@ -97,7 +97,7 @@ export class TenantNamespaces implements ObjectReader, Disposable {
     this.#views[Symbol.dispose]();
   }
 
-  /** When somebody gains or loses a tenant, no namespace changes: their watches end, so that they list again. */
+  /** Gaining or losing access changes no namespace, so the user's watches are ended to force a new list. */
   async *#visible(user: UserInfo, events: AsyncIterable<RestEvent>, end: () => void): AsyncGenerator<RestEvent> {
     await this.#views.ready();
     const isVisible = await this.#visibility(user);

@@ -36,11 +36,11 @@ export interface ViewedObjects {
   readonly resource: GroupResource;
   readonly namespaced: boolean;
   readonly viewed: FollowedSelection;
-  /** A label that is `true` on every object: views do not show it, and can be selected by it. @default there is none */
+  /** A label that is `true` on every backing object. Views hide it, but selectors can still use it. @default none */
   readonly marker?: string | undefined;
-  /** `undefined`: the object is none of those that are shown. */
+  /** Returns `undefined` if the object has no view. */
   show(object: KubernetesObject): KubernetesObject | undefined;
-  /** Followed in the same order, for what decides who sees them. @default nothing */
+  /** Other objects that determine visibility, followed in the same order. @default none */
   readonly others?: readonly FollowedSelection[] | undefined;
   /** Called for each of `others` at the start, and for its changes. */
   readonly onOther?: ((change: ObjectChange) => void) | undefined;
@@ -48,7 +48,9 @@ export interface ViewedObjects {
   readonly onLost?: (() => void) | undefined;
 }
 
-/** Reads and watches of views: the cluster is followed from the first use on, and asked only where it may know more. */
+/**
+ * Serves reads and watches of views. Follows the cluster from first use, and queries it only if the cache may be stale.
+ */
 export class Views implements ObjectReader, Disposable {
   readonly #options: ViewsOptions;
   readonly #views: ViewedObjects;
@@ -85,12 +87,12 @@ export class Views implements ObjectReader, Disposable {
     return this.#told.reader.watch(caller, { ...request, labels: this.#withMarker(request.labels) });
   }
 
-  /** Resolves when everything is known that there is. */
+  /** Resolves once the cache is filled. */
   async ready(): Promise<void> {
     await this.#follow();
   }
 
-  /** All views that there are now. */
+  /** All current views. */
   get present(): readonly KubernetesObject[] {
     return this.#told.present;
   }
@@ -168,16 +170,16 @@ export class Views implements ObjectReader, Disposable {
   }
 }
 
-/** That the cluster does not have what is shown is no failure of this server: it has to be installed there. */
+/** A missing backing kind is not a server failure; it must be installed in the cluster. */
 function inViewersWords(error: unknown, { group, version, kind }: GroupVersionKind): unknown {
   if (!SlipwayError.isSlipwayError(error) || error.code !== "INVALID_OBJECT") return error;
   return unclassified(`no matches for kind "${kind}" in version "${formatApiVersion(group, version)}"`);
 }
 
 /**
- * The metadata of an object that its view has too: who manages it and what holds it are matters of its own.
+ * Returns the metadata that a view shares with its backing object, which excludes managedFields and finalizers.
  *
- * @param hidden labels and annotations that tenants do not see
+ * @param hidden labels and annotations to hide from tenants
  */
 export function viewedMetadata({ metadata }: KubernetesObject, hidden: readonly string[] = []): ObjectMeta {
   const { name, namespace, uid, resourceVersion, creationTimestamp, deletionTimestamp } = metadata;

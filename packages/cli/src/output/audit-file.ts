@@ -17,10 +17,10 @@ export interface AuditFile extends AsyncDisposable {
 }
 
 /**
- * Adds audit events to the end of the file of `--audit-log-path`, which only its owner can read.
+ * Appends audit events to the `--audit-log-path` file, which only its owner can read.
  *
- * @returns `undefined` when nobody asks for it
- * @throws {SlipwayError} `USAGE` for flags and policies that cannot be used, `READ_FAILED`
+ * @returns `undefined` if auditing is off
+ * @throws {SlipwayError} `USAGE` for invalid flags or policies; `READ_FAILED`
  */
 export async function openAuditFile(
   flags: AuditFlags,

@@ -11,7 +11,7 @@ import { SlipwayError } from "@slipway/objects";
 import type { CliHost } from "../host.ts";
 
 export interface LogSettings {
-  /** As `-v` of Kubernetes' components: from 3 on there is a line for each request. */
+  /** Like `-v` in Kubernetes components. Level 3 and above logs every request. */
   readonly verbosity: number;
   readonly format: LogFormat;
 }
@@ -25,7 +25,7 @@ export interface ServerLog {
   readonly tell: (line: string) => void;
 }
 
-/** The log of a server on stderr. Unless somebody asks for a log, failures stay as the host shows them to people. */
+/** Creates a server log on stderr. Unless logging is requested, errors keep the host's human-readable format. */
 export function serverLog({ server, stderr }: CliHost, { verbosity, format }: LogSettings): ServerLog {
   const options = () => ({ format, time: server.now(), processId: process.pid });
   const isAskedFor = verbosity > 0 || format === "json";

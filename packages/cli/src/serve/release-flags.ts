@@ -2,7 +2,7 @@ import { type Nanoseconds, parseGoDuration } from "@slipway/apiserver";
 import type { ReleaseFlags } from "@slipway/applications";
 import { SlipwayError } from "@slipway/objects";
 
-/** As they stand on the command line. */
+/** The flags as unparsed strings. */
 export interface ReleaseFlagTexts {
   readonly helmreleaseInterval: string;
   readonly helmreleaseRetryInterval: string;
