@@ -101,9 +101,8 @@ function compareItems(before: JsonArray, after: JsonArray, list: ListType): Diff
     differences ??= new Differences();
     differences.add(element, difference);
   };
-  const identified = identifyItems(after, list);
-  if (haveSameItems(identifyItems(before, list), identified)) {
-    for (const [index, element] of identified.elements.entries()) {
+  if (haveSameItems(before, after, list)) {
+    for (const [index, element] of identifyItems(after, list).elements.entries()) {
       if (typeof element === "string") add(element, compare(before[index], after[index], list.items));
     }
     return differences;

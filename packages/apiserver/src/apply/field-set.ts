@@ -91,10 +91,10 @@ export function subtractTrees(set: FieldSet, removed: FieldSet): FieldSet {
   });
 }
 
-/** Paths that are in both sets. */
+/** Paths that are in both sets. Takes time in proportion to `b`. */
 export function intersectFields(a: FieldSet, b: FieldSet): FieldSet {
   const result: MutableFieldSet = {};
-  for (const element in a) {
+  for (const element in b) {
     const node = a[element];
     const match = b[element];
     if (node === undefined || match === undefined) continue;

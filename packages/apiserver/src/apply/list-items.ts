@@ -1,4 +1,4 @@
-import { byCodeUnit, getMember, isJsonArray, isJsonObject, type JsonArray, type JsonValue } from "@slipway/objects";
+import { byCodeUnit, getMember, isJsonArray, isJsonObject, type JsonArray, type JsonObject, type JsonValue, jsonEquals } from "@slipway/objects";
 import type { ListType } from "./field-type.ts";
 import { keyElement, valueElement } from "./path-element.ts";
 
@@ -26,14 +26,27 @@ export function identifyItems(items: JsonArray, list: ListType): IdentifiedItems
   return identified;
 }
 
-/** Whether both lists have the same items in the same order, each of them once. */
-export function haveSameItems(a: IdentifiedItems, b: IdentifiedItems): boolean {
-  return (
-    a.isUnique &&
-    b.isUnique &&
-    a.elements.length === b.elements.length &&
-    a.elements.every((element, index) => element === b.elements[index])
-  );
+/**
+ * Whether both lists have the same keys in the same order, each of them once. If so, `other` shares the path elements of
+ * `items`, which are expensive to build.
+ */
+export function haveSameItems(items: JsonArray, other: JsonArray, list: ListType): boolean {
+  const identified = identifyItems(items, list);
+  if (!identified.isUnique || items.length !== other.length) return false;
+  if (!items.every((item, index) => hasSameKeys(item, other[index], list))) return false;
+  list.identified.set(other, identified);
+  return true;
+}
+
+function hasSameKeys(item: JsonValue, other: JsonValue | undefined, list: ListType): boolean {
+  if (item === other) return true;
+  if (!isJsonObject(item) || !isJsonObject(other)) return false;
+  return list.keys.every((name) => jsonEquals(keyOf(item, name, list), keyOf(other, name, list)));
+}
+
+function keyOf(item: JsonObject, name: string, list: ListType): JsonValue | undefined {
+  const own = getMember(item, name);
+  return own === undefined ? list.defaultOf(name) : own;
 }
 
 /** The path element of one item. */
@@ -46,8 +59,7 @@ function identifyByKeys(item: JsonValue, list: ListType): string | ItemProblem {
   if (!isJsonObject(item)) return { problem: "associative list with keys may not have non-map elements" };
   const keys: [string, JsonValue][] = [];
   for (const name of list.keys) {
-    const own = getMember(item, name);
-    const value = own === undefined ? list.defaultOf(name) : own;
+    const value = keyOf(item, name, list);
     if (value !== undefined) keys.push([name, value]);
   }
   if (keys.length === 0) {

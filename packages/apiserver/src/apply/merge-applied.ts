@@ -39,9 +39,9 @@ function mergeMembers(live: JsonObject, applied: JsonObject, map: MapType): Json
   let merged: MutableJsonObject | undefined;
   for (const name of Object.keys(applied)) {
     const member = applied[name];
-    const field = member === undefined ? undefined : map.field(name);
-    if (member === undefined || field === undefined) continue;
     const old = getMember(live, name);
+    const field = member === undefined || member === old ? undefined : map.field(name);
+    if (field === undefined) continue;
     const next = mergeApplied(old, member, field.type);
     if (next === old) continue;
     merged ??= { ...live };
@@ -51,7 +51,7 @@ function mergeMembers(live: JsonObject, applied: JsonObject, map: MapType): Json
 }
 
 function mergeItems(live: JsonArray, applied: JsonArray, list: ListType): JsonArray {
-  const isSame = haveSameItems(identifyItems(live, list), identifyItems(applied, list));
+  const isSame = haveSameItems(applied, live, list);
   const merged = isSame
     ? applied.map((item, index) => mergeApplied(live[index], item, list.items))
     : interleaveItems(live, applied, list);

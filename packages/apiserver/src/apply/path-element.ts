@@ -20,7 +20,9 @@ import {
 
 /** @param keys in the order of their names */
 export function keyElement(keys: readonly (readonly [name: string, value: JsonValue])[]): string {
-  return `k:{${keys.map(([name, value]) => `${formatKeyValue(name)}:${formatKeyValue(value)}`).join(",")}}`;
+  let members = "";
+  for (const [name, value] of keys) members += `${members && ","}${formatKeyValue(name)}:${formatKeyValue(value)}`;
+  return `k:{${members}}`;
 }
 
 export function valueElement(value: JsonValue): string {

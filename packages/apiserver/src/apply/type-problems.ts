@@ -19,7 +19,7 @@ const maxShown = 1_000;
 /** What does not fit `type`, in the words of Kubernetes; `undefined` if all is well. */
 export function describeTypeProblems(value: JsonValue, type: FieldType): string | undefined {
   const lines: string[] = [];
-  findProblems(value, type, "", lines);
+  findProblems(value, type, undefined, lines);
   return lines.length > 1
     ? `errors:\n${tellFirst(lines)
         .map((line) => `  ${line}`)
@@ -27,11 +27,18 @@ export function describeTypeProblems(value: JsonValue, type: FieldType): string 
     : lines[0];
 }
 
-/**
- * @param path where the value stands, as in `.spec.ports[name="http"]`
- * @param lines gets a line for each problem
- */
-function findProblems(value: JsonValue, type: FieldType, path: string, lines: string[]): void {
+/** A linked list of path elements, formatted only when there is a problem. `undefined` is the root. */
+type Path = { readonly parent: Path; readonly element: string; text?: string } | undefined;
+
+/** `.spec.ports[name="http"]` */
+function formatPath(path: Path): string {
+  if (path === undefined) return "";
+  path.text ??= extendPath(formatPath(path.parent), formatElement(path.element));
+  return path.text;
+}
+
+/** @param lines gets a line for each problem */
+function findProblems(value: JsonValue, type: FieldType, path: Path, lines: string[]): void {
   if (value === null) return;
   switch (shapeOf(type, value)) {
     case "map":
@@ -51,8 +58,8 @@ function findProblems(value: JsonValue, type: FieldType, path: string, lines: st
   }
 }
 
-function problemAt(path: string, text: string): string {
-  return path === "" ? text : `${path}: ${text}`;
+function problemAt(path: Path, text: string): string {
+  return path === undefined ? text : `${formatPath(path)}: ${text}`;
 }
 
 function shown(value: JsonValue): string {
@@ -86,20 +93,20 @@ function formatGoSyntax(value: JsonValue): string {
   return `map[string]interface {}{${members.join(", ")}}`;
 }
 
-function findMapProblems(value: JsonObject, map: MapType, path: string, lines: string[]): void {
+function findMapProblems(value: JsonObject, map: MapType, path: Path, lines: string[]): void {
   for (const name of Object.keys(value)) {
     const member = value[name];
     if (member === undefined) continue;
     const field = map.field(name);
     if (field === undefined) {
-      lines.push(problemAt(extendPath(path, `.${name}`), "field not declared in schema"));
+      lines.push(problemAt({ parent: path, element: `f:${name}` }, "field not declared in schema"));
       return; // like Kubernetes, which looks at nothing else there
     }
-    findProblems(member, field.type, extendPath(path, formatElement(field.element)), lines);
+    findProblems(member, field.type, { parent: path, element: field.element }, lines);
   }
 }
 
-function findListProblems(value: JsonArray, list: ListType, path: string, lines: string[]): void {
+function findListProblems(value: JsonArray, list: ListType, path: Path, lines: string[]): void {
   const { elements, isUnique } = list.isAtomic ? atomicItems : identifyItems(value, list);
   const seen = new Set<string>();
   for (const [index, item] of value.entries()) {
@@ -111,8 +118,8 @@ function findListProblems(value: JsonArray, list: ListType, path: string, lines:
     if (!isUnique && seen.has(element)) {
       lines.push(problemAt(path, `duplicate entries for key ${shorten(formatElement(element), maxShown)}`));
     }
-    seen.add(element);
-    findProblems(item, list.items, extendPath(path, formatElement(element)), lines);
+    if (!isUnique) seen.add(element);
+    findProblems(item, list.items, { parent: path, element }, lines);
   }
 }
 

@@ -54,12 +54,19 @@ function isEmpty(value: JsonValue | undefined): boolean {
   return isJsonObject(value) && Object.keys(value).length === 0;
 }
 
+/** Like `flatMap`, which is several times slower when nearly every result is empty. */
+function runChecks(checks: readonly Check[], value: JsonObject, at: string): FieldError[] {
+  const errors: FieldError[] = [];
+  for (const check of checks) for (const found of check(value, at)) errors.push(found);
+  return errors;
+}
+
 export function all(...checks: readonly Check[]): Check {
-  return (value, at) => checks.flatMap((check) => check(value, at));
+  return (value, at) => runChecks(checks, value, at);
 }
 
 export function when(condition: (value: JsonObject) => boolean, ...checks: readonly Check[]): Check {
-  return (value, at) => (condition(value) ? checks.flatMap((check) => check(value, at)) : []);
+  return (value, at) => (condition(value) ? runChecks(checks, value, at) : []);
 }
 
 export function required(name: string, detail = ""): Check {
@@ -114,20 +121,20 @@ export function between(name: string, least: number, most: number): Check {
 export function inside(name: string, ...checks: readonly Check[]): Check {
   return (value, at) => {
     const member = valueAt(value, name);
-    return isJsonObject(member) ? checks.flatMap((check) => check(member, below(at, name))) : [];
+    return isJsonObject(member) ? runChecks(checks, member, below(at, name)) : [];
   };
 }
 
 /** Checks a member that is a struct in Go: an absent one counts as empty. */
 export function struct(name: string, ...checks: readonly Check[]): Check {
-  return (value, at) => checks.flatMap((check) => check(objectAt(value, name), below(at, name)));
+  return (value, at) => runChecks(checks, objectAt(value, name), below(at, name));
 }
 
 /** Checks the items of a list, each at its index. */
 export function each(name: string, ...checks: readonly Check[]): Check {
   return (value, at) =>
     objectsAt(value, name).flatMap((item, index) =>
-      checks.flatMap((check) => check(item, `${below(at, name)}[${index}]`)),
+      runChecks(checks, item, `${below(at, name)}[${index}]`),
     );
 }
 

@@ -1,4 +1,4 @@
-import { formatApiVersion } from "@slipway/objects";
+import { formatApiVersion, isJsonArray, isJsonObject, type JsonObject } from "@slipway/objects";
 import { type KubernetesKind, kubernetesSchema } from "@slipway/objects/kubernetes";
 import { KindFieldManager } from "../apply/field-manager.ts";
 import { type FieldSet, NO_FIELDS, singleField, unionFields } from "../apply/field-set.ts";
@@ -92,9 +92,25 @@ export function fieldManager(
       // Managers own what Go prints, also where nobody sent it.
       const printed = dialect.arrange(next);
       const { managedFields } = next.metadata;
-      return fields().update(live, { ...printed, metadata: { ...printed.metadata, managedFields } }, manager);
+      const sent = { ...withEmptyLists(printed, next), metadata: { ...printed.metadata, managedFields } };
+      return { ...printed, metadata: fields().update(live, sent, manager).metadata };
     },
   };
+}
+
+/**
+ * Puts back the empty lists that were printed as null: the sender of one owns it, although null is stored. That only matters
+ * in the top two levels, where the empty object has a null too.
+ */
+function withEmptyLists<Printed extends JsonObject>(printed: Printed, sent: JsonObject, levels = 2): Printed {
+  let result = printed;
+  for (const name of Object.keys(printed)) {
+    const [own, given] = [printed[name], sent[name]];
+    const isNested = levels > 1 && isJsonObject(own) && isJsonObject(given);
+    const next = isNested ? withEmptyLists(own, given, levels - 1) : own === null && isJsonArray(given) ? given : own;
+    if (next !== own) result = { ...result, [name]: next };
+  }
+  return result;
 }
 
 function fieldSetOf(paths: readonly string[]): FieldSet {

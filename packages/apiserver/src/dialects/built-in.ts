@@ -17,7 +17,6 @@ import { openEnvelope } from "../go/protobuf/envelope.ts";
 import {
   printTypedObject,
   readTypedObject,
-  type TypedObject,
   TypedObjectError,
   type TypedSource,
 } from "../go/typed-object.ts";
@@ -91,7 +90,12 @@ export function builtInDialect(message: string, refusal?: string): Dialect {
       return readTyped(identified, form, message, source, badRequest);
     },
 
-    readApplied: (applied, form) => readTyped(applied, form, message, "body", unclassified).object,
+    // Printed like the stored object, so that an apply without a change compares equal to it.
+    readApplied({ kind, apiVersion, ...applied }) {
+      const object = refusing(unclassified, () => printTypedObject(applied, message));
+      const { selfLink: _, ...metadata } = object.metadata as JsonObject;
+      return { kind, apiVersion, ...object, metadata } as KubernetesObject;
+    },
 
     arrange: ({ kind, apiVersion, ...object }) => ({ kind, apiVersion, ...print(object) }) as KubernetesObject,
     // Go has lists of one type, whose items do not say what they are.
@@ -153,7 +157,7 @@ function readTyped(
   source: TypedSource,
   refuse: (why: string) => Error,
 ): Pick<ReadObject, "object" | "problems"> {
-  const { object, unknown } = typedObject(value, message, source, refuse);
+  const { object, unknown } = refusing(refuse, () => readTypedObject(value, message, source));
   const { selfLink: _, ...metadata } = object.metadata as JsonObject;
   // An empty list is left out like any other, but here it has a meaning: managers are to be forgotten.
   const sent = isJsonObject(value.metadata) ? value.metadata.managedFields : undefined;
@@ -164,14 +168,9 @@ function readTyped(
   };
 }
 
-function typedObject(
-  value: JsonObject,
-  message: string,
-  source: TypedSource,
-  refuse: (why: string) => Error,
-): TypedObject {
+function refusing<Result>(refuse: (why: string) => Error, read: () => Result): Result {
   try {
-    return readTypedObject(value, message, source);
+    return read();
   } catch (error) {
     if (!(error instanceof TypedObjectError)) throw error;
     throw refuse(error.message);

@@ -13,7 +13,7 @@ import {
   SlipwayError,
   setMember,
 } from "@slipway/objects";
-import { findType, type KubernetesType, type TypeField } from "@slipway/objects/kubernetes";
+import { findType, type TypeField } from "@slipway/objects/kubernetes";
 import { firstWrongInBase64 } from "./base64.ts";
 import { zeroOf } from "./protobuf/zero.ts";
 import { readTime } from "./time.ts";
@@ -55,7 +55,7 @@ export type TypedSource = "body" | "patch";
 export function readTypedObject(value: JsonObject, message: string, source: TypedSource): TypedObject {
   const reader = new TypedReader(source);
   const { apiVersion, kind, ...rest } = value;
-  const object = reader.struct(rest, { type: message, shown: "", path: [] });
+  const object = reader.struct(rest, message);
   reader.tell();
   return {
     object: { ...(apiVersion === undefined ? {} : { apiVersion }), ...(kind === undefined ? {} : { kind }), ...object },
@@ -71,7 +71,7 @@ export function readTypedObject(value: JsonObject, message: string, source: Type
  */
 export function printTypedObject(value: JsonObject, message: string): JsonObject {
   const reader = new TypedReader("body", true);
-  const printed = reader.struct(value, { type: message, shown: "", path: [] });
+  const printed = reader.struct(value, message);
   reader.tell();
   return printed;
 }
@@ -82,23 +82,28 @@ export function printTypedObject(value: JsonObject, message: string): JsonObject
  */
 const printedBefore = new WeakMap<JsonValue & object, TypeField>();
 
-/** Where a struct stands. */
-interface StructPlace {
-  /** Its message. */
-  readonly type: string;
-  /** Its path with indexes, for people: `spec.ports[0]`. */
-  readonly shown: string;
-  /** Its path without, as Go's errors have it. */
-  readonly path: readonly string[];
-}
-
-/** Where a value stands. */
+/** The location of a value. Paths are only built from it for error messages. */
 interface Place {
   readonly field: TypeField;
-  readonly shown: string;
-  readonly path: readonly string[];
-  /** The name of the struct that has the field. */
+  /** A field name, or an index in a list. */
+  readonly step: string | number;
+  /** The type of the struct that has the field. */
   readonly owner: string;
+  readonly parent: Place | undefined;
+}
+
+/** `spec.ports[0]` */
+function shownPath(place: Place | undefined): string {
+  if (place === undefined) return "";
+  const { parent, step } = place;
+  return typeof step === "number" ? itemPath(shownPath(parent), step) : memberPath(shownPath(parent), step);
+}
+
+/** The path in Go's errors: without indexes, with the names of embedded structs. */
+function goPath(place: Place | undefined): string[] {
+  if (place === undefined) return [];
+  const { parent, step, field } = place;
+  return typeof step === "number" ? goPath(parent) : [...goPath(parent), ...field.embedded, step];
 }
 
 class TypedReader {
@@ -112,35 +117,40 @@ class TypedReader {
     this.#prints = prints;
   }
 
-  struct(value: JsonObject, { type, shown, path }: StructPlace): JsonObject {
-    const fields = fieldsOf(type, shown !== "");
-    const read = new Map<string, JsonValue>();
-    const remembers = this.#prints && path.length < 2;
-    for (const [name, member = null] of this.#inTurn(value, fields)) {
-      const field = fields.get(name);
-      const shownMember = memberPath(shown, name);
-      if (field === undefined) this.unknown.push(shownMember);
+  struct(value: JsonObject, type: string, parent?: Place): JsonObject {
+    const layout = layoutOf(type, parent !== undefined);
+    const members = new Array<JsonValue | undefined>(layout.slots.length);
+    for (const name of this.#inTurn(value, layout)) {
+      const slot = layout.byName.get(name);
+      const member = value[name] ?? null;
+      if (slot === undefined) this.unknown.push(memberPath(shownPath(parent), name));
       else if (member !== null) {
-        const { embedded } = field;
-        const owner = embedded.at(-1) ?? type.slice(type.lastIndexOf(".") + 1);
-        const inner = { field, shown: shownMember, path: [...path, ...embedded, name], owner };
-        const isPrinted = remembers && typeof member === "object" && printedBefore.get(member) === field;
-        const value = isPrinted ? member : this.#tryValue(member, inner);
-        if (value === undefined) continue;
-        if (remembers && typeof value === "object" && value !== null) printedBefore.set(value, field);
-        read.set(name, value);
+        members[slot.index] = this.#member(member, { field: slot.field, step: name, owner: type, parent });
       }
     }
     const object: MutableJsonObject = {};
-    for (const [name, field] of fields) {
-      const member = read.get(name) ?? (field.form === "always" ? this.#zero(field.type) : null);
-      if (member !== null && (field.form !== "value" || !isZero(member)) && !isEmptyCollection(field, member)) {
-        object[name] = member;
-      } else if (this.#prints && (field.printsNull || field.form === "always")) {
-        object[name] = null;
-      }
+    for (const { name, field, index, isAlwaysPrinted } of layout.slots) {
+      if (members[index] === undefined && !isAlwaysPrinted) continue;
+      const member = members[index] ?? (field.form === "always" ? this.#zero(field.type) : null);
+      if (member !== null && !this.#isOmitted(field, member)) object[name] = member;
+      else if (this.#prints && isAlwaysPrinted) object[name] = null;
     }
     return object;
+  }
+
+  #member(member: JsonValue & {}, place: Place): JsonValue | undefined {
+    const isRemembered = this.#prints && typeof member === "object" && place.parent?.parent === undefined;
+    if (isRemembered && printedBefore.get(member) === place.field) return member;
+    const value = this.#tryValue(member, place);
+    if (isRemembered && typeof value === "object" && value !== null) printedBefore.set(value, place.field);
+    return value;
+  }
+
+  /** An empty list without `omitempty` survives decoding, and becomes null when it is stored. */
+  #isOmitted({ form, printsNull }: TypeField, value: JsonValue): boolean {
+    if (form === "value") return value === "" || value === 0 || value === false;
+    if (form === "list") return isJsonArray(value) && value.length === 0 && (this.#prints || !printsNull);
+    return form === "map" && isJsonObject(value) && Object.keys(value).length === 0;
   }
 
   /** Nulls are for what is printed. */
@@ -148,13 +158,12 @@ class TypedReader {
     return this.#prints ? zeroOf(type) : zeroValue(type);
   }
 
-  /** Of several mistakes the first is told: in the body, or for a patch in the type. */
-  #inTurn(value: JsonObject, fields: ReadonlyMap<string, unknown>): [string, JsonValue | undefined][] {
-    const members = Object.entries(value);
-    if (this.#source === "body") return members;
-    const turn = new Map(Array.from(fields.keys(), (name, index) => [name, index]));
-    const turnOf = (name: string): number => turn.get(name) ?? turn.size;
-    return members.sort(([a], [b]) => turnOf(a) - turnOf(b));
+  /** Go reports the first mistake in the order of the body, or for a patch in the order of the type. */
+  #inTurn(value: JsonObject, { byName }: Layout): string[] {
+    const names = Object.keys(value);
+    if (this.#source === "body") return names;
+    const turnOf = (name: string): number => byName.get(name)?.index ?? byName.size;
+    return names.sort((a, b) => turnOf(a) - turnOf(b));
   }
 
   /** @throws {TypedObjectError} the first that was not told */
@@ -186,7 +195,7 @@ class TypedReader {
   #list(value: JsonValue, place: Place): JsonArray {
     if (!isJsonArray(value)) throw this.#mismatch(value, "slice", `[]${goTypeName(place.field)}`, place);
     return value.map((item, index) => {
-      const itemPlace = { ...place, shown: itemPath(place.shown, index) };
+      const itemPlace = { field: place.field, step: index, owner: place.owner, parent: place };
       return item === null ? this.#zero(place.field.type) : this.#single(item, itemPlace);
     });
   }
@@ -203,7 +212,7 @@ class TypedReader {
   }
 
   #single(value: JsonValue, place: Place): JsonValue {
-    const { field, shown, path } = place;
+    const { field } = place;
     switch (field.type) {
       case "string":
         return typeof value === "string" ? value : this.#refuse(value, "string", place);
@@ -237,14 +246,14 @@ class TypedReader {
         if (typeof value === "boolean" || isJsonObject(value)) return this.#schema(value, place);
         throw new TypedObjectError("boolean or JSON schema expected");
       default:
-        if (isJsonObject(value)) return this.struct(value, { type: field.type, shown, path });
+        if (isJsonObject(value)) return this.struct(value, field.type, place);
         throw this.#mismatch(value, "struct", goTypeName(field), place);
     }
   }
 
   /** A schema, or what stands in its place. */
-  #schema(value: JsonValue, { shown, path }: Place): JsonValue {
-    return isJsonObject(value) ? this.struct(value, { type: "apiextensions.v1.JSONSchemaProps", shown, path }) : value;
+  #schema(value: JsonValue, place: Place): JsonValue {
+    return isJsonObject(value) ? this.struct(value, "apiextensions.v1.JSONSchemaProps", place) : value;
   }
 
   #bytes(value: JsonValue, place: Place): string {
@@ -279,8 +288,9 @@ class TypedReader {
   }
 }
 
-function unmarshalError(value: JsonValue, type: string, { owner, path }: Place): TypedObjectError {
-  const where = `Go struct field ${owner}.${path.join(".")} of type ${type}`;
+function unmarshalError(value: JsonValue, type: string, place: Place): TypedObjectError {
+  const owner = place.field.embedded.at(-1) ?? place.owner.slice(place.owner.lastIndexOf(".") + 1);
+  const where = `Go struct field ${owner}.${goPath(place).join(".")} of type ${type}`;
   return new TypedObjectError(`json: cannot unmarshal ${describe(value, type)} into ${where}`, { isTold: false });
 }
 
@@ -345,19 +355,35 @@ const typeMeta: readonly (readonly [name: string, field: TypeField])[] = ["kind"
   },
 ]);
 
-const fieldsOfInner = new Map<KubernetesType, ReadonlyMap<string, TypeField>>();
+interface Slot {
+  readonly name: string;
+  readonly field: TypeField;
+  readonly index: number;
+  readonly isAlwaysPrinted: boolean;
+}
 
-/** @param isInner whether the object stands in another one: then its kind and apiVersion are fields like others */
-function fieldsOf(name: string, isInner: boolean): ReadonlyMap<string, TypeField> {
-  const type = findType(name);
-  if (type === undefined) return new Map();
-  if (!isInner || !type.isObject) return type.fields;
-  let fields = fieldsOfInner.get(type);
-  if (fields === undefined) {
-    fields = new Map([...typeMeta, ...type.fields]);
-    fieldsOfInner.set(type, fields);
+/** The fields of a struct, in order and by name. */
+interface Layout {
+  readonly slots: readonly Slot[];
+  readonly byName: ReadonlyMap<string, Slot>;
+}
+
+const layouts = { inner: new Map<string, Layout>(), root: new Map<string, Layout>() };
+
+/** @param isInner whether the object is nested in another one: then kind and apiVersion are ordinary fields */
+function layoutOf(typeName: string, isInner: boolean): Layout {
+  const known = isInner ? layouts.inner : layouts.root;
+  let layout = known.get(typeName);
+  if (layout === undefined) {
+    const type = findType(typeName);
+    const fields = [...(isInner && type?.isObject ? typeMeta : []), ...(type?.fields ?? [])];
+    const slots = fields.map(([name, field], index) => {
+      return { name, field, index, isAlwaysPrinted: field.printsNull || field.form === "always" };
+    });
+    layout = { slots, byName: new Map(slots.map((slot) => [slot.name, slot])) };
+    known.set(typeName, layout);
   }
-  return fields;
+  return layout;
 }
 
 function isInteger(value: JsonValue, bits: 32 | 64): value is number | bigint {
@@ -372,17 +398,8 @@ function zeroValue(type: string): JsonValue {
   let zero = zeros.get(type);
   if (zero === undefined) {
     zero =
-      findType(type) === undefined ? zeroOf(type) : new TypedReader("body").struct({}, { type, shown: "", path: [] });
+      findType(type) === undefined ? zeroOf(type) : new TypedReader("body").struct({}, type);
     zeros.set(type, zero);
   }
   return zero;
-}
-
-function isZero(value: JsonValue): boolean {
-  return value === "" || value === 0 || value === false;
-}
-
-function isEmptyCollection({ form }: TypeField, value: JsonValue): boolean {
-  if (form === "list") return isJsonArray(value) && value.length === 0;
-  return form === "map" && isJsonObject(value) && Object.keys(value).length === 0;
 }

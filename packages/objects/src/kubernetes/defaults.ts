@@ -17,22 +17,37 @@ export function withKubernetesDefaults(value: JsonObject, type: string): JsonObj
 }
 
 function filled(value: JsonObject, type: KubernetesType): JsonObject {
-  const draft: Draft = { ...value };
+  let draft = value;
   for (const [name, constant] of constantsOf(type)) {
-    if (isUnset(draft[name], type.fields.get(name))) draft[name] = constant;
+    if (isUnset(draft[name], type.fields.get(name))) draft = withMember(draft, name, constant);
   }
-  computedDefaults[type.name]?.(draft);
+  draft = withComputed(draft, type);
   for (const { name, field, inner } of fillableFields(type)) {
     const member = draft[name] ?? (field.form === "always" ? {} : undefined);
     if (member === undefined) continue;
     if (inner === undefined) {
-      if (isJsonObject(member)) draft[name] = roundedUp(member);
+      if (isJsonObject(member)) draft = withMember(draft, name, roundedUp(member));
       continue;
     }
     const result = filledMember(member, field, inner);
     // An absent struct that nothing was filled into stays absent.
-    if (result !== member || draft[name] !== undefined) draft[name] = result;
+    if (result !== member) draft = withMember(draft, name, result);
   }
+  return draft;
+}
+
+function withMember(object: JsonObject, name: string, value: JsonValue): JsonObject {
+  if (object[name] === value) return object;
+  const draft: Draft = { ...object };
+  draft[name] = value;
+  return draft;
+}
+
+function withComputed(value: JsonObject, type: KubernetesType): JsonObject {
+  const compute = computedDefaults[type.name];
+  if (compute === undefined) return value;
+  const draft: Draft = { ...value };
+  compute(draft);
   return sameMembers(draft, value) ? value : draft;
 }
 
