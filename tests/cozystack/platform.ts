@@ -1,5 +1,6 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
+import type { OperationOptions } from "@slipway/apiserver";
 import { startTestCluster, type TestCluster } from "@slipway/apiserver/testing";
 import {
   applicationGroup,
@@ -25,12 +26,14 @@ export interface PlatformOptions {
   readonly namespaces?: readonly string[];
   /** Stands between the applications and the cluster. @default the cluster's own client */
   readonly throughClient?: (client: KubeClient) => KubeClient;
+  readonly operation?: OperationOptions;
   readonly nameSuffix?: () => string;
 }
 
 export async function startPlatform(options: PlatformOptions = {}): Promise<Platform> {
   const cluster = await startTestCluster({
     definitions: readObjects("packages/applications/crds"),
+    operation: options.operation,
     namespaces: ["default", ...(options.namespaces ?? ["tenant-root"])],
   });
   const definitions = shippedDefinitions();

@@ -58,6 +58,8 @@ const unordered: Readonly<Record<string, (entry: JsonValue) => string | undefine
   "APIGroupDiscoveryList/items": (entry) => text(isJsonObject(entry) ? entry.metadata : undefined, "name") ?? "",
   "APIGroupDiscoveryList/resources": (entry) => text(entry, "resource"),
   "APIGroupDiscoveryList/subresources": (entry) => text(entry, "subresource"),
+  // kube-apiserver visits bindings in the order of a Go map.
+  "SelfSubjectRulesReview/nonResourceRules": (entry) => JSON.stringify(entry),
 };
 
 class Comparison {

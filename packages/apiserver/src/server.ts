@@ -7,7 +7,7 @@ import {
   unknownResource,
 } from "@slipway/objects";
 import { type Authenticator, isKnown, refuseForeignPage, unauthorized } from "./access/authentication.ts";
-import { type Authorizer, accessOf, requireAccess } from "./access/authorization.ts";
+import { type Access, type Authorizer, accessOf, accessRefused, decide } from "./access/authorization.ts";
 import { type Impersonation, impersonation } from "./access/impersonation.ts";
 import type { AdmissionStep } from "./admission/chain.ts";
 import { Catalog, type Offer } from "./catalog.ts";
@@ -21,6 +21,7 @@ import { getOne } from "./handlers/get.ts";
 import { listMany } from "./handlers/list.ts";
 import { patchOne } from "./handlers/patch-one.ts";
 import { performTask } from "./handlers/perform-task.ts";
+import { requestObject } from "./handlers/request-object.ts";
 import { updateOne } from "./handlers/update.ts";
 import { openWatch } from "./handlers/watch.ts";
 import type { ServerHost } from "./host.ts";
@@ -32,9 +33,9 @@ import type { ApiRequest, ApiResponse, RequestHandler } from "./request/request.
 import { type RequestInfo, type ResourceRequestInfo, requestInfo, type Verb } from "./request/request-info.ts";
 import { type OpenRequests, Operation, type OperationOptions, type RequestScope } from "./request/scope.ts";
 import { jsonResponse, statusResponse, toStatus } from "./wire/answer.ts";
-import { BodyMemory } from "./wire/body.ts";
+import { BodyMemory, joinChunks, mediaType } from "./wire/body.ts";
 import { warningHeaders } from "./wire/warnings.ts";
-import { requireVerb, type Target } from "./write/write-object.ts";
+import { formOf, requireVerb, type Target } from "./write/write-object.ts";
 
 export interface ApiServerOptions {
   readonly host: ServerHost;
@@ -185,7 +186,7 @@ class Server implements ApiServer {
       scope.identify(sender, user);
       if (!isAboutServer && info.path !== "/metrics" && !scope.enter(user, sender, info)) return tooManyRequests();
       // Health probes must work regardless of permissions.
-      if (!healthEndpoints.has(info.path.slice(1))) await requireAccess(this.authorize, user, access);
+      if (!healthEndpoints.has(info.path.slice(1))) await this.#requireAccess(scope, user, access);
     } catch (error) {
       return refusedAtDoor(error, visit);
     }
@@ -232,6 +233,12 @@ class Server implements ApiServer {
     return document ?? notServed(info, kinds);
   }
 
+  async #requireAccess(scope: RequestScope, user: UserInfo, access: Access): Promise<void> {
+    const decision = await decide(this.authorize, user, access);
+    scope.record({ decision });
+    if (!decision.allowed) throw accessRefused(user, access, decision.reason);
+  }
+
   async #readGauges(): Promise<ServerGauges> {
     // Versions of one kind share their objects.
     const stored = this.catalog.kinds.filter(({ reader }) => reader !== undefined);
@@ -258,8 +265,7 @@ class Server implements ApiServer {
     if (kind.deprecationWarning !== undefined) warn(kind.deprecationWarning);
     const target: Target = { kind, subresource: findSubresource(kind, info), admission: this.admission };
     requireVerb(target, info.verb);
-    const authorizeToo = (verb: Verb): Promise<void> =>
-      requireAccess(this.authorize, user, accessOf({ ...asked, verb }));
+    const authorizeToo = (verb: Verb): Promise<void> => this.#requireAccess(scope, user, accessOf({ ...asked, verb }));
     const handler = target.subresource?.perform === undefined ? handlers[info.verb] : performTask;
     const call = {
       info,
@@ -280,7 +286,11 @@ class Server implements ApiServer {
     return this.#bodies.during(
       request,
       (counted) => handler({ ...call, request: counted }),
-      (bytes) => scope.payForBody(bytes),
+      (length, chunks) => {
+        scope.payForBody(length);
+        const decode = () => requestObject(info.verb, joinChunks(chunks, length), mediaType(request), formOf(target));
+        scope.record({ requestObject: decode });
+      },
     );
   }
 

@@ -13,6 +13,7 @@ import {
 } from "../cel/functions/authorizer.ts";
 import { jsonValue } from "../cel/json-value.ts";
 import { kubernetesEnvironment } from "../cel/kubernetes.ts";
+import { MAX_MILLISECONDS } from "../cel/limits.ts";
 import { listOf, mapOf, structType, type Type, types } from "../cel/type.ts";
 import { isError, type Result } from "../cel/value.ts";
 import type { Review } from "./chain.ts";
@@ -120,6 +121,8 @@ export interface ExpressionScopeOptions {
 export class ExpressionScope {
   readonly variables: ReadonlyMap<string, Result>;
   readonly #access: AccessAnswers;
+  /** Shared by all expressions of the scope. Waiting for the authorizer does not count. */
+  #millisecondsLeft: number = MAX_MILLISECONDS;
 
   constructor({ user, review, authorize, variables = new Map() }: ExpressionScopeOptions) {
     const { kind, subresource, object = null, oldObject = null } = review;
@@ -151,7 +154,9 @@ export class ExpressionScope {
    */
   async evaluate(program: Program, begin = (): ReadonlyMap<string, Result> => this.variables): Promise<Outcome> {
     for (;;) {
-      const outcome = program.evaluate(begin());
+      const start = performance.now();
+      const outcome = program.evaluate(begin(), start + this.#millisecondsLeft);
+      this.#millisecondsLeft -= performance.now() - start;
       if (!(await this.#access.answerOpen())) return outcome;
     }
   }

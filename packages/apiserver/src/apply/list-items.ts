@@ -1,4 +1,13 @@
-import { byCodeUnit, getMember, isJsonArray, isJsonObject, type JsonArray, type JsonObject, type JsonValue, jsonEquals } from "@slipway/objects";
+import {
+  byCodeUnit,
+  getMember,
+  isJsonArray,
+  isJsonObject,
+  type JsonArray,
+  type JsonObject,
+  type JsonValue,
+  jsonEquals,
+} from "@slipway/objects";
 import type { ListType } from "./field-type.ts";
 import { keyElement, valueElement } from "./path-element.ts";
 

@@ -133,9 +133,7 @@ export function struct(name: string, ...checks: readonly Check[]): Check {
 /** Checks the items of a list, each at its index. */
 export function each(name: string, ...checks: readonly Check[]): Check {
   return (value, at) =>
-    objectsAt(value, name).flatMap((item, index) =>
-      runChecks(checks, item, `${below(at, name)}[${index}]`),
-    );
+    objectsAt(value, name).flatMap((item, index) => runChecks(checks, item, `${below(at, name)}[${index}]`));
 }
 
 /** A field that an update may not change. */

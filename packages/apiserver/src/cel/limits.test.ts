@@ -36,12 +36,19 @@ describe("no expression can hold the process", () => {
     ["a text in every gap of a text", "x.text.replace('', x.text)", "text has more than 67108864 characters"],
     ["a text between many others", "x.list.map(a, '').join(x.text)", tooExpensive],
     ["loops in loops", "x.list.all(a, x.list.all(b, a == b))", tooExpensive],
-    ["a regular expression that repeats", `x.text.matches('${"(a?){1000}".repeat(100)}b')`, tooExpensive],
+    ["a regular expression that repeats", `x.text.matches('${"(a?){1000}".repeat(10)}b')`, tooExpensive],
+    ["a short regular expression with a large program", "x.text.matches('(a?){1000}b')", tooExpensive],
+    [
+      "a computed regular expression that expands to millions of instructions",
+      "'a'.matches('(' + x.text.substring(0, 3000) + '){1000}')",
+      "error parsing regexp: expression too large",
+    ],
   ])("%s", ([, source, problem]) => {
     expect(problemOf(source)).toBe(problem);
   });
 
   test("more time than it costs", () => {
+    expect(problemOf("x.text.findAll('a*b|a')", performance.now() + 100)).toBe(tooExpensive);
     const large = `[[1]]${".map(a, [a, a])".repeat(60)}`;
     expect(problemOf(`${large} == ${large}`, performance.now() + 100)).toBe(tooExpensive);
     expect(problemOf(`'%s'.format([${large}])`, performance.now() + 100)).toBe(tooExpensive);

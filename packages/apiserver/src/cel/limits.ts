@@ -4,7 +4,7 @@ export class LimitExceeded extends Error {
 }
 
 /** Some steps take longer than they cost. No expression within its cost limit needs a tenth of this. */
-const MAX_MILLISECONDS = 5_000;
+export const MAX_MILLISECONDS = 5_000;
 /** The clock is looked at once in so many steps. */
 const STEPS_PER_LOOK = 16;
 
@@ -24,7 +24,7 @@ export function newDeadline(): number {
  */
 export function withinLimits<Result>(run: () => Result, until: number = newDeadline()): Result {
   const outer = deadline;
-  deadline = until;
+  deadline = Math.min(outer, until);
   try {
     return run();
   } catch (error) {
@@ -41,5 +41,14 @@ export function withinLimits<Result>(run: () => Result, until: number = newDeadl
  */
 export function checkTime(): void {
   steps += 1;
-  if (steps % STEPS_PER_LOOK === 0 && performance.now() > deadline) throw new LimitExceeded();
+  if (steps % STEPS_PER_LOOK === 0) checkTimeNow();
+}
+
+/**
+ * Call this before a step that can take long by itself.
+ *
+ * @throws {LimitExceeded}
+ */
+export function checkTimeNow(): void {
+  if (performance.now() > deadline) throw new LimitExceeded();
 }

@@ -20,7 +20,7 @@ import { isError, Optional, type Result } from "./value.ts";
 /** What all rules of one object may cost together. */
 const MAX_TOTAL_COST = 10_000_000;
 /** Of Kubernetes' units of cost, in a step of a budget. */
-const COST_PER_STEP = 10;
+export const COST_PER_STEP = 10;
 /** Bytes of a message that an expression gives. */
 const MAX_MESSAGE_SIZE = 5 * 1024;
 

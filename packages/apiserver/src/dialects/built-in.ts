@@ -14,12 +14,7 @@ import {
 import { findType } from "@slipway/objects/kubernetes";
 import { decodeMessage } from "../go/protobuf/decode-message.ts";
 import { openEnvelope } from "../go/protobuf/envelope.ts";
-import {
-  printTypedObject,
-  readTypedObject,
-  TypedObjectError,
-  type TypedSource,
-} from "../go/typed-object.ts";
+import { printTypedObject, readTypedObject, TypedObjectError, type TypedSource } from "../go/typed-object.ts";
 import type { Dialect, Form, ReadObject } from "../kinds/kind.ts";
 import { aggregatedDialect } from "./aggregated.ts";
 import { commonPatches, readStrategicMergePatch } from "./patches.ts";

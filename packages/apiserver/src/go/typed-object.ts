@@ -397,8 +397,7 @@ const zeros = new Map<string, JsonValue>();
 function zeroValue(type: string): JsonValue {
   let zero = zeros.get(type);
   if (zero === undefined) {
-    zero =
-      findType(type) === undefined ? zeroOf(type) : new TypedReader("body").struct({}, type);
+    zero = findType(type) === undefined ? zeroOf(type) : new TypedReader("body").struct({}, type);
     zeros.set(type, zero);
   }
   return zero;

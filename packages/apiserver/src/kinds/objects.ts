@@ -172,6 +172,8 @@ export interface ObjectStore {
    * local store, one writer always wins. @default unlimited
    */
   readonly maxAttempts?: number | undefined;
+  /** The object that the store writes under the server's identity, for the audit log. @default there is none */
+  backendOf?(key: ObjectKey): ObjectKey & { readonly kind: string };
 }
 
 /** A snapshot of a stored object. Its methods return `undefined` if the object has changed since it was read. */

@@ -2,6 +2,7 @@ import type { JsonObject, KubernetesObject } from "@slipway/objects";
 import type { Authorizer } from "../access/authorization.ts";
 import { describeFailure, type Expression, ExpressionScope, outOfBudget } from "../admission/expressions.ts";
 import { jsonValue } from "../cel/json-value.ts";
+import { COST_PER_STEP } from "../cel/rules.ts";
 import { EvaluationError, isError, Mapping, type Result, type Value } from "../cel/value.ts";
 import type { Caller } from "../kinds/objects.ts";
 import type { Invocation } from "./invocations.ts";
@@ -29,10 +30,12 @@ export class PolicyEvaluation {
   readonly scope: ExpressionScope;
   readonly #variables: VariableValues;
   readonly #known: ReadonlyMap<string, Result>;
+  readonly #caller: EvaluationOptions["caller"];
   #budget: number;
 
   constructor({ policy, review, params, namespace }: Invocation<Policy>, options: EvaluationOptions) {
     const { caller, authorize, budget = maxPolicyCost, hasAuthorizer = true } = options;
+    this.#caller = caller;
     this.#budget = budget;
     this.#variables = new VariableValues(policy.variables, (program) => program.evaluate(this.#known));
     this.scope = new ExpressionScope({
@@ -64,7 +67,9 @@ export class PolicyEvaluation {
       this.#variables.forgetUnsettled();
       return this.#known;
     });
-    this.#budget -= cost + this.#variables.takeCost();
+    const total = cost + this.#variables.takeCost();
+    this.#caller.budget.count(total / COST_PER_STEP);
+    this.#budget -= total;
     if (this.#budget < 0) throw new BudgetError();
     return isError(result) ? new EvaluationError(describeFailure(source, result.message)) : result;
   }

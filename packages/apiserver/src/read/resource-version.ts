@@ -3,6 +3,7 @@ import {
   badRequest,
   expired,
   failure,
+  goQuote,
   isJsonObject,
   JsonSyntaxError,
   type JsonValue,
@@ -83,7 +84,10 @@ function decodeToken(text: string): JsonValue {
   try {
     return parseJson(binary);
   } catch (cause) {
-    throw badToken(cause instanceof JsonSyntaxError ? cause.reason : String(cause));
+    if (!(cause instanceof JsonSyntaxError)) throw cause;
+    // The reader names a character by its first byte in UTF-8, but here each character is a byte already.
+    const byte = binary.charAt(cause.offset);
+    throw badToken(byte < "\x80" ? cause.reason : cause.reason.replace(/'.'/, `'${goQuote(byte).slice(1, -1)}'`));
   }
 }
 

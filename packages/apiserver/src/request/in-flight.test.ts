@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { InFlight } from "./in-flight.ts";
 
-const anyone = { isPrivileged: false, nowMs: 0 };
+const anyone = { client: "a", isPrivileged: false, nowMs: 0 };
 
 test("each kind has its own places, and one that is left is free again", () => {
   const inFlight = new InFlight({ readOnly: 2, mutating: 1 });
@@ -9,14 +9,14 @@ test("each kind has its own places, and one that is left is free again", () => {
   expect([inFlight.enter("readOnly", anyone), inFlight.enter("mutating", anyone)]).toEqual([true, false]);
   expect(inFlight.enter("readOnly", anyone)).toBe(false);
   expect(inFlight.present()).toEqual({ readOnly: 2, mutating: 1 });
-  inFlight.leave("mutating", 0);
+  inFlight.leave("mutating", "a", 0);
   expect(inFlight.enter("mutating", anyone)).toBe(true);
 });
 
 test("the privileged get a place beyond the limit, and it counts", () => {
   const inFlight = new InFlight({ readOnly: 1, mutating: 1 });
   for (const isPrivileged of [true, true]) {
-    expect(inFlight.enter("readOnly", { isPrivileged, nowMs: 0 })).toBe(true);
+    expect(inFlight.enter("readOnly", { client: "a", isPrivileged, nowMs: 0 })).toBe(true);
   }
   expect(inFlight.present().readOnly).toBe(2);
   expect(inFlight.enter("readOnly", anyone)).toBe(false);
@@ -34,7 +34,7 @@ test.for([
   { rule: "and after a long time too", atMs: 99_000, peak: 1 },
 ])("the peak: $rule", ({ atMs, peak }) => {
   const inFlight = new InFlight({ readOnly: 10, mutating: 10 });
-  for (let count = 0; count < 3; count++) inFlight.enter("readOnly", { isPrivileged: false, nowMs: 100 });
-  for (let count = 0; count < 2; count++) inFlight.leave("readOnly", 200);
+  for (let count = 0; count < 3; count++) inFlight.enter("readOnly", { client: "a", isPrivileged: false, nowMs: 100 });
+  for (let count = 0; count < 2; count++) inFlight.leave("readOnly", "a", 200);
   expect(inFlight.peak(atMs)).toEqual({ readOnly: peak, mutating: 0 });
 });

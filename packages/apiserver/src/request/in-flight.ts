@@ -8,15 +8,29 @@ export type InFlightCounts = Readonly<Record<RequestKind, number>>;
 /** Nothing is remembered of the time before. */
 const windowMs = 1_000;
 
+/** This part of the slots is reserved for clients that hold less than `lightUse` of them, so a flood locks nobody out. */
+const reservedPart = 1 / 4;
+const lightUse = 1 / 40;
+
+interface Arrival {
+  readonly client: string;
+  readonly isPrivileged: boolean;
+  readonly nowMs: number;
+}
+
 /** How many requests of one kind are in flight, and how many there were at most of late. */
 class Level {
   present = 0;
+  readonly byClient = new Map<string, number>();
   /** The highest of this second, and of the one before it. */
   #peak = 0;
   #earlierPeak = 0;
   #window = 0;
 
-  change(by: 1 | -1, nowMs: number): void {
+  change(by: 1 | -1, client: string, nowMs: number): void {
+    const own = (this.byClient.get(client) ?? 0) + by;
+    if (own === 0) this.byClient.delete(client);
+    else this.byClient.set(client, own);
     this.#roll(nowMs);
     this.present += by;
     if (this.present > this.#peak) this.#peak = this.present;
@@ -50,16 +64,18 @@ export class InFlight {
   }
 
   /** Takes a place; `false` when there is none. The privileged always get one: without them nobody could help. */
-  enter(kind: RequestKind, options: { readonly isPrivileged: boolean; readonly nowMs: number }): boolean {
+  enter(kind: RequestKind, { client, isPrivileged, nowMs }: Arrival): boolean {
     const level = this.#levels[kind];
     const limit = this.#limits[kind];
-    if (limit > 0 && level.present >= limit && !options.isPrivileged) return false;
-    level.change(1, options.nowMs);
+    const isHeavy = (level.byClient.get(client) ?? 0) >= limit * lightUse;
+    const reserved = isHeavy ? Math.floor(limit * reservedPart) : 0;
+    if (limit > 0 && level.present >= limit - reserved && !isPrivileged) return false;
+    level.change(1, client, nowMs);
     return true;
   }
 
-  leave(kind: RequestKind, nowMs: number): void {
-    this.#levels[kind].change(-1, nowMs);
+  leave(kind: RequestKind, client: string, nowMs: number): void {
+    this.#levels[kind].change(-1, client, nowMs);
   }
 
   present(): InFlightCounts {

@@ -1,5 +1,5 @@
 import { formatGoDuration } from "../go/duration.ts";
-import type { RequestLogEntry } from "./request-log.ts";
+import { isSensitive, type RequestLogEntry } from "./request-log.ts";
 
 export type LogFormat = "text" | "json";
 
@@ -26,7 +26,9 @@ export function requestLogLine(entry: RequestLogEntry, options: LogLineOptions):
     ["audit-ID", entry.auditId],
     ["srcIP", entry.sourceAddress],
     ["resp", entry.status],
-    ...(entry.annotations === undefined ? [] : [["annotations", JSON.stringify(entry.annotations)] as const]),
+    ...(entry.annotations === undefined || isSensitive(entry.info)
+      ? []
+      : [["annotations", JSON.stringify(entry.annotations)] as const]),
   ];
   if (options.format === "json") {
     return json({ ts: options.time.getTime(), caller: caller("httplog"), msg: "HTTP", v: requestLogLevel }, values);

@@ -1,4 +1,4 @@
-import type { UserInfo } from "@slipway/objects";
+import type { JsonValue, UserInfo } from "@slipway/objects";
 import type { RequestInfo } from "./request-info.ts";
 
 /** One request, when it is answered. */
@@ -21,7 +21,16 @@ export interface RequestLogEntry {
   readonly sender?: UserInfo | undefined;
   /** As whom the sender acts. @default it was not found out, or is not allowed */
   readonly user?: UserInfo | undefined;
+  /** The authorizer's decision. @default it was not asked */
+  readonly decision?: { readonly allowed: boolean; readonly reason?: string | undefined } | undefined;
+  /** Decodes the request body, which may contain secrets. Returns `undefined` if it is absent or malformed. */
+  readonly requestObject?: (() => JsonValue | undefined) | undefined;
+  /** Returns the response body, which may contain secrets. @default the response is a stream or plain text */
+  readonly responseObject?: (() => JsonValue) | undefined;
 }
+
+/** Names the object that the server wrote under its own identity for a request: `HelmRelease/NAMESPACE/NAME`. */
+export const backendObjectAnnotation = "slipway/backend-object";
 
 /** Is told of every request. It must not throw. */
 export type RequestLog = (entry: RequestLogEntry) => void;
@@ -51,8 +60,12 @@ const harmless: ReadonlySet<string> = new Set([
 ]);
 /** These name objects and what is in them. */
 const telling: ReadonlySet<string> = new Set(["continue", "fieldSelector", "labelSelector"]);
-/** Kinds of which not even a selector is shown: its values may be those of the objects. */
-export const sensitiveResources: ReadonlySet<string> = new Set(["secrets", "tokenreviews"]);
+const sensitiveResources: ReadonlySet<string> = new Set(["secrets", "tenantsecrets", "tokenreviews"]);
+
+/** Whether the request is about credentials. Logs show neither its bodies nor its selectors. */
+export function isSensitive(info: RequestInfo | undefined): boolean {
+  return info?.isResource === true && (sensitiveResources.has(info.resource) || info.subresource === "token");
+}
 
 /**
  * The URL as logs show it: parameters that the API does not know keep their names only, since they may be anything, a
@@ -61,7 +74,6 @@ export const sensitiveResources: ReadonlySet<string> = new Set(["secrets", "toke
 export function loggedUri(url: string, info: RequestInfo | undefined): string {
   const question = url.indexOf("?");
   if (question === -1) return url;
-  const isSensitive = info?.isResource === true && sensitiveResources.has(info.resource);
   const shown = url
     .slice(question + 1)
     .split("&")
@@ -69,7 +81,7 @@ export function loggedUri(url: string, info: RequestInfo | undefined): string {
       const equals = part.indexOf("=");
       if (equals === -1 || equals === part.length - 1) return part;
       const name = part.slice(0, equals);
-      return harmless.has(name) || (telling.has(name) && !isSensitive) ? part : `${name}=***`;
+      return harmless.has(name) || (telling.has(name) && !isSensitive(info)) ? part : `${name}=***`;
     });
   return `${url.slice(0, question)}?${shown.join("&")}`;
 }

@@ -1,3 +1,5 @@
+import type { JsonValue } from "@slipway/objects";
+
 /**
  * HTTP as the server sees it, whatever carries it: `node/listener.ts` maps sockets to it, tests call it directly.
  */
@@ -61,6 +63,8 @@ export interface ApiResponse {
    * as it comes; it is returned (`return()`) when the client is gone.
    */
   readonly body?: string | Uint8Array | AsyncIterable<string | Uint8Array> | undefined;
+  /** The value that `body` encodes, for the audit log. @default the body is a stream or plain text */
+  readonly content?: (() => JsonValue) | undefined;
 }
 
 /** Never rejects: every failure is a response. */

@@ -6,7 +6,7 @@ import { InFlight, type InFlightCounts, type RequestKind } from "./in-flight.ts"
 import { type RequestSeries, reportedVerb, requestLabels, type ServerMetrics } from "./metrics.ts";
 import type { ApiRequest, ApiResponse } from "./request.ts";
 import { type RequestInfo, type ResourceRequestInfo, requestInfo } from "./request-info.ts";
-import { loggedUri, type RequestLog } from "./request-log.ts";
+import { loggedUri, type RequestLog, type RequestLogEntry } from "./request-log.ts";
 import { type WorkAccount, WorkShares } from "./work-shares.ts";
 
 /** How a server is run: what it grants, and who is told what it does. */
@@ -107,6 +107,8 @@ export class Operation {
   }
 }
 
+type AuditDetails = Pick<RequestLogEntry, "decision" | "requestObject" | "responseObject">;
+
 const readOnlyVerbs: ReadonlySet<string> = new Set(["get", "list", "watch"]);
 
 /** What one request may order. The largest object that is accepted needs a third of it to be created. */
@@ -138,6 +140,8 @@ export class RequestScope {
   #isAnswered = false;
   #sender: UserInfo | undefined;
   #user: UserInfo | undefined;
+  #details: AuditDetails = {};
+  #client = "";
   readonly #annotations = new Map<string, string>();
   #giveUp: (response: ApiResponse) => void = () => {};
   readonly #onGone = (): void => this.#stop("gone");
@@ -236,7 +240,8 @@ export class RequestScope {
   enter(user: UserInfo, sender: UserInfo, info: RequestInfo): boolean {
     const { inFlight, nowMs, workShares } = this.#operation;
     this.#isPrivileged = sender.groups.includes("system:masters");
-    this.#account = workShares.accountOf(sender.name);
+    this.#client = clientOf(sender);
+    this.#account = workShares.accountOf(this.#client);
     this.#requireShare();
     if (this.#isWatch) {
       this.#isLongRunning = this.#isServed;
@@ -248,7 +253,7 @@ export class RequestScope {
     const kind: RequestKind = readOnlyVerbs.has(info.verb) ? "readOnly" : "mutating";
     const isPrivileged = user.groups.includes("system:masters");
     if (this.#givenUp !== undefined || this.#isAnswered) return true; // authenticated too late: nobody waits
-    if (!inFlight.enter(kind, { isPrivileged, nowMs: nowMs() })) {
+    if (!inFlight.enter(kind, { client: this.#client, isPrivileged, nowMs: nowMs() })) {
       this.#seriesNow()?.terminated(429);
       return false;
     }
@@ -267,8 +272,14 @@ export class RequestScope {
     if (!this.#annotations.has(key)) this.#annotations.set(key, value);
   }
 
+  /** Keeps details for the request log, if there is one. */
+  record(details: AuditDetails): void {
+    if (this.#operation.requestLog !== undefined) this.#details = { ...this.#details, ...details };
+  }
+
   /** The answer is made. Called once. */
-  answer(response: ApiResponse): ApiResponse {
+  answer({ content, ...response }: ApiResponse): ApiResponse {
+    this.record({ responseObject: content });
     clearTimeout(this.#timer);
     this.#isAnswered = true;
     const { connection, signal } = this.#request;
@@ -308,7 +319,7 @@ export class RequestScope {
   #finish(status: number, bytes: number): void {
     const { inFlight, nowMs } = this.#operation;
     const now = nowMs();
-    if (this.#place !== undefined) inFlight.leave(this.#place, now);
+    if (this.#place !== undefined) inFlight.leave(this.#place, this.#client, now);
     this.#account?.pay(bytes / bytesSentPerStep);
     if (this.#isLongRunning) this.#operation.longRunning -= 1;
     try {
@@ -335,6 +346,7 @@ export class RequestScope {
       info: this.#info,
       sender: this.#sender,
       user: this.#user,
+      ...this.#details,
       ...(this.#annotations.size === 0 ? {} : { annotations: Object.fromEntries(this.#annotations) }),
     });
   }
@@ -374,4 +386,12 @@ function observed<T>(stream: AsyncIterable<T>, onEnd: () => void): AsyncIterable
       };
     },
   };
+}
+
+/**
+ * The name under which a user gets a fair share. The ServiceAccounts of a namespace count as one client, because a tenant can
+ * create any number of them. Those in kube-system are the cluster's controllers, and count separately.
+ */
+function clientOf({ name }: UserInfo): string {
+  return /^system:serviceaccount:(?!kube-system:)[^:]+/.exec(name)?.[0] ?? name;
 }

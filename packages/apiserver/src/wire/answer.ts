@@ -46,6 +46,7 @@ export function jsonResponse(
     status,
     headers: { "content-type": `application/${format}`, ...options.headers },
     body: typeof text === "string" ? text : joinedBytes(text),
+    content: () => value,
   };
 }
 
@@ -139,7 +140,7 @@ function representEmptyList(list: ListResult, resource: Form, { transform }: Rep
   }
 }
 
-function listType({ group, version, names }: Form): ObjectType {
+export function listType({ group, version, names }: Form): ObjectType {
   return { apiVersion: formatApiVersion(group, version), kind: names.listKind ?? `${names.kind}List` };
 }
 

@@ -27,7 +27,7 @@ export class BodyMemory {
   async during<T>(
     request: ApiRequest,
     work: (request: ApiRequest) => Promise<T>,
-    onRead: (bytes: number) => void = () => {},
+    onRead: (bytes: number, chunks: readonly Uint8Array[]) => void = () => {},
   ): Promise<T> {
     let own = 0;
     const add = (bytes: number): void => {
@@ -37,11 +37,13 @@ export class BodyMemory {
     };
     const { body } = request;
     const counted = async function* (): AsyncGenerator<Uint8Array> {
+      const chunks: Uint8Array[] = [];
       for await (const chunk of body) {
+        chunks.push(chunk);
         add(chunk.length);
         yield chunk;
       }
-      onRead(own);
+      onRead(own, chunks);
     };
     try {
       return await work({ ...request, body: counted() });
@@ -69,6 +71,10 @@ export async function readBody(request: ApiRequest): Promise<Uint8Array> {
     if (length > maxBodyBytes) throw requestTooLarge(`limit is ${maxBodyBytes}`);
     chunks.push(chunk);
   }
+  return joinChunks(chunks, length);
+}
+
+export function joinChunks(chunks: readonly Uint8Array[], length: number): Uint8Array {
   if (chunks.length === 1 && chunks[0] !== undefined) return chunks[0];
   const whole = new Uint8Array(length);
   let offset = 0;

@@ -35,6 +35,7 @@ import type {
 } from "../kinds/objects.ts";
 import { requireRevision } from "../read/resource-version.ts";
 import type { Verb } from "../request/request-info.ts";
+import { backendObjectAnnotation } from "../request/request-log.ts";
 
 /** The target of a request: a kind or one of its subresources, plus the admission chain. */
 export interface Target {
@@ -149,6 +150,7 @@ async function createObject(
   for (let attempt = 1; ; attempt++) {
     const object = kind.lifecycle.begin(caller, admitted);
     await validate(admission, caller, reviewOf(object));
+    auditBackend(caller, kind, object);
     try {
       return await store.create(caller, object, how);
     } catch (error) {
@@ -182,6 +184,16 @@ async function createBelow(
 function isTaken(error: unknown, { names }: ServedKind): boolean {
   if (!ApiStatusError.isApiStatusError(error)) return false;
   return error.status.reason === "AlreadyExists" && error.status.details?.kind === names.plural;
+}
+
+/** kube-apiserver pins the deletion of a namespace to its uid, and admission sees that precondition. */
+function withUid(how: DeleteHow, { metadata: { uid } }: KubernetesObject): DeleteHow {
+  return { ...how, options: { ...how.options, preconditions: { ...how.preconditions, uid } } };
+}
+
+function auditBackend(caller: Caller, { store }: ServedKind, { metadata }: KubernetesObject): void {
+  const backend = store?.backendOf?.({ namespace: metadata.namespace ?? "", name: metadata.name ?? "" });
+  if (backend) caller.annotate?.(backendObjectAnnotation, `${backend.kind}/${backend.namespace}/${backend.name}`);
 }
 
 function noNameLeft(kind: ServedKind, name: string, cause: unknown): ApiStatusError {
@@ -252,6 +264,7 @@ async function changeObject(
   await checkVersion(live, changed, kind, lifecycle.unconditionalUpdate);
   const next = keepTimes(lifecycle.change(caller, changed, live.object, how), live.object);
   await validate(admission, caller, { ...review, object: lens.show(next) });
+  auditBackend(caller, kind, next);
   const written = lifecycle.isOver(next) ? (await live.remove(how, next))?.object : await live.replace(next, how);
   return written === undefined ? undefined : lens.show(written);
 }
@@ -395,9 +408,10 @@ export async function deleteObject(
       ...(how.isOneOfMany === true ? { name: "" } : {}),
       object: undefined,
       oldObject: live.object,
-      how: withGrace(how, marked),
+      how: isNamespaceKind(kind) ? withUid(how, live.object) : withGrace(how, marked),
     };
     await admitDeletion(admission, caller, review);
+    auditBackend(caller, kind, live.object);
     if (marked === undefined) {
       const result = await live.remove(how);
       if (result !== undefined) {

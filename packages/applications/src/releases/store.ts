@@ -58,6 +58,10 @@ export class ApplicationStore implements ObjectStore {
     this.#resource = { group: applicationGroup, resource: definition.plural };
   }
 
+  backendOf(key: ObjectKey): ObjectKey & { readonly kind: string } {
+    return this.#applications.releaseOf(key);
+  }
+
   async create(caller: Caller, application: KubernetesObject, how: WriteHow): Promise<KubernetesObject> {
     const { name = "", namespace = "" } = application.metadata;
     const { signal } = caller;

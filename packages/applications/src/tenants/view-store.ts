@@ -26,6 +26,10 @@ export class ViewStore implements ObjectStore {
     this.#reader = reader;
   }
 
+  backendOf(key: ObjectKey): ObjectKey & { readonly kind: string } {
+    return { ...key, kind: this.#views.viewed.kind.kind };
+  }
+
   async create({ signal }: Caller, sent: KubernetesObject, how: WriteHow): Promise<KubernetesObject> {
     await this.#reader.ready();
     const { dryRun, fieldManager } = how;

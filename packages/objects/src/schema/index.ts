@@ -4,6 +4,7 @@ export { stringFormat } from "./formats.ts";
 export { validateListTypes } from "./list-types.ts";
 export { memberSchema } from "./member-schema.ts";
 export { dropNulls } from "./nulls.ts";
+export { expandedPatternSize } from "./pattern-size.ts";
 export type { Pruned } from "./prune.ts";
 export { prune } from "./prune.ts";
 export type { StructuralSchema } from "./structural.ts";

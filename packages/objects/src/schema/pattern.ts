@@ -1,4 +1,5 @@
 import { RE2JS } from "re2js";
+import { expandedPatternSize } from "./pattern-size.ts";
 
 /** Longer sources are refused: RE2 expands `{1000}`, so a short text may compile to a large program. */
 const MAX_SOURCE_LENGTH = 10_000;
@@ -24,7 +25,8 @@ export function createPatternCompiler(): PatternCompiler {
   let left = MAX_PROGRAM_SIZE;
 
   const compile = (source: string): RE2JS | string => {
-    if (source.length > MAX_SOURCE_LENGTH || left <= 0) return "error parsing regexp: expression too large";
+    if (source.length > MAX_SOURCE_LENGTH || left <= 0 || expandedPatternSize(source) > MAX_PROGRAM_SIZE)
+      return "error parsing regexp: expression too large";
     try {
       const compiled = RE2JS.compile(source);
       left -= compiled.programSize();

@@ -11,7 +11,8 @@ import {
   UNBOUNDED,
 } from "../cost.ts";
 import { defineFunction, defineOperator, type FunctionDefinition, lacks } from "../function.ts";
-import { compilePattern } from "../pattern.ts";
+import { checkTimeNow } from "../limits.ts";
+import { patternFor } from "../pattern.ts";
 import {
   EvaluationError,
   formatValue,
@@ -224,7 +225,7 @@ function find(text: string, pattern: string): Result {
 
 /** At most `count` matches, or all when it is negative. As in Go, an empty match never follows another directly. */
 function findAll(text: string, pattern: string, count = -1n): Result {
-  const compiled = compilePattern(pattern);
+  const compiled = patternFor(text, pattern);
   if (typeof compiled === "string") return new EvaluationError(`Illegal regex: ${compiled}`);
   const matcher = compiled.matcher(text);
   const found: string[] = [];
@@ -232,6 +233,7 @@ function findAll(text: string, pattern: string, count = -1n): Result {
   while (BigInt(found.length) !== count && matcher.find()) {
     if (matcher.start() !== matcher.end() || matcher.start() !== end) found.push(matcher.group() ?? "");
     end = matcher.end();
+    checkTimeNow(); // each search can scan the rest of the text
   }
   return new ItemList(found);
 }
@@ -265,7 +267,7 @@ export const strings: readonly FunctionDefinition[] = [
     (text, pattern) => {
       if (typeof text !== "string") return lacks(text, "matches");
       if (typeof pattern !== "string") return noSuchOverload;
-      const compiled = compilePattern(pattern);
+      const compiled = patternFor(text, pattern);
       return typeof compiled === "string" ? new EvaluationError(compiled) : compiled.test(text);
     },
   ),
