@@ -18,8 +18,15 @@ export class Bindings {
   /** Store versions since the last write that was not recorded. */
   #recentStores = new Map<number, number>();
 
+  readonly #startupVersions: number;
+
+  /** @param startupVersions recorded versions below this one were written concurrently at startup, so they have no order */
+  constructor(startupVersions = 0) {
+    this.#startupVersions = startupVersions;
+  }
+
   copy(): Bindings {
-    const copy = new Bindings();
+    const copy = new Bindings(this.#startupVersions);
     copy.#tokens = new Map(this.#tokens);
     copy.#tokensBack = new Map(this.#tokensBack);
     copy.#pinned = new Set(this.#pinned);
@@ -84,6 +91,7 @@ export class Bindings {
   matchObjectVersion(recorded: string, ours: string): boolean {
     const [theirs, own] = [revision(recorded), revision(ours)];
     if (theirs === undefined || own === undefined) return recorded === ours;
+    if (theirs < this.#startupVersions) return this.matchToken(`version ${recorded}`, `version ${ours}`);
     const bound = this.#objects.get(theirs);
     if (bound !== undefined) return bound === own;
     for (const [otherTheirs, otherOwn] of this.#objects) {

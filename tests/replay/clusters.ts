@@ -188,7 +188,10 @@ async function start({
   });
   await cluster.ready;
   for (const name of namespaces) {
-    await cluster.client.create({ apiVersion: "v1", kind: "Namespace", metadata: { name } });
+    await cluster.client.create(
+      { apiVersion: "v1", kind: "Namespace", metadata: { name } },
+      { fieldManager: "kube-apiserver" },
+    );
   }
   return {
     sender: inProcessSender(cluster.server.handle),

@@ -7,6 +7,7 @@ import { RecordedWebhooks, withBundles } from "./recorded-webhooks.ts";
 import type { Recording } from "./recording.ts";
 import { runSequence, type SequenceOptions, type StepResult } from "./run-sequence.ts";
 import { cleanServer } from "./server-cleanup.ts";
+import { keepSystemObjects, systemOptions } from "./system-objects.ts";
 
 /** What came of one file. */
 export interface FileResult {
@@ -40,18 +41,20 @@ export async function replayInProcess(
     if ("missing" in kubectl)
       return { name, format, cases, results: [], skipped: kubectl.missing, failures: [], seconds: 0 };
     await using cluster = await startListeningKubeCluster(definitionsOf(recording), withControllers.has(name));
+    await using _system = await keepSystemObjects(name, cluster);
     const results = await runKubectlSequence(recording, { kubectl: kubectl.path, cluster, groups: kubeGroups });
     return { name, format, cases, results, failures: cluster.failures, seconds: seconds() };
   }
   if (format === "kube") {
     const webhooks = new RecordedWebhooks();
     await using cluster = await startKubeCluster(definitionsOf(recording), webhooks);
+    await using _system = await keepSystemObjects(name, cluster);
     const isShared = withControllers.has(name);
     await using _controllers = isShared ? workOn(cluster, "basic") : undefined;
     const { setTime } = cluster;
     const sender = withBundles(cluster.sender);
     const surroundings = { sender, setTime, webhooks, isShared, groups: kubeGroups };
-    const results = await runSequence(recording, { ...options, ...surroundings });
+    const results = await runSequence(recording, { ...options, ...surroundings, ...systemOptions(name) });
     return { name, format, cases, results, failures: cluster.failures, seconds: seconds() };
   }
   await using cluster = await startCozystackCluster();
@@ -66,6 +69,7 @@ export async function replayInProcess(
 /** Files that were recorded while controllers worked, with the recorder as scheduler and kubelet. */
 const withControllers: ReadonlySet<string> = new Set([
   "admission/policy-types",
+  "built-in/http/access-bootstrap",
   "built-in/kubectl/kb-auth",
   "built-in/kubectl/kb-rollout",
 ]);

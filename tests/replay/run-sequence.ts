@@ -45,6 +45,10 @@ export interface SequenceOptions {
   readonly setTime?: ((time: Date) => void) | undefined;
   /** Whether others write to the store meanwhile, such as controllers. @default false */
   readonly isShared?: boolean | undefined;
+  /** Whether every GET is repeated until it is answered as recorded. @default only steps that say so */
+  readonly repeatsReads?: boolean | undefined;
+  /** See {@link Bindings}. @default all versions are ordered */
+  readonly startupVersions?: number | undefined;
   /** The API groups that the recording is about. */
   readonly groups: readonly string[];
   /**
@@ -78,7 +82,7 @@ export async function runSequence(recording: Recording, options: SequenceOptions
 
 export class Sequence {
   /** What of the recording stands for what of ours so far. */
-  bindings = new Bindings();
+  bindings: Bindings;
   readonly results: StepResult[] = [];
   readonly #options: SequenceOptions;
   readonly #format: "kube" | "cozystack";
@@ -91,6 +95,7 @@ export class Sequence {
     this.#format = recording.format === "cozystack" ? "cozystack" : "kube";
     this.#namespaces = recording.format === "cozystack" ? namespacesOf(recording) : undefined;
     this.#options = options;
+    this.bindings = new Bindings(options.startupVersions);
   }
 
   async run(step: HttpStep): Promise<void> {
@@ -127,7 +132,8 @@ export class Sequence {
   }
 
   async #runRequest(step: HttpStep): Promise<readonly Difference[]> {
-    const deadline = Date.now() + (step.isRepeated ? this.#patience(step) : 0);
+    const isRepeated = step.isRepeated || (this.#options.repeatsReads === true && step.request.method === "GET");
+    const deadline = Date.now() + (isRepeated ? this.#patience(step) : 0);
     for (;;) {
       const answer = await this.#exchange(step);
       const differences = await this.#compare(step, answer);

@@ -15,6 +15,7 @@ import type { AdmissionStep } from "./admission/chain.ts";
 import { noEscalation } from "./admission/escalation.ts";
 import { namespaceLifecycle } from "./admission/namespaces.ts";
 import { builtInKinds } from "./built-in/built-in-kinds.ts";
+import { certificateSigners } from "./built-in/certificate-signers.ts";
 import { classDefaults } from "./built-in/classes.ts";
 import { withoutNamespaceFinalizer } from "./built-in/config-rules.ts";
 import { limitRanges } from "./built-in/limit-ranges.ts";
@@ -163,6 +164,7 @@ export function startCluster(options: ClusterOptions): Cluster {
       podAccounts({ get: own.get, nameSuffix: host.nameSuffix }),
       ...(garbageCollection ? [storageProtection] : []),
       classDefaults(own),
+      certificateSigners(authorize),
       ...(options.admission ?? []),
       ...declaredAdmission({ client: own, signal: stop.signal, host, surroundings, authorize, callWebhook }),
       serviceAddresses(async () => (await client.list(services)).items, host.random),

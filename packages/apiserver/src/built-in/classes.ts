@@ -10,6 +10,7 @@ import { type AdmissionStep, type Review, refusal } from "../admission/chain.ts"
 import { numberAt, objectAt, objectsAt, textAt, textMapAt, valueAt, withValueAt } from "./fields.ts";
 import { withTolerations } from "./pod-rules.ts";
 import { quantityOf } from "./resource-checks.ts";
+import { systemPriorities } from "./system-priorities.ts";
 
 /** Classes that objects refer to. Objects without a class get the default one. */
 
@@ -22,12 +23,6 @@ const kinds = {
   IngressClass: { group: "networking.k8s.io", version: "v1", kind: "IngressClass" },
 } as const;
 type ClassKind = keyof typeof kinds;
-
-/** The priority classes that every cluster has. */
-const systemPriorities: Readonly<Record<string, number>> = {
-  "system-cluster-critical": 2_000_000_000,
-  "system-node-critical": 2_000_001_000,
-};
 
 type Settle = (object: KubernetesObject, review: Review, classes: ClassReader) => Promise<KubernetesObject>;
 
@@ -90,7 +85,7 @@ async function withPriority(pod: KubernetesObject, review: Review, classes: Clas
   const name = textAt(pod, "spec", "priorityClassName");
   const found =
     name === "" ? await marked(classes, "PriorityClass", isGlobalDefault) : await find(classes, "PriorityClass", name);
-  const value = numberAt(found, "value") ?? systemPriorities[name];
+  const value = numberAt(found, "value") ?? systemPriorities.get(name)?.value;
   if (name !== "" && value === undefined) throw refusal(review, `no PriorityClass with name ${name} was found`);
   const priority = value ?? 0;
   const given = numberAt(pod, "spec", "priority") ?? priority;

@@ -42,6 +42,7 @@ import {
   toNumber,
 } from "./resource-checks.ts";
 import { labelSelector } from "./selector-checks.ts";
+import { systemPriorities } from "./system-priorities.ts";
 import { intOrPercent, notAboveAll } from "./workload-rules.ts";
 
 /** Autoscalers, budgets, quotas, ranges, priorities, runtimes and leases. */
@@ -386,18 +387,13 @@ function limitRangeErrors(range: KubernetesObject): FieldError[] {
   });
 }
 
-const systemClasses = new Map([
-  ["system-cluster-critical", 2_000_000_000],
-  ["system-node-critical", 2_000_001_000],
-]);
-
 function priorityErrors(object: KubernetesObject): FieldError[] {
   const { name = "" } = object.metadata;
   const value = numberAt(object, "value") ?? 0;
   const detail = `priority class names with 'system-' prefix are reserved for system use only. error: ${name} is not a known system priority class`;
   const errors = [...oneOf("preemptionPolicy", ["PreemptLowerPriority", "Never"])(object, "")];
   if (name.startsWith("system-")) {
-    return systemClasses.get(name) === value ? errors : [forbidden("metadata.name", detail), ...errors];
+    return systemPriorities.get(name)?.value === value ? errors : [forbidden("metadata.name", detail), ...errors];
   }
   const most = "maximum allowed value of a user defined priority is 1000000000";
   return value > 1_000_000_000 ? [forbidden("value", most), ...errors] : errors;

@@ -8,13 +8,14 @@ import { addressFieldErrors, isHeadless, isReachable } from "./service-rules.ts"
 
 /** Allocates cluster IPs and node ports. */
 
-const network = { text: "10.96.0.0/16", base: 0x0a600000n, size: 1 << 16 };
+export const serviceNetwork = "10.96.0.0/16";
+const network = { text: serviceNetwork, base: 0x0a600000n, size: 1 << 16 };
 /** Not allocated automatically, so that users can choose from them. */
 const keptAddresses = 256;
 const ports = { first: 30_000, last: 32_767, kept: 86 };
 
 /** The cluster IP of the API server's own Service. */
-const serverAddress = "10.96.0.1";
+export const serverAddress = "10.96.0.1";
 
 interface Taken {
   readonly addresses: Set<string>;

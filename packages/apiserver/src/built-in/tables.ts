@@ -55,8 +55,11 @@ export function tableOf({ columns, type }: KubernetesKind): TableColumns {
     columns: columns as readonly TableColumn[],
     cells: (object, now) => filled.map((cell) => cell(object, now)),
     ...(type === "core.v1.Pod" ? { conditions: podRowConditions } : {}),
+    ...(type === "flowcontrol.v1.FlowSchema" ? { compare: (a, b) => precedenceOf(a) - precedenceOf(b) } : {}),
   };
 }
+
+const precedenceOf = (schema: KubernetesObject): number => numberAt(schema, "spec", "matchingPrecedence") ?? 0;
 
 const nothing: Cell = () => "";
 

@@ -1,6 +1,5 @@
 import type { KubeClient } from "@slipway/objects";
 import type { Catalog } from "../catalog.ts";
-import { apiServiceController } from "./api-service.ts";
 import { cronJobController } from "./cron-jobs.ts";
 import { daemonSetController } from "./daemon-sets.ts";
 import { deploymentController } from "./deployments.ts";
@@ -22,6 +21,7 @@ import { runSimulatedNode, simulatedNodeName } from "./simulated-node.ts";
 import { simulatedReleases } from "./simulated-releases.ts";
 import { statefulSetController } from "./stateful-sets.ts";
 import { protectionControllers } from "./storage-protection.ts";
+import { type SystemControllersOptions, startSystemControllers } from "./system/system-controllers.ts";
 import { claimController, ephemeralVolumeController, volumeController } from "./volumes.ts";
 
 /**
@@ -33,7 +33,7 @@ import { claimController, ephemeralVolumeController, volumeController } from "./
  */
 export type ControllerSet = "basic" | "workloads" | "simulated";
 
-export interface ControllersOptions {
+export interface ControllersOptions extends Pick<SystemControllersOptions, "server"> {
   readonly client: KubeClient;
   readonly host: ControllerHost;
   readonly set: ControllerSet;
@@ -80,14 +80,13 @@ export function startControllers({
   certificate,
   catalog,
   chart,
+  server,
 }: ControllersOptions): AsyncDisposable {
   const stop = new AbortController();
   const cluster = new ObservedCluster({ client, host, signal: stop.signal, fieldManager: "kube-controller-manager" });
-  const service = runController(apiServiceController, cluster);
-  service.add("default/kubernetes");
+  const system = startSystemControllers({ client, host, certificate, server });
   const isSimulated = set === "simulated";
   const running = [
-    service,
     ...[
       ...basic,
       rootCertificateController(certificate),
@@ -104,7 +103,11 @@ export function startControllers({
   return {
     async [Symbol.asyncDispose]() {
       stop.abort();
-      await Promise.all([node?.[Symbol.asyncDispose](), ...running.map((each) => each.stop())]);
+      await Promise.all([
+        system[Symbol.asyncDispose](),
+        node?.[Symbol.asyncDispose](),
+        ...running.map((each) => each.stop()),
+      ]);
       await cluster.ended();
     },
   };

@@ -9,8 +9,10 @@ export async function listMany({ request, info, target, caller, host, offer }: C
   const representation = negotiate(request.headers, info.query);
   const result = await readerOf(target, "list").list(caller, listRequest(info));
   const { kind } = target;
+  const compare = representation.transform.as === "Table" ? kind.table?.compare : undefined;
+  const shown = compare === undefined ? result : { ...result, items: result.items.toSorted(compare) };
   return {
-    ...listResponse(result, kind, representation, host.now(), offer.texts),
+    ...listResponse(shown, kind, representation, host.now(), offer.texts),
     content: () => kind.dialect.printList(listType(kind), { resourceVersion: result.resourceVersion }, result.items),
   };
 }

@@ -26,6 +26,8 @@ export interface TableColumn {
 
 export interface TableColumns {
   readonly columns: readonly TableColumn[];
+  /** Sorts the rows of a list. @default the order of the list */
+  readonly compare?: ((a: KubernetesObject, b: KubernetesObject) => number) | undefined;
   /** One cell per column. */
   readonly cells: (object: KubernetesObject, now: Date) => readonly JsonValue[];
   /** Conditions for the whole row, such as a pod being completed. @default none */

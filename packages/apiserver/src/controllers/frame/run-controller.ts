@@ -16,6 +16,8 @@ export interface Controller {
   /** As it signs its Events: `deployment-controller`. */
   readonly name: string;
   readonly watches: readonly WatchedKind[];
+  /** Reconciled at startup, whether or not the objects exist. @default none */
+  readonly initialKeys?: readonly ObjectKey[] | undefined;
   /**
    * Brings one object, and what belongs to it, a step nearer to its wanted state. It is called again with each change that
    * concerns the object, so it need not wait for anything. The object may be gone.
@@ -45,6 +47,7 @@ export function runController(controller: Controller, cluster: ObservedCluster):
       host.logError(`${controller.name}: ${key}`, error);
     },
   });
+  for (const { namespace, name } of controller.initialKeys ?? []) queue.add(`${namespace}/${name}`);
   const observed = controller.watches.map(({ kind, concerns = (object) => [keyOf(object)] }) => {
     const objects = cluster.objects(kind);
     const hear = (object: KubernetesObject): void => {

@@ -1,0 +1,56 @@
+import type { KubeClient } from "@slipway/objects";
+import { systemPriorities } from "../../built-in/system-priorities.ts";
+import type { ControllerHost } from "../frame/controller-host.ts";
+import { ObservedCluster } from "../frame/observed-cluster.ts";
+import { type Controller, runController } from "../frame/run-controller.ts";
+import { apiServiceControllers } from "./api-services.ts";
+import { flowControlControllers } from "./flow-control.ts";
+import { keepObjects } from "./keep-objects.ts";
+import { clientAuthority, identityLease, type ServerIdentity } from "./server-identity.ts";
+import { kubernetesService, serviceNetworkControllers } from "./service-network.ts";
+
+export interface SystemControllersOptions {
+  readonly client: KubeClient;
+  readonly host: ControllerHost;
+  /** The cluster's certificate authority, as PEM. */
+  readonly certificate: string;
+  /** Where the server runs. @default it does not listen, and the Service `kubernetes` is the only object that is kept */
+  readonly server?: ServerIdentity | undefined;
+}
+
+/** Keeps the objects that kube-apiserver creates for itself. Disposing stops that. */
+export function startSystemControllers({
+  client,
+  host,
+  certificate,
+  server,
+}: SystemControllersOptions): AsyncDisposable {
+  const stop = new AbortController();
+  const cluster = new ObservedCluster({ client, host, signal: stop.signal, fieldManager: "kube-apiserver" });
+  const controllers = [
+    kubernetesService(server?.port ?? 6443),
+    ...(server ? serverControllers(server, certificate) : []),
+  ];
+  const running = controllers.map((controller) => runController(controller, cluster));
+  return {
+    async [Symbol.asyncDispose]() {
+      stop.abort();
+      await Promise.all(running.map((each) => each.stop()));
+      await cluster.ended();
+    },
+  };
+}
+
+function serverControllers(server: ServerIdentity, certificate: string): Controller[] {
+  const namespaces = ["kube-system", "kube-public", "kube-node-lease"];
+  const priorityClass = { apiVersion: "scheduling.k8s.io/v1", kind: "PriorityClass" };
+  return [
+    keepObjects(namespaces.map((name) => ({ apiVersion: "v1", kind: "Namespace", metadata: { name } }))),
+    keepObjects([...systemPriorities].map(([name, fields]) => ({ ...priorityClass, metadata: { name }, ...fields }))),
+    identityLease(server),
+    clientAuthority(certificate),
+    ...serviceNetworkControllers,
+    ...apiServiceControllers,
+    ...flowControlControllers,
+  ];
+}
