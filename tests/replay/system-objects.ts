@@ -20,9 +20,11 @@ export function systemOptions(name: string): Partial<SequenceOptions> {
 /** Runs the system controllers if the recording needs them, and resolves when they have created their objects. */
 export async function keepSystemObjects(
   name: string,
-  { cluster: { client }, failures }: ReplayCluster,
+  { cluster: { client }, failures, setTime }: ReplayCluster,
 ): Promise<AsyncDisposable | undefined> {
   if (!startupVersionsOf.has(name)) return undefined;
+  // Before the recorded steps, which set the clock themselves. kubectl runs in real time.
+  if (name.includes("/http/")) setTime(new Date("2026-12-17T07:00:00Z"));
   const logError = (message: string, error: unknown) => void failures.push(`${message}: ${String(error)}`);
   const host = hostWithTimers({ now: () => new Date(), logError });
   const running = startSystemControllers({ client, host, certificate: "PEM", server: { hostname: "vm", port: 31443 } });

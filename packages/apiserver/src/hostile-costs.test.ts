@@ -31,6 +31,7 @@ import {
 import { readYaml } from "@slipway/objects/yaml";
 import { expect, test } from "vitest";
 import { KindFieldManager } from "./apply/field-manager.ts";
+import { limitUpdateManagers } from "./apply/managed-fields.ts";
 import { findRuleProblems } from "./cel/rule-problems.ts";
 import { readRules } from "./cel/rules.ts";
 import { strategicMergePatch } from "./dialects/strategic-merge-patch.ts";
@@ -471,6 +472,15 @@ const rows: readonly Row[] = [
         validateMetadata(metadata, metadataRules);
         dedupeOwnerReferences(object, "body", () => {});
       };
+    },
+  },
+  {
+    name: "managedFields: many managers that are folded into one",
+    parts: 100,
+    prepare: (parts) => {
+      const manager = { operation: "Update", apiVersion: "v1", subresource: "" } as const;
+      const managers = new Map(names(parts).map((name) => [name, { ...manager, name, fields: { [`f:${name}`]: {} } }]));
+      return () => void limitUpdateManagers(managers);
     },
   },
   {

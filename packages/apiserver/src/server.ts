@@ -283,7 +283,7 @@ class Server implements ApiServer {
       requestId: scope.requestId,
       sentEvents: info.verb === "watch" ? this.#eventCountOf(offer) : undefined,
     };
-    return this.#bodies.during(
+    return this.#bodies.during(scope.client,
       request,
       (counted) => handler({ ...call, request: counted }),
       (length, chunks) => {

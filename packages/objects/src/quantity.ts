@@ -37,12 +37,15 @@ const binarySuffixes: ReadonlyMap<string, number> = new Map([
   ["Ei", 60],
 ]);
 
-const syntax = /^([+-]?)0*([0-9]*)(?:\.([0-9]*))?([eEinumkKMGTP]*[+-]?[0-9]*)$/;
+/** The lookaheads leave one way to split the digits, which keeps a mismatch linear. */
+const syntax = /^([+-]?)0*(?!0)([0-9]*)(?:\.([0-9]*))?(?![0-9])([eEinumkKMGTP]*[+-]?[0-9]*)$/;
 
 const WRONG_FORMAT = "quantities must match the regular expression '^([+-]?[0-9.]+)([eEinumkKMGTP]*[-+]?[0-9]*)$'";
 const WRONG_NUMBER = "unable to parse numeric part of quantity";
 const WRONG_SUFFIX = "unable to parse quantity's suffix";
 
+/** Arithmetic on longer numbers would block the process. */
+const MAX_DIGITS = 1_000;
 /** Finer parts are not kept. */
 const NANO = -9;
 /** The cap for quantities with a binary suffix. */
@@ -55,6 +58,7 @@ const MAX_INT64 = 2n ** 63n - 1n;
 export function parseQuantity(text: string): Quantity {
   const [, sign, whole, fraction = "", suffix] = text === "" ? [] : (syntax.exec(text) ?? []);
   if (sign === undefined || whole === undefined || suffix === undefined) throw invalidQuantity(WRONG_FORMAT);
+  if (whole.length + fraction.length > MAX_DIGITS) throw invalidQuantity(WRONG_NUMBER);
   const digits = BigInt(whole + fraction);
   const unscaled = sign === "-" ? -digits : digits;
   const power = binarySuffixes.get(suffix);
@@ -163,9 +167,15 @@ function formatDecimal(unscaled: bigint, exponent: number, format: QuantityForma
   return power === 0 ? number : `${number}e${power}`;
 }
 
-/** Returns the sum, in the format of the first nonzero operand. */
+/**
+ * Returns the sum, in the format of the first nonzero operand. A sum that needs more than 1,000 digits, such as 1e9999 + 1, is
+ * rounded to the larger operand.
+ */
 export function addQuantities(a: Quantity, b: Quantity): Quantity {
   const exponent = Math.min(a.exponent, b.exponent);
+  if (Math.max(lengthOf(a), lengthOf(b)) - exponent >= MAX_DIGITS) {
+    return b.unscaled === 0n || (a.unscaled !== 0n && lengthOf(a) >= lengthOf(b)) ? a : b;
+  }
   const scaled = ({ unscaled, exponent: own }: Quantity): bigint => unscaled * 10n ** BigInt(own - exponent);
   return { unscaled: scaled(a) + scaled(b), exponent, format: a.unscaled === 0n ? b.format : a.format };
 }

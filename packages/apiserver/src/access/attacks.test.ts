@@ -74,6 +74,8 @@ test("she has what she was given", async () => {
   ).toBe(201);
 });
 
+const jsonPatch = (operation: JsonValue): TestRequest => ({ headers: { "content-type": "application/json-patch+json" }, body: [operation] });
+
 interface Attack {
   readonly what: string;
   readonly send: readonly [method: string, path: string, request?: TestRequest];
@@ -191,6 +193,40 @@ describe("she does not get further by", () => {
         { body: roleObject("ClusterRole", { aggregationRule: { clusterRoleSelectors: [{}] } }) },
       ],
       status: 403,
+    },
+    {
+      what: "a role by server-side apply",
+      send: ["PATCH", `${rbac}/namespaces/blue/roles/more?fieldManager=m`, { headers: { "content-type": "application/apply-patch+yaml" }, body: roleObject("Role", { rules: wildcard }) }],
+      status: 403,
+      says: "not currently held",
+    },
+    {
+      what: "a patch of the field that holds the namespace",
+      send: ["PATCH", `${secrets("blue")}/own`, jsonPatch({ op: "replace", path: "/metadata/namespace", value: "red" })],
+      status: 400,
+      says: "does not match the namespace",
+    },
+    {
+      what: "a patch of the field that holds the name",
+      send: ["PATCH", `${secrets("blue")}/own`, jsonPatch({ op: "replace", path: "/metadata/name", value: "../red/treasure" })],
+      status: 400,
+      says: "does not match the name on the URL",
+    },
+    {
+      what: "a field path that leaves the object",
+      send: ["PATCH", `${secrets("blue")}/own`, jsonPatch({ op: "copy", from: "/../../red/treasure/data", path: "/data" })],
+      status: 422,
+    },
+    {
+      what: "a field path into the prototype",
+      send: ["PATCH", `${secrets("blue")}/own`, jsonPatch({ op: "add", path: "/__proto__/allowed", value: true })],
+      status: 422,
+    },
+    { what: "a selector on the data of a Secret", send: ["GET", `${secrets("blue")}?fieldSelector=data.a%3Db`], status: 400 },
+    {
+      what: "a name that is the key of another object",
+      send: ["POST", `${rbac}/namespaces/blue/roles`, { body: { metadata: { name: "../red/more" } } }],
+      status: 422,
     },
     {
       what: "the review of a token",
@@ -336,6 +372,63 @@ describe("acting as somebody else", () => {
     const attempt = act(request(headers), jane, access);
     if (refused === undefined) expect((await attempt).name).toBe("joe");
     else await expect(attempt).rejects.toThrow(refused);
+  });
+});
+
+/** Gives a user rights in the whole cluster, and returns a function that sends that user's requests. */
+async function userWith(name: string, rules: readonly JsonValue[]): Promise<typeof asJane> {
+  await make("rbac.authorization.k8s.io/v1", "ClusterRole", "", name, { rules });
+  await make("rbac.authorization.k8s.io/v1", "ClusterRoleBinding", "", name, { roleRef: { kind: "ClusterRole", name }, subjects: [{ kind: "User", name }] });
+  return (method, path, request) => asJane(method, path, { ...request, headers: { "impersonate-user": name, ...request?.headers } });
+}
+
+test("the right to write ClusterRoles does not allow escalation by aggregation", async () => {
+  const send = await userWith("role-writer", [{ apiGroups: ["rbac.authorization.k8s.io"], resources: ["clusterroles"], verbs: ["create"] }]);
+  const create = async (role: object) => messageOf(await send("POST", `${rbac}/clusterroles`, { body: roleObject("ClusterRole", role) }));
+  const labels = { "rbac.authorization.k8s.io/aggregate-to-view": "true" };
+  expect(await create({ aggregationRule: { clusterRoleSelectors: [{}] } })).toContain("must have cluster-admin privileges");
+  expect(await create({ metadata: { name: "more", labels }, rules: wildcard })).toContain("not currently held");
+});
+
+test("certificate requests need rights on their signer, and cannot ask for system:masters", async () => {
+  const apiGroups = ["certificates.k8s.io"];
+  const send = await userWith("approver", [
+    { apiGroups, resources: ["certificatesigningrequests", "*/approval", "*/status"], verbs: ["create", "patch"] },
+    { apiGroups, resources: ["signers"], resourceNames: ["example.dev/*"], verbs: ["approve"] },
+  ]);
+  const requests = "/apis/certificates.k8s.io/v1/certificatesigningrequests";
+  const create = (name: string, signerName: string, subject: string) => {
+    const request = btoa(`-----BEGIN CERTIFICATE REQUEST-----\n${btoa(subject)}\n-----END CERTIFICATE REQUEST-----\n`);
+    return send("POST", requests, { body: { metadata: { name }, spec: { request, signerName, usages: ["client auth"] } } });
+  };
+  const setCondition = (path: string, type: string) =>
+    send("PATCH", `${requests}/${path}`, { headers: { "content-type": "application/merge-patch+json" }, body: { status: { conditions: [{ type, status: "True" }] } } });
+  const clients = "kubernetes.io/kube-apiserver-client";
+  expect(messageOf(await create("root", clients, "O=system:masters"))).toContain("system:masters group is not allowed");
+  await create("client", clients, "O=team");
+  await create("own", "example.dev/a", "O=team");
+  expect(messageOf(await setCondition("client/approval", "Approved"))).toContain("user not permitted to approve");
+  expect((await setCondition("own/approval", "Approved")).status).toBe(200);
+  expect(messageOf(await setCondition("client/status", "Failed"))).toContain("user not permitted to sign");
+});
+
+describe("a similar name gives no rights", () => {
+  beforeAll(async () => {
+    const subjects = [{ kind: "ServiceAccount", name: "robot" }, { kind: "Group", name: "keepers" }, { kind: "User", name: "keeper" }];
+    await make("rbac.authorization.k8s.io/v1", "RoleBinding", "red", "keepers", { roleRef: { kind: "ClusterRole", name: "edit" }, subjects });
+  });
+  test.for([
+    ["system:serviceaccount:red:robot", "none", 200],
+    ["somebody", "keepers", 200],
+    ["system:serviceaccount:blue:robot", "none", 403],
+    ["robot", "system:serviceaccount:red:robot", 403],
+    ["keepers", "keeper", 403],
+    ["Keeper", "Keepers", 403],
+    ["system:masters", "system:masters:", 403],
+    ["*", "*", 403],
+  ] as const)("user %s in group %s: %i", async ([user, group, status]) => {
+    const headers = { "impersonate-user": user, "impersonate-group": group };
+    expect((await cluster.request("GET", `${secrets("red")}/treasure`, { headers })).status).toBe(status);
   });
 });
 

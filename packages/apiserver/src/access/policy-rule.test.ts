@@ -1,3 +1,4 @@
+import { Budget } from "@slipway/objects";
 import { describe, expect, test } from "vitest";
 import type { Access } from "./authorization.ts";
 import { describeMissing, missingRules, readRules, ruleAllows } from "./policy-rule.ts";
@@ -83,4 +84,11 @@ describe("who has the rules on the left lacks of those on the right", () => {
   ])("$own, $wanted", ({ own, wanted, lacks }) => {
     expect(describeMissing(missingRules(own.map(rule), wanted.map(rule)))).toBe(lacks);
   });
+});
+
+test("a short rule that stands for a hundred million permissions is not expanded", () => {
+  const words = Array.from({ length: 100 }, (_, index) => `w${index}`);
+  const huge = { verbs: words, apiGroups: words, resources: words, resourceNames: words, nonResourceURLs: [] };
+  expect(missingRules([], [huge])).toHaveLength(1_000);
+  expect(() => missingRules([huge], [huge], new Budget({ steps: 10_000 }))).toThrow("more than the 10000 steps");
 });

@@ -1,4 +1,6 @@
 import {
+  Budget,
+  shorten,
   byCodeUnit,
   getMember,
   goQuote,
@@ -73,61 +75,89 @@ function coversUrl(url: string, path: string): boolean {
 
 /**
  * Returns the permissions in `wanted` that `owned` does not cover. Each rule has one verb, one resource and at most one
- * name.
+ * name. Stops after the first thousand.
  *
  * @see Kubernetes, Covers in component-helpers' auth/rbac/validation
  */
-export function missingRules(owned: readonly PolicyRule[], wanted: readonly PolicyRule[]): PolicyRule[] {
-  return wanted.flatMap(singleRules).filter((single) => !owned.some((rule) => coversSingle(rule, single)));
+export function missingRules(owned: readonly PolicyRule[], wanted: readonly PolicyRule[], budget: Budget = new Budget()): PolicyRule[] {
+  const missing: PolicyRule[] = [];
+  for (const rule of wanted) {
+    for (const target of targetsOf(rule)) {
+      budget.spend(comparisonSteps(owned));
+      const candidates = owned.filter((each) => coversTarget(each, target));
+      for (const single of actionsOn(target, rule)) {
+        budget.spend(comparisonSteps(candidates));
+        if (!candidates.some((each) => coversAction(each, single)) && missing.push(single) === maxMissing) return missing;
+      }
+    }
+  }
+  return missing;
+}
+
+/** A rule of 2 kB can stand for millions of permissions. The largest default role has fewer than this. */
+const maxMissing = 1_000;
+const wordsPerStep = 20;
+
+function comparisonSteps(rules: readonly PolicyRule[]): number {
+  let words = 0;
+  for (const { verbs, apiGroups, resources, resourceNames, nonResourceURLs } of rules) {
+    words += verbs.length + apiGroups.length + resources.length + resourceNames.length + nonResourceURLs.length;
+  }
+  return 2 + words / wordsPerStep;
 }
 
 const emptyRule: PolicyRule = { verbs: [], apiGroups: [], resources: [], resourceNames: [], nonResourceURLs: [] };
 
-function singleRules({ verbs, apiGroups, resources, resourceNames, nonResourceURLs }: PolicyRule): PolicyRule[] {
-  const names = resourceNames.length === 0 ? [[]] : resourceNames.map((name) => [name]);
-  const ofResources = apiGroups.flatMap((group) =>
-    resources.flatMap((resource) =>
-      verbs.flatMap((verb) =>
-        names.map((name) => ({
-          ...emptyRule,
-          verbs: [verb],
-          apiGroups: [group],
-          resources: [resource],
-          resourceNames: name,
-        })),
-      ),
-    ),
-  );
-  const ofUrls = nonResourceURLs.flatMap((url) =>
-    verbs.map((verb) => ({ ...emptyRule, verbs: [verb], nonResourceURLs: [url] })),
-  );
-  return [...ofResources, ...ofUrls];
+/** Each resource and each URL of a rule. */
+function* targetsOf({ apiGroups, resources, nonResourceURLs }: PolicyRule): Generator<PolicyRule> {
+  for (const group of apiGroups) {
+    for (const resource of resources) yield { ...emptyRule, apiGroups: [group], resources: [resource] };
+  }
+  for (const url of nonResourceURLs) yield { ...emptyRule, nonResourceURLs: [url] };
 }
 
-function coversSingle(rule: PolicyRule, single: PolicyRule): boolean {
+/** The target with each verb and each name of a rule. */
+function* actionsOn(target: PolicyRule, { verbs, resourceNames }: PolicyRule): Generator<PolicyRule> {
+  for (const verb of verbs) {
+    if (resourceNames.length === 0 || target.nonResourceURLs.length > 0) yield { ...target, verbs: [verb] };
+    else for (const name of resourceNames) yield { ...target, verbs: [verb], resourceNames: [name] };
+  }
+}
+
+function coversTarget(rule: PolicyRule, single: PolicyRule): boolean {
   return (
-    single.verbs.every((verb) => hasOrAll(rule.verbs, verb)) &&
     single.apiGroups.every((group) => hasOrAll(rule.apiGroups, group)) &&
     single.resources.every((path) => {
       const slash = path.indexOf("/");
       return hasOrAll(rule.resources, path) || (slash !== -1 && rule.resources.includes(`*${path.slice(slash)}`));
     }) &&
+    single.nonResourceURLs.every((url) => rule.nonResourceURLs.some((own) => coversUrl(own, url)))
+  );
+}
+
+function coversAction(rule: PolicyRule, single: PolicyRule): boolean {
+  return (
+    single.verbs.every((verb) => hasOrAll(rule.verbs, verb)) &&
     // A rule limited to named objects does not cover a rule for all objects.
     (rule.resourceNames.length === 0 ||
-      (single.resourceNames.length > 0 && single.resourceNames.every((name) => rule.resourceNames.includes(name)))) &&
-    single.nonResourceURLs.every((url) => rule.nonResourceURLs.some((own) => coversUrl(own, url)))
+      (single.resourceNames.length > 0 && single.resourceNames.every((name) => rule.resourceNames.includes(name))))
   );
 }
 
 /** Formats the result of {@link missingRules} as kube-apiserver does, with one line per resource. */
 export function describeMissing(rules: readonly PolicyRule[]): string {
   const compact = new Map<string, PolicyRule>();
-  for (const rule of rules) {
+  for (const rule of rules.map(withShortWords)) {
     const { verbs, ...rest } = rule;
     const key = JSON.stringify(rule.nonResourceURLs.length > 0 ? rule : rest);
     compact.set(key, { ...rule, verbs: [...(compact.get(key)?.verbs ?? []), ...verbs] });
   }
   return [...new Set([...compact.values()].map(describeRule))].sort(byCodeUnit).join("\n");
+}
+
+function withShortWords(rule: PolicyRule): PolicyRule {
+  const lists = Object.entries(rule).map(([name, words]) => [name, words.map((word: string) => shorten(word, 300))]);
+  return Object.fromEntries(lists);
 }
 
 function describeRule({ apiGroups, resources, nonResourceURLs, resourceNames, verbs }: PolicyRule): string {

@@ -18,6 +18,10 @@ function object(kind: string, name: string, uid: string): KubernetesObject {
   return { apiVersion: "v1", kind, metadata: { name, namespace: "a", uid } };
 }
 
+function deleted(held: KubernetesObject): KubernetesObject {
+  return { ...held, metadata: { ...held.metadata, deletionTimestamp: "2025-12-31T23:58:59Z" } };
+}
+
 interface Surroundings {
   readonly now?: string;
   readonly objects?: readonly KubernetesObject[];
@@ -72,6 +76,8 @@ describe("a token does not hold", () => {
       at: { objects: [object("ServiceAccount", "robot", "u9"), pod] },
       says: "service account UID (u9) does not match claim (u1)",
     },
+    { when: "when only a finalizer keeps its account", at: { objects: [deleted(robot), pod] }, says: "a/robot has been deleted" },
+    { when: "when only a finalizer keeps its pod", at: { objects: [robot, deleted(pod)] }, says: "has been invalidated" },
     { when: "without its pod", at: { objects: [robot] }, says: "service account token has been invalidated" },
     {
       when: "when its pod was made anew",

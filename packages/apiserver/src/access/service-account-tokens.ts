@@ -157,6 +157,7 @@ export class ServiceAccountTokens {
     if (found === undefined) throw new TokenError(`serviceaccounts "${name}" not found`);
     const present = found.metadata.uid ?? "";
     if (present !== uid) throw new TokenError(`service account UID (${present}) does not match claim (${uid})`);
+    if (this.#isDeleted(found)) throw new TokenError(`service account ${namespace}/${name} has been deleted`);
     const [pod, secret, node] = [objectOf(about, "pod"), objectOf(about, "secret"), objectOf(about, "node")];
     await this.#requireBound("Secret", namespace, secret);
     await this.#requireBound("Pod", namespace, pod);
@@ -178,11 +179,17 @@ export class ServiceAccountTokens {
     };
   }
 
+  /** A finalizer can keep a deleted object for ever, but not its tokens. */
+  #isDeleted({ metadata: { deletionTimestamp } }: KubernetesObject): boolean {
+    const now = this.#options.host.now().getTime();
+    return deletionTimestamp !== undefined && Date.parse(deletionTimestamp) < now - leewaySeconds * 1_000;
+  }
+
   async #requireBound(kind: BoundKind, namespace: string, reference: JsonObject): Promise<void> {
     const [name, uid] = [textOf(reference, "name"), textOf(reference, "uid")];
     if (name === "") return;
     const found = await this.#options.find(kind, namespace, name);
-    if (found === undefined) throw new TokenError("service account token has been invalidated");
+    if (found === undefined || this.#isDeleted(found)) throw new TokenError("service account token has been invalidated");
     const present = found.metadata.uid ?? "";
     if (present === uid) return;
     const what = kind.toLowerCase();

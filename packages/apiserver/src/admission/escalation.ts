@@ -1,8 +1,9 @@
-import { forbidden, jsonEquals, type KubernetesObject, notFound, type UserInfo } from "@slipway/objects";
+import { forbidden, jsonEquals, type KubernetesObject, notFound } from "@slipway/objects";
 import { type Access, type Authorizer, decide, mastersGroup } from "../access/authorization.ts";
 import { describeMissing, missingRules, type PolicyRule, quotedList, readRules } from "../access/policy-rule.ts";
 import { joinProblems, type RoleIndex, readRoleRef } from "../access/role-index.ts";
 import { groupResource } from "../kinds/kind.ts";
+import type { Caller } from "../kinds/objects.ts";
 import type { AdmissionStep, Review } from "./chain.ts";
 
 export interface EscalationOptions {
@@ -24,12 +25,12 @@ const everything: readonly PolicyRule[] = [
  */
 export function noEscalation(options: EscalationOptions): AdmissionStep {
   return {
-    async mutate({ user }, review) {
+    async mutate(caller, review) {
       const { kind, object } = review;
       const isAboutRights = kind.group === rbacGroup && review.subresource === "" && object !== undefined;
-      if (!isAboutRights || user.groups.includes(mastersGroup) || isForCollectorOnly(review)) return undefined;
-      if (kind.names.kind.endsWith("Binding")) await checkBinding(user, object, review, options);
-      else await checkRole(user, object, review, options);
+      if (!isAboutRights || caller.user.groups.includes(mastersGroup) || isForCollectorOnly(review)) return undefined;
+      if (kind.names.kind.endsWith("Binding")) await checkBinding(caller, object, review, options);
+      else await checkRole(caller, object, review, options);
       return undefined;
     },
   };
@@ -44,17 +45,17 @@ function isForCollectorOnly({ object, oldObject }: Review): boolean {
 }
 
 async function checkRole(
-  user: UserInfo,
+  caller: Caller,
   role: KubernetesObject,
   review: Review,
   options: EscalationOptions,
 ): Promise<void> {
   const { names } = review.kind;
   const name = review.operation === "CREATE" ? "" : review.name;
-  if (await may(user, "escalate", names.plural, name, review, options)) return;
-  await requireRules(user, readRules(role), review, options);
+  if (await may(caller, "escalate", names.plural, name, review, options)) return;
+  await requireRules(caller, readRules(role), review, options);
   if (!isAggregated(role) && !isAggregated(review.oldObject)) return;
-  const { rules } = (await options.roles()).rulesFor(user, review.namespace);
+  const { rules } = (await options.roles()).rulesFor(caller.user, review.namespace);
   if (missingRules(rules, everything).length === 0) return;
   throw forbidden(
     groupResource(review.kind),
@@ -69,20 +70,20 @@ function isAggregated(role: KubernetesObject | undefined): boolean {
 }
 
 async function checkBinding(
-  user: UserInfo,
+  caller: Caller,
   binding: KubernetesObject,
   review: Review,
   options: EscalationOptions,
 ): Promise<void> {
   const role = readRoleRef(binding);
-  if (await may(user, "bind", `${role.kind.toLowerCase()}s`, role.name, review, options)) return;
+  if (await may(caller, "bind", `${role.kind.toLowerCase()}s`, role.name, review, options)) return;
   const rules = (await options.roles()).rulesOf(role, review.namespace);
   if (rules === undefined) throw notFound(groupResource(review.kind), role.name);
-  await requireRules(user, rules, review, options);
+  await requireRules(caller, rules, review, options);
 }
 
 async function may(
-  user: UserInfo,
+  { user }: Caller,
   verb: "bind" | "escalate",
   resource: string,
   name: string,
@@ -104,13 +105,13 @@ async function may(
 
 /** @throws {ApiStatusError} `Forbidden` when the user lacks any of the rules */
 async function requireRules(
-  user: UserInfo,
+  { user, budget }: Caller,
   rules: readonly PolicyRule[],
   { kind, name, namespace }: Review,
   { roles }: EscalationOptions,
 ): Promise<void> {
   const held = (await roles()).rulesFor(user, namespace);
-  const missing = missingRules(held.rules, rules);
+  const missing = missingRules(held.rules, rules, budget);
   if (missing.length === 0) return;
   const problems = held.problems.length === 0 ? "" : `; resolution errors: [${joinProblems(held.problems)}]`;
   const groups = quotedList(user.groups);

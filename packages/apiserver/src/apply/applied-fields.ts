@@ -1,7 +1,7 @@
 import { isJsonArray, isJsonObject, type JsonArray, type JsonObject, type JsonValue } from "@slipway/objects";
 import { FIELD, type FieldSet, isEmptyFieldSet, type MutableFieldSet, NO_FIELDS } from "./field-set.ts";
 import { type Field, type FieldType, granularList, granularMap, type ListType, type MapType } from "./field-type.ts";
-import { identifyItems } from "./list-items.ts";
+import { identifyItems, itemsByElement } from "./list-items.ts";
 
 /**
  * The fields that somebody owns who applies `value`: scalars, what is atomic, items of lists, and keys that no schema
@@ -54,15 +54,16 @@ function addFields(node: NodeBuilder, value: JsonObject, map: MapType): void {
 /** Items that cannot be told apart are owned together. */
 function addItems(node: NodeBuilder, value: JsonArray, list: ListType): void {
   const { elements, isUnique } = identifyItems(value, list);
-  for (const [index, item] of value.entries()) {
-    const element = elements[index];
-    if (typeof element !== "string") continue;
-    if (isUnique || elements.indexOf(element) === elements.lastIndexOf(element)) {
-      const inner = appliedNode(item, list.items, { isOwned: true, last: node.lastOf(element) });
-      node.add(element, inner ?? FIELD);
-    } else if (elements.indexOf(element) === index) {
-      node.add(element, FIELD);
-    }
+  const add = (element: string, item: JsonValue): void => {
+    node.add(element, appliedNode(item, list.items, { isOwned: true, last: node.lastOf(element) }) ?? FIELD);
+  };
+  if (isUnique) {
+    for (const [index, item] of value.entries()) add(String(elements[index]), item);
+    return;
+  }
+  for (const [element, [item = null, ...duplicates]] of itemsByElement(value, list)) {
+    if (duplicates.length > 0) node.add(element, FIELD);
+    else add(element, item);
   }
 }
 

@@ -91,10 +91,10 @@ export function subtractTrees(set: FieldSet, removed: FieldSet): FieldSet {
   });
 }
 
-/** Paths that are in both sets. Takes time in proportion to `b`. */
+/** Paths that are in both sets. */
 export function intersectFields(a: FieldSet, b: FieldSet): FieldSet {
   const result: MutableFieldSet = {};
-  for (const element in b) {
+  for (const element in a) {
     const node = a[element];
     const match = b[element];
     if (node === undefined || match === undefined) continue;
@@ -215,4 +215,11 @@ function addPaths(set: FieldSet, prefix: string, told: { paths: string[]; room: 
     told.room -= path.length;
   }
   for (const [element, node] of nodes) if (node !== undefined) addPaths(node, pathOf(element), told);
+}
+
+/** Unites by halves, because adding one set at a time would copy the growing result each time. */
+export function unionOfAll(sets: readonly FieldSet[]): FieldSet {
+  if (sets.length <= 1) return sets[0] ?? NO_FIELDS;
+  const half = sets.length >> 1;
+  return unionFields(unionOfAll(sets.slice(0, half)), unionOfAll(sets.slice(half)));
 }

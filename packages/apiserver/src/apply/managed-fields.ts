@@ -11,7 +11,7 @@ import {
   parseTimestamp,
 } from "@slipway/objects";
 import { formatTime } from "../host.ts";
-import { type FieldSet, NO_FIELDS, unionFields } from "./field-set.ts";
+import { type FieldSet, NO_FIELDS, unionOfAll } from "./field-set.ts";
 import type { FieldSetPool } from "./field-set-pool.ts";
 
 /** One entry of `metadata.managedFields`. */
@@ -133,6 +133,7 @@ export function limitUpdateManagers(managers: Managers): Managers {
   updating.sort(([id, a], [otherId, b]) => byCodeUnit(a.time ?? "", b.time ?? "") || byCodeUnit(id, otherId));
   const limited = new Map(managers);
   const oldest = new Map<string, string>();
+  const parts = new Map<string, FieldSet[]>();
   let excess = updating.length - maxUpdateManagers;
   for (const [id, manager] of updating) {
     if (excess === 0) break;
@@ -146,9 +147,16 @@ export function limitUpdateManagers(managers: Managers): Managers {
     const foldedId = managerId(folded);
     const before = limited.get(foldedId) ?? limited.get(first);
     if (!limited.has(foldedId)) limited.delete(first);
-    limited.set(foldedId, { ...folded, time, fields: unionFields(manager.fields, before?.fields ?? NO_FIELDS) });
+    const sets = parts.get(foldedId) ?? [before?.fields ?? NO_FIELDS];
+    sets.push(manager.fields);
+    parts.set(foldedId, sets);
+    limited.set(foldedId, { ...folded, time, fields: NO_FIELDS });
     limited.delete(id);
     excess -= 1;
+  }
+  for (const [id, sets] of parts) {
+    const folded = limited.get(id);
+    if (folded !== undefined) limited.set(id, { ...folded, fields: unionOfAll(sets) });
   }
   return limited;
 }

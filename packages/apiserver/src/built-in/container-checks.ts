@@ -68,9 +68,11 @@ const ports: Check = (container, at) => {
 
 const variableSources = "`fieldRef`, `resourceFieldRef`, `configMapKeyRef`, `secretKeyRef` or `fileKeyRef`";
 
+const variableNameErrors = namedRequired("name", variableName);
+
 const variable: Check = (value, at) => {
   const source = valueAt(value, "valueFrom");
-  const errors = all(required("name"), named("name", variableName))(value, at);
+  const errors = variableNameErrors(value, at);
   if (!isJsonObject(source)) return errors;
   const field = `${at}.valueFrom`;
   const given = Object.values(source).filter(isJsonObject).length;

@@ -25,6 +25,7 @@ import {
 } from "./checks.ts";
 import { scheduleProblem } from "./cron-schedule.ts";
 import { listAt, numberAt, objectAt, objectsAt, textAt, textMapAt, valueAt, withValueAt } from "./fields.ts";
+import { jobStatusErrors } from "./job-status.ts";
 import type { KindRules } from "./kind-rules.ts";
 import { domainPathErrors } from "./network-rules.ts";
 import { labelSelector } from "./selector-checks.ts";
@@ -67,9 +68,11 @@ const exitCodes: Check = (requirement, at) => {
   const isIn = textAt(requirement, "operator") === "In";
   const errors = [...oneOfRequired("operator", ["In", "NotIn"])(requirement, at)];
   if (values.length === 0) errors.push(refused(`${at}.values`, [], "at least one value is required"));
+  const seen = new Set<number>();
   for (const [index, value] of values.entries()) {
     if (isIn && value === 0) errors.push(refused(`${at}.values[${index}]`, 0, "must not be 0 for the In operator"));
-    if (values.indexOf(value) !== index) errors.push(repeated(`${at}.values[${index}]`, value));
+    if (seen.has(value)) errors.push(repeated(`${at}.values[${index}]`, value));
+    seen.add(value);
   }
   const isOrdered = values.every((value, index) => index === 0 || (values[index - 1] ?? 0) <= value);
   return isOrdered ? errors : [...errors, refused(`${at}.values`, values, "must be ordered")];
@@ -231,6 +234,7 @@ const jobErrors = (object: KubernetesObject): FieldError[] => [
 const job: KindRules = {
   create: withSelector,
   check: jobErrors,
+  checkStatus: jobStatusErrors,
   checkUpdate: (object, old) => [
     ...jobErrors(object),
     ...specErrors(object),

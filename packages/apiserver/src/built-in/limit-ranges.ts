@@ -1,4 +1,4 @@
-import {
+import { type Budget, formatJson,
   byCodeUnit,
   compareQuantities,
   formatQuantity,
@@ -39,15 +39,21 @@ interface Asked {
  * @see Kubernetes, the LimitRanger admission plugin
  */
 export function limitRanges(client: Pick<KubeClient, "list">): AdmissionStep {
-  const rangesFor = async (review: Review): Promise<readonly KubernetesObject[]> =>
-    concerns(review) ? (await client.list(kind, { namespace: review.namespace })).items : [];
+  const rangesFor = async (review: Review, budget: Budget): Promise<readonly KubernetesObject[]> => {
+    if (!concerns(review)) return [];
+    const { items } = await client.list(kind, { namespace: review.namespace });
+    // Every entry of every range applies to every container.
+    const containers = ["containers", "initContainers"].flatMap((list) => objectsAt(review.object, "spec", list));
+    for (const { spec = {} } of items) budget.spend(formatJson(spec).length * (1 + containers.length));
+    return items;
+  };
   return {
-    async mutate(_caller, review) {
+    async mutate({ budget }, review) {
       if (!isOfKind(review, "Pod")) return undefined;
-      return (await rangesFor(review)).reduce(withDefaults, review.object as KubernetesObject);
+      return (await rangesFor(review, budget)).reduce(withDefaults, review.object as KubernetesObject);
     },
-    async validate(_caller, review) {
-      for (const range of await rangesFor(review)) {
+    async validate({ budget }, review) {
+      for (const range of await rangesFor(review, budget)) {
         const problems = new Set(
           objectsAt(range, "spec", "limits")
             .map(readLimit)

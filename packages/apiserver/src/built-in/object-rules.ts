@@ -8,6 +8,7 @@ import { configRules, finalizerErrors, finalizersOf } from "./config-rules.ts";
 import { valueAt, withValueAt } from "./fields.ts";
 import { jobRules } from "./job-rules.ts";
 import type { KindRules } from "./kind-rules.ts";
+import { limitLists } from "./list-limits.ts";
 import { networkRules } from "./network-rules.ts";
 import { type OtherVersion, otherVersions } from "./other-versions.ts";
 import { podGrace, podRules } from "./pod-rules.ts";
@@ -79,7 +80,11 @@ export function objectRules(kind: KubernetesKind, own: KindRules): ObjectRules {
     prepareForDeletion: isNamespace ? terminating : (own.end ?? ((object) => object)),
     ...(type === "core.v1.Pod" ? { graceOf: podGrace } : {}),
     orphansByDefault: type === "batch.v1.Job" || type === "core.v1.ReplicationController",
-    accept: (object) => own.accept?.(fill(object)) ?? fill(object),
+    accept: (object, budget) => {
+      limitLists(object, budget);
+      const filled = fill(object);
+      return own.accept?.(filled) ?? filled;
+    },
     applyDefaults: (object) => object,
     expressions: undefined,
     warnings: (object, old) => [...(own.warnings ?? nothing)(object, old), ...templateWarnings(object, old)],

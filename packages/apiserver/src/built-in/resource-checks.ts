@@ -7,6 +7,9 @@ import {
   parseQuantity,
   type Quantity,
   qualifiedName,
+  SlipwayError,
+  shorten,
+  tellFirst,
 } from "@slipway/objects";
 import { podResources } from "@slipway/objects/kubernetes";
 import { below, forbidden, missing, notFound, refused, unsupported } from "./checks.ts";
@@ -86,13 +89,26 @@ function isOvercommitAllowed(name: string): boolean {
 
 function hugePagesErrors(name: string, value: JsonValue, at: string): FieldError[] {
   if (!isHugePages(name)) return [];
-  const [amount, page] = [quantityOf(value), quantityOf(name.slice("hugepages-".length))].map(toInteger);
-  if (amount === undefined || page === undefined || page <= 0n || amount % page === 0n) return [];
+  const page = pageSize(name);
+  if (page > 0n && toInteger(quantityOf(value)) % page === 0n) return [];
   return [refused(at, value, `${formatQuantity(quantityOf(value))} is not positive integer multiple of ${name}`)];
 }
 
+/** Zero if the name does not end in a quantity. */
+function pageSize(name: string): bigint {
+  try {
+    return toInteger(parseQuantity(name.slice("hugepages-".length)));
+  } catch (error) {
+    if (SlipwayError.isSlipwayError(error)) return 0n;
+    throw error;
+  }
+}
+
+/** More zeros than this do not change which 64-bit numbers divide an amount. */
+const maxZeros = 64;
+
 function toInteger({ unscaled, exponent }: Quantity): bigint {
-  return exponent >= 0 ? unscaled * 10n ** BigInt(exponent) : unscaled / 10n ** BigInt(-exponent);
+  return exponent >= 0 ? unscaled * 10n ** BigInt(Math.min(exponent, maxZeros)) : unscaled / 10n ** BigInt(-exponent);
 }
 
 type NameErrors = (name: string, at: string) => readonly FieldError[];
@@ -146,7 +162,7 @@ function claimErrors(requirements: JsonObject, at: string, claims: ReadonlySet<s
 }
 
 function knownClaims(claims: ReadonlySet<string>): string {
-  const known = claims.size === 0 ? " which is empty" : `: ${[...claims].join(", ")}`;
+  const known = claims.size === 0 ? " which is empty" : `: ${tellFirst([...claims]).map((name) => shorten(name, 100)).join(", ")}`;
   return `must be one of the names in pod.spec.resourceClaims${known}`;
 }
 

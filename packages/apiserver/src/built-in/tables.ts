@@ -397,7 +397,6 @@ const levelCells: Cells = {
   Type: text("spec.type"),
   NominalConcurrencyShares: (level) =>
     numberAt(level, "spec", "limited", "nominalConcurrencyShares") ??
-    numberAt(level, "spec", "exempt", "nominalConcurrencyShares") ??
     "<none>",
   Queues: (level) => numberAt(level, "spec", "limited", "limitResponse", "queuing", "queues") ?? "<none>",
   HandSize: (level) => numberAt(level, "spec", "limited", "limitResponse", "queuing", "handSize") ?? "<none>",

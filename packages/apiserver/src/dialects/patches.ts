@@ -226,7 +226,7 @@ export function readStrategicMergePatch(text: string, message: string): ReadPatc
   }
   const patch = value ?? {};
   return {
-    apply: (current) => strategicMergePatch(current, patch, message),
+    apply: (current, budget) => strategicMergePatch(current, patch, message, budget),
     source: "patch",
     quote: (_patched, before) => formatGoValue(remainderOf(patch, before)),
     sets: patch,

@@ -1,3 +1,4 @@
+import { Budget } from "@slipway/objects";
 import { ApiStatusError, type JsonObject, type JsonValue } from "@slipway/objects";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
@@ -336,4 +337,14 @@ describe("laws", () => {
       }),
     );
   });
+});
+
+test("a patch that repeats a merge key pays for each merge", () => {
+  const env = Array.from({ length: 100 }, (_, index) => ({ name: `V${index}` }));
+  const merge = (repeats: number) => () => {
+    const patch = { containers: Array(repeats).fill({ name: "c", env: [] }) };
+    strategicMergePatch({ containers: [{ name: "c", env }] }, patch, "core.v1.PodSpec", new Budget({ steps: 1_000 }));
+  };
+  expect(merge(2)).not.toThrow();
+  expect(merge(20)).toThrow("more than the 1000 steps");
 });

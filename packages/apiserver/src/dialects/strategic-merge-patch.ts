@@ -1,5 +1,6 @@
 import {
   ApiStatusError,
+  Budget,
   badRequest,
   failure,
   getMember,
@@ -33,8 +34,8 @@ const deleteFromPrimitiveList = "$deleteFromPrimitiveList";
  *   for lists of lists, 500 for the rest
  * @see Kubernetes, apimachinery's util/strategicpatch
  */
-export function strategicMergePatch(original: JsonObject, patch: JsonObject, message: string): JsonObject {
-  return mergeObject(original, patch, message);
+export function strategicMergePatch(original: JsonObject, patch: JsonObject, message: string, budget: Budget = new Budget()): JsonObject {
+  return mergeObject(original, patch, message, budget);
 }
 
 /** Limits error messages, which can quote entire lists from the patch. */
@@ -76,16 +77,18 @@ function unknownDirective(value: JsonValue, item: JsonObject): ApiStatusError {
   return failed(`unknown patch type: ${shown} in map: ${formatGoValue(item)}`);
 }
 
-function mergeObject(original: JsonObject, patch: JsonObject, type: string): JsonObject {
+function mergeObject(original: JsonObject, patch: JsonObject, type: string, budget: Budget): JsonObject {
   const what = getMember(patch, directive);
   if (what !== undefined) {
     if (what === "replace") return without(patch, directive);
     if (what === "delete") return {};
     throw unknownDirective(what, patch);
   }
+  // A patch can repeat a merge key, and so have the same item merged any number of times.
+  for (const member of Object.values(original)) budget.spend(1 + (isJsonArray(member) ? member.length : 0));
   const retained = applyRetainKeys(original, patch);
   const result: MutableJsonObject = { ...retained };
-  const done = mergeOrderedLists(result, patch, type);
+  const done = mergeOrderedLists(result, patch, type, budget);
   for (const [member, value = null] of Object.entries(patch)) {
     if (done.has(member) || member === retainKeys) continue;
     const isDeletion = member.startsWith(deleteFromPrimitiveList);
@@ -94,7 +97,7 @@ function mergeObject(original: JsonObject, patch: JsonObject, type: string): Jso
       delete result[name];
       continue;
     }
-    const merged = mergeMember(getMember(result, name), value, { type, name, isDeletion });
+    const merged = mergeMember(getMember(result, name), value, { type, name, isDeletion }, budget);
     if (merged === undefined) delete result[name];
     else setMember(result, name, merged);
   }
@@ -143,15 +146,14 @@ function merges({ patchStrategy = "" }: TypeField): boolean {
 function mergeMember(
   original: JsonValue | undefined,
   patch: JsonValue,
-  { type, name, isDeletion }: Place,
-): JsonValue | undefined {
+  { type, name, isDeletion }: Place, budget: Budget): JsonValue | undefined {
   if (isJsonObject(original) && isJsonObject(patch)) {
     const field = findField(type, name);
-    return field.patchStrategy === "replace" ? patch : mergeObject(original, patch, elementType(field));
+    return field.patchStrategy === "replace" ? patch : mergeObject(original, patch, elementType(field), budget);
   }
   if (isJsonArray(original) && isJsonArray(patch)) {
     const field = findListField(type, name);
-    return merges(field) || isDeletion ? mergeList(original, patch, field, isDeletion) : patch;
+    return merges(field) || isDeletion ? mergeList(original, patch, field, isDeletion, budget) : patch;
   }
   if (isDeletion) return original;
   return withoutDirectives(withoutNulls(patch));
@@ -210,7 +212,7 @@ function elementType(field: TypeField): string {
  * Merges the lists for which the patch has a `$setElementOrder` into `result`.
  * @returns the members of the patch that need no more attention
  */
-function mergeOrderedLists(result: MutableJsonObject, patch: JsonObject, type: string): ReadonlySet<string> {
+function mergeOrderedLists(result: MutableJsonObject, patch: JsonObject, type: string, budget: Budget): ReadonlySet<string> {
   const done = new Set<string>();
   for (const [member, order = null] of Object.entries(patch)) {
     if (!member.startsWith(setElementOrder)) continue;
@@ -222,7 +224,7 @@ function mergeOrderedLists(result: MutableJsonObject, patch: JsonObject, type: s
     const field = findListField(type, name);
     checkOrder(changes ?? [], order, field.patchMergeKey);
     if (original === undefined && changes === undefined) continue;
-    const merged = mergeOrdered(original, changes, field);
+    const merged = mergeOrdered(original, changes, field, budget);
     const mergeKey = areObjects(original ?? [], changes ?? []) ? (field.patchMergeKey ?? "") : undefined;
     setMember(result, name, arrange(merged, order, reusePlaces(original ?? [], changes ?? [], mergeKey), mergeKey));
     done.add(name);
@@ -235,10 +237,10 @@ function listOf(value: JsonValue | undefined): JsonArray | undefined {
   throw wrongType("[]interface {}", value);
 }
 
-function mergeOrdered(original: JsonArray | undefined, changes: JsonArray | undefined, field: TypeField): JsonArray {
+function mergeOrdered(original: JsonArray | undefined, changes: JsonArray | undefined, field: TypeField, budget: Budget): JsonArray {
   if (changes === undefined) return original ?? [];
   if (original === undefined) return withoutDirectives(changes) as JsonArray;
-  return merges(field) ? mergeList(original, changes, field, false) : changes;
+  return merges(field) ? mergeList(original, changes, field, false, budget) : changes;
 }
 
 /** Returns the original order with new items in the slots freed by deletions, mirroring Kubernetes' slice reuse. */
@@ -308,7 +310,7 @@ function areObjects(original: JsonArray, patch: JsonArray): boolean {
   return isJsonObject(first);
 }
 
-function mergeList(original: JsonArray, patch: JsonArray, field: TypeField, isDeletion: boolean): JsonArray {
+function mergeList(original: JsonArray, patch: JsonArray, field: TypeField, isDeletion: boolean, budget: Budget): JsonArray {
   if (original.length === 0 && patch.length === 0) return original;
   if (!areObjects(original, patch)) {
     if (!isDeletion) return arrange([...new Set([...original, ...patch])], patch, original, undefined);
@@ -322,7 +324,7 @@ function mergeList(original: JsonArray, patch: JsonArray, field: TypeField, isDe
     patch as readonly JsonObject[],
     mergeKey,
   );
-  const merged = mergeItems(kept, changes, mergeKey, elementType(field));
+  const merged = mergeItems(kept, changes, mergeKey, elementType(field), budget);
   return arrange(merged, changes, kept, mergeKey);
 }
 
@@ -359,8 +361,7 @@ function mergeItems(
   original: readonly JsonObject[],
   changes: readonly JsonObject[],
   mergeKey: string,
-  type: string,
-): JsonObject[] {
+  type: string, budget: Budget): JsonObject[] {
   const merged = [...original];
   const places = new Map<JsonValue, number>();
   for (const [index, item] of merged.entries()) {
@@ -372,7 +373,7 @@ function mergeItems(
     const place = places.get(key);
     const item = place === undefined ? undefined : merged[place];
     if (place === undefined || item === undefined) places.set(key, merged.push(change) - 1);
-    else merged[place] = mergeObject(item, change, type);
+    else merged[place] = mergeObject(item, change, type, budget);
   }
   return merged;
 }

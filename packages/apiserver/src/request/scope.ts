@@ -224,6 +224,11 @@ export class RequestScope {
     this.#requireShare();
   }
 
+  /** The name under which the sender gets a fair share. */
+  get client(): string {
+    return this.#client;
+  }
+
   #requireShare(): void {
     const { workShares, nowMs } = this.#operation;
     if (this.#account !== undefined && !this.#isPrivileged) workShares.requireShare(this.#account, nowMs());

@@ -13,6 +13,7 @@ const alwaysReadBytes = 64 * 1024;
 export class BodyMemory {
   readonly #maxBytes: number;
   #held = 0;
+  readonly #heldBy = new Map<string, number>();
 
   constructor(maxBytes: number = maxHeldBytes) {
     this.#maxBytes = maxBytes;
@@ -25,6 +26,7 @@ export class BodyMemory {
    * Reading a large body throws `TooManyRequests` if the shared limit is exceeded.
    */
   async during<T>(
+    client: string,
     request: ApiRequest,
     work: (request: ApiRequest) => Promise<T>,
     onRead: (bytes: number, chunks: readonly Uint8Array[]) => void = () => {},
@@ -32,8 +34,10 @@ export class BodyMemory {
     let own = 0;
     const add = (bytes: number): void => {
       own += bytes;
-      this.#held += bytes;
-      if (this.#held > this.#maxBytes && own > alwaysReadBytes) throw tooManyBodies();
+      const ofClient = this.#hold(client, bytes);
+      // The last quarter is kept for clients that hold no more than one body of the largest size.
+      const limit = ofClient > maxBodyBytes ? this.#maxBytes * 0.75 : this.#maxBytes;
+      if (this.#held > limit && own > alwaysReadBytes) throw tooManyBodies();
     };
     const { body } = request;
     const counted = async function* (): AsyncGenerator<Uint8Array> {
@@ -48,8 +52,17 @@ export class BodyMemory {
     try {
       return await work({ ...request, body: counted() });
     } finally {
-      this.#held -= own;
+      this.#hold(client, -own);
     }
+  }
+
+  /** Returns how much the client holds now. */
+  #hold(client: string, bytes: number): number {
+    const total = (this.#heldBy.get(client) ?? 0) + bytes;
+    this.#held += bytes;
+    if (total === 0) this.#heldBy.delete(client);
+    else this.#heldBy.set(client, total);
+    return total;
   }
 }
 

@@ -188,7 +188,9 @@ function isTaken(error: unknown, { names }: ServedKind): boolean {
 
 /** kube-apiserver pins the deletion of a namespace to its uid, and admission sees that precondition. */
 function withUid(how: DeleteHow, { metadata: { uid } }: KubernetesObject): DeleteHow {
-  return { ...how, options: { ...how.options, preconditions: { ...how.preconditions, uid } } };
+  const { resourceVersion } = how.preconditions ?? {};
+  const preconditions = resourceVersion === undefined ? { uid } : { uid, resourceVersion };
+  return { ...how, options: { ...how.options, preconditions } };
 }
 
 function auditBackend(caller: Caller, { store }: ServedKind, { metadata }: KubernetesObject): void {
