@@ -283,7 +283,8 @@ class Server implements ApiServer {
       requestId: scope.requestId,
       sentEvents: info.verb === "watch" ? this.#eventCountOf(offer) : undefined,
     };
-    return this.#bodies.during(scope.client,
+    return this.#bodies.during(
+      scope.client,
       request,
       (counted) => handler({ ...call, request: counted }),
       (length, chunks) => {

@@ -1,4 +1,5 @@
 import { readFile } from "node:fs/promises";
+import { hostname } from "node:os";
 import { join } from "node:path";
 import {
   type Caller,
@@ -163,7 +164,7 @@ async function start(options: ControlPlaneOptions, stack: CleanUp): Promise<Cont
     clientCertificate: admin.certificate,
     clientKey: admin.key,
   });
-  if (isSimulated) stack.use(simulateWorkloads(cluster, certificates.ca, host));
+  if (isSimulated) stack.use(simulateWorkloads(cluster, certificates.ca, host, listener.url));
   await storage.assertRoom?.().catch((error: unknown) => host.logError("data folder", error));
   options.signal?.throwIfAborted();
   return {
@@ -177,7 +178,12 @@ async function start(options: ControlPlaneOptions, stack: CleanUp): Promise<Cont
 }
 
 /** Loads and starts the controllers in the background, so that nobody waits for them. */
-function simulateWorkloads({ client, server }: Cluster, certificate: string, host: ServerHost): AsyncDisposable {
+function simulateWorkloads(
+  { client, server }: Cluster,
+  certificate: string,
+  host: ServerHost,
+  url: string,
+): AsyncDisposable {
   const controllers = import("@slipway/apiserver/controllers")
     .then(({ hostWithTimers, startControllers }) =>
       startControllers({
@@ -187,6 +193,7 @@ function simulateWorkloads({ client, server }: Cluster, certificate: string, hos
         host: hostWithTimers(host),
         catalog: server.catalog,
         chart: tenantChart,
+        server: { hostname: hostname(), port: Number(new URL(url).port || 443) },
       }),
     )
     .catch((error: unknown) => host.logError("controllers", error));

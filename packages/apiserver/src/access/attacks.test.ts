@@ -74,7 +74,10 @@ test("she has what she was given", async () => {
   ).toBe(201);
 });
 
-const jsonPatch = (operation: JsonValue): TestRequest => ({ headers: { "content-type": "application/json-patch+json" }, body: [operation] });
+const jsonPatch = (operation: JsonValue): TestRequest => ({
+  headers: { "content-type": "application/json-patch+json" },
+  body: [operation],
+});
 
 interface Attack {
   readonly what: string;
@@ -196,25 +199,41 @@ describe("she does not get further by", () => {
     },
     {
       what: "a role by server-side apply",
-      send: ["PATCH", `${rbac}/namespaces/blue/roles/more?fieldManager=m`, { headers: { "content-type": "application/apply-patch+yaml" }, body: roleObject("Role", { rules: wildcard }) }],
+      send: [
+        "PATCH",
+        `${rbac}/namespaces/blue/roles/more?fieldManager=m`,
+        { headers: { "content-type": "application/apply-patch+yaml" }, body: roleObject("Role", { rules: wildcard }) },
+      ],
       status: 403,
       says: "not currently held",
     },
     {
       what: "a patch of the field that holds the namespace",
-      send: ["PATCH", `${secrets("blue")}/own`, jsonPatch({ op: "replace", path: "/metadata/namespace", value: "red" })],
+      send: [
+        "PATCH",
+        `${secrets("blue")}/own`,
+        jsonPatch({ op: "replace", path: "/metadata/namespace", value: "red" }),
+      ],
       status: 400,
       says: "does not match the namespace",
     },
     {
       what: "a patch of the field that holds the name",
-      send: ["PATCH", `${secrets("blue")}/own`, jsonPatch({ op: "replace", path: "/metadata/name", value: "../red/treasure" })],
+      send: [
+        "PATCH",
+        `${secrets("blue")}/own`,
+        jsonPatch({ op: "replace", path: "/metadata/name", value: "../red/treasure" }),
+      ],
       status: 400,
       says: "does not match the name on the URL",
     },
     {
       what: "a field path that leaves the object",
-      send: ["PATCH", `${secrets("blue")}/own`, jsonPatch({ op: "copy", from: "/../../red/treasure/data", path: "/data" })],
+      send: [
+        "PATCH",
+        `${secrets("blue")}/own`,
+        jsonPatch({ op: "copy", from: "/../../red/treasure/data", path: "/data" }),
+      ],
       status: 422,
     },
     {
@@ -222,7 +241,11 @@ describe("she does not get further by", () => {
       send: ["PATCH", `${secrets("blue")}/own`, jsonPatch({ op: "add", path: "/__proto__/allowed", value: true })],
       status: 422,
     },
-    { what: "a selector on the data of a Secret", send: ["GET", `${secrets("blue")}?fieldSelector=data.a%3Db`], status: 400 },
+    {
+      what: "a selector on the data of a Secret",
+      send: ["GET", `${secrets("blue")}?fieldSelector=data.a%3Db`],
+      status: 400,
+    },
     {
       what: "a name that is the key of another object",
       send: ["POST", `${rbac}/namespaces/blue/roles`, { body: { metadata: { name: "../red/more" } } }],
@@ -378,15 +401,24 @@ describe("acting as somebody else", () => {
 /** Gives a user rights in the whole cluster, and returns a function that sends that user's requests. */
 async function userWith(name: string, rules: readonly JsonValue[]): Promise<typeof asJane> {
   await make("rbac.authorization.k8s.io/v1", "ClusterRole", "", name, { rules });
-  await make("rbac.authorization.k8s.io/v1", "ClusterRoleBinding", "", name, { roleRef: { kind: "ClusterRole", name }, subjects: [{ kind: "User", name }] });
-  return (method, path, request) => asJane(method, path, { ...request, headers: { "impersonate-user": name, ...request?.headers } });
+  await make("rbac.authorization.k8s.io/v1", "ClusterRoleBinding", "", name, {
+    roleRef: { kind: "ClusterRole", name },
+    subjects: [{ kind: "User", name }],
+  });
+  return (method, path, request) =>
+    asJane(method, path, { ...request, headers: { "impersonate-user": name, ...request?.headers } });
 }
 
 test("the right to write ClusterRoles does not allow escalation by aggregation", async () => {
-  const send = await userWith("role-writer", [{ apiGroups: ["rbac.authorization.k8s.io"], resources: ["clusterroles"], verbs: ["create"] }]);
-  const create = async (role: object) => messageOf(await send("POST", `${rbac}/clusterroles`, { body: roleObject("ClusterRole", role) }));
+  const send = await userWith("role-writer", [
+    { apiGroups: ["rbac.authorization.k8s.io"], resources: ["clusterroles"], verbs: ["create"] },
+  ]);
+  const create = async (role: object) =>
+    messageOf(await send("POST", `${rbac}/clusterroles`, { body: roleObject("ClusterRole", role) }));
   const labels = { "rbac.authorization.k8s.io/aggregate-to-view": "true" };
-  expect(await create({ aggregationRule: { clusterRoleSelectors: [{}] } })).toContain("must have cluster-admin privileges");
+  expect(await create({ aggregationRule: { clusterRoleSelectors: [{}] } })).toContain(
+    "must have cluster-admin privileges",
+  );
   expect(await create({ metadata: { name: "more", labels }, rules: wildcard })).toContain("not currently held");
 });
 
@@ -399,10 +431,15 @@ test("certificate requests need rights on their signer, and cannot ask for syste
   const requests = "/apis/certificates.k8s.io/v1/certificatesigningrequests";
   const create = (name: string, signerName: string, subject: string) => {
     const request = btoa(`-----BEGIN CERTIFICATE REQUEST-----\n${btoa(subject)}\n-----END CERTIFICATE REQUEST-----\n`);
-    return send("POST", requests, { body: { metadata: { name }, spec: { request, signerName, usages: ["client auth"] } } });
+    return send("POST", requests, {
+      body: { metadata: { name }, spec: { request, signerName, usages: ["client auth"] } },
+    });
   };
   const setCondition = (path: string, type: string) =>
-    send("PATCH", `${requests}/${path}`, { headers: { "content-type": "application/merge-patch+json" }, body: { status: { conditions: [{ type, status: "True" }] } } });
+    send("PATCH", `${requests}/${path}`, {
+      headers: { "content-type": "application/merge-patch+json" },
+      body: { status: { conditions: [{ type, status: "True" }] } },
+    });
   const clients = "kubernetes.io/kube-apiserver-client";
   expect(messageOf(await create("root", clients, "O=system:masters"))).toContain("system:masters group is not allowed");
   await create("client", clients, "O=team");
@@ -414,8 +451,15 @@ test("certificate requests need rights on their signer, and cannot ask for syste
 
 describe("a similar name gives no rights", () => {
   beforeAll(async () => {
-    const subjects = [{ kind: "ServiceAccount", name: "robot" }, { kind: "Group", name: "keepers" }, { kind: "User", name: "keeper" }];
-    await make("rbac.authorization.k8s.io/v1", "RoleBinding", "red", "keepers", { roleRef: { kind: "ClusterRole", name: "edit" }, subjects });
+    const subjects = [
+      { kind: "ServiceAccount", name: "robot" },
+      { kind: "Group", name: "keepers" },
+      { kind: "User", name: "keeper" },
+    ];
+    await make("rbac.authorization.k8s.io/v1", "RoleBinding", "red", "keepers", {
+      roleRef: { kind: "ClusterRole", name: "edit" },
+      subjects,
+    });
   });
   test.for([
     ["system:serviceaccount:red:robot", "none", 200],

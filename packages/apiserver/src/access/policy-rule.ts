@@ -1,6 +1,5 @@
 import {
   Budget,
-  shorten,
   byCodeUnit,
   getMember,
   goQuote,
@@ -8,6 +7,7 @@ import {
   isJsonObject,
   type JsonObject,
   type JsonValue,
+  shorten,
 } from "@slipway/objects";
 import type { Access } from "./authorization.ts";
 
@@ -79,7 +79,11 @@ function coversUrl(url: string, path: string): boolean {
  *
  * @see Kubernetes, Covers in component-helpers' auth/rbac/validation
  */
-export function missingRules(owned: readonly PolicyRule[], wanted: readonly PolicyRule[], budget: Budget = new Budget()): PolicyRule[] {
+export function missingRules(
+  owned: readonly PolicyRule[],
+  wanted: readonly PolicyRule[],
+  budget: Budget = new Budget(),
+): PolicyRule[] {
   const missing: PolicyRule[] = [];
   for (const rule of wanted) {
     for (const target of targetsOf(rule)) {
@@ -87,7 +91,8 @@ export function missingRules(owned: readonly PolicyRule[], wanted: readonly Poli
       const candidates = owned.filter((each) => coversTarget(each, target));
       for (const single of actionsOn(target, rule)) {
         budget.spend(comparisonSteps(candidates));
-        if (!candidates.some((each) => coversAction(each, single)) && missing.push(single) === maxMissing) return missing;
+        if (!candidates.some((each) => coversAction(each, single)) && missing.push(single) === maxMissing)
+          return missing;
       }
     }
   }

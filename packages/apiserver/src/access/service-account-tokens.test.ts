@@ -76,8 +76,16 @@ describe("a token does not hold", () => {
       at: { objects: [object("ServiceAccount", "robot", "u9"), pod] },
       says: "service account UID (u9) does not match claim (u1)",
     },
-    { when: "when only a finalizer keeps its account", at: { objects: [deleted(robot), pod] }, says: "a/robot has been deleted" },
-    { when: "when only a finalizer keeps its pod", at: { objects: [robot, deleted(pod)] }, says: "has been invalidated" },
+    {
+      when: "when only a finalizer keeps its account",
+      at: { objects: [deleted(robot), pod] },
+      says: "a/robot has been deleted",
+    },
+    {
+      when: "when only a finalizer keeps its pod",
+      at: { objects: [robot, deleted(pod)] },
+      says: "has been invalidated",
+    },
     { when: "without its pod", at: { objects: [robot] }, says: "service account token has been invalidated" },
     {
       when: "when its pod was made anew",

@@ -189,7 +189,8 @@ export class ServiceAccountTokens {
     const [name, uid] = [textOf(reference, "name"), textOf(reference, "uid")];
     if (name === "") return;
     const found = await this.#options.find(kind, namespace, name);
-    if (found === undefined || this.#isDeleted(found)) throw new TokenError("service account token has been invalidated");
+    if (found === undefined || this.#isDeleted(found))
+      throw new TokenError("service account token has been invalidated");
     const present = found.metadata.uid ?? "";
     if (present === uid) return;
     const what = kind.toLowerCase();

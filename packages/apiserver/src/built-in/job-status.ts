@@ -10,13 +10,24 @@ export function jobStatusErrors(job: KubernetesObject, old: KubernetesObject): F
     const text = textAt(status, name);
     if (text === "" || text === textAt(old, "status", name)) return [];
     const problem = completions === undefined ? undefined : indexesProblem(text, completions);
-    const details = [...(problem === undefined ? [] : [`error parsing ${name}: ${problem}`]), ...(isAllowed ? [] : [otherwise])];
+    const details = [
+      ...(problem === undefined ? [] : [`error parsing ${name}: ${problem}`]),
+      ...(isAllowed ? [] : [otherwise]),
+    ];
     return details.map((detail) => refused(`status.${name}`, text, detail));
   };
   return [
     ...notNegative("active", "succeeded", "failed", "ready", "terminating")(status, "status"),
-    ...indexErrors("completedIndexes", spec.completionMode === "Indexed", "cannot set non-empty completedIndexes when non-indexed completion mode"),
-    ...indexErrors("failedIndexes", spec.backoffLimitPerIndex !== undefined, "cannot set non-null failedIndexes when backoffLimitPerIndex is null"),
+    ...indexErrors(
+      "completedIndexes",
+      spec.completionMode === "Indexed",
+      "cannot set non-empty completedIndexes when non-indexed completion mode",
+    ),
+    ...indexErrors(
+      "failedIndexes",
+      spec.backoffLimitPerIndex !== undefined,
+      "cannot set non-null failedIndexes when backoffLimitPerIndex is null",
+    ),
   ];
 }
 

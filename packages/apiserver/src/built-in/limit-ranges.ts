@@ -1,6 +1,8 @@
-import { type Budget, formatJson,
+import {
+  type Budget,
   byCodeUnit,
   compareQuantities,
+  formatJson,
   formatQuantity,
   type GroupVersionKind,
   type JsonObject,

@@ -95,9 +95,11 @@ function containerWarnings(container: JsonObject, at: string): string[] {
 const maxComparedPorts = 200;
 
 function portWarnings(containers: readonly (readonly [container: JsonObject, at: string])[]): string[] {
-  const all = containers.flatMap(([container, at]) =>
-    objectsAt(container, "ports").map((port, index) => ({ port, at: `${at}.ports[${index}]` })),
-  ).slice(0, maxComparedPorts);
+  const all = containers
+    .flatMap(([container, at]) =>
+      objectsAt(container, "ports").map((port, index) => ({ port, at: `${at}.ports[${index}]` })),
+    )
+    .slice(0, maxComparedPorts);
   const overlaps = all.flatMap(({ port, at }, index) =>
     all.slice(0, index).flatMap((other) => {
       const problem = overlapOf(port, other.port);

@@ -162,7 +162,12 @@ function claimErrors(requirements: JsonObject, at: string, claims: ReadonlySet<s
 }
 
 function knownClaims(claims: ReadonlySet<string>): string {
-  const known = claims.size === 0 ? " which is empty" : `: ${tellFirst([...claims]).map((name) => shorten(name, 100)).join(", ")}`;
+  const known =
+    claims.size === 0
+      ? " which is empty"
+      : `: ${tellFirst([...claims])
+          .map((name) => shorten(name, 100))
+          .join(", ")}`;
   return `must be one of the names in pod.spec.resourceClaims${known}`;
 }
 

@@ -395,9 +395,7 @@ const paramRef: Cell = (binding) => {
 
 const levelCells: Cells = {
   Type: text("spec.type"),
-  NominalConcurrencyShares: (level) =>
-    numberAt(level, "spec", "limited", "nominalConcurrencyShares") ??
-    "<none>",
+  NominalConcurrencyShares: (level) => numberAt(level, "spec", "limited", "nominalConcurrencyShares") ?? "<none>",
   Queues: (level) => numberAt(level, "spec", "limited", "limitResponse", "queuing", "queues") ?? "<none>",
   HandSize: (level) => numberAt(level, "spec", "limited", "limitResponse", "queuing", "handSize") ?? "<none>",
   QueueLengthLimit: (level) =>

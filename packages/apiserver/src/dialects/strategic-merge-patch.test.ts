@@ -1,5 +1,4 @@
-import { Budget } from "@slipway/objects";
-import { ApiStatusError, type JsonObject, type JsonValue } from "@slipway/objects";
+import { ApiStatusError, Budget, type JsonObject, type JsonValue } from "@slipway/objects";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { strategicMergePatch } from "./strategic-merge-patch.ts";

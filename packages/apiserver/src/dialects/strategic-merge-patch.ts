@@ -34,7 +34,12 @@ const deleteFromPrimitiveList = "$deleteFromPrimitiveList";
  *   for lists of lists, 500 for the rest
  * @see Kubernetes, apimachinery's util/strategicpatch
  */
-export function strategicMergePatch(original: JsonObject, patch: JsonObject, message: string, budget: Budget = new Budget()): JsonObject {
+export function strategicMergePatch(
+  original: JsonObject,
+  patch: JsonObject,
+  message: string,
+  budget: Budget = new Budget(),
+): JsonObject {
   return mergeObject(original, patch, message, budget);
 }
 
@@ -146,7 +151,9 @@ function merges({ patchStrategy = "" }: TypeField): boolean {
 function mergeMember(
   original: JsonValue | undefined,
   patch: JsonValue,
-  { type, name, isDeletion }: Place, budget: Budget): JsonValue | undefined {
+  { type, name, isDeletion }: Place,
+  budget: Budget,
+): JsonValue | undefined {
   if (isJsonObject(original) && isJsonObject(patch)) {
     const field = findField(type, name);
     return field.patchStrategy === "replace" ? patch : mergeObject(original, patch, elementType(field), budget);
@@ -212,7 +219,12 @@ function elementType(field: TypeField): string {
  * Merges the lists for which the patch has a `$setElementOrder` into `result`.
  * @returns the members of the patch that need no more attention
  */
-function mergeOrderedLists(result: MutableJsonObject, patch: JsonObject, type: string, budget: Budget): ReadonlySet<string> {
+function mergeOrderedLists(
+  result: MutableJsonObject,
+  patch: JsonObject,
+  type: string,
+  budget: Budget,
+): ReadonlySet<string> {
   const done = new Set<string>();
   for (const [member, order = null] of Object.entries(patch)) {
     if (!member.startsWith(setElementOrder)) continue;
@@ -237,7 +249,12 @@ function listOf(value: JsonValue | undefined): JsonArray | undefined {
   throw wrongType("[]interface {}", value);
 }
 
-function mergeOrdered(original: JsonArray | undefined, changes: JsonArray | undefined, field: TypeField, budget: Budget): JsonArray {
+function mergeOrdered(
+  original: JsonArray | undefined,
+  changes: JsonArray | undefined,
+  field: TypeField,
+  budget: Budget,
+): JsonArray {
   if (changes === undefined) return original ?? [];
   if (original === undefined) return withoutDirectives(changes) as JsonArray;
   return merges(field) ? mergeList(original, changes, field, false, budget) : changes;
@@ -310,7 +327,13 @@ function areObjects(original: JsonArray, patch: JsonArray): boolean {
   return isJsonObject(first);
 }
 
-function mergeList(original: JsonArray, patch: JsonArray, field: TypeField, isDeletion: boolean, budget: Budget): JsonArray {
+function mergeList(
+  original: JsonArray,
+  patch: JsonArray,
+  field: TypeField,
+  isDeletion: boolean,
+  budget: Budget,
+): JsonArray {
   if (original.length === 0 && patch.length === 0) return original;
   if (!areObjects(original, patch)) {
     if (!isDeletion) return arrange([...new Set([...original, ...patch])], patch, original, undefined);
@@ -361,7 +384,9 @@ function mergeItems(
   original: readonly JsonObject[],
   changes: readonly JsonObject[],
   mergeKey: string,
-  type: string, budget: Budget): JsonObject[] {
+  type: string,
+  budget: Budget,
+): JsonObject[] {
   const merged = [...original];
   const places = new Map<JsonValue, number>();
   for (const [index, item] of merged.entries()) {

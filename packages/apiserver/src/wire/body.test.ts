@@ -36,7 +36,16 @@ test("one client cannot hold all the memory for bodies", async () => {
   const whileHolding = (client: string, next: () => Promise<unknown>) => () =>
     memory.during(client, requestOf(3_000_000), (request) => readBody(request).then(next));
   const afterThree = (client: string) =>
-    whileHolding("a", whileHolding("a", whileHolding("a", whileHolding(client, async () => "read"))))();
+    whileHolding(
+      "a",
+      whileHolding(
+        "a",
+        whileHolding(
+          "a",
+          whileHolding(client, async () => "read"),
+        ),
+      ),
+    )();
   await expect(afterThree("a")).rejects.toMatchObject({ status: { code: 429 } });
   await expect(afterThree("b")).resolves.toBe("read");
 });

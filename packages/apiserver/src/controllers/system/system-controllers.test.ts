@@ -45,7 +45,13 @@ test("system objects follow Services and definitions, and come back when they ar
     await statusOf(path).toBe(200);
   }
   const remotes = "/apis/apiregistration.k8s.io/v1/apiservices";
-  const spec = { group: "a.dev", version: "v1", groupPriorityMinimum: 1, versionPriority: 1, service: { namespace: "default", name: "gone" } };
+  const spec = {
+    group: "a.dev",
+    version: "v1",
+    groupPriorityMinimum: 1,
+    versionPriority: 1,
+    service: { namespace: "default", name: "gone" },
+  };
   await cluster.request("POST", remotes, { body: { metadata: { name: "v1.a.dev" }, spec } });
   const remote = async () => (await cluster.request("GET", `${remotes}/v1.a.dev`)).text;
   await expect.poll(remote, { timeout: 20_000 }).toContain("ServiceNotFound");
