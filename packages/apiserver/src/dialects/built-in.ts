@@ -33,14 +33,14 @@ import {
 import { refuseShape } from "./shapes.ts";
 
 /**
- * How kube-apiserver speaks of its own kinds: Go reads them into a type and prints it again, they are read from protobuf
- * too, and changed by strategic merge patches.
+ * The dialect of kube-apiserver's built-in kinds. They round-trip through a Go type and support protobuf and strategic
+ * merge patches.
  *
- * @param message the type, `core.v1.Secret`
- * @param refusal what is said of every body that cannot be read, instead of why
+ * @param message the type, such as `core.v1.Secret`
+ * @param refusal a fixed message for undecodable bodies, used instead of the actual reason
  */
 export function builtInDialect(message: string, refusal?: string): Dialect {
-  // Inside of a server types have no version, but for the scales of custom kinds.
+  // Internal types are unversioned, except for the Scale of custom kinds.
   const goType = message === "autoscaling.v1.Scale" ? "v1.Scale" : message.replace(/\.[^.]*\./, ".");
   const refuseBody = (why: string): Error => badRequest(refusal ?? why);
   const print = (object: JsonObject): JsonObject => printTyped(object, message);
@@ -72,7 +72,7 @@ export function builtInDialect(message: string, refusal?: string): Dialect {
         return accepted({ ...decoded, ...identity }, []);
       }
       const { value, problems } = parseText(bytes, type, refuse);
-      // A body of null is to Go one without members.
+      // Go treats a null body as an empty object.
       if (value === null) return accepted(identified({}), []);
       if (!isJsonObject(value)) throw refuse(notAnObject(value));
       return accepted(identified(value), problems);
@@ -93,7 +93,7 @@ export function builtInDialect(message: string, refusal?: string): Dialect {
     },
 
     arrange: ({ kind, apiVersion, ...object }) => ({ kind, apiVersion, ...print(object) }) as KubernetesObject,
-    // Go has lists of one type, whose items do not say what they are.
+    // Items in Go's typed lists omit apiVersion and kind.
     printList: ({ apiVersion, kind }, metadata, items) => ({
       kind,
       apiVersion,
@@ -104,7 +104,7 @@ export function builtInDialect(message: string, refusal?: string): Dialect {
       const start = `{"kind":${formatJson(kind)},"apiVersion":${formatJson(apiVersion)},`;
       return text.startsWith(start) ? `{${text.slice(start.length)}` : text;
     },
-    // An object without anything, but with what Go always prints.
+    // An empty object, plus the fields that Go always serializes.
     printBookmark: ({ apiVersion, kind }, metadata) =>
       ({ kind, apiVersion, ...print({ metadata }) }) as KubernetesObject,
     refuseShape: (asked) =>
@@ -112,7 +112,7 @@ export function builtInDialect(message: string, refusal?: string): Dialect {
   };
 }
 
-/** Go tells of unknown and repeated fields as it comes upon them. */
+/** Go reports unknown and duplicate fields in source order. */
 function inTextOrder(problems: readonly string[], bytes: Uint8Array): readonly string[] {
   const untold = new Set(problems);
   const told: string[] = [];
@@ -123,7 +123,7 @@ function inTextOrder(problems: readonly string[], bytes: Uint8Array): readonly s
   return [...told, ...untold];
 }
 
-/** What does not fit its type is kept as it is: it was not refused, and so must not be lost. */
+/** Data that does not match its type is kept as is: it was accepted, so it must not be lost. */
 function printTyped(object: JsonObject, message: string): JsonObject {
   try {
     return printTypedObject(object, message);
@@ -140,7 +140,7 @@ function otherKind({ apiVersion, kind }: JsonObject, { group, names }: Form): st
     : `no kind "${kind}" is registered for version "${apiVersion}" in scheme "pkg/runtime/scheme.go:111"`;
 }
 
-/** Where Go keeps the kinds of a group. */
+/** Returns the Go package for an API group. */
 function packageOf(group: string): string {
   return group === "" ? "core" : (group.split(".", 1)[0] ?? "");
 }
@@ -154,7 +154,7 @@ function readTyped(
 ): Pick<ReadObject, "object" | "problems"> {
   const { object, unknown } = refusing(refuse, () => readTypedObject(value, message, source));
   const { selfLink: _, ...metadata } = object.metadata as JsonObject;
-  // An empty list is left out like any other, but here it has a meaning: managers are to be forgotten.
+  // Empty lists are normally omitted, but here an empty list means "reset managedFields".
   const sent = isJsonObject(value.metadata) ? value.metadata.managedFields : undefined;
   const kept = isJsonArray(sent) && sent.length === 0 ? { ...metadata, managedFields: sent } : metadata;
   return {

@@ -5,7 +5,7 @@ export type RequestKind = "readOnly" | "mutating";
 /** How many requests of each kind are being answered. */
 export type InFlightCounts = Readonly<Record<RequestKind, number>>;
 
-/** Nothing is remembered of the time before. */
+/** The window over which peaks are tracked. */
 const windowMs = 1_000;
 
 /** This part of the slots is reserved for clients that hold less than `lightUse` of them, so a flood locks nobody out. */
@@ -18,11 +18,11 @@ interface Arrival {
   readonly nowMs: number;
 }
 
-/** How many requests of one kind are in flight, and how many there were at most of late. */
+/** The current number and recent peak of in-flight requests of one kind. */
 class Level {
   present = 0;
   readonly byClient = new Map<string, number>();
-  /** The highest of this second, and of the one before it. */
+  /** The peaks for the current and the previous second. */
   #peak = 0;
   #earlierPeak = 0;
   #window = 0;
@@ -51,19 +51,19 @@ class Level {
 }
 
 /**
- * The places for requests that are answered at the same time. Requests that are long by nature, watches, take none.
+ * Limits the number of concurrent requests. Long-running requests (watches) are exempt.
  * @see Kubernetes, apiserver's WithMaxInFlightLimit
  */
 export class InFlight {
   readonly #limits: InFlightCounts;
   readonly #levels: Readonly<Record<RequestKind, Level>> = { readOnly: new Level(), mutating: new Level() };
 
-  /** @param limits 0 or less: none. */
+  /** @param limits 0 or less means unlimited. */
   constructor(limits: InFlightCounts) {
     this.#limits = limits;
   }
 
-  /** Takes a place; `false` when there is none. The privileged always get one: without them nobody could help. */
+  /** Takes a slot, or returns `false` if none is free. Privileged users always get one, so they can fix an overload. */
   enter(kind: RequestKind, { client, isPrivileged, nowMs }: Arrival): boolean {
     const level = this.#levels[kind];
     const limit = this.#limits[kind];
@@ -82,13 +82,13 @@ export class InFlight {
     return { readOnly: this.#levels.readOnly.present, mutating: this.#levels.mutating.present };
   }
 
-  /** The most there were at once within the last second or two. */
+  /** The peak concurrency over the last one to two seconds. */
   peak(nowMs: number): InFlightCounts {
     return { readOnly: this.#levels.readOnly.peak(nowMs), mutating: this.#levels.mutating.peak(nowMs) };
   }
 }
 
-/** Clients of Kubernetes come back by themselves after the time that it names. */
+/** Kubernetes clients retry automatically after `Retry-After`. */
 export function tooManyRequests(): ApiResponse {
   return {
     status: 429,

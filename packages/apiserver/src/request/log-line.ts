@@ -6,11 +6,11 @@ export type LogFormat = "text" | "json";
 export interface LogLineOptions {
   readonly format: LogFormat;
   readonly time: Date;
-  /** Stands where klog has the number of the thread. */
+  /** Printed in place of klog's thread ID. */
   readonly processId: number;
 }
 
-/** The verbosity from which on requests are logged (kube-apiserver's httplog). */
+/** The minimum verbosity at which requests are logged (kube-apiserver's httplog). */
 export const requestLogLevel = 3;
 
 /**
@@ -72,7 +72,7 @@ function json(
   return `${escaped(JSON.stringify({ ...head, ...Object.fromEntries(values) }))}\n`;
 }
 
-/** What JSON leaves as it is, and a terminal or a reader of lines may obey. */
+/** Characters that JSON leaves unescaped but that terminals or line readers may interpret. */
 const unsafe = /[\u007f-\u009f\u2028\u2029]/g;
 
 /** In double quotes; a value can neither end its line nor look like another key. */

@@ -1,10 +1,10 @@
 import type { JsonValue, UserInfo } from "@slipway/objects";
 import type { RequestInfo } from "./request-info.ts";
 
-/** One request, when it is answered. */
+/** The log entry for a completed request. */
 export interface RequestLogEntry {
   readonly verb: string;
-  /** Path and query; values that are nobody's business read `***`. */
+  /** Path and query, with sensitive values replaced by `***`. */
   readonly uri: string;
   readonly latencyMs: number;
   readonly userAgent: string;
@@ -13,7 +13,7 @@ export interface RequestLogEntry {
   readonly sourceAddress: string;
   /** The status of the answer; 499 when the client did not wait for it. */
   readonly status: number;
-  /** What admission notes about the request, as in an audit event. @default nothing */
+  /** Audit annotations added by admission. @default none */
   readonly annotations?: Readonly<Record<string, string>> | undefined;
   /** What is asked for. @default it could not be read */
   readonly info?: RequestInfo | undefined;
@@ -32,7 +32,7 @@ export interface RequestLogEntry {
 /** Names the object that the server wrote under its own identity for a request: `HelmRelease/NAMESPACE/NAME`. */
 export const backendObjectAnnotation = "slipway/backend-object";
 
-/** Is told of every request. It must not throw. */
+/** Called for every request. Must not throw. */
 export type RequestLog = (entry: RequestLogEntry) => void;
 
 /** Parameters whose values say nothing about objects. */
@@ -58,7 +58,7 @@ const harmless: ReadonlySet<string> = new Set([
   "exclude",
   "watch",
 ]);
-/** These name objects and what is in them. */
+/** Parameters that can reveal object names and contents. */
 const telling: ReadonlySet<string> = new Set(["continue", "fieldSelector", "labelSelector"]);
 const sensitiveResources: ReadonlySet<string> = new Set(["secrets", "tenantsecrets", "tokenreviews"]);
 
@@ -68,8 +68,8 @@ export function isSensitive(info: RequestInfo | undefined): boolean {
 }
 
 /**
- * The URL as logs show it: parameters that the API does not know keep their names only, since they may be anything, a
- * token too; those that select objects as well, where the objects are secret.
+ * Redacts a URL for logging. Values of unknown parameters are hidden, because they could contain tokens. So are
+ * selectors on sensitive resources.
  */
 export function loggedUri(url: string, info: RequestInfo | undefined): string {
   const question = url.indexOf("?");

@@ -1,14 +1,12 @@
 import type { JsonValue } from "@slipway/objects";
 
-/**
- * HTTP as the server sees it, whatever carries it: `node/listener.ts` maps sockets to it, tests call it directly.
- */
+/** Transport-independent HTTP types. `node/listener.ts` adapts sockets to them, and tests use them directly. */
 
 /** The client certificate of a connection whose chain was verified against one of the server's authorities. */
 export interface VerifiedCertificate {
   /**
-   * `front-proxy`: it is that of a proxy, which says in headers for whom it asks. `both`: one CA signs users and proxies.
-   * @default "client"
+   * `front-proxy`: the certificate belongs to a proxy that names the user in headers. `both`: one CA signs users and
+   * proxies. @default "client"
    */
   readonly authority?: "client" | "front-proxy" | "both" | undefined;
   readonly commonName: string;
@@ -24,8 +22,7 @@ export interface ApiRequest {
   /** Lower-case names. Several lines of one header are joined with `, `. */
   readonly headers: Readonly<Record<string, string | undefined>>;
   /**
-   * The lines of one header, for those whose values may hold commas themselves.
-   * @default what `headers` has is one line
+   * Returns a header's separate lines, for values that may contain commas. @default the value in `headers` is one line
    */
   readonly headerLines?: ((name: string) => readonly string[]) | undefined;
   /** Read at most once. */
@@ -34,7 +31,7 @@ export interface ApiRequest {
   readonly certificate?: VerifiedCertificate | undefined;
   /** Aborts when the client is gone or the server stops. */
   readonly signal: AbortSignal;
-  /** What the request has come over. Absent in process: an answer counts as sent when it is made, or read to its end. */
+  /** The underlying connection. Absent in process, where a response counts as sent once it is created or fully read. */
   readonly connection?: RequestConnection | undefined;
 }
 
@@ -43,9 +40,9 @@ export interface RequestConnection {
   readonly remoteAddress: string;
   /** Resolves when the answer has gone out, or the client is gone. */
   readonly sent: Promise<SentAnswer>;
-  /** Aborts the signal of the request: its work is not waited for. The answer can still be sent. */
+  /** Aborts the request's signal and abandons its work. A response can still be sent. */
   abort(): void;
-  /** The client has proved who it is: its connection no longer shares the limits of anonymous ones. */
+  /** Marks the connection as authenticated, so that it no longer counts towards the anonymous limits. */
   authenticated?(): void;
 }
 

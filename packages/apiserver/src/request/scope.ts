@@ -9,40 +9,32 @@ import { type RequestInfo, type ResourceRequestInfo, requestInfo } from "./reque
 import { loggedUri, type RequestLog, type RequestLogEntry } from "./request-log.ts";
 import { type WorkAccount, WorkShares } from "./work-shares.ts";
 
-/** How a server is run: what it grants, and who is told what it does. */
+/** A server's limits, metrics and logging. */
 export interface OperationOptions {
   /**
-   * The longest that a request may take, in milliseconds. Its `timeout` parameter lowers it; watches have a time of their
-   * own. What takes longer is answered 504.
-   * @default 60_000
+   * The request timeout in milliseconds; slower requests get a 504. The `timeout` parameter can lower it, and watches
+   * have a separate timeout. @default 60_000
    */
   readonly requestTimeoutMs?: number | undefined;
   /**
-   * How many requests that only read are answered at once. More are answered 429, but for members of `system:masters`.
-   * Watches, health checks, metrics and the version do not count. 0: no limit.
-   * @default 400
+   * Maximum concurrent read-only requests, or 0 for no limit. Excess requests get a 429, unless the user is in
+   * `system:masters`. Watches, health checks, metrics and the version do not count. @default 400
    */
   readonly maxRequestsInFlight?: number | undefined;
-  /**
-   * The same for all others.
-   * @default 200
-   */
+  /** The same limit for mutating requests. @default 200 */
   readonly maxMutatingRequestsInFlight?: number | undefined;
   /**
    * `createMetrics` of `@slipway/apiserver/node`.
    * @default nothing is counted, and there is no `/metrics`
    */
   readonly metrics?: ServerMetrics | undefined;
-  /** @default nobody is told */
+  /** @default no logging */
   readonly requestLog?: RequestLog | undefined;
-  /**
-   * Milliseconds since any fixed moment; it never goes back.
-   * @default () => performance.now()
-   */
+  /** A monotonic clock in milliseconds. @default () => performance.now() */
   readonly monotonicMs?: (() => number) | undefined;
 }
 
-/** What is being answered at the moment. */
+/** The requests currently in flight. */
 export interface OpenRequests extends InFlightCounts {
   /** Watches. */
   readonly longRunning: number;
@@ -55,7 +47,7 @@ const defaults = {
   monotonicMs: () => performance.now(),
 } as const satisfies OperationOptions;
 
-/** What stands around all requests of a server: limits, and those who are told. */
+/** The limits, metrics and logging shared by all of a server's requests. */
 export class Operation {
   readonly requestTimeoutMs: number;
   readonly inFlight: InFlight;
@@ -83,10 +75,7 @@ export class Operation {
     return { ...this.inFlight.present(), longRunning: this.longRunning };
   }
 
-  /**
-   * Answers `request` with what `work` makes of it, which must not reject, and counts and logs the answer when it has gone
-   * out.
-   */
+  /** Handles `request` with `work`, which must not reject. Records metrics and logs once the response is sent. */
   async serve(request: ApiRequest, work: (scope: RequestScope) => Promise<ApiResponse>): Promise<ApiResponse> {
     const scope = new RequestScope(this, request);
     return scope.answer(await work(scope));
@@ -111,14 +100,14 @@ type AuditDetails = Pick<RequestLogEntry, "decision" | "requestObject" | "respon
 
 const readOnlyVerbs: ReadonlySet<string> = new Set(["get", "list", "watch"]);
 
-/** What one request may order. The largest object that is accepted needs a third of it to be created. */
+/** The work budget of one request. Creating the largest allowed object uses a third of it. */
 const maxSteps = 4_000_000;
 
-/** What a step pays for, beside what the work itself counts. */
+/** Bytes per budget step, charged on top of the steps that the work itself counts. */
 const bytesReadPerStep = 2;
 const bytesSentPerStep = 512;
 
-/** One request: its id, its deadline, its place among those in flight. */
+/** Per-request state: the ID, the deadline and the in-flight slot. */
 export class RequestScope {
   readonly auditId: string;
   readonly #operation: Operation;
@@ -135,7 +124,7 @@ export class RequestScope {
   #series: RequestSeries | undefined;
   #timer: ReturnType<typeof setTimeout> | undefined;
   #abort: AbortController | undefined;
-  /** Why its work is not waited for any longer. */
+  /** Why the request was abandoned. */
   #givenUp: "deadline" | "gone" | undefined;
   #isAnswered = false;
   #sender: UserInfo | undefined;
@@ -158,7 +147,10 @@ export class RequestScope {
     return shortAuditId(this.auditId);
   }
 
-  /** Aborts when the client is gone or the deadline has passed. A connection has one for both: to make one is dear. */
+  /**
+   * Aborts on disconnect or deadline. Reuses the connection's signal if there is one, because signals are expensive to
+   * create.
+   */
   get signal(): AbortSignal {
     if (this.#isWatch || this.#request.connection !== undefined) return this.#request.signal;
     this.#abort ??= new AbortController();
@@ -167,10 +159,10 @@ export class RequestScope {
   }
 
   /**
-   * Reads what is asked for. From here on the deadline runs.
+   * Parses the request and starts its deadline.
    *
-   * @param isServed Whether there is such a kind: only then are its names fit for metrics.
-   * @throws {ApiStatusError} `BadRequest` for a path or a `timeout` that cannot be read.
+   * @param isServed Whether the kind exists. Only then are its names safe to use as metric labels.
+   * @throws {ApiStatusError} `BadRequest` for an invalid path or `timeout`.
    */
   begin(isServed: (info: ResourceRequestInfo) => boolean): RequestInfo {
     const { method, url } = this.#request;
@@ -186,8 +178,8 @@ export class RequestScope {
   }
 
   /**
-   * What `work` resolves to; or the 504 when the deadline comes first, and nothing of use when the client goes first. What
-   * fails after the deadline goes to the log: nobody else hears of it.
+   * Resolves to the result of `work`, to a 504 if the deadline passes first, or to a placeholder if the client
+   * disconnects. Failures after the deadline are only logged.
    */
   withinDeadline(work: Promise<ApiResponse>): Promise<ApiResponse> {
     if (this.#isWatch) return work;
@@ -205,20 +197,20 @@ export class RequestScope {
   }
 
   /**
-   * For answers that wait for nothing, such as documents: what they take is the server's own time, which is spent once for
-   * all who ask.
+   * Cancels the deadline. Used for responses such as documents, which never block and are computed once for all
+   * clients.
    */
   liftDeadline(): void {
     clearTimeout(this.#timer);
   }
 
-  /** Pays for all work of the request, out of its sender's share. */
+  /** The request's work budget, charged to the sender's share. */
   get budget(): Budget {
     this.#budget ??= new Budget({ steps: maxSteps, payer: this.#account });
     return this.#budget;
   }
 
-  /** @throws {ApiStatusError} `TooManyRequests` when others' bodies have used up the sender's share meanwhile */
+  /** @throws {ApiStatusError} `TooManyRequests` if other request bodies have used up the sender's share meanwhile */
   payForBody(bytes: number): void {
     this.budget.spend(bytes / bytesReadPerStep);
     this.#requireShare();
@@ -235,12 +227,12 @@ export class RequestScope {
   }
 
   /**
-   * Lets the request in. This is the one place where it is decided who has to come back: each client has a share of the
-   * work, and all together have so many places in flight. Watches take no place.
+   * Admits the request. All throttling is decided here: each client has a fair share of the work, and all clients share
+   * the in-flight slots. Watches need no slot.
    *
-   * @param sender who pays, whoever he acts as
-   * @returns `false` when there is no place left
-   * @throws {ApiStatusError} `TooManyRequests` when the sender has had his share
+   * @param sender the user to charge, regardless of impersonation
+   * @returns `false` if no slot is free
+   * @throws {ApiStatusError} `TooManyRequests` if the sender has exceeded their share
    */
   enter(user: UserInfo, sender: UserInfo, info: RequestInfo): boolean {
     const { inFlight, nowMs, workShares } = this.#operation;
@@ -266,13 +258,13 @@ export class RequestScope {
     return true;
   }
 
-  /** Notes who asks, for those who are told of the request. */
+  /** Records the sender and the effective user for the request log. */
   identify(sender: UserInfo, user?: UserInfo): void {
     this.#sender = sender;
     this.#user = user;
   }
 
-  /** Notes something about the request for its line in the log. The first note under a key counts. */
+  /** Adds an annotation to the request's log entry. The first value for a key wins. */
   annotate(key: string, value: string): void {
     if (!this.#annotations.has(key)) this.#annotations.set(key, value);
   }
@@ -282,7 +274,7 @@ export class RequestScope {
     if (this.#operation.requestLog !== undefined) this.#details = { ...this.#details, ...details };
   }
 
-  /** The answer is made. Called once. */
+  /** Called once, when the response is ready. */
   answer({ content, ...response }: ApiResponse): ApiResponse {
     this.record({ responseObject: content });
     clearTimeout(this.#timer);
@@ -294,7 +286,7 @@ export class RequestScope {
       return response;
     }
     signal.removeEventListener("abort", this.#onGone);
-    // Without a connection an answer is out when it is made, a stream when it has been read.
+    // Without a connection, a response counts as sent immediately, and a stream once it has been read.
     if (typeof body === "object" && !(body instanceof Uint8Array)) {
       return { ...response, body: observed(body, () => this.#finish(response.status, 0)) };
     }
@@ -357,12 +349,12 @@ export class RequestScope {
   }
 }
 
-/** A refusal, or what a work says that has looked at its signal. */
+/** Whether the error is an API rejection or the result of an abort. */
 function isExpected(error: unknown): boolean {
   return ApiStatusError.isApiStatusError(error) || (error instanceof Error && error.name === "AbortError");
 }
 
-/** `stream`, and `onEnd` once it has ended, in whatever way. A stream that nobody ever reads does not end. */
+/** Wraps `stream` to call `onEnd` when it ends for any reason. A stream that is never read never ends. */
 function observed<T>(stream: AsyncIterable<T>, onEnd: () => void): AsyncIterable<T> {
   let isOver = false;
   const over = (): void => {

@@ -5,10 +5,10 @@ import { assertIdentity, parseStorageKey, unreadable } from "../read/unreadable.
 import { type ObjectStorage, StorageError, type StoredValue } from "../storage/storage.ts";
 import { type ObjectCodec, refuseTooLarge } from "./codec.ts";
 
-/** Whoever reads an object here is about to write it: a step pays for the reading, checking and writing of so many bytes. */
+/** Bytes per budget step. A read here always precedes a write, so this covers reading, validating and writing. */
 const bytesPerStep = 2;
 
-/** What the keys of all objects of a kind start with, in every version; namespace and name follow. */
+/** The key prefix shared by all versions of a kind, which is followed by namespace and name. */
 export function keyPrefix({ group, names }: Form): string {
   return `/${group}/${names.plural}/`;
 }
@@ -84,11 +84,11 @@ class StoredObject implements LiveObject {
     }
   }
 
-  /** An object that stays as it is gets no new version. */
+  /** A no-op update keeps its resourceVersion. */
   async replace(next: KubernetesObject, { dryRun }: WriteHow): Promise<KubernetesObject | undefined> {
     const { key, value, revision } = this.#stored;
     const bytes = this.#codec.encode(next);
-    // What is too large has to go: its deletion is let through.
+    // An oversized object must still be deletable.
     const isMarked = next.metadata.deletionTimestamp !== this.object.metadata.deletionTimestamp;
     if (!isMarked) refuseTooLarge(bytes, value);
     if (dryRun || sameBytes(bytes, value)) return this.#codec.decode(bytes, revision);
@@ -107,7 +107,7 @@ class StoredObject implements LiveObject {
   }
 }
 
-/** `undefined` when somebody else has written meanwhile. */
+/** Returns `undefined` if a concurrent write won. */
 async function ifUnchanged<T>(write: () => Promise<T>): Promise<T | undefined> {
   try {
     return await write();

@@ -5,11 +5,11 @@ import { constantDefaults } from "./constant-defaults.ts";
 import { findType, type KubernetesType, type TypeField } from "./types.ts";
 
 /**
- * `value` with what a server fills in when it reads an object: constants, and what follows from other fields. What is
- * allocated or decided later is not among it: addresses, ports, names, statuses.
+ * Applies the constant and derived defaults that a server sets when it decodes an object. Values assigned later, such
+ * as addresses, ports, names and status, are not included.
  *
- * @param value of the type, as JSON; it is not changed
- * @param type its name: `apps.v1.Deployment`
+ * @param value the JSON value, which is not mutated
+ * @param type the type's name, such as `apps.v1.Deployment`
  */
 export function withKubernetesDefaults(value: JsonObject, type: string): JsonObject {
   const found = findType(type);
@@ -89,7 +89,7 @@ function constantsOf(type: KubernetesType): readonly Constant[] {
   let found = constants.get(type.name);
   if (found === undefined) {
     const declared = [...type.fields].flatMap(([name, { default: value, form }]): Constant[] => {
-      // A zero value is something where Go has a pointer, and nothing elsewhere.
+      // A zero value is meaningful only for Go pointer fields.
       return value === undefined || (form !== "pointer" && !value) ? [] : [[name, value]];
     });
     const own = Object.entries(constantDefaults[type.name] ?? {}).map(
@@ -125,7 +125,7 @@ function isResourceList(type: KubernetesType, { form, type: value }: TypeField):
 
 const MILLI = -3;
 
-/** A pod cannot ask for less than a thousandth of anything. */
+/** Rounds resource quantities up to a thousandth, the finest precision that a pod can request. */
 function roundedUp(resources: JsonObject): JsonObject {
   const entries = Object.entries(resources).map(([name, amount]) => {
     if (typeof amount !== "string") return [name, amount];
@@ -137,7 +137,7 @@ function roundedUp(resources: JsonObject): JsonObject {
     : Object.fromEntries(entries);
 }
 
-/** Where Go has no pointer, its zero values stand for nothing. */
+/** For non-pointer Go fields, the zero value means unset. */
 function isUnset(value: JsonValue | undefined, field: TypeField | undefined): boolean {
   return (value ?? null) === null || (field?.form !== "pointer" && (value === "" || value === 0));
 }

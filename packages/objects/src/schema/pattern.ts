@@ -10,7 +10,7 @@ const MAX_PROGRAM_SIZE = 500_000;
 export interface SchemaPattern {
   /** As the schema writes it. */
   readonly source: string;
-  /** Why it cannot be compiled, in the words of RE2. `undefined`: it can. */
+  /** RE2's compilation error, or `undefined` if the pattern is valid. */
   readonly problem: string | undefined;
   /** What matching `text` costs at worst, in steps of the matcher. */
   cost(text: string): number;
