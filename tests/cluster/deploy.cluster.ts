@@ -1,3 +1,4 @@
+import { hostWithTimers, runSimulatedNode } from "@slipway/apiserver/controllers";
 import { connect } from "@slipway/deploy/node";
 import type { KubeClient } from "@slipway/objects";
 import { afterAll } from "vitest";
@@ -5,6 +6,7 @@ import { type RealCluster, startRealCluster } from "../../testbed/src/index.ts";
 import { badConnection } from "../deploy/bad-connection.ts";
 import { deployContract } from "../deploy/deploy-contract.ts";
 import { randomSets } from "../deploy/random-sets.ts";
+import { rollouts } from "../deploy/rollouts.ts";
 import { deployVectors } from "../deploy/vectors.ts";
 
 const toClose: AsyncDisposable[] = [];
@@ -19,7 +21,8 @@ function open(): Promise<{ readonly cluster: RealCluster; readonly client: KubeC
   started ??= startRealCluster().then(async (cluster) => {
     toClose.push(cluster);
     const client = await connect({ kubeconfig: cluster.kubeconfig, env: {} });
-    toClose.push(client);
+    const host = hostWithTimers({ now: () => new Date(), logError: () => {} }); // node.cluster.ts checks its errors
+    toClose.push(client, runSimulatedNode({ client, host, startMs: 50 }));
     return { cluster, client };
   });
   return started;
@@ -28,5 +31,6 @@ function open(): Promise<{ readonly cluster: RealCluster; readonly client: KubeC
 const name = "a real kube-apiserver";
 deployContract(name, async () => ({ client: (await open()).client, hasControllers: true }));
 deployVectors(name, async () => (await open()).client);
+rollouts(name, async () => (await open()).client);
 badConnection(name, async () => (await open()).cluster.kubeconfig);
 randomSets(name, async () => (await open()).client, Number(process.env.SLIPWAY_RANDOM_SETS ?? "100"));

@@ -1,6 +1,7 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { deploy } from "@slipway/deploy";
 import { connect } from "@slipway/deploy/node";
 import type { JsonObject } from "@slipway/objects";
@@ -8,24 +9,14 @@ import { describe, expect, test } from "vitest";
 import { type Fault, type FaultyProxy, startFaultyProxy } from "../support/faulty-proxy.ts";
 import { collect, compiled, configMap, type Run } from "./deploy-contract.ts";
 
-const allFaults: readonly Fault[] = ["reset", "lost answer", "cut", 429, 500, 503];
+const allFaults: readonly Fault[] = ["reset", "lost answer", "cut", "slow", 429, 500, 503];
 
 /** Short waits, so that a run with many of them ends soon. Those of the lease are as long as ever. */
 const host = {
   now: () => new Date(),
   random: () => 0.5,
-  sleep: (ms: number, signal?: AbortSignal) => impatiently(ms < 5_000 ? ms / 50 : ms, signal),
+  sleep: (ms: number, signal?: AbortSignal) => sleep(ms < 5_000 ? ms / 50 : ms, undefined, { signal }),
 };
-
-function impatiently(ms: number, signal?: AbortSignal): Promise<void> {
-  return new Promise((resolve, reject) => {
-    const timer = setTimeout(resolve, ms);
-    signal?.addEventListener("abort", () => {
-      clearTimeout(timer);
-      reject(signal.reason);
-    });
-  });
-}
 
 const widgets = (group: string): JsonObject => ({
   apiVersion: "apiextensions.k8s.io/v1",

@@ -32,7 +32,7 @@ export interface DeployCluster {
 let sets = 0;
 
 /** A namespace of its own and a set in it. */
-class Home {
+export class Home {
   readonly namespace: string;
   readonly client: KubeClient;
   /** Requests that change something, dry runs left out: `apply ConfigMap/a`. */

@@ -3,6 +3,7 @@ import type { KubeClient } from "@slipway/objects";
 import { afterAll } from "vitest";
 import { deployContract } from "./deploy-contract.ts";
 import { randomSets } from "./random-sets.ts";
+import { rollouts } from "./rollouts.ts";
 import { deployVectors } from "./vectors.ts";
 
 const toClose: AsyncDisposable[] = [];
@@ -24,3 +25,13 @@ async function open(): Promise<KubeClient> {
 
 deployVectors("the embedded cluster", open);
 randomSets("the embedded cluster", open, Number(process.env.SLIPWAY_RANDOM_SETS ?? "15"));
+
+let simulated: Promise<KubeClient> | undefined;
+rollouts("the embedded cluster", () => {
+  simulated ??= startTestCluster({ controllers: "simulated" }).then((cluster) => {
+    const ticks = setInterval(() => cluster.clock.advance(100), 10);
+    toClose.push({ [Symbol.asyncDispose]: async () => clearInterval(ticks) }, cluster);
+    return cluster.client;
+  });
+  return simulated;
+});

@@ -1,5 +1,5 @@
 import { text as readText } from "node:stream/consumers";
-import { createPlan, deleteSet, deploy } from "@slipway/deploy";
+import { createPlan, deleteSet, deploy, obstaclesOf } from "@slipway/deploy";
 import type { JsonObject, KubeClient, KubernetesObject } from "@slipway/objects";
 import { parseJson } from "@slipway/objects";
 import { beforeAll, describe, expect, test } from "vitest";
@@ -21,24 +21,24 @@ interface Vector {
 }
 
 const group = "vectors.example.com";
-const spec = (properties: JsonObject, rest: JsonObject = {}): JsonObject => ({
+export const spec = (properties: JsonObject, rest: JsonObject = {}): JsonObject => ({
   schema: {
     openAPIV3Schema: { type: "object", properties: { spec: { type: "object", properties, ...rest } } },
   },
 });
-const definition = (kind: string, versions: readonly JsonObject[], scope = "Namespaced"): JsonObject => ({
+export const definition = (kind: string, versions: readonly JsonObject[], scope = "Namespaced"): JsonObject => ({
   apiVersion: "apiextensions.k8s.io/v1",
   kind: "CustomResourceDefinition",
   metadata: { name: `${kind.toLowerCase()}s.${group}` },
   spec: { group, scope, names: { kind, plural: `${kind.toLowerCase()}s` }, versions },
 });
-const version = (name: string, schema: JsonObject, storage = true): JsonObject => ({
+export const version = (name: string, schema: JsonObject, storage = true): JsonObject => ({
   name,
   served: true,
   storage,
   ...schema,
 });
-const custom = (kind: string, name: string, rest: JsonObject, apiVersion = "v1"): JsonObject => ({
+export const custom = (kind: string, name: string, rest: JsonObject, apiVersion = "v1"): JsonObject => ({
   apiVersion: `${group}/${apiVersion}`,
   kind,
   metadata: { name },
@@ -60,13 +60,13 @@ const claimSpec = (storage: string): JsonObject => ({
   accessModes: ["ReadWriteOnce"],
   resources: { requests: { storage } },
 });
-const claim = (storage: string): JsonObject => ({
+export const claim = (storage: string): JsonObject => ({
   apiVersion: "v1",
   kind: "PersistentVolumeClaim",
   metadata: { name: "data" },
   spec: claimSpec(storage),
 });
-const statefulSet = (storage: string): JsonObject => ({
+export const statefulSet = (storage: string): JsonObject => ({
   apiVersion: "apps/v1",
   kind: "StatefulSet",
   metadata: { name: "db" },
@@ -77,7 +77,7 @@ const statefulSet = (storage: string): JsonObject => ({
     volumeClaimTemplates: [{ metadata: { name: "data" }, spec: claimSpec(storage) }],
   },
 });
-const web = (rest: JsonObject): JsonObject => ({
+export const web = (rest: JsonObject): JsonObject => ({
   apiVersion: "apps/v1",
   kind: "Deployment",
   metadata: { name: "web" },
@@ -87,7 +87,7 @@ const web = (rest: JsonObject): JsonObject => ({
     ...rest,
   },
 });
-const service = (port: number): JsonObject => ({
+export const service = (port: number): JsonObject => ({
   apiVersion: "v1",
   kind: "Service",
   metadata: { name: "web" },
@@ -118,6 +118,62 @@ const aggregated = clusterRole("vector-all", {
 const odd = ["vector a b", "vector:y_z", "vector-日本"].map((name) => clusterRole(name));
 
 const vectors: readonly Vector[] = [
+  {
+    given: "fields that only the server sets",
+    first: [configMap("a")],
+    next: [configMap("a", { a: "1" }, { creationTimestamp: null, resourceVersion: "7", uid: "u" })],
+    plan: [],
+  },
+  {
+    given: "a new field that already has its value: the set must own it to notice later changes",
+    first: [web({})],
+    next: [web({ replicas: 1 })],
+    plan: ["change Deployment/web"],
+  },
+  {
+    given: "an object that its definition in the same input refuses",
+    first: [configMap("a")],
+    next: [configMap("a"), definition("Early", [version("v1", spec({ a: text }))]), custom("Early", "e", { a: 1 })],
+    plan: [`create CustomResourceDefinition/earlys.${group}`, "blocked Early/e"],
+    says: "spec.a in body must be of type string",
+  },
+  {
+    given: "a definition that is dropped while its object stays",
+    first: [definition("Needed", [version("v1", spec({}))]), custom("Needed", "n", {})],
+    next: [custom("Needed", "n", {})],
+    plan: [`keep CustomResourceDefinition/neededs.${group}`],
+  },
+  {
+    given: "a field that a definition and its object gain together",
+    first: [definition("Growing", [version("v1", spec({ a: text }))]), custom("Growing", "g", { a: "1" })],
+    next: [
+      definition("Growing", [version("v1", spec({ a: text, b: text }))]),
+      custom("Growing", "g", { a: "1", b: "2" }),
+    ],
+    plan: [`change CustomResourceDefinition/growings.${group}`, "change Growing/g"],
+    holds: ["Growing", "g", "spec.b", "2"],
+  },
+  {
+    given: "annotations that ask before pruning, or forbid creating",
+    first: [configMap("stays"), marked("a", "argocd.argoproj.io/sync-options", "Prune=confirm")],
+    next: [configMap("stays"), marked("b", "kapp.k14s.io/noop", "")],
+    plan: ["blocked ConfigMap/a"],
+    says: "--delete ConfigMap/a",
+    holds: ["ConfigMap", "b", "data", undefined],
+  },
+  {
+    given: "declared dependencies against the order of kinds",
+    first: [configMap("stays")],
+    next: [
+      marked("last", "config.kubernetes.io/depends-on", "rbac.authorization.k8s.io/ClusterRole/vector-late"),
+      {
+        ...clusterRole("vector-late"),
+        metadata: { name: "vector-late", annotations: { "kapp.k14s.io/change-rule.a": "upsert after upserting g" } },
+      },
+      marked("stays", "kapp.k14s.io/change-group", "g"),
+    ],
+    plan: ["change ConfigMap/stays", "create ClusterRole/vector-late", "create ConfigMap/last"],
+  },
   {
     given: "nulls, where one field may be null and the other has a default",
     first: [nullable, custom("Null", "a", { foo: null, bar: null })],
@@ -265,9 +321,10 @@ export function deployVectors(name: string, open: () => Promise<KubeClient>): vo
       await apply([held]);
       await client.delete(ref);
       const before = await client.get(ref);
-      const running = apply([configMap("a")]);
-      await client.patch(ref, [{ op: "remove", path: "/metadata/finalizers" }]);
-      expect((await running).failures).toEqual([]);
+      const timedOut = await apply([configMap("a")], { timeoutMs: 0 });
+      expect(timedOut.failures).toEqual([expect.stringContaining("finalizer x.io/f")]);
+      const confirm = () => client.patch(ref, [{ op: "remove", path: "/metadata/finalizers" }]).then(() => true);
+      expect(await apply([configMap("a")], { confirm })).toMatchObject({ failures: [], plan: ["create ConfigMap/a"] });
       expect((await client.get(ref))?.metadata.uid).not.toBe(before?.metadata.uid);
     });
 
@@ -308,8 +365,8 @@ export function deployVectors(name: string, open: () => Promise<KubeClient>): vo
       const apply = await home();
       await apply([service(80)]);
       const theirs = { ...service(80), metadata: { name: "web", namespace: `vector-${count}` } } as KubernetesObject;
-      await client.apply(theirs, { fieldManager: "somebody" });
-      expect((await apply([service(8080)])).failures.join()).toContain("somebody");
+      await client.apply(theirs, { fieldManager: "kubectl" });
+      expect((await apply([service(8080)])).failures.join()).toContain('"kubectl"');
     });
 
     test("an unknown field of a custom object is final at once", async () => {
@@ -343,6 +400,10 @@ export function deployVectors(name: string, open: () => Promise<KubeClient>): vo
       const objects = [binding, role].map(compiled);
       const options = { set: { name: "shop", namespace }, waits: false };
       const hers = client.as({ name: "jane", groups: ["system:authenticated"] });
+      // A real server sees the binding, and fills in the role "admin", a moment later.
+      await expect
+        .poll(() => createPlan([compiled(role)], hers, options).then(obstaclesOf), { timeout: 30_000 })
+        .toEqual([]);
       const plan = await createPlan(objects, hers, options);
       const changes = plan.stages.flatMap(({ items }) => items);
       expect(changes.map(({ action, target }) => `${action} ${target.ref.kind}`)).toEqual([
@@ -387,7 +448,9 @@ export function deployVectors(name: string, open: () => Promise<KubeClient>): vo
       // A real server hears of the webhook a moment later.
       const watched = { "vectors.example.com/webhook": "true" };
       const asked = { ...configMap("probe", {}, { namespace, labels: watched }) } as KubernetesObject;
-      await expect.poll(() => client.create(asked, { dryRun: true }).then(() => "", String)).toContain("refused");
+      await expect
+        .poll(() => client.create(asked, { dryRun: true }).then(() => "", String), { timeout: 30_000 })
+        .toContain("refused");
       const warnings: string[] = [];
       const options = { set: { name: "shop", namespace }, waits: false };
       const objects = [configMap("a", { a: "1" }, { labels: watched })].map(compiled);
@@ -405,15 +468,17 @@ export function deployVectors(name: string, open: () => Promise<KubeClient>): vo
 
     test("of two runs at once one works, and the other says who does", async () => {
       const apply = await home();
-      const first = deploy([compiled(web({}))], client, {
+      const never = { state: "waiting", message: "never ready" } as const;
+      const first = deploy([compiled(configMap("a"))], client, {
         set: { name: "shop", namespace: `vector-${count}` },
+        readinessRules: new Map([["ConfigMap", () => never]]),
         holder: "jane@laptop/1",
         host: fastHost(),
-        timeoutMs: 3_600_000,
+        idleMs: Number.POSITIVE_INFINITY,
+        timeoutMs: Number.POSITIVE_INFINITY,
       });
-      // Nothing runs the pods, so it works for as long as it is asked to.
       while ((await first.next()).value?.type !== "waiting");
-      await expect(apply([configMap("a")], { host: fastHost() })).rejects.toThrow(
+      await expect(apply([configMap("b")])).rejects.toThrow(
         /set vector-\d+\/shop: jane@laptop\/1\/\w+ has been working on it since/,
       );
       await first.return(undefined);
@@ -434,14 +499,15 @@ export function deployVectors(name: string, open: () => Promise<KubeClient>): vo
       for await (const event of deleteSet(client, {
         set: { name: "shop", namespace: `vector-${count}` },
         host,
-        timeoutMs: 3_600_000,
+        timeoutMs: Number.POSITIVE_INFINITY,
       })) {
         if (event.type !== "waiting") continue;
+        if (waiting.length > 0 || !/configmaps.*x\.io\/f/.test(event.message)) continue;
         waiting.push(`${event.ref.name}: ${event.message}`);
-        if (!/configmaps.*x\.io\/f/.test(event.message)) continue;
         await client.patch({ ...ref, name: "held" }, [{ op: "remove", path: "/metadata/finalizers" }]);
       }
       expect(waiting.at(-1)).toContain(`${name}: Some resources are remaining: configmaps. has 1 resource instances`);
+      expect(waiting.at(-1)).toContain(`ConfigMap/${name}/held: finalizer x.io/f has no running owner`);
     });
   });
 }

@@ -3,6 +3,7 @@ import { writeFile } from "node:fs/promises";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { text } from "node:stream/consumers";
+import { setTimeout as sleep } from "node:timers/promises";
 import { type HttpMethod, selectConnection } from "@slipway/deploy/client";
 import { createTransport, readKubeconfig, readKubeconfigFile } from "@slipway/deploy/node";
 
@@ -18,9 +19,10 @@ interface ProxiedRequest {
  * - `reset`: the connection is cut, and the server never hears of it;
  * - `lost answer`: the server does what it says, and nobody hears of it;
  * - `cut`: the answer ends in its middle;
+ * - `slow`: the answer arrives in small pieces;
  * - a number: the status that comes instead of an answer.
  */
-export type Fault = "reset" | "lost answer" | "cut" | 429 | 500 | 503;
+export type Fault = "reset" | "lost answer" | "cut" | "slow" | 429 | 500 | 503;
 
 export interface FaultyProxy extends AsyncDisposable {
   /** Path. Its user is that of the kubeconfig behind the proxy. */
@@ -84,7 +86,11 @@ export async function startFaultyProxy(upstream: string, path: string): Promise<
         response.write(chunk.subarray(0, chunk.length >> 1));
         throw new Error("cut");
       }
-      response.write(chunk);
+      const size = fault === "slow" ? Math.ceil(chunk.length / 7) : chunk.length;
+      for (let at = 0; at < chunk.length; at += size) {
+        response.write(chunk.subarray(at, at + size));
+        if (fault === "slow") await sleep(5);
+      }
     }
     response.end();
   }

@@ -12,11 +12,9 @@ export interface CliCommand<Host = CliHost> {
 }
 
 /** Runs the one of `commands` that `argv` names. Resolves to the exit code; never rejects. */
-export async function runCommand<Host extends Pick<CliHost, "stdout" | "stderr">>(
-  commands: readonly CliCommand<Host>[],
-  argv: readonly string[],
-  host: Host,
-): Promise<ExitCode> {
+export async function runCommand<
+  Host extends Pick<CliHost, "stdout" | "stderr"> & Partial<Pick<CliHost, "interrupted">>,
+>(commands: readonly CliCommand<Host>[], argv: readonly string[], host: Host): Promise<ExitCode> {
   let exitCode: ExitCode = exitCodes.success;
   const program = new Command("slipway")
     .description("Compose, launch and serve Kubernetes platforms.")
@@ -24,7 +22,7 @@ export async function runCommand<Host extends Pick<CliHost, "stdout" | "stderr">
     .enablePositionalOptions() // what comes after the name of a command is for that command, `--` included
     .configureHelp({ optionDescription: describeOption })
     .exitOverride()
-    .showHelpAfterError("Run with --help to see what there is.")
+    .showHelpAfterError("Run with --help for usage.")
     .configureOutput({ writeOut: (text) => host.stdout.write(text), writeErr: (text) => host.stderr.write(text) });
   for (const command of commands) {
     command.register(program, host, async (work) => {
@@ -35,7 +33,9 @@ export async function runCommand<Host extends Pick<CliHost, "stdout" | "stderr">
     await program.parseAsync([...argv], { from: "user" });
   } catch (error) {
     if (error instanceof CommanderError) return error.exitCode === 0 ? exitCodes.success : exitCodes.usage;
+    if (error instanceof Error && error.name === "AbortError") return exitCodes.interrupted; // Ctrl-C, also at a prompt
     host.stderr.write(formatError(error));
+    if (host.interrupted?.aborted === true) return exitCodes.interrupted;
     return SlipwayError.isSlipwayError(error) && error.code === "USAGE" ? exitCodes.usage : exitCodes.failure;
   }
   return exitCode;

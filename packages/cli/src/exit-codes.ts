@@ -5,6 +5,8 @@ export const exitCodes = {
   failure: 1,
   /** The command line is wrong; help is one line away. */
   usage: 2,
+  /** An error in `diff` or `plan --exit-code`, for which 1 means that there are differences. */
+  comparisonFailed: 3,
   /** Ctrl-C, or a request to end. */
   interrupted: 130,
 } as const;

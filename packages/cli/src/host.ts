@@ -16,6 +16,8 @@ export interface CliHost {
   readonly server: ServerHost;
   /** Whether a person looks at stderr and can answer. @default false */
   readonly isInteractive?: boolean | undefined;
+  /** Whether stdout shows colours. @default false */
+  readonly hasColors?: boolean | undefined;
   /** Everything on standard input. */
   readInput?(): Promise<string>;
   /** Shows a question and resolves to the line that is typed. */
@@ -52,6 +54,7 @@ export function processHost(): CliHost {
     env: process.env,
     interrupted: interrupt.signal,
     isInteractive: process.stdin.isTTY === true && process.stderr.isTTY === true,
+    hasColors: process.stdout.isTTY && process.stdout.hasColors(),
     readInput: () => text(process.stdin),
     async ask(question) {
       const lines = createInterface({ input: process.stdin, output: process.stderr });

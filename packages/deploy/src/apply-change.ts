@@ -1,5 +1,6 @@
 import {
   ApiStatusError,
+  builtInScope,
   type JsonPatchOperation,
   type KubeClient,
   type KubernetesObject,
@@ -10,15 +11,16 @@ import type { Change } from "./change.ts";
 import type { AppliedAction } from "./events.ts";
 import { managedFieldsOf } from "./managed-fields.ts";
 import { ownerOf } from "./owners.ts";
+import type { RunContext } from "./run-context.ts";
 import { takeOverPatch, versionPatch } from "./take-over.ts";
-import { type DeployHost, withRetries } from "./timing.ts";
+import { withRetries } from "./timing.ts";
+import { hasStatusCode } from "./verdict.ts";
+import { waitUntilGone } from "./wait-until-gone.ts";
 
-export interface ApplyContext {
-  readonly client: KubeClient;
-  readonly host: DeployHost;
-  readonly manager: string;
+export interface ApplyContext extends RunContext {
   readonly takesFrom: readonly string[];
-  readonly signal?: AbortSignal | undefined;
+  /** This run has changed the definition of the kind. */
+  readonly hasNewSchema: boolean;
 }
 
 export interface Applied {
@@ -31,32 +33,44 @@ export interface Applied {
 export async function applyChange(change: Change, context: ApplyContext): Promise<Applied | undefined> {
   switch (change.action) {
     case "unchanged":
-    case "blocked":
       return undefined;
+    case "blocked":
+      throw new Error(change.reason);
     case "create":
-      if (change.after !== undefined) await untilGone(change.target.ref, change.after.metadata.uid, context);
+      if (change.after !== undefined) await waitUntilGone(change.target.ref, change.after.metadata.uid, context);
       return { action: "created", object: await apply(change.target.body, false, context) };
     case "change":
+      if (context.takesFrom.length > 0) await takeOver(change.target.ref, true, context);
       await moveVersions(change.target.ref, change.live, change.target.body.apiVersion, context);
       return { action: "changed", object: await apply(change.body, change.force, context) };
     case "adopt":
-      await takeOver(change.target.ref, context);
+      await takeOver(change.target.ref, false, context);
+      await moveVersions(change.target.ref, change.live, change.target.body.apiVersion, context);
       return { action: "adopted", object: await apply(change.body, change.force, context) };
     case "recreate":
+      if (!change.consented) throw new Error(change.fields.join("; "));
       return { action: "recreated", object: await recreate(change, context) };
   }
 }
 
-function apply(body: KubernetesObject, force: boolean, context: ApplyContext): Promise<KubernetesObject> {
-  const { client, manager: fieldManager, signal } = context;
-  return client.apply(body, { fieldManager, force, signal });
+async function apply(body: KubernetesObject, force: boolean, context: ApplyContext): Promise<KubernetesObject> {
+  const { client, host, manager: fieldManager, signal, hasNewSchema } = context;
+  // A server keeps using the old schema for a moment after its definition has changed, and does not tell when it stops.
+  for (let delayMs = 250; ; delayMs *= 2) {
+    try {
+      return await client.apply(body, { fieldManager, force, signal });
+    } catch (error) {
+      if (!hasNewSchema || !hasStatusCode(error, 422, 500) || delayMs > 4_000) throw error;
+      await host.sleep(delayMs, signal);
+    }
+  }
 }
 
 /** Patches the live object, retrying on conflict. Does nothing if the object is gone. */
 export async function patchLive(
   ref: ObjectRef,
   patchOf: (live: KubernetesObject) => readonly JsonPatchOperation[] | undefined,
-  { client, host, manager: fieldManager, signal }: Omit<ApplyContext, "takesFrom">,
+  { client, host, manager: fieldManager, signal }: RunContext,
 ): Promise<void> {
   const attempt = async (): Promise<void> => {
     const live = await client.get(ref, { signal });
@@ -70,15 +84,14 @@ export async function patchLive(
   }
 }
 
-/** Takes ownership of the fields from kubectl apply and the previous tool, so that our apply can remove them. */
-function takeOver(ref: ObjectRef, context: ApplyContext): Promise<void> {
+/** Makes the set the owner of its predecessors' fields, so that the apply can remove those that are no longer wanted. */
+function takeOver(ref: ObjectRef, isMember: boolean, context: ApplyContext): Promise<void> {
   const { manager, takesFrom } = context;
-  return patchLive(
-    ref,
-    (live) =>
-      takeOverPatch(live, { manager, from: new Set([...takesFrom, ...(ownerOf(live, manager)?.managers ?? [])]) }),
-    context,
-  );
+  const patchOf = (live: KubernetesObject): readonly JsonPatchOperation[] | undefined => {
+    const owner = isMember ? undefined : ownerOf(live, manager);
+    return takeOverPatch(live, { manager, isMember, from: new Set([...takesFrom, ...(owner?.managers ?? [])]) });
+  };
+  return patchLive(ref, patchOf, context);
 }
 
 /** For custom kinds a new version may have fields that the old one did not declare. */
@@ -88,7 +101,7 @@ async function moveVersions(
   apiVersion: string,
   context: ApplyContext,
 ): Promise<void> {
-  if (!ref.group.includes(".") || ref.group.endsWith(".k8s.io")) return;
+  if (builtInScope(ref) !== undefined) return;
   const live = { apiVersion, kind: ref.kind, metadata };
   if (managedFieldsOf(live).every((entry) => entry.apiVersion === apiVersion)) return;
   await patchLive(ref, (current) => versionPatch(current, apiVersion), context);
@@ -104,42 +117,25 @@ async function recreate(
   const propagationPolicy: PropagationPolicy = ref.kind === "StatefulSet" ? "Orphan" : "Foreground";
   const { uid } = live.metadata;
   await deleteObject(client, ref, uid, propagationPolicy, signal);
-  await untilGone(ref, uid, context);
+  await waitUntilGone(ref, uid, context);
   return apply(body, false, context);
 }
 
-/** Deletes the object with this uid. Does nothing if it is already gone or has been recreated. */
+/** Deletes the object with this uid. An object that has been recreated in the meantime is left alone. */
 export async function deleteObject(
   client: KubeClient,
   ref: ObjectRef,
   uid: string | undefined,
   propagationPolicy: PropagationPolicy,
   signal?: AbortSignal,
-): Promise<void> {
+): Promise<"gone" | "held"> {
   try {
-    await client.delete(ref, { preconditions: { uid }, propagationPolicy, signal });
+    const held = await client.delete(ref, { preconditions: { uid }, propagationPolicy, signal });
+    return held === undefined ? "gone" : "held";
   } catch (error) {
     if (!ApiStatusError.isApiStatusError(error)) throw error;
     const { code, message = "" } = error.status;
-    if (code !== 404 && !(code === 409 && message.includes("UID in the precondition"))) throw error;
-  }
-}
-
-/** The polling interval while waiting for a deletion, in milliseconds. */
-const LOOK_MS = 200;
-
-/** Resolves when this incarnation of an object is gone. */
-export async function untilGone(
-  ref: ObjectRef,
-  uid: string | undefined,
-  { client, host, signal }: Pick<ApplyContext, "client" | "host" | "signal">,
-  onHeld: (live: KubernetesObject, waitedMs: number) => void = () => {},
-): Promise<void> {
-  const startMs = host.now().getTime();
-  for (let delayMs = LOOK_MS; ; delayMs = Math.min(delayMs * 1.5, 2_000)) {
-    const live = await client.get(ref, { signal });
-    if (live === undefined || live.metadata.uid !== uid) return;
-    onHeld(live, host.now().getTime() - startMs);
-    await host.sleep(delayMs, signal);
+    if (code !== 404 && !(code === 409 && /UID in (?:the )?precondition/.test(message))) throw error;
+    return "gone";
   }
 }

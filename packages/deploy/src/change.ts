@@ -2,6 +2,20 @@ import type { Difference, KubernetesObject, ObjectRef } from "@slipway/objects";
 import type { Conflict } from "./conflicts.ts";
 import type { Target } from "./target.ts";
 
+interface Update {
+  readonly target: Target;
+  readonly live: KubernetesObject;
+  /** Empty if only the ownership of fields changes. */
+  readonly differences: readonly Difference[];
+  /** What is sent, after conflicts have been resolved. */
+  readonly body: KubernetesObject;
+  readonly force: boolean;
+  /** Fields of the input that keep the values of other managers. */
+  readonly left: readonly Conflict[];
+  /** Explains what the differences cannot show. */
+  readonly remark?: string | undefined;
+}
+
 /** What will happen to one object. */
 export type Change =
   | {
@@ -9,31 +23,15 @@ export type Change =
       readonly target: Target;
       /** An object of this name is being deleted and has to be gone first. */
       readonly after?: KubernetesObject | undefined;
-      /** Why the server could not check it beforehand. */
-      readonly unchecked?: string | undefined;
+      /** Explains why the server could not fully check it beforehand. */
+      readonly remark?: string | undefined;
     }
-  | {
-      readonly action: "change";
-      readonly target: Target;
-      readonly live: KubernetesObject;
-      readonly differences: readonly Difference[];
-      /** The object to send, with conflicts resolved. */
-      readonly body: KubernetesObject;
-      readonly force: boolean;
-      /** Fields of the input that stay as other managers have set them. */
-      readonly left: readonly Conflict[];
-    }
-  | {
+  | ({ readonly action: "change" } & Update)
+  | ({
       readonly action: "adopt";
-      readonly target: Target;
-      readonly live: KubernetesObject;
-      readonly differences: readonly Difference[];
-      /** Field managers whose fields become the set's. */
+      /** Its field managers so far. */
       readonly from: readonly string[];
-      readonly body: KubernetesObject;
-      readonly force: boolean;
-      readonly left: readonly Conflict[];
-    }
+    } & Update)
   | {
       readonly action: "recreate";
       readonly target: Target;
@@ -45,8 +43,11 @@ export type Change =
   | {
       readonly action: "unchanged";
       readonly target: Target;
-      readonly live: KubernetesObject;
-      /** The marker that excludes the object from changes. */
+      /** May hold metadata only. Absent if an annotation prevents the object from being created. */
+      readonly live?: KubernetesObject | undefined;
+      /** The fingerprint in the record has shown this, without a dry run. */
+      readonly isProven?: boolean;
+      /** The mark that says to leave it alone. */
       readonly reason?: string;
       /** Fields of the input that stay as other managers have set them: another policy may change them. */
       readonly left?: readonly Conflict[];
@@ -62,8 +63,8 @@ export type Change =
 
 /** The planned action for an object that the set applied earlier but that is no longer in the input. */
 export type Removal =
-  | { readonly action: "delete"; readonly ref: ObjectRef; readonly uid: string; readonly reason: string }
-  /** Removes it from the record. If `live` is set, it stays in the cluster and still has our managedFields entry. */
+  | { readonly action: "delete"; readonly ref: ObjectRef; readonly live: KubernetesObject; readonly reason: string }
+  /** It leaves the record. With `live` it stays in the cluster, and still has our entry in its managed fields. */
   | {
       readonly action: "forget";
       readonly ref: ObjectRef;

@@ -10,7 +10,13 @@ export type DeployEvent =
   /** An object that is not ready yet, or cannot be deleted yet, and why. Sent when the text changes. */
   | { readonly type: "waiting"; readonly ref: ObjectRef; readonly message: string }
   | { readonly type: "ready"; readonly ref: ObjectRef; readonly message: string }
-  | { readonly type: "failed"; readonly ref: ObjectRef; readonly message: string }
+  | {
+      readonly type: "failed";
+      readonly ref: ObjectRef;
+      readonly message: string;
+      /** The file, line and construct that the object came from. */
+      readonly origin?: string | undefined;
+    }
   | { readonly type: "warning"; readonly message: string }
   /** The last event of every run that was not aborted. */
   | { readonly type: "finished"; readonly summary: Summary };
@@ -27,7 +33,7 @@ export interface Summary {
   readonly durationMs: number;
 }
 
-/** Bridges callback-based producers to an async iterator. */
+/** Turns events that are pushed by callbacks into an async iterable. */
 export class EventQueue<Event> {
   readonly #events: Event[] = [];
   #wake: () => void = () => {};
@@ -53,14 +59,18 @@ export class EventQueue<Event> {
   }
 
   async *[Symbol.asyncIterator](): AsyncGenerator<Event> {
-    for (;;) {
-      yield* this.#events.splice(0);
-      if (this.#events.length > 0) continue;
-      this.#onSeen();
-      if (this.#isOver) return;
-      await new Promise<void>((resolve) => {
-        this.#wake = resolve;
-      });
+    try {
+      for (;;) {
+        yield* this.#events.splice(0);
+        if (this.#events.length > 0) continue;
+        this.#onSeen();
+        if (this.#isOver) return;
+        await new Promise<void>((resolve) => {
+          this.#wake = resolve;
+        });
+      }
+    } finally {
+      this.#onSeen(); // the consumer may have left the loop
     }
   }
 }

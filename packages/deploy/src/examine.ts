@@ -3,23 +3,34 @@ import {
   ApiStatusError,
   type Difference,
   diffObjects,
+  isJsonArray,
+  jsonEquals,
   type KubeClient,
   type KubernetesObject,
   type ObjectKey,
-  type ObjectRef,
   SlipwayError,
 } from "@slipway/objects";
 import type { Change } from "./change.ts";
 import { type Conflict, type ConflictPolicy, conflictsOf, type Resolution, resolveConflicts } from "./conflicts.ts";
+import { type DefinedVersion, findVersion } from "./definitions.ts";
+import { replaceField } from "./field-path.ts";
 import { fingerprintOf } from "./fingerprint.ts";
-import { managedFieldsOf, sharedItems } from "./managed-fields.ts";
-import { ignoreMark, isMember, ownerOf } from "./owners.ts";
+import { appliedBy, managedFieldsOf, sharedItems } from "./managed-fields.ts";
+import { memberAt } from "./member-at.ts";
+import { ignoreMark, isMember, NOOP, ownerOf, withKappLabels } from "./owners.ts";
 import { probe } from "./probe.ts";
 import type { RecordEntry } from "./record.ts";
-import { afterTakeOver, formerEntries, type TakeOverOptions, versionPatch } from "./take-over.ts";
+import { withoutSecretValues } from "./secret-values.ts";
+import {
+  afterTakeOver,
+  fieldsOfOtherVersions,
+  formerEntries,
+  type TakeOverOptions,
+  versionPatch,
+} from "./take-over.ts";
 import { holdsOthers, type Target } from "./target.ts";
 import type { DeployHost } from "./timing.ts";
-import { cutValues, explain, judge } from "./verdict.ts";
+import { cutValues, explain, isDenial, judge } from "./verdict.ts";
 
 export interface ExamineContext {
   readonly client: KubeClient;
@@ -40,6 +51,8 @@ export interface ExamineContext {
   readonly desired: ReadonlySet<ObjectKey>;
   /** Namespaces that the run creates. */
   readonly newNamespaces: ReadonlySet<string>;
+  /** Versions of the definitions that the run creates or changes. The server cannot check against them yet. */
+  readonly defined: readonly DefinedVersion[];
 }
 
 /**
@@ -54,13 +67,19 @@ export async function examine(
   entry: RecordEntry | undefined,
   context: ExamineContext,
 ): Promise<Change> {
+  if (target.body.metadata.annotations?.[NOOP] !== undefined)
+    return { action: "unchanged", target, live, reason: NOOP };
   if (live === undefined) return examineCreation(target, context);
   if (live.metadata.deletionTimestamp !== undefined) return { action: "create", target, after: live };
   const ignored = ignoreMark(live) ?? ignoreMark(target.body);
   if (ignored !== undefined) return { action: "unchanged", target, live, reason: ignored };
   if (!isMember(live, entry, context.manager)) return examineAdoption(target, live, context);
-  if (await isProven(target, live, entry, context.manager)) return { action: "unchanged", target, live };
-  return examineChange(target, live, { manager: context.manager, from: context.takesFrom }, context);
+  const takeOver = { manager: context.manager, from: context.takesFrom, isMember: true };
+  const isSettled =
+    formerEntries(live, takeOver).length === 0 && (await isProven(target, live, entry, context.manager));
+  return isSettled
+    ? { action: "unchanged", target, live, isProven: true }
+    : examineChange(target, live, takeOver, context);
 }
 
 async function isProven(
@@ -76,23 +95,32 @@ async function isProven(
 async function examineCreation(target: Target, context: ExamineContext): Promise<Change> {
   const { client, manager, signal, kinds } = context;
   const { body, ref } = target;
-  if (!context.checksCreations) return { action: "create", target };
-  if (!isServed(ref, kinds)) {
-    return { action: "create", target, unchecked: "its kind is defined by the same run" };
+  if (findVersion(context.defined, ref) !== undefined || findVersion(kinds, ref) === undefined) {
+    return (await checkLocally(target, context)) ?? unchecked(target, "this run applies its definition");
   }
+  if (!context.checksCreations) return { action: "create", target };
   if (context.newNamespaces.has(ref.namespace)) return probeElsewhere(target, context);
   try {
     await client.apply(body, { fieldManager: manager, dryRun: true, signal });
     return { action: "create", target };
   } catch (error) {
     const awaited = awaitedObject(error, target, context);
-    if (awaited !== undefined) return { action: "create", target, unchecked: `${awaited} is created by the same run` };
+    if (awaited !== undefined) return unchecked(target, `this run creates ${awaited}`);
     return blocked(target, error);
   }
 }
 
-function isServed({ group, version, kind }: ObjectRef, kinds: readonly ApiResource[]): boolean {
-  return kinds.some((each) => each.kind === kind && each.group === group && each.version === version);
+function unchecked(target: Target, reason: string): Change {
+  return { action: "create", target, remark: `not checked by the server: ${reason}` };
+}
+
+/** Validates an object against its definition in the input. Returns `undefined` if it is valid. */
+async function checkLocally(target: Target, { defined }: ExamineContext): Promise<Change | undefined> {
+  const schema = findVersion(defined, target.ref)?.schema;
+  if (schema === undefined) return undefined;
+  const { findSchemaProblems } = await import("./schema-problems.ts"); // most runs do not need the validator
+  const problems = findSchemaProblems(target.body, schema);
+  return problems.length === 0 ? undefined : { action: "blocked", target, reason: problems.join("; "), conflicts: [] };
 }
 
 /** A dry run needs an existing namespace, so objects for a new namespace are checked in another one. */
@@ -100,9 +128,9 @@ async function probeElsewhere(target: Target, context: ExamineContext): Promise<
   const { client, host, manager, signal, homeNamespace } = context;
   const namespace = context.newNamespaces.has(homeNamespace) ? "default" : homeNamespace;
   const refusal = await probe(target.body, client, { fieldManager: manager, host, namespace, signal });
-  if (refusal === undefined) return { action: "create", target };
+  if (refusal === undefined) return { action: "create", target, remark: "checked outside its namespace" };
   return isAboutPlace(refusal) || awaitedObject(refusal, target, context) !== undefined
-    ? { action: "create", target, unchecked: "its namespace is created by the same run" }
+    ? unchecked(target, "this run creates its namespace")
     : blocked(target, refusal);
 }
 
@@ -116,8 +144,11 @@ function isAboutPlace({ status: { code, message = "" } }: ApiStatusError): boole
  * object.
  */
 function awaitedObject(error: unknown, { key }: Target, { desired }: ExamineContext): string | undefined {
-  if (!ApiStatusError.isApiStatusError(error) || error.status.code !== 404) return undefined;
-  const name = error.status.details?.name ?? "";
+  if (!ApiStatusError.isApiStatusError(error)) return undefined;
+  const { code, details, message = "" } = error.status;
+  // Admission refuses a Pod whose ServiceAccount, RuntimeClass or PriorityClass is missing.
+  const [, quoted, named] = /"([^"]+)" not found|with name (\S+) was found/.exec(code === 403 ? message : "") ?? [];
+  const name = (code === 404 ? details?.name : (quoted ?? named)) ?? "";
   return name !== "" && [...desired].some((other) => other !== key && other.endsWith(`/${name}`)) ? name : undefined;
 }
 
@@ -131,10 +162,17 @@ async function examineAdoption(target: Target, live: KubernetesObject, context: 
   const options: TakeOverOptions = { manager: context.manager, from };
   const change = await examineChange(target, live, options, context);
   if (change.action !== "change" && change.action !== "unchanged") return change;
-  const { differences, body, force } =
-    change.action === "change" ? change : { differences: [], body: target.body, force: false };
   const managers = new Set(managedFieldsOf(live).map(({ manager }) => manager));
-  return { action: "adopt", target, live, differences, from: [...managers], body, force, left: change.left ?? [] };
+  return {
+    differences: [],
+    body: target.body,
+    force: false,
+    left: [],
+    ...change,
+    action: "adopt",
+    live,
+    from: [...managers],
+  };
 }
 
 async function examineChange(
@@ -145,7 +183,7 @@ async function examineChange(
 ): Promise<Change> {
   const { client, signal, kinds } = context;
   const { ref, body } = target;
-  if (!isServed(ref, kinds)) {
+  if (findVersion(kinds, ref) === undefined) {
     // A definition of the same run adds the version.
     return {
       action: "change",
@@ -163,12 +201,25 @@ async function examineChange(
   const attempt = await tryApply(target, live, new Set(former.map(({ manager }) => manager)), context);
   if ("change" in attempt) return attempt.change;
   const { answer, force, left } = attempt;
-  const next = former.length === 0 ? answer : await previewTakeOver(answer, live, takeOver, context);
-  const differences = diffObjects(comparable(live), comparable(next));
-  if (differences.length === 0 && former.length === 0) {
-    return { action: "unchanged", target, live, left };
+  let next = answer;
+  try {
+    if (former.length > 0) next = await previewTakeOver(answer, live, takeOver, context);
+  } catch (error) {
+    return blocked(target, error);
   }
-  return { action: "change", target, live, differences, body: attempt.body, force, left };
+  const differences = diffObjects(comparable(live, body), comparable(next, body));
+  if (differences.length === 0 && former.length === 0 && ownsTheSame(live, answer, context.manager)) {
+    return { action: "unchanged", target, live: metadata, left };
+  }
+  const kept = fieldsOfOtherVersions(live, former);
+  const remark = kept.length === 0 ? undefined : `set through another API version and not removed: ${kept.join(", ")}`;
+  return { action: "change", target, live: metadata, differences, body: attempt.body, force, left, remark };
+}
+
+/** A field that already has the desired value must still be applied. Otherwise the set would not notice when it changes. */
+function ownsTheSame(live: KubernetesObject, answer: KubernetesObject, manager: string): boolean {
+  if (managedFieldsOf(live).length === 0) return true; // the server tracks no managers
+  return jsonEquals(appliedBy(live, manager)?.fieldsV1, appliedBy(answer, manager)?.fieldsV1);
 }
 
 type Attempt = (Resolution & { readonly answer: KubernetesObject }) | { readonly change: Change };
@@ -181,31 +232,27 @@ async function tryApply(
   context: ExamineContext,
 ): Promise<Attempt> {
   const { client, manager: fieldManager, signal } = context;
-  const send = (body: KubernetesObject, force: boolean): Promise<KubernetesObject> =>
-    client.apply(body, { fieldManager, dryRun: true, force, signal });
-  try {
-    return { answer: await send(target.body, false), body: target.body, force: false, left: [] };
-  } catch (error) {
-    if (!ApiStatusError.isApiStatusError(error)) throw error;
-    if (judge(error) !== "conflicts") return { change: await explainRefusal(target, live, error, context) };
-    const conflicts = conflictsOf(error, target.body, live);
-    const others = conflicts.filter(({ holder }) => !replaced.has(holder));
-    const resolution = resolveConflicts(target.body, others, live, (conflict) => context.policyOf(conflict, target));
+  const send = (body: KubernetesObject, force: boolean): Promise<KubernetesObject | ApiStatusError> =>
+    client.apply(body, { fieldManager, dryRun: true, force, signal }).catch((error: unknown) => {
+      if (ApiStatusError.isApiStatusError(error)) return error;
+      throw error;
+    });
+  let resolution: Resolution | undefined = { body: withKappLabels(target.body, live), force: false, left: [] };
+  let answer = await send(resolution.body, false);
+  if (ApiStatusError.isApiStatusError(answer) && judge(answer) === "conflicts") {
+    const all = conflictsOf(answer, resolution.body, live);
+    const conflicts = all.filter(({ holder, subresource }) => subresource !== "" || !replaced.has(holder));
+    resolution = resolveConflicts(resolution.body, conflicts, live, (conflict) => context.policyOf(conflict, target));
     if (resolution === undefined) {
-      return {
-        change: {
-          action: "blocked",
-          target,
-          reason: "other managers have set some of its fields",
-          remedy:
-            "--force-conflicts sets the fields that others hold. Leave them out of the input to let the others have them.",
-          conflicts: others,
-        },
-      };
+      const reason = "other managers own some of its fields";
+      const remedy =
+        "Remove the conflicting fields from the input, or choose a policy with --on-conflict take|share|give-up.";
+      return { change: { action: "blocked", target, reason, remedy, conflicts } };
     }
-    const answer = await send(resolution.body, resolution.force || others.length < conflicts.length);
-    return { answer, ...resolution };
+    answer = await send(resolution.body, resolution.force || conflicts.length < all.length);
   }
+  if (ApiStatusError.isApiStatusError(answer)) return { change: await explainRefusal(target, live, answer, context) };
+  return { answer, ...resolution };
 }
 
 /** Distinguishes a change to an immutable field from an invalid object. */
@@ -220,20 +267,38 @@ async function explainRefusal(
   if (/field not declared in schema/.test(error.message) && versionPatch(live, body.apiVersion) !== undefined) {
     return { action: "change", target, live, differences: [versionMove(body, live)], body, force: false, left: [] };
   }
-  if (error.status.code !== 422 || holdsOthers(ref)) return blocked(target, error);
+  if (
+    findVersion(context.defined, ref) !== undefined &&
+    !isDenial(error) &&
+    [422, 500].includes(error.status.code ?? 0)
+  ) {
+    // The server has judged it by the old schema.
+    const differences = diffObjects(live, body).filter(({ change }) => change !== "removed");
+    const remark = "not checked by the server: this run changes its definition";
+    const change = { action: "change", target, live, differences, body, force: false, left: [], remark } as const;
+    return (await checkLocally(target, context)) ?? change;
+  }
+  if (error.status.code !== 422 || isDenial(error) || holdsOthers(ref)) return blocked(target, error);
   const shared = sharedItems(live, manager, body);
   if (shared.length > 0) {
     const facts = shared.map(({ path, holder }) => `${path} stays, because "${holder}" holds it as well`);
-    return { action: "blocked", target, reason: `${facts.join("; ")}. ${explain(error)}`, conflicts: [] };
+    return { action: "blocked", target, reason: `${facts.join("; ")}. ${explain(error, body)}`, conflicts: [] };
   }
   const refusal = await probe(body, client, { fieldManager: manager, host, signal });
   if (refusal !== undefined) return blocked(target, error);
   const causes = error.status.details?.causes ?? [];
-  const fields = causes.map(({ field = "", message = "" }) => `${field}: ${cutValues(message)}`);
+  const fields = causes.map(({ field = "", message = "" }) =>
+    withoutSecretValues(describeImmutable(field, message), body),
+  );
   return { action: "recreate", target, live, fields, consented: context.mayRecreate(target) };
 }
 
-/** Describes the change from the previously applied apiVersion to the new one. */
+function describeImmutable(field: string, message: string): string {
+  const isPlain = /(?:field is immutable|may not change once set|cannot change roleRef)$/.test(message);
+  return isPlain ? `${field} cannot change` : `${field}: ${cutValues(message)}`;
+}
+
+/** The version under which an object was written so far, and the one from now on. */
 function versionMove({ apiVersion: after }: KubernetesObject, live: KubernetesObject): Difference {
   const before = managedFieldsOf(live).find(({ apiVersion }) => apiVersion !== after)?.apiVersion ?? live.apiVersion;
   return { change: "changed", path: "apiVersion", before, after };
@@ -250,14 +315,24 @@ async function previewTakeOver(
   return client.update({ ...next, metadata }, { dryRun: true, signal });
 }
 
-/** Strips the server-managed fields, leaving those that an apply can change. */
-function comparable(object: KubernetesObject): KubernetesObject {
+/** Removes the fields that the server maintains, leaving what an apply of `body` can change. */
+function comparable(object: KubernetesObject, body: KubernetesObject): KubernetesObject {
   const { managedFields: _m, resourceVersion: _r, generation: _g, ...metadata } = object.metadata;
-  const { status: _s, ...rest } = object;
-  return { ...rest, metadata } as KubernetesObject; // still the same object
+  const { status, ...rest } = withoutRepeatedMetrics(object);
+  return { ...rest, metadata, ...(body.status !== undefined && { status }) } as KubernetesObject; // still the same object
+}
+
+/** Before Kubernetes 1.27, a dry run returned empty and duplicate metrics for an autoscaler. */
+function withoutRepeatedMetrics(object: KubernetesObject): KubernetesObject {
+  const metrics = object.kind === "HorizontalPodAutoscaler" ? memberAt(object, "spec", "metrics") : undefined;
+  if (!isJsonArray(metrics)) return object;
+  const kept = metrics.filter(
+    (metric, index) => memberAt(metric, "type") && metrics.findIndex((other) => jsonEquals(other, metric)) === index,
+  );
+  return replaceField(object, ["spec", "metrics"], kept) as KubernetesObject; // still the same object
 }
 
 function blocked(target: Target, error: unknown): Change {
   if (!ApiStatusError.isApiStatusError(error) && !SlipwayError.isSlipwayError(error)) throw error;
-  return { action: "blocked", target, reason: explain(error), conflicts: [] };
+  return { action: "blocked", target, reason: explain(error, target.body), conflicts: [] };
 }

@@ -20,7 +20,7 @@ import type { Change } from "./change.ts";
 export interface HelmRelease {
   readonly namespace: string;
   readonly name: string;
-  /** Helm's revision records. If they stayed, `helm uninstall` would delete the adopted objects. */
+  /** The stored revisions. As long as they exist, `helm uninstall` would delete the adopted objects. */
   readonly records: readonly { readonly ref: ObjectRef; readonly uid: string }[];
   /** Objects of the release that the input does not have, as `Kind/namespace/name`. They stay, and nobody manages them. */
   readonly others: readonly string[];

@@ -11,7 +11,7 @@ import type { DeploySet } from "./set.ts";
 import { type DeployHost, withRetries } from "./timing.ts";
 
 /** In milliseconds: how long a lease lasts without a renewal, and how often it is renewed. */
-const durations = { lease: 15_000, renewal: 5_000 } as const;
+const durations = { lease: 15_000, renewal: 5_000, poll: 1_000 } as const;
 
 export interface LeaseOptions {
   readonly host: DeployHost;
@@ -19,7 +19,9 @@ export interface LeaseOptions {
   /** `<user>@<host>/<pid>/<random>`: who holds the set, for the people who have to wait. */
   readonly holder: string;
   readonly signal?: AbortSignal | undefined;
-  /** Called if the set cannot be locked because the user may not write Leases. */
+  /** Ends the wait for another holder. */
+  readonly stop?: AbortSignal | undefined;
+  /** Called when the lease has to be waited for, or the user may not write it. */
   readonly onWarning: (text: string) => void;
 }
 
@@ -51,7 +53,7 @@ export async function takeLease(client: KubeClient, set: DeploySet, options: Lea
   } catch (error) {
     if (!ApiStatusError.isApiStatusError(error) || error.status.code !== 403) throw error;
     options.onWarning(
-      `Lease/${ref.namespace}/${ref.name}: you may not write this Lease, so a second run on the set is noticed only at the end`,
+      `Lease/${ref.namespace}/${ref.name}: you are not allowed to write this Lease, so the set is not locked against other runs`,
     );
     return { lost: lost.signal, release: async () => {} };
   }
@@ -66,14 +68,19 @@ export async function takeLease(client: KubeClient, set: DeploySet, options: Lea
     async release() {
       over.abort();
       await renewing;
-      const spec = { ...specOf(held), holderIdentity: "" };
-      await client.update({ ...held, spec }, { fieldManager: options.fieldManager }).catch(() => {}); // it runs out by itself
+      // A lease that cannot be released expires. The resourceVersion protects one that another run has taken over.
+      const { uid, resourceVersion } = held.metadata;
+      const vacant = { ...held, spec: { ...specOf(held), holderIdentity: "" } };
+      await client
+        .delete(ref, { preconditions: { uid, resourceVersion }, signal: AbortSignal.timeout(durations.lease) })
+        .catch(() => client.update(vacant, { fieldManager: options.fieldManager }))
+        .catch(() => {});
     },
   };
 }
 
 async function acquire(client: KubeClient, ref: ObjectRef, options: LeaseOptions): Promise<KubernetesObject> {
-  const { host, fieldManager, signal } = options;
+  const { fieldManager, signal } = options;
   const present = await client.get(ref, { signal });
   if (present === undefined) {
     const { kind, namespace, name } = ref;
@@ -90,20 +97,10 @@ async function acquire(client: KubeClient, ref: ObjectRef, options: LeaseOptions
       throw error;
     }
   }
-  const { holderIdentity = "", leaseTransitions = 0, renewTime } = specOf(present);
+  const { holderIdentity = "", leaseTransitions = 0 } = specOf(present);
   if (holderIdentity === options.holder) return present; // only the answer was lost
-  if (holderIdentity !== "") {
-    // Clocks may differ between machines, so wait and see whether the renewal time changes.
-    await host.sleep(durations.lease, signal);
-    const later = await client.get(ref, { signal });
-    if (later === undefined) return acquire(client, ref, options);
-    if (specOf(later).renewTime !== renewTime || specOf(later).holderIdentity !== holderIdentity) {
-      throw new SlipwayError(
-        `set ${nameOf(ref)}: ${holderIdentity} has been working on it since ` +
-          `${specOf(later).acquireTime}. Wait until that run has ended, or stop it.`,
-        { code: "SET_LOCKED" },
-      );
-    }
+  if (holderIdentity !== "" && (await watchHolder(client, ref, present, options)) === "released") {
+    return acquire(client, ref, options);
   }
   const transitions = typeof leaseTransitions === "number" ? leaseTransitions + 1 : 1;
   try {
@@ -112,6 +109,30 @@ async function acquire(client: KubeClient, ref: ObjectRef, options: LeaseOptions
     if (isConflict(error)) return acquire(client, ref, options);
     throw error;
   }
+}
+
+/** Clocks differ between machines, so a lease has only expired once its `renewTime` has stood still by our clock. */
+async function watchHolder(
+  client: KubeClient,
+  ref: ObjectRef,
+  present: KubernetesObject,
+  { host, signal, stop, onWarning }: LeaseOptions,
+): Promise<"released" | "expired"> {
+  const first = specOf(present);
+  onWarning(`set ${nameOf(ref)} is locked by ${first.holderIdentity}; waiting up to 15 s for the lock to expire`);
+  for (let waitedMs = 0; waitedMs < durations.lease; waitedMs += durations.poll) {
+    await host.sleep(durations.poll, signal);
+    const later = await client.get(ref, { signal });
+    const { holderIdentity = "", renewTime, acquireTime } = later === undefined ? {} : specOf(later);
+    if (holderIdentity === "") return "released";
+    if (renewTime === first.renewTime && holderIdentity === first.holderIdentity && stop?.aborted !== true) continue;
+    throw new SlipwayError(
+      `set ${nameOf(ref)}: ${holderIdentity} has been working on it since ${acquireTime}. ` +
+        "Wait for that run to finish, or stop it.",
+      { code: "SET_LOCKED" },
+    );
+  }
+  return "expired";
 }
 
 async function renew(
@@ -139,10 +160,13 @@ async function renew(
         continue;
       }
       const fact = isOurs ? "its lease could not be renewed for 15 seconds" : "another run has taken it over";
-      throw new SlipwayError(`set ${nameOf(ref)}: ${fact}. Nothing new was started since; run again to go on.`, {
-        code: "SET_LOCKED",
-        cause,
-      });
+      throw new SlipwayError(
+        `set ${nameOf(ref)}: ${fact}. No further changes were started. Run the command again to continue.`,
+        {
+          code: "SET_LOCKED",
+          cause,
+        },
+      );
     }
   }
 }

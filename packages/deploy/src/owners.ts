@@ -1,5 +1,7 @@
-import type { KubernetesObject } from "@slipway/objects";
+import { isJsonObject, type KubernetesObject } from "@slipway/objects";
+import { replaceField } from "./field-path.ts";
 import { managedFieldsOf } from "./managed-fields.ts";
+import { memberAt } from "./member-at.ts";
 import { type RecordEntry, recordedUid } from "./record.ts";
 import { type DeploySet, fieldManagerOf, setOfManager } from "./set.ts";
 
@@ -38,17 +40,17 @@ interface Mark {
   /** A label or annotation by which the tool finds its objects. */
   readonly label?: string;
   readonly annotation?: string;
+  /** Others use the same label, so it only counts if one of `managers` is on the object. */
+  readonly needsManager?: true;
   readonly managers: readonly string[];
   readonly advice: string;
 }
 
+const argoAdvice =
+  "Annotate it with argocd.argoproj.io/sync-options: Prune=false and remove it from the Application, then take it over with --adopt.";
+
+/** The first match wins. Objects of Flux's helm-controller also carry the marks of helm. */
 const marks: readonly Mark[] = [
-  {
-    tool: "helm",
-    annotation: "meta.helm.sh/release-name",
-    managers: ["helm"],
-    advice: "Take it over with slipway adopt or --adopt. The release ends with that, and what it has installed stays.",
-  },
   {
     tool: "Flux",
     label: "kustomize.toolkit.fluxcd.io/name",
@@ -65,8 +67,20 @@ const marks: readonly Mark[] = [
     tool: "Argo CD",
     annotation: "argocd.argoproj.io/tracking-id",
     managers: ["argocd-controller"],
-    advice:
-      "Annotate it with argocd.argoproj.io/sync-options: Prune=false and remove it from the Application, then take it over with --adopt.",
+    advice: argoAdvice,
+  },
+  {
+    tool: "Argo CD",
+    label: "app.kubernetes.io/instance",
+    needsManager: true,
+    managers: ["argocd-controller"],
+    advice: argoAdvice,
+  },
+  {
+    tool: "helm",
+    annotation: "meta.helm.sh/release-name",
+    managers: ["helm"],
+    advice: "Take it over with slipway adopt or --adopt. That removes the release and keeps its objects.",
   },
   {
     tool: "kapp",
@@ -96,13 +110,14 @@ export function ownerOf(live: KubernetesObject, manager: string): Owner | undefi
     return {
       name: `set ${set.namespace}/${set.name}`,
       managers: [fieldManagerOf(set)],
-      advice: "Take it over with --adopt, and only then remove it from the input of that set, which leaves it there.",
+      advice: "Take it over with --adopt first. Then remove it from the input of that set, which will not delete it.",
     };
   }
   const { annotations, labels } = live.metadata;
-  for (const { tool, label, annotation, managers, advice } of marks) {
+  for (const { tool, label, annotation, needsManager, managers, advice } of marks) {
     const name = label === undefined ? annotations?.[annotation ?? ""] : labels?.[label];
     if (name === undefined) continue;
+    if (needsManager && !managedFieldsOf(live).some((entry) => managers.includes(entry.manager))) continue;
     return {
       name: name === "" ? tool : `${tool} (${name})`,
       managers,
@@ -124,8 +139,7 @@ const keepMarks: readonly {
   { annotation: "kustomize.toolkit.fluxcd.io/ssa", keeps: (value) => value.toLowerCase() === "ignore" },
   {
     annotation: "argocd.argoproj.io/sync-options",
-    keeps: (value, isDeletion) =>
-      value.split(",").some((option) => option.trim() === (isDeletion ? "Delete=false" : "Prune=false")),
+    keeps: (value, isDeletion) => hasSyncOption(value, isDeletion, "false"),
   },
   { annotation: "cli-utils.sigs.k8s.io/on-remove", keeps: (value) => value === "keep" },
   { annotation: "kapp.k14s.io/delete-strategy", keeps: (value) => value === "orphan" },
@@ -148,5 +162,34 @@ export function ignoreMark({ metadata }: KubernetesObject): string | undefined {
   }
   const ssa = annotations["kustomize.toolkit.fluxcd.io/ssa"] ?? "";
   if (ssa.toLowerCase() === "ifnotpresent") return `kustomize.toolkit.fluxcd.io/ssa: ${ssa}`;
-  return annotations["kapp.k14s.io/noop"] === undefined ? undefined : "kapp.k14s.io/noop";
+  return annotations[NOOP] === undefined ? undefined : NOOP;
+}
+
+/** An object with this annotation is not even created. */
+export const NOOP = "kapp.k14s.io/noop";
+
+/** Whether the object is annotated so that Argo CD would ask before deleting it. */
+export function asksForConsent({ metadata }: KubernetesObject, isDeletion: boolean): boolean {
+  return hasSyncOption(metadata.annotations?.["argocd.argoproj.io/sync-options"] ?? "", isDeletion, "confirm");
+}
+
+function hasSyncOption(options: string, isDeletion: boolean, value: string): boolean {
+  return options.split(",").some((option) => option.trim() === `${isDeletion ? "Delete" : "Prune"}=${value}`);
+}
+
+const kappLabelPaths = [
+  ["spec", "selector"],
+  ["spec", "selector", "matchLabels"],
+  ["spec", "template", "metadata", "labels"],
+  ["spec", "jobTemplate", "spec", "template", "metadata", "labels"],
+];
+
+/** Keeps the labels that kapp once added to selectors and pod templates. Removing them would recreate or restart the workload. */
+export function withKappLabels(body: KubernetesObject, live: KubernetesObject): KubernetesObject {
+  return kappLabelPaths.reduce((object, path) => {
+    const kept = Object.entries(memberAt(live, ...path) ?? {}).filter(([key]) => key.startsWith("kapp.k14s.io/"));
+    const own = memberAt(object, ...path);
+    if (kept.length === 0 || !isJsonObject(own)) return object;
+    return replaceField(object, path, { ...Object.fromEntries(kept), ...own }) as KubernetesObject; // only labels differ
+  }, body);
 }

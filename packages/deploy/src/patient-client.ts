@@ -1,64 +1,64 @@
-import { formatReference, type KubeClient, referenceOf } from "@slipway/objects";
-import { type DeployHost, RETRY_MS, withRetries } from "./timing.ts";
+import { ApiStatusError, formatReference, type KubeClient, type KubernetesObject, referenceOf } from "@slipway/objects";
+import { type DeployHost, type RetryOptions, withRetries } from "./timing.ts";
 import { explain } from "./verdict.ts";
 
-export interface PatientClientOptions {
+export interface PatientClientOptions extends Pick<RetryOptions, "stop"> {
   readonly host: DeployHost;
-  /** Told once for each request that is repeated. */
-  readonly onWarning: (text: string) => void;
+  /** Called once for each request that is retried. */
+  readonly onWarning?: ((text: string) => void) | undefined;
+  /** How long an apply may still be retried, in milliseconds. @default as for any other request */
+  readonly remainingMs?: (() => number) | undefined;
 }
 
 /** A new kind is usually served within 50 ms of its definition, but other servers may lag behind. In milliseconds. */
 const NEW_KIND_MS = 30_000;
 
 /**
- * `client`, but it repeats whatever is safe to repeat after a lost answer, for as long as the failure may pass: reads, dry
- * runs, applies, and deletions of one incarnation. A server that has never answered is not waited for.
+ * Wraps `client` so that it retries transient failures of idempotent requests: reads, dry runs, applies, and deletions with a
+ * uid precondition. It does not wait for a server that has never answered.
  */
-export function patient(client: KubeClient, { host, onWarning }: PatientClientOptions): KubeClient {
+export function patient(client: KubeClient, settings: PatientClientOptions): KubeClient {
+  const { host, onWarning, remainingMs, stop } = settings;
   let hasAnswered = false;
   async function again<T>(
     work: () => Promise<T>,
-    about: string,
+    subject: string | KubernetesObject,
     signal: AbortSignal | undefined,
-    unknownKindMs = 0,
+    limits: Pick<RetryOptions, "timeoutMs" | "unknownKindMs"> = {},
   ): Promise<T> {
+    const onRetry = (error: unknown): void => {
+      const [name, sent] = typeof subject === "string" ? [subject] : [formatReference(referenceOf(subject)), subject];
+      onWarning?.(`${name}: ${explain(error, sent)}; retrying`);
+    };
     if (!hasAnswered) {
-      const answer = await work();
-      hasAnswered = true;
-      return answer;
+      try {
+        const answer = await work();
+        hasAnswered = true;
+        return answer;
+      } catch (error) {
+        if (!hasAnswered && !ApiStatusError.isApiStatusError(error)) throw error;
+      }
     }
-    return withRetries(work, {
-      host,
-      signal,
-      timeoutMs: RETRY_MS,
-      unknownKindMs,
-      onRetry: (error) => onWarning(`${about}: ${explain(error)}; trying again`),
-    });
+    return withRetries(work, { host, signal, stop, onRetry, ...limits });
   }
   return {
-    as: (user) => patient(client.as(user), { host, onWarning }),
+    as: (user) => patient(client.as(user), settings),
     watch: (kind, options) => client.watch(kind, options),
     get: (ref, options) => again(() => client.get(ref, options), formatReference(ref), options?.signal),
     list: (kind, options) => again(() => client.list(kind, options), kind.kind, options?.signal),
     listMetadata: (kind, options) => again(() => client.listMetadata(kind, options), kind.kind, options?.signal),
-    kinds: (options) => again(() => client.kinds(options), "kinds of the cluster", options?.signal),
+    kinds: (options) => again(() => client.kinds(options), "API discovery", options?.signal),
     apply(object, options) {
-      const unknownKindMs = options.dryRun === true ? 0 : NEW_KIND_MS;
-      return again(
-        () => client.apply(object, options),
-        formatReference(referenceOf(object)),
-        options.signal,
-        unknownKindMs,
-      );
+      const limits = options.dryRun === true ? {} : { unknownKindMs: NEW_KIND_MS, timeoutMs: remainingMs?.() };
+      return again(() => client.apply(object, options), object, options.signal, limits);
     },
     create(object, options) {
       const work = (): ReturnType<KubeClient["create"]> => client.create(object, options);
-      return options?.dryRun === true ? again(work, formatReference(referenceOf(object)), options.signal) : work();
+      return options?.dryRun === true ? again(work, object, options.signal) : work();
     },
     update(object, options) {
       const work = (): ReturnType<KubeClient["update"]> => client.update(object, options);
-      return options?.dryRun === true ? again(work, formatReference(referenceOf(object)), options.signal) : work();
+      return options?.dryRun === true ? again(work, object, options.signal) : work();
     },
     patch(ref, operations, options) {
       const work = (): ReturnType<KubeClient["patch"]> => client.patch(ref, operations, options);

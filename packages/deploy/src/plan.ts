@@ -1,28 +1,32 @@
 import {
   type ApiResource,
-  ApiStatusError,
   type Compiled,
-  findUses,
   type KindWeight,
   type KubeClient,
   type ObjectKey,
   type ObjectRef,
   SlipwayError,
   type Stage,
-  stages,
 } from "@slipway/objects";
-import type { Change, Removal } from "./change.ts";
+import { type Change, isWrite, type Removal } from "./change.ts";
 import { type Conflict, type ConflictPolicy, defaultPolicy } from "./conflicts.ts";
+import { definedVersions, readDefinition } from "./definitions.ts";
 import { type ExamineContext, examine } from "./examine.ts";
 import { findReleases, type HelmRelease } from "./helm-releases.ts";
+import { type Order, orderTargets } from "./order.ts";
 import { isMember } from "./owners.ts";
-import { describeProblem, type Note, prepare } from "./prepare.ts";
+import { patient } from "./patient-client.ts";
+import { describeProblem, type Note, type Prepared, prepare } from "./prepare.ts";
 import { planRemovals } from "./prune.ts";
+import { applySetId } from "./record.ts";
 import { readRecord, type StoredRecord } from "./record-store.ts";
+import { masked } from "./secret-values.ts";
 import { checkSet, type DeploySet, fieldManagerOf } from "./set.ts";
+import { readSubstitutions, type Substitution, substitute } from "./substitutions.ts";
 import { type Survey, survey } from "./survey.ts";
-import { createTarget, type Target } from "./target.ts";
-import { type DeployHost, deployHost, workAlong } from "./timing.ts";
+import { createTarget, isDefinition, isNamespace, type Target } from "./target.ts";
+import { CONCURRENCY, type DeployHost, deployHost, mapBounded } from "./timing.ts";
+import { hasStatusCode } from "./verdict.ts";
 
 export interface PlanOptions {
   readonly set: DeploySet;
@@ -37,7 +41,7 @@ export interface PlanOptions {
   /** Whether a Namespace, a definition or a volume may be deleted. @default never */
   readonly mayDelete?: ((ref: ObjectRef) => boolean) | undefined;
   /** What to do about fields of other managers. @default they are left to autoscalers, and reported otherwise */
-  readonly policyOf?: ((conflict: Conflict, ref: ObjectRef) => ConflictPolicy) | undefined;
+  readonly policyOf?: ((conflict: Conflict, ref: ObjectRef) => ConflictPolicy | undefined) | undefined;
   /** Delete everything when the input is empty. @default false */
   readonly allowEmpty?: boolean | undefined;
   /** The most objects that may be deleted at once, as a share of the set. @default 0.5 */
@@ -53,13 +57,19 @@ export interface PlanOptions {
    * @default false
    */
   readonly createsNamespace?: boolean | undefined;
+  /** Label every object with `applyset.kubernetes.io/part-of`. Nothing is ever pruned by that label. @default false */
+  readonly applySetLabels?: boolean | undefined;
+  /** The maximum number of objects that are worked on at once. @default 16 */
+  readonly concurrency?: number | undefined;
+  /** Called when a request of {@link createPlan} is retried. */
+  readonly onWarning?: ((message: string) => void) | undefined;
   /** Weights for kinds of the caller's own. */
   readonly weights?: readonly KindWeight[] | undefined;
   readonly host?: DeployHost | undefined;
   readonly signal?: AbortSignal | undefined;
 }
 
-/** What a run will do. */
+/** What a run will do. The values of Secrets are masked, so a plan is safe to print or log. */
 export interface Plan {
   readonly set: DeploySet;
   /** In the order of applying; nothing of a stage begins before the one ahead of it is done. */
@@ -68,14 +78,14 @@ export interface Plan {
   /** Releases of helm that end, because their objects become the set's. */
   readonly releases: readonly HelmRelease[];
   readonly notes: readonly Note[];
-  readonly stored: StoredRecord;
-  /** How each target needs others of its stage. */
-  readonly needsOf: (target: Target) => readonly Target[];
-  readonly kinds: readonly ApiResource[];
 }
 
-/** Requests under way at the same time. */
-export const CONCURRENCY = 16;
+/** A plan with everything that is needed to carry it out, including the values of Secrets. */
+export interface RunPlan extends Plan, Pick<Order, "uses" | "awaits"> {
+  readonly stored: StoredRecord;
+  /** Brings a change up to date if it copies values from other objects. Called once those are ready. */
+  readonly refresh: (change: Change) => Promise<Change>;
+}
 
 /**
  * Compares the input with the cluster, without changing anything.
@@ -87,17 +97,35 @@ export async function createPlan(
   client: KubeClient,
   options: PlanOptions,
 ): Promise<Plan> {
-  const { set, signal, host = deployHost, weights } = options;
+  const { host = deployHost, onWarning } = options;
+  return maskPlan(await planRun(compiled, patient(client, { host, onWarning }), options));
+}
+
+export function maskPlan({ set, stages, removals, releases, notes }: Plan): Plan {
+  const shown = stages.map((stage) => ({ ...stage, items: stage.items.map(masked) }));
+  return { set, stages: shown, removals: removals.map(masked), releases, notes };
+}
+
+export async function planRun(
+  compiled: readonly Compiled[],
+  client: KubeClient,
+  options: PlanOptions,
+): Promise<RunPlan> {
+  const { set, signal, host = deployHost, concurrency = CONCURRENCY } = options;
+  const { selects, onlyAdopts = false, prunes = true } = options;
   checkSet(set);
-  const [kinds, stored] = await Promise.all([client.kinds({ signal }), readRecord(client, set, { signal })]);
-  const { targets: given, notes } = prepare(compiled, { set, kinds });
+  const kinds = await client.kinds({ signal });
+  const stored = await readRecord(client, set, { signal });
+  const { targets: given, notes } = await prepareInput(compiled, client, kinds, options);
   const home = createHome(set);
-  const addsHome = options.createsNamespace === true && given.every(({ key }) => key !== home.key);
-  const all = addsHome ? [home, ...given] : given;
+  const all =
+    options.createsNamespace === true && given.every(({ key }) => key !== home.key) ? [home, ...given] : given;
+  const substitutions = await readSubstitutions(all);
+  const order = orderTargets(all, substitutions, options.weights);
+
   const desired = new Map(all.map(({ key, ref }) => [key, ref]));
   const recorded = [...stored.record].filter(([key]) => !desired.has(key)).map(([, { ref }]) => ref);
-  const present = await survey([...desired.values(), ...recorded], client, kinds, signal);
-  const { selects = () => true, onlyAdopts = false, prunes = true } = options;
+  const present = withoutDoomed(await survey([...desired.values(), ...recorded], client, kinds, signal), all);
   const manager = fieldManagerOf(set);
   const isForeign = ({ key }: Target): boolean => {
     const live = present.live.get(key);
@@ -105,48 +133,99 @@ export async function createPlan(
   };
   const targets = all.filter((target) => {
     if (target === home) return !isForeign(home) && !onlyAdopts;
-    return selects(target) && (!onlyAdopts || isForeign(target));
+    return (selects?.(target) ?? true) && (!onlyAdopts || isForeign(target));
   });
-  const context = createContext(targets, { ...options, client, kinds, host, isLive: (key) => present.live.has(key) });
+  const isLive = (key: ObjectKey): boolean =>
+    present.live.has(key) && !present.live.get(key)?.metadata.deletionTimestamp;
+  const context = createContext(targets, { ...options, client, kinds, host, isLive });
+  const state = { present, stored, substitutions };
+  const changes = await examineAll(targets, state, context, concurrency);
+  await refuseRepeatedItems(changes);
+  await refuseMissingNamespaces(changes, present, context);
 
-  const changes = new Map<Target, Change>();
-  await workAlong(
-    targets,
-    () => [],
-    CONCURRENCY,
-    async (target) => {
-      const change = await examine(target, present.live.get(target.key), stored.record.get(target.key), context);
-      changes.set(target, change);
-    },
-  );
-  const removals =
-    !prunes || onlyAdopts || options.selects !== undefined
-      ? []
-      : await planRemovals(stored.record, present, {
-          set,
-          manager,
-          client,
-          kinds,
-          desired,
-          mayDelete: options.mayDelete ?? (() => false),
-          isDeletion: false,
-          allowEmpty: options.allowEmpty ?? false,
-          pruneLimit: options.pruneLimit ?? planDefaults.pruneLimit,
-          signal,
-        });
-  await refuseRepeatedItems([...changes.values()]);
-  await refuseMissingNamespaces([...changes.values()], present, context);
-  const { ordered, needsOf } = orderTargets(targets, weights);
+  const byKey = new Map(changes.map((change) => [change.target.key, change]));
+  const pruning = { ...options, manager, client, kinds, desired, isDeletion: false };
   return {
+    ...order,
     set,
-    stages: ordered.map((stage) => ({ ...stage, items: stage.items.flatMap((target) => changes.get(target) ?? []) })),
-    removals,
-    releases: await findReleases(changes.values(), (key) => desired.has(key), client, { kinds, signal }),
+    stages: order.stages
+      .map((stage) => ({ ...stage, items: stage.items.flatMap(({ key }) => byKey.get(key) ?? []) }))
+      .filter(({ items }) => items.length > 0),
+    removals: prunes && !onlyAdopts && selects === undefined ? await planRemovals(stored.record, present, pruning) : [],
+    releases: await findReleases(changes, (key) => desired.has(key), client, { kinds, signal }),
     notes,
     stored,
-    needsOf,
-    kinds,
+    refresh: (change) => refresh(change, state, context),
   };
+}
+
+async function prepareInput(
+  compiled: readonly Compiled[],
+  client: KubeClient,
+  kinds: readonly ApiResource[],
+  { set, signal, applySetLabels }: PlanOptions,
+): Promise<Prepared> {
+  const labels = applySetLabels === true ? { "applyset.kubernetes.io/part-of": await applySetId(set) } : undefined;
+  const prepared = prepare(compiled, { set, kinds, labels });
+  const found = await mapBounded(prepared.statusKinds, CONCURRENCY, (kind) =>
+    readDefinition(kind, client, kinds, signal),
+  );
+  const definitions = found.filter((definition) => typeof definition !== "string");
+  return definitions.length === 0 ? prepared : prepare(compiled, { set, kinds, labels, definitions });
+}
+
+/** The run recreates a terminating namespace of the input, so whatever is still in it counts as absent. */
+function withoutDoomed({ live, unserved }: Survey, targets: readonly Target[]): Survey {
+  const ending = targets.filter(({ ref, key }) => isNamespace(ref) && live.get(key)?.metadata.deletionTimestamp);
+  const names = new Set(ending.map(({ ref }) => ref.name));
+  return { unserved, live: new Map([...live].filter(([, { metadata }]) => !names.has(metadata.namespace ?? ""))) };
+}
+
+interface State {
+  readonly present: Survey;
+  readonly stored: StoredRecord;
+  readonly substitutions: ReadonlyMap<Target, readonly Substitution[]>;
+}
+
+/** Definitions come first, because the server cannot check objects against one that is about to change. */
+async function examineAll(
+  targets: readonly Target[],
+  state: State,
+  context: ExamineContext,
+  concurrency: number,
+): Promise<readonly Change[]> {
+  const examineEach = (some: readonly Target[], known: ExamineContext): Promise<Change[]> =>
+    mapBounded(some, concurrency, (target) => examineTarget(target, state, known));
+  const definitions = await examineEach(
+    targets.filter(({ ref }) => isDefinition(ref)),
+    context,
+  );
+  const defined = definitions.filter(isWrite).flatMap(({ target }) => definedVersions(target.body));
+  return [
+    ...definitions,
+    ...(await examineEach(
+      targets.filter(({ ref }) => !isDefinition(ref)),
+      { ...context, defined },
+    )),
+  ];
+}
+
+async function examineTarget(target: Target, state: State, context: ExamineContext): Promise<Change> {
+  const live = state.present.live.get(target.key);
+  const filled = await substitute(target, state.substitutions.get(target) ?? [], context);
+  if (!("missing" in filled)) return examine(filled, live, state.stored.record.get(target.key), context);
+  const remark = `not checked by the server: it needs ${filled.missing}`;
+  if (live === undefined) return { action: "create", target, remark };
+  return { action: "change", target, live, differences: [], body: target.body, force: false, left: [], remark };
+}
+
+async function refresh(change: Change, state: State, planned: ExamineContext): Promise<Change> {
+  const [target, substitutions = []] = [...state.substitutions].find(([{ key }]) => key === change.target.key) ?? [];
+  if (target === undefined) return change;
+  const context = { ...planned, kinds: await planned.client.kinds({ signal: planned.signal }) };
+  const filled = await substitute(target, substitutions, context);
+  if ("missing" in filled) return { action: "blocked", target, reason: `${filled.missing} is not set`, conflicts: [] };
+  return examine(filled, state.present.live.get(target.key), state.stored.record.get(target.key), context);
 }
 
 function createHome({ namespace }: DeploySet): Target {
@@ -155,11 +234,11 @@ function createHome({ namespace }: DeploySet): Target {
 
 /** What exists already has been tried by a dry run. @throws {SlipwayError} `INVALID_OBJECT` that names all of them. */
 async function refuseRepeatedItems(changes: readonly Change[]): Promise<void> {
-  const creations = changes.filter(({ action }) => action === "create");
-  if (creations.length === 0) return;
-  const { findRepeatedItems } = await import("./repeated-items.ts"); // with it comes all that is known of Kubernetes' kinds
-  const problems = creations.flatMap(({ target }) =>
-    findRepeatedItems(target.body).map((problem) => describeProblem(target.location, target.ref, problem)),
+  const suspects = changes.filter(({ action }) => action === "create" || action === "blocked");
+  if (suspects.length === 0) return;
+  const { findRepeatedItems } = await import("./repeated-items.ts"); // it loads the schemas of all built-in kinds
+  const problems = suspects.flatMap(({ target }) =>
+    findRepeatedItems(target.body).map((problem) => describeProblem(target, target.ref, problem)),
   );
   if (problems.length > 0) throw new SlipwayError(problems.join("\n"), { code: "INVALID_OBJECT" });
 }
@@ -182,7 +261,7 @@ async function refuseMissingNamespaces(
     [...wanted].map(async (name) => {
       if (name === "" || inUse.has(name) || newNamespaces.has(name)) return [];
       const ref = { group: "", version: "v1", kind: "Namespace", namespace: "", name };
-      // Who may not look finds out later.
+      // Without permission to read it, the apply will report the problem.
       const isThere = await client.get(ref, { signal }).then((found) => found !== undefined, isForbidden);
       return isThere ? [] : [name];
     }),
@@ -191,17 +270,15 @@ async function refuseMissingNamespaces(
   if (names.length === 0) return;
   throw new SlipwayError(
     `${names.join(", ")}: ${names.length === 1 ? "is" : "are"} neither in the cluster nor in the input. ` +
-      "Add it to the input, or pass --create-namespace for that of the set.",
+      "Add it to the input, or pass --create-namespace to create the set's own namespace.",
     { code: "INVALID_OBJECT" },
   );
 }
 
 function isForbidden(error: unknown): true {
-  if (ApiStatusError.isApiStatusError(error) && error.status.code === 403) return true;
+  if (hasStatusCode(error, 403)) return true;
   throw error;
 }
-
-const planDefaults = { pruneLimit: 0.5 } as const satisfies Partial<PlanOptions>;
 
 function createContext(
   targets: readonly Target[],
@@ -213,7 +290,7 @@ function createContext(
   },
 ): ExamineContext {
   const { set, client, kinds, host, signal, isLive, mayRecreate, policyOf } = options;
-  const isNew = ({ ref, key }: Target): boolean => ref.group === "" && ref.kind === "Namespace" && !isLive(key);
+  const isNew = ({ ref, key }: Target): boolean => isNamespace(ref) && !isLive(key);
   return {
     client,
     host,
@@ -226,29 +303,10 @@ function createContext(
     takesFrom: new Set(options.takesFrom),
     mayRecreate: ({ ref }) => mayRecreate?.(ref) ?? false,
     policyOf: (conflict, { ref }) => policyOf?.(conflict, ref) ?? defaultPolicy(conflict),
+    defined: [],
     desired: new Set(targets.map(({ key }) => key)),
     newNamespaces: new Set(targets.filter(isNew).map(({ ref }) => ref.name)),
   };
-}
-
-/** Stages by weight; inside of one, each object after those of the set that it uses. */
-function orderTargets(
-  targets: readonly Target[],
-  weights: readonly KindWeight[] | undefined,
-): { readonly ordered: readonly Stage<Target>[]; readonly needsOf: (target: Target) => readonly Target[] } {
-  const byBody = new Map(targets.map((target) => [target.body, target]));
-  const edges = findUses(targets.map(({ body }) => body)).flatMap(({ before, after, reason }) => {
-    const [first, second] = [byBody.get(before), byBody.get(after)];
-    return first === undefined || second === undefined ? [] : [{ before: first, after: second, reason }];
-  });
-  const needs = new Map<Target, Target[]>();
-  for (const { before, after } of edges) {
-    const known = needs.get(after);
-    if (known === undefined) needs.set(after, [before]);
-    else known.push(before);
-  }
-  const ordered = stages(targets, ({ ref }) => ref, { weights, edges, nameOf: ({ key }) => key });
-  return { ordered, needsOf: (target) => needs.get(target) ?? [] };
 }
 
 /** Every change of a plan, in the order of applying. */

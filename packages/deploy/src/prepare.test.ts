@@ -1,4 +1,5 @@
 import { type ApiResource, type Compiled, createValue, type JsonObject } from "@slipway/objects";
+import { kubernetesKinds } from "@slipway/objects/kubernetes";
 import { expect, test } from "vitest";
 import { prepare } from "./prepare.ts";
 
@@ -19,7 +20,7 @@ function compiled(object: JsonObject, line = 1): Compiled {
 function run(...objects: JsonObject[]): ReturnType<typeof prepare> {
   return prepare(
     objects.map((object, index) => compiled(object, index + 1)),
-    { set: { name: "shop", namespace: "home" }, kinds: [widget] },
+    { set: { name: "shop", namespace: "home" }, kinds: [widget, ...kubernetesKinds().map((kind) => ({ ...kind, resource: "" }))] },
   );
 }
 
@@ -85,11 +86,11 @@ test("everything that is wrong is told at once, with its line", () => {
   ];
   expect(() => run(...wrong)).toThrow(
     [
-      "main.ts:1: ConfigMap/a: apiVersion is missing",
-      "main.ts:2: ConfigMap/: cannot use generateName with apply. Give the object a name, so that it can be found again.",
-      "main.ts:3: Gadget/g: the cluster has no kind Gadget in group example.dev, and the input does not define it. " +
+      "main.ts:1 (shop/web): ConfigMap/a: apiVersion is missing",
+      "main.ts:2 (shop/web): ConfigMap/: cannot use generateName with apply. Give the object a name, so that it can be found again.",
+      "main.ts:3 (shop/web): Gadget/g: the cluster has no kind Gadget in group example.dev, and the input does not define it. " +
         "Correct apiVersion and kind, or add the CustomResourceDefinition.",
-      "main.ts:4: ConfigMap/big: data takes 1048577 bytes, and at most 1048576 can be stored",
+      "main.ts:4 (shop/web): ConfigMap/big: data takes 1048577 bytes, and at most 1048576 can be stored",
     ].join("\n"),
   );
 });
@@ -99,7 +100,7 @@ test("lists are opened, hooks of Helm are left out, equal copies become one", ()
   const { targets, notes } = run({ apiVersion: "v1", kind: "List", items: [configMap, hook] }, configMap);
   expect(targets.map(({ ref }) => ref.name)).toEqual(["a"]);
   expect(notes.map(({ object, text }) => `${object}: ${text}`)).toEqual([
-    "ConfigMap/h: is a hook of Helm and is not applied",
+    "ConfigMap/h: skipped because it is a Helm hook",
     "ConfigMap/home/a: given twice with the same content, applied once",
   ]);
 });

@@ -1,5 +1,6 @@
 import {
   type ApiResource,
+  builtInScope,
   type Compiled,
   createScopes,
   createValue,
@@ -11,6 +12,7 @@ import {
   formatJson,
   formatReference,
   type GroupKind,
+  type GroupVersionKind,
   getMember,
   groupOf,
   isJsonObject,
@@ -27,11 +29,14 @@ import {
   resources,
   type Scope,
   SlipwayError,
-  type SourceLocation,
 } from "@slipway/objects";
+import { aggregatedApiVersion, type DefinedVersion, definedVersions, findVersion } from "./definitions.ts";
+import { replaceField } from "./field-path.ts";
+import { memberAt } from "./member-at.ts";
 import { isRecord } from "./record.ts";
+import { decodeBase64 } from "./secret-values.ts";
 import type { DeploySet } from "./set.ts";
-import { createTarget, type Target } from "./target.ts";
+import { createTarget, formatOrigin, type Origin, originOf, type Target } from "./target.ts";
 
 /** Something that was changed or left out, for people. */
 export interface Note {
@@ -44,12 +49,18 @@ export interface Prepared {
   /** One for each object, in input order. */
   readonly targets: readonly Target[];
   readonly notes: readonly Note[];
+  /** Custom kinds whose status was dropped because their definition is unknown. It may be ordinary data. */
+  readonly statusKinds: readonly GroupKind[];
 }
 
 export interface PrepareOptions {
   readonly set: DeploySet;
   /** What the cluster serves; tells the scope of kinds that neither Kubernetes nor the input defines. */
   readonly kinds: readonly ApiResource[];
+  /** Definitions that are in the cluster. Those in the input take precedence. @default none */
+  readonly definitions?: readonly JsonObject[] | undefined;
+  /** Added to the metadata of every object. @default none */
+  readonly labels?: Readonly<Record<string, string>> | undefined;
 }
 
 /**
@@ -62,7 +73,9 @@ export function prepare(compiled: readonly Compiled[], options: PrepareOptions):
   const sources = readSources(compiled);
   const objects = sources.map(({ object }) => object);
   const scopeOf = createScopes([...definedScopes(objects), ...options.kinds.map(toScope)]);
-  const context: Context = { ...options, scopeOf, withoutStatus: kindsWithoutStatus(objects), notes: [] };
+  const defined = [...objects, ...(options.definitions ?? [])].flatMap(definedVersions);
+  const aggregated = new Set(objects.flatMap((object) => aggregatedApiVersion(object) ?? []));
+  const context: Context = { ...options, scopeOf, defined, aggregated, notes: [], statusKinds: new Map() };
   const problems: string[] = [];
   const targets = new Map<string, Target>();
   let hasClash = false;
@@ -70,21 +83,19 @@ export function prepare(compiled: readonly Compiled[], options: PrepareOptions):
     try {
       const body = prepareObject(source, context);
       if (body === undefined) continue;
-      const target = createTarget(body, source.compiled.location);
+      const target = createTarget(body, source.compiled);
       const first = targets.get(target.key);
       if (first === undefined) targets.set(target.key, target);
       else if (jsonEquals(first.body, body)) note(context, body, "given twice with the same content, applied once");
       else hasClash = true;
     } catch (error) {
       if (!(error instanceof InputProblem)) throw error;
-      const { location, component } = source.compiled;
-      const made = location === undefined && component !== "" ? `${component}: ` : "";
-      problems.push(made + describeProblem(location, referenceOf(source.object), error.message));
+      problems.push(describeProblem(originOf(source.compiled), referenceOf(source.object), error.message));
     }
   }
   if (problems.length > 0) throw new SlipwayError(problems.join("\n"), { code: "INVALID_OBJECT" });
   if (hasClash) throw new DuplicateIdentitiesError(findClashes(sources, context));
-  return { targets: [...targets.values()], notes: context.notes };
+  return { targets: [...targets.values()], notes: context.notes, statusKinds: [...context.statusKinds.values()] };
 }
 
 interface Source {
@@ -107,16 +118,18 @@ function readSources(compiled: readonly Compiled[]): Source[] {
 
 interface Context extends PrepareOptions {
   readonly scopeOf: (kind: GroupKind) => Scope | undefined;
-  /** Custom kinds whose status is ordinary data. */
-  readonly withoutStatus: ReadonlySet<string>;
+  readonly defined: readonly DefinedVersion[];
+  /** The apiVersions of the APIServices in the input. */
+  readonly aggregated: ReadonlySet<string>;
+  readonly statusKinds: Map<string, GroupKind>;
   readonly notes: Note[];
 }
 
 class InputProblem extends Error {}
 
 /** `main.ts:3: Service/shop/web: ` and what is wrong with it. */
-export function describeProblem(location: SourceLocation | undefined, object: Reference, fact: string): string {
-  const where = location === undefined ? "" : `${location.file}:${location.line}: `;
+export function describeProblem(origin: Origin, object: Reference, fact: string): string {
+  const where = formatOrigin(origin)?.concat(": ") ?? "";
   const name = object.kind === "" && object.name === "" ? "an object" : formatReference(object);
   return `${where}${name}: ${fact}`;
 }
@@ -129,14 +142,15 @@ function note({ notes }: Context, object: JsonObject, text: string): void {
 function prepareObject({ compiled, object }: Source, context: Context): KubernetesObject | undefined {
   const identified = readIdentity(object);
   if (getMember(identified.metadata.annotations ?? {}, "helm.sh/hook") !== undefined) {
-    note(context, identified, "is a hook of Helm and is not applied");
+    note(context, identified, "skipped because it is a Helm hook");
     return undefined;
   }
   if (isRecord(identified)) {
-    throw new InputProblem("is the record of a set. Remove it from the input; it is written by itself.");
+    throw new InputProblem("is the record of a set. Remove it from the input; slipway maintains it.");
   }
   const placed = withNamespace(identified, compiled, context);
-  const cleaned = dropServerFields(placed, context);
+  checkVersion(placed, context);
+  const cleaned = withLabels(dropPlaceholderBundle(dropServerFields(placed, context), context), context);
   const body = withOwnField(normalizeSecret(dropAggregatedRules(cleaned)) as KubernetesObject); // only `data` changes
   checkSize(body);
   return body;
@@ -162,6 +176,8 @@ function withNamespace(object: KubernetesObject, { transformer }: Compiled, cont
   const { namespace = "", ...metadata } = object.metadata;
   const { group } = parseApiVersion(object.apiVersion);
   const scope = context.scopeOf({ group, kind: object.kind });
+  // Discovery cannot tell the scope before the APIService exists, so the object is sent as it was written.
+  if (scope === undefined && context.aggregated.has(object.apiVersion)) return object;
   if (scope === undefined) {
     const where = group === "" ? "the core group" : `group ${group}`;
     throw new InputProblem(
@@ -174,7 +190,8 @@ function withNamespace(object: KubernetesObject, { transformer }: Compiled, cont
   }
   if (namespace === "") return object;
   // In a program, charts give theirs to all objects.
-  if (transformer === "manifest") note(context, object, `${object.kind} is cluster-wide, so its namespace is dropped`);
+  if (transformer === "manifest")
+    note(context, object, `${object.kind} is cluster-scoped, so its namespace is ignored`);
   return { ...object, metadata };
 }
 
@@ -204,7 +221,7 @@ function dropServerFields(object: KubernetesObject, context: Context): Kubernete
     dropped.push(`the annotation ${lastAppliedAnnotation}`);
   }
   const cleaned = { ...object, metadata: metadata as KubernetesObject["metadata"] };
-  if (object.status === undefined || context.withoutStatus.has(groupKindOf(object))) {
+  if (object.status === undefined || isStatusData(object, context)) {
     if (dropped.length > 0) note(context, object, `left out: ${dropped.join(", ")}`);
     return cleaned;
   }
@@ -222,18 +239,39 @@ function groupKindOf({ apiVersion, kind }: KubernetesObject): string {
   return `${groupOf(apiVersion)}/${kind}`;
 }
 
-/** Kinds of definitions in the input that have no status subresource in any version. */
-function kindsWithoutStatus(objects: readonly JsonObject[]): ReadonlySet<string> {
-  const kinds = new Set<string>();
-  for (const { kind, spec } of objects) {
-    if (kind !== "CustomResourceDefinition" || !isJsonObject(spec) || !isJsonObject(spec.names)) continue;
-    const versions = Array.isArray(spec.versions) ? spec.versions : [];
-    const hasStatus = versions.some(
-      (version) => isJsonObject(version) && isJsonObject(version.subresources) && "status" in version.subresources,
-    );
-    if (!hasStatus) kinds.add(`${spec.group}/${spec.names.kind}`);
-  }
-  return kinds;
+function gvkOf({ apiVersion, kind }: KubernetesObject): GroupVersionKind {
+  return { ...parseApiVersion(apiVersion), kind };
+}
+
+/** The status of a custom kind without the status subresource is an ordinary field. */
+function isStatusData(object: KubernetesObject, { defined, statusKinds }: Context): boolean {
+  const kind = gvkOf(object);
+  const version = findVersion(defined, kind);
+  if (version === undefined && builtInScope(kind) === undefined) statusKinds.set(groupKindOf(object), kind);
+  return version?.hasStatusSubresource === false;
+}
+
+function checkVersion(object: KubernetesObject, { kinds, defined, aggregated }: Context): void {
+  const wanted = gvkOf(object);
+  if (findVersion(kinds, wanted) ?? findVersion(defined, wanted) ?? aggregated.has(object.apiVersion)) return;
+  const others = [...kinds, ...defined].filter(({ group, kind }) => group === wanted.group && kind === wanted.kind);
+  const versions = [...new Set(others.map(({ version }) => version))];
+  const remedy = versions.length === 0 ? "" : ` Use version ${versions.join(" or ")}.`;
+  throw new InputProblem(`the cluster does not serve ${object.kind} in ${object.apiVersion}.${remedy}`);
+}
+
+function withLabels(object: KubernetesObject, { labels }: Context): KubernetesObject {
+  if (labels === undefined) return object;
+  return { ...object, metadata: { ...object.metadata, labels: { ...object.metadata.labels, ...labels } } };
+}
+
+/** Generators write a placeholder such as `Cg==` for an injector to replace. With it the definition is never established. */
+function dropPlaceholderBundle(object: KubernetesObject, context: Context): KubernetesObject {
+  const path = ["spec", "conversion", "webhook", "clientConfig", "caBundle"];
+  const bundle = object.kind === "CustomResourceDefinition" ? memberAt(object, ...path) : undefined;
+  if (typeof bundle !== "string" || decodeBase64(bundle).includes("-----BEGIN")) return object;
+  note(context, object, `left out: ${path.join(".")}, which is not a certificate`);
+  return replaceField(object, path, undefined) as KubernetesObject; // its identity is untouched
 }
 
 /** The rules of an aggregated ClusterRole belong to its controller, which would conflict with every apply. */
@@ -270,15 +308,23 @@ function checkSize(object: KubernetesObject): void {
     limits.annotations,
   );
   if (object.kind === "ConfigMap" || isSecret(object)) {
-    const values = Object.values(isJsonObject(object.data) ? object.data : {});
-    const scale = isSecret(object) ? 3 / 4 : 1; // base64
-    check("data", Math.floor(values.reduce<number>((sum, value) => sum + bytes(value), 0) * scale), limits.data);
+    const [plain, encoded] = isSecret(object) ? [{}, object.data] : [object.data, object.binaryData];
+    const sizes = [
+      ...Object.values(plain ?? {}).map(bytes),
+      ...Object.values(encoded ?? {}).map((text) => decodeBase64(text).length),
+    ];
+    check(
+      "data",
+      sizes.reduce((sum, size) => sum + size, 0),
+      limits.data,
+    );
   }
   check("the object", bytes(formatJson(object)), limits.object);
 }
 
 function bytes(text: unknown): number {
-  return typeof text === "string" ? new TextEncoder().encode(text).length : 0;
+  if (typeof text !== "string") return 0;
+  return /[\x80-\uffff]/.test(text) ? new TextEncoder().encode(text).length : text.length;
 }
 
 function toScope({ group, kind, namespaced }: ApiResource): GroupKind & { readonly scope: Scope } {

@@ -1,160 +1,146 @@
 import {
   type ApiResource,
-  ApiStatusError,
+  builtInScope,
+  formatGroupKind,
+  formatObjectKey,
   formatReference,
   type KubeClient,
   type KubernetesObject,
   type ObjectKey,
   type ObjectRef,
-  objectKey,
-  type RequestOptions,
+  parseApiVersion,
   referenceOf,
 } from "@slipway/objects";
 import type { Removal } from "./change.ts";
-import { isMember, keepMark, otherSetOf } from "./owners.ts";
-import type { RecordEntry, SetRecord } from "./record.ts";
-import type { DeploySet } from "./set.ts";
+import { contentKinds, listContents } from "./contents.ts";
+import { findVersion } from "./definitions.ts";
+import { memberAt } from "./member-at.ts";
+import { asksForConsent, isMember, keepMark, otherSetOf } from "./owners.ts";
+import type { PlanOptions } from "./plan.ts";
+import { isRecord, type RecordEntry, recordName, type SetRecord } from "./record.ts";
 import type { Survey } from "./survey.ts";
-import { holdsOthers } from "./target.ts";
+import { holdsOthers, isDefinition, isNamespace, keyOf } from "./target.ts";
+import { CONCURRENCY, mapBounded } from "./timing.ts";
+import { hasStatusCode } from "./verdict.ts";
 
-export interface PruneOptions extends RequestOptions {
-  readonly set: DeploySet;
+export interface PruneOptions extends Pick<PlanOptions, "set" | "mayDelete" | "allowEmpty" | "pruneLimit" | "signal"> {
   readonly manager: string;
   readonly client: KubeClient;
   readonly kinds: readonly ApiResource[];
-  /** Keys of everything that is to stay. */
+  /** The objects that stay. */
   readonly desired: ReadonlyMap<ObjectKey, ObjectRef>;
-  /** Whether kinds that hold data or other objects may be deleted, too. */
-  readonly mayDelete: (ref: ObjectRef) => boolean;
-  /** The whole set goes: it was asked for, so marks for deletions count and not those for pruning. */
+  /** The whole set is being deleted. Some tools use different annotations for deleting and for pruning. */
   readonly isDeletion: boolean;
-  /** Whether an empty input is meant. */
-  readonly allowEmpty: boolean;
-  /** The most objects that may go at once, as a share of the set, once it has ten. */
-  readonly pruneLimit: number;
 }
 
-/** What happens to the members of `record` that are no longer desired. Each has its reason. */
+/** Decides what happens to each member of `record` that is no longer desired, and why. */
 export async function planRemovals(
   record: SetRecord,
   survey: Survey,
   options: PruneOptions,
 ): Promise<readonly Removal[]> {
   const stale = [...record].filter(([key]) => !options.desired.has(key));
-  const removals = await Promise.all(stale.map(([key, entry]) => planRemoval(key, entry, record, survey, options)));
-  const deletions = removals.filter(({ action }) => action === "delete");
-  const tooMany = options.isDeletion ? undefined : refuseAtOnce(deletions.length, record.size, options);
-  if (tooMany === undefined) return removals;
-  return removals.map((removal) =>
-    removal.action === "delete" ? { action: "blocked", ref: removal.ref, reason: tooMany } : removal,
+  const candidates = await mapBounded(stale, CONCURRENCY, async ([key, entry]) =>
+    survey.unserved.has(key) ? planUnserved(entry.ref, options) : planRemoval(entry, survey.live.get(key), options),
   );
+  const deleted = new Set(
+    candidates.filter(({ action }) => action === "delete").map(({ ref }) => formatObjectKey(ref)),
+  );
+  const tooMany = options.isDeletion ? undefined : refuseAtOnce(deleted.size, record.size, options);
+  return mapBounded(candidates, 2, async (removal): Promise<Removal> => {
+    if (removal.action !== "delete") return removal;
+    const reason = tooMany ?? (await findSurvivor(removal.ref, deleted, record, options));
+    return reason === undefined ? removal : { action: "blocked", ref: removal.ref, reason };
+  });
 }
 
-/** A set that loses most of its members is far more often a mistake of the renderer than a wish. */
+/** The prune limit applies to sets of at least this size. */
+const MIN_LIMITED_SIZE = 10;
+
+/** When a set loses most of its members, the cause is usually a broken renderer. */
 function refuseAtOnce(deletions: number, members: number, options: PruneOptions): string | undefined {
-  if (deletions === 0) return undefined;
-  if (options.desired.size === 0 && !options.allowEmpty) {
-    return "the input is empty. Pass --allow-empty if everything is to go.";
+  const { desired, set, allowEmpty = false, pruneLimit = 0.5 } = options;
+  // `createsNamespace` adds the home namespace even to an empty input.
+  if ([...desired.values()].every((ref) => isNamespace(ref) && ref.name === set.namespace)) {
+    return allowEmpty ? undefined : "the input is empty. Pass --allow-empty to delete everything.";
   }
-  if (members < MEMBERS_TO_LIMIT || deletions <= members * options.pruneLimit) return undefined;
-  return `${deletions} of ${members} objects would go at once. Pass a higher --prune-limit if that is meant.`;
+  if (members < MIN_LIMITED_SIZE || deletions <= members * pruneLimit) return undefined;
+  return `this would delete ${deletions} of ${members} objects. Pass a higher --prune-limit to allow it.`;
 }
 
-const MEMBERS_TO_LIMIT = 10;
+/** A kind also disappears from discovery while its aggregated API server is down. Its objects then still exist. */
+async function planUnserved(ref: ObjectRef, { client, kinds, signal }: PruneOptions): Promise<Removal> {
+  const name = `${ref.version}.${ref.group}`;
+  const service = { group: "apiregistration.k8s.io", version: "v1", kind: "APIService", namespace: "", name };
+  const mayBeDown = findVersion(kinds, service) !== undefined && !kinds.some(({ group }) => group === ref.group);
+  try {
+    if (mayBeDown && memberAt(await client.get(service, { signal }), "spec", "service")) {
+      return { action: "blocked", ref, reason: `APIService/${name} is unavailable. Try again when it is back.` };
+    }
+  } catch (error) {
+    if (!hasStatusCode(error, 403)) throw error;
+  }
+  return { action: "forget", ref, reason: "its kind is no longer served" };
+}
 
-/** Namespaces that belong to the cluster. */
 const systemNamespaces: ReadonlySet<string> = new Set(["default", "kube-system", "kube-public", "kube-node-lease"]);
 
-async function planRemoval(
-  key: ObjectKey,
-  entry: RecordEntry,
+function planRemoval(entry: RecordEntry, live: KubernetesObject | undefined, options: PruneOptions): Removal {
+  const { manager, isDeletion, mayDelete } = options;
+  if (live === undefined) return { action: "forget", ref: entry.ref, reason: "it no longer exists" };
+  const ref = { ...entry.ref, ...parseApiVersion(live.apiVersion) }; // the recorded version may no longer be served
+  const forget = (reason: string): Removal => ({ action: "forget", ref, live, reason });
+  const other = otherSetOf(live, manager);
+  if (other !== undefined) return forget(`it moved to set ${other.namespace}/${other.name}`);
+  if (!isMember(live, entry, manager)) return forget("someone else created the current object");
+  const mark = keepMark(live, isDeletion);
+  if (mark !== undefined) return forget(`it is marked ${mark}`);
+  if (isNamespace(ref) && systemNamespaces.has(ref.name)) return forget("it is a system namespace");
+  const user = findUser(ref, options);
+  if (user !== undefined) return { action: "keep", ref, reason: `still used by ${user}` };
+  if ((holdsOthers(ref) || asksForConsent(live, isDeletion)) && mayDelete?.(ref) !== true) {
+    return { action: "blocked", ref, reason: `it is only deleted with --delete ${ref.kind}/${ref.name}` };
+  }
+  return { action: "delete", ref, live, reason: isDeletion ? "the set is deleted" : "no longer in the input" };
+}
+
+/** Names a desired object that needs this namespace or definition. */
+function findUser(ref: ObjectRef, { desired, set, kinds, isDeletion }: PruneOptions): string | undefined {
+  if (!isNamespace(ref) && !isDefinition(ref)) return undefined;
+  const defined = contentKinds(ref, kinds).map(formatGroupKind);
+  const user = [...desired.values()].find((other) =>
+    isNamespace(ref) ? other.namespace === ref.name : defined.includes(formatGroupKind(other)),
+  );
+  if (user !== undefined) return formatReference(user);
+  return isNamespace(ref) && set.namespace === ref.name && !isDeletion ? "the record of the set" : undefined;
+}
+
+/** Explains why a namespace or definition must stay: it contains an object that this run does not delete. */
+async function findSurvivor(
+  ref: ObjectRef,
+  deleted: ReadonlySet<ObjectKey>,
   record: SetRecord,
-  survey: Survey,
   options: PruneOptions,
-): Promise<Removal> {
-  const { ref } = entry;
-  const live = survey.live.get(key);
-  if (survey.unserved.has(key)) return { action: "forget", ref, reason: "its kind is no longer served" };
-  if (live === undefined) return { action: "forget", ref, reason: "it is gone already" };
-  const other = otherSetOf(live, options.manager);
-  if (other !== undefined)
-    return { action: "forget", ref, live, reason: `it moved to set ${other.namespace}/${other.name}` };
-  if (!isMember(live, entry, options.manager)) {
-    return { action: "forget", ref, reason: "somebody else has deleted and recreated it" };
-  }
-  const mark = keepMark(live, options.isDeletion);
-  if (mark !== undefined) return { action: "forget", ref, live, reason: `it is marked ${mark}` };
-  const groupKind = `${ref.group}/${ref.kind}`;
-  if (groupKind === "/Namespace") {
-    if (systemNamespaces.has(ref.name)) return { action: "forget", ref, live, reason: "it belongs to the cluster" };
-    const user = userOfNamespace(ref.name, options);
-    if (user !== undefined) return { action: "keep", ref, reason: `still used by ${user}` };
-  }
-  if (holdsOthers(ref)) {
-    const foreign = await findForeign(ref, record, options);
-    if (foreign !== undefined) return { action: "blocked", ref, reason: foreign };
-    if (!options.mayDelete(ref)) {
-      return {
-        action: "blocked",
-        ref,
-        reason: `a ${ref.kind} goes only with consent: --delete ${ref.kind}/${ref.name}`,
-      };
-    }
-  }
-  const reason = options.isDeletion ? "the set is deleted" : "no longer in the input";
-  return { action: "delete", ref, uid: live.metadata.uid ?? "", reason };
-}
-
-function userOfNamespace(namespace: string, { desired, set, isDeletion }: PruneOptions): string | undefined {
-  for (const ref of desired.values()) if (ref.namespace === namespace) return formatReference(ref);
-  return set.namespace === namespace && !isDeletion ? "the record of the set" : undefined;
-}
-
-/** Kinds whose objects the cluster makes by itself. */
-const madeByCluster: ReadonlySet<string> = new Set(["Endpoints", "Event"]);
-
-/** What every namespace has without anybody having put it there. */
-const ownContent: ReadonlySet<string> = new Set(["ServiceAccount/default", "ConfigMap/kube-root-ca.crt"]);
-
-/** Why a namespace or a definition cannot go: an object would vanish with it that the set does not know. */
-async function findForeign(ref: ObjectRef, record: SetRecord, options: PruneOptions): Promise<string | undefined> {
-  const { client, kinds, manager, signal } = options;
-  const groupKind = `${ref.group}/${ref.kind}`;
-  const isForeign = (object: KubernetesObject): boolean => {
-    const { apiVersion, kind, metadata } = object;
-    const { name = "", namespace = "" } = metadata;
-    return (
-      (metadata.ownerReferences ?? []).length === 0 &&
-      !ownContent.has(`${kind}/${name}`) &&
-      !isMember(object, record.get(objectKey({ apiVersion, kind, namespace, name })), manager)
-    );
-  };
-  const search = async (kind: ApiResource, namespace?: string): Promise<string | undefined> => {
-    const items = await client.listMetadata(kind, { namespace, signal }).then(
-      (list) => list.items,
-      (error: unknown) => {
-        // Kinds that cannot be listed hold nothing; of what may not be seen nobody knows.
-        if (ApiStatusError.isApiStatusError(error) && [404, 405].includes(error.status.code ?? 0)) return [];
-        if (ApiStatusError.isApiStatusError(error) && error.status.code === 403) return undefined;
-        throw error;
-      },
-    );
-    if (items === undefined) return `you may not list ${kind.resource}, so it may hold some that are not of this set`;
-    const found = items.find(isForeign);
-    return found && `it holds ${formatReference(referenceOf(found))}, which is not of this set`;
-  };
-  if (groupKind === "apiextensions.k8s.io/CustomResourceDefinition") {
-    const [plural, ...group] = ref.name.split(".");
-    const kind = kinds.find((each) => each.resource === plural && each.group === group.join("."));
-    return kind === undefined ? undefined : search(kind);
-  }
-  if (groupKind !== "/Namespace") return undefined;
-  const seen = new Set<string>();
-  const inside = kinds.filter(({ group, kind, namespaced, verbs }) => {
-    const isNew = !seen.has(`${group}/${kind}`);
-    seen.add(`${group}/${kind}`);
-    return isNew && namespaced && verbs.includes("list") && verbs.includes("delete") && !madeByCluster.has(kind);
+): Promise<string | undefined> {
+  const { objects, forbidden } = await listContents(ref, options);
+  const survivor = objects.find((object) => {
+    const key = keyOf(object);
+    return !deleted.has(key) && (record.has(key) || !isExpendable(object, options));
   });
-  const found = await Promise.all(inside.map((kind) => search(kind, ref.name)));
-  return found.find((each) => each !== undefined);
+  if (survivor !== undefined) {
+    const fact = record.has(keyOf(survivor)) ? "is not being deleted" : "does not belong to this set";
+    return `it contains ${formatReference(referenceOf(survivor))}, which ${fact}`;
+  }
+  return forbidden[0] && `you are not allowed to list ${forbidden[0]}, so it may contain objects of others`;
+}
+
+/** Kubernetes creates these in every namespace. */
+const automatic: ReadonlySet<string> = new Set(["ServiceAccount/default", "ConfigMap/kube-root-ca.crt"]);
+
+function isExpendable(object: KubernetesObject, { set, manager }: PruneOptions): boolean {
+  const { apiVersion, kind, metadata } = object;
+  if ((metadata.ownerReferences ?? []).length > 0 || metadata.deletionTimestamp !== undefined) return true;
+  if (builtInScope({ ...parseApiVersion(apiVersion), kind }) === undefined) return false;
+  const isBookkeeping = isRecord(object) || (kind === "Lease" && metadata.name === recordName(set));
+  return isBookkeeping ? isMember(object, undefined, manager) : automatic.has(`${kind}/${metadata.name}`);
 }

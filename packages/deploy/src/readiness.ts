@@ -1,6 +1,8 @@
 import {
   type Condition,
   findCondition,
+  formatGroupKind,
+  type GroupKind,
   getMember,
   groupOf,
   isJsonArray,
@@ -23,7 +25,15 @@ export interface Readiness {
   readonly message: string;
 }
 
+/** Decides the readiness of a kind in place of the built-in rules. */
+export type ReadinessRule = (object: KubernetesObject) => Readiness;
+
+/** Rules by group and kind, written like `Certificate.cert-manager.io` or `Service`. */
+export type ReadinessRules = ReadonlyMap<string, ReadinessRule>;
+
 export interface ReadinessContext {
+  /** Asked before the rules for kinds and conditions. @default none */
+  readonly rule?: ReadinessRule | undefined;
   /**
    * Whether a claim waits for its first consumer (its class binds late), and no pod uses it.
    * @default false
@@ -43,7 +53,13 @@ export interface ReadinessContext {
  */
 export function readinessOf(object: KubernetesObject, context: ReadinessContext = {}): Readiness {
   const view = new StatusView(object, context);
-  return generalRules(view) ?? kindRules.get(view.groupKind)?.(view) ?? conditionRules(view);
+  return (
+    generalRules(view) ??
+    context.rule?.(object) ??
+    progressRules(view) ??
+    kindRules.get(view.groupKind)?.(view) ??
+    conditionRules(view)
+  );
 }
 
 function ready(message: string): Readiness {
@@ -136,6 +152,10 @@ const generalRules: Rule = (view) => {
   if (Number.isInteger(observed) && metadata.generation !== undefined && observed !== metadata.generation) {
     return waiting(`${kind} generation is ${metadata.generation}, but latest observed generation is ${observed}`);
   }
+  return undefined;
+};
+
+const progressRules: Rule = (view) => {
   for (const { type, status, message = "" } of view.conditions) {
     if (status !== "True") continue;
     if (type === "Reconciling") return waiting(message);
@@ -383,13 +403,13 @@ const inertGroups: ReadonlySet<string> = new Set([
   "flowcontrol.apiserver.k8s.io",
   "networking.k8s.io",
   "node.k8s.io",
-  "policy",
   "rbac.authorization.k8s.io",
   "scheduling.k8s.io",
   "storage.k8s.io",
 ]);
 
 /** Whether objects of this kind can be anything but ready once they exist. */
-export function hasReadiness({ group, kind }: { readonly group: string; readonly kind: string }): boolean {
+export function hasReadiness({ group, kind }: GroupKind, rules?: ReadinessRules): boolean {
+  if (rules?.has(formatGroupKind({ group, kind })) === true) return true;
   return !inertGroups.has(group) && !inert.has(`${group}/${kind}`);
 }

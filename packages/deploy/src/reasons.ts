@@ -8,6 +8,7 @@ import {
   type RequestOptions,
 } from "@slipway/objects";
 import { memberAt } from "./member-at.ts";
+import { type Readiness, readinessOf } from "./readiness.ts";
 
 const pods = { group: "", version: "v1", kind: "Pod" } as const;
 const replicaSets = { group: "apps", version: "v1", kind: "ReplicaSet" } as const;
@@ -22,10 +23,9 @@ const withPods: ReadonlySet<string> = new Set([
   "StatefulSet",
 ]);
 
-/** What reasons are looked for with. */
 export type Reader = Pick<KubeClient, "get" | "list">;
 
-/** Answers the same question once: many objects of a namespace ask for the same pods. */
+/** Caches the answers of `client`, because all objects of a namespace need the same lists. */
 export function readingOnce(client: Reader): Reader {
   const answers = new Map<string, unknown>();
   const once = <Answer>(question: readonly (string | undefined)[], ask: () => Promise<Answer>): Promise<Answer> => {
@@ -43,8 +43,22 @@ export function readingOnce(client: Reader): Reader {
   };
 }
 
-/** Why an object that is not ready yet is not, from its pods and their events; `undefined` when nothing says so. */
-export async function findReason(
+/** Refines the readiness of an object that is not ready, using its pods and events. What cannot be read is left out. */
+export async function diagnose(
+  object: KubernetesObject,
+  readiness: Readiness,
+  client: Reader,
+  options: RequestOptions,
+): Promise<Readiness> {
+  if (readiness.state === "waiting" && (await awaitsConsumer(object, client, options).catch(() => false))) {
+    return readinessOf(object, { awaitsConsumer: true });
+  }
+  const reason = await findReason(object, client, options).catch(() => undefined);
+  const progress = readiness.message.replace(/\b(?:Available|Ready): (\d+)\/(\d+)$/, "$1 of $2 pods ready");
+  return { ...readiness, message: [progress, reason].filter(Boolean).join(", ") };
+}
+
+async function findReason(
   object: KubernetesObject,
   client: Reader,
   options: RequestOptions = {},
@@ -57,9 +71,11 @@ export async function findReason(
   const uids = new Set(owners.map((owner) => owner.metadata.uid));
   const { items } = await client.list(pods, { namespace, signal: options.signal });
   const own = items.filter((pod) => (pod.metadata.ownerReferences ?? []).some(({ uid }) => uids.has(uid)));
-  if (own.length > 0) return worstOf(own) ?? warningOf(own[0] ?? object, client, options);
-  for (const owner of [...owners, object]) {
-    const warning = await warningOf(owner, client, options);
+  const unready = own.filter((pod) => readinessOf(pod).state !== "ready");
+  const trouble = worstOf(unready);
+  if (trouble !== undefined) return trouble;
+  for (const subject of [...unready, ...owners, object]) {
+    const warning = await warningOf(subject, client, options);
     if (warning !== undefined) return warning;
   }
   return undefined;
@@ -67,26 +83,26 @@ export async function findReason(
 
 const storageClass = { group: "storage.k8s.io", version: "v1", kind: "StorageClass", namespace: "" } as const;
 
-/** Whether an object is a claim that binds only when a pod uses it, and none does. */
-export async function awaitsConsumer(
-  { kind, metadata, spec }: KubernetesObject,
+/** Whether the object is a claim that only binds once a pod uses it, and no pod does. */
+async function awaitsConsumer(claim: KubernetesObject, client: Reader, options: RequestOptions): Promise<boolean> {
+  const name = memberAt(claim, "spec", "storageClassName");
+  if (claim.kind !== "PersistentVolumeClaim" || typeof name !== "string" || name === "") return false;
+  const bindsLate = await client.get({ ...storageClass, name }, options).then(
+    (found) => found?.volumeBindingMode === "WaitForFirstConsumer",
+    // Users of a single namespace may not read classes.
+    async () => (await eventsOf(claim, "reason=WaitForFirstConsumer", client, options)).length > 0,
+  );
+  return bindsLate && (await podsUsing(claim, client, options)).length === 0;
+}
+
+export async function podsUsing(
+  { metadata: { namespace, name } }: KubernetesObject,
   client: Reader,
-  { signal }: RequestOptions = {},
-): Promise<boolean> {
-  if (kind !== "PersistentVolumeClaim" || !isJsonObject(spec) || typeof spec.storageClassName !== "string")
-    return false;
-  try {
-    const used = await client.get({ ...storageClass, name: spec.storageClassName }, { signal });
-    if (used?.volumeBindingMode !== "WaitForFirstConsumer") return false;
-    const { items } = await client.list(pods, { namespace: metadata.namespace, signal });
-    return !items.some((pod) =>
-      objects(memberAt(pod, "spec", "volumes")).some(
-        (volume) => memberAt(volume, "persistentVolumeClaim", "claimName") === metadata.name,
-      ),
-    );
-  } catch {
-    return false; // somebody who may not look waits for the claim itself
-  }
+  { signal }: RequestOptions,
+): Promise<readonly KubernetesObject[]> {
+  const { items } = await client.list(pods, { namespace, signal });
+  const isClaim = (volume: JsonObject): boolean => memberAt(volume, "persistentVolumeClaim", "claimName") === name;
+  return items.filter((pod) => objects(memberAt(pod, "spec", "volumes")).some(isClaim));
 }
 
 const REVISION = "deployment.kubernetes.io/revision";
@@ -153,17 +169,25 @@ function reasonAndMessage({ reason, message }: JsonObject): string {
   return [reason, message].filter((text) => typeof text === "string" && text !== "").join(": ");
 }
 
-/** The last warning about an object. */
+/** Describes the latest Warning event of an object. */
 async function warningOf(
-  { metadata }: KubernetesObject,
+  object: KubernetesObject,
+  client: Reader,
+  options: RequestOptions,
+): Promise<string | undefined> {
+  const last = (await eventsOf(object, "type=Warning", client, options)).at(-1);
+  return last === undefined ? undefined : reasonAndMessage(last);
+}
+
+/** Filters by uid here, so that all objects of a namespace share one list. */
+async function eventsOf(
+  { metadata: { namespace = "default", uid } }: KubernetesObject,
+  fieldSelector: string,
   client: Reader,
   { signal }: RequestOptions,
-): Promise<string | undefined> {
-  const { namespace = "default", uid = "" } = metadata;
-  const fieldSelector = `involvedObject.uid=${uid},type=Warning`;
+): Promise<readonly KubernetesObject[]> {
   const { items } = await client.list(events, { namespace, fieldSelector, signal });
-  const last = items.at(-1);
-  return last === undefined ? undefined : reasonAndMessage(last);
+  return items.filter((event) => memberAt(event, "involvedObject", "uid") === uid);
 }
 
 function objects(value: JsonValue | undefined): readonly JsonObject[] {

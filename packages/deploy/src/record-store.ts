@@ -1,5 +1,4 @@
 import {
-  ApiStatusError,
   formatReference,
   jsonEquals,
   type KubeClient,
@@ -8,10 +7,10 @@ import {
   type RequestOptions,
   SlipwayError,
 } from "@slipway/objects";
-import { formatRecord, isRecord, parseRecord, recordName, type SetRecord, shardNames } from "./record.ts";
+import { formatRecord, isRecord, parseRecord, recordName, type SetRecord, SHARD_LABEL, shardNames } from "./record.ts";
 import type { DeploySet } from "./set.ts";
 import { type DeployHost, withRetries } from "./timing.ts";
-import { judge } from "./verdict.ts";
+import { hasStatusCode, judge } from "./verdict.ts";
 
 /** The record as it was read, and what is needed to replace exactly that. */
 export interface StoredRecord {
@@ -36,7 +35,7 @@ export async function readRecord(
   if (parent === undefined) return { record: new Map(), parent };
   if (!isRecord(parent)) {
     throw new SlipwayError(
-      `${formatReference(refOf(set, recordName(set)))}: this ConfigMap is not a record of a set, but has the name of one. ` +
+      `${formatReference(refOf(set, recordName(set)))}: the set needs this name for its record, but slipway did not create this ConfigMap. ` +
         "Rename it, or choose another set name.",
       { code: "INVALID_OBJECT" },
     );
@@ -90,17 +89,32 @@ export async function writeRecord(
       if (current !== undefined && jsonEquals(current.data, parent.data)) return current; // only the answer was lost
       if (current?.metadata.resourceVersion === resourceVersion) throw error;
       throw new SlipwayError(
-        `set ${set.namespace}/${set.name}: another run has written its record meanwhile. Run again, one at a time.`,
+        `set ${set.namespace}/${set.name}: another run has changed its record. Wait for that run to finish, then try again.`,
         { code: "SET_LOCKED", cause: error },
       );
     }
   };
   const written = await withRetries(write, { host, signal });
-  const current = new Set(shards.map(({ metadata }) => metadata.name));
-  for (const name of previous.parent === undefined ? [] : shardNames(previous.parent)) {
-    if (!current.has(name)) await deleteIfThere(client, refOf(set, name), { signal });
-  }
+  await deleteSpareShards(client, set, shardNames(written), previous.parent, { signal });
   return { record, parent: written };
+}
+
+async function deleteSpareShards(
+  client: KubeClient,
+  set: DeploySet,
+  inUse: readonly string[],
+  previous: KubernetesObject | undefined,
+  { signal }: RequestOptions,
+): Promise<void> {
+  const selection = { namespace: set.namespace, labelSelector: `${SHARD_LABEL}=${set.name}`, signal };
+  const names = await client.listMetadata(configMap, selection).then(
+    ({ items }) => items.filter(isRecord).map(({ metadata }) => metadata.name ?? ""),
+    (error: unknown) => {
+      if (!hasStatusCode(error, 403)) throw error;
+      return previous === undefined ? [] : shardNames(previous);
+    },
+  );
+  for (const name of names) if (!inUse.includes(name)) await deleteIfThere(client, refOf(set, name), { signal });
 }
 
 /** Removes the record once nothing is left in it. */
@@ -113,7 +127,7 @@ export async function deleteRecord(
   if (parent === undefined) return;
   const { uid, resourceVersion } = parent.metadata;
   await deleteIfThere(client, refOf(set, recordName(set)), { ...options, preconditions: { uid, resourceVersion } });
-  for (const name of shardNames(parent)) await deleteIfThere(client, refOf(set, name), options);
+  await deleteSpareShards(client, set, [], parent, options);
 }
 
 async function deleteIfThere(
@@ -124,6 +138,6 @@ async function deleteIfThere(
   try {
     await client.delete(ref, options);
   } catch (error) {
-    if (!ApiStatusError.isApiStatusError(error) || error.status.code !== 404) throw error;
+    if (!hasStatusCode(error, 404)) throw error;
   }
 }

@@ -27,7 +27,7 @@ test("it is the parent of an empty ApplySet, as other tools look for it", async 
     // sha256 of "slipway-shop.shop.ConfigMap." in base64url
     labels: { "applyset.kubernetes.io/id": expect.stringMatching(/^applyset-[A-Za-z0-9_-]{43}-v1$/) },
     annotations: {
-      "applyset.kubernetes.io/tooling": "slipway/1.0.0",
+      "applyset.kubernetes.io/tooling": "slipway/v1.0.0",
       "applyset.kubernetes.io/contains-group-kinds": "ClusterRole.rbac.authorization.k8s.io",
     },
   });

@@ -39,6 +39,8 @@ export function recordedUid(live: KubernetesObject): string {
 
 const TOOLING = "applyset.kubernetes.io/tooling";
 const OURS = "slipway/";
+/** Finds the shards of a set, including those that an interrupted write has left behind. */
+export const SHARD_LABEL = "slipway/record-of";
 const FORMAT = "1";
 
 /** Bytes of entries that one ConfigMap holds; the server takes 1 MiB with everything else in it. */
@@ -68,7 +70,7 @@ export async function formatRecord(
 ): Promise<{ readonly parent: KubernetesObject; readonly shards: readonly KubernetesObject[] }> {
   const lines = [...record].sort(([a], [b]) => byCodeUnit(a, b)).map(([, entry]) => formatEntry(entry));
   const pages = paginate(lines);
-  const annotations = { [TOOLING]: `${OURS}${version}` };
+  const annotations = { [TOOLING]: `${OURS}v${version}` };
   const shards =
     pages.length < 2
       ? []
@@ -81,7 +83,7 @@ export async function formatRecord(
             return {
               apiVersion: "v1",
               kind: "ConfigMap",
-              metadata: { name, namespace: set.namespace, annotations },
+              metadata: { name, namespace: set.namespace, annotations, labels: { [SHARD_LABEL]: set.name } },
               data: { objects: page },
             };
           }),
@@ -117,7 +119,7 @@ function joinSorted(texts: readonly string[]): string {
 }
 
 /** @see KEP-3659, the identifier of an ApplySet */
-async function applySetId(set: DeploySet): Promise<string> {
+export async function applySetId(set: DeploySet): Promise<string> {
   return `applyset-${await sha256(`${recordName(set)}.${set.namespace}.ConfigMap.`)}-v1`;
 }
 

@@ -1,9 +1,12 @@
-import { formatObjectKey, type KubeClient, type ObjectRef, type RequestOptions } from "@slipway/objects";
+import { formatGroupKind, type KubeClient, type ObjectRef } from "@slipway/objects";
+import type { DeployOptions } from "./deploy.ts";
+import { patient } from "./patient-client.ts";
 import { hasReadiness, type ReadinessState, readinessOf } from "./readiness.ts";
-import { findReason } from "./reasons.ts";
+import { diagnose, readingOnce } from "./reasons.ts";
 import { readRecord } from "./record-store.ts";
 import type { DeploySet } from "./set.ts";
 import { survey } from "./survey.ts";
+import { CONCURRENCY, deployHost, mapBounded } from "./timing.ts";
 
 export interface MemberStatus {
   readonly ref: ObjectRef;
@@ -13,23 +16,21 @@ export interface MemberStatus {
 
 /** The state of everything that a set has put into the cluster, in the order of its record. Writes nothing. */
 export async function readStatus(
-  client: KubeClient,
+  cluster: KubeClient,
   set: DeploySet,
-  { signal }: RequestOptions = {},
+  { signal, host = deployHost, readinessRules }: Pick<DeployOptions, "signal" | "host" | "readinessRules"> = {},
 ): Promise<readonly MemberStatus[]> {
+  const client = patient(cluster, { host });
+  const kinds = await client.kinds({ signal });
   const { record } = await readRecord(client, set, { signal });
-  const refs = [...record.values()].map(({ ref }) => ref);
-  const { live } = await survey(refs, client, await client.kinds({ signal }), signal);
-  return Promise.all(
-    refs.map(async (ref): Promise<MemberStatus> => {
-      if (!live.has(formatObjectKey(ref))) return { ref, state: "gone", message: "it is no longer in the cluster" };
-      if (!hasReadiness(ref)) return { ref, state: "ready", message: "" };
-      const object = await client.get(ref, { signal });
-      if (object === undefined) return { ref, state: "gone", message: "it is no longer in the cluster" };
-      const { state, message } = readinessOf(object);
-      if (state !== "waiting") return { ref, state, message };
-      const reason = await findReason(object, client, { signal }).catch(() => undefined);
-      return { ref, state, message: reason === undefined ? message : `${message}, ${reason}` };
-    }),
-  );
+  const refs = Array.from(record.values(), ({ ref }) => ref);
+  const { live } = await survey(refs, client, kinds, signal, (kind) => hasReadiness(kind, readinessRules));
+  const reader = readingOnce(client);
+  return mapBounded([...record], CONCURRENCY, async ([key, { ref }]): Promise<MemberStatus> => {
+    const object = live.get(key);
+    if (object === undefined) return { ref, state: "gone", message: "not found in the cluster" };
+    const readiness = readinessOf(object, { rule: readinessRules?.get(formatGroupKind(ref)) });
+    if (readiness.state !== "ready") return { ref, ...(await diagnose(object, readiness, reader, { signal })) };
+    return { ref, state: "ready", message: hasReadiness(ref, readinessRules) ? readiness.message : "" };
+  });
 }

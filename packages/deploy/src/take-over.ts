@@ -14,6 +14,7 @@ import {
   subtractFields,
   uniteFields,
 } from "./managed-fields.ts";
+import { memberAt } from "./member-at.ts";
 
 const LAST_APPLIED = `f:${lastAppliedAnnotation}`;
 
@@ -29,15 +30,21 @@ export interface TakeOverOptions {
   readonly manager: string;
   /** Other managers whose fields become the set's: `helm`, `kubectl-edit`. */
   readonly from: ReadonlySet<string>;
+  /** The object already belongs to the set, so a later `kubectl apply` is someone's edit and not a predecessor. */
+  readonly isMember?: boolean | undefined;
 }
 
 /**
  * The entries of managers that the set replaces. Without a take-over the fields that they alone hold would stay for
  * ever: nobody applies them any more, and nobody removes them.
  */
-export function formerEntries(object: KubernetesObject, { from }: TakeOverOptions): readonly ManagedFieldsEntry[] {
+export function formerEntries(
+  object: KubernetesObject,
+  { from, isMember }: TakeOverOptions,
+): readonly ManagedFieldsEntry[] {
   return managedFieldsOf(object).filter((entry) => {
     if ((entry.subresource ?? "") !== "") return false;
+    if (isMember === true) return from.has(entry.manager);
     return (
       formerManagers.has(`${entry.operation} ${entry.manager}`) ||
       from.has(entry.manager) ||
@@ -131,4 +138,17 @@ export function versionPatch(object: KubernetesObject, apiVersion: string): read
     object,
     entries.map((entry) => ({ ...entry, apiVersion })),
   );
+}
+
+/** Lists the fields that former managers set through another API version and that this version names differently. */
+export function fieldsOfOtherVersions(live: KubernetesObject, former: readonly ManagedFieldsEntry[]): string[] {
+  const missing = (tree: FieldTree, path: readonly string[]): string[] =>
+    Object.entries(tree).flatMap(([step, below]) => {
+      if (!step.startsWith("f:") || !isJsonObject(below)) return [];
+      const field = [...path, step.slice(2)];
+      return memberAt(live, ...field) === undefined ? [field.join(".")] : missing(below, field);
+    });
+  return former
+    .filter(({ apiVersion }) => apiVersion !== live.apiVersion)
+    .flatMap(({ apiVersion, fieldsV1 = {} }) => missing(fieldsV1, []).map((field) => `${field} (${apiVersion})`));
 }

@@ -1,4 +1,5 @@
 import {
+  type Compiled,
   type KubernetesObject,
   type ObjectKey,
   type ObjectRef,
@@ -15,18 +16,45 @@ export interface Target {
   readonly body: KubernetesObject;
   /** Where the object was made: a line of a program or a manifest. */
   readonly location: SourceLocation | undefined;
+  /** Path of the construct within its chart, if a program made the object. */
+  readonly construct: string | undefined;
 }
 
 /** `object` must have a name, and a namespace when its kind needs one. */
-export function createTarget(body: KubernetesObject, location?: SourceLocation): Target {
+export function createTarget(body: KubernetesObject, source?: Compiled): Target {
   const { apiVersion, kind, metadata } = body;
   const { name = "", namespace = "" } = metadata;
   return {
-    key: objectKey({ apiVersion, kind, namespace, name }),
+    key: keyOf(body),
     ref: { ...parseApiVersion(apiVersion), kind, namespace, name },
     body,
-    location,
+    ...originOf(source),
   };
+}
+
+export function keyOf({ apiVersion, kind, metadata: { namespace = "", name = "" } }: KubernetesObject): ObjectKey {
+  return objectKey({ apiVersion, kind, namespace, name });
+}
+
+export type Origin = Pick<Target, "location" | "construct">;
+
+export function originOf(source: Compiled | undefined): Origin {
+  const construct = source?.transformer === "manifest" ? undefined : source?.component || undefined;
+  return { location: source?.location, construct };
+}
+
+/** Formats where an object came from: `main.ts:12 (web/Resource)`. Returns `undefined` if that is unknown. */
+export function formatOrigin({ location, construct }: Origin): string | undefined {
+  if (location === undefined) return construct;
+  return `${location.file}:${location.line}${construct === undefined ? "" : ` (${construct})`}`;
+}
+
+export function isNamespace({ group, kind }: ObjectRef): boolean {
+  return group === "" && kind === "Namespace";
+}
+
+export function isDefinition({ group, kind }: ObjectRef): boolean {
+  return group === "apiextensions.k8s.io" && kind === "CustomResourceDefinition";
 }
 
 const holders: ReadonlySet<string> = new Set([
@@ -36,7 +64,7 @@ const holders: ReadonlySet<string> = new Set([
   "apiextensions.k8s.io/CustomResourceDefinition",
 ]);
 
-/** Whether data or other objects go with an object. It is never deleted to be made anew, and otherwise with consent only. */
+/** Whether deleting the object also deletes data or other objects. It is never recreated, and deleted only with consent. */
 export function holdsOthers({ group, kind }: Pick<ObjectRef, "group" | "kind">): boolean {
   return holders.has(`${group}/${kind}`);
 }

@@ -1,6 +1,7 @@
-import { judge, retryAfterMs } from "./verdict.ts";
+import { pause } from "@slipway/objects/cluster";
+import { hasStatusCode, judge, retryAfterMs } from "./verdict.ts";
 
-/** Clock and chance, so that tests can hand in their own. */
+/** The clock and the source of randomness. Tests supply their own. */
 export interface DeployHost {
   readonly now: () => Date;
   /** From 0 up to 1. */
@@ -12,33 +13,31 @@ export interface DeployHost {
 export const deployHost: DeployHost = {
   now: () => new Date(),
   random: () => Math.random(),
-  sleep: (ms, signal) =>
-    new Promise((resolve, reject) => {
-      const stop = (): void => {
-        clearTimeout(timer);
-        reject(signal?.reason);
-      };
-      const timer = setTimeout(() => {
-        signal?.removeEventListener("abort", stop);
-        resolve();
-      }, ms);
-      if (signal?.aborted === true) stop();
-      else signal?.addEventListener("abort", stop, { once: true });
-    }),
+  async sleep(ms, signal = new AbortController().signal) {
+    await pause(ms, signal);
+    signal.throwIfAborted();
+  },
 };
 
-/** How long something is repeated whose failure may pass, in milliseconds. */
-export const RETRY_MS = 60_000;
+/** How long a transient failure is retried, in milliseconds. */
+const RETRY_MS = 60_000;
 
 /** In milliseconds. */
 const backOff = { first: 250, longest: 5_000 } as const;
+
+const MAX_CONFLICT_RETRIES = 5;
+
+/** The default number of requests in flight. */
+export const CONCURRENCY = 16;
 
 export interface RetryOptions {
   readonly host: DeployHost;
   readonly signal?: AbortSignal | undefined;
   /** Give up after this long, in milliseconds. @default RETRY_MS */
   readonly timeoutMs?: number | undefined;
-  /** Told once, before the first repetition. */
+  /** After it aborts, the next failure is final. */
+  readonly stop?: AbortSignal | undefined;
+  /** Called once, before the first retry. */
   readonly onRetry?: ((error: unknown) => void) | undefined;
   /** Also repeat while the kind is not served yet, for this long, in milliseconds. @default 0 */
   readonly unknownKindMs?: number | undefined;
@@ -48,6 +47,7 @@ export interface RetryOptions {
 export async function withRetries<T>(work: () => Promise<T>, options: RetryOptions): Promise<T> {
   const { host, signal, timeoutMs = RETRY_MS, unknownKindMs = 0 } = options;
   const startMs = host.now().getTime();
+  let conflicts = 0;
   for (
     let delayMs: number = backOff.first, attempt = 1;
     ;
@@ -60,7 +60,8 @@ export async function withRetries<T>(work: () => Promise<T>, options: RetryOptio
       const passedMs = host.now().getTime() - startMs;
       const verdict = judge(error);
       const limitMs = verdict === "retry" ? timeoutMs : verdict === "unknown kind" ? unknownKindMs : 0;
-      if (passedMs >= limitMs) throw error;
+      if (hasStatusCode(error, 409)) conflicts += 1;
+      if (passedMs >= limitMs || conflicts > MAX_CONFLICT_RETRIES || options.stop?.aborted === true) throw error;
       if (attempt === 1) options.onRetry?.(error);
       await host.sleep(Math.max(retryAfterMs(error), delayMs * (0.5 + host.random() / 2)), signal);
     }
@@ -105,4 +106,22 @@ export async function workAlong<Item>(
     );
   }
   await Promise.all(done.values());
+}
+
+/** Maps `items` with at most `limit` calls in flight. The results keep the order of the items. */
+export async function mapBounded<Item, Result>(
+  items: readonly Item[],
+  limit: number,
+  work: (item: Item) => Promise<Result>,
+): Promise<Result[]> {
+  const results: Result[] = [];
+  // The workers share one generator, so the first failure closes it for all of them.
+  const queue = (function* () {
+    yield* items.entries();
+  })();
+  const worker = async (): Promise<void> => {
+    for (const [index, item] of queue) results[index] = await work(item);
+  };
+  await Promise.all(Array.from({ length: Math.min(limit, items.length) }, worker));
+  return results;
 }

@@ -1,4 +1,5 @@
-import { ApiStatusError, SlipwayError } from "@slipway/objects";
+import { ApiStatusError, type KubernetesObject, SlipwayError } from "@slipway/objects";
+import { withoutSecretValues } from "./secret-values.ts";
 
 /**
  * What a failed write means.
@@ -21,7 +22,7 @@ interface Row {
 /** The first row that fits decides. */
 const rows: readonly Row[] = [
   { code: 409, cause: "FieldManagerConflict", verdict: "conflicts" },
-  { code: 409, message: /in the precondition/, verdict: "final" }, // another incarnation than the one that was meant
+  { code: 409, message: /in (?:the )?precondition/, verdict: "final" }, // another incarnation than the one that was meant
   { code: 409, verdict: "retry" },
   { code: 500, message: /etcdserver: (?:leader changed|request timed out)/, verdict: "retry" },
   {
@@ -46,6 +47,7 @@ export function judge(error: unknown): Verdict {
       ? "unknown kind"
       : "final";
   }
+  if (isDenial(error)) return "final";
   const { code, reason, message = "", details } = error.status;
   const causes = details?.causes ?? [];
   const row = rows.find(
@@ -59,6 +61,15 @@ export function judge(error: unknown): Verdict {
   return code === 404 && (details?.name ?? "") === "" ? "unknown kind" : "final";
 }
 
+export function hasStatusCode(error: unknown, ...codes: readonly number[]): boolean {
+  return ApiStatusError.isApiStatusError(error) && codes.includes(error.status.code ?? 0);
+}
+
+/** Whether a webhook or an admission policy has refused the request. They choose the status code themselves. */
+export function isDenial({ status: { message = "" } }: ApiStatusError): boolean {
+  return /admission webhook ".*" denied the request|AdmissionPolicy '.*' .*denied request/.test(message);
+}
+
 /** How long the server asks to wait, in milliseconds; 0 when it does not say. */
 export function retryAfterMs(error: unknown): number {
   const seconds = ApiStatusError.isApiStatusError(error) ? error.status.details?.retryAfterSeconds : undefined;
@@ -69,12 +80,12 @@ export function retryAfterMs(error: unknown): number {
  * A refusal for people, in one line. Servers print whole objects into some messages, values of Secrets among them:
  * those parts are cut.
  */
-export function explain(error: unknown): string {
+export function explain(error: unknown, sent?: KubernetesObject): string {
   const message = error instanceof Error ? error.message : String(error);
   const { reason, details } = ApiStatusError.isApiStatusError(error) ? error.status : {};
   const causes = reason === "Invalid" ? (details?.causes ?? []) : [];
-  const facts = causes.map((cause) => `${cause.field ?? ""}: ${cutValues(cause.message ?? "")}`);
-  return (facts.length > 0 ? facts.join("; ") : cutValues(message)).slice(0, MAX_LENGTH);
+  const facts = causes.map((cause) => [cause.field, cutValues(cause.message ?? "")].filter(Boolean).join(": "));
+  return withoutSecretValues(facts.length > 0 ? facts.join("; ") : cutValues(message), sent).slice(0, MAX_LENGTH);
 }
 
 /** `text` up to its first line break, or a whole list of errors, without the objects that are printed into it. */

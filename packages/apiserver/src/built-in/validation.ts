@@ -4,6 +4,7 @@ import { admissionRules } from "./admission-rules.ts";
 import { definitionRules } from "./definition-rules.ts";
 import { findBuiltInErrors } from "./find-errors.ts";
 
+export { compilePredicate } from "../cel/predicate.ts";
 export { readCustomSchema } from "../custom/read-custom-schema.ts";
 
 /**

@@ -5,14 +5,14 @@ import type { CliHost } from "../host.ts";
 import { addInputFlags, addPlanFlags, type InputFlags, openCluster, type PlanFlags } from "../launch/flags.ts";
 import { readInput } from "../launch/input.ts";
 import { addRunFlags, launch, type RunFlags } from "../launch/launch.ts";
+import { readinessOption } from "../launch/readiness-rules.ts";
 import { toInputOptions, toPlanOptions } from "./plan.ts";
 
 export const applyCommand: CliCommand = {
   register(program, host, run) {
     addRunFlags(addPlanFlags(program.command("apply")))
-      .description(
-        "Make the cluster hold exactly these objects: apply them stage by stage, wait, delete what is left over.",
-      )
+      .addOption(readinessOption())
+      .description("Apply objects in order, wait until they are ready, and prune what is no longer in the input.")
       .addHelpText(
         "after",
         "\nExamples:\n  slipway apply main.ts\n  slipway apply manifests/ -n shop\n  helm template shop ./chart | slipway apply - --set shop\n",
@@ -26,12 +26,11 @@ export const applyCommand: CliCommand = {
 export const adoptCommand: CliCommand = {
   register(program, host, run) {
     addRunFlags(addInputFlags(program.command("adopt")))
-      .description(
-        "Take over the objects of the input that kubectl, helm, another set or another tool has made. Nothing is created or deleted.",
-      )
+      .addOption(readinessOption())
+      .description("Take over existing objects from kubectl, helm or another tool, without creating or pruning any.")
       .addHelpText("after", "\nExample:\n  helm get manifest shop -n shop | slipway adopt - --set shop -n shop\n")
       .action((input: string[], flags: InputFlags & RunFlags) =>
-        run(() => apply(input, flags, { ...toInputOptions(flags), onlyAdopts: true }, "Take over?", host)),
+        run(() => apply(input, flags, { ...toInputOptions(flags), onlyAdopts: true }, "Adopt?", host)),
       );
   },
 };

@@ -1,27 +1,26 @@
-import { deleteSet, type Removal } from "@slipway/deploy";
-import { formatReference } from "@slipway/objects";
+import { deleteSet } from "@slipway/deploy";
 import type { CliCommand } from "../command.ts";
 import { type ExitCode, exitCodes } from "../exit-codes.ts";
 import type { CliHost } from "../host.ts";
 import { confirmed } from "../launch/confirm.ts";
-import { addClusterFlags, type ClusterFlags, openCluster } from "../launch/flags.ts";
+import { addSetFlags, describeMissingSet, openCluster, type SetFlags } from "../launch/flags.ts";
+import { printRemovals } from "../launch/format-plan.ts";
 import { formatSummary, Progress } from "../launch/progress.ts";
 import { parseSeconds } from "../launch/seconds.ts";
 
-export interface RemovalFlags extends ClusterFlags {
+export interface RemovalFlags extends SetFlags {
   readonly timeout: number;
   readonly yes?: boolean;
 }
 
 export const deleteCommand: CliCommand = {
   register(program, host, run) {
-    addClusterFlags(program.command("delete"))
-      .description("Delete everything that a set has put into the cluster, in reverse order.")
-      .argument("[input]", "the program or folder that the set is named after")
-      .option("--timeout <seconds>", "for the whole run", parseSeconds, 600)
-      .option("-y, --yes", "do not ask")
+    addSetFlags(program.command("delete"))
+      .description("Delete all objects of a set, in reverse order.")
+      .option("--timeout <duration>", "time limit for the whole run, in seconds or like 5m", parseSeconds, 600)
+      .option("-y, --yes", "do not ask for confirmation")
       .action((input: string | undefined, flags: RemovalFlags) =>
-        run(() => removeSet(input === undefined ? [] : [input], flags, host)),
+        run(() => removeSet((flags.filename ?? []).concat(input ?? []), flags, host)),
       );
   },
 };
@@ -38,8 +37,8 @@ export async function removeSet(paths: readonly string[], flags: RemovalFlags, h
     timeoutMs: flags.timeout * 1000,
     stop: host.interrupted,
     async confirm(removals) {
-      host.stdout.write(removals.map(formatRemoval).join(""));
-      if (removals.length === 0) host.stderr.write(`there is no set ${cluster.set.namespace}/${cluster.set.name}\n`);
+      host.stdout.write(printRemovals(removals, flags.output ?? "text"));
+      if (removals.length === 0) host.stderr.write(`warning: ${describeMissingSet(cluster.set)}\n`);
       return confirmed(`Delete set ${cluster.set.name}?`, flags.yes === true || removals.length === 0, host);
     },
   });
@@ -50,12 +49,4 @@ export async function removeSet(paths: readonly string[], flags: RemovalFlags, h
     if (!host.interrupted.aborted) exitCode = event.summary.failed > 0 ? exitCodes.failure : exitCodes.success;
   }
   return exitCode;
-}
-
-/** That a member of the set is deleted needs no reason; that it stays does. */
-function formatRemoval(removal: Removal): string {
-  const { action, ref, reason } = removal;
-  if (action === "delete") return `- ${formatReference(ref)}\n`;
-  const isThere = action !== "forget" || removal.live !== undefined;
-  return `o ${formatReference(ref)}  ${isThere ? "stays: " : ""}${reason}\n`;
 }

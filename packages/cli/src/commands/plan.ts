@@ -1,8 +1,9 @@
-import { createPlan, isEmptyPlan, obstaclesOf, type PlanOptions } from "@slipway/deploy";
-import { parseLabelSelector } from "@slipway/objects";
+import { createPlan, isEmptyPlan, obstaclesOf, type Plan, type PlanOptions } from "@slipway/deploy";
+import { parseLabelSelector, SlipwayError } from "@slipway/objects";
 import type { CliCommand } from "../command.ts";
 import { type ExitCode, exitCodes } from "../exit-codes.ts";
 import type { CliHost } from "../host.ts";
+import { findPolicy } from "../launch/conflict-rules.ts";
 import {
   addPlanFlags,
   type InputFlags,
@@ -14,6 +15,7 @@ import {
 } from "../launch/flags.ts";
 import { printPlan } from "../launch/format-plan.ts";
 import { readInput } from "../launch/input.ts";
+import { formatError } from "../output/error.ts";
 
 interface Flags extends PlanFlags {
   readonly output: OutputFormat;
@@ -23,9 +25,9 @@ interface Flags extends PlanFlags {
 export const planCommand: CliCommand = {
   register(program, host, run) {
     addPlanFlags(program.command("plan"))
-      .description("Show what apply would do. Nothing is changed.")
+      .description("Show what apply would do, without changing anything.")
       .addOption(outputOption())
-      .option("--exit-code", "end with 1 when something would change")
+      .option("--exit-code", "exit like diff: 1 if something would change, 3 on errors")
       .action((input: string[], flags: Flags) => run(() => plan(input, flags, host, false)));
   },
 };
@@ -33,8 +35,10 @@ export const planCommand: CliCommand = {
 export const diffCommand: CliCommand = {
   register(program, host, run) {
     addPlanFlags(program.command("diff"))
-      .description(
-        "Show every field that apply would change; values of Secrets are hidden. Ends with 1 if there are any.",
+      .description("Show every field that apply would change. Secret values are masked.")
+      .addHelpText(
+        "after",
+        "\nExit codes: 0 no differences, 1 differences, 2 wrong usage, 3 an error or a blocked object.",
       )
       .addOption(outputOption())
       .action((input: string[], flags: Flags) => run(() => plan(input, { ...flags, exitCode: true }, host, true)));
@@ -42,17 +46,30 @@ export const diffCommand: CliCommand = {
 };
 
 async function plan(input: readonly string[], flags: Flags, host: CliHost, isComplete: boolean): Promise<ExitCode> {
-  const paths = [...(flags.filename ?? []), ...input];
+  const failure = flags.exitCode === true ? exitCodes.comparisonFailed : exitCodes.failure;
+  try {
+    const found = await readPlan([...(flags.filename ?? []), ...input], flags, host);
+    host.stdout.write(
+      printPlan(found, flags.output, { isComplete, hasColors: host.hasColors, now: host.server.now() }),
+    );
+    if (obstaclesOf(found).length > 0 || found.removals.some(({ action }) => action === "blocked")) return failure;
+    return flags.exitCode === true && !isEmptyPlan(found) ? exitCodes.failure : exitCodes.success;
+  } catch (error) {
+    if (host.interrupted.aborted || (SlipwayError.isSlipwayError(error) && error.code === "USAGE")) throw error;
+    host.stderr.write(formatError(error));
+    return failure;
+  }
+}
+
+async function readPlan(paths: readonly string[], flags: Flags, host: CliHost): Promise<Plan> {
   const compiled = await readInput(paths, host, { isRecursive: flags.recursive });
   await using cluster = await openCluster(flags, paths, host);
-  const found = await createPlan(compiled, cluster.client, {
+  return await createPlan(compiled, cluster.client, {
     ...toPlanOptions(flags),
     set: cluster.set,
     signal: host.interrupted,
+    onWarning: (message) => host.stderr.write(`warning: ${message}\n`),
   });
-  host.stdout.write(printPlan(found, flags.output, { isComplete, now: host.server.now() }));
-  if (obstaclesOf(found).length > 0) return exitCodes.failure;
-  return flags.exitCode === true && !isEmptyPlan(found) ? exitCodes.failure : exitCodes.success;
 }
 
 /** What the flags allow. */
@@ -68,13 +85,15 @@ export function toPlanOptions(flags: PlanFlags): Omit<PlanOptions, "set"> {
 }
 
 export function toInputOptions(flags: InputFlags): Omit<PlanOptions, "set"> {
-  const { selector, take, recreate, forceConflicts, createNamespace } = flags;
+  const { selector, take, recreate, forceConflicts, createNamespace, onConflict = [] } = flags;
   const labels = selector === undefined ? undefined : parseLabelSelector(selector);
   return {
     createsNamespace: createNamespace,
     takesFrom: take,
     mayRecreate: matchesAny(recreate),
-    ...(forceConflicts ? { policyOf: () => "take" as const } : {}),
+    policyOf: (conflict, ref) => findPolicy(onConflict, conflict, ref) ?? (forceConflicts ? "take" : undefined),
+    applySetLabels: flags.applysetLabels,
+    concurrency: flags.concurrency,
     ...(labels === undefined ? {} : { selects: ({ body }) => labels.matches(body.metadata.labels ?? {}) }),
   };
 }

@@ -3,27 +3,42 @@ import { formatReference } from "@slipway/objects";
 import type { CliCommand } from "../command.ts";
 import { type ExitCode, exitCodes } from "../exit-codes.ts";
 import type { CliHost } from "../host.ts";
-import { addClusterFlags, type ClusterFlags, openCluster } from "../launch/flags.ts";
+import { addSetFlags, describeMissingSet, openCluster, type SetFlags } from "../launch/flags.ts";
+import { alignColumns, print } from "../launch/print.ts";
+import { readinessOption, readReadinessRules } from "../launch/readiness-rules.ts";
+
+interface Flags extends SetFlags {
+  readonly readiness?: string;
+}
 
 export const statusCommand: CliCommand = {
   register(program, host, run) {
-    addClusterFlags(program.command("status"))
-      .description("Show whether the objects of a set are ready, and why not. Ends with 1 if one is not.")
-      .argument("[input]", "the program or folder that the set is named after")
-      .action((input: string | undefined, flags: ClusterFlags) => run(() => status(input, flags, host)));
+    addSetFlags(program.command("status"))
+      .description("Show whether the objects of a set are ready, and if not, why.")
+      .addOption(readinessOption())
+      .addHelpText("after", "\nExits with 1 if an object is not ready.")
+      .action((input: string | undefined, flags: Flags) => run(() => status(input, flags, host)));
   },
 };
 
-async function status(input: string | undefined, flags: ClusterFlags, host: CliHost): Promise<ExitCode> {
-  await using cluster = await openCluster(flags, input === undefined ? [] : [input], host);
-  const members = await readStatus(cluster.client, cluster.set, { signal: host.interrupted });
-  const width = Math.max(0, ...members.map(({ ref }) => formatReference(ref).length));
-  for (const { ref, state, message } of members) {
-    host.stdout.write(`${`${formatReference(ref).padEnd(width)}  ${state.padEnd(11)}  ${message}`.trimEnd()}\n`);
-  }
+async function status(input: string | undefined, flags: Flags, host: CliHost): Promise<ExitCode> {
+  const readinessRules = await readReadinessRules(flags.readiness, host.cwd);
+  await using cluster = await openCluster(flags, (flags.filename ?? []).concat(input ?? []), host);
+  const members = await readStatus(cluster.client, cluster.set, { signal: host.interrupted, readinessRules });
   if (members.length === 0) {
-    host.stderr.write(`error: there is no set ${cluster.set.namespace}/${cluster.set.name}\n`);
+    host.stderr.write(`error: ${describeMissingSet(cluster.set)}\n`);
     return exitCodes.failure;
   }
+  const rows = members.map(({ ref, state, message }) => [formatReference(ref), state, message]);
+  host.stdout.write(
+    print(flags.output ?? "text", {
+      text: () => `${alignColumns(rows).join("\n")}\n`,
+      value: () => ({
+        set: { ...cluster.set },
+        objects: members.map(({ ref, ...state }) => ({ object: { ...ref }, ...state })),
+      }),
+      refs: members.map(({ ref }) => ref),
+    }),
+  );
   return members.every(({ state }) => state === "ready") ? exitCodes.success : exitCodes.failure;
 }

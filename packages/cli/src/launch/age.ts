@@ -1,13 +1,11 @@
 const units = [
-  ["day", 86_400_000],
-  ["hour", 3_600_000],
-  ["minute", 60_000],
-  ["second", 1_000],
+  ["d", 86_400_000],
+  ["h", 3_600_000],
+  ["m", 60_000],
 ] as const;
 
-/** A length of time in its largest unit: `2 days`. */
+/** Formats a duration in its largest unit that fits twice: `90s`, `2d`. Clock skew cannot make it negative. */
 export function formatAge(ms: number): string {
-  const [unit, size] = units.find(([, length]) => ms >= length) ?? ["second", 1_000];
-  const count = Math.floor(ms / size);
-  return `${count} ${unit}${count === 1 ? "" : "s"}`;
+  const [unit, size] = units.find(([, length]) => ms >= 2 * length) ?? ["s", 1_000];
+  return `${Math.max(Math.floor(ms / size), 0)}${unit}`;
 }

@@ -1,4 +1,4 @@
-import { hostname, userInfo } from "node:os";
+import { hostname } from "node:os";
 import type { DeploySet } from "@slipway/deploy";
 import { selectConnection } from "@slipway/deploy/client";
 import { type ConnectOptions, connect, readKubeconfig, readKubeconfigFile } from "@slipway/deploy/node";
@@ -6,6 +6,7 @@ import { type KubeClient, type ObjectRef, SlipwayError } from "@slipway/objects"
 import { type Command, InvalidArgumentError, Option } from "commander";
 import type { CliHost } from "../host.ts";
 import { slipwayVersion } from "../version.ts";
+import { type ConflictRule, collectConflictRule } from "./conflict-rules.ts";
 import { nameOfInput } from "./input.ts";
 
 /** Which cluster. */
@@ -17,7 +18,7 @@ export interface ConnectionFlags {
 export function addConnectionFlags(command: Command): Command {
   return command
     .option("--kubeconfig <file>", "the kubeconfig to use (default: $KUBECONFIG, or ~/.kube/config)")
-    .option("--context <name>", "the context of the kubeconfig");
+    .option("--context <name>", "the kubeconfig context to use");
 }
 
 export function connectOptions({ kubeconfig, context }: ConnectionFlags, host: CliHost): ConnectOptions {
@@ -44,14 +45,31 @@ export interface ClusterFlags extends ConnectionFlags {
 
 export function addClusterFlags(command: Command): Command {
   return addConnectionFlags(command)
-    .option("-n, --namespace <name>", "the home of the set, and of objects that name no namespace")
-    .option("--set <name>", "the name of the set (default: that of the folder or file)");
+    .option("-n, --namespace <name>", "namespace for the set's record and for objects that have none")
+    .option("--set <name>", "the name of the set (default: the name of the input folder or manifest)");
 }
 
 export type OutputFormat = "text" | "json" | "yaml" | "name";
 
 export function outputOption(): Option {
-  return new Option("-o, --output <format>", "how to print").choices(["text", "json", "yaml", "name"]).default("text");
+  return new Option("-o, --output <format>", "output format").choices(["text", "json", "yaml", "name"]).default("text");
+}
+
+/** The flags of commands that only need the record of a set, and not its input. */
+export interface SetFlags extends ClusterFlags {
+  readonly filename?: readonly string[];
+  readonly output?: OutputFormat;
+}
+
+export function addSetFlags(command: Command): Command {
+  return addClusterFlags(command)
+    .argument("[input]", "the program, manifest or folder that the set is named after; it is not read")
+    .option("-f, --filename <path>", "the input, as in kubectl", collect)
+    .addOption(outputOption());
+}
+
+export function describeMissingSet({ name, namespace }: DeploySet): string {
+  return `set ${name} not found in namespace ${namespace}. Check --set and --namespace.`;
 }
 
 /** Which objects are meant, and what may happen to them. */
@@ -62,19 +80,29 @@ export interface InputFlags extends ClusterFlags {
   readonly selector?: string;
   readonly take?: readonly string[];
   readonly recreate?: readonly string[];
+  readonly onConflict?: readonly ConflictRule[];
   readonly forceConflicts?: boolean;
+  readonly applysetLabels?: boolean;
+  readonly concurrency?: number;
 }
 
 export function addInputFlags(command: Command): Command {
   return addClusterFlags(command)
     .argument("[input...]", "programs, manifests, folders of manifests, or - for standard input")
-    .option("-f, --filename <path>", "the same as an argument, as kubectl has it", collect)
-    .option("-R, --recursive", "folders with all that is below them")
+    .option("-f, --filename <path>", "an input, as in kubectl; may be repeated", collect)
+    .option("-R, --recursive", "also read subfolders")
     .option("--create-namespace", "create the namespace of the set if it is missing")
-    .option("-l, --selector <labels>", "only objects with these labels; nothing is deleted then")
+    .option("-l, --selector <labels>", "only include objects with these labels; turns off pruning")
     .option("--take <manager>", "take over the fields of this manager; may be repeated", collect)
-    .option("--recreate <kind/name>", "delete an object and create it anew when a field of it cannot change", collect)
-    .option("--force-conflicts", "set fields that other managers hold");
+    .option("--recreate <kind/name>", "allow deleting and recreating this object to change an immutable field", collect)
+    .option(
+      "--on-conflict <rule>",
+      "fail, take, share or give-up for fields that others own; narrow it like Deployment.spec.replicas=give-up",
+      collectConflictRule,
+    )
+    .option("--force-conflicts", "the same as --on-conflict take")
+    .option("--applyset-labels", "label every object with applyset.kubernetes.io/part-of")
+    .option("--concurrency <number>", "how many objects to work on at once (default: 16)", parseCount);
 }
 
 /** What changes objects needs to be allowed. */
@@ -89,23 +117,24 @@ export interface PlanFlags extends InputFlags {
 export function addPlanFlags(command: Command): Command {
   return addInputFlags(command)
     .option("--adopt", "take over objects that helm, Flux, another set or another tool manages")
-    .option(
-      "--delete <kind/name>",
-      "let a Namespace, a definition or a volume go that is no longer in the input",
-      collect,
-    )
+    .option("--delete <kind/name>", "allow pruning this Namespace, CustomResourceDefinition, volume or claim", collect)
     .option("--allow-empty", "delete everything when the input is empty")
-    .option("--prune-limit <share>", "the most that may be deleted at once, from 0 to 1", parseShare, 0.5)
-    .option("--no-prune", "delete nothing");
+    .option("--prune-limit <fraction>", "the largest fraction of the set that one run may prune", parseShare, 0.5)
+    .option("--no-prune", "keep objects that are no longer in the input");
 }
 
 function collect(value: string, before: readonly string[] = []): readonly string[] {
   return [...before, value];
 }
 
+function parseCount(text: string): number {
+  if (!/^[1-9]\d*$/.test(text)) throw new InvalidArgumentError("Expected a positive integer.");
+  return Number(text);
+}
+
 function parseShare(text: string): number {
   const share = Number(text);
-  if (!(share >= 0 && share <= 1)) throw new InvalidArgumentError("A share is a number from 0 to 1.");
+  if (!(share >= 0 && share <= 1)) throw new InvalidArgumentError("Expected a number from 0 to 1.");
   return share;
 }
 
@@ -131,7 +160,7 @@ export async function openCluster(
 ): Promise<ClusterAccess> {
   const name = flags.set ?? (await nameOfInput(paths, host.cwd));
   if (name === undefined || name === "") {
-    throw new SlipwayError("the set has no name: standard input and several files give none. Add --set <name>.", {
+    throw new SlipwayError("the set needs a name. Pass --set <name>, or a single file or folder to name it after.", {
       code: "USAGE",
     });
   }
@@ -140,7 +169,7 @@ export async function openCluster(
   return {
     client,
     set: { name, namespace: flags.namespace ?? namespace },
-    holder: `${userInfo().username}@${hostname()}/${process.pid}`,
+    holder: `${host.env.USER ?? host.env.LOGNAME ?? `uid-${process.getuid?.()}`}@${hostname()}/${process.pid}`,
     version: slipwayVersion,
     [Symbol.asyncDispose]: () => client[Symbol.asyncDispose](),
   };

@@ -1,19 +1,31 @@
-import { type Change, type Conflict, changesOf, type HelmRelease, type Plan, type Removal } from "@slipway/deploy";
+import { styleText } from "node:util";
 import {
-  createYamlFormatter,
+  type Change,
+  type Conflict,
+  changesOf,
+  formatOrigin,
+  type HelmRelease,
+  type Plan,
+  type Removal,
+} from "@slipway/deploy";
+import {
   type Difference,
   formatDifference,
   formatJson,
   formatReference,
+  formatYamlStream,
   type JsonValue,
   type ObjectRef,
 } from "@slipway/objects";
 import { formatAge } from "./age.ts";
 import type { OutputFormat } from "./flags.ts";
+import { alignColumns, print } from "./print.ts";
 
 export interface FormatPlanOptions {
   /** Show every difference instead of the first few of each object. @default false */
   readonly isComplete?: boolean | undefined;
+  /** @default false */
+  readonly hasColors?: boolean | undefined;
   readonly now: Date;
 }
 
@@ -23,10 +35,12 @@ const SHOWN = 3;
 const MAX_WIDTH = 48;
 
 interface Row {
-  readonly sign: string;
+  readonly sign: keyof typeof colors;
   readonly name: string;
   /** The first stands beside the name, the others below it. */
   readonly facts: readonly string[];
+  /** The lines of a new object. */
+  readonly body?: readonly string[];
 }
 
 /** The plan as people read it: a line for each object that changes, in the order of applying, and the sums. */
@@ -36,59 +50,85 @@ export function formatPlan(plan: Plan, options: FormatPlanOptions): string {
     ...plan.removals.map(describeRemoval),
     ...plan.releases.map(describeRelease),
   ];
-  const width = Math.min(Math.max(0, ...rows.map(({ name }) => name.length)), MAX_WIDTH);
-  const lines = rows.flatMap(({ sign, name, facts: [first, ...others] }) => [
-    first === undefined ? `${sign} ${name}` : `${sign} ${name.padEnd(width)}  ${first}`,
-    ...others.map((fact) => `  ${"".padEnd(width)}  ${fact}`),
-  ]);
+  const lines = formatRows(rows, options.hasColors);
   const notes = plan.notes.map(({ object, text }) => `  note: ${object}: ${text}`);
   const head = `Plan for set ${plan.set.name} in namespace ${plan.set.namespace}`;
   const remedies = new Set(changesOf(plan).flatMap((change) => ("remedy" in change ? (change.remedy ?? []) : [])));
   return [head, ...notes, ...lines, formatSums(plan), ...remedies, ""].join("\n");
 }
 
+const colors = { "+": "green", "~": "yellow", "±": "magenta", "-": "red", "!": "red", o: "dim" } as const;
+
+function formatRows(rows: readonly Row[], hasColors = false): string[] {
+  const width = Math.min(
+    rows.reduce((max, { name }) => Math.max(max, name.length), 0),
+    MAX_WIDTH,
+  );
+  return rows.flatMap(({ sign, name, facts: [first, ...others], body = [] }) => {
+    const head = `${sign} ${first === undefined ? name : name.padEnd(width)}`;
+    return [
+      (hasColors ? styleText(colors[sign], head) : head) + (first === undefined ? "" : `  ${first}`),
+      ...others.map((fact) => `  ${"".padEnd(width)}  ${fact}`),
+      ...body.map((line) => `    ${line}`),
+    ];
+  });
+}
+
+const recreationEffects: Readonly<Record<string, string>> = {
+  Service: "its cluster IP, node ports and load balancer address may change",
+  StatefulSet: "its pods keep running, and existing claims keep their size",
+};
+
 function describeChange(change: Change, options: FormatPlanOptions): Row | undefined {
   const name = formatReference(change.target.ref);
+  const remarks = "remark" in change && change.remark !== undefined ? [change.remark] : [];
   switch (change.action) {
     case "unchanged": {
       const facts = [
         ...(change.reason === undefined ? [] : [`left alone: it is marked ${change.reason}`]),
-        ...describeLeft(change.left, options),
+        ...describeLeft(change.left),
       ];
       return facts.length === 0 ? undefined : { sign: "o", name, facts };
     }
     case "create": {
       const facts = [
-        ...(change.after === undefined ? [] : ["once the one that is being deleted is gone"]),
-        ...(change.unchecked === undefined ? [] : [`not checked by the server: ${change.unchecked}`]),
+        ...(change.after === undefined ? [] : ["after the current object has finished terminating"]),
+        ...remarks,
       ];
-      return { sign: "+", name, facts };
+      const body = options.isComplete === true ? formatYamlStream([change.target.body]).trimEnd().split("\n") : [];
+      return { sign: "+", name, facts, body };
     }
-    case "change":
-      return {
-        sign: "~",
-        name,
-        facts: [...describeDifferences(change.differences, options), ...describeLeft(change.left, options)],
-      };
+    case "change": {
+      const facts = [...describeDifferences(change.differences, options), ...describeLeft(change.left), ...remarks];
+      return { sign: "~", name, facts: facts.length > 0 ? facts : ["only the ownership of fields changes"] };
+    }
     case "adopt": {
-      const whose = change.from.length === 0 ? "nobody manages it" : `managed by ${change.from.join(", ")} so far`;
+      const whose = change.from.length === 0 ? "currently unmanaged" : `currently managed by ${change.from.join(", ")}`;
       const facts = [
-        `taken over: ${whose}`,
+        `adopt: ${whose}`,
+        ...remarks,
         ...describeDifferences(change.differences, options),
-        ...describeLeft(change.left, options),
+        ...describeLeft(change.left),
       ];
       return { sign: "~", name, facts };
     }
     case "recreate": {
       const { kind, name: object } = change.target.ref;
       const consent = change.consented ? "" : ` (needs --recreate ${kind}/${object})`;
-      return { sign: "±", name, facts: change.fields.map((field) => `recreate: ${field}${consent}`) };
+      return {
+        sign: "±",
+        name,
+        facts: change.fields.map((field) => `recreate: ${field}${consent}`).concat(recreationEffects[kind] ?? []),
+      };
     }
     case "blocked": {
-      const place = change.target.location;
-      const where = place === undefined ? [] : [`at ${place.file}:${place.line}`];
-      const facts = change.conflicts.map((conflict) => describeConflict(conflict, options.now));
-      return { sign: "!", name, facts: [`blocked: ${change.reason}`, ...facts, ...where] };
+      const origin = formatOrigin(change.target);
+      const where = origin === undefined ? [] : [`at ${origin}`];
+      return {
+        sign: "!",
+        name,
+        facts: [`blocked: ${change.reason}`, ...formatConflicts(change.conflicts, options.now), ...where],
+      };
     }
   }
 }
@@ -96,20 +136,24 @@ function describeChange(change: Change, options: FormatPlanOptions): Row | undef
 function describeDifferences(differences: readonly Difference[], { isComplete = false }: FormatPlanOptions): string[] {
   const shown = isComplete ? differences : differences.slice(0, SHOWN);
   const left = differences.length - shown.length;
-  return [...shown.map(formatDifference), ...(left === 0 ? [] : [`and ${left} more: slipway diff shows them`])];
+  return [...shown.map(formatDifference), ...(left === 0 ? [] : [`and ${left} more (see slipway diff)`])];
 }
 
-/** Fields of the input that do not count, because somebody else has set them since. */
-function describeLeft(left: readonly Conflict[] | undefined, { now }: FormatPlanOptions): string[] {
-  return (left ?? []).map((conflict) => `left alone: ${describeConflict(conflict, now)}`);
+/** Describes the fields of the input that are not applied because another manager owns them. */
+function describeLeft(left: readonly Conflict[] = []): string[] {
+  return left.map(
+    ({ field, holder, theirs, ours }) =>
+      `${field} stays ${short(theirs)} as set by "${holder}" (the input has ${short(ours)})`,
+  );
 }
 
-function describeConflict({ field, holder, since, theirs, ours }: Conflict, now: Date): string {
-  const held =
-    since === undefined
-      ? `is held by "${holder}"`
-      : `has been held by "${holder}" for ${formatAge(now.getTime() - Date.parse(since))}`;
-  return `${field} ${held} (${short(theirs)}, here ${short(ours)})`;
+function formatConflicts(conflicts: readonly Conflict[], now: Date): string[] {
+  if (conflicts.length === 0) return [];
+  const rows = conflicts.map(({ field, holder, since, theirs, ours }) => {
+    const age = since === undefined ? "unknown" : `${formatAge(now.getTime() - Date.parse(since))} ago`;
+    return [field, holder, age, short(theirs), short(ours)];
+  });
+  return alignColumns([["FIELD", "HOLDER", "SINCE", "THEIRS", "OURS"], ...rows]);
 }
 
 function short(value: JsonValue | undefined): string {
@@ -118,15 +162,20 @@ function short(value: JsonValue | undefined): string {
   return text.length > 60 ? `${text.slice(0, 57)}…` : text;
 }
 
-const removalSigns: Readonly<Record<Removal["action"], string>> = { delete: "-", forget: "o", keep: "o", blocked: "!" };
+const removalSigns: Readonly<Record<Removal["action"], Row["sign"]>> = {
+  delete: "-",
+  forget: "o",
+  keep: "o",
+  blocked: "!",
+};
 
 function describeRemoval(removal: Removal): Row {
   const { action, ref, reason } = removal;
   const isThere = action !== "forget" || removal.live !== undefined;
   const words = {
     delete: "",
-    forget: isThere ? "stays, and leaves the set: " : "leaves the set: ",
-    keep: "stays: ",
+    forget: isThere ? "kept, but no longer managed: " : "removed from the set: ",
+    keep: "kept: ",
     blocked: "not deleted: ",
   } as const;
   return { sign: removalSigns[action], name: formatReference(ref), facts: [words[action] + reason] };
@@ -134,9 +183,9 @@ function describeRemoval(removal: Removal): Row {
 
 function describeRelease({ namespace, name, records, others }: HelmRelease): Row {
   const facts = [
-    `${records.length === 1 ? "its record goes" : `its ${records.length} records go`}: the objects are the set's from now on`,
+    `its history (${records.length} ${records.length === 1 ? "revision" : "revisions"}) is deleted; its objects are kept`,
   ];
-  if (others.length > 0) facts.push(`stays, and nobody manages it any more: ${others.join(", ")}`);
+  if (others.length > 0) facts.push(`not in the input, so no longer managed by anyone: ${others.join(", ")}`);
   return { sign: "-", name: `helm release ${namespace}/${name}`, facts };
 }
 
@@ -148,7 +197,7 @@ function formatSums(plan: Plan): string {
   const sums: readonly (readonly [number, string])[] = [
     [count("create"), "to create"],
     [count("change"), "to change"],
-    [count("adopt"), "to take over"],
+    [count("adopt"), "to adopt"],
     [count("recreate"), "to recreate"],
     [plan.removals.filter(({ action }) => action === "delete").length, "to delete"],
     [blocked, "blocked"],
@@ -158,32 +207,34 @@ function formatSums(plan: Plan): string {
   return known.map(([number, words]) => `${number} ${words}`).join(", ");
 }
 
-/** `deployment.apps/web`, as kubectl names objects. */
-export function formatResourceName({ group, kind, name }: ObjectRef): string {
-  return `${kind.toLowerCase()}${group === "" ? "" : `.${group}`}/${name}`;
-}
-
 /** The plan for programs. Values of Secrets are hidden in the differences. */
 function planToJson(plan: Plan): JsonValue {
   return {
     set: { ...plan.set },
-    changes: changesOf(plan).map((change) => ({
-      action: change.action,
-      object: { ...change.target.ref },
-      ...("differences" in change ? { differences: change.differences.map((difference) => ({ ...difference })) } : {}),
-      ...("fields" in change ? { fields: change.fields, consented: change.consented } : {}),
-      ...("left" in change && change.left !== undefined && change.left.length > 0
-        ? { left: change.left.map((conflict) => ({ ...conflict })) }
-        : {}),
-      ...(change.action === "blocked"
-        ? {
-            reason: change.reason,
-            remedy: change.remedy,
-            conflicts: change.conflicts.map((conflict) => ({ ...conflict })),
-          }
-        : {}),
-    })),
-    removals: plan.removals.map(({ action, ref, reason }) => ({ action, object: { ...ref }, reason })),
+    changes: plan.stages.flatMap(({ items }, stage) =>
+      items.map((change) => ({
+        stage,
+        action: change.action,
+        origin: formatOrigin(change.target),
+        ...("remark" in change ? { remark: change.remark } : {}),
+        object: { ...change.target.ref },
+        ...("differences" in change
+          ? { differences: change.differences.map((difference) => ({ ...difference })) }
+          : {}),
+        ...("fields" in change ? { fields: change.fields, consented: change.consented } : {}),
+        ...("left" in change && change.left !== undefined && change.left.length > 0
+          ? { left: change.left.map((conflict) => ({ ...conflict })) }
+          : {}),
+        ...(change.action === "blocked"
+          ? {
+              reason: change.reason,
+              remedy: change.remedy,
+              conflicts: change.conflicts.map((conflict) => ({ ...conflict })),
+            }
+          : {}),
+      })),
+    ),
+    removals: plan.removals.map(removalToJson),
     releases: plan.releases.map(({ records, ...release }) => ({
       ...release,
       records: records.map(({ ref }) => ({ ...ref })),
@@ -194,17 +245,28 @@ function planToJson(plan: Plan): JsonValue {
 
 /** The plan as `--output` asks for it. */
 export function printPlan(plan: Plan, format: OutputFormat, options: Parameters<typeof formatPlan>[1]): string {
-  switch (format) {
-    case "text":
-      return formatPlan(plan, options);
-    case "json":
-      return `${formatJson(planToJson(plan))}\n`;
-    case "yaml":
-      return createYamlFormatter({})(planToJson(plan));
-    case "name":
-      return changesOf(plan)
-        .filter(({ action }) => action !== "unchanged")
-        .map(({ target }) => `${formatResourceName(target.ref)}\n`)
-        .join("");
-  }
+  const written = changesOf(plan).filter(({ action }) => action !== "unchanged");
+  const refs = [...written.map(({ target }) => target.ref), ...deletedRefs(plan.removals)];
+  return print(format, { text: () => formatPlan(plan, options), value: () => planToJson(plan), refs });
+}
+
+/** Prints what deleting a set will do. Only the objects that stay need a reason. */
+export function printRemovals(removals: readonly Removal[], format: OutputFormat): string {
+  const rows = removals.map((removal) => ({
+    ...describeRemoval(removal),
+    ...(removal.action === "delete" && { facts: [] }),
+  }));
+  return print(format, {
+    text: () => [...formatRows(rows), ""].join("\n"),
+    value: () => ({ removals: removals.map(removalToJson) }),
+    refs: deletedRefs(removals),
+  });
+}
+
+function deletedRefs(removals: readonly Removal[]): ObjectRef[] {
+  return removals.filter(({ action }) => action === "delete").map(({ ref }) => ref);
+}
+
+function removalToJson({ action, ref, reason }: Removal): JsonValue {
+  return { action, object: { ...ref }, reason };
 }

@@ -20,7 +20,7 @@ export async function readInput(
   { isRecursive = false }: { readonly isRecursive?: boolean | undefined } = {},
 ): Promise<readonly Compiled[]> {
   if (paths.length === 0) {
-    throw usage("nothing to apply. Name a program, a file or a folder of manifests, or - for standard input.");
+    throw usage("no input given. Pass a program, a file or a folder of manifests, or - for standard input.");
   }
   const read: (readonly Compiled[])[] = [];
   for (const path of paths) {
@@ -57,13 +57,13 @@ function isProgram(path: string): boolean {
 
 async function readPath(path: string, host: CliHost, isRecursive: boolean): Promise<readonly Compiled[]> {
   if (path === "-") {
-    if (host.readInput === undefined) throw usage("there is no standard input here");
+    if (host.readInput === undefined) throw usage("standard input is not available");
     return parseManifests(await host.readInput(), "stdin");
   }
   const file = resolve(host.cwd, path);
   if (isProgram(file)) return runProgram(path, host);
   const found = await stat(file).catch((cause: unknown) => {
-    throw new SlipwayError(`${path}: there is no such file or folder`, { code: "READ_FAILED", cause });
+    throw new SlipwayError(`${path}: no such file or folder`, { code: "READ_FAILED", cause });
   });
   if (!found.isDirectory()) return parseManifests(await readFile(file, "utf8"), path);
   const names = (await readdir(file, { recursive: isRecursive })).sort(byCodeUnit);
@@ -71,7 +71,7 @@ async function readPath(path: string, host: CliHost, isRecursive: boolean): Prom
   const manifests = names.filter(isManifest);
   if (!isRecursive) await tellUnread(file, path, host);
   if (manifests.length === 0) {
-    throw usage(`${path}: the folder has no manifests (*.yaml, *.yml, *.json). -R reads those below it, too.`);
+    throw usage(`${path}: the folder has no manifests (*.yaml, *.yml, *.json). Pass -R to read subfolders.`);
   }
   const texts = await Promise.all(manifests.map((name) => readFile(join(file, name), "utf8")));
   return texts.flatMap((text, index) => parseManifests(text, join(path, manifests[index] ?? "")));
@@ -85,7 +85,9 @@ function isManifest(name: string): boolean {
 async function tellUnread(folder: string, path: string, host: CliHost): Promise<void> {
   for (const entry of await readdir(folder, { withFileTypes: true })) {
     if (!entry.isDirectory() || !(await readdir(join(folder, entry.name))).some(isManifest)) continue;
-    host.stderr.write(`warning: ${join(path, entry.name)} has manifests that are not read. -R reads them, too.\n`);
+    host.stderr.write(
+      `warning: ${join(path, entry.name)} contains manifests that were skipped. Pass -R to read subfolders.\n`,
+    );
   }
 }
 
@@ -98,7 +100,7 @@ async function runProgram(path: string, host: CliHost): Promise<readonly Compile
   if (host.runSelf === undefined) throw usage(`${path}: programs cannot be run here. Synthesise it first.`);
   const { exitCode, stdout } = await host.runSelf(["synth", path, "--stdout", "--format", "compiled"]);
   if (exitCode !== 0)
-    throw new SlipwayError(`${path}: nothing is applied, since it was not synthesised`, { code: "READ_FAILED" });
+    throw new SlipwayError(`${path}: synthesis failed, so the cluster was not changed`, { code: "READ_FAILED" });
   return stdout
     .split("\n")
     .filter((line) => line !== "")

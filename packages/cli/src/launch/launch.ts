@@ -7,6 +7,7 @@ import { confirmed } from "./confirm.ts";
 import { type ClusterAccess, type OutputFormat, outputOption } from "./flags.ts";
 import { printPlan } from "./format-plan.ts";
 import { formatSummary, Progress } from "./progress.ts";
+import { readReadinessRules } from "./readiness-rules.ts";
 import { parseSeconds } from "./seconds.ts";
 
 /** How a run goes on a terminal. */
@@ -15,14 +16,15 @@ export interface RunFlags {
   readonly wait: boolean;
   readonly timeout: number;
   readonly yes?: boolean;
+  readonly readiness?: string;
 }
 
 export function addRunFlags(command: Command): Command {
   return command
     .addOption(outputOption())
     .option("--no-wait", "do not wait until the objects are ready")
-    .option("--timeout <seconds>", "for the whole run", parseSeconds, 600)
-    .option("-y, --yes", "do not ask");
+    .option("--timeout <duration>", "time limit for the whole run, in seconds or like 5m", parseSeconds, 600)
+    .option("-y, --yes", "do not ask for confirmation");
 }
 
 export interface Launch {
@@ -47,6 +49,7 @@ export async function launch(
     holder: cluster.holder,
     version: cluster.version,
     waits: flags.wait,
+    readinessRules: await readReadinessRules(flags.readiness, host.cwd),
     timeoutMs: flags.timeout * 1000,
     stop: host.interrupted,
     confirm: (plan) => confirmed(question, flags.yes === true || isEmptyPlan(plan), host),
@@ -55,10 +58,10 @@ export async function launch(
     progress.show(event);
     if (event.type === "planned") {
       const { plan } = event;
-      host.stdout.write(printPlan(plan, flags.output, { isComplete: false, now: host.server.now() }));
+      host.stdout.write(printPlan(plan, flags.output, { hasColors: host.hasColors, now: host.server.now() }));
       progress = new Progress(host, changesOf(plan).filter(({ action }) => action !== "unchanged").length);
       if (obstaclesOf(plan).length > 0)
-        host.stderr.write("error: nothing was changed, because some objects are blocked\n");
+        host.stderr.write("error: nothing was changed because some objects are blocked\n");
     } else if (event.type === "finished") {
       host.stderr.write(formatSummary(event.summary));
       if (!host.interrupted.aborted) exitCode = event.summary.failed > 0 ? exitCodes.failure : exitCodes.success;

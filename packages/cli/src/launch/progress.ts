@@ -5,6 +5,7 @@ import type { CliHost } from "../host.ts";
 /** Shows a run while it works: on a terminal the number of finished objects in place, everywhere else a line for each event that matters. */
 export class Progress {
   readonly #host: CliHost;
+  readonly #waiting = new Set<string>();
   #applied = 0;
   #total = 0;
   #hasStatus = false;
@@ -18,21 +19,26 @@ export class Progress {
     switch (event.type) {
       case "applied":
         this.#applied += 1;
-        this.#status(`${this.#applied} of ${this.#total} applied`);
+        if (this.#host.isInteractive === true) this.#status(`${this.#applied} of ${this.#total} applied`);
+        else this.#line(`${formatReference(event.ref)}: ${event.action}`);
         break;
       case "removed":
         if (event.action === "deleted") this.#line(`${formatReference(event.ref)}: deleted`);
         break;
       case "waiting":
+        this.#waiting.add(formatReference(event.ref));
         this.#line(`${formatReference(event.ref)}: ${event.message}`);
         break;
       case "failed":
         this.#line(`error: ${formatReference(event.ref)}: ${event.message}`);
+        if (event.origin !== undefined) this.#line(`  at ${event.origin}`);
         break;
       case "warning":
         this.#line(`warning: ${event.message}`);
         break;
       case "ready":
+        if (this.#waiting.delete(formatReference(event.ref))) this.#line(`${formatReference(event.ref)}: ready`);
+        break;
       case "planned":
         break;
       case "finished":
@@ -47,7 +53,6 @@ export class Progress {
   }
 
   #status(text: string): void {
-    if (this.#host.isInteractive !== true) return;
     this.#clear();
     this.#host.stderr.write(text);
     this.#hasStatus = true;

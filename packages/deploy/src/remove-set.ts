@@ -1,0 +1,48 @@
+import type { Removal } from "./change.ts";
+import type { DeleteOptions } from "./deploy.ts";
+import { planRemovals } from "./prune.ts";
+import { deleteRecord, readRecord, type StoredRecord } from "./record-store.ts";
+import { removeObjects } from "./remove-objects.ts";
+import type { Run } from "./run.ts";
+import { masked } from "./secret-values.ts";
+import { survey } from "./survey.ts";
+import { isNamespace } from "./target.ts";
+
+/** Deletes all members of a set, and then its record. */
+export async function removeSet(run: Run, confirm: DeleteOptions["confirm"]): Promise<void> {
+  const { set, mayDelete = () => true } = run.options;
+  const { client, signal } = run.context;
+  const kinds = await client.kinds({ signal });
+  const stored = await readRecord(client, set, { signal });
+  const present = await survey(
+    Array.from(stored.record.values(), ({ ref }) => ref),
+    client,
+    kinds,
+    signal,
+  );
+  const pruning = { ...run.context, set, kinds, desired: new Map(), mayDelete, isDeletion: true };
+  const removals = await planRemovals(stored.record, present, pruning);
+  if (confirm !== undefined && !(await run.ask(() => confirm(removals.map(masked))))) return;
+  if (stored.parent === undefined) return run.finish();
+
+  const home = removals.filter(
+    ({ action, ref }) => action === "delete" && isNamespace(ref) && ref.name === set.namespace,
+  );
+  const members = removals.filter((removal) => !home.includes(removal));
+  const isStale = await run.locked(stored, async (hasMoved) => {
+    if (!hasMoved) await removeMembers(members, stored, run);
+    return hasMoved;
+  });
+  if (isStale) return removeSet(run, confirm);
+  // The home namespace contains the lease, so it is deleted after the release. It takes the record with it.
+  if (run.mayContinue) await removeObjects(home, run.context);
+  run.finish();
+}
+
+async function removeMembers(members: readonly Removal[], stored: StoredRecord, run: Run): Promise<void> {
+  const { client, signal } = run.context;
+  const gone = await removeObjects(members, run.context);
+  const left = new Map([...stored.record].filter(([key]) => !gone.has(key)));
+  if (left.size === 0) await deleteRecord(client, run.options.set, stored, { signal });
+  else if (gone.size > 0) await run.writeRecord(left, stored);
+}

@@ -1,0 +1,111 @@
+import { mkdtemp, rm, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { startTestCluster, type TestCluster } from "@slipway/apiserver/testing";
+import { type CliHost, main } from "@slipway/cli";
+import type { JsonObject } from "@slipway/objects";
+import { afterAll, beforeAll, beforeEach, expect, test } from "vitest";
+import { configMap, Home, member } from "../deploy/deploy-contract.ts";
+import { patched } from "../deploy/rollouts.ts";
+import { service } from "../deploy/vectors.ts";
+import { serve } from "../kube-client/test-server.ts";
+import { streams } from "../support/dev-run.ts";
+
+let folder: string;
+let cluster: TestCluster;
+let server: Awaited<ReturnType<typeof serve>>;
+let shop: Home;
+beforeAll(async () => {
+  folder = await mkdtemp(join(tmpdir(), "slipway-launch-"));
+  cluster = await startTestCluster();
+  server = await serve(cluster.server.handle);
+}, 300_000);
+beforeEach(async () => {
+  shop = await new Home(cluster.client, "cli").open();
+}, 300_000);
+afterAll(async () => {
+  for (const each of [server, cluster]) await each[Symbol.asyncDispose]();
+  await rm(folder, { recursive: true });
+});
+
+async function slipway(line: string, objects: readonly JsonObject[] = [], changes: Partial<CliHost> = {}) {
+  const { host, stdout, stderr } = streams(folder);
+  const readInput = async () => objects.map((object) => JSON.stringify(object)).join("\n---\n");
+  const flags = ["--kubeconfig", server.kubeconfig, "--set", "shop", "-n", shop.namespace];
+  const code = await main([...line.split(" "), ...flags], { ...host, readInput, ...changes });
+  const [out = "", err = ""] = [stdout(), stderr()].map((text) => text.replaceAll(shop.namespace, "ns"));
+  return { code, out, err };
+}
+
+const secret = { apiVersion: "v1", kind: "Secret", metadata: { name: "s" }, stringData: { a: "hunter2" } };
+const twice = patched(service(80), { spec: { ports: [{ port: 80 }, { port: 80 }] } });
+
+test.for<[string, JsonObject[], number, string]>([
+  ["diff -", [configMap("a")], 0, "1 unchanged"],
+  ["diff -", [configMap("a", { a: "2" })], 1, 'data.a: "1" → "2"'],
+  ["diff -", [configMap("a"), secret], 1, '    data:\n      a: "***"\n'],
+  ["diff -", [{ ...configMap("a"), apiVersion: "v2" }], 3, "does not serve ConfigMap in v2. Use version v1."],
+  ["diff -", [], 3, "--allow-empty"],
+  ["plan -", [twice], 1, "stdin:1: Service/ns/web: spec.ports[0] and [1]"],
+  ["plan - -o name", [configMap("b")], 0, "configmap/b\nconfigmap/a\n"],
+  ["plan - --on-conflict steal", [], 2, "fail, take, share, give-up"],
+  ["apply -", [configMap("b", { "?": "" })], 1, "\n  at stdin:1\nwarning: nothing was pruned"],
+  ["status -o json", [], 0, '"name":"a"},"state":"ready"'],
+  ["delete -o yaml", [], 0, "- action: delete"],
+])("%s (row %#)", async ([line, objects, code, text]) => {
+  await shop.apply([configMap("a")]);
+  const result = await slipway(line, objects);
+  expect(result.out + result.err).toContain(text);
+  expect(result.code).toBe(code);
+});
+
+test.for([
+  ["Secret=take", 1, "2", 1],
+  [".data.xy=take", 1, "2", 1],
+  ["share", 0, "2", 2],
+  ["ConfigMap.data=give-up", 0, "2", 1],
+  [".data.x=take", 0, "1", 1],
+] as const)("--on-conflict %s", async ([rule, code, x, owners]) => {
+  const input = [configMap("a", { x: "1", y: "1" })];
+  await shop.apply(input);
+  const edit = [{ op: "replace", path: "/data/x", value: "2" }] as const;
+  await shop.client.patch(shop.ref("v1", "ConfigMap", "a"), edit, { fieldManager: "other" });
+  const result = await slipway(`apply - --on-conflict ${rule}`, input);
+  const live = await shop.get("v1", "ConfigMap", "a");
+  expect([result.code, member(live, "data", "x"), JSON.stringify(live).match(/f:x/g)?.length]).toEqual([
+    code,
+    x,
+    owners,
+  ]);
+  if (code === 1)
+    expect(result.out).toMatch(/FIELD +HOLDER +SINCE +THEIRS +OURS\n +\.data\.x +other +\w+ ago +"2" +"1"/);
+});
+
+test.for([
+  [{ a: "ok" }, "ready"],
+  [{ a: "bad" }, "failed"],
+  [{ a: "ok", busy: "" }, "waiting"],
+  [{ b: "" }, 'waiting  waiting for data.a == "ok" (no such key: a)'],
+] as const)("readiness rules judge %j as %s", async ([data, state]) => {
+  const rule = {
+    apiVersion: "v1",
+    kind: "ConfigMap",
+    inProgress: "has(data.busy)",
+    failed: 'data.a == "bad"',
+    current: 'data.a == "ok"',
+  };
+  await writeFile(join(folder, "rules.yaml"), JSON.stringify([rule]));
+  await shop.apply([configMap("a", data)]);
+  expect((await slipway("status --readiness rules.yaml")).out).toContain(`ConfigMap/ns/a  ${state}`);
+});
+
+test.for<[string, string, Partial<CliHost>, number]>([
+  ["a failed program", "main.ts", { runSelf: async () => ({ exitCode: 1, stdout: "" }) }, 1],
+  ["a declined prompt", "-", { isInteractive: true, ask: async () => "n" }, 130],
+  ["Ctrl-C during the plan", "-", { interrupted: AbortSignal.abort() }, 130],
+])("%s changes nothing", async ([, input, host, code]) => {
+  await shop.apply([configMap("a")]);
+  const record = await shop.get("v1", "ConfigMap", "slipway-shop");
+  expect((await slipway(`apply ${input} --allow-empty`, [configMap("b")], host)).code).toBe(code);
+  expect(await shop.get("v1", "ConfigMap", "slipway-shop")).toEqual(record);
+});
