@@ -106,7 +106,7 @@ describe("one damaged byte", () => {
     await use("a");
     await damage('kubernetes.io/metadata.name":"default"');
     await using run = await dev();
-    expect(run.stderr()).toContain("made anew: Namespace/default: its stored data was damaged\n");
+    expect(run.stderr()).toContain("recreated: Namespace/default: its stored data was damaged\n");
     expect((await run.client.send("GET", `${configMaps}/a`)).status).toBe(200);
     expect((await run.client.send("POST", configMaps, { metadata: { name: "b" } })).status).toBe(201);
   });
@@ -117,7 +117,7 @@ describe("one damaged byte", () => {
     await using run = await dev(...withDefinitions);
     expect(run.stdout()).toContain("1 kinds");
     expect(run.stderr()).toContain(
-      "made anew: definitions/gadget.yaml: ApplicationDefinition/gadget: its stored data was damaged\n",
+      "recreated: definitions/gadget.yaml: ApplicationDefinition/gadget: its stored data was damaged\n",
     );
     expect((await run.client.send("GET", gadgets)).status).toBe(200);
   });
@@ -126,7 +126,7 @@ describe("one damaged byte", () => {
     await use("a");
     await damage("definition-mark");
     await using run = await dev();
-    expect(run.stdout()).toContain("All kinds of Kubernetes\n");
+    expect(run.stdout()).toMatch(/\d\d built-in kinds, \d+ custom kinds\n/);
     expect(run.stderr()).toContain('applicationdefinitions.cozystack.io "gadget" cannot be read');
     expect((await run.client.send("GET", `${configMaps}/a`)).status).toBe(200);
   });
@@ -151,7 +151,7 @@ test("an authority that is missing is made anew, and named", async () => {
   await use();
   await rm(join(data, "certificates/ca.key"));
   await using run = await dev();
-  expect(run.stderr()).toContain("made anew: .slipway/certificates/ca.crt: missing, damaged or about to expire");
+  expect(run.stderr()).toContain("recreated: .slipway/certificates/ca.crt: missing, damaged or about to expire");
 });
 
 test.for(["", "{", "[]", '{"gadget":'])(
@@ -162,7 +162,7 @@ test.for(["", "{", "[]", '{"gadget":'])(
     const before = await readFile(path, "utf8");
     await writeFile(path, text);
     await using run = await dev(...withDefinitions);
-    expect(run.stderr()).toContain("made anew: .slipway/loaded-definitions.json: damaged");
+    expect(run.stderr()).toContain("recreated: .slipway/loaded-definitions.json: damaged");
     expect((await run.client.send("GET", gadgets)).status).toBe(200);
     expect(await readFile(path, "utf8")).toBe(before);
   },

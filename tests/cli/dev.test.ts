@@ -95,7 +95,7 @@ describe("definitions", () => {
 
   test("applied, changed and deleted while it runs are served at once", async () => {
     await using run = await dev();
-    expect(run.stdout()).toContain("All kinds of Kubernetes\n");
+    expect(run.stdout()).toMatch(/\d\d built-in kinds, \d+ custom kinds\n/);
     const gadgets = "/apis/apps.cozystack.io/v1alpha1/namespaces/tenant-root/gadgets";
     expect((await run.client.send("GET", gadgets)).status).toBe(404);
     const created = await run.client.send("POST", definitionsPath, JSON.parse(definition("gadget")));
@@ -172,6 +172,13 @@ describe("the data folder", () => {
     expect(await readFile(join(folder, ".slipway/certificates/ca.crt"), "utf8")).toBe(before);
   });
 
+  test("is ignored by git, and holds schemas in lines that can be edited", async () => {
+    await using run = await dev("--definitions", await definitionsWith({}));
+    expect(await readFile(join(folder, ".slipway/.gitignore"), "utf8")).toBe("*\n");
+    const answer = await run.client.request("GET", "/apis/cozystack.io/v1alpha1/applicationdefinitions/redis");
+    expect(answer.body).toMatchObject({ spec: { application: { openAPISchema: expect.stringMatching(/^\{\n +"title"/) } } });
+  });
+
   test("gives the kubeconfig to nobody else", async () => {
     await using _run = await dev();
     expect((await stat(join(folder, ".slipway/kubeconfig"))).mode & 0o777).toBe(0o600);
@@ -181,7 +188,7 @@ describe("the data folder", () => {
 
 describe("what is wrong on the command line", () => {
   test.for([
-    { args: ["dev", "--port", "abc"], code: 2, stderr: "A port is a number from 0 to 65535." },
+    { args: ["dev", "--port", "abc"], code: 2, stderr: "Expected a port from 0 to 65535." },
     { args: ["dev", "--prot", "1"], code: 2, stderr: "(Did you mean --port?)" },
     { args: ["devel"], code: 2, stderr: "(Did you mean dev?)" },
     { args: ["dev", "--definitions", "nowhere"], code: 1, stderr: "the folder of definitions cannot be read" },
@@ -198,7 +205,7 @@ describe("what is wrong on the command line", () => {
     const { port } = taken.address() as { port: number };
     const run = streams(folder);
     expect(await main(["dev", "--port", String(port)], run.host)).toBe(1);
-    expect(run.stderr()).toMatch(new RegExp(`${port}.*--port`));
+    expect(run.stderr()).toMatch(new RegExp(`^error: port ${port}.*--port.*\\n$`));
     taken.close();
     await using _again = await dev();
   });

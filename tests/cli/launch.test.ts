@@ -50,12 +50,22 @@ test.for<[string, JsonObject[], number, string]>([
   ["plan - -o name", [configMap("b")], 0, "configmap/b\nconfigmap/a\n"],
   ["plan - --on-conflict steal", [], 2, "fail, take, share, give-up"],
   ["apply -", [configMap("b", { "?": "" })], 1, "\n  at stdin:1\nwarning: nothing was pruned"],
-  ["status -o json", [], 0, '"name":"a"},"state":"ready"'],
+  ["apply - -o yaml", [configMap("a")], 0, "failures: []\nsummary:\n  created: 0"],
+  [
+    "apply -",
+    [patched(service(80), { spec: { selectr: {} } })],
+    1,
+    "blocked: spec.selectr: there is no such field. Did you mean selector?",
+  ],
+  ["diff -", [{ ...secret, stringData: "a:hunter2" }], 3, "stringData"],
+  ["adopt -", [configMap("b")], 0, "nothing to adopt"],
+  ["status -o json", [], 0, '"state": "ready"'],
   ["delete -o yaml", [], 0, "- action: delete"],
 ])("%s (row %#)", async ([line, objects, code, text]) => {
   await shop.apply([configMap("a")]);
   const result = await slipway(line, objects);
   expect(result.out + result.err).toContain(text);
+  expect(result.out + result.err).not.toContain("hunter2");
   expect(result.code).toBe(code);
 });
 

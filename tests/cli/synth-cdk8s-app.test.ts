@@ -50,7 +50,7 @@ describe.for(["@slipway/core", "cdk8s"] as const)("a cdk8s.yaml whose app is on 
     });
     const { code, stderr } = await project.synth([]);
     expect(code).toBe(1);
-    expect(stderr).toMatch(/^made\nerror: 1 problem, so nothing is written\.\n {2}INVALID_NAME/);
+    expect(stderr).toMatch(/^made\nerror: 1 problem, so nothing was written\.\n {2}INVALID_NAME/);
     expect(await project.files(".")).toEqual(["cdk8s.yaml", "main.mjs"]);
     expect((await project.synth(["--allow", "INVALID_NAME"])).code).toBe(0);
   });

@@ -166,29 +166,28 @@ const rows: readonly Row[] = [
   {
     what: "something thrown that is no error",
     files: { ...module, "main.ts": 'throw "a text";' },
-    report: 'error: "a text" was thrown. Throw an Error, which has a place.\n',
+    report: 'error: "a text" was thrown. Throw an Error to get a stack trace.\n',
   },
   {
     what: "an exit code",
     files: { ...module, "main.ts": `${head}app.synth();\nconsole.error("not today");\nprocess.exit(3);` },
-    report: "not today\nerror: main.ts ended with exit code 3, so nothing is written.\n",
+    report: "not today\nerror: main.ts ended with exit code 3, so nothing was written.\n",
   },
   {
     what: "an exit code that is set",
     files: { ...module, "main.ts": `${head}app.synth();\nprocess.exitCode = 4;` },
-    report: "error: main.ts ended with exit code 4, so nothing is written.\n",
+    report: "error: main.ts ended with exit code 4, so nothing was written.\n",
   },
   {
     what: "a top-level await that is never answered",
     files: { ...module, "main.ts": `${head}app.synth();\nawait new Promise(() => {});` },
-    report:
-      "error: main.ts is not finished, and nothing is left that it could wait for: a top-level await is never answered, so nothing is written.\n",
+    report: "error: main.ts did not finish: a top-level await never settled, so nothing was written.\n",
   },
   {
     what: "no App",
     files: { ...module, "main.ts": `${head}export const other = chart;` },
-    report: `error: main.ts made nothing: it has no App, or none that is synthesised. Call app.synth() at its end, or export the App (export default app).
-An App of cdk8s that has an outdir of its own writes there by itself: leave outdir out.
+    report: `error: main.ts produced no output. Call app.synth() at its end, or export the App (export default app).
+With the original cdk8s, also remove outdir from the App.
 `,
   },
   {

@@ -50,7 +50,7 @@ const names = (yaml: string): unknown[] =>
   parseAllDocuments(yaml).map((document) => `${document.get("kind")}/${document.getIn(["metadata", "name"])}`);
 
 const list = (...files: readonly string[]): string =>
-  `# Written by slipway synth: the files that it replaces and removes in this folder. Commit it with them.\n${files.map((file) => `${file}\n`).join("")}`;
+  `# Written by slipway synth: the files that it replaces and removes in this folder. Commit it with them.\n# from ../main.ts\n${files.map((file) => `${file}\n`).join("")}`;
 
 describe.for(libraries)("files of a program on %s", (library) => {
   const charts = { web: [object("ConfigMap", "a"), object("Namespace", "b")], db: [object("ConfigMap", "c")] };
@@ -313,7 +313,7 @@ describe("a later run", () => {
     await project.write({ dist: "a file", "other/a.k8s.yaml/x": "" });
     const { code, stderr } = await project.synth(["main.ts"]);
     expect(code).toBe(1);
-    expect(stderr).toContain(`${project.path}/dist: cannot be written. A file stands where a folder is wanted.`);
+    expect(stderr).toContain(`${project.path}/dist: cannot be written. Part of the path is a file, not a folder.`);
     expect((await project.synth(["main.ts", "-o", "other"])).stderr).toContain(
       "a.k8s.yaml: cannot be read. It is a folder.",
     );

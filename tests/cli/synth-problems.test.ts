@@ -47,7 +47,7 @@ describe.for(["@slipway/core", "cdk8s"] as const)("a program on %s", (library) =
     const all = codes.flatMap((code) => ["--allow", code]);
     const some = await project.synth(["main.ts", ...all.slice(2)]);
     expect(some.code).toBe(1);
-    expect(some.stderr).toMatch(/^error: 1 problem, so nothing is written\.\n {2}DUPLICATE_OBJECT/);
+    expect(some.stderr).toMatch(/^error: 1 problem, so nothing was written\.\n {2}DUPLICATE_OBJECT/);
     const every = await project.synth(["main.ts", ...all]);
     expect(every.code).toBe(0);
     expect(every.stderr).toMatch(/^warning: 6 problems are allowed:\n/);
@@ -133,9 +133,30 @@ app.synth();`,
     });
     const { code, stderr } = await project.synth(["main.ts"]);
     expect(code).toBe(1);
-    expect(stderr).toMatch(/^error: 2 problems, so nothing is written\.\n/);
+    expect(stderr).toMatch(/^error: 2 problems, so nothing was written\.\n/);
     expect(stderr).toContain("kind: Kubernetes has no Servce in v1. Did you mean Service?");
     expect(stderr).toContain("the definition of Widget does not serve example.com/v2. Write example.com/v1.");
     if (library !== "cdk8s") expect(stderr).toContain("Servce/shop/a (shop/a by ApiObject, main.ts:4)");
   }
+});
+
+test.concurrent("a problem beyond the first thousand objects has its line, and is reported once", async ({ expect }) => {
+  const project = await folder.project({
+    "main.ts": `import { ApiObject, App, Chart } from "@slipway/core";
+export const app = new App();
+const chart = new Chart(app, "shop");
+for (let index = 0; index < 1000; index++) new ApiObject(chart, "c" + index, { apiVersion: "v1", kind: "ConfigMap" });
+new ApiObject(chart, "s", { apiVersion: "v1", kind: "Secret", data: { a: "!" } });`,
+  });
+  expect((await project.synth([])).stderr).toMatch(/^error: 1 problem,.*main\.ts:5/s);
+});
+
+test.concurrent("a wrong named import fails at the import, and a re-exported type does not", async ({ expect }) => {
+  const project = await folder.project({
+    "types.ts": 'export { AppProps } from "@slipway/core";',
+    "main.ts": 'import "./types.ts";\nimport { Chrat } from "@slipway/core";\nexport const later = () => Chrat;',
+  });
+  const { stderr } = await project.synth([]);
+  expect(stderr).toContain('"@slipway/core" has no export named Chrat. Did you mean Chart?');
+  expect(stderr).toContain("main.ts:2:");
 });

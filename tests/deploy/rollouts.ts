@@ -198,6 +198,55 @@ export function rollouts(where: string, connect: () => Promise<KubeClient>): voi
       expect((await shop.apply([configMap("b")], { applySetLabels: true })).plan).toEqual(["delete ConfigMap/parent"]);
     });
 
+    test("a default name does not replace an unrelated set", async () => {
+      await shop.apply([configMap("a")]);
+      await expect(shop.apply([configMap("b")], { isNameImplicit: true })).rejects.toThrow(
+        "entirely different objects",
+      );
+    });
+
+    test("an object that another set adopts during the prompt is not pruned", async () => {
+      await shop.apply([configMap("a"), configMap("b")]);
+      const confirm = () => shop.apply([configMap("b")], { adopts: true }, "other").then(() => true);
+      expect((await shop.apply([configMap("a")], { confirm })).summary).toMatchObject({ deleted: 0, failed: 0 });
+    });
+
+    test("a definition is only deleted with foreign objects whose owners are deleted too", async () => {
+      const objects = [definition("Owned", [version("v1", spec({}))])];
+      await shop.apply(objects);
+      const { uid } = (await create(configMap("owner"), "someone")).metadata;
+      const ownerReferences = [{ apiVersion: "v1", kind: "ConfigMap", name: "owner", uid, controller: true }];
+      const confirm = () =>
+        create(patched(custom("Owned", "o", {}), { metadata: { ownerReferences } }), "x").then(() => true);
+      expect((await collect(deleteSet(shop.client, { set, confirm }))).failures.join()).toContain("it contains Owned/");
+      expect((await shop.apply([...objects, custom("Owned", "o", {})])).failures).toEqual([
+        "it belongs to ConfigMap/owner",
+      ]);
+      await shop.apply([...objects, configMap("owner")]);
+      expect((await shop.delete()).summary).toMatchObject({ deleted: 2, failed: 0 });
+    });
+
+    test("a run that fails before adopting keeps the history of the helm release", async () => {
+      await create(annotated(configMap("a"), { "meta.helm.sh/release-name": "r" }), "helm");
+      await create(configMap("history", {}, { labels: { owner: "helm", name: "r" } }), "helm");
+      expect((await shop.apply([configMap("a"), namespace("Bad_Name")], { adopts: true })).summary).toMatchObject({
+        failed: 1,
+      });
+      expect(await shop.get("v1", "ConfigMap", "history")).toBeDefined();
+    });
+
+    test("a hotfix with kubectl apply is a conflict that can be forced", async () => {
+      await shop.apply([configMap("a")]);
+      const annotations = { "kubectl.kubernetes.io/last-applied-configuration": "{}" };
+      const hotfix = patched((await shop.get("v1", "ConfigMap", "a")) ?? {}, {
+        metadata: { annotations },
+        data: { a: "2" },
+      });
+      await shop.client.update(hotfix, { fieldManager: "kubectl-client-side-apply" });
+      expect((await shop.apply([configMap("a")])).plan).toEqual(["blocked ConfigMap/a"]);
+      expect((await shop.apply([configMap("a")], { policyOf: () => "take" })).summary).toMatchObject({ changed: 1 });
+    });
+
     test("most of a set is only pruned with consent", async () => {
       const twelve = Array.from({ length: 12 }, (_, index) => configMap(`c${index}`));
       await shop.apply(twelve);

@@ -33,6 +33,8 @@ import {
 import { readCustomResourceDefinitions } from "@slipway/applications/node";
 import {
   Budget,
+  builtInScope,
+  formatGroupKind,
   isJsonObject,
   type KubeClient,
   type KubernetesObject,
@@ -63,7 +65,7 @@ export interface ControlPlaneOptions {
    */
   readonly definitionsFolder?: string | undefined;
   /**
-   * `simulated`: Deployments, Jobs, releases and the like become ready, and nothing runs. `none`: no controller works on them,
+   * `simulated`: Deployments, Jobs, releases and the like become ready, but no container runs. `none`: no controller works on them,
    * nor on anything else but namespaces and definitions.
    */
   readonly workloads: "none" | "simulated";
@@ -81,6 +83,8 @@ export interface ControlPlane extends AsyncDisposable {
   readonly kubeconfig: string;
   /** How many kinds of applications are served at the start. */
   readonly kinds: number;
+  /** How many other kinds are served that are not built into Kubernetes. */
+  readonly customKinds: number;
   /** What keeps a definition from being served, found at the start. */
   readonly problems: readonly FileProblem[];
   /** What was damaged or missing in the data folder, and was made anew at the start. */
@@ -171,6 +175,9 @@ async function start(options: ControlPlaneOptions, stack: CleanUp): Promise<Cont
     url: listener.url,
     kubeconfig,
     kinds: live.kinds.length,
+    customKinds:
+      new Set((await cluster.client.kinds()).filter((kind) => builtInScope(kind) === undefined).map(formatGroupKind))
+        .size - live.kinds.length,
     problems: [...files.problems, ...loaded.problems, ...refused(live.refused, files.definitions)],
     repaired: [...(isNew ? [] : renewedAuthority(certificates, folder.path)), ...mended, ...loaded.repaired],
     [Symbol.asyncDispose]: () => stack[Symbol.asyncDispose](),
@@ -233,7 +240,7 @@ async function load(
   const next = `${JSON.stringify(hashes, undefined, 2)}\n`;
   if (next !== text) await writeFileAtomically(notes, next, 0o600);
   if (loaded !== undefined) return { problems, repaired };
-  const problem = "damaged, so every file of definitions was loaded again; what kubectl had changed in them is gone";
+  const problem = "damaged, so all definition files were reloaded and changes made with kubectl were lost";
   return { problems, repaired: [{ file: notes, problem }, ...repaired] };
 }
 

@@ -14,6 +14,7 @@ import {
   type KubernetesObject,
   type ObjectRef,
   parseApiVersion,
+  parseJson,
   SlipwayError,
   sortMembers,
 } from "@slipway/objects";
@@ -95,7 +96,9 @@ export async function readRegularFile(path: string): Promise<string> {
 }
 
 function notRegular(path: string): SlipwayError {
-  return new SlipwayError(`${path}: no regular file, and not read. Move it elsewhere.`, { code: "READ_FAILED" });
+  return new SlipwayError(`${path}: skipped because it is not a regular file. Move it elsewhere.`, {
+    code: "READ_FAILED",
+  });
 }
 
 function invalidDefinition(message: string): SlipwayError {
@@ -110,8 +113,8 @@ function definitionOf(value: JsonObject): KubernetesObject {
     kind,
   ]);
   if (!known.some(([apiVersion, kind]) => value.kind === kind && value.apiVersion === apiVersion)) {
-    const kinds = known.map(([apiVersion, kind]) => `${kind} of ${apiVersion}`).join(" and no ");
-    throw invalidDefinition(`the document is no ${kinds}. Move it elsewhere.`);
+    const kinds = known.map(([apiVersion, kind]) => `${kind} of ${apiVersion}`).join(" nor ");
+    throw invalidDefinition(`the document is neither ${kinds}. Move it elsewhere.`);
   }
   const { metadata } = value;
   if (!isJsonObject(metadata) || typeof metadata.name !== "string") {
@@ -157,7 +160,7 @@ export async function loadDefinitions(
       const isDamaged = await deleteDamaged(client, ref);
       if (isDamaged) repaired.push({ file, problem: `${kind}/${ref.name}: its stored data was damaged` });
       else if (loaded[key] === hash) continue;
-      await createOrReplace(client, object, ref);
+      await createOrReplace(client, withReadableSchema(object), ref);
       hashes[key] = hash;
     } catch (error) {
       if (!ApiStatusError.isApiStatusError(error)) throw error;
@@ -165,6 +168,20 @@ export async function loadDefinitions(
     }
   }
   return { hashes, problems, repaired };
+}
+
+/** Generators write the schema as one long line of JSON, which nobody can work with in `kubectl edit`. */
+function withReadableSchema(object: KubernetesObject): KubernetesObject {
+  const { spec } = object;
+  if (!isJsonObject(spec) || !isJsonObject(spec.application)) return object;
+  const text = spec.application.openAPISchema;
+  if (typeof text !== "string" || text.trim().includes("\n")) return object;
+  try {
+    const application = { ...spec.application, openAPISchema: formatJson(parseJson(text), true) };
+    return { ...object, spec: { ...spec, application } };
+  } catch {
+    return object; // the server reports what is wrong with it
+  }
 }
 
 async function deleteDamaged(client: KubeClient, ref: ObjectRef): Promise<boolean> {

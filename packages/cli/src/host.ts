@@ -1,7 +1,9 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
+import { closeSync, openSync } from "node:fs";
 import { createInterface } from "node:readline/promises";
 import { text } from "node:stream/consumers";
+import { ReadStream } from "node:tty";
 import { styleText } from "node:util";
 import { type ServerHost, systemHost } from "@slipway/apiserver/host";
 
@@ -53,15 +55,21 @@ export function processHost(): CliHost {
     stderr,
     env: process.env,
     interrupted: interrupt.signal,
-    isInteractive: process.stdin.isTTY === true && process.stderr.isTTY === true,
+    isInteractive:
+      process.stderr.isTTY === true && (process.stdin.isTTY === true || (!process.env.CI && hasTerminal())),
     hasColors: process.stdout.isTTY && process.stdout.hasColors(),
     readInput: () => text(process.stdin),
     async ask(question) {
-      const lines = createInterface({ input: process.stdin, output: process.stderr });
+      // Standard input may be the manifests.
+      const terminal = process.stdin.isTTY ? undefined : new ReadStream(openSync(TERMINAL, "r"));
+      const lines = createInterface({ input: terminal ?? process.stdin, output: process.stderr });
+      lines.once("SIGINT", () => interrupt.abort());
+      const closed = once(lines, "close").then(() => ""); // Ctrl-D
       try {
-        return await lines.question(question, { signal: interrupt.signal });
+        return await Promise.race([lines.question(question, { signal: interrupt.signal }), closed]);
       } finally {
         lines.close();
+        terminal?.destroy();
       }
     },
     runSelf: (args) => runProcess(process.execPath, [process.argv[1] ?? "", ...args]),
@@ -81,4 +89,15 @@ async function runProcess(
   const stdout = await text(child.stdout);
   const [exitCode] = await ended;
   return { exitCode: exitCode ?? 1, stdout };
+}
+
+const TERMINAL = "/dev/tty";
+
+function hasTerminal(): boolean {
+  try {
+    closeSync(openSync(TERMINAL, "r"));
+    return true;
+  } catch {
+    return false;
+  }
 }

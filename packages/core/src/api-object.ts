@@ -90,7 +90,7 @@ export class ApiObject extends Construct {
       labels: { ...this.chart.labels, ...metadata?.labels },
       apiObject: this,
     });
-    if (isTraced(this)) rememberLocation(this);
+    if (claimTrace(this)) rememberLocation(this);
     mark(this, API_OBJECT);
   }
 
@@ -168,8 +168,11 @@ function resolversOf(construct: IConstruct): readonly IResolver[] {
   return (rootOf(construct) as unknown as { readonly resolvers: readonly IResolver[] }).resolvers;
 }
 
-function isTraced(construct: IConstruct): boolean {
-  return (construct.node.root as { readonly traces?: unknown }).traces === true;
+function claimTrace(construct: IConstruct): boolean {
+  const app = construct.node.root as { tracesLeft?: number };
+  if (!app.tracesLeft) return false;
+  app.tracesLeft -= 1;
+  return true;
 }
 
 /** @see https://kubernetes.io/docs/reference/using-api/#api-groups */

@@ -89,7 +89,7 @@ test("a folder where a file is to be written is named, and nothing is put in pla
   const app = oneObject({});
   new Chart(app, "d");
   expect(() => app.synth()).toThrow(
-    `${join(folder, "d.k8s.yaml")}: a folder stands where a file is to be written. Move it away.`,
+    `${join(folder, "d.k8s.yaml")}: cannot write this file because a folder has its name. Move it away.`,
   );
   expect(readdirSync(folder)).toEqual(["d.k8s.yaml"]);
 });

@@ -4,7 +4,7 @@ import type { Chart } from "./chart.ts";
 import { CheckedWriter } from "./checked-writer.ts";
 import { compileDocuments } from "./compile.ts";
 import { CHART, isMarked } from "./marker.ts";
-import { isTraceRequested, outdirFromEnvironment, recordsConstructMetadata } from "./node/environment.ts";
+import { outdirFromEnvironment, recordsConstructMetadata, requestedTraces } from "./node/environment.ts";
 import { writeFiles } from "./node/output.ts";
 import { report } from "./node/report.ts";
 import { declaredDependencies, impliedDependencies, type OrderOptions, orderConstructs } from "./order.ts";
@@ -111,7 +111,7 @@ export class App extends Construct {
   /** @internal */
   readonly checks: Checks | undefined;
   /** @internal */
-  readonly traces: boolean;
+  tracesLeft: number;
   /** @internal */
   readonly orderOptions: OrderOptions;
   /** @internal */
@@ -140,7 +140,7 @@ export class App extends Construct {
       new NumberStringUnionResolver(),
     ];
     this.checks = props.checks;
-    this.traces = props.trace ?? isTraceRequested();
+    this.tracesLeft = props.trace === undefined ? requestedTraces() : props.trace ? Number.POSITIVE_INFINITY : 0;
     this.orderOptions = { ignoreSelf: severityOf("DEPENDENCY_CYCLE", props.checks) === "ignore" };
   }
 

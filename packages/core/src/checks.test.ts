@@ -46,7 +46,7 @@ describe("two constructs that name one object of the cluster are refused:", () =
       [
         "DUPLICATE_OBJECT: ConfigMap/x is rendered by c/a by ApiObject and c/b by ApiObject: the last apply would silently " +
           "overwrite the first. Give one of them another name.",
-        'To have it all the same: new App({ checks: { DUPLICATE_OBJECT: "ignore" } }).',
+        'To allow this: new App({ checks: { DUPLICATE_OBJECT: "ignore" } }).',
       ].join("\n"),
     );
   });
@@ -183,7 +183,7 @@ describe("what a cluster would refuse is a warning:", () => {
     {
       rule: "no name at all",
       object: configMap({ name: null as never }),
-      warning: "ConfigMap (c/o by ApiObject): metadata.name: there is none, and the cluster would refuse the object.",
+      warning: "ConfigMap (c/o by ApiObject): metadata.name: it is required.",
     },
     {
       rule: "a label value with a blank",
@@ -193,7 +193,7 @@ describe("what a cluster would refuse is a warning:", () => {
     {
       rule: "a label value that is no text",
       object: configMap({ labels: { a: 1 } }),
-      warning: 'metadata.labels["a"]: it is a number. Make it a text.',
+      warning: 'metadata.labels["a"]: it is a number. Use a string.',
     },
     {
       rule: "a label key with two slashes",
@@ -213,12 +213,12 @@ describe("what a cluster would refuse is a warning:", () => {
     {
       rule: "a value of a ConfigMap that is no text",
       object: configMap({}, { data: { a: 1 } }),
-      warning: 'data["a"]: it is a number. Make it a text.',
+      warning: 'data["a"]: it is a number. Use a string.',
     },
     {
       rule: "a value of a Secret that is not encoded",
       object: { apiVersion: "v1", kind: "Secret", data: { password: "hunter2!" } },
-      warning: 'data["password"]: it is not in base64. Encode it, or use stringData.',
+      warning: 'data["password"]: it is not valid base64. Encode it, or use stringData.',
     },
     {
       rule: "NaN",

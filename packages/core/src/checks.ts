@@ -143,8 +143,9 @@ export class ProblemSearch {
     const rendered = `${object} is rendered by ${joinWords(makers)}`;
     const severity = severityOf("DUPLICATE_OBJECT", this.#checks);
     if (!areCertainlyOne(claims)) {
-      const fact = 'one without a namespace and one in "default", which are the same unless kubectl is given another.';
-      const message = `${rendered}, ${fact} Give both their namespace.`;
+      const fact =
+        'one without a namespace and one in "default", so they collide unless you apply them with another default namespace.';
+      const message = `${rendered}, ${fact} Set the namespace on both.`;
       if (severity === "ignore") return;
       this.#problems.push({
         code: "DUPLICATE_OBJECT",
@@ -168,9 +169,9 @@ export class ProblemSearch {
     const different = [...new Set(names)];
     const fact =
       different.length === 1
-        ? `${names.length} outputs are named so, and only the last would be there.`
-        : `${joinWords(different)} are one file where case does not count, and only the last would be there.`;
-    const remedy = "Name charts or objects differently, or write another YamlOutputType.";
+        ? `${names.length} outputs have this name and would overwrite each other.`
+        : `${joinWords(different)} would overwrite each other on a case-insensitive file system.`;
+    const remedy = "Rename the charts or objects, or choose another YamlOutputType.";
     this.#add("OUTPUT_COLLISION", { path: "", object: "", field: "", message: `${names[0]}: ${fact} ${remedy}` });
   }
 
@@ -178,9 +179,9 @@ export class ProblemSearch {
     const { name } = parts;
     if (name === undefined || name === null) {
       if (typeof parts.metadata.generateName === "string" || isList(parts)) return;
-      this.#addAt("MISSING_NAME", parts, "metadata.name", "there is none, and the cluster would refuse the object.");
+      this.#addAt("MISSING_NAME", parts, "metadata.name", "it is required.");
     } else if (typeof name !== "string") {
-      this.#addAt("INVALID_NAME", parts, "metadata.name", `it is a ${typeof name}. Make it a text.`);
+      this.#addAt("INVALID_NAME", parts, "metadata.name", `it is a ${typeof name}. Use a string.`);
     } else {
       const [problem] = parts.facts.nameRule(name);
       if (problem !== undefined) this.#addAt("INVALID_NAME", parts, "metadata.name", `"${name}": ${problem}.`);
@@ -195,7 +196,7 @@ export class ProblemSearch {
       const keyProblem = this.#keyProblem(key);
       if (keyProblem !== undefined) this.#addAt(code, parts, memberField(member, key), `${keyProblem}.`);
       if (typeof value !== "string") {
-        this.#addAt(code, parts, memberField(member, key), `it is a ${typeName(value)}. Make it a text.`);
+        this.#addAt(code, parts, memberField(member, key), `it is a ${typeName(value)}. Use a string.`);
       } else if (member === "labels") {
         const problem = this.#labelValueProblem(value);
         if (problem !== undefined) this.#addAt(code, parts, memberField(member, key), `"${value}": ${problem}.`);
@@ -228,9 +229,9 @@ export class ProblemSearch {
         const problem = dataKeyProblem(key);
         if (problem !== undefined) this.#addAt("INVALID_DATA_KEY", parts, field, problem);
         if (typeof value !== "string") {
-          this.#addAt("INVALID_VALUE", parts, field, `it is a ${typeName(value)}. Make it a text.`);
+          this.#addAt("INVALID_VALUE", parts, field, `it is a ${typeName(value)}. Use a string.`);
         } else if (isBase64Member(parts.kind, member) && !isBase64(value)) {
-          this.#addAt("INVALID_VALUE", parts, field, "it is not in base64. Encode it, or use stringData.");
+          this.#addAt("INVALID_VALUE", parts, field, "it is not valid base64. Encode it, or use stringData.");
         }
       }
     }

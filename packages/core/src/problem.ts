@@ -74,5 +74,5 @@ function list(head: string, problems: readonly SynthProblem[]): string {
 
 function optOut(codes: readonly CheckCode[]): string {
   const checks = codes.map((code) => `${code}: "ignore"`).join(", ");
-  return `To have it all the same: new App({ checks: { ${checks} } }).`;
+  return `To allow this: new App({ checks: { ${checks} } }).`;
 }

@@ -95,12 +95,9 @@ class Rollout {
   }
 
   async execute(): Promise<void> {
-    const { stages, releases, removals } = this.#plan;
+    const { stages, removals } = this.#plan;
     const run = this.#run;
-    const { client, signal } = run.context;
     if (this.#hasWork) await this.#save();
-    // This comes before the adoption, so that helm cannot delete adopted objects even if the run is killed.
-    for (const release of releases) await forgetRelease(release, client, { signal });
     for (const stage of stages) {
       if (run.mayContinue) await this.#applyStage(stage);
       if (run.elapsedMs - this.#savedMs >= intervals.checkpoint) await this.#saveChanges();
@@ -109,7 +106,8 @@ class Rollout {
     // Old pods may need what is about to be pruned until the new ones are ready.
     if (run.options.waits !== false) await this.#wait([...this.#unconfirmed.keys()]);
     if (run.mayContinue) {
-      for (const key of await removeObjects(removals, run.context)) this.#entries.delete(key);
+      for (const key of await removeObjects(await this.#plan.confirmRemovals(removals), run.context))
+        this.#entries.delete(key);
     } else if (removals.some(({ action }) => action === "delete")) {
       run.warn("nothing was pruned because the run did not succeed");
     }
@@ -134,6 +132,7 @@ class Rollout {
     try {
       const change = await this.#plan.refresh(planned);
       target = change.target;
+      if (change.action === "adopt") await this.#forgetReleases(target.key);
       const hasNewSchema = findVersion(this.#redefined, target.ref) !== undefined;
       const applied = await applyChange(change, { ...context, hasNewSchema, takesFrom: options.takesFrom ?? [] });
       if (applied !== undefined) {
@@ -148,6 +147,18 @@ class Rollout {
       context.signal?.throwIfAborted();
       const message = nameWebhookBackend(explain(error, target.body), targets);
       context.emit({ type: "failed", ref: target.ref, message, origin: formatOrigin(target) });
+    }
+  }
+
+  /**
+   * Deletes the history of a helm release just before its last object is adopted. A run that fails earlier leaves the history
+   * intact, and after a kill the marks on that last object lead the next run to the release.
+   */
+  async #forgetReleases(adopting: ObjectKey): Promise<void> {
+    const { client, signal } = this.#run.context;
+    for (const release of this.#plan.releases) {
+      const isLast = release.adopted.includes(adopting) && release.adopted.every((key) => this.#done.has(key));
+      if (isLast) await forgetRelease(release, client, { signal });
     }
   }
 

@@ -20,6 +20,7 @@ import type { Change } from "./change.ts";
 export interface HelmRelease {
   readonly namespace: string;
   readonly name: string;
+  readonly adopted: readonly ObjectKey[];
   /** The stored revisions. As long as they exist, `helm uninstall` would delete the adopted objects. */
   readonly records: readonly { readonly ref: ObjectRef; readonly uid: string }[];
   /** Objects of the release that the input does not have, as `Kind/namespace/name`. They stay, and nobody manages them. */
@@ -38,17 +39,21 @@ export async function findReleases(
   client: KubeClient,
   { kinds, ...options }: RequestOptions & { readonly kinds: readonly ApiResource[] },
 ): Promise<readonly HelmRelease[]> {
-  const releases = new Map<string, { readonly namespace: string; readonly name: string }>();
+  const releases = new Map<
+    string,
+    { readonly namespace: string; readonly name: string; readonly adopted: readonly ObjectKey[] }
+  >();
   for (const change of changes) {
     if (change.action !== "adopt") continue;
     const { annotations = {}, namespace = "" } = change.live.metadata;
     const name = annotations["meta.helm.sh/release-name"];
     if (name === undefined) continue;
     const release = { name, namespace: annotations["meta.helm.sh/release-namespace"] ?? namespace };
-    releases.set(`${release.namespace}/${name}`, release);
+    const id = `${release.namespace}/${name}`;
+    releases.set(id, { ...release, adopted: [...(releases.get(id)?.adopted ?? []), change.target.key] });
   }
   return Promise.all(
-    [...releases.values()].map(async ({ namespace, name }) => {
+    [...releases.values()].map(async ({ namespace, name, adopted }) => {
       const labelSelector = `owner=helm,name=${name}`;
       const lists = await Promise.all(
         recordKinds.map(async (kind) => {
@@ -68,6 +73,7 @@ export async function findReleases(
       return {
         namespace,
         name,
+        adopted,
         records: records.map(({ ref, record }) => ({ ref, uid: record.metadata.uid ?? "" })),
         others,
       };

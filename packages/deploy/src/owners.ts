@@ -124,7 +124,16 @@ export function ownerOf(live: KubernetesObject, manager: string): Owner | undefi
       advice,
     };
   }
-  return undefined;
+  return unmarkedOwnerOf(live);
+}
+
+/** Terraform and Pulumi keep their state elsewhere, and controllers use owner references. */
+function unmarkedOwnerOf(live: KubernetesObject): Owner | undefined {
+  const advice = "Make it stop managing the object, then take it over with --adopt.";
+  const tool = managedFieldsOf(live).find(({ manager }) => /^(?:terraform|hashicorp|pulumi)/i.test(manager));
+  if (tool !== undefined) return { name: tool.manager, managers: [tool.manager], advice };
+  const controller = live.metadata.ownerReferences?.find((owner) => owner.controller === true);
+  return controller && { name: `${controller.kind}/${controller.name}`, managers: [], advice };
 }
 
 /** Ways to say that an object stays when it leaves a set, by annotation; some tools also take the label. */

@@ -1,6 +1,7 @@
 import {
   type ApiResource,
   type Compiled,
+  formatReference,
   type KindWeight,
   type KubeClient,
   type ObjectKey,
@@ -12,12 +13,13 @@ import { type Change, isWrite, type Removal } from "./change.ts";
 import { type Conflict, type ConflictPolicy, defaultPolicy } from "./conflicts.ts";
 import { definedVersions, readDefinition } from "./definitions.ts";
 import { type ExamineContext, examine } from "./examine.ts";
+import { groupBy } from "./group-by.ts";
 import { findReleases, type HelmRelease } from "./helm-releases.ts";
 import { type Order, orderTargets } from "./order.ts";
 import { isMember } from "./owners.ts";
 import { patient } from "./patient-client.ts";
 import { describeProblem, type Note, type Prepared, prepare } from "./prepare.ts";
-import { planRemovals } from "./prune.ts";
+import { confirmRemovals, planRemovals } from "./prune.ts";
 import { applySetId } from "./record.ts";
 import { readRecord, type StoredRecord } from "./record-store.ts";
 import { masked } from "./secret-values.ts";
@@ -57,6 +59,12 @@ export interface PlanOptions {
    * @default false
    */
   readonly createsNamespace?: boolean | undefined;
+  /**
+   * The name of the set is only a default, such as the name of a folder. An existing set of that name is then refused if it
+   * has nothing in common with the input, because it probably belongs to another project.
+   * @default false
+   */
+  readonly isNameImplicit?: boolean | undefined;
   /** Label every object with `applyset.kubernetes.io/part-of`. Nothing is ever pruned by that label. @default false */
   readonly applySetLabels?: boolean | undefined;
   /** The maximum number of objects that are worked on at once. @default 16 */
@@ -83,6 +91,7 @@ export interface Plan {
 /** A plan with everything that is needed to carry it out, including the values of Secrets. */
 export interface RunPlan extends Plan, Pick<Order, "uses" | "awaits"> {
   readonly stored: StoredRecord;
+  readonly confirmRemovals: (removals: readonly Removal[]) => Promise<readonly Removal[]>;
   /** Brings a change up to date if it copies values from other objects. Called once those are ready. */
   readonly refresh: (change: Change) => Promise<Change>;
 }
@@ -117,6 +126,7 @@ export async function planRun(
   const kinds = await client.kinds({ signal });
   const stored = await readRecord(client, set, { signal });
   const { targets: given, notes } = await prepareInput(compiled, client, kinds, options);
+  if (options.isNameImplicit === true) refuseNamesake(given, stored, set);
   const home = createHome(set);
   const all =
     options.createsNamespace === true && given.every(({ key }) => key !== home.key) ? [home, ...given] : given;
@@ -139,7 +149,7 @@ export async function planRun(
     present.live.has(key) && !present.live.get(key)?.metadata.deletionTimestamp;
   const context = createContext(targets, { ...options, client, kinds, host, isLive });
   const state = { present, stored, substitutions };
-  const changes = await examineAll(targets, state, context, concurrency);
+  const changes = await checkSuspects(await examineAll(targets, state, context, concurrency), context);
   await refuseRepeatedItems(changes);
   await refuseMissingNamespaces(changes, present, context);
 
@@ -153,10 +163,26 @@ export async function planRun(
       .filter(({ items }) => items.length > 0),
     removals: prunes && !onlyAdopts && selects === undefined ? await planRemovals(stored.record, present, pruning) : [],
     releases: await findReleases(changes, (key) => desired.has(key), client, { kinds, signal }),
-    notes,
+    notes: onlyAdopts ? [...notes, ...given.filter(({ key }) => !present.live.has(key)).map(noteAbsence)] : notes,
     stored,
+    confirmRemovals: (removals) => confirmRemovals(removals, stored.record, pruning),
     refresh: (change) => refresh(change, state, context),
   };
+}
+
+function noteAbsence({ ref }: Target): Note {
+  return { object: formatReference(ref), text: "not found in the cluster, so there is nothing to adopt" };
+}
+
+function refuseNamesake(targets: readonly Target[], { record }: StoredRecord, set: DeploySet): void {
+  const other = [...record.values()].find(({ ref, uid }) => !isNamespace(ref) && uid !== "");
+  const own = targets.filter(({ ref }) => !isNamespace(ref));
+  if (other === undefined || own.length === 0 || own.some(({ key }) => record.has(key))) return;
+  throw new SlipwayError(
+    `set ${set.name} already exists in namespace ${set.namespace} with entirely different objects, such as ` +
+      `${formatReference(other.ref)}. Choose another name with --set, or pass --set ${set.name} to replace them.`,
+    { code: "USAGE" },
+  );
 }
 
 async function prepareInput(
@@ -208,6 +234,32 @@ async function examineAll(
       { ...context, defined },
     )),
   ];
+}
+
+/**
+ * An apply skips the dry run for new objects, but a typo should stop it before it starts. Objects that look wrong by the
+ * built-in schemas get the dry run after all. The server decides, because it may be newer than those schemas.
+ */
+async function checkSuspects(changes: readonly Change[], context: ExamineContext): Promise<readonly Change[]> {
+  const candidates = changes.filter(
+    (change) => change.action === "blocked" || (change.action === "create" && !change.after),
+  );
+  if (candidates.length === 0) return changes;
+  const { checkObjects } = await import("@slipway/objects/check");
+  const errors = checkObjects(candidates.map(({ target }) => target.body)).filter(
+    ({ severity }) => severity === "error",
+  );
+  const problems = groupBy(errors, ({ index }) => candidates[index]);
+  return mapBounded(changes, CONCURRENCY, async (change) => {
+    const facts = problems.get(change)?.map(({ field, fact }) => `${field}: ${fact}`);
+    if (facts === undefined || "remark" in change) return change;
+    const tried =
+      change.action === "create"
+        ? await examine(change.target, undefined, undefined, { ...context, checksCreations: true })
+        : change;
+    const isObscure = tried.action === "blocked" && tried.reason.startsWith("failed to create typed patch object");
+    return isObscure ? { ...tried, reason: facts.join(" ") } : tried;
+  });
 }
 
 async function examineTarget(target: Target, state: State, context: ExamineContext): Promise<Change> {

@@ -18,7 +18,7 @@ import { memberAt } from "./member-at.ts";
 import { asksForConsent, isMember, keepMark, otherSetOf } from "./owners.ts";
 import type { PlanOptions } from "./plan.ts";
 import { isRecord, type RecordEntry, recordName, type SetRecord } from "./record.ts";
-import type { Survey } from "./survey.ts";
+import { survey as readLive, type Survey } from "./survey.ts";
 import { holdsOthers, isDefinition, isNamespace, keyOf } from "./target.ts";
 import { CONCURRENCY, mapBounded } from "./timing.ts";
 import { hasStatusCode } from "./verdict.ts";
@@ -52,6 +52,23 @@ export async function planRemovals(
     const reason = tooMany ?? (await findSurvivor(removal.ref, deleted, record, options));
     return reason === undefined ? removal : { action: "blocked", ref: removal.ref, reason };
   });
+}
+
+/** Checks the planned deletions again just before they happen. A prompt or a rollout may have taken minutes. */
+export async function confirmRemovals(
+  planned: readonly Removal[],
+  record: SetRecord,
+  options: PruneOptions,
+): Promise<readonly Removal[]> {
+  const { client, signal } = options;
+  const refs = planned.filter(({ action }) => action === "delete").map(({ ref }) => ref);
+  if (refs.length === 0) return planned;
+  const kinds = await client.kinds({ signal });
+  const keys = new Set(refs.map(formatObjectKey));
+  const doomed = new Map([...record].filter(([key]) => keys.has(key)));
+  const present = await readLive(refs, client, kinds, signal);
+  const current = await planRemovals(doomed, present, { ...options, kinds, pruneLimit: 1 });
+  return [...planned.filter(({ action }) => action !== "delete"), ...current];
 }
 
 /** The prune limit applies to sets of at least this size. */
@@ -123,23 +140,47 @@ async function findSurvivor(
   options: PruneOptions,
 ): Promise<string | undefined> {
   const { objects, forbidden } = await listContents(ref, options);
-  const survivor = objects.find((object) => {
-    const key = keyOf(object);
-    return !deleted.has(key) && (record.has(key) || !isExpendable(object, options));
-  });
-  if (survivor !== undefined) {
-    const fact = record.has(keyOf(survivor)) ? "is not being deleted" : "does not belong to this set";
-    return `it contains ${formatReference(referenceOf(survivor))}, which ${fact}`;
+  for (const object of objects) {
+    const contains = `it contains ${formatReference(referenceOf(object))}`;
+    if (deleted.has(keyOf(object))) continue;
+    if (record.has(keyOf(object))) return `${contains}, which is not being deleted`;
+    // In a namespace, the owners are among the contents and are judged themselves.
+    const isDependent = isNamespace(ref)
+      ? (object.metadata.ownerReferences ?? []).length > 0
+      : await losesItsOwners(object, deleted, options);
+    if (!isDependent && !isExpendable(object, options)) return `${contains}, which does not belong to this set`;
   }
   return forbidden[0] && `you are not allowed to list ${forbidden[0]}, so it may contain objects of others`;
 }
+
+/** Whether the garbage collector would delete the object anyway, because all of its owners are being deleted. */
+async function losesItsOwners(
+  { metadata }: KubernetesObject,
+  deleted: ReadonlySet<ObjectKey>,
+  options: PruneOptions,
+  depth = 0,
+): Promise<boolean> {
+  const { client, kinds, signal } = options;
+  const { ownerReferences = [], namespace = "" } = metadata;
+  for (const { apiVersion, kind, name } of ownerReferences) {
+    const served = findVersion(kinds, { ...parseApiVersion(apiVersion), kind });
+    if (served === undefined || depth > MAX_OWNER_DEPTH) return false;
+    const ref = { ...served, name, namespace: served.namespaced ? namespace : "" };
+    const owner = deleted.has(formatObjectKey(ref)) ? undefined : await client.get(ref, { signal });
+    if (owner !== undefined && !(await losesItsOwners(owner, deleted, options, depth + 1))) return false;
+  }
+  return ownerReferences.length > 0;
+}
+
+/** Ends the search if owners form a cycle. */
+const MAX_OWNER_DEPTH = 8;
 
 /** Kubernetes creates these in every namespace. */
 const automatic: ReadonlySet<string> = new Set(["ServiceAccount/default", "ConfigMap/kube-root-ca.crt"]);
 
 function isExpendable(object: KubernetesObject, { set, manager }: PruneOptions): boolean {
   const { apiVersion, kind, metadata } = object;
-  if ((metadata.ownerReferences ?? []).length > 0 || metadata.deletionTimestamp !== undefined) return true;
+  if (metadata.deletionTimestamp !== undefined) return true;
   if (builtInScope({ ...parseApiVersion(apiVersion), kind }) === undefined) return false;
   const isBookkeeping = isRecord(object) || (kind === "Lease" && metadata.name === recordName(set));
   return isBookkeeping ? isMember(object, undefined, manager) : automatic.has(`${kind}/${metadata.name}`);

@@ -58,7 +58,8 @@ export async function diagnose(
   return { ...readiness, message: [progress, reason].filter(Boolean).join(", ") };
 }
 
-async function findReason(
+/** Explains from pods and events why an object is not ready. */
+export async function findReason(
   object: KubernetesObject,
   client: Reader,
   options: RequestOptions = {},

@@ -1,6 +1,6 @@
 import type { Removal } from "./change.ts";
 import type { DeleteOptions } from "./deploy.ts";
-import { planRemovals } from "./prune.ts";
+import { confirmRemovals, planRemovals } from "./prune.ts";
 import { deleteRecord, readRecord, type StoredRecord } from "./record-store.ts";
 import { removeObjects } from "./remove-objects.ts";
 import type { Run } from "./run.ts";
@@ -25,15 +25,19 @@ export async function removeSet(run: Run, confirm: DeleteOptions["confirm"]): Pr
   if (confirm !== undefined && !(await run.ask(() => confirm(removals.map(masked))))) return;
   if (stored.parent === undefined) return run.finish();
 
-  const home = removals.filter(
-    ({ action, ref }) => action === "delete" && isNamespace(ref) && ref.name === set.namespace,
-  );
-  const members = removals.filter((removal) => !home.includes(removal));
-  const isStale = await run.locked(stored, async (hasMoved) => {
-    if (!hasMoved) await removeMembers(members, stored, run);
-    return hasMoved;
+  const isHome = ({ action, ref }: Removal): boolean =>
+    action === "delete" && isNamespace(ref) && ref.name === set.namespace;
+  const home = await run.locked(stored, async (isStale) => {
+    if (isStale) return undefined;
+    const current = await confirmRemovals(removals, stored.record, pruning);
+    await removeMembers(
+      current.filter((removal) => !isHome(removal)),
+      stored,
+      run,
+    );
+    return current.filter(isHome);
   });
-  if (isStale) return removeSet(run, confirm);
+  if (home === undefined) return removeSet(run, confirm); // another run has changed the set
   // The home namespace contains the lease, so it is deleted after the release. It takes the record with it.
   if (run.mayContinue) await removeObjects(home, run.context);
   run.finish();

@@ -16,7 +16,7 @@ const MIN_LENGTH = 4;
 /** Masks the values of `object` in a message if it is a Secret. Webhooks and policies may quote what they were sent. */
 export function withoutSecretValues(message: string, object: KubernetesObject | undefined): string {
   if (object === undefined || !isSecret(object)) return message;
-  const given = [object.data, object.stringData].flatMap((map) => Object.values(map ?? {})).map(String);
+  const given = [object.data, object.stringData].flatMap(scalarsOf);
   const decoded = given.map((text) =>
     new TextDecoder().decode(Uint8Array.from(decodeBase64(text), (byte) => byte.charCodeAt(0))),
   );
@@ -25,6 +25,13 @@ export function withoutSecretValues(message: string, object: KubernetesObject | 
     .filter((value) => value.length >= MIN_LENGTH)
     .sort((a, b) => b.length - a.length)
     .reduce((text, value) => text.replaceAll(value, "***"), message);
+}
+
+/** A malformed Secret may have its values at any depth. */
+function scalarsOf(value: unknown): string[] {
+  return typeof value === "object" || value === undefined
+    ? Object.values(value ?? {}).flatMap(scalarsOf)
+    : [String(value)];
 }
 
 /** Returns a copy that is safe to print or log: every Secret in it is masked. */

@@ -100,7 +100,7 @@ export function cutValues(text: string): string {
 function cutObjects(line: string): string {
   return line
     .replace(/(Invalid value: )(?:[\w.&*]*\{.*\}|map\[.*\])(?=: |\]?$)/, "$1…")
-    .replace(/((?:Invalid value|expected string, got)[: ]+)[\w.&*]*\{.*$/, "$1…");
+    .replace(/((?:Invalid value|expected [\w ()]+, got)[: ]+)[\w.&*]*\{.*$/, "$1…");
 }
 
 const MAX_LENGTH = 1_000;

@@ -30,7 +30,7 @@ describe("a circle", () => {
     { rule: "with itself", nodes: "ab", pairs: "b>b", path: "b → b" },
     { rule: "behind a chain, which is not part of it", nodes: "abcd", pairs: "b>a c>b d>c b>d", path: "b → c → d → b" },
   ])("$rule is refused with its path", ({ nodes, pairs, path }) => {
-    const message = `these need each other in a circle: ${path}. Remove one of the dependencies.`;
+    const message = `dependency cycle: ${path}. Remove one of the dependencies.`;
     expect(() => order(nodes, pairs)).toThrow(expect.objectContaining({ code: "DEPENDENCY_CYCLE", message }));
   });
 

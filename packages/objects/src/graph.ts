@@ -15,7 +15,7 @@ export class DependencyCycleError<Node> extends SlipwayError {
   readonly path: readonly Node[];
 
   constructor(path: readonly Node[], nameOf: (node: Node) => string) {
-    super(`these need each other in a circle: ${path.map(nameOf).join(" → ")}. Remove one of the dependencies.`, {
+    super(`dependency cycle: ${path.map(nameOf).join(" → ")}. Remove one of the dependencies.`, {
       code: "DEPENDENCY_CYCLE",
     });
     this.path = path;

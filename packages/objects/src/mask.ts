@@ -35,6 +35,14 @@ export function maskSecretPair(before: JsonObject, after: JsonObject): readonly 
   return isSecret(before) || isSecret(after) ? maskPair(before, after) : [before, after];
 }
 
+/** Annotations in which tools keep a copy of the whole object. */
+const copyAnnotations: ReadonlySet<string> = new Set([
+  lastAppliedAnnotation,
+  "kapp.k14s.io/original",
+  "objectset.rio.cattle.io/applied",
+  "banzaicloud.com/last-applied",
+]);
+
 function maskPair(before: JsonObject, after: JsonObject | undefined): readonly [JsonObject, JsonObject] {
   const left: MutableJsonObject = { ...before };
   const right: MutableJsonObject = { ...after };
@@ -46,7 +54,7 @@ function maskPair(before: JsonObject, after: JsonObject | undefined): readonly [
     return isJsonObject(present) ? { ...present } : {};
   });
   const [leftMetadata = {}, rightMetadata = {}] = metadata;
-  maskMembers(leftMetadata, rightMetadata, "annotations", (name) => name === lastAppliedAnnotation);
+  maskMembers(leftMetadata, rightMetadata, "annotations", (name) => copyAnnotations.has(name));
   if (isJsonObject(left.metadata)) left.metadata = leftMetadata;
   if (isJsonObject(right.metadata)) right.metadata = rightMetadata;
   return [left, right];

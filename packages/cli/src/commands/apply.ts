@@ -11,6 +11,7 @@ import { toInputOptions, toPlanOptions } from "./plan.ts";
 export const applyCommand: CliCommand = {
   register(program, host, run) {
     addRunFlags(addPlanFlags(program.command("apply")))
+      .showHelpAfterError("Run with --help for usage. For a dry run, use slipway plan.")
       .addOption(readinessOption())
       .description("Apply objects in order, wait until they are ready, and prune what is no longer in the input.")
       .addHelpText(
@@ -43,7 +44,7 @@ async function apply(
   host: CliHost,
 ): Promise<ExitCode> {
   const paths = [...(flags.filename ?? []), ...input];
-  const compiled = await readInput(paths, host, { isRecursive: flags.recursive });
+  const compiled = await readInput(paths, host, { isRecursive: flags.recursive, allow: flags.allow });
   await using cluster = await openCluster(flags, paths, host);
   return await launch(compiled, { cluster, flags, options, question, host });
 }

@@ -1,8 +1,10 @@
 import { existsSync } from "node:fs";
-import { isAbsolute, join, relative, resolve } from "node:path";
+import { writeFile } from "node:fs/promises";
+import { basename, isAbsolute, join, relative, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { LogFormat } from "@slipway/apiserver";
 import { SlipwayError } from "@slipway/objects";
+import { kubernetesKinds } from "@slipway/objects/kubernetes";
 import { InvalidArgumentError } from "commander";
 import type { CliCommand } from "../command.ts";
 import { type ControlPlane, type ControlPlaneOptions, startControlPlane } from "../control-plane.ts";
@@ -24,7 +26,7 @@ interface DevFlags extends AuditFlags {
 }
 
 function parseWorkloads(text: string): ControlPlaneOptions["workloads"] {
-  if (text !== "none" && text !== "simulated") throw new InvalidArgumentError("Workloads are none or simulated.");
+  if (text !== "none" && text !== "simulated") throw new InvalidArgumentError("Expected none or simulated.");
   return text;
 }
 
@@ -33,23 +35,23 @@ export const devCommand: CliCommand = {
     program
       .command("dev")
       .description("Run a control plane in this process, without a cluster. Ctrl-C stops it.")
-      .option("--port <number>", "port on 127.0.0.1; 0 takes any free one", parsePort, 6443)
+      .option("--port <number>", "port on 127.0.0.1; 0 picks a free port", parsePort, 6443)
       .option("--data <folder>", "where objects, certificates and the kubeconfig are kept", ".slipway")
       .option(
         "--definitions <folder>",
         "ApplicationDefinitions and CustomResourceDefinitions to load (*.yaml; default: an example platform)",
       )
-      .option("--no-definitions", "load none: only the kinds of Kubernetes are served")
+      .option("--no-definitions", "do not load the example platform")
       .option(
         "--workloads <what>",
-        "simulated: pods become ready without containers; none",
+        "simulated (pods become ready without containers) or none",
         parseWorkloads,
         "simulated",
       )
-      .option("-v, --verbosity <level>", "what is logged on stderr: 0 failures, 3 requests too", parseVerbosity, 0)
-      .option("--log-format <format>", "text, as klog writes it, or json", parseLogFormat, "text")
-      .option("--audit-policy-file <file>", "which requests are written to the audit log: a Policy of audit.k8s.io/v1")
-      .option("--audit-log-path <file>", "gets a line of JSON for each of them")
+      .option("-v, --verbosity <level>", "log level: 0 logs failures, 3 also logs requests", parseVerbosity, 0)
+      .option("--log-format <format>", "text (klog format) or json", parseLogFormat, "text")
+      .option("--audit-policy-file <file>", "an audit.k8s.io/v1 Policy that selects the requests to log")
+      .option("--audit-log-path <file>", "the audit log, with one line of JSON per event")
       .addHelpText(
         "after",
         "\nExamples:\n  slipway dev\n  slipway dev --definitions crds/\n  slipway dev --port 0 --data /tmp/platform --no-definitions",
@@ -81,7 +83,9 @@ async function dev(flags: DevFlags, host: CliHost): Promise<0> {
   const controlPlane = await unlessInterrupted(starting, host.interrupted);
   if (controlPlane === undefined) return exitCodes.success;
   try {
-    host.stderr.write(describeProblems("made anew", controlPlane.repaired, host.cwd));
+    // The default folder lies in the user's project, and holds private keys.
+    if (basename(data) === ".slipway") await writeFile(resolve(host.cwd, data, ".gitignore"), "*\n");
+    host.stderr.write(describeProblems("recreated", controlPlane.repaired, host.cwd));
     host.stderr.write(describeProblems("not served", controlPlane.problems, host.cwd));
     const hasExample = definitions === undefined;
     host.stdout.write(
@@ -101,10 +105,11 @@ async function start(options: ControlPlaneOptions): Promise<ControlPlane> {
     return await startControlPlane(options);
   } catch (cause) {
     if (!SlipwayError.isSlipwayError(cause) || cause.code !== "PORT_IN_USE") throw cause;
+    // biome-ignore lint/style/useErrorCause: the cause would be printed, and it says the same
     throw new SlipwayError(
       `port ${options.port} on 127.0.0.1 is in use. ` +
-        "Stop the program that listens there, or choose another port with --port (0 takes any free one).",
-      { code: "PORT_IN_USE", cause },
+        "Stop the program that listens there, or choose another port with --port (0 picks a free port).",
+      { code: "PORT_IN_USE" },
     );
   }
 }
@@ -128,7 +133,7 @@ function located(file: string | undefined, problem: string, cwd: string): string
 
 const describeWorkloads = {
   none: "  No controller runs here: Deployments get no pods, and READY stays Unknown.",
-  simulated: "  Workloads are simulated: pods and releases become ready, and nothing runs.",
+  simulated: "  Workloads are simulated: pods and releases become ready, but no container runs.",
 } as const satisfies Record<ControlPlaneOptions["workloads"], string>;
 
 interface Surroundings {
@@ -139,13 +144,14 @@ interface Surroundings {
   readonly cwd: string;
 }
 
-function describe({ url, kubeconfig, kinds }: ControlPlane, surroundings: Surroundings): string {
+function describe({ url, kubeconfig, kinds, customKinds }: ControlPlane, surroundings: Surroundings): string {
   const { workloads, dataFolder, cwd } = surroundings;
   const config = shortPath(kubeconfig, cwd);
   const shown = isAbsolute(config) ? config : `$PWD/${config}`;
   const platform = kinds === 0 ? "" : `, and ${kinds} kinds in apps.cozystack.io/v1alpha1`;
+  const builtIn = new Set(kubernetesKinds().map(({ group, kind }) => `${group}/${kind}`)).size;
   return `  Slipway control plane on ${url}   data in ${shortPath(dataFolder, cwd)}/
-  All kinds of Kubernetes${platform}
+  ${builtIn} built-in kinds, ${customKinds} custom kinds${platform}
 
   export KUBECONFIG=${shown}
 ${firstSteps(surroundings)

@@ -23,8 +23,8 @@ import {
   type OutputFormat,
   outputOption,
 } from "../launch/flags.ts";
-import { formatResourceName } from "../launch/format-plan.ts";
 import { readInput } from "../launch/input.ts";
+import { formatResourceName } from "../launch/print.ts";
 import { formatData } from "../output/data.ts";
 
 interface ExplainFlags extends ConnectionFlags {

@@ -1,3 +1,4 @@
+import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { connect } from "@slipway/deploy/node";
 import { type JsonObject, SlipwayError } from "@slipway/objects";
@@ -20,10 +21,10 @@ interface Flags extends ConnectionFlags {
 export const importCommand: CliCommand = {
   register(program, host, run) {
     addConnectionFlags(program.command("import"))
-      .description("Write TypeScript types and classes for the kinds of Kubernetes, or for custom kinds.")
+      .description("Generate TypeScript types and classes for built-in or custom kinds.")
       .argument("[paths...]", "files and folders with CustomResourceDefinitions or ApplicationDefinitions")
-      .option("--cluster", "the custom kinds of a cluster; --context and --kubeconfig mean the same of another one")
-      .option("-o, --output <folder>", "where the types go", "imports")
+      .option("--cluster", "import the custom kinds of the cluster; implied by --context and --kubeconfig")
+      .option("-o, --output <folder>", "the output folder", "imports")
       .addHelpText(
         "after",
         "\nExamples:\n  slipway import\n  slipway import crds/ -o src/imports\n  slipway import --context staging",
@@ -32,7 +33,12 @@ export const importCommand: CliCommand = {
   },
 };
 
-async function importTypes(paths: readonly string[], flags: Flags, host: CliHost): Promise<0> {
+async function importTypes(given: readonly string[], flags: Flags, host: CliHost): Promise<0> {
+  const url = given.find((path) => /^https?:\/\//.test(path));
+  if (url !== undefined)
+    throw new SlipwayError(`${url}: URLs are not supported. Download the file and pass its path.`, { code: "USAGE" });
+  // `cdk8s import k8s` is how users of cdk8s ask for the built-in kinds.
+  const paths = given.join() === "k8s" && !existsSync(resolve(host.cwd, "k8s")) ? [] : given;
   const isOfCluster = flags.cluster === true || flags.context !== undefined || flags.kubeconfig !== undefined;
   const named = paths.map((path) => resolve(host.cwd, path));
   const files =
@@ -44,7 +50,7 @@ async function importTypes(paths: readonly string[], flags: Flags, host: CliHost
       : kubernetesTypeFiles(await loadDescriptions());
   if (files.size === 0) {
     const place = paths.length === 0 ? "the cluster" : paths.join(", ");
-    throw new SlipwayError(`${place}: no custom kind is defined there. Name a CustomResourceDefinition.`, {
+    throw new SlipwayError(`${place}: no CustomResourceDefinition or ApplicationDefinition found.`, {
       code: "USAGE",
     });
   }

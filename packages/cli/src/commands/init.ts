@@ -1,4 +1,4 @@
-import { mkdir, writeFile } from "node:fs/promises";
+import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { basename, join, resolve } from "node:path";
 import { loadDescriptions } from "@slipway/objects/kubernetes";
 import type { CliCommand } from "../command.ts";
@@ -12,8 +12,8 @@ export const initCommand: CliCommand = {
   register(program, host, run) {
     program
       .command("init")
-      .description("Start a TypeScript project: a typed program, a test and their settings. Files that exist are kept.")
-      .argument("[folder]", "where it goes, made when it is missing", ".")
+      .description("Create a TypeScript project with a typed program and a test. Existing files are kept.")
+      .argument("[folder]", "the project folder, created if missing", ".")
       .action((folder: string) => run(() => init(resolve(host.cwd, folder), host)));
   },
 };
@@ -27,10 +27,18 @@ async function init(folder: string, { stdout }: CliHost): Promise<0> {
     const isNew = await writeNew(join(folder, file), text);
     stdout.write(`${file}${isNew ? "" : " exists and is kept"}\n`);
   }
+  await replacePlaceholderTest(join(folder, "package.json"));
   await writeTypes(join(folder, "imports"), kubernetesTypeFiles(await loadDescriptions()));
-  stdout.write("imports/ has types for every kind of Kubernetes\n");
-  stdout.write("\nNext, once its packages are installed: npx slipway synth main.ts\n");
+  stdout.write("imports/ (types for all built-in kinds)\n");
+  stdout.write("\nNext, install the dependencies and run: npx slipway synth main.ts\n");
   return exitCodes.success;
+}
+
+/** `npm init` writes a test script that always fails. */
+async function replacePlaceholderTest(path: string): Promise<void> {
+  const placeholder = JSON.stringify('echo "Error: no test specified" && exit 1');
+  const text = await readFile(path, "utf8");
+  if (text.includes(placeholder)) await writeFile(path, text.replace(placeholder, '"node --test"'));
 }
 
 async function writeNew(path: string, text: string): Promise<boolean> {

@@ -19,14 +19,14 @@ export const kubeconfigCommand: CliCommand = {
     program
       .command("kubeconfig")
       .description("Print a kubeconfig for another user of the control plane that slipway dev runs.")
-      .requiredOption("--user <name>", "who the user is")
-      .option("--group <name>", "a group of the user; can be given several times", collect, [])
-      .option("-n, --namespace <name>", "what kubectl works in unless told otherwise", "default")
+      .requiredOption("--user <name>", "the user name")
+      .option("--group <name>", "a group of the user; may be repeated", collect, [])
+      .option("-n, --namespace <name>", "the default namespace", "default")
       .option("--data <folder>", "the data folder of the control plane", ".slipway")
-      .option("--out <file>", "write this file, which nobody else can read, instead of printing")
+      .option("--out <file>", "write to this file (mode 0600) instead of stdout")
       .addHelpText(
         "after",
-        "\nThe user may do nothing yet but ask what there is: give rights with kubectl create rolebinding.\n" +
+        "\nA new user can only use API discovery. Grant permissions with kubectl create rolebinding.\n" +
           "\nExamples:\n  slipway kubeconfig --user jane --group shop --namespace tenant-shop --out jane.kubeconfig\n",
       )
       .action((flags: KubeconfigFlags) => run(() => kubeconfig(flags, host)));

@@ -17,7 +17,7 @@ export const nodeCommand: CliCommand = {
       .option("--name <name>", "the name of the node", "simulated")
       .addHelpText(
         "after",
-        "\nFor clusters that are an API server and controllers only, as envtest starts them. It schedules pods too. Ctrl-C " +
+        "\nUse it with clusters that only have a control plane, such as envtest. It also schedules pods. Ctrl-C " +
           "stops it; the Node stays.\n",
       )
       .action((flags: NodeFlags) => run(() => node(flags, host)));
@@ -28,7 +28,7 @@ async function node(flags: NodeFlags, host: CliHost): Promise<0> {
   await using client = await connect(connectOptions(flags, host));
   await client.kinds({ signal: host.interrupted }); // fails at once when the cluster does not answer
   await using _running = runSimulatedNode({ client, host: hostWithTimers(host.server), name: flags.name });
-  host.stdout.write(`  The node ${flags.name} takes pods. They become ready, and nothing runs.\n`);
+  host.stdout.write(`  The node ${flags.name} takes pods. They become ready, but no container runs.\n`);
   if (!host.interrupted.aborted) await once(host.interrupted, "abort");
   return exitCodes.success;
 }

@@ -62,7 +62,7 @@ async function plan(input: readonly string[], flags: Flags, host: CliHost, isCom
 }
 
 async function readPlan(paths: readonly string[], flags: Flags, host: CliHost): Promise<Plan> {
-  const compiled = await readInput(paths, host, { isRecursive: flags.recursive });
+  const compiled = await readInput(paths, host, { isRecursive: flags.recursive, allow: flags.allow });
   await using cluster = await openCluster(flags, paths, host);
   return await createPlan(compiled, cluster.client, {
     ...toPlanOptions(flags),
@@ -88,6 +88,7 @@ export function toInputOptions(flags: InputFlags): Omit<PlanOptions, "set"> {
   const { selector, take, recreate, forceConflicts, createNamespace, onConflict = [] } = flags;
   const labels = selector === undefined ? undefined : parseLabelSelector(selector);
   return {
+    isNameImplicit: flags.set === undefined,
     createsNamespace: createNamespace,
     takesFrom: take,
     mayRecreate: matchesAny(recreate),

@@ -3,19 +3,19 @@ import { InvalidArgumentError } from "commander";
 
 export function parsePort(text: string): number {
   const port = Number(text);
-  if (!/^\d+$/.test(text) || port > 65_535) throw new InvalidArgumentError("A port is a number from 0 to 65535.");
+  if (!/^\d+$/.test(text) || port > 65_535) throw new InvalidArgumentError("Expected a port from 0 to 65535.");
   return port;
 }
 
 /** Also accepts kubectl's `-v=3`, for which commander leaves the `=` in the value. */
 export function parseVerbosity(text: string): number {
   const level = text.replace(/^=/, "");
-  if (!/^\d{1,2}$/.test(level)) throw new InvalidArgumentError("A verbosity is a number from 0 on.");
+  if (!/^\d{1,2}$/.test(level)) throw new InvalidArgumentError("Expected a number from 0 to 99.");
   return Number(level);
 }
 
 export function parseLogFormat(text: string): LogFormat {
-  if (text !== "text" && text !== "json") throw new InvalidArgumentError("A log is text or json.");
+  if (text !== "text" && text !== "json") throw new InvalidArgumentError("Expected text or json.");
   return text;
 }
 

@@ -3,17 +3,18 @@ import type { CliCommand } from "../command.ts";
 import { addSynthFlags, readSynthArguments } from "../synth/arguments.ts";
 import { synth } from "../synth/synth.ts";
 import type { SynthHost } from "../synth/synth-host.ts";
+import { isRerun } from "../synth/trace.ts";
 import { watchProgram } from "../synth/watch.ts";
 
 /** Its process loads none of the other commands: see `bin.ts`. */
 export const synthCommand: CliCommand<SynthHost> = {
   register(program, host, run) {
     addSynthFlags(program.command("synth"))
-      .description("Run a program and write the Kubernetes objects that it makes.")
+      .description("Run a program, validate its Kubernetes objects and write them to files.")
       .action((_program, _arguments, _flags, command: Command) =>
         run(async () => {
           const args = readSynthArguments(command);
-          return args.watch && host.isStandby !== true ? watchProgram(args, host) : synth(args, host);
+          return args.watch && host.isStandby !== true && !isRerun(host) ? watchProgram(args, host) : synth(args, host);
         }),
       );
   },

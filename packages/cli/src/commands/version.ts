@@ -1,5 +1,6 @@
 import type { CliCommand } from "../command.ts";
 import { exitCodes } from "../exit-codes.ts";
+import { formatData } from "../output/data.ts";
 import { slipwayVersion } from "../version.ts";
 
 export const versionCommand: CliCommand = {
@@ -7,9 +8,12 @@ export const versionCommand: CliCommand = {
     program
       .command("version")
       .description("Print the version of slipway.")
-      .action(() =>
+      .addOption(program.createOption("-o, --output <format>", "output format").choices(["json", "yaml"]))
+      .action(({ output }: { readonly output?: "json" | "yaml" }) =>
         run(async () => {
-          host.stdout.write(`slipway ${slipwayVersion}\n`);
+          host.stdout.write(
+            output === undefined ? `slipway ${slipwayVersion}\n` : formatData({ version: slipwayVersion }, output),
+          );
           return exitCodes.success;
         }),
       );

@@ -33,8 +33,12 @@ export function connectOptions({ kubeconfig, context }: ConnectionFlags, host: C
 
 /** The default namespace of the selected kubeconfig context. */
 export async function contextNamespace(flags: ConnectionFlags, host: CliHost): Promise<string> {
+  return (await readContext(flags, host)).namespace;
+}
+
+async function readContext(flags: ConnectionFlags, host: CliHost): ReturnType<typeof selectConnection> {
   const kubeconfig = await readKubeconfig(connectOptions(flags, host));
-  return (await selectConnection(kubeconfig, { context: flags.context, readFile: readKubeconfigFile })).namespace;
+  return selectConnection(kubeconfig, { context: flags.context, readFile: readKubeconfigFile });
 }
 
 /** Which cluster, which set: what commands that work with a set take. */
@@ -69,13 +73,14 @@ export function addSetFlags(command: Command): Command {
 }
 
 export function describeMissingSet({ name, namespace }: DeploySet): string {
-  return `set ${name} not found in namespace ${namespace}. Check --set and --namespace.`;
+  return `set ${name} not found in namespace ${namespace}. To list all sets: kubectl get configmaps -A -l applyset.kubernetes.io/id`;
 }
 
 /** Which objects are meant, and what may happen to them. */
 export interface InputFlags extends ClusterFlags {
   readonly filename?: readonly string[];
   readonly recursive?: boolean;
+  readonly allow?: readonly string[];
   readonly createNamespace?: boolean;
   readonly selector?: string;
   readonly take?: readonly string[];
@@ -88,9 +93,10 @@ export interface InputFlags extends ClusterFlags {
 
 export function addInputFlags(command: Command): Command {
   return addClusterFlags(command)
-    .argument("[input...]", "programs, manifests, folders of manifests, or - for standard input")
+    .argument("[input...]", "programs, manifests, folders of manifests, or - for standard input (default: main.ts)")
     .option("-f, --filename <path>", "an input, as in kubectl; may be repeated", collect)
     .option("-R, --recursive", "also read subfolders")
+    .option("--allow <code>", "accept problems with this code in a program, as in slipway synth", collect)
     .option("--create-namespace", "create the namespace of the set if it is missing")
     .option("-l, --selector <labels>", "only include objects with these labels; turns off pruning")
     .option("--take <manager>", "take over the fields of this manager; may be repeated", collect)
@@ -164,7 +170,8 @@ export async function openCluster(
       code: "USAGE",
     });
   }
-  const namespace = await contextNamespace(flags, host);
+  const { namespace, server } = await readContext(flags, host);
+  if (host.isInteractive === true) host.stderr.write(`Cluster: ${server}\n`);
   const client = await connect(connectOptions(flags, host));
   return {
     client,

@@ -14,6 +14,7 @@ import {
   formatJson,
   formatReference,
   formatYamlStream,
+  type JsonObject,
   type JsonValue,
   type ObjectRef,
 } from "@slipway/objects";
@@ -208,7 +209,7 @@ function formatSums(plan: Plan): string {
 }
 
 /** The plan for programs. Values of Secrets are hidden in the differences. */
-function planToJson(plan: Plan): JsonValue {
+export function planToJson(plan: Plan): JsonObject {
   return {
     set: { ...plan.set },
     changes: plan.stages.flatMap(({ items }, stage) =>

@@ -12,19 +12,27 @@ import {
 } from "@slipway/objects";
 import { compileManifests } from "@slipway/objects/yaml";
 import type { CliHost } from "../host.ts";
+import { defaultProgram } from "../program/default-program.ts";
+
+interface InputOptions {
+  readonly isRecursive?: boolean | undefined;
+  /** Problem codes that are passed on to `slipway synth`. */
+  readonly allow?: readonly string[] | undefined;
+}
 
 /** Objects from programs, files, folders and standard input, each with the place where it was made. */
 export async function readInput(
   paths: readonly string[],
   host: CliHost,
-  { isRecursive = false }: { readonly isRecursive?: boolean | undefined } = {},
+  options: InputOptions = {},
 ): Promise<readonly Compiled[]> {
   if (paths.length === 0) {
+    if (defaultProgram(host.cwd) !== undefined) return readInput(["."], host, options);
     throw usage("no input given. Pass a program, a file or a folder of manifests, or - for standard input.");
   }
   const read: (readonly Compiled[])[] = [];
   for (const path of paths) {
-    const objects = await readPath(path, host, isRecursive); // one program at a time
+    const objects = await readPath(path, host, options); // one program at a time
     if (objects.length === 0) host.stderr.write(`warning: ${path === "-" ? "standard input" : path} has no objects\n`);
     read.push(objects);
   }
@@ -32,10 +40,8 @@ export async function readInput(
 }
 
 /** `shop` for `shop/main.ts`, `shop/` and `shop.yaml`; `undefined` for standard input. */
-export async function nameOfInput(
-  [path = "-", ...others]: readonly string[],
-  cwd: string,
-): Promise<string | undefined> {
+export async function nameOfInput(paths: readonly string[], cwd: string): Promise<string | undefined> {
+  const [path = defaultProgram(cwd) ?? "-", ...others] = paths;
   if (path === "-" || others.length > 0) return undefined;
   const file = resolve(cwd, path);
   const isFolder = (await stat(file).catch(() => undefined))?.isDirectory() === true;
@@ -55,19 +61,22 @@ function isProgram(path: string): boolean {
   return /\.[cm]?[jt]s$/.test(path) || /(?:^|\/)cdk8s\.ya?ml$/.test(path);
 }
 
-async function readPath(path: string, host: CliHost, isRecursive: boolean): Promise<readonly Compiled[]> {
+async function readPath(
+  path: string,
+  host: CliHost,
+  { isRecursive = false, allow = [] }: InputOptions,
+): Promise<readonly Compiled[]> {
   if (path === "-") {
     if (host.readInput === undefined) throw usage("standard input is not available");
     return parseManifests(await host.readInput(), "stdin");
   }
   const file = resolve(host.cwd, path);
-  if (isProgram(file)) return runProgram(path, host);
+  if (isProgram(file) || defaultProgram(file) !== undefined) return runProgram(path, allow, host);
   const found = await stat(file).catch((cause: unknown) => {
     throw new SlipwayError(`${path}: no such file or folder`, { code: "READ_FAILED", cause });
   });
   if (!found.isDirectory()) return parseManifests(await readFile(file, "utf8"), path);
   const names = (await readdir(file, { recursive: isRecursive })).sort(byCodeUnit);
-  if (names.includes("cdk8s.yaml")) return runProgram(path, host);
   const manifests = names.filter(isManifest);
   if (!isRecursive) await tellUnread(file, path, host);
   if (manifests.length === 0) {
@@ -96,9 +105,16 @@ function parseManifests(text: string, source: string): readonly Compiled[] {
 }
 
 /** A program runs in a process of its own: it may change its process in any way, and end it. */
-async function runProgram(path: string, host: CliHost): Promise<readonly Compiled[]> {
+async function runProgram(path: string, allow: readonly string[], host: CliHost): Promise<readonly Compiled[]> {
   if (host.runSelf === undefined) throw usage(`${path}: programs cannot be run here. Synthesise it first.`);
-  const { exitCode, stdout } = await host.runSelf(["synth", path, "--stdout", "--format", "compiled"]);
+  const { exitCode, stdout } = await host.runSelf([
+    "synth",
+    path,
+    "--stdout",
+    "--format",
+    "compiled",
+    ...allow.map((code) => `--allow=${code}`),
+  ]);
   if (exitCode !== 0)
     throw new SlipwayError(`${path}: synthesis failed, so the cluster was not changed`, { code: "READ_FAILED" });
   return stdout

@@ -1,11 +1,12 @@
 import { changesOf, deploy, isEmptyPlan, obstaclesOf, type PlanOptions } from "@slipway/deploy";
-import type { Compiled } from "@slipway/objects";
+import type { Compiled, JsonObject } from "@slipway/objects";
 import type { Command } from "commander";
 import { type ExitCode, exitCodes } from "../exit-codes.ts";
 import type { CliHost } from "../host.ts";
+import { formatData } from "../output/data.ts";
 import { confirmed } from "./confirm.ts";
 import { type ClusterAccess, type OutputFormat, outputOption } from "./flags.ts";
-import { printPlan } from "./format-plan.ts";
+import { planToJson, printPlan } from "./format-plan.ts";
 import { formatSummary, Progress } from "./progress.ts";
 import { readReadinessRules } from "./readiness-rules.ts";
 import { parseSeconds } from "./seconds.ts";
@@ -54,17 +55,29 @@ export async function launch(
     stop: host.interrupted,
     confirm: (plan) => confirmed(question, flags.yes === true || isEmptyPlan(plan), host),
   });
+  // JSON and YAML are one document with the plan and its outcome, so they are printed at the end.
+  const dataFormat = flags.output === "json" || flags.output === "yaml" ? flags.output : undefined;
+  const failures: JsonObject[] = [];
+  let planned: JsonObject = {};
   for await (const event of events) {
     progress.show(event);
     if (event.type === "planned") {
       const { plan } = event;
-      host.stdout.write(printPlan(plan, flags.output, { hasColors: host.hasColors, now: host.server.now() }));
+      const style = { hasColors: host.hasColors, now: host.server.now() };
+      if (flags.output !== "text" && host.isInteractive === true) host.stderr.write(printPlan(plan, "text", style));
+      if (dataFormat === undefined) host.stdout.write(printPlan(plan, flags.output, style));
+      else planned = planToJson(plan);
       progress = new Progress(host, changesOf(plan).filter(({ action }) => action !== "unchanged").length);
       if (obstaclesOf(plan).length > 0)
         host.stderr.write("error: nothing was changed because some objects are blocked\n");
+    } else if (event.type === "failed") {
+      failures.push({ object: { ...event.ref }, message: event.message });
     } else if (event.type === "finished") {
-      host.stderr.write(formatSummary(event.summary));
-      if (!host.interrupted.aborted) exitCode = event.summary.failed > 0 ? exitCodes.failure : exitCodes.success;
+      const { summary } = event;
+      if (dataFormat !== undefined)
+        host.stdout.write(formatData({ ...planned, failures, summary: { ...summary } }, dataFormat));
+      host.stderr.write(formatSummary(summary));
+      if (!host.interrupted.aborted) exitCode = summary.failed > 0 ? exitCodes.failure : exitCodes.success;
     }
   }
   return exitCode;

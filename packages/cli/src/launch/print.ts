@@ -1,4 +1,5 @@
-import { formatJson, formatYamlStream, type JsonValue, type ObjectRef } from "@slipway/objects";
+import type { JsonValue, ObjectRef } from "@slipway/objects";
+import { formatData } from "../output/data.ts";
 import type { OutputFormat } from "./flags.ts";
 
 /** A result in each of the forms that `--output` can ask for. */
@@ -13,11 +14,10 @@ export function print(format: OutputFormat, { text, value, refs }: Printable): s
     case "text":
       return text();
     case "json":
-      return `${formatJson(value())}\n`;
     case "yaml":
-      return formatYamlStream([value()]);
+      return formatData(value(), format);
     case "name":
-      return refs.map(({ group, kind, name }) => `${kind.toLowerCase()}${group && `.${group}`}/${name}\n`).join("");
+      return refs.map((ref) => `${formatResourceName(ref)}\n`).join("");
   }
 }
 
@@ -32,4 +32,9 @@ export function alignColumns(rows: readonly (readonly string[])[]): string[] {
       .join("  ")
       .trimEnd(),
   );
+}
+
+/** Names an object as kubectl does: `deployment.apps/web`. */
+export function formatResourceName({ group, kind, name }: ObjectRef): string {
+  return `${kind.toLowerCase()}${group && `.${group}`}/${name}`;
 }

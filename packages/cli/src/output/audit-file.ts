@@ -29,7 +29,7 @@ export async function openAuditFile(
   const { auditPolicyFile, auditLogPath } = flags;
   if (auditPolicyFile === undefined && auditLogPath === undefined) return undefined;
   if (auditPolicyFile === undefined || auditLogPath === undefined) {
-    throw new SlipwayError("--audit-policy-file and --audit-log-path belong together. Give both or none.", {
+    throw new SlipwayError("--audit-policy-file and --audit-log-path must be used together.", {
       code: "USAGE",
     });
   }

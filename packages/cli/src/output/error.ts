@@ -9,7 +9,7 @@ export function formatError(error: unknown): string {
     current = current instanceof Error ? current.cause : undefined;
   }
   if (!SlipwayError.isSlipwayError(error) && error instanceof Error && error.stack !== undefined) {
-    lines.push("  This is a fault in slipway itself:", error.stack);
+    lines.push("  This is a bug in slipway:", error.stack);
   }
   return `${lines.join("\n")}\n`;
 }

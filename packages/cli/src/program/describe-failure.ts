@@ -36,7 +36,7 @@ export function shortPath(path: string, cwd: string): string {
 }
 
 function describeError(error: unknown): string {
-  if (!(error instanceof Error)) return `${formatThrown(error)} was thrown. Throw an Error, which has a place.`;
+  if (!(error instanceof Error)) return `${formatThrown(error)} was thrown. Throw an Error to get a stack trace.`;
   const message = withoutGeneratedNames(error.message).replace(/\nRequire stack:[\s\S]*/, "");
   // For these errors, the class name adds nothing to the message.
   if (error instanceof SourceProblem || SlipwayError.isSlipwayError(error) || error.name === "Error") return message;

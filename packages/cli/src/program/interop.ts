@@ -22,7 +22,7 @@ function withDefault(exports: object): object {
 export function nativeNamespace(namespace: object, importedNames: readonly string[] = []): object {
   const missing = importedNames.filter((name) => !(name in namespace));
   const fallback = Reflect.get(namespace, "default");
-  if (missing.length === 0 || !isObject(fallback)) return namespace;
+  if (!isObject(fallback) || !missing.some((name) => name in fallback)) return namespace;
   const merged = Object.create(namespace);
   for (const name of missing) Object.defineProperty(merged, name, { get: () => Reflect.get(fallback, name) });
   return merged;

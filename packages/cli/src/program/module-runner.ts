@@ -3,6 +3,7 @@ import { createRequire, isBuiltin, Module } from "node:module";
 import { dirname } from "node:path";
 import { pathToFileURL } from "node:url";
 import { constants, runInThisContext, Script, type ScriptOptions } from "node:vm";
+import { suggest } from "@slipway/objects/check";
 import { CompilerSettingsReader } from "./compiler-settings.ts";
 import { findFile, formatOf, hasModuleSyntax, isTypeScript, type ModuleFormat } from "./find-file.ts";
 import { namespaceOf, nativeNamespace } from "./interop.ts";
@@ -126,7 +127,14 @@ export class ModuleRunner {
   }
 
   async #start(target: UserModule): Promise<void> {
-    await this.#compile(target, true)((specifier, metadata) => this.#import(specifier, target, metadata));
+    await this.#compile(
+      target,
+      true,
+    )(async (specifier, metadata) => {
+      const namespace = await this.#import(specifier, target, metadata);
+      this.#checkNames(namespace, metadata?.importedNames ?? [], specifier, target);
+      return namespace;
+    });
     target.isEvaluated = true;
     target.module.loaded = true;
   }
@@ -166,6 +174,26 @@ export class ModuleRunner {
     const script = compileScript(`${start}${code}\n}})`, { filename: file, columnOffset: -start.length }, isAsync);
     const self = target.format === "commonjs" ? exports : undefined;
     return (load) => script.runInThisContext().call(self, load, ...Object.values(parameters));
+  }
+
+  /** @throws {SourceProblem} for a name that the module does not export, which would otherwise be `undefined`. */
+  #checkNames(namespace: unknown, names: readonly string[], specifier: string, { file }: UserModule): void {
+    const missing = names.filter((name) => !(name in Object(namespace)));
+    if (missing.length === 0) return;
+    const isInCycle = [...this.#modules.values()].some(
+      (each) => each.module.exports === namespace && !each.isEvaluated,
+    );
+    // Names of types are left in the code by decorator metadata and by re-exports.
+    if (isInCycle || this.#settings.settingsFor(dirname(file)).emitsDecoratorMetadata) return;
+    const exported = readFileSync(file, "utf8")
+      .match(/\bexport\s*(?:\{[^}]*|default\s+\w+)/g)
+      ?.join(" ")
+      .split(/[^\w$]+/);
+    const name = missing.find((each) => exported?.includes(each) !== true);
+    if (name === undefined) return;
+    const meant = suggest(name, Object.keys(Object(namespace)));
+    const message = `"${specifier}" has no export named ${name}.${meant === undefined ? "" : ` Did you mean ${meant}?`}`;
+    throw new SourceProblem(message, { place: placeOfImport(file, specifier) });
   }
 
   #read(file: string): TransformedSource {

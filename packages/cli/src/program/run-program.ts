@@ -104,7 +104,7 @@ async function findSyntaxProblem(file: string): Promise<unknown> {
 function refuseTypeScript(cause: unknown): never {
   const message =
     `TypeScript cannot be run here: oxc-transform cannot be loaded (${process.platform}, ${process.arch}). ` +
-    "Install the packages again with their optional ones, or compile the program and run the JavaScript.";
+    "Reinstall with optional dependencies, or compile the program and run the JavaScript.";
   throw new SlipwayError(message, { code: "USAGE", cause });
 }
 

@@ -26,20 +26,23 @@ export interface SynthArguments extends SynthFlags {
 
 export function addSynthFlags(command: Command): Command {
   return command
-    .argument("[program]", "a TypeScript or JavaScript file, a cdk8s.yaml, or a folder with one")
+    .argument(
+      "[program]",
+      "a TypeScript or JavaScript file, a cdk8s.yaml, or a folder (default: cdk8s.yaml or main.ts)",
+    )
     .argument("[arguments...]", "passed to the program; write -- before them")
-    .option("-o, --output <folder>", "write files there (default: the outdir of the App, or dist)")
+    .option("-o, --output <folder>", "the output folder (default: the outdir of the App, or dist)")
     .addOption(
       new Option("--stdout", "print everything as one stream instead of writing files")
         .conflicts(["output", "check"])
         .default(false),
     )
-    .addOption(new Option("--format <format>", "how objects are written").choices(formats).default("yaml"))
+    .addOption(new Option("--format <format>", "the output format").choices(formats).default("yaml"))
     .addOption(new Option("--order <order>", "the order of files and objects").choices(orders).default("cdk8s"))
     .option("--check", "write nothing and show what would change; values of Secrets are hidden", false)
     .option("-w, --watch", "run again whenever a file in the folder of the program changes", false)
     .option("--schemas <path>", "file or folder with definitions of custom kinds; may be repeated", collect, [])
-    .option("--allow <code>", "let a kind of problem through; may be repeated", collectAllowable, [])
+    .option("--allow <code>", "accept problems with this code; may be repeated", collectAllowable, [])
     .addHelpText("after", helpDetails);
 }
 
@@ -50,9 +53,9 @@ function collect(value: string, before: readonly string[]): readonly string[] {
 function collectAllowable(code: string, before: readonly string[]): readonly string[] {
   if (code in allowable) return [...before, code];
   if (code === "DEPENDENCY_CYCLE") {
-    throw new InvalidArgumentError("There is no order for a cycle. Remove one of its dependencies.");
+    throw new InvalidArgumentError("A cycle cannot be allowed. Remove one of its dependencies.");
   }
-  throw new InvalidArgumentError(`There are ${Object.keys(allowable).join(", ")}.`);
+  throw new InvalidArgumentError(`Expected one of ${Object.keys(allowable).join(", ")}.`);
 }
 
 /**
@@ -70,7 +73,7 @@ export function readSynthArguments(command: Command): SynthArguments {
       `"${more[0]}" is one argument too many. Arguments for the program go after --: slipway synth ${program} -- ${more.join(" ")}`,
     );
   }
-  if (flags.format === "compiled" && !flags.stdout) throw usage("--format compiled goes with --stdout. Add it.");
+  if (flags.format === "compiled" && !flags.stdout) throw usage("--format compiled requires --stdout.");
   return { ...flags, program, programArgs };
 }
 

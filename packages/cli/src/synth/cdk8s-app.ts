@@ -37,7 +37,7 @@ export function readCdk8sFile(file: string): Cdk8sApp {
   const setting = (name: string): unknown => (isJsonObject(config) ? getMember(config, name) : undefined);
   const [command, output] = [setting("app"), setting("output")];
   if (typeof command !== "string" || command === "") {
-    throw new SynthFailure(`error: ${file}: app is missing. Give it the command that runs the program.`);
+    throw new SynthFailure(`error: ${file}: app is missing. Set it to the command that runs the program.`);
   }
   const warnings = ["validations", "synthConfig"]
     .filter((name) => setting(name) !== undefined)
@@ -54,5 +54,5 @@ export async function runCdk8sApp({ file, command }: Cdk8sApp, env: NodeJS.Proce
   const [code, signal] = (await once(child, "close")) as [number | null, NodeJS.Signals | null];
   if (code === 0) return;
   const fact = signal === null ? `ended with exit code ${code}` : `was ended by ${signal}`;
-  throw new SynthFailure(`error: ${file}: the app (${command}) ${fact}, so nothing is written. What it says is above.`);
+  throw new SynthFailure(`error: ${file}: the app (${command}) ${fact}, so nothing was written. See its output above.`);
 }

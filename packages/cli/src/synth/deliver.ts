@@ -9,6 +9,7 @@ import { planFiles, planStream } from "./plan.ts";
 import { formatAllowed, formatDoubts, formatErrors, sortProblems } from "./problems.ts";
 import type { SynthHost } from "./synth-host.ts";
 import type { Synthesis } from "./synthesis.ts";
+import type { Tracing } from "./trace.ts";
 
 /** The output folder if neither the App nor a flag sets one. */
 export const DEFAULT_OUTDIR = "dist";
@@ -19,6 +20,9 @@ export interface DeliveryOptions
   readonly defaultOutdir: string;
   /** Where the definitions of custom kinds are looked for. */
   readonly definitions: DefinitionPlaces;
+  /** The absolute path of the program or its `cdk8s.yaml`. */
+  readonly source: string;
+  readonly tracing?: Tracing | undefined;
 }
 
 /** Writes, prints or compares what was synthesised, or reports what is wrong with it: all or nothing. */
@@ -29,14 +33,21 @@ export function deliver(syntheses: readonly Synthesis[], options: DeliveryOption
   const isOneStream = stdout || order === "apply";
   const ofObjects = findObjectProblems(syntheses, options.definitions);
   const { errors, allowed, doubts } = sortProblems(syntheses, { ofObjects, allow, isOneStream, folderOf });
+  const report =
+    errors.length > 0 ? formatErrors(errors, host.cwd) : doubts.length > 0 ? formatDoubts(doubts, host.cwd) : "";
+  if (options.tracing?.isRerun === true) {
+    host.stdout.write(report);
+    return exitCodes.success;
+  }
+  const traced = report && (options.tracing?.retrace(syntheses) ?? report);
   if (errors.length > 0) {
-    host.stderr.write(formatErrors(errors, host.cwd));
+    host.stderr.write(traced);
     return exitCodes.failure;
   }
   const results = stdout ? [] : planFolders(syntheses, options, folderOf);
   const stream = stdout ? planStream(syntheses, options) : "";
   if (allowed.length > 0) host.stderr.write(formatAllowed(allowed, host.cwd));
-  if (doubts.length > 0) host.stderr.write(formatDoubts(doubts, host.cwd));
+  if (doubts.length > 0) host.stderr.write(traced);
   host.stdout.write(stream);
   return options.check ? check(results, host) : write(results, host);
 }
@@ -62,7 +73,15 @@ function planFolders(
   return Array.from(byFolder, ([folder, inFolder]) => {
     const files = planFiles(inFolder, options);
     const folders = options.order === "apply" ? [] : inFolder.flatMap((synthesis) => synthesis.folders);
-    return { folder, files, folders, plan: planFolder(folder, files) };
+    return {
+      folder,
+      files,
+      folders,
+      plan: planFolder(folder, files, {
+        source: options.source,
+        mayOverwrite: options.allow.includes("OUTPUT_COLLISION"),
+      }),
+    };
   });
 }
 

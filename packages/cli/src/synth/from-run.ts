@@ -17,7 +17,7 @@ export interface WantedParts {
  */
 export function synthesisOf(run: SynthRun, outdir: string | undefined, wanted: WantedParts): Synthesis {
   if (run.version !== 1) {
-    throw new SlipwayError("the App is of a newer version of Slipway than this command. Update @slipway/cli.", {
+    throw new SlipwayError("the program uses a newer version of Slipway than this command. Update @slipway/cli.", {
       code: "USAGE",
     });
   }
@@ -62,6 +62,6 @@ function originOf(document: WrittenDocument | undefined, file: string): Origin {
 }
 
 /** @throws {SlipwayError} `INVALID_VALUE` for an unserializable value, even if that code is allowed. */
-function textOf({ text, value }: WrittenDocument): string {
-  return text ?? loadCore().Yaml.stringify(value);
+function textOf(document: WrittenDocument): string {
+  return document.text ?? loadCore().Yaml.stringify(document.value); // reading `value` renders the object
 }

@@ -7,32 +7,30 @@ const codes = Object.entries(allowable)
 
 /** Additional help text, beyond the list of options. */
 export const helpDetails: string = `
-A program runs as it is: there is no build, and types are not checked. It calls app.synth(), or exports its App
-(export default app). What it prints goes to stderr. Of a cdk8s.yaml, the "app" command is run. Without a program, the
-cdk8s.yaml of the working directory counts.
+The program runs directly, without a build or a type check. It must call app.synth() or export its App. Anything it
+prints goes to stderr. For a cdk8s.yaml, the "app" command is run.
 
 Formats:
-  yaml      as cdk8s writes it
-  json      one List in each file
-  compiled  with --stdout: one JSON object a line, with the construct that made it
+  yaml      the same output as cdk8s
+  json      one List per file
+  compiled  with --stdout: one JSON object per line, including the construct that created it
 
 Orders:
-  cdk8s     the files and the order of cdk8s
-  apply     one file, app.k8s.yaml, in the order in which a cluster can take the objects
+  cdk8s     the same files and order as cdk8s
+  apply     a single file, app.k8s.yaml, in the order in which the objects must be applied
 
-Before anything is written, the objects are checked as a cluster would check them: kinds and versions that do not
-exist, unknown and missing fields, wrong values, and the schemas of custom kinds. Definitions that the program makes,
-and those in its folder and in crds/ beside it, are found without --schemas. All problems are reported at once, each
-with the line of the program that made the object, and nothing is written then. --allow takes
+The objects are validated as a cluster would validate them. Custom kinds are checked against the definitions in the
+program, next to it, in crds/, or in --schemas. If there are problems, all of them are reported with their lines and
+nothing is written. These are the codes for --allow:
 ${codes}
 
-Files are replaced atomically. ${LIST_FILE} in the folder lists them; commit it with them. The next run removes listed files
-that the program no longer makes, and never any others.
+Files are replaced atomically and listed in ${LIST_FILE}, which you should commit with them. The next run removes
+the listed files that the program no longer generates. It never removes any other file.
 
 Exit codes:
-  0  done; with --check: nothing would change
-  1  there are problems, the program failed, or with --check: something would change
-  2  the command line is wrong
+  0  success; with --check, the files are up to date
+  1  the program failed or has problems; with --check, the files are out of date
+  2  wrong usage
 
 Examples:
   slipway synth main.ts

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, utimesSync, 
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { LIST_FILE, planFolder, writeFolder } from "./output-folder.ts";
+import { LIST_FILE, planFolder as planFor, writeFolder } from "./output-folder.ts";
 
 let folder: string;
 beforeEach(() => {
@@ -13,12 +13,15 @@ afterEach(() => rmSync(folder, { recursive: true, force: true }));
 const filesOf = (texts: Readonly<Record<string, string>>) =>
   Object.entries(texts).map(([name, text]) => ({ name, text }));
 
-function write(texts: Readonly<Record<string, string>>): void {
+const planFolder = (path: string, files: ReturnType<typeof filesOf>, program = "main.ts") =>
+  planFor(path, files, { source: join(folder, program) });
+
+function write(texts: Readonly<Record<string, string>>, program?: string): void {
   const files = filesOf(texts);
-  writeFolder(folder, planFolder(folder, files), { files, folders: [] });
+  writeFolder(folder, planFolder(folder, files, program), { files, folders: [] });
 }
 
-const listed = (): string[] => readFileSync(join(folder, LIST_FILE), "utf8").split("\n").slice(1, -1);
+const listed = (): string[] => readFileSync(join(folder, LIST_FILE), "utf8").split("\n").slice(2, -1);
 
 test("what cannot be put in its place leaves every file whole, and the next run finishes the work", () => {
   write({ "a.yaml": "old a", "c.yaml": "old c", "gone.yaml": "old" });
@@ -58,9 +61,22 @@ test("a plan names what differs, in the order of names", () => {
       { action: "create", name: "d.yaml", before: undefined, after: "d" },
     ],
     unchanged: 0,
+    owner: "main.ts",
   });
 });
 
 test("a folder that is not there has nothing", () => {
   expect(planFolder(join(folder, "none"), filesOf({ "a.yaml": "a" })).changes).toHaveLength(1);
+});
+
+test("two programs share a folder without removing or replacing each other's files", () => {
+  for (const program of ["a.ts", "b.ts"]) writeFileSync(join(folder, program), "");
+  write({ "a.yaml": "a", "old.yaml": "a" }, "a.ts");
+  write({ "b.yaml": "b" }, "b.ts");
+  write({ "a.yaml": "a" }, "a.ts");
+  expect(readdirSync(folder)).toEqual([LIST_FILE, "a.ts", "a.yaml", "b.ts", "b.yaml"]);
+  expect(() => write({ "a.yaml": "b" }, "b.ts")).toThrow(/a\.yaml was written by .*a\.ts/);
+  rmSync(join(folder, "a.ts"));
+  write({ "b.yaml": "b" }, "b.ts");
+  expect(readdirSync(folder)).toEqual([LIST_FILE, "b.ts", "b.yaml"]);
 });

@@ -1,5 +1,6 @@
 import {
   chmodSync,
+  existsSync,
   lstatSync,
   mkdtempSync,
   readdirSync,
@@ -12,7 +13,7 @@ import {
   unlinkSync,
   writeFileSync,
 } from "node:fs";
-import { dirname, join, sep } from "node:path";
+import { dirname, join, relative, sep } from "node:path";
 import { makeFolder, outputPath } from "@slipway/core/output-path";
 import { byCodeUnit, SlipwayError } from "@slipway/objects";
 import type { PlannedFile } from "./plan.ts";
@@ -41,6 +42,15 @@ export interface FolderChange {
 export interface FolderPlan {
   readonly changes: readonly FolderChange[];
   readonly unchanged: number;
+  /** The program, relative to the folder. */
+  readonly owner: string;
+}
+
+export interface Writer {
+  /** The absolute path of the program. Several programs can share a folder, and each only removes its own files. */
+  readonly source: string;
+  /** Whether it may replace a file of another program. @default false */
+  readonly mayOverwrite?: boolean | undefined;
 }
 
 /**
@@ -50,20 +60,33 @@ export interface FolderPlan {
  * @throws {SlipwayError} `READ_FAILED` if a file is unreadable; `STORAGE_FAILED` if a name or link leads outside the
  * folder.
  */
-export function planFolder(folder: string, files: readonly PlannedFile[]): FolderPlan {
+export function planFolder(
+  folder: string,
+  files: readonly PlannedFile[],
+  { source, mayOverwrite }: Writer,
+): FolderPlan {
+  const owner = relative(folder, source).replaceAll(sep, "/");
+  const { own, others } = splitList(folder, owner);
   const changes: FolderChange[] = [];
   let unchanged = 0;
   for (const { name, text } of files) {
     const before = readIfPresent(outputPath(folder, name));
+    if (others.has(name) && before !== undefined && before !== text && mayOverwrite !== true) {
+      throw new SlipwayError(
+        `${join(folder, name)} was written by ${join(folder, others.get(name) ?? "")}. ` +
+          "Rename the chart, choose another folder with -o, or overwrite it with --allow OUTPUT_COLLISION.",
+        { code: "OUTPUT_COLLISION" },
+      );
+    }
     if (before === text) unchanged += 1;
     else changes.push({ action: before === undefined ? "create" : "update", name, before, after: text });
   }
   const wanted = new Set(files.map(({ name }) => name));
-  for (const name of readList(folder)) {
+  for (const name of own) {
     if (wanted.has(name) || !isRemovable(folder, name)) continue;
     changes.push({ action: "remove", name, before: readIfPresent(join(folder, name)), after: undefined });
   }
-  return { changes: changes.sort((a, b) => byCodeUnit(a.name, b.name)), unchanged };
+  return { changes: changes.sort((a, b) => byCodeUnit(a.name, b.name)), unchanged, owner };
 }
 
 export interface WriteOptions {
@@ -89,11 +112,11 @@ export function writeFolder(folder: string, plan: FolderPlan, { files, folders }
       const written = plan.changes.filter(({ after }) => after !== undefined);
       for (const [index, { name, after }] of written.entries()) writeDraft(folder, draft, index, name, after ?? "");
       // List new files before writing them, and keep old ones listed until they are removed.
-      writeList(folder, draft, [...names, ...readList(folder)]);
+      writeList(folder, draft, plan.owner, [...names, ...splitList(folder, plan.owner).own]);
       for (const [index, { name }] of written.entries()) place(join(draft, String(index)), outputPath(folder, name));
       for (const { action, name } of plan.changes) if (action === "remove") remove(folder, name);
       for (const name of folders) makeFolder(outputPath(folder, name));
-      writeList(folder, draft, names);
+      writeList(folder, draft, plan.owner, names);
     } finally {
       rmSync(draft, { recursive: true, force: true });
     }
@@ -108,7 +131,7 @@ function readIfPresent(path: string): string | undefined {
     const stats = statSync(path, { throwIfNoEntry: false });
     if (stats?.isFile() === false && !stats.isDirectory()) {
       // Reading a pipe would block.
-      throw new SlipwayError(`${path}: no regular file. Move it away.`, { code: "READ_FAILED" });
+      throw new SlipwayError(`${path}: not a regular file. Move it away.`, { code: "READ_FAILED" });
     }
     return readFileSync(path, "utf8");
   } catch (cause) {
@@ -121,13 +144,36 @@ function readIfPresent(path: string): string | undefined {
 }
 
 /** The files that earlier runs have written into `folder`. */
-export function readList(folder: string): string[] {
-  const text = readIfPresent(join(folder, LIST_FILE)) ?? "";
-  return text.split(/\r?\n/).filter((line) => line !== "" && !line.startsWith("#"));
+export function readList(folder: string): ReadonlyMap<string, string | undefined> {
+  const owners = new Map<string, string | undefined>();
+  let owner: string | undefined;
+  for (const line of (readIfPresent(join(folder, LIST_FILE)) ?? "").split(/\r?\n/)) {
+    if (line.startsWith(OWNER_PREFIX)) owner = line.slice(OWNER_PREFIX.length);
+    else if (line !== "" && !line.startsWith("#")) owners.set(line, owner);
+  }
+  return owners;
 }
 
-function writeList(folder: string, draft: string, names: readonly string[]): void {
-  const text = `${[LIST_HEAD, ...[...new Set(names)].sort(byCodeUnit)].join("\n")}\n`;
+const OWNER_PREFIX = "# from ";
+
+/** The files of a program that no longer exists, for example because it was renamed, pass to `owner`. */
+function splitList(folder: string, owner: string): { readonly own: string[]; readonly others: Map<string, string> } {
+  const own: string[] = [];
+  const others = new Map<string, string>();
+  for (const [name, program = owner] of readList(folder)) {
+    if (program !== owner && existsSync(join(folder, program))) others.set(name, program);
+    else own.push(name);
+  }
+  return { own, others };
+}
+
+function writeList(folder: string, draft: string, owner: string, names: readonly string[]): void {
+  const owners = new Map([...splitList(folder, owner).others, ...names.map((name) => [name, owner] as const)]);
+  const sorted = [...owners.keys()].sort(byCodeUnit);
+  const sections = [...new Set(owners.values())]
+    .sort(byCodeUnit)
+    .flatMap((program) => [OWNER_PREFIX + program, ...sorted.filter((name) => owners.get(name) === program)]);
+  const text = `${[LIST_HEAD, ...sections].join("\n")}\n`;
   if (readIfPresent(join(folder, LIST_FILE)) === text) return;
   const path = join(draft, "list");
   writeFileSync(path, text);
@@ -183,7 +229,7 @@ function writeError(folder: string, cause: unknown): unknown {
   if (SlipwayError.isSlipwayError(cause) || code === undefined) return cause;
   const remedy =
     code === "ENOTDIR" || code === "EEXIST"
-      ? "A file stands where a folder is wanted."
+      ? "Part of the path is a file, not a folder."
       : "Check its permissions and the disk.";
   return new SlipwayError(`${dest}: cannot be written. ${remedy}`, { code: "STORAGE_FAILED", cause });
 }

@@ -5,21 +5,21 @@ import type { Problem, Synthesis } from "./synthesis.ts";
 /** The problem codes that `--allow` accepts, with descriptions. */
 export const allowable: Readonly<Partial<Record<CheckCode | ObjectProblemCode, string>>> = {
   CHART_HOOK: "a Helm hook or test that would be applied like any other object",
-  DUPLICATE_OBJECT: "several constructs that render one object of the cluster",
+  DUPLICATE_OBJECT: "several constructs that produce the same object",
   INVALID_ANNOTATION: "a key or value of an annotation that Kubernetes refuses",
   INVALID_DATA_KEY: "a key in a ConfigMap or Secret that Kubernetes refuses",
-  INVALID_FIELD: "a field with a value of another type, or one that its schema refuses",
+  INVALID_FIELD: "a value that has the wrong type or fails validation",
   INVALID_LABEL: "a key or value of a label that Kubernetes refuses",
   INVALID_NAME: "a name that Kubernetes refuses",
   INVALID_VALUE: "a value that YAML or Kubernetes would change",
-  MISSING_FIELD: "an object without a field that it needs",
+  MISSING_FIELD: "a required field that is missing",
   MISSING_NAME: "an object without a name",
-  OUTPUT_COLLISION: "outputs that would be one file",
+  OUTPUT_COLLISION: "outputs that would overwrite each other",
   REMOVED_VERSION: "an apiVersion that Kubernetes has removed",
   UNKNOWN_FIELD: "a field that its kind does not have",
   UNKNOWN_KIND: "a kind or apiVersion that does not exist",
   UNMATCHED_SELECTOR: "a selector that selects no pod",
-  UNUSED_NAMESPACE: "a namespace on an object that is in none",
+  UNUSED_NAMESPACE: "a namespace on a cluster-scoped object",
 };
 
 export interface SortedProblems {
@@ -61,8 +61,12 @@ export function sortProblems(
 /** Keeps one problem per field, since several checks may find the same one. */
 function withoutRepetition(problems: readonly Problem[]): Problem[] {
   const seen = new Set<string>();
-  return problems.filter(({ path, object, field }) => {
-    if (field === "") return true;
+  const withBadValue = new Set(
+    problems.filter(({ code }) => code === "INVALID_VALUE").map(({ path, object }) => path + object),
+  );
+  return problems.filter(({ code, path, object, field }) => {
+    // The server's decoder reports the same value without naming its field.
+    if (field === "") return code !== "INVALID_FIELD" || !withBadValue.has(path + object);
     const place = JSON.stringify([path, object, field]);
     const isNew = !seen.has(place);
     seen.add(place);
@@ -86,7 +90,7 @@ function findCollisions(syntheses: readonly Synthesis[], folderOf: ProblemOption
 }
 
 function collision(name: string): Problem {
-  const message = `${name}: two Apps write it, and only the last would be there. Give each App an outdir of its own.`;
+  const message = `${name}: two Apps would write this file. Give each App its own outdir.`;
   return { code: "OUTPUT_COLLISION", severity: "error", path: "", object: "", field: "", message };
 }
 
@@ -101,10 +105,12 @@ function formatProblems(problems: readonly Problem[], cwd: string): string {
 /** Lists the errors and explains how to allow them. */
 export function formatErrors(problems: readonly Problem[], cwd: string): string {
   const head =
-    problems.length === 1 ? "1 problem, so nothing is written." : `${problems.length} problems, so nothing is written.`;
+    problems.length === 1
+      ? "1 problem, so nothing was written."
+      : `${problems.length} problems, so nothing was written.`;
   const codes = [...new Set(problems.map(({ code }) => code))];
   const flags = codes.map((code) => `--allow ${code}`).join(" ");
-  return `error: ${head}\n${formatProblems(problems, cwd)}To write it all the same: ${flags}\n`;
+  return `error: ${head}\n${formatProblems(problems, cwd)}To continue anyway: ${flags}\n`;
 }
 
 export function formatAllowed(problems: readonly Problem[], cwd: string): string {
@@ -113,6 +119,6 @@ export function formatAllowed(problems: readonly Problem[], cwd: string): string
 }
 
 export function formatDoubts(problems: readonly Problem[], cwd: string): string {
-  const head = problems.length === 1 ? "1 object hardly does" : `${problems.length} objects hardly do`;
-  return `warning: ${head} what was meant:\n${formatProblems(problems, cwd)}`;
+  const head = problems.length === 1 ? "1 likely mistake" : `${problems.length} likely mistakes`;
+  return `warning: ${head}:\n${formatProblems(problems, cwd)}`;
 }

@@ -1,10 +1,10 @@
 import { mkdtempSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
-import process from "node:process";
 import { SlipwayError } from "@slipway/objects";
 import { type ExitCode, exitCodes } from "../exit-codes.ts";
 import { formatError } from "../output/error.ts";
+import { defaultProgram } from "../program/default-program.ts";
 import { describeFailure, shortPath } from "../program/describe-failure.ts";
 import { findFile } from "../program/find-file.ts";
 import { type ProgramEnd, runProgram } from "../program/run-program.ts";
@@ -19,6 +19,7 @@ import { ProgramHost } from "./program-host.ts";
 import { RunFolder } from "./run-folder.ts";
 import type { SynthHost } from "./synth-host.ts";
 import type { Synthesis } from "./synthesis.ts";
+import { startTracing } from "./trace.ts";
 
 /**
  * Runs `slipway synth`. Call it only once per process, because the program can change any process state.
@@ -46,11 +47,12 @@ function run(args: SynthArguments, host: SynthHost): Promise<ExitCode> {
 
 /** @throws {SlipwayError} `USAGE` when there is no program. */
 function findProgram(path: string, named: string | undefined): string {
-  if (named === undefined) throw usage(`there is no ${CDK8S_FILE} here. Name the program: slipway synth main.ts`);
   const isFolder = statSync(path, { throwIfNoEntry: false })?.isDirectory() === true;
-  const file = isFolder ? undefined : findFile(path, "/");
-  if (file === undefined)
-    throw usage(`${named}: there is no such program. It is a file, or a folder with a ${CDK8S_FILE}.`);
+  const file = isFolder ? defaultProgram(path) : findFile(path, "/");
+  if (file === undefined) {
+    const subject = named === undefined ? "no program found" : `${named}: no such program`;
+    throw usage(`${subject}. Pass a file, or a folder that contains main.ts or ${CDK8S_FILE}.`);
+  }
   if (/\.[cm]?[jt]s$/.test(file)) return file;
   throw usage(`${named}: a program is a file that ends in .ts, .mts, .cts, .js, .mjs or .cjs, or a ${CDK8S_FILE}.`);
 }
@@ -62,14 +64,18 @@ function usage(message: string): SlipwayError {
 async function runFile(file: string, args: SynthArguments, host: SynthHost): Promise<ExitCode> {
   const defaultOutdir = resolve(host.cwd, host.env.CDK8S_OUTDIR ?? DEFAULT_OUTDIR);
   const definitions = placesOfDefinitions(dirname(file), args, host);
-  process.env.SLIPWAY_TRACE = "1"; // problems name the line that made an object
+  const tracing = startTracing(args, host);
   const programHost = new ProgramHost({
     order: args.order === "apply" || args.format === "compiled",
     values: args.format === "json",
   });
   const exitCode = await runProgram(file, args.programArgs, (end) => {
     try {
-      return deliver(collect(end, programHost, file, host), { ...args, defaultOutdir, definitions }, host);
+      return deliver(
+        collect(end, programHost, file, host),
+        { ...args, tracing, defaultOutdir, definitions, source: file },
+        host,
+      );
     } catch (error) {
       return fail(error, host);
     } finally {
@@ -90,9 +96,9 @@ function collect(end: ProgramEnd, programHost: ProgramHost, file: string, { cwd 
   const syntheses = orFailure(() => programHost.collect(exports), cwd);
   if (syntheses.length > 0) return syntheses;
   throw new SynthFailure(
-    `error: ${program} made nothing: it has no App, or none that is synthesised. ` +
+    `error: ${program} produced no output. ` +
       "Call app.synth() at its end, or export the App (export default app).\n" +
-      "An App of cdk8s that has an outdir of its own writes there by itself: leave outdir out.",
+      "With the original cdk8s, also remove outdir from the App.",
   );
 }
 
@@ -104,11 +110,10 @@ function exportsAt(end: ProgramEnd, program: string, cwd: string): unknown {
       throw new SynthFailure(describeFailure(end.error, cwd), { cause: end.error });
     case "exited":
       if (end.exitCode === 0) return undefined;
-      throw new SynthFailure(`error: ${program} ended with exit code ${end.exitCode}, so nothing is written.`);
+      throw new SynthFailure(`error: ${program} ended with exit code ${end.exitCode}, so nothing was written.`);
     case "stuck":
       throw new SynthFailure(
-        `error: ${program} is not finished, and nothing is left that it could wait for: ` +
-          "a top-level await is never answered, so nothing is written.",
+        `error: ${program} did not finish: a top-level await never settled, so nothing was written.`,
       );
   }
 }
@@ -138,11 +143,11 @@ async function runApp(file: string, args: SynthArguments, host: SynthHost): Prom
     if (syntheses.length === 0) {
       throw new SynthFailure(
         `error: ${shortPath(file, host.cwd)}: the app (${app.command}) wrote nothing to CDK8S_OUTDIR. ` +
-          "Call app.synth() at its end, and leave the outdir of the App out.",
+          "Call app.synth() at its end, and remove outdir from the App.",
       );
     }
     const defaultOutdir = resolve(dirname(file), host.env.CDK8S_OUTDIR ?? app.output ?? DEFAULT_OUTDIR);
-    return deliver(syntheses, { ...args, defaultOutdir, definitions }, host);
+    return deliver(syntheses, { ...args, defaultOutdir, definitions, source: file }, host);
   } finally {
     rmSync(temporary, { recursive: true, force: true });
   }

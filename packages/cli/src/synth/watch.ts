@@ -89,7 +89,7 @@ class FolderChanges {
 
   #isOutput(path: string): boolean {
     for (let folder = dirname(path); folder.startsWith(this.#folder); folder = dirname(folder)) {
-      if (readList(folder).includes(relative(folder, path))) return true;
+      if (readList(folder).has(relative(folder, path))) return true;
     }
     return false;
   }

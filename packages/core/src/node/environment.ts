@@ -20,7 +20,8 @@ export function usesLegacyHash(): boolean {
   return Boolean(process.env.CDK8S_LEGACY_HASH);
 }
 
-/** `SLIPWAY_TRACE`: if non-empty, objects record the file and line that created them. */
-export function isTraceRequested(): boolean {
-  return Boolean(process.env.SLIPWAY_TRACE);
+/** `SLIPWAY_TRACE`: how many objects of an App remember the line that created them: all if it is set, N for `first-N`. */
+export function requestedTraces(): number {
+  const { SLIPWAY_TRACE: value = "" } = process.env;
+  return value === "" ? 0 : Number(/^first-(\d+)$/.exec(value)?.[1] ?? Number.POSITIVE_INFINITY);
 }

@@ -66,7 +66,7 @@ function removeOldDrafts(folder: string): void {
 function targetOf(folder: string, name: string): string {
   const target = outputPath(folder, name);
   if (lstatSync(target, { throwIfNoEntry: false })?.isDirectory() !== true) return target;
-  throw new SlipwayError(`${join(folder, name)}: a folder stands where a file is to be written. Move it away.`, {
+  throw new SlipwayError(`${join(folder, name)}: cannot write this file because a folder has its name. Move it away.`, {
     code: "STORAGE_FAILED",
   });
 }

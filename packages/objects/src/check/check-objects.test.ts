@@ -119,7 +119,7 @@ test.for<[rule: string, given: JsonObject, problems: string[]]>([
     "a namespace where there is none",
     object("rbac.authorization.k8s.io/v1", "ClusterRole", { metadata: { name: "a", namespace: "b" } }),
     [
-      "warning UNUSED_NAMESPACE ClusterRole/b/a: metadata.namespace: a ClusterRole is in no namespace, so this has no effect. Leave it out.",
+      "warning UNUSED_NAMESPACE ClusterRole/b/a: metadata.namespace: a ClusterRole is cluster-scoped, so this has no effect. Remove it.",
     ],
   ],
   [

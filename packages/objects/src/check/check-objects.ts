@@ -158,7 +158,7 @@ export class ObjectChecker {
   #checkNamespace(subject: Subject): void {
     const { metadata, kind } = subject.object;
     if (!isJsonObject(metadata) || typeof metadata.namespace !== "string") return;
-    const fact = `a ${kind} is in no namespace, so this has no effect. Leave it out.`;
+    const fact = `a ${kind} is cluster-scoped, so this has no effect. Remove it.`;
     this.#report(subject, { code: "UNUSED_NAMESPACE", field: "metadata.namespace", fact }, "warning");
   }
 
