@@ -7,6 +7,7 @@ import { once } from "node:events";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { startRealCluster } from "../testbed/dist/index.js";
 import { cpuMs, peakMemoryMb } from "./lib/process-figures.mjs";
@@ -45,6 +46,7 @@ function manifests(size, namespace) {
 
 /** @returns what the process took, and what kube-apiserver took for it */
 async function measure(command, args, serverPid) {
+  await untilIdle(serverPid);
   const cpuBefore = cpuMs(serverPid);
   const started = performance.now();
   const child = spawn(command, args, { stdio: ["ignore", "ignore", "pipe"] });
@@ -54,12 +56,18 @@ async function measure(command, args, serverPid) {
   });
   let memory = 0;
   const timer = setInterval(() => {
-    memory = peakMemoryMb(child.pid) ?? memory;
-  }, 100);
+    if (child.exitCode === null) memory = peakMemoryMb(child.pid) || memory;
+  }, 25);
   const [code] = await once(child, "close");
   clearInterval(timer);
   if (code !== 0) throw new Error(`${command} ${args.join(" ")} ended with ${code}:\n${stderr.slice(-2000)}`);
   return { time: performance.now() - started, server: cpuMs(serverPid) - cpuBefore, memory };
+}
+
+/** Controllers keep the server busy for a while after an apply. That must not count against the next command. */
+async function untilIdle(serverPid) {
+  for (let before = Number.NEGATIVE_INFINITY; cpuMs(serverPid) - before > 40; await sleep(400))
+    before = cpuMs(serverPid);
 }
 
 /** @param {{ size: number, turns: number, log: (text: string) => void }} options */
@@ -91,9 +99,15 @@ export async function run({ size, turns, log }) {
           const taken =
             who === "ours"
               ? await measure(process.execPath, [bin, ...ours, file, ...target, "-n", namespace], pid)
-              : await measure(cluster.kubectl, [...peer, "-f", file, ...target], pid);
+              : await measure(
+                  cluster.kubectl,
+                  [...peer, "-f", file, ...target, "--cache-dir", join(folder, "cache")],
+                  pid,
+                );
           figures.get(name)[who].push(taken);
-          log(`${namespace}, ${name}: ${Math.round(taken.time)} ms`);
+          log(
+            `${namespace}, ${name}: ${Math.round(taken.time)} ms, server CPU ${taken.server} ms, ${Math.round(taken.memory)} MB`,
+          );
         }
       }
     }

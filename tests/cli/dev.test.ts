@@ -80,7 +80,7 @@ describe("definitions", () => {
     const problems = run.stderr().split("\n");
     for (const [file, reason] of [
       ["a-bad-yaml.yaml:2:1", "flow sequence"],
-      ["b-other-kind.yaml", "no ApplicationDefinition"],
+      ["b-other-kind.yaml", "neither ApplicationDefinition"],
       ["c-bad-schema.yaml", "openAPISchema"],
       ["d-clash.yaml", "redis"],
       ["e-no-spec.yaml", "spec"],
@@ -175,8 +175,10 @@ describe("the data folder", () => {
   test("is ignored by git, and holds schemas in lines that can be edited", async () => {
     await using run = await dev("--definitions", await definitionsWith({}));
     expect(await readFile(join(folder, ".slipway/.gitignore"), "utf8")).toBe("*\n");
-    const answer = await run.client.request("GET", "/apis/cozystack.io/v1alpha1/applicationdefinitions/redis");
-    expect(answer.body).toMatchObject({ spec: { application: { openAPISchema: expect.stringMatching(/^\{\n +"title"/) } } });
+    const answer = await run.client.send("GET", "/apis/cozystack.io/v1alpha1/applicationdefinitions/redis");
+    expect(answer.body).toMatchObject({
+      spec: { application: { openAPISchema: expect.stringMatching(/^\{\n +"title"/) } },
+    });
   });
 
   test("gives the kubeconfig to nobody else", async () => {

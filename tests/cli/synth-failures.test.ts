@@ -66,10 +66,9 @@ const rows: readonly Row[] = [
       "lib.ts": "export const a = 1;",
       "main.ts": 'import { Nope } from "./lib.ts";\nconst x: unknown = new Nope();',
     },
-    report: `error: main.ts:2:20: TypeError: Nope is not a constructor
-  2 | const x: unknown = new Nope();
-    |                    ^
-    at main.ts:2:20
+    report: `error: main.ts:1:22: "./lib.ts" has no export named Nope.
+  1 | import { Nope } from "./lib.ts";
+    |                      ^
 `,
   },
   {

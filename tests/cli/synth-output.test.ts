@@ -142,7 +142,7 @@ for (const outdir of ["out/a", "out/b", undefined]) {
   const together = await project.synth(["main.ts", "-o", "all"]);
   expect(together.code).toBe(1);
   expect(together.stderr).toContain("OUTPUT_COLLISION");
-  expect(together.stderr).toContain("c.k8s.yaml: two Apps write it");
+  expect(together.stderr).toContain("c.k8s.yaml: two Apps would write this file");
 });
 
 test.concurrent("every App that is exported is synthesised once, where it says", async ({ expect }) => {
@@ -179,7 +179,7 @@ test.concurrent("an App of a newer version is refused", async ({ expect }) => {
   });
   const { code, stderr } = await project.synth(["main.js"]);
   expect(code).toBe(1);
-  expect(stderr).toMatch(/^error: main\.js:1:46: the App is of a newer version of Slipway than this command\./);
+  expect(stderr).toMatch(/^error: main\.js:1:46: the program uses a newer version of Slipway than this command\./);
 });
 
 test.concurrent("a program of JavaScript on core needs no compiler, no YAML library and no diff", async ({
@@ -398,7 +398,7 @@ test("it is among the commands", async () => {
   expect(await main(["help", "synth"], host)).toBe(0);
   expect(await main(["synth", "--help"], host)).toBe(0);
   expect(await main(["synth", "nowhere.ts", "--stdout"], host)).toBe(2);
-  expect(output).toContain("nowhere.ts: there is no such program.");
+  expect(output).toContain("nowhere.ts: no such program.");
 });
 
 test("help says what there is", async () => {
@@ -410,9 +410,8 @@ test("help says what there is", async () => {
 
 describe("what is wrong on the command line:", () => {
   test.concurrent.for([
-    { args: [], stderr: "there is no cdk8s.yaml here. Name the program: slipway synth main.ts" },
-    { args: ["nowhere.ts"], stderr: "nowhere.ts: there is no such program." },
-    { args: ["."], stderr: ".: there is no such program. It is a file, or a folder with a cdk8s.yaml." },
+    { args: ["nowhere.ts"], stderr: "nowhere.ts: no such program." },
+    { args: [".."], stderr: "..: no such program. Pass a file, or a folder that contains main.ts or cdk8s.yaml." },
     { args: ["objects.json"], stderr: "objects.json: a program is a file that ends in .ts," },
     { args: ["main.ts", "more"], stderr: "slipway synth main.ts -- more" },
     { args: ["main.ts", "--chekc"], stderr: "unknown option '--chekc'\n(Did you mean --check?)" },
@@ -424,9 +423,9 @@ describe("what is wrong on the command line:", () => {
     { args: ["main.ts", "--stdout", "--check"], stderr: "cannot be used with option '--check'" },
     {
       args: ["main.ts", "--allow", "NOPE"],
-      stderr: "argument 'NOPE' is invalid. There are CHART_HOOK,",
+      stderr: "argument 'NOPE' is invalid. Expected one of CHART_HOOK,",
     },
-    { args: ["main.ts", "--allow", "DEPENDENCY_CYCLE"], stderr: "There is no order for a cycle" },
+    { args: ["main.ts", "--allow", "DEPENDENCY_CYCLE"], stderr: "A cycle cannot be allowed" },
   ])("slipway synth $args", async ({ args, stderr }, { expect }) => {
     const project = await projectWith({ charts: { a: [] } });
     const outcome = await project.synth(args);

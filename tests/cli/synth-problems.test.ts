@@ -140,7 +140,9 @@ app.synth();`,
   }
 });
 
-test.concurrent("a problem beyond the first thousand objects has its line, and is reported once", async ({ expect }) => {
+test.concurrent("a problem beyond the first thousand objects has its line, and is reported once", async ({
+  expect,
+}) => {
   const project = await folder.project({
     "main.ts": `import { ApiObject, App, Chart } from "@slipway/core";
 export const app = new App();

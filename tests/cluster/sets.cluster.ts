@@ -1,32 +1,29 @@
-import { mkdtemp, readdir, rm, writeFile } from "node:fs/promises";
+import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { brotliDecompressSync } from "node:zlib";
 import { main } from "@slipway/cli";
 import { connect } from "@slipway/deploy/node";
-import { byCodeUnit, type KubeClient, type ObjectRef } from "@slipway/objects";
+import { byCodeUnit, type KubeClient } from "@slipway/objects";
 import { App, Chart, Cron } from "cdk8s";
 import * as plus from "cdk8s-plus-33";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { type RealCluster, startRealCluster } from "../../testbed/src/index.ts";
 import { streams } from "../support/dev-run.ts";
-
-/** Besides `sets/` (ingress-nginx: kubernetes/ingress-nginx dbb11b92, Apache-2.0), a folder with files or folders of manifests. */
-const others = process.env.SLIPWAY_SETS ?? "";
-const sets = await Promise.all(
-  [join(import.meta.dirname, "sets"), ...(others === "" ? [] : [others])].map(async (folder) =>
-    (await readdir(folder)).filter((name) => !name.endsWith(".md")).map((name) => join(folder, name)),
-  ),
-);
+import { type FaultyProxy, startFaultyProxy } from "../support/faulty-proxy.ts";
 
 let folder: string;
 let cluster: RealCluster;
+let proxy: FaultyProxy;
 let client: KubeClient & AsyncDisposable;
 beforeAll(async () => {
   folder = await mkdtemp(join(tmpdir(), "slipway-sets-"));
   cluster = await startRealCluster();
+  proxy = await startFaultyProxy(cluster.kubeconfig, join(folder, "kubeconfig"));
   client = await connect({ kubeconfig: cluster.kubeconfig, env: {} });
 });
 afterAll(async () => {
+  await proxy?.[Symbol.asyncDispose]();
   await client?.[Symbol.asyncDispose]();
   await cluster?.[Symbol.asyncDispose]();
   await rm(folder, { recursive: true, force: true });
@@ -35,7 +32,7 @@ afterAll(async () => {
 async function slipway(command: string, ...args: readonly string[]): Promise<string> {
   const { host, stdout, stderr } = streams(folder);
   const name = "tried";
-  const code = await main([command, ...args, "--kubeconfig", cluster.kubeconfig, "--set", name, "-n", name], host);
+  const code = await main([command, ...args, "--kubeconfig", proxy.kubeconfig, "--set", name, "-n", name], host);
   expect(code, stdout() + stderr()).toBe(0);
   return stdout() + stderr();
 }
@@ -57,33 +54,29 @@ async function everything(): Promise<readonly string[]> {
   return [...new Set(lists.flat())].sort(byCodeUnit);
 }
 
-const record: ObjectRef = { group: "", version: "v1", kind: "ConfigMap", namespace: "tried", name: "slipway-tried" };
-const lease: ObjectRef = { ...record, group: "coordination.k8s.io", kind: "Lease" };
-
-/** Nothing is written without the lease, so these stay as they are when nothing is written. */
-async function versions(): Promise<readonly (string | undefined)[]> {
-  return (await Promise.all([client.get(record), client.get(lease)])).map((object) => object?.metadata.resourceVersion);
-}
-
 async function expectRoundTrip(input: string): Promise<void> {
   const before = await everything();
-  const flags = ["-R", "--create-namespace", "--no-wait"];
+  const flags = ["--create-namespace", "--no-wait"];
   const first = await slipway("apply", input, ...flags);
   const [, count] = /(\d+) created, 0 changed, 0 deleted, 0 unchanged/.exec(first) ?? [];
   expect(Number(count)).toBeGreaterThan(0);
-  const then = await versions();
+  proxy.writes.length = 0;
   expect(await slipway("apply", input, ...flags)).toContain(`0 created, 0 changed, 0 deleted, ${count} unchanged`);
-  expect(await versions()).toEqual(then);
+  expect(proxy.writes).toEqual([]);
   await slipway("delete");
   await expect.poll(everything, { timeout: 60_000 }).toEqual(before);
 }
 
-test.for(sets.flat())(
-  "%s comes with one command, is unchanged the second time, and goes without a trace",
-  {
-    timeout: 300_000,
+test.for(["ingress-nginx", "argo-cd", "kube-prometheus"])(
+  "%s is applied by one command, needs no write the second time, and is deleted without a trace",
+  async (name) => {
+    const file = join(folder, `${name}.yaml`);
+    await writeFile(
+      file,
+      brotliDecompressSync(await readFile(join(import.meta.dirname, "manifests", `${name}.yaml.br`))),
+    );
+    await expectRoundTrip(file);
   },
-  (input) => expectRoundTrip(input),
 );
 
 test("so does what a program with cdk8s-plus makes", { timeout: 300_000 }, async () => {

@@ -119,7 +119,7 @@ describe("two outputs never share a file:", () => {
 
   test("names that lose characters", () => {
     const text = complaints({ a: role("system:x"), b: role("systemx"), c: role("system-x") }, perResource);
-    expect(text).toMatch(/^OUTPUT_COLLISION: ClusterRole.systemx.k8s.yaml: 2 outputs are named so/);
+    expect(text).toMatch(/^OUTPUT_COLLISION: ClusterRole.systemx.k8s.yaml: 2 outputs have this name/);
   });
 
   test("but for objects in two namespaces, which get two", () => {
@@ -137,7 +137,9 @@ describe("two outputs never share a file:", () => {
 
   test("names that differ in case only", () => {
     const text = complaints({ a: role("x"), b: { ...role("x"), kind: "clusterrole" } }, perResource);
-    expect(text).toContain("ClusterRole.x.k8s.yaml and clusterrole.x.k8s.yaml are one file where case does not count");
+    expect(text).toContain(
+      "ClusterRole.x.k8s.yaml and clusterrole.x.k8s.yaml would overwrite each other on a case-insensitive file system",
+    );
   });
 
   test("charts whose paths differ in Default only", () => {
@@ -145,7 +147,7 @@ describe("two outputs never share a file:", () => {
     const scope = new Construct(app, "x");
     for (const parent of [scope, new Construct(scope, "Default")]) new Chart(parent, "c");
     expect(() => app.synth()).toThrow(
-      /^x-c-[0-9a-f]{8}.k8s.yaml: 2 outputs are named so, and only the last would be there/,
+      /^x-c-[0-9a-f]{8}.k8s.yaml: 2 outputs have this name and would overwrite each other/,
     );
   });
 

@@ -20,7 +20,10 @@ function compiled(object: JsonObject, line = 1): Compiled {
 function run(...objects: JsonObject[]): ReturnType<typeof prepare> {
   return prepare(
     objects.map((object, index) => compiled(object, index + 1)),
-    { set: { name: "shop", namespace: "home" }, kinds: [widget, ...kubernetesKinds().map((kind) => ({ ...kind, resource: "" }))] },
+    {
+      set: { name: "shop", namespace: "home" },
+      kinds: [widget, ...kubernetesKinds().map((kind) => ({ ...kind, resource: "" }))],
+    },
   );
 }
 

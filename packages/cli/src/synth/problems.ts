@@ -77,16 +77,16 @@ function withoutRepetition(problems: readonly Problem[]): Problem[] {
 /** Finds file name collisions between Apps; each App detects its own. Ignores case, as some file systems do. */
 function findCollisions(syntheses: readonly Synthesis[], folderOf: ProblemOptions["folderOf"]): Problem[] {
   const owners = new Map<string, Synthesis>();
-  const problems: Problem[] = [];
+  const problems = new Map<string, Problem>();
   for (const synthesis of syntheses) {
     for (const { name } of synthesis.files) {
       const key = `${folderOf(synthesis)}/${name.toLowerCase()}`;
       const owner = owners.get(key);
       if (owner === undefined) owners.set(key, synthesis);
-      else if (owner !== synthesis) problems.push(collision(name));
+      else if (owner !== synthesis) problems.set(key, collision(name));
     }
   }
-  return problems;
+  return [...problems.values()];
 }
 
 function collision(name: string): Problem {
