@@ -5,13 +5,13 @@ import type { CliHost } from "./host.ts";
 import { formatError } from "./output/error.ts";
 import { slipwayVersion } from "./version.ts";
 
-/** A command of `slipway`: where it adds itself to the program, and what it does. */
+/** A `slipway` subcommand. */
 export interface CliCommand<Host = CliHost> {
   /** Adds the command with its flags to `program`; `run` reports the exit code. */
   register(program: Command, host: Host, run: (work: () => Promise<ExitCode>) => Promise<void>): void;
 }
 
-/** Runs the one of `commands` that `argv` names. Resolves to the exit code; never rejects. */
+/** Runs the command that `argv` names. Resolves to the exit code and never rejects. */
 export async function runCommand<
   Host extends Pick<CliHost, "stdout" | "stderr"> & Partial<Pick<CliHost, "interrupted">>,
 >(commands: readonly CliCommand<Host>[], argv: readonly string[], host: Host): Promise<ExitCode> {
@@ -41,7 +41,7 @@ export async function runCommand<
   return exitCode;
 }
 
-/** Nobody needs to be told that a flag is off unless it is given. */
+/** Hides obvious defaults, such as `false`, from the help text. */
 function describeOption(this: Help, option: Option): string {
   return Help.prototype.optionDescription.call(this, option).replace(/ \(default: (?:false|\[\])\)$/, "");
 }

@@ -7,7 +7,7 @@ import { ReadStream } from "node:tty";
 import { styleText } from "node:util";
 import { type ServerHost, systemHost } from "@slipway/apiserver/host";
 
-/** The surroundings of a command: handed in, so that tests run commands without a process. */
+/** A command's environment. It is injected so that tests can run commands without starting a process. */
 export interface CliHost {
   readonly cwd: string;
   readonly stdout: { write(text: string): void };
@@ -16,7 +16,7 @@ export interface CliHost {
   /** Aborts when the user or the system asks the program to end. */
   readonly interrupted: AbortSignal;
   readonly server: ServerHost;
-  /** Whether a person looks at stderr and can answer. @default false */
+  /** Whether stderr is a terminal and the user can answer prompts. @default false */
   readonly isInteractive?: boolean | undefined;
   /** Whether stdout shows colours. @default false */
   readonly hasColors?: boolean | undefined;
@@ -24,14 +24,14 @@ export interface CliHost {
   readInput?(): Promise<string>;
   /** Shows a question and resolves to the line that is typed. */
   ask?(question: string): Promise<string>;
-  /** Runs `slipway` with these arguments as a process of its own; what it says on stderr is passed on. */
+  /** Runs `slipway` with these arguments in a child process, forwarding its stderr. */
   runSelf?(args: readonly string[]): Promise<{ readonly exitCode: number; readonly stdout: string }>;
 }
 
-/** npm passes Ctrl-C on to a process that the terminal has told already: the same wish, twice in a moment. */
+/** npm forwards Ctrl-C although the terminal has already sent it, so signals this close together count as one. */
 const sameWishMs = 1000;
 
-/** Those of this process. SIGINT and SIGTERM abort `interrupted`; a later one ends the process at once. */
+/** Returns the host for this process. SIGINT and SIGTERM abort `interrupted`; a second signal exits immediately. */
 export function processHost(): CliHost {
   const interrupt = new AbortController();
   let interruptedAtMs = 0;

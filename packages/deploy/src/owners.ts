@@ -25,7 +25,7 @@ export function otherSetOf(live: KubernetesObject, manager: string): DeploySet |
   return undefined;
 }
 
-/** A tool or another set that manages an object already, and would come back for it. */
+/** A tool or another set that already manages an object and would reclaim it. */
 export interface Owner {
   /** `helm (shop)` */
   readonly name: string;
@@ -103,7 +103,7 @@ const marks: readonly Mark[] = [
   },
 ];
 
-/** Whoever would take an object back from the set whose field manager is `manager`. */
+/** Returns the owner that would reclaim the object from the set whose field manager is `manager`. */
 export function ownerOf(live: KubernetesObject, manager: string): Owner | undefined {
   const set = otherSetOf(live, manager);
   if (set !== undefined) {
@@ -136,7 +136,7 @@ function unmarkedOwnerOf(live: KubernetesObject): Owner | undefined {
   return controller && { name: `${controller.kind}/${controller.name}`, managers: [], advice };
 }
 
-/** Ways to say that an object stays when it leaves a set, by annotation; some tools also take the label. */
+/** Annotations that protect an object from pruning. Some tools also accept them as labels. */
 const keepMarks: readonly {
   readonly annotation: string;
   readonly keeps: (value: string, isDeletion: boolean) => boolean;
@@ -154,7 +154,7 @@ const keepMarks: readonly {
   { annotation: "kapp.k14s.io/delete-strategy", keeps: (value) => value === "orphan" },
 ];
 
-/** The mark that keeps an object in the cluster: `helm.sh/resource-policy: keep`; `undefined` when it may go. */
+/** Returns the marker that protects an object from deletion, such as `helm.sh/resource-policy: keep`, if any. */
 export function keepMark({ metadata }: KubernetesObject, isDeletion: boolean): string | undefined {
   for (const { annotation, keeps } of keepMarks) {
     const value = metadata.annotations?.[annotation] ?? metadata.labels?.[annotation];
@@ -163,7 +163,7 @@ export function keepMark({ metadata }: KubernetesObject, isDeletion: boolean): s
   return undefined;
 }
 
-/** The mark that keeps an object which is there already from being changed. */
+/** Returns the marker that protects an existing object from changes, if any. */
 export function ignoreMark({ metadata }: KubernetesObject): string | undefined {
   const annotations = metadata.annotations ?? {};
   if (annotations["client.lifecycle.config.k8s.io/mutation"] === "ignore") {

@@ -32,13 +32,13 @@ import { hasStatusCode } from "./verdict.ts";
 
 export interface PlanOptions {
   readonly set: DeploySet;
-  /** Try new objects as well, so that the plan shows what the server would refuse. @default true */
+  /** Dry-run new objects too, so that the plan shows what the server would reject. @default true */
   readonly checksCreations?: boolean | undefined;
-  /** Take over objects that another tool manages and would come back for. @default false */
+  /** Adopt objects that another tool manages. @default false */
   readonly adopts?: boolean | undefined;
   /** Field managers whose fields become the set's, besides those of kubectl apply. @default none */
   readonly takesFrom?: readonly string[] | undefined;
-  /** Whether an object may be deleted and created anew when a field of it cannot change. @default never */
+  /** Whether an object may be deleted and recreated to change an immutable field. @default never */
   readonly mayRecreate?: ((ref: ObjectRef) => boolean) | undefined;
   /** Whether a Namespace, a definition or a volume may be deleted. @default never */
   readonly mayDelete?: ((ref: ObjectRef) => boolean) | undefined;
@@ -46,18 +46,15 @@ export interface PlanOptions {
   readonly policyOf?: ((conflict: Conflict, ref: ObjectRef) => ConflictPolicy | undefined) | undefined;
   /** Delete everything when the input is empty. @default false */
   readonly allowEmpty?: boolean | undefined;
-  /** The most objects that may be deleted at once, as a share of the set. @default 0.5 */
+  /** The maximum fraction of the set that one run may delete. @default 0.5 */
   readonly pruneLimit?: number | undefined;
   /** Delete what is no longer in the input. @default true */
   readonly prunes?: boolean | undefined;
   /** Work on these objects of the input only. The others stay as they are, and nothing is deleted. @default all */
   readonly selects?: ((target: Target) => boolean) | undefined;
-  /** Only take over what is there already and not the set's; `adopts` is implied. Nothing is deleted. @default false */
+  /** Only adopt existing objects that are not yet in the set. Implies `adopts` and deletes nothing. @default false */
   readonly onlyAdopts?: boolean | undefined;
-  /**
-   * Create the home namespace if it is missing. It is a member of the set then; one that is there already is not.
-   * @default false
-   */
+  /** Create the home namespace if it is missing. It joins the set only if it is created this way. @default false */
   readonly createsNamespace?: boolean | undefined;
   /**
    * The name of the set is only a default, such as the name of a folder. An existing set of that name is then refused if it
@@ -80,10 +77,10 @@ export interface PlanOptions {
 /** What a run will do. The values of Secrets are masked, so a plan is safe to print or log. */
 export interface Plan {
   readonly set: DeploySet;
-  /** In the order of applying; nothing of a stage begins before the one ahead of it is done. */
+  /** In apply order. Each stage starts after the previous one finishes. */
   readonly stages: readonly Stage<Change>[];
   readonly removals: readonly Removal[];
-  /** Releases of helm that end, because their objects become the set's. */
+  /** Helm releases that will be removed because the set adopts their objects. */
   readonly releases: readonly HelmRelease[];
   readonly notes: readonly Note[];
 }
@@ -284,7 +281,10 @@ function createHome({ namespace }: DeploySet): Target {
   return createTarget({ apiVersion: "v1", kind: "Namespace", metadata: { name: namespace, annotations: {} } });
 }
 
-/** What exists already has been tried by a dry run. @throws {SlipwayError} `INVALID_OBJECT` that names all of them. */
+/**
+ * Checks new objects only; existing ones were checked by a dry run.
+ * @throws {SlipwayError} `INVALID_OBJECT`, listing all repeated items.
+ */
 async function refuseRepeatedItems(changes: readonly Change[]): Promise<void> {
   const suspects = changes.filter(({ action }) => action === "create" || action === "blocked");
   if (suspects.length === 0) return;
@@ -296,9 +296,9 @@ async function refuseRepeatedItems(changes: readonly Change[]): Promise<void> {
 }
 
 /**
- * A namespace that is nowhere would fail each of its objects, and the record.
+ * A namespace that is in neither the cluster nor the input would fail all of its objects, and the record.
  *
- * @throws {SlipwayError} `INVALID_OBJECT` that names them.
+ * @throws {SlipwayError} `INVALID_OBJECT`, listing the missing namespaces.
  */
 async function refuseMissingNamespaces(
   changes: readonly Change[],

@@ -38,7 +38,7 @@ import { decodeBase64 } from "./secret-values.ts";
 import type { DeploySet } from "./set.ts";
 import { createTarget, formatOrigin, type Origin, originOf, type Target } from "./target.ts";
 
-/** Something that was changed or left out, for people. */
+/** A message for the user about something that was changed or omitted. */
 export interface Note {
   /** `Deployment/shop/web`. */
   readonly object: string;
@@ -64,10 +64,10 @@ export interface PrepareOptions {
 }
 
 /**
- * The objects as they are to be sent: lists opened, namespaces filled in, members dropped that only a server may set.
+ * Prepares objects for sending: flattens Lists, fills in namespaces and drops server-managed fields.
  *
- * @throws {SlipwayError} `INVALID_OBJECT` with everything that is wrong with the input, one line each.
- * @throws {DuplicateIdentitiesError} when objects that differ are one in the cluster.
+ * @throws {SlipwayError} `INVALID_OBJECT`, listing all problems in the input, one per line.
+ * @throws {DuplicateIdentitiesError} if different objects have the same identity.
  */
 export function prepare(compiled: readonly Compiled[], options: PrepareOptions): Prepared {
   const sources = readSources(compiled);
@@ -189,13 +189,13 @@ function withNamespace(object: KubernetesObject, { transformer }: Compiled, cont
     return namespace === "" ? { ...object, metadata: { ...metadata, namespace: context.set.namespace } } : object;
   }
   if (namespace === "") return object;
-  // In a program, charts give theirs to all objects.
+  // No note for programs, because charts set their namespace on every object.
   if (transformer === "manifest")
     note(context, object, `${object.kind} is cluster-scoped, so its namespace is ignored`);
   return { ...object, metadata };
 }
 
-/** What a server sets itself. It refuses some of these in an apply and would take others for a precondition. */
+/** Server-managed metadata. In an apply, the server rejects some of these and treats others as preconditions. */
 const serverMetadata = [
   "creationTimestamp",
   "deletionTimestamp",
@@ -284,8 +284,8 @@ function dropAggregatedRules(object: KubernetesObject): KubernetesObject {
 }
 
 /**
- * A bare ServiceAccount or Namespace sets nothing, so the server would note no manager, and nobody could tell whose it is.
- * An empty map is a field, too.
+ * A bare ServiceAccount or Namespace sets no fields, so the server would record no manager and ownership would be
+ * unknown. Adding an empty map gives it a field.
  */
 function withOwnField(object: KubernetesObject): KubernetesObject {
   const { apiVersion: _a, kind: _k, metadata, ...rest } = object;

@@ -40,8 +40,7 @@ export interface ReadinessContext {
    */
   readonly awaitsConsumer?: boolean | undefined;
   /**
-   * Whether the schema of a custom kind has conditions: an object without any has not been looked at yet.
-   * @default false
+   * Whether the custom kind's schema has conditions. If so, an object without any is not yet reconciled. @default false
    */
   readonly reportsConditions?: boolean | undefined;
 }

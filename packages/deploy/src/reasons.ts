@@ -121,7 +121,7 @@ async function currentReplicaSets(
   );
 }
 
-/** The most telling trouble of several pods. */
+/** Returns the most significant problem among the pods. */
 function worstOf(some: readonly KubernetesObject[]): string | undefined {
   const troubles = some.flatMap((pod) => {
     const trouble = troubleOf(pod);

@@ -12,7 +12,7 @@ import type { DeploySet } from "./set.ts";
 import { type DeployHost, withRetries } from "./timing.ts";
 import { hasStatusCode, judge } from "./verdict.ts";
 
-/** The record as it was read, and what is needed to replace exactly that. */
+/** A record as read, with the state needed to replace it safely. */
 export interface StoredRecord {
   readonly record: SetRecord;
   /** `undefined` when there is no record yet. */
@@ -57,7 +57,7 @@ export async function readRecord(
 export interface WriteRecordOptions extends RequestOptions {
   readonly host: DeployHost;
   readonly fieldManager: string;
-  /** Of slipway, noted in the record. */
+  /** The Slipway version to store in the record. */
   readonly version: string;
 }
 

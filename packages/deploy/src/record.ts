@@ -29,8 +29,8 @@ export interface RecordEntry {
 export type SetRecord = ReadonlyMap<ObjectKey, RecordEntry>;
 
 /**
- * What the record says about the uid of a live object. Of a Secret it has the beginning only: the fingerprint beside it is a
- * hash of the uid and the values, and with a known uid whoever may read the record could guess a short password.
+ * Returns the uid to record. A Secret's uid is truncated: the fingerprint hashes the uid and the values, so anyone who
+ * could read both in the record could brute-force a short password.
  */
 export function recordedUid(live: KubernetesObject): string {
   const { uid = "" } = live.metadata;
@@ -60,8 +60,8 @@ export function createRecord(entries: Iterable<RecordEntry>): SetRecord {
 }
 
 /**
- * The record as ConfigMaps: first the parts, then the one that names them, which is written last and makes them count.
- * It is a valid parent of an empty ApplySet (KEP-3659), so that other tools see it and keep off.
+ * Encodes the record as ConfigMaps: first the shards, then the parent that lists them. Writing the parent last commits
+ * the record. It is a valid parent of an empty ApplySet (KEP-3659), so other tools leave it alone.
  */
 export async function formatRecord(
   set: DeploySet,

@@ -18,7 +18,7 @@ import { memberAt } from "./member-at.ts";
 
 const LAST_APPLIED = `f:${lastAppliedAnnotation}`;
 
-/** Field managers of tools that a set takes the place of, besides whoever wrote kubectl's last-applied annotation. */
+/** Field managers that a set replaces, in addition to the writer of kubectl's last-applied annotation. */
 const formerManagers: ReadonlySet<string> = new Set([
   "Apply kubectl",
   "Apply kubectl-last-applied",
@@ -91,7 +91,7 @@ function replaceManagedFields(
   entries: readonly ManagedFieldsEntry[],
 ): readonly JsonPatchOperation[] {
   return [
-    // An empty list is read as "leave it": a list with one empty entry clears it.
+    // An empty list means "no change"; a list with one empty entry clears managedFields.
     { op: "replace", path: "/metadata/managedFields", value: entries.length === 0 ? [{}] : entries },
     // Not `test`, whose failure would be a 422 that does not say what is wrong.
     { op: "replace", path: "/metadata/resourceVersion", value: metadata.resourceVersion ?? "" },

@@ -8,7 +8,7 @@ import {
   type SourceLocation,
 } from "@slipway/objects";
 
-/** An object as it is to be in the cluster. */
+/** The desired state of one object. */
 export interface Target {
   readonly key: ObjectKey;
   readonly ref: ObjectRef;

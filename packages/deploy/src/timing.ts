@@ -43,7 +43,7 @@ export interface RetryOptions {
   readonly unknownKindMs?: number | undefined;
 }
 
-/** Repeats `work` for as long as its failures may pass. What it does must be safe to repeat, as an apply is. */
+/** Retries `work` on transient failures. It must be idempotent, like an apply. */
 export async function withRetries<T>(work: () => Promise<T>, options: RetryOptions): Promise<T> {
   const { host, signal, timeoutMs = RETRY_MS, unknownKindMs = 0 } = options;
   const startMs = host.now().getTime();
@@ -69,8 +69,8 @@ export async function withRetries<T>(work: () => Promise<T>, options: RetryOptio
 }
 
 /**
- * Works on `items` with at most `limit` under way, each after those it needs (cycles must not exist). A failure does not
- * stop the others; what needs an item that failed is worked on all the same. Resolves when all are done.
+ * Processes `items` in dependency order, at most `limit` at a time. There must be no cycles. A failure does not stop
+ * other items, even its dependents. Resolves when all are done.
  */
 export async function workAlong<Item>(
   items: readonly Item[],

@@ -13,7 +13,7 @@ export type Verdict = "conflicts" | "retry" | "unknown kind" | "final";
 interface Row {
   readonly verdict: Verdict;
   readonly code: number;
-  /** Must be absent from the Status: how Kubernetes marks errors that it has no class for. */
+  /** Requires the Status to have no reason, which is how Kubernetes marks unclassified errors. */
   readonly withoutReason?: boolean;
   readonly message?: RegExp;
   readonly cause?: string;
@@ -77,8 +77,7 @@ export function retryAfterMs(error: unknown): number {
 }
 
 /**
- * A refusal for people, in one line. Servers print whole objects into some messages, values of Secrets among them:
- * those parts are cut.
+ * Formats an error as one line. Removes objects that servers embed in some messages, which can include Secret values.
  */
 export function explain(error: unknown, sent?: KubernetesObject): string {
   const message = error instanceof Error ? error.message : String(error);

@@ -41,7 +41,7 @@ async function readContext(flags: ConnectionFlags, host: CliHost): ReturnType<ty
   return selectConnection(kubeconfig, { context: flags.context, readFile: readKubeconfigFile });
 }
 
-/** Which cluster, which set: what commands that work with a set take. */
+/** Flags that select the cluster and the set. */
 export interface ClusterFlags extends ConnectionFlags {
   readonly namespace?: string;
   readonly set?: string;
@@ -76,7 +76,7 @@ export function describeMissingSet({ name, namespace }: DeploySet): string {
   return `set ${name} not found in namespace ${namespace}. To list all sets: kubectl get configmaps -A -l applyset.kubernetes.io/id`;
 }
 
-/** Which objects are meant, and what may happen to them. */
+/** Flags that select the input objects and what may happen to them. */
 export interface InputFlags extends ClusterFlags {
   readonly filename?: readonly string[];
   readonly recursive?: boolean;
@@ -111,7 +111,7 @@ export function addInputFlags(command: Command): Command {
     .option("--concurrency <number>", "how many objects to work on at once (default: 16)", parseCount);
 }
 
-/** What changes objects needs to be allowed. */
+/** Flags that permit changes which need the user's consent. */
 export interface PlanFlags extends InputFlags {
   readonly adopt?: boolean;
   readonly delete?: readonly string[];

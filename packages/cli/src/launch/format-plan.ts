@@ -30,21 +30,21 @@ export interface FormatPlanOptions {
   readonly now: Date;
 }
 
-/** Differences of one object that a plan shows; `slipway diff` has them all. */
+/** How many differences a plan shows per object. `slipway diff` shows them all. */
 const SHOWN = 3;
-/** Names are padded to the longest, and those beyond this width stand out. */
+/** Names are padded to the longest one, up to this width. */
 const MAX_WIDTH = 48;
 
 interface Row {
   readonly sign: keyof typeof colors;
   readonly name: string;
-  /** The first stands beside the name, the others below it. */
+  /** The first is printed next to the name, and the others below it. */
   readonly facts: readonly string[];
   /** The lines of a new object. */
   readonly body?: readonly string[];
 }
 
-/** The plan as people read it: a line for each object that changes, in the order of applying, and the sums. */
+/** Formats a plan as text: one line per changed object, in apply order, followed by the totals. */
 export function formatPlan(plan: Plan, options: FormatPlanOptions): string {
   const rows = [
     ...changesOf(plan).flatMap((change) => describeChange(change, options) ?? []),
@@ -208,7 +208,7 @@ function formatSums(plan: Plan): string {
   return known.map(([number, words]) => `${number} ${words}`).join(", ");
 }
 
-/** The plan for programs. Values of Secrets are hidden in the differences. */
+/** Returns the plan in machine-readable form, with Secret values masked. */
 export function planToJson(plan: Plan): JsonObject {
   return {
     set: { ...plan.set },

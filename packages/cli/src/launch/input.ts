@@ -90,7 +90,7 @@ function isManifest(name: string): boolean {
   return /\.(?:ya?ml|json)$/.test(name);
 }
 
-/** As kubectl does, a folder is read without those in it. Nobody should find out by what is missing in the cluster. */
+/** As in kubectl, subfolders are skipped. Say so, or the user would find out only from missing objects. */
 async function tellUnread(folder: string, path: string, host: CliHost): Promise<void> {
   for (const entry of await readdir(folder, { withFileTypes: true })) {
     if (!entry.isDirectory() || !(await readdir(join(folder, entry.name))).some(isManifest)) continue;
@@ -104,7 +104,7 @@ function parseManifests(text: string, source: string): readonly Compiled[] {
   return compileManifests(text, { source });
 }
 
-/** A program runs in a process of its own: it may change its process in any way, and end it. */
+/** Runs a program in a child process, because it may change process state or exit. */
 async function runProgram(path: string, allow: readonly string[], host: CliHost): Promise<readonly Compiled[]> {
   if (host.runSelf === undefined) throw usage(`${path}: programs cannot be run here. Synthesise it first.`);
   const { exitCode, stdout } = await host.runSelf([

@@ -11,7 +11,7 @@ import { formatSummary, Progress } from "./progress.ts";
 import { readReadinessRules } from "./readiness-rules.ts";
 import { parseSeconds } from "./seconds.ts";
 
-/** How a run goes on a terminal. */
+/** Flags that control a run's output and waiting. */
 export interface RunFlags {
   readonly output: OutputFormat;
   readonly wait: boolean;
@@ -37,7 +37,7 @@ export interface Launch {
   readonly host: CliHost;
 }
 
-/** Makes the set of the cluster hold exactly these objects, and shows how it goes. */
+/** Applies these objects as the set, showing progress. */
 export async function launch(
   compiled: readonly Compiled[],
   { cluster, flags, options, question, host }: Launch,

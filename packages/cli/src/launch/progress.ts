@@ -2,7 +2,7 @@ import type { DeployEvent, Summary } from "@slipway/deploy";
 import { formatReference } from "@slipway/objects";
 import type { CliHost } from "../host.ts";
 
-/** Shows a run while it works: on a terminal the number of finished objects in place, everywhere else a line for each event that matters. */
+/** Shows a run's progress: a live counter in a terminal, or one line per significant event elsewhere. */
 export class Progress {
   readonly #host: CliHost;
   readonly #waiting = new Set<string>();
