@@ -43,7 +43,10 @@ export class Catalog {
     const all = [...this.#offers.values()].flat();
     this.#byAddress = new Map(all.map((offer) => [addressOf(offer.kind), offer]));
     this.#kinds = all.map(({ kind }) => kind);
-    for (const offer of present) if (!next.includes(offer)) offer.end();
+    for (const { kind, end } of present) {
+      if (!kinds.includes(kind)) end();
+      if (!kinds.some(({ reader }) => reader === kind.reader)) kind.reader?.retire?.();
+    }
     return [];
   }
 

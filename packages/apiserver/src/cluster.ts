@@ -13,7 +13,7 @@ import type { SigningKey } from "./access/signing-key.ts";
 import { storedRoles } from "./access/stored-roles.ts";
 import type { AdmissionStep } from "./admission/chain.ts";
 import { noEscalation } from "./admission/escalation.ts";
-import { namespaceLifecycle } from "./admission/namespaces.ts";
+import { namespaceLifecycle, namespaceStillExists } from "./admission/namespaces.ts";
 import { builtInKinds } from "./built-in/built-in-kinds.ts";
 import { certificateSigners } from "./built-in/certificate-signers.ts";
 import { classDefaults } from "./built-in/classes.ts";
@@ -31,6 +31,7 @@ import { reconcileDefaultRoles } from "./controllers/default-roles.ts";
 import { runDefinitionController } from "./controllers/definitions.ts";
 import { runNamespaceController } from "./controllers/namespaces.ts";
 import { customKinds } from "./custom/custom-kinds.ts";
+import { definitionStillExists, keepGivenKinds } from "./custom/definition-admission.ts";
 import type { ServerHost } from "./host.ts";
 import type { ServedKind } from "./kinds/kind.ts";
 import type { Caller } from "./kinds/objects.ts";
@@ -51,7 +52,7 @@ export interface ClusterOptions {
   readonly host: ServerHost;
   /**
    * CustomResourceDefinitions to serve from startup without storing them. A stored definition with the same name takes
-   * precedence. @default only stored definitions are served
+   * precedence while it exists, and must serve the same versions. @default only stored definitions are served
    */
   readonly definitions?: readonly KubernetesObject[] | undefined;
   /** Admission steps to run on every write, in addition to the namespace rules. @default none */
@@ -101,11 +102,12 @@ const noHttps: HttpsClient = {
   },
 };
 
+const definitionKind = { group: "apiextensions.k8s.io", version: "v1", kind: "CustomResourceDefinition" } as const;
 const services: GroupVersionKind = { group: "", version: "v1", kind: "Service" };
 
 /** Starts the cluster and its controllers. Disposing stops the controllers; the caller must close the storage. */
 export function startCluster(options: ClusterOptions): Cluster {
-  const { storage, host, garbageCollection = false } = options;
+  const { storage, host, garbageCollection = false, definitions: given = [] } = options;
   const roles = storedRoles(() =>
     ["clusterroles", "clusterrolebindings", "roles", "rolebindings"].flatMap(
       (plural) => server.catalog.find("rbac.authorization.k8s.io", "v1", plural)?.kind.reader ?? [],
@@ -148,6 +150,8 @@ export function startCluster(options: ClusterOptions): Cluster {
     client: own,
     random: host.random,
   });
+  const kindsOf = (definition: KubernetesObject) =>
+    customKinds(definition, { storage, host, garbageCollection, callWebhook });
   const server: ApiServer = createApiServer({
     host,
     authenticate: hasRoles ? orAnonymous(authenticate) : authenticate,
@@ -165,12 +169,18 @@ export function startCluster(options: ClusterOptions): Cluster {
       ...(garbageCollection ? [storageProtection] : []),
       classDefaults(own),
       certificateSigners(authorize),
+      keepGivenKinds(given, kindsOf),
       ...(options.admission ?? []),
       ...declaredAdmission({ client: own, signal: stop.signal, host, surroundings, authorize, callWebhook }),
       serviceAddresses(async () => (await client.list(services)).items, host.random),
       resourceQuotas({ client: own, now: host.now }),
-      // Runs last so that it sees the changes made by all other steps.
+      // These run last, so that they see what happened during all other steps.
       ...(hasRoles ? [noEscalation({ authorize, roles: roles.index })] : []),
+      namespaceStillExists((_caller, name) => findNamespace(name)),
+      definitionStillExists(
+        () => server.catalog,
+        (name) => client.get({ ...definitionKind, namespace: "", name }),
+      ),
     ],
   });
   const client = createLocalClient(server, clusterUser);
@@ -182,11 +192,6 @@ export function startCluster(options: ClusterOptions): Cluster {
     ),
     ...reviewKinds({ host, authorize, roles: hasRoles ? roles.index : undefined, tokens }),
   ]);
-  const kindsOf = (definition: KubernetesObject) =>
-    customKinds(definition, { storage, host, garbageCollection, callWebhook });
-  for (const definition of options.definitions ?? []) {
-    server.catalog.offer(`CustomResourceDefinition/${definition.metadata.name}`, kindsOf(definition));
-  }
 
   const caller: Caller = {
     user: clusterUser,
@@ -196,7 +201,7 @@ export function startCluster(options: ClusterOptions): Cluster {
     authorize: async () => {},
   };
   const ready = Promise.all([
-    runDefinitionController({ server, caller, kindsOf, host }),
+    runDefinitionController({ server, caller, given, kindsOf, host }),
     ...(hasRoles ? [startRoles({ client, server, host, signal: stop.signal })] : []),
   ]).then(() => {});
   ready.catch(() => {}); // who waits for it is told

@@ -1,5 +1,5 @@
 import { jsonEquals, type KubernetesObject } from "@slipway/objects";
-import { namesOf } from "../built-in/definition-errors.ts";
+import { conditionOf, namesOf } from "../built-in/definition-errors.ts";
 import {
   definitionStatus,
   isEstablished,
@@ -7,7 +7,7 @@ import {
   withAcceptedNames,
   withoutCleanup,
 } from "../built-in/definition-status.ts";
-import { textAt } from "../built-in/fields.ts";
+import { objectAt, objectsAt, textAt } from "../built-in/fields.ts";
 import { formatTime, type ServerHost } from "../host.ts";
 import type { ServedKind } from "../kinds/kind.ts";
 import type { Caller } from "../kinds/objects.ts";
@@ -19,6 +19,8 @@ export interface DefinitionControllerOptions {
   readonly server: ServedObjects;
   /** Who writes the status of definitions and deletes their objects. Its signal ends the controller. */
   readonly caller: Caller;
+  /** Definitions that are served whenever no stored one has their name. */
+  readonly given: readonly KubernetesObject[];
   /** @throws {SlipwayError} `INVALID_SCHEMA` when the definition cannot be served */
   readonly kindsOf: (definition: KubernetesObject) => readonly ServedKind[];
   readonly host: Pick<ServerHost, "logError" | "now">;
@@ -29,10 +31,16 @@ export interface DefinitionControllerOptions {
  * one that defined it. Says in the status of each definition what became of it, and deletes the objects of those that are
  * going away.
  *
- * Resolves when all present definitions are served.
+ * The given definitions are served at once. Resolves when all stored ones are.
  * @see Kubernetes, the controllers of apiextensions-apiserver for naming, establishing, API approval and finalizing
  */
-export async function runDefinitionController(options: DefinitionControllerOptions): Promise<void> {
+export function runDefinitionController(options: DefinitionControllerOptions): Promise<void> {
+  const { server, given, kindsOf } = options;
+  for (const definition of given) server.catalog.offer(ownerOf(definition.metadata.name), kindsOf(definition));
+  return followDefinitions(options);
+}
+
+async function followDefinitions(options: DefinitionControllerOptions): Promise<void> {
   const definitions = options.server.catalog.find("apiextensions.k8s.io", "v1", "customresourcedefinitions")?.kind;
   if (definitions?.reader?.follow === undefined) throw new TypeError("CustomResourceDefinitions are not served");
   const controller = new DefinitionController(definitions, options);
@@ -41,9 +49,7 @@ export async function runDefinitionController(options: DefinitionControllerOptio
     if (object !== undefined) controller.changed(object);
     else if (before !== undefined) controller.deleted(before);
   });
-  // Those that have been accepted before keep their names, whatever the others ask for.
-  for (const definition of present) if (isEstablished(definition)) controller.changed(definition);
-  for (const definition of present) if (!isEstablished(definition)) controller.changed(definition);
+  controller.begin(present);
 }
 
 class DefinitionController {
@@ -60,11 +66,17 @@ class DefinitionController {
     this.#options = options;
   }
 
+  /** Restores the names that were accepted before a restart, and only then considers requests for others. */
+  begin(present: readonly KubernetesObject[]): void {
+    for (const definition of present) this.#serve(definition);
+    for (const definition of present) this.changed(definition);
+  }
+
   changed(definition: KubernetesObject): void {
     const { name = "" } = definition.metadata;
     const status = this.#statusOf(definition);
     const settled = { ...definition, status };
-    if (isEstablished(settled)) this.#waiting.delete(name);
+    if (conditionOf(settled, "NamesAccepted")?.status === "True") this.#waiting.delete(name);
     else this.#waiting.set(name, definition);
     if (!jsonEquals(status, definition.status)) void this.#writeStatus(definition);
     if (waitsForObjects(definition)) void this.#end(definition);
@@ -74,7 +86,8 @@ class DefinitionController {
   deleted({ metadata: { name = "" } }: KubernetesObject): void {
     this.#served.delete(name);
     this.#waiting.delete(name);
-    this.#options.server.catalog.offer(ownerOf(name), []);
+    const { server, given, kindsOf } = this.#options;
+    server.catalog.offer(ownerOf(name), given.filter(({ metadata }) => metadata.name === name).flatMap(kindsOf));
     this.#lookAgain();
   }
 
@@ -124,9 +137,7 @@ class DefinitionController {
     this.#ending.add(owner);
     const { server, caller, host } = this.#options;
     const isOver = async (): Promise<boolean> => {
-      // All versions have the same objects, but to read the others may take a webhook that is gone.
-      const kinds = server.catalog.kindsOf(owner);
-      const kind = kinds.find(({ version, storageVersion }) => version === storageVersion) ?? kinds[0];
+      const kind = this.#storedKind(definition);
       const left = kind === undefined ? [] : await deleteAllObjects(caller, { ...server, kind }, "");
       if (left.length > 0) return false;
       await this.#write(definition, undefined, withoutCleanup).catch(ignoreNotFound);
@@ -134,6 +145,19 @@ class DefinitionController {
     };
     await untilDone(`${owner}: its objects cannot be deleted yet`, isOver, { host, signal: caller.signal });
     this.#ending.delete(owner);
+  }
+
+  /** Returns the kind in its storage version, served or not. Reading another version may need a webhook that is gone. */
+  #storedKind(definition: KubernetesObject): ServedKind | undefined {
+    const { server, kindsOf } = this.#options;
+    const served = server.catalog.kindsOf(ownerOf(definition.metadata.name));
+    const stored = served.find(({ version, storageVersion }) => version === storageVersion);
+    if (stored !== undefined || !isEstablished(definition)) return stored ?? served[0];
+    const spec = objectAt(withAcceptedNames(definition), "spec");
+    const versions = objectsAt(spec, "versions").map((version) => ({ ...version, served: version.storage === true }));
+    const [kind] = kindsOf({ ...definition, spec: { ...spec, versions } });
+    kind?.reader?.retire?.();
+    return kind;
   }
 
   async #write(

@@ -180,9 +180,11 @@ function convertedKind(
   return { ...kind, reader: convertedReader(storage, () => open().reader, read) };
 }
 
+export const terminatingMessage = "create not allowed while custom resource definition is terminating";
+
 function refuseInEnding(form: Form): ObjectStore["create"] {
   return async (_caller, { metadata: { name = "" } }) => {
-    throw forbidden(groupResource(form), name, "create not allowed while custom resource definition is terminating");
+    throw forbidden(groupResource(form), name, terminatingMessage);
   };
 }
 

@@ -159,6 +159,8 @@ export interface ObjectReader {
   follow?(listener: (change: ObjectChange) => void): Promise<FollowedObjects>;
   /** Counts the objects across all namespaces, for metrics. @default the count is unknown */
   count?(): Promise<number>;
+  /** Called when the kind is no longer served, to release caches. Requests that have begun must still work. */
+  retire?(): void;
 }
 
 /** Persists the objects of a kind. Applies no validation or lifecycle rules. */

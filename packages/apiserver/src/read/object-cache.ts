@@ -45,6 +45,7 @@ export class ResourceCache<Value> {
   readonly #listeners = new Set<(event: CacheEvent) => void>();
   #following: Following | undefined;
   #filled: Promise<void> | undefined;
+  #isRetired = false;
 
   constructor(options: ResourceCacheOptions<Value>) {
     this.#options = options;
@@ -67,8 +68,9 @@ export class ResourceCache<Value> {
 
   /** The newest revision of the storage: the cache shows exactly this state. */
   get revision(): number {
-    if (this.#following === undefined) throw new TypeError("the cache is read before it is ready");
-    return this.#following.revision;
+    if (this.#following !== undefined) return this.#following.revision;
+    if (this.#isRetired) return this.#changed;
+    throw new TypeError("the cache is read before it is ready");
   }
 
   /** How many objects there are; `undefined` before it is filled. */
@@ -124,7 +126,28 @@ export class ResourceCache<Value> {
   /** Calls `listener` with each change from now on, in order, until the answer is called. */
   subscribe(listener: (event: CacheEvent) => void): () => void {
     this.#listeners.add(listener);
-    return () => this.#listeners.delete(listener);
+    return () => {
+      this.#listeners.delete(listener);
+      this.#releaseIfRetired();
+    };
+  }
+
+  /** From now on, follows the source only while there are subscribers, so that the cache can be garbage collected. */
+  retire(): void {
+    this.#isRetired = true;
+    this.#releaseIfRetired();
+  }
+
+  /** Deferred, because a caller of {@link ready} may be about to read or subscribe. A later caller fills the cache again. */
+  #releaseIfRetired(): void {
+    if (!this.#isRetired) return;
+    setTimeout(() => {
+      if (this.#listeners.size > 0 || this.#following === undefined) return;
+      this.#following.end();
+      this.#following = undefined;
+      this.#filled = undefined;
+      this.#snapshots.clear();
+    });
   }
 
   async #fill(): Promise<void> {
@@ -153,6 +176,7 @@ export class ResourceCache<Value> {
       this.#log.clear(revision);
       this.#following = following;
       filled = true;
+      this.#releaseIfRetired();
       for (const event of early) if (event.revision > revision) this.#apply(event);
     } catch (error) {
       following.end();

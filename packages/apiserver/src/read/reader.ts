@@ -107,6 +107,10 @@ export class ResourceReader<Value = Uint8Array> implements ObjectReader {
     this.#cache.forgetChanges();
   }
 
+  retire(): void {
+    this.#cache.retire();
+  }
+
   async list(caller: Caller, request: ListRequest): Promise<ListResult> {
     const matches = this.#matcher(request);
     const page: Page = {

@@ -310,6 +310,7 @@ export function convertedReader(
       return until(scope, reader.watch({ ...caller, signal: scope.signal }, request));
     },
     count: () => storage.count(),
+    retire: () => reader.retire?.(),
   };
 }
 
