@@ -4,11 +4,12 @@
  */
 import { run } from "./run.mjs";
 import { runTestSteps, runVitest } from "./run-tests.mjs";
-import { checkNode, ensureInstalled, root, SetupError } from "./setup.mjs";
+import { checkNode, ensureBuilt, ensureInstalled, root, SetupError } from "./setup.mjs";
 
 process.exitCode = await runTestSteps([
   async () => checkNode(),
   ensureInstalled,
+  ensureBuilt,
   buildPrograms,
   () => runVitest(["--config", "vitest.cluster.config.ts", ...process.argv.slice(2)]),
 ]);

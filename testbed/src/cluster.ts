@@ -57,6 +57,8 @@ export interface RealCluster extends AsyncDisposable {
   readonly helm: string;
   /** Path of a folder that holds a log of each program. */
   readonly logs: string;
+  /** Path of the folder with certificates and keys. kube-apiserver reloads them when they change. */
+  readonly pki: string;
   /** PEM: signs the certificates of kube-apiserver and of its clients. */
   readonly ca: string;
   /** PEM: signs the certificate that the aggregator presents to the servers behind it. */
@@ -74,6 +76,8 @@ export interface RealCluster extends AsyncDisposable {
    * @throws {ProgramFailedError} when kubectl does not succeed.
    */
   run(args: readonly string[], options?: RunOptions): Promise<string>;
+  /** Kills a program with SIGKILL. Returns a function that starts it again, without waiting until it is ready. */
+  kill(name: ProgramName): Promise<() => Promise<unknown>>;
 }
 
 const baseNames = ["etcd", "kube-apiserver", "kube-controller-manager", "kubectl", "helm"] as const;
@@ -148,6 +152,8 @@ async function startPrograms(start: Start): Promise<RealCluster> {
     kubectl: paths.kubectl,
     helm: paths.helm,
     logs: files.logs,
+    pki: files.pki,
+    kill: (name) => supervisor.kill(name),
     ca: files.ca,
     frontProxyCa: files.frontProxyCa,
     programs: [...supervisor.programs, { name: "supervisor", pid: supervisor.pid }],

@@ -49,6 +49,9 @@ export class Supervisor implements AsyncDisposable {
   readonly #logFolder: string;
   readonly #programs: RunningProgram[] = [];
   readonly #waiting = new Map<string, (program: RunningProgram) => void>();
+  readonly #starts = new Map<string, ProgramStart>();
+  /** Programs that are being killed on purpose, and who waits for their exit. */
+  readonly #killed = new Map<string, () => void>();
   #report: (exit: ProgramExit) => void = () => {};
   #folders: readonly string[] = [];
   #isEnding = false;
@@ -81,9 +84,24 @@ export class Supervisor implements AsyncDisposable {
   /** Resolves when the program runs, which says nothing of its being ready. */
   start(program: ProgramStart): Promise<RunningProgram> {
     const { name, command, args } = program;
+    this.#starts.set(name, program);
     const started = new Promise<RunningProgram>((resolve) => this.#waiting.set(name, resolve));
     this.#send({ start: { name, command, args, env: { ...process.env, ...program.env }, log: this.#logOf(name) } });
     return this.race(started);
+  }
+
+  /** Kills a program with SIGKILL, which `firstExit` ignores. Returns a function that starts it again. */
+  async kill(name: string): Promise<() => Promise<unknown>> {
+    const running = this.#programs.find((program) => program.name === name);
+    const start = this.#starts.get(name);
+    if (running === undefined || start === undefined) throw new TestbedError(`${name} is not running.`);
+    this.#programs.splice(this.#programs.indexOf(running), 1);
+    await new Promise<void>((resolve) => {
+      this.#killed.set(name, resolve);
+      endByPid(running.pid);
+    });
+    this.#killed.delete(name);
+    return () => this.start(start);
   }
 
   /** What is removed when all programs have ended; replaces what was said before. */
@@ -126,6 +144,8 @@ export class Supervisor implements AsyncDisposable {
     if ("started" in event) {
       this.#programs.push(event.started);
       this.#waiting.get(event.started.name)?.(event.started);
+    } else if (this.#killed.has(event.exited.name)) {
+      this.#killed.get(event.exited.name)?.();
     } else if (!this.#isEnding) {
       this.#report({ ...event.exited, log: this.#logOf(event.exited.name) });
     }

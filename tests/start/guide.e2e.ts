@@ -4,6 +4,7 @@ import { cp, mkdir, mkdtemp, readdir, rm, symlink } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { delimiter, join, resolve } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { type Block, blocksOf, isPrinted } from "../support/guide-blocks.ts";
 
 const repository = resolve(import.meta.dirname, "../..");
 
@@ -19,50 +20,6 @@ const servers: Readonly<Record<string, { readonly command: string; readonly read
     ready: "Books on",
   },
 };
-
-interface Block {
-  readonly title: string;
-  readonly text: string;
-  /** `sh refused`: the last command is meant to fail. */
-  readonly isRefused: boolean;
-  /** A `text` block that follows. */
-  readonly printed: string | undefined;
-}
-
-function blocksOf(markdown: string): Block[] {
-  const pattern = /^```sh( refused)?\n(.*?)^```$(?:\n\n```text\n(.*?)^```$)?/gms;
-  return [...markdown.matchAll(pattern)].map(([, refused, text = "", printed], index) => ({
-    title: `${index + 1}: ${text.split("\n")[0]}`,
-    text,
-    isRefused: refused !== undefined,
-    printed,
-  }));
-}
-
-/** Columns are as wide as their content, and ages pass. */
-function comparable(line: string): string {
-  return line
-    .trim()
-    .replaceAll(/\s+/g, " ")
-    .replaceAll(/\b\d+s\b/g, "AGE");
-}
-
-function linesOf(text: string): string[] {
-  return text
-    .split("\n")
-    .map(comparable)
-    .filter((line) => line !== "");
-}
-
-/** `...` on a line stands for any number of lines. */
-function isPrinted(printed: string, output: string): boolean {
-  const parts = linesOf(printed).map((line) => (line === "..." ? "(?:.*\\n)*" : `${literal(line)}\\n`));
-  return new RegExp(`^${parts.join("")}$`).test(`${linesOf(output).join("\n")}\n`);
-}
-
-function literal(text: string): string {
-  return text.replaceAll(/[.*+?^${}()|[\]\\]/g, "\\$&");
-}
 
 /** The repository with its packages installed and built, in a folder of its own: links to what is installed here. */
 async function installedCopy(): Promise<string> {

@@ -1,5 +1,5 @@
 import { once } from "node:events";
-import { request } from "node:https";
+import { Agent, request } from "node:https";
 import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 
 /** Spreads connections over the servers that say they are ready, as a Service does. */
@@ -7,9 +7,11 @@ export interface Balancer extends Disposable {
   readonly port: number;
   /** Where new connections go, once the server is ready. */
   readonly ports: Set<number>;
+  /** Checks now which servers are ready. */
+  probe(): Promise<void>;
 }
 
-const lookEveryMs = 100;
+const lookEveryMs = 250;
 
 export async function startBalancer(): Promise<Balancer> {
   const ports = new Set<number>();
@@ -28,25 +30,30 @@ export async function startBalancer(): Promise<Balancer> {
   });
   server.listen(0, "127.0.0.1");
   await once(server, "listening");
-  const looking = setInterval(async () => {
+  const agent = new Agent({ keepAlive: true, rejectUnauthorized: false });
+  const probe = async (): Promise<void> => {
     const all = [...ports];
-    const answers = await Promise.all(all.map(isReady));
-    ready = all.filter((_, index) => answers[index]);
-  }, lookEveryMs);
+    const answers = await Promise.all(all.map((port) => isReady(port, agent)));
+    // A slow probe must not drop a server that was added after it began.
+    ready = [...ports].filter((port) => answers[all.indexOf(port)] ?? ready.includes(port));
+  };
+  const looking = setInterval(probe, lookEveryMs);
   return {
     port: (server.address() as AddressInfo).port,
     ports,
+    probe,
     [Symbol.dispose]() {
       clearInterval(looking);
+      agent.destroy();
       server.close();
       for (const socket of sockets) socket.destroy();
     },
   };
 }
 
-function isReady(port: number): Promise<boolean> {
+function isReady(port: number, agent: Agent): Promise<boolean> {
   return new Promise((resolve) => {
-    const options = { host: "127.0.0.1", port, path: "/readyz", rejectUnauthorized: false, agent: false as const };
+    const options = { host: "127.0.0.1", port, path: "/readyz", agent };
     request(options, (response) => {
       response.resume();
       resolve(response.statusCode === 200);

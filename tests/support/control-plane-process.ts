@@ -28,17 +28,18 @@ export class HttpsClient {
   readonly #base: URL;
   readonly #agent: Agent;
 
-  constructor(base: string, ca: string, cert: string, key: string) {
+  constructor(base: string, ca: string | undefined, cert: string, key: string) {
     this.#base = new URL(base);
-    this.#agent = new Agent({ keepAlive: true, ca, cert, key });
+    this.#agent = new Agent({ keepAlive: true, ca, cert, key, rejectUnauthorized: ca !== undefined });
   }
 
-  static async fromKubeconfig(path: string): Promise<HttpsClient> {
+  /** @param otherServer is called instead of the server of the kubeconfig, and its certificate is not verified */
+  static async fromKubeconfig(path: string, otherServer?: string): Promise<HttpsClient> {
     const config = parse(await readFile(path, "utf8"));
     const decode = (text: string): string => Buffer.from(text, "base64").toString("utf8");
     const { server, "certificate-authority-data": ca } = config.clusters[0].cluster;
     const { "client-certificate-data": cert, "client-key-data": key } = config.users[0].user;
-    return new HttpsClient(server, decode(ca), decode(cert), decode(key));
+    return new HttpsClient(otherServer ?? server, otherServer === undefined ? decode(ca) : undefined, decode(cert), decode(key));
   }
 
   /** Rejects when the connection breaks before the whole answer was read. */

@@ -29,6 +29,8 @@ export interface FaultyProxy extends AsyncDisposable {
   readonly kubeconfig: string;
   /** Writes that the server has heard of: `PATCH /api/v1/…`. */
   readonly writes: string[];
+  /** The open watches. `destroy` cuts one; `cork` makes it half-open. */
+  readonly watches: Set<ServerResponse>;
   /** Asked about each request. @default nothing goes wrong */
   faultOf: (request: ProxiedRequest) => Fault | undefined;
   /** Told when the server has answered, before anybody else hears of it. */
@@ -67,6 +69,8 @@ export async function startFaultyProxy(upstream: string, path: string): Promise<
     }
     const gone = new AbortController();
     response.once("close", () => gone.abort());
+    if (url.includes("watch=true") && !response.destroyed) proxy.watches.add(response);
+    response.once("close", () => proxy.watches.delete(response));
     const { accept = "*/*", "content-type": type } = headers;
     const answer = await transport.send({
       method: method as HttpMethod,
@@ -98,6 +102,7 @@ export async function startFaultyProxy(upstream: string, path: string): Promise<
   const proxy: FaultyProxy = {
     kubeconfig: path,
     writes: [],
+    watches: new Set(),
     faultOf: () => undefined,
     onAnswered: () => {},
     async [Symbol.asyncDispose]() {
