@@ -18,16 +18,29 @@ export async function startBalancer(): Promise<Balancer> {
   let ready: readonly number[] = [];
   let count = 0;
   const sockets = new Set<Socket>();
-  const server = createServer((client) => {
+  const track = (socket: Socket): Socket => {
+    sockets.add(socket);
+    return socket.on("close", () => sockets.delete(socket)).on("error", () => {});
+  };
+  /** A server that has died since the last probe refuses the connection, and the next one gets it. */
+  const forward = (client: Socket): void => {
     const port = ready[count++ % Math.max(ready.length, 1)];
-    if (port === undefined) return void client.destroy();
-    const behind = connect(port, "127.0.0.1");
-    for (const socket of [client, behind]) {
-      sockets.add(socket);
-      socket.on("close", () => sockets.delete(socket)).on("error", () => {}); // the other side hears of it
+    if (port === undefined) {
+      client.destroy();
+      return;
     }
-    client.pipe(behind).pipe(client);
-  });
+    const behind = track(connect({ port, host: "127.0.0.1", noDelay: true }));
+    const tryNext = (): void => {
+      ready = ready.filter((other) => other !== port);
+      forward(client);
+    };
+    behind.once("error", tryNext).once("connect", () => {
+      behind.off("error", tryNext).on("error", () => client.end());
+      client.on("close", () => behind.destroy());
+      client.pipe(behind).pipe(client);
+    });
+  };
+  const server = createServer({ noDelay: true }, (client) => forward(track(client)));
   server.listen(0, "127.0.0.1");
   await once(server, "listening");
   const agent = new Agent({ keepAlive: true, rejectUnauthorized: false });

@@ -39,7 +39,12 @@ export class HttpsClient {
     const decode = (text: string): string => Buffer.from(text, "base64").toString("utf8");
     const { server, "certificate-authority-data": ca } = config.clusters[0].cluster;
     const { "client-certificate-data": cert, "client-key-data": key } = config.users[0].user;
-    return new HttpsClient(otherServer ?? server, otherServer === undefined ? decode(ca) : undefined, decode(cert), decode(key));
+    return new HttpsClient(
+      otherServer ?? server,
+      otherServer === undefined ? decode(ca) : undefined,
+      decode(cert),
+      decode(key),
+    );
   }
 
   /** Rejects when the connection breaks before the whole answer was read. */

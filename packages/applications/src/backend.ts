@@ -1,5 +1,6 @@
 import type { ObjectStore, ToldObjects } from "@slipway/apiserver";
 import type { JsonValue, KubernetesObject } from "@slipway/objects";
+import type { FollowedTogether } from "@slipway/objects/cluster";
 import type { Definition } from "./definition.ts";
 
 /**
@@ -11,12 +12,14 @@ export interface ApplicationBackend {
   open(definition: Definition, sink: ChangeSink): KindBackend;
 }
 
-/** The cache that serves lists and watches. A write must reach it before the store resolves that write. */
-export type ChangeSink = Pick<ToldObjects, "begin" | "put" | "delete" | "forget" | "get" | "at">;
+/** The cache that serves lists and watches. Before the store resolves a write, it must report it or `expect` it. */
+export type ChangeSink = Pick<ToldObjects, "begin" | "put" | "delete" | "forget" | "get" | "at" | "expect" | "warmUp">;
 
 export interface ChangeSource {
   /** The latest resourceVersion. Every change up to it has reached the sink. */
   readonly version: number;
+  /** Lets the sink wait for expected changes. @default every change is reported before its write resolves */
+  readonly lagging?: Pick<FollowedTogether, "reached" | "catchUp"> | undefined;
   /** Fills the sink, then reports every change in order. Does nothing while the source is already running. */
   start(): Promise<void>;
 }

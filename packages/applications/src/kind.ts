@@ -42,6 +42,7 @@ export function applicationKind(
     knownFieldsOnly: true,
     version: () => opened.source.version,
     fill: () => opened.source.start(),
+    laggingSource: () => opened.source.lagging,
   });
   const opened: KindBackend = backend.open(definition, cache);
   const envelope = envelopeSchema();
@@ -88,8 +89,12 @@ export function applicationKind(
 
 function applicationReader(cache: ObjectReader, store: ObjectStore): ObjectReader {
   return {
-    // The store knows whether the cache can be behind, and lets it catch up.
-    get: async (caller, key, notOlderThan) => (await store.read(caller, key)) && cache.get(caller, key, notOlderThan),
+    async get(caller, key, notOlderThan = "") {
+      // The store has the current object. Only the cache can tell whether a requested version exists.
+      const found = await store.read(caller, key);
+      if (found !== undefined && notOlderThan !== "") await cache.get(caller, key, notOlderThan);
+      return found?.object;
+    },
     list: (caller, request) => cache.list(caller, request),
     watch(caller, request) {
       // As in Cozystack, a watch without a resourceVersion starts with the current state even if it opts out.

@@ -82,6 +82,8 @@ export async function serveDefinitions(options: LiveDefinitionsOptions): Promise
       },
     });
   });
+  // A replica should be ready only with a filled cache. A failure is logged, and must not keep discovery from being served.
+  if (definitions.releases.isRemote) await definitions.releases.present().catch(() => {});
   return {
     get kinds() {
       return definitions.kinds();
@@ -254,9 +256,9 @@ class ServedDefinitions {
       await client.patch(ref, [{ op: "add", path: "/status", value: { conditions: [condition] } }], options);
       if (!isRight) await client.create(eventAbout(object, message, now, host.nameSuffix()), options);
     } catch (error) {
-      // The definition was deleted, or definitions have no status subresource in this cluster.
-      const isMissing = ApiStatusError.isApiStatusError(error) && error.status.reason === "NotFound";
-      if (!this.#signal.aborted && !isMissing) host.logError(`${ownerOf(name)}: its status cannot be written`, error);
+      // The definition was deleted, has no status subresource here, or the server may not write it and said so at its start.
+      const isExpected = ApiStatusError.isApiStatusError(error) && [403, 404].includes(error.status.code ?? 0);
+      if (!this.#signal.aborted && !isExpected) host.logError(`${ownerOf(name)}: its status cannot be written`, error);
     }
   }
 }

@@ -12,7 +12,25 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vit
 import { createAuthority, ensurePrograms, type ProgramName, runProgram } from "../../../testbed/src/index.ts";
 import { HttpsClient } from "../../support/control-plane-process.ts";
 import { type ChartRepository, startChartRepository } from "../chart-repository.ts";
-import { apiVersion, applyCrds, cluster, definition, discovered, eventually, folder, https, install, kubectl, pods, postgres, postgreses, type SeenEvent, send, usePlatform, watch } from "./platform.ts";
+import {
+  apiVersion,
+  applyCrds,
+  cluster,
+  definition,
+  discovered,
+  eventually,
+  folder,
+  https,
+  install,
+  kubectl,
+  pods,
+  postgres,
+  postgreses,
+  type SeenEvent,
+  send,
+  usePlatform,
+  watch,
+} from "./platform.ts";
 
 const group = "apps.cozystack.io";
 const read = async (what: string) => JSON.parse(await kubectl(`get ${what} -o json`));
@@ -38,11 +56,21 @@ describe("aggregation", () => {
     expect(["apps", "core", "sdn"].map(count)).toEqual([32, 4, 1]);
   });
 
-  test.for(["plaintext", "plaintext-openapiv2"])("kubectl explain -o %s knows built-in kinds and ours", async (format) => {
-    for (const field of ["postgres.spec.replicas", "deployment.spec.replicas", "tenantsecret.type", "securitygroup.spec"]) {
-      await eventually(async () => expect(await kubectl(`explain ${field} -o ${format}`)).toContain(`${field.split(".").at(-1)} <`));
-    }
-  });
+  test.for(["plaintext", "plaintext-openapiv2"])(
+    "kubectl explain -o %s knows built-in kinds and ours",
+    async (format) => {
+      for (const field of [
+        "postgres.spec.replicas",
+        "deployment.spec.replicas",
+        "tenantsecret.type",
+        "securitygroup.spec",
+      ]) {
+        await eventually(async () =>
+          expect(await kubectl(`explain ${field} -o ${format}`)).toContain(`${field.split(".").at(-1)} <`),
+        );
+      }
+    },
+  );
 
   test("every reference in the merged OpenAPI v2 document resolves, and ours replace no built-in type", async () => {
     const { text: document, body } = await https.send("GET", "/openapi/v2");
@@ -63,14 +91,17 @@ describe("aggregation", () => {
     const [replica] = pods.running.values();
     const stranger = new HttpsClient(replica?.url ?? "", undefined, "", "");
     onTestFinished(() => stranger.close());
-    const status = async (headers: Record<string, string>) => (await stranger.send("GET", postgreses, undefined, headers)).status;
+    const status = async (headers: Record<string, string>) =>
+      (await stranger.send("GET", postgreses, undefined, headers)).status;
     expect(await status({ "x-remote-user": "admin", "x-remote-group": "system:masters" })).toBe(403);
     expect(await status({ authorization: "Bearer forged" })).toBe(401);
     await kubectl("create rolebinding default --clusterrole=view --serviceaccount=default:default");
     const authorization = `Bearer ${(await kubectl("create token default")).trim()}`;
     await eventually(async () => expect(await status({ authorization })).toBe(200));
     const reviews = async () =>
-      Number(/^apiserver_request_total.*"tokenreviews".* (\d+)$/m.exec((await https.send("GET", "/metrics")).text)?.[1]);
+      Number(
+        /^apiserver_request_total.*"tokenreviews".* (\d+)$/m.exec((await https.send("GET", "/metrics")).text)?.[1],
+      );
     const before = await reviews();
     for (let count = 0; count < 20; count++) await status({ authorization });
     expect((await reviews()) - before).toBeLessThan(10);
@@ -84,7 +115,9 @@ describe("clients", () => {
     expect(await kubectl("apply", postgres("orders", { replicas: 3 }))).toContain("configured");
     await expect(kubectl("create", postgres("typo", { replica: 3 }))).rejects.toThrow('unknown field "spec.replica"');
     await kubectl("replace", postgres("orders", { replicas: 4 }));
-    await cluster.run(["edit", "postgres", "orders"], { env: { KUBE_EDITOR: "sed -i.bak 's/replicas: 4/replicas: 5/'", TMPDIR: folder } });
+    await cluster.run(["edit", "postgres", "orders"], {
+      env: { KUBE_EDITOR: "sed -i.bak 's/replicas: 4/replicas: 5/'", TMPDIR: folder },
+    });
     for (const [line, output] of [
       ["get helmrelease postgres-orders -o jsonpath={.spec.values.replicas}", "5"],
       ["label postgres orders team=shop", "labeled"],
@@ -104,7 +137,8 @@ describe("clients", () => {
   });
 
   test("server-side apply by two managers", async () => {
-    const apply = (flags: string, spec: JsonObject) => kubectl(`apply --server-side --field-manager=${flags}`, postgres("shared", spec));
+    const apply = (flags: string, spec: JsonObject) =>
+      kubectl(`apply --server-side --field-manager=${flags}`, postgres("shared", spec));
     await apply("a", { replicas: 3 });
     await apply("b", { size: "1Gi" });
     await expect(apply("b", { size: "1Gi", replicas: 4 })).rejects.toThrow('conflict with "a"');
@@ -115,8 +149,17 @@ describe("clients", () => {
   test("a watch, a get and a list show the same object, whose version rises with its workloads", async () => {
     const { metadata } = await send("GET", postgreses);
     const events = watch(https, `${postgreses}?watch=true&resourceVersion=${metadata.resourceVersion}`);
-    const labels = { [`${group}/application.group`]: group, [`${group}/application.kind`]: "Postgres", [`${group}/application.name`]: "shared" };
-    await kubectl("create", { apiVersion: "cozystack.io/v1alpha1", kind: "WorkloadMonitor", metadata: { name: "shared", labels }, spec: { selector: { app: "shared" } } });
+    const labels = {
+      [`${group}/application.group`]: group,
+      [`${group}/application.kind`]: "Postgres",
+      [`${group}/application.name`]: "shared",
+    };
+    await kubectl("create", {
+      apiVersion: "cozystack.io/v1alpha1",
+      kind: "WorkloadMonitor",
+      metadata: { name: "shared", labels },
+      spec: { selector: { app: "shared" } },
+    });
     for (const operational of [false, true]) {
       const status = JSON.stringify({ status: { operational, availableReplicas: 1, observedReplicas: 1 } });
       await kubectl(`patch workloadmonitor shared --subresource=status --type=merge -p ${status}`);
@@ -131,7 +174,10 @@ describe("clients", () => {
   test("helm installs, upgrades, rolls back and uninstalls a chart of applications", async () => {
     await mkdir(join(folder, "shop/templates"), { recursive: true });
     await writeFile(join(folder, "shop/Chart.yaml"), "{apiVersion: v2, name: shop, version: 1.0.0}");
-    await writeFile(join(folder, "shop/templates/db.yaml"), JSON.stringify(postgres("shop", { size: "{{ .Values.size }}" })));
+    await writeFile(
+      join(folder, "shop/templates/db.yaml"),
+      JSON.stringify(postgres("shop", { size: "{{ .Values.size }}" })),
+    );
     const env = { KUBECONFIG: cluster.kubeconfig, HOME: folder };
     for (const [line, size] of [
       ["install shop ./shop --set size=1Gi", "1Gi"],
@@ -146,7 +192,10 @@ describe("clients", () => {
 
   /** Runs a program of the testbed during the current test. Returns a function that reads its output. */
   async function start(name: ProgramName, args: readonly string[], env: object = {}): Promise<() => string> {
-    const child = spawn((await ensurePrograms([name]))[name], args, { env: { KUBECONFIG: cluster.kubeconfig, ...env }, stdio: ["pipe", "pipe", "ignore"] });
+    const child = spawn((await ensurePrograms([name]))[name], args, {
+      env: { KUBECONFIG: cluster.kubeconfig, ...env },
+      stdio: ["pipe", "pipe", "ignore"],
+    });
     onTestFinished(() => void child.kill("SIGKILL"));
     let output = "";
     child.stdout.on("data", (chunk) => (output += chunk));
@@ -154,12 +203,16 @@ describe("clients", () => {
   }
 
   test.for(["true", "false"])("a client-go informer with WatchListClient=%s", async (streams) => {
-    const output = await start("client-go", ["informer", `postgreses.v1alpha1.${group}`, "default"], { KUBE_FEATURE_WatchListClient: streams });
+    const output = await start("client-go", ["informer", `postgreses.v1alpha1.${group}`, "default"], {
+      KUBE_FEATURE_WatchListClient: streams,
+    });
     await eventually(() => expect(output()).toContain("SYNCED"));
     await send("POST", postgreses, postgres("informed"));
     await send("PUT", `${postgreses}/informed`, postgres("informed", { replicas: 3 }));
     await send("DELETE", `${postgreses}/informed`);
-    await eventually(() => expect(output().match(/\w+(?=","name":"informed")/g)).toEqual(["ADDED", "MODIFIED", "DELETED"]));
+    await eventually(() =>
+      expect(output().match(/\w+(?=","name":"informed")/g)).toEqual(["ADDED", "MODIFIED", "DELETED"]),
+    );
   });
 
   test("@kubernetes/client-node", async () => {
@@ -171,7 +224,11 @@ describe("clients", () => {
     await informer.start();
     onTestFinished(() => informer.stop());
     await api.createNamespacedCustomObject({ ...where, body: postgres("node") });
-    await api.patchNamespacedCustomObject({ ...where, name: "node", body: [{ op: "add", path: "/spec/replicas", value: 3 }] });
+    await api.patchNamespacedCustomObject({
+      ...where,
+      name: "node",
+      body: [{ op: "add", path: "/spec/replicas", value: 3 }],
+    });
     await eventually(() => expect(informer.get("node", "default")).toMatchObject({ spec: { replicas: 3 } }));
     await api.deleteNamespacedCustomObject({ ...where, name: "node" });
     await eventually(() => expect(informer.get("node", "default")).toBeUndefined());
@@ -183,7 +240,9 @@ describe("clients", () => {
     async function createChain(...objects: readonly { readonly metadata: object }[]): Promise<void> {
       let ownerReferences: object[] = [];
       for (const object of objects) {
-        const created = JSON.parse(await kubectl("create -o json", { ...object, metadata: { ...object.metadata, ownerReferences } }));
+        const created = JSON.parse(
+          await kubectl("create -o json", { ...object, metadata: { ...object.metadata, ownerReferences } }),
+        );
         const { name, uid } = created.metadata;
         ownerReferences = [{ apiVersion: created.apiVersion, kind: created.kind, name, uid, blockOwnerDeletion: true }];
       }
@@ -201,7 +260,9 @@ describe("clients", () => {
     ] as const)("honours --cascade=%s", async ([mode, left]) => {
       await createChain(postgres(mode), configMap(mode));
       await kubectl(`delete postgres ${mode} --cascade=${mode} --timeout=120s`);
-      await eventually(async () => expect(await kubectl(`get configmap ${mode} -o name --ignore-not-found`)).toBe(left));
+      await eventually(async () =>
+        expect(await kubectl(`get configmap ${mode} -o name --ignore-not-found`)).toBe(left),
+      );
     });
   });
 
@@ -241,12 +302,23 @@ describe("admission", () => {
         apiVersion: registration,
         kind: "ValidatingAdmissionPolicyBinding",
         metadata,
-        spec: { policyName: metadata.name, validationActions: ["Deny"], paramRef: { name: "tenant-root", parameterNotFoundAction: "Deny" } },
+        spec: {
+          policyName: metadata.name,
+          validationActions: ["Deny"],
+          paramRef: { name: "tenant-root", parameterNotFoundAction: "Deny" },
+        },
       },
     );
-    const tenant = (spec: object) => ({ apiVersion, kind: "Tenant", metadata: { name: "shop", namespace: "tenant-root" }, spec });
+    const tenant = (spec: object) => ({
+      apiVersion,
+      kind: "Tenant",
+      metadata: { name: "shop", namespace: "tenant-root" },
+      spec,
+    });
     const claiming = tenant({ host: "bank.example.com" });
-    await eventually(() => expect(kubectl("create --dry-run=server", claiming)).rejects.toThrow("spec.host is reserved"));
+    await eventually(() =>
+      expect(kubectl("create --dry-run=server", claiming)).rejects.toThrow("spec.host is reserved"),
+    );
     await kubectl("create", tenant({}));
     for (const line of ["replace", "apply", "apply --server-side --force-conflicts"]) {
       await expect(kubectl(line, claiming), line).rejects.toThrow("spec.host is reserved");
@@ -258,7 +330,11 @@ describe("admission", () => {
     const calls: string[] = [];
     beforeAll(async () => {
       const authority = createAuthority("webhook");
-      const { certificate: cert, key } = authority.issue({ usage: "server", commonName: "hook", dnsNames: ["hook.default.svc"] });
+      const { certificate: cert, key } = authority.issue({
+        usage: "server",
+        commonName: "hook",
+        dnsNames: ["hook.default.svc"],
+      });
       const server = createServer({ cert, key }, async (incoming, outgoing) => {
         const { request, ...type } = JSON.parse(await text(incoming));
         const phase = /\w+/.exec(incoming.url ?? "")?.[0];
@@ -271,7 +347,12 @@ describe("admission", () => {
       await once(server.listen(0, "127.0.0.1"), "listening");
       await kubectl("create service externalname hook --external-name=localhost");
       for (const phase of ["Mutating", "Validating"]) {
-        const service = { namespace: "default", name: "hook", path: `/${phase.toLowerCase()}`, port: (server.address() as AddressInfo).port };
+        const service = {
+          namespace: "default",
+          name: "hook",
+          path: `/${phase.toLowerCase()}`,
+          port: (server.address() as AddressInfo).port,
+        };
         const webhook = {
           name: "hook.example.com",
           clientConfig: { service, caBundle: btoa(authority.certificate) },
@@ -279,10 +360,17 @@ describe("admission", () => {
           sideEffects: "None",
           admissionReviewVersions: ["v1"],
         };
-        await kubectl("create", { apiVersion: registration, kind: `${phase}WebhookConfiguration`, metadata: { name: "hook" }, webhooks: [webhook] });
+        await kubectl("create", {
+          apiVersion: registration,
+          kind: `${phase}WebhookConfiguration`,
+          metadata: { name: "hook" },
+          webhooks: [webhook],
+        });
         // Each webhook denies objects that are named after it.
         const denied = { apiVersion, kind: "Redis", metadata: { name: phase.toLowerCase(), labels: { a: "b" } } };
-        await eventually(() => expect(kubectl("create --dry-run=server", denied)).rejects.toThrow("denied the request"));
+        await eventually(() =>
+          expect(kubectl("create --dry-run=server", denied)).rejects.toThrow("denied the request"),
+        );
       }
       return () => void server.close().closeAllConnections();
     });
@@ -292,7 +380,11 @@ describe("admission", () => {
       ["core", "TenantSecret", "tenantsecrets"],
       ["sdn", "SecurityGroup", "securitygroups"],
     ])("see every write in the %s group, dry runs included", async ([prefix, kind, plural]) => {
-      const object = { apiVersion: `${prefix}.cozystack.io/v1alpha1`, kind, metadata: { name: "x", labels: { a: "b" } } };
+      const object = {
+        apiVersion: `${prefix}.cozystack.io/v1alpha1`,
+        kind,
+        metadata: { name: "x", labels: { a: "b" } },
+      };
       const path = `/apis/${object.apiVersion}/namespaces/default/${plural}`;
       for (const [operation, method, name, type] of [
         ["CREATE", "POST", "", "json"],
@@ -305,8 +397,13 @@ describe("admission", () => {
         for (const dryRun of [true, false]) {
           calls.length = 0;
           const url = `${path}${name}?fieldManager=test${dryRun ? "&dryRun=All" : ""}`;
-          const answer = await send(method, url, method === "DELETE" ? undefined : object, { "content-type": `application/${type}` });
-          expect(calls, `${method} ${url}`).toEqual([`mutating ${operation} ${dryRun}`, `validating ${operation} ${dryRun}`]);
+          const answer = await send(method, url, method === "DELETE" ? undefined : object, {
+            "content-type": `application/${type}`,
+          });
+          expect(calls, `${method} ${url}`).toEqual([
+            `mutating ${operation} ${dryRun}`,
+            `validating ${operation} ${dryRun}`,
+          ]);
           if (operation === "CREATE") expect(answer.metadata.labels.mutated).toBe("yes");
         }
       }
@@ -319,7 +416,9 @@ describe("admission", () => {
     await kubectl("create -n counted", postgres("one"), postgres("two"));
     // The controller counts again every five minutes, and after a deletion.
     await kubectl("delete -n counted postgres two");
-    await eventually(async () => expect((await read("quota few -n counted")).status.used).toEqual({ [`count/postgreses.${group}`]: "1" }));
+    await eventually(async () =>
+      expect((await read("quota few -n counted")).status.used).toEqual({ [`count/postgreses.${group}`]: "1" }),
+    );
   });
 });
 

@@ -9,7 +9,26 @@ import { afterEach, beforeAll, describe, expect, test } from "vitest";
 import { createAuthority } from "../../../testbed/src/index.ts";
 import { HttpsClient } from "../../support/control-plane-process.ts";
 import { type FaultyProxy, startFaultyProxy } from "../../support/faulty-proxy.ts";
-import { apiVersion, applyCrds, client, cluster, definition, direct, discovered, eventually, folder, https, install, kubectl, pods, postgres, postgreses, send, usePlatform, watch } from "./platform.ts";
+import {
+  apiVersion,
+  applyCrds,
+  client,
+  cluster,
+  definition,
+  direct,
+  discovered,
+  eventually,
+  folder,
+  https,
+  install,
+  kubectl,
+  pods,
+  postgres,
+  postgreses,
+  send,
+  usePlatform,
+  watch,
+} from "./platform.ts";
 import { writeAccountKubeconfig } from "./pods.ts";
 import { type Replica, startReplica } from "./replica.ts";
 
@@ -135,7 +154,14 @@ describe("three replicas", () => {
       const { data } = await eventually(() => send("GET", "/api/v1/namespaces/cozy-system/secrets/cozystack-api-cert"));
       const trust = { ca: atob(data["ca.crt"]), servername: "cozystack-api.cozy-system.svc" };
       for (const { port } of replicas()) {
-        await eventually(() => once(connect({ host: "127.0.0.1", port, ...trust }).end().resume(), "secureConnect"));
+        await eventually(() =>
+          once(
+            connect({ host: "127.0.0.1", port, ...trust })
+              .end()
+              .resume(),
+            "secureConnect",
+          ),
+        );
       }
     });
     expect(failures).toEqual([]);
@@ -150,11 +176,16 @@ describe("three replicas", () => {
     const expectStatus = async ({ certificate, key }: { certificate: string; key: string }, status: number) => {
       for (const { url } of replicas()) {
         const proxy = new HttpsClient(url, undefined, certificate, key);
-        const answer = await proxy.send("GET", "/apis", undefined, { "x-remote-user": "jane" }).finally(() => proxy.close());
+        const answer = await proxy
+          .send("GET", "/apis", undefined, { "x-remote-user": "jane" })
+          .finally(() => proxy.close());
         expect(answer.status).toBe(status);
       }
     };
-    const old = { certificate: await readFile(pki("client.crt"), "utf8"), key: await readFile(pki("client.key"), "utf8") };
+    const old = {
+      certificate: await readFile(pki("client.crt"), "utf8"),
+      key: await readFile(pki("client.key"), "utf8"),
+    };
     const authority = createAuthority("next-front-proxy-ca");
     const next = authority.issue({ usage: "client", commonName: "front-proxy-client" });
     const failures = await underLoad(async () => {
@@ -164,9 +195,16 @@ describe("three replicas", () => {
       await replace("client.crt", next.certificate);
     });
     expect(failures).toEqual([]);
-    await client.patch({ group: "", version: "v1", kind: "ConfigMap", namespace: "kube-system", name: "extension-apiserver-authentication" }, [
-      { op: "replace", path: "/data/requestheader-client-ca-file", value: authority.certificate },
-    ]);
+    await client.patch(
+      {
+        group: "",
+        version: "v1",
+        kind: "ConfigMap",
+        namespace: "kube-system",
+        name: "extension-apiserver-authentication",
+      },
+      [{ op: "replace", path: "/data/requestheader-client-ca-file", value: authority.certificate }],
+    );
     await eventually(() => expectStatus(old, 403));
     await eventually(() => send("GET", postgreses));
   });
@@ -224,8 +262,11 @@ describe("after a fault, the server agrees with the cluster, leaks no watch and 
 
   /** A write succeeds, and the lists of the observed replica and of the aggregator equal the cluster's releases. */
   async function expectAgreement(): Promise<void> {
-    const versions = ({ items }: { items: KubernetesObject[] }) => items.map(({ metadata }) => `${metadata.uid} ${metadata.resourceVersion}`).sort();
-    await eventually(async () => expect((await server.send("POST", postgreses, postgres(`after-${serial++}`))).status).toBe(201));
+    const versions = ({ items }: { items: KubernetesObject[] }) =>
+      items.map(({ metadata }) => `${metadata.uid} ${metadata.resourceVersion}`).sort();
+    await eventually(async () =>
+      expect((await server.send("POST", postgreses, postgres(`after-${serial++}`))).status).toBe(201),
+    );
     await eventually(async () => {
       const truth = versions(await send("GET", releases));
       expect(versions((await server.send("GET", postgreses)).body)).toEqual(truth);
@@ -237,7 +278,10 @@ describe("after a fault, the server agrees with the cluster, leaks no watch and 
   async function changeReleases(): Promise<void> {
     const [first, second] = (await send("GET", releases)).items;
     await send("DELETE", `${releases}/${first.metadata.name}`);
-    await send("PUT", `${releases}/${second.metadata.name}`, { ...second, spec: { ...second.spec, values: { replicas: serial++ } } });
+    await send("PUT", `${releases}/${second.metadata.name}`, {
+      ...second,
+      spec: { ...second.spec, values: { replicas: serial++ } },
+    });
   }
 
   test("a storm of 410 Gone", async () => {
@@ -248,7 +292,8 @@ describe("after a fault, the server agrees with the cluster, leaks no watch and 
     for (const open of proxy.watches) open.destroy();
     await changeReleases();
     // A wrong 404 would make the garbage collector delete what the application owns.
-    while (refused < 60) expect((await server.send("GET", `${postgreses}/${items.at(-1).metadata.name}`)).status).toBe(200);
+    while (refused < 60)
+      expect((await server.send("GET", `${postgreses}/${items.at(-1).metadata.name}`)).status).toBe(200);
   });
 
   test("slow and half-open connections to the cluster", async () => {
@@ -262,7 +307,11 @@ describe("after a fault, the server agrees with the cluster, leaks no watch and 
     await kubectl("create rolebinding slow --clusterrole=edit --serviceaccount=default:default");
     await eventually(() => kubectl("auth can-i create postgreses --as=system:serviceaccount:default:default"));
     const headers = `HTTP/1.1\r\nHost: x\r\nAuthorization: Bearer ${(await kubectl("create token default")).trim()}\r\n`;
-    const unfinished = [`GET ${postgreses} ${headers}`, `POST ${postgreses} ${headers}Content-Length: 99\r\n\r\n{`, `GET ${postgreses}?watch=true ${headers}\r\n`];
+    const unfinished = [
+      `GET ${postgreses} ${headers}`,
+      `POST ${postgreses} ${headers}Content-Length: 99\r\n\r\n{`,
+      `GET ${postgreses}?watch=true ${headers}\r\n`,
+    ];
     const address = { host: "127.0.0.1", port: observed.port, rejectUnauthorized: false };
     const sockets = times(25).flatMap(() => [
       createConnection(address),
@@ -282,7 +331,8 @@ describe("after a fault, the server agrees with the cluster, leaks no watch and 
     await eventually(() => kubectl("auth can-i create postgreses --as=quiet"));
     const loud = await direct(observed);
     const order = async (connection: HttpsClient, user: string) =>
-      (await connection.send("POST", `${postgreses}?dryRun=All`, postgres("flood"), { "impersonate-user": user })).status;
+      (await connection.send("POST", `${postgreses}?dryRun=All`, postgres("flood"), { "impersonate-user": user }))
+        .status;
     proxy.faultOf = ({ method }) => (method === "POST" ? "slow" : undefined);
     let [isThrottled, isOver] = [false, false];
     const flood = Promise.all(
@@ -304,28 +354,44 @@ describe("after a fault, the server agrees with the cluster, leaks no watch and 
     const nested = `${'{"type":"object","properties":{"a":'.repeat(5_000)}{}${"}}".repeat(5_000)}`;
     const backtracking = '{"type":"object","properties":{"a":{"type":"string","pattern":"^(a+)+$"}}}';
     const thief = { ...definition("Postgres"), metadata: { name: "a-thief" } };
-    const hostile = [definition("Deep", nested), definition("Loop", '{"$ref":"#"}'), thief, definition("Slow", backtracking)];
+    const hostile = [
+      definition("Deep", nested),
+      definition("Loop", '{"$ref":"#"}'),
+      thief,
+      definition("Slow", backtracking),
+    ];
     await kubectl("create", ...hostile);
     const slow = { apiVersion, kind: "Slow", metadata: { name: "x" }, spec: { a: `${"a".repeat(5_000)}!` } };
-    await eventually(async () => expect((await server.send("POST", `/apis/${apiVersion}/namespaces/default/slows`, slow)).status).toBe(422));
+    await eventually(async () =>
+      expect((await server.send("POST", `/apis/${apiVersion}/namespaces/default/slows`, slow)).status).toBe(422),
+    );
     await kubectl("wait applicationdefinition a-thief --for=condition=Accepted=False --timeout=120s");
     await expectAgreement();
     await kubectl("delete", ...hostile);
   });
 
-  test.for(["etcd", "kube-apiserver"] as const)("%s is killed, and the server stays live and discoverable", async (name) => {
-    const restart = await cluster.kill(name);
-    if (isLong && name === "kube-apiserver") await delay(60_000);
-    for (const path of ["/livez", "/readyz", `/apis/${apiVersion}`, postgreses]) expect((await server.send("GET", path)).status, path).toBe(200);
-    expect((await server.send("GET", `${postgreses}/unknown?timeout=1s`)).status).toBeGreaterThanOrEqual(500);
-    await restart();
-    await eventually(changeReleases);
-    await discovered();
-  });
+  test.for(["etcd", "kube-apiserver"] as const)(
+    "%s is killed, and the server stays live and discoverable",
+    async (name) => {
+      const restart = await cluster.kill(name);
+      if (isLong && name === "kube-apiserver") await delay(60_000);
+      for (const path of ["/livez", "/readyz", `/apis/${apiVersion}`, postgreses])
+        expect((await server.send("GET", path)).status, path).toBe(200);
+      expect((await server.send("GET", `${postgreses}/unknown?timeout=1s`)).status).toBeGreaterThanOrEqual(500);
+      await restart();
+      await eventually(changeReleases);
+      await discovered();
+    },
+  );
 
   test("500 definitions come and go", async () => {
-    const count = async () => (await server.send("GET", `/apis/${apiVersion}`)).text.match(/"kind":"Many/g)?.length ?? 0;
-    for (const index of times(500)) await client.create({ ...definition(`Many${index}`), metadata: { name: `many${index}`, labels: { many: "yes" } } });
+    const count = async () =>
+      (await server.send("GET", `/apis/${apiVersion}`)).text.match(/"kind":"Many/g)?.length ?? 0;
+    for (const index of times(500))
+      await client.create({
+        ...definition(`Many${index}`),
+        metadata: { name: `many${index}`, labels: { many: "yes" } },
+      });
     await eventually(async () => expect(await count()).toBe(500));
     await expectAgreement();
     await send("DELETE", "/apis/cozystack.io/v1alpha1/applicationdefinitions?labelSelector=many");

@@ -5,19 +5,42 @@ import { beforeAll, describe, expect, test } from "vitest";
 import { parseAllDocuments } from "yaml";
 import { createAuthority, runProgram } from "../../../testbed/src/index.ts";
 import { blocksOf, isPrinted } from "../../support/guide-blocks.ts";
-import { apiVersion, applyCrds, cluster, definition, discovered, eventually, folder, https, kubectl, pods, postgres, postgreses, repository, send, slipway, usePlatform } from "./platform.ts";
+import {
+  apiVersion,
+  applyCrds,
+  cluster,
+  definition,
+  discovered,
+  eventually,
+  folder,
+  https,
+  kubectl,
+  pods,
+  postgres,
+  postgreses,
+  repository,
+  send,
+  slipway,
+  usePlatform,
+} from "./platform.ts";
 import { slipwayBin } from "./replica.ts";
 
 usePlatform();
 beforeAll(async () => {
   await mkdir(join(folder, "bin"));
-  await writeFile(join(folder, "bin/slipway"), `#!/bin/sh\nexec "${process.execPath}" "${slipwayBin}" "$@"\n`, { mode: 0o755 });
+  await writeFile(join(folder, "bin/slipway"), `#!/bin/sh\nexec "${process.execPath}" "${slipwayBin}" "$@"\n`, {
+    mode: 0o755,
+  });
   for (const name of ["kubectl", "helm"] as const) await symlink(cluster[name], join(folder, "bin", name));
   for (const name of ["packages", "examples"]) await symlink(join(repository, name), join(folder, name));
 });
 
 function shell(script: string): Promise<string> {
-  const env = { PATH: `${join(folder, "bin")}${delimiter}${process.env.PATH}`, KUBECONFIG: cluster.kubeconfig, HOME: folder };
+  const env = {
+    PATH: `${join(folder, "bin")}${delimiter}${process.env.PATH}`,
+    KUBECONFIG: cluster.kubeconfig,
+    HOME: folder,
+  };
   return runProgram("bash", ["-ec", script], { cwd: folder, env });
 }
 
@@ -57,23 +80,40 @@ describe("Run it in your cluster", () => {
       }),
     Install: () => {
       test("the aggregator discovers the groups", discovered);
+      test("the pods have probes, resources, a read-only root and a disruption budget (L32)", async () => {
+        const [container] = JSON.parse(
+          await kubectl("get pods -n cozy-system -o jsonpath={.items[0].spec.containers}"),
+        );
+        expect(container).toMatchObject({
+          readinessProbe: { httpGet: { path: "/readyz" } },
+          livenessProbe: { httpGet: { path: "/livez" } },
+          resources: { requests: { memory: "256Mi" } },
+          securityContext: { readOnlyRootFilesystem: true },
+        });
+        await kubectl("wait pdb/cozystack-api -n cozy-system --for=jsonpath={.status.disruptionsAllowed}=1");
+      });
       test("without Cilium there are no SecurityGroups, and listing them succeeds", async () => {
         expect((await send("GET", "/apis/sdn.cozystack.io/v1alpha1/securitygroups")).items).toEqual([]);
       });
     },
     "Install with Helm": () =>
-      test.for([false, true])("with certManager=%s the chart equals the manifests, which the cluster accepts", async (certManager) => {
-        await applyCrds("testbed/crds/public/cert-manager.io_certificates.yaml,testbed/crds/public/cert-manager.io_issuers.yaml");
-        const objects = objectsOf(await slipway(`install ${image} --export${certManager ? " --cert-manager" : ""}`));
-        const chart = `charts/slipway -n cozy-system --set certManager=${certManager}`;
-        await shell(`helm lint --strict ${chart}`);
-        expect(new Set(objectsOf(await shell(`helm template ${chart}`)))).toEqual(new Set(objects));
-        await kubectl("apply --server-side --force-conflicts --dry-run=server --validate=strict", ...objects);
-        const { template } = objects.find(({ kind }) => kind === "Deployment").spec;
-        await kubectl("label namespace cozy-system pod-security.kubernetes.io/warn=restricted");
-        const pod = { apiVersion: "v1", kind: "Pod", metadata: { name: "restricted" }, spec: template.spec };
-        await kubectl("create -n cozy-system --dry-run=server --warnings-as-errors", pod);
-      }),
+      test.for([false, true])(
+        "with certManager=%s the chart equals the manifests, which the cluster accepts",
+        async (certManager) => {
+          await applyCrds(
+            "testbed/crds/public/cert-manager.io_certificates.yaml,testbed/crds/public/cert-manager.io_issuers.yaml",
+          );
+          const objects = objectsOf(await slipway(`install ${image} --export${certManager ? " --cert-manager" : ""}`));
+          const chart = `charts/slipway -n cozy-system --set certManager=${certManager}`;
+          await shell(`helm lint --strict ${chart}`);
+          expect(new Set(objectsOf(await shell(`helm template ${chart}`)))).toEqual(new Set(objects));
+          await kubectl("apply --server-side --force-conflicts --dry-run=server --validate=strict", ...objects);
+          const { template } = objects.find(({ kind }) => kind === "Deployment").spec;
+          await kubectl("label namespace cozy-system pod-security.kubernetes.io/warn=restricted");
+          const pod = { apiVersion: "v1", kind: "Pod", metadata: { name: "restricted" }, spec: template.spec };
+          await kubectl("create -n cozy-system --dry-run=server --warnings-as-errors", pod);
+        },
+      ),
     Uninstall: () =>
       test("only the releases are left", async () => {
         expect(await kubectl("get deployments,clusterroles,apiservices -A -l app=cozystack-api -o name")).toBe("");
@@ -88,7 +128,12 @@ describe("Coming from cozystack-api", () => {
   async function issue(dnsName: string, issuer = authority): Promise<void> {
     const { certificate, key } = issuer.issue({ usage: "server", commonName: "cozystack-api", dnsNames: [dnsName] });
     const metadata = { name: "cozystack-api-cert", namespace: "cozy-system" };
-    await kubectl("replace --force", { apiVersion: "v1", kind: "Secret", metadata, stringData: { "tls.crt": certificate, "tls.key": key } });
+    await kubectl("replace --force", {
+      apiVersion: "v1",
+      kind: "Secret",
+      metadata,
+      stringData: { "tls.crt": certificate, "tls.key": key },
+    });
   }
 
   beforeAll(async () => {
@@ -100,7 +145,14 @@ describe("Coming from cozystack-api", () => {
       apiVersion: "apiregistration.k8s.io/v1",
       kind: "APIService",
       metadata: { name: `v1alpha1.${prefix}.cozystack.io` },
-      spec: { group: `${prefix}.cozystack.io`, version: "v1alpha1", groupPriorityMinimum: 1000, versionPriority: 15, service, caBundle: btoa(authority.certificate) },
+      spec: {
+        group: `${prefix}.cozystack.io`,
+        version: "v1alpha1",
+        groupPriorityMinimum: 1000,
+        versionPriority: 15,
+        service,
+        caBundle: btoa(authority.certificate),
+      },
     }));
     await kubectl("create -f tests/cluster/serve/cozystack-api.yaml", ...apiServices);
     await kubectl("rollout status -n cozy-system deployment/cozystack-api");
@@ -110,9 +162,20 @@ describe("Coming from cozystack-api", () => {
     "Replace the image": () => test("the aggregator discovers the groups", discovered),
     "What to look at": () => {
       test("every kind works with the old ClusterRole, and the log has one line for each feature that is off", async () => {
-        const named = (prefix: string, kind: string, rest = {}) => ({ apiVersion: `${prefix}.cozystack.io/v1alpha1`, kind, metadata: { name: "x" }, ...rest });
-        const objects = [postgres("x"), named("apps", "Tenant", { spec: { resourceQuotas: { cpu: "1" } } }), named("core", "TenantSecret"), named("sdn", "SecurityGroup")];
-        for (const verb of ["create", "label a=b", "get", "delete"]) await kubectl(`${verb} -n tenant-root`, ...objects);
+        const named = (prefix: string, kind: string, rest = {}) => ({
+          apiVersion: `${prefix}.cozystack.io/v1alpha1`,
+          kind,
+          metadata: { name: "x" },
+          ...rest,
+        });
+        const objects = [
+          postgres("x"),
+          named("apps", "Tenant", { spec: { resourceQuotas: { cpu: "1" } } }),
+          named("core", "TenantSecret"),
+          named("sdn", "SecurityGroup"),
+        ];
+        for (const verb of ["create", "label a=b", "get", "delete"])
+          await kubectl(`${verb} -n tenant-root`, ...objects);
         await kubectl("get tenantmodules,options -n tenant-root");
         await kubectl("create clusterrole tenants --verb=list --resource=tenantnamespaces");
         await kubectl("create clusterrolebinding tenants --clusterrole=tenants --group=system:authenticated");
@@ -147,7 +210,9 @@ describe("Coming from cozystack-api", () => {
         ].map((text) => expect.stringContaining(text));
         await eventually(async () => expect(await errorsOfDoctor()).toEqual(expect.arrayContaining(expected)));
         await issue("elsewhere");
-        expect(await errorsOfDoctor()).toContainEqual(expect.stringContaining("not valid for cozystack-api.cozy-system.svc"));
+        expect(await errorsOfDoctor()).toContainEqual(
+          expect.stringContaining("not valid for cozystack-api.cozy-system.svc"),
+        );
       }),
   });
 });

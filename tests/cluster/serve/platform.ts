@@ -36,7 +36,8 @@ export function usePlatform(options: RealClusterOptions = {}): void {
   });
   beforeEach(({ onTestFailed }) => {
     onTestFailed(() => {
-      for (const [name, replica] of pods.running) process.stderr.write(`log of ${name}:\n${replica.log().slice(-2_000)}`);
+      for (const [name, replica] of pods.running)
+        process.stderr.write(`log of ${name}:\n${replica.log().slice(-2_000)}`);
     });
   });
   afterAll(async () => {
@@ -60,7 +61,9 @@ export function kubectl(line: string, ...objects: readonly object[]): Promise<st
 /** Runs a command of `slipway` in this process, and returns its stdout. */
 export async function slipway(line: string, exitCode = 0): Promise<string> {
   const { host, stdout, stderr } = streams(folder);
-  expect(await main([...line.split(" "), "--kubeconfig", cluster.kubeconfig], host), stdout() + stderr()).toBe(exitCode);
+  expect(await main([...line.split(" "), "--kubeconfig", cluster.kubeconfig], host), stdout() + stderr()).toBe(
+    exitCode,
+  );
   return stdout();
 }
 

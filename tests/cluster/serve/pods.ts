@@ -34,7 +34,12 @@ export class Pods implements AsyncDisposable {
     const { client } = surroundings;
     // Tests take the API server away on purpose.
     const options = { signal: this.#stop.signal, onError: () => {}, retryMs: 100, selection: { namespace } };
-    void followObjects(client, core("Pod"), { changed: (pod) => this.#add(pod), deleted: (pod) => void this.#remove(pod) }, options);
+    void followObjects(
+      client,
+      core("Pod"),
+      { changed: (pod) => this.#add(pod), deleted: (pod) => void this.#remove(pod) },
+      options,
+    );
     for (const kind of [core("Service"), apiServiceKind]) {
       void followObjects(client, kind, { changed: (object) => void this.#route(object), deleted: () => {} }, options);
     }
@@ -55,7 +60,9 @@ export class Pods implements AsyncDisposable {
         { op: "add", path: "/spec/externalName", value: "localhost" },
       ]);
     } else if (valueAt(object, "spec", "service", "port") === 443) {
-      await client.patch({ ...apiServiceKind, namespace: "", name }, [{ op: "add", path: "/spec/service/port", value: balancer.port }]);
+      await client.patch({ ...apiServiceKind, namespace: "", name }, [
+        { op: "add", path: "/spec/service/port", value: balancer.port },
+      ]);
     }
   }
 
@@ -91,10 +98,15 @@ export class Pods implements AsyncDisposable {
     const folder = await mkdtemp(join(this.#around.folder, "pod-"));
     let args = textsAt(container, "args");
     for (const mount of objectsAt(container, "volumeMounts")) {
-      const name = textAt(objectsAt(pod, "spec", "volumes").find((volume) => volume.name === mount.name), "secret", "secretName");
+      const name = textAt(
+        objectsAt(pod, "spec", "volumes").find((volume) => volume.name === mount.name),
+        "secret",
+        "secretName",
+      );
       if (name === "") continue;
       const secret = await this.#around.client.get({ ...core("Secret"), namespace, name });
-      for (const [file, data] of Object.entries(textMapAt(secret, "data"))) await writeFile(join(folder, file), atob(data));
+      for (const [file, data] of Object.entries(textMapAt(secret, "data")))
+        await writeFile(join(folder, file), atob(data));
       args = args.map((arg) => arg.replace(textAt(mount, "mountPath"), folder));
     }
     const kubeconfig = join(folder, "kubeconfig");

@@ -69,6 +69,11 @@ export class ResourceReader<Value = Uint8Array> implements ObjectReader {
     this.#cache = new ResourceCache(options);
   }
 
+  /** Resolves once the cache is filled and follows its source. */
+  ready(): Promise<void> {
+    return this.#cache.ready();
+  }
+
   /** @throws {ApiStatusError} `Timeout` for a future resourceVersion; `StorageReadError` for corrupt data. */
   async get(_caller: Caller, { namespace, name }: ObjectKey, notOlderThan = ""): Promise<KubernetesObject | undefined> {
     await this.#cache.ready();

@@ -1,6 +1,6 @@
 import type { GroupResource, JsonValue, KubernetesObject, ObjectMeta } from "@slipway/objects";
-import { abortScope } from "@slipway/objects/cluster";
-import type { ObjectKey, ObjectReader } from "../kinds/objects.ts";
+import { abortScope, type FollowedTogether } from "@slipway/objects/cluster";
+import type { Caller, ObjectKey, ObjectReader, RestEvent, WatchRequest } from "../kinds/objects.ts";
 import { compareKeys } from "../storage/keys.ts";
 import {
   type Following,
@@ -12,6 +12,7 @@ import {
 } from "../storage/storage.ts";
 import { ChangeLog } from "./change-log.ts";
 import { ResourceReader } from "./reader.ts";
+import { parseContinue } from "./resource-version.ts";
 
 export interface ToldObjectsOptions {
   readonly resource: GroupResource;
@@ -22,6 +23,8 @@ export interface ToldObjectsOptions {
   readonly version: () => number;
   /** Loads the objects on the first read. @default they are loaded in advance */
   readonly fill?: (() => Promise<void>) | undefined;
+  /** Returns the source of the changes, if they can arrive after their write has returned. @default they cannot */
+  readonly laggingSource?: (() => Pick<FollowedTogether, "reached" | "catchUp"> | undefined) | undefined;
 }
 
 type Stored = StoredValue<KubernetesObject>;
@@ -41,7 +44,11 @@ export class ToldObjects {
   /** Undoing these gives pages and lists of an earlier version. */
   readonly #changes = new ChangeLog<Change>();
   #listener: (event: StorageEvent<KubernetesObject>) => void = () => {};
-  #current: ObjectReader;
+  #current: ResourceReader<KubernetesObject>;
+  /** The highest version that a client has seen. */
+  #expectedVersion = 0;
+  /** How many writes without a known version there were, and how many of them have been reported. */
+  readonly #unversioned = { made: 0, reported: 0 };
   /** Aborts when everything is forgotten. */
   #life = new AbortController();
 
@@ -51,13 +58,55 @@ export class ToldObjects {
     this.#prefix = `/${group}/${resource}/`;
     this.#current = this.#newReader();
     this.reader = {
-      get: (caller, key, notOlderThan) => this.#current.get(caller, key, notOlderThan),
-      list: (caller, request) => this.#current.list(caller, request),
-      watch: (caller, request) => {
-        const { signal } = abortScope([caller.signal, this.#life.signal]);
-        return this.#current.watch({ ...caller, signal }, request);
+      get: async (caller, key, notOlderThan) => {
+        await this.#sync(caller, Number(notOlderThan));
+        return this.#current.get(caller, key, notOlderThan);
       },
+      list: async (caller, request) => {
+        await this.#sync(
+          caller,
+          request.continue === undefined ? Number(request.resourceVersion) : parseContinue(request.continue).revision,
+        );
+        return this.#current.list(caller, request);
+      },
+      watch: (caller, request) => this.#watch(caller, request),
     };
+  }
+
+  /**
+   * Makes later reads wait for a change that a client has already seen, so that they never go back in time.
+   *
+   * @param version of the change; omit it after a deletion, whose response has none
+   */
+  expect(version?: number): void {
+    if (version === undefined) this.#unversioned.made++;
+    else this.#expectedVersion = Math.max(this.#expectedVersion, version);
+  }
+
+  /** Starts recording changes before the first read, so that a watch from another replica can resume here. */
+  warmUp(): void {
+    queueMicrotask(() => {
+      this.#current.ready().catch(() => {}); // the first read tries again, and reports the failure
+    });
+  }
+
+  /** @param asked a version from the request, which may come from another replica or be made up */
+  async #sync({ signal }: Caller, asked: number): Promise<void> {
+    await this.#current.ready();
+    const source = this.#options.laggingSource?.();
+    const { made, reported } = this.#unversioned;
+    if (made > reported || asked > this.#options.version()) await source?.catchUp(signal);
+    else await source?.reached(this.#expectedVersion, signal);
+    this.#unversioned.reported = Math.max(this.#unversioned.reported, made);
+  }
+
+  #watch(caller: Caller, request: WatchRequest): AsyncIterable<RestEvent> {
+    const { signal } = abortScope([caller.signal, this.#life.signal]);
+    const events = this.#current.watch({ ...caller, signal }, request);
+    const asked = Number(request.resourceVersion ?? 0);
+    const isResumed = asked > 0 && request.sendInitialEvents !== true;
+    if (isResumed || this.#options.laggingSource?.() === undefined) return events;
+    return after(() => this.#sync(caller, asked), events);
   }
 
   /** Resets after missed changes. Open watches end, and returning clients must list again. */
@@ -65,17 +114,19 @@ export class ToldObjects {
     this.#present.clear();
     this.#changes.clear(this.#changes.start);
     this.#listener = () => {};
-    this.#current = this.#newReader();
+    this.#expectedVersion = 0;
     const life = this.#life;
     this.#life = new AbortController();
+    this.#current = this.#newReader();
     life.abort();
   }
 
-  #newReader(): ObjectReader {
+  #newReader(): ResourceReader<KubernetesObject> {
+    const { signal } = this.#life;
     const { namespaced, knownFieldsOnly = false } = this.#options;
     return new ResourceReader<KubernetesObject>({
       source: {
-        follow: (_prefix, listener) => this.#follow(listener),
+        follow: (_prefix, listener) => this.#follow(listener, signal),
         list: async (prefix, range) => this.#list(prefix, range),
         watch: () => this.#history(),
       },
@@ -138,16 +189,16 @@ export class ToldObjects {
     this.#listener({ type: "delete", key, revision, previous: previous.value });
   }
 
-  async #follow(listener: (event: StorageEvent<KubernetesObject>) => void): Promise<Following> {
+  async #follow(listener: (event: StorageEvent<KubernetesObject>) => void, life: AbortSignal): Promise<Following> {
     const { fill, version } = this.#options;
     await fill?.();
-    this.#listener = listener;
+    if (!life.aborted) this.#listener = listener; // a replaced reader must not displace its successor
     return {
       get revision() {
         return version();
       },
       end: () => {
-        this.#listener = () => {};
+        if (!life.aborted) this.#listener = () => {};
       },
     };
   }
@@ -200,4 +251,9 @@ function estimateSize(value: JsonValue | undefined): number {
   if (Array.isArray(value)) for (const item of value) size += estimateSize(item);
   else for (const [name, member] of Object.entries(value)) size += name.length + 3 + estimateSize(member);
   return size;
+}
+
+async function* after<T>(prepare: () => Promise<void>, items: AsyncIterable<T>): AsyncGenerator<T> {
+  await prepare();
+  yield* items;
 }

@@ -1,7 +1,6 @@
 import type { ObjectKey } from "@slipway/apiserver";
 import type { KubernetesObject, ObjectMeta, ObjectRef } from "@slipway/objects";
 import type { ChangeSink, ChangeSource } from "../backend.ts";
-import { catchUp } from "../catch-up.ts";
 import type { Definition } from "../definition.ts";
 import { applicationName, isTenant, releaseName, tenantsOf } from "../derived-names.ts";
 import { inApplicationWords } from "./backend-errors.ts";
@@ -33,6 +32,11 @@ export class Applications implements ChangeSource, ReleaseFollower {
     this.#releases = releases;
     this.#told = sink;
     releases.tell(definition.name, this);
+    if (releases.isRemote) sink.warmUp();
+  }
+
+  get lagging(): ChangeSource["lagging"] {
+    return this.#releases.isRemote ? this.#present?.together : undefined;
   }
 
   get version(): number {
@@ -46,10 +50,9 @@ export class Applications implements ChangeSource, ReleaseFollower {
       const present = await this.#fill();
       const known = present.together.isPresent ? present.release(ref) : undefined;
       const live = known ?? (await this.#releases.client.get(ref, { signal }));
-      if (live === undefined || !belongsTo(this.#definition, live)) return undefined;
-      await this.#reached(live, signal);
-      const shown = this.#told.get(key);
-      return shown && { live, shown };
+      if (live !== undefined && this.#isShown(live)) return { live, shown: this.#seen(present, live) };
+      if (this.#told.get(key) !== undefined) this.deleted();
+      return undefined;
     });
   }
 
@@ -58,8 +61,9 @@ export class Applications implements ChangeSource, ReleaseFollower {
     await this.#inWords("", () => this.#fill());
   }
 
-  /** Those of all kinds. */
-  async allReleases(): Promise<Iterable<KubernetesObject>> {
+  /** The current releases of all kinds, including those that other replicas have just written. */
+  async allReleases(signal: AbortSignal): Promise<Iterable<KubernetesObject>> {
+    await (await this.#fill()).together.catchUp(signal);
     return (await this.#fill()).releases;
   }
 
@@ -68,24 +72,29 @@ export class Applications implements ChangeSource, ReleaseFollower {
   }
 
   /** Returns the application for a release that was just written, or would have been in a dry run. */
-  async written(release: KubernetesObject, dryRun: boolean, signal: AbortSignal): Promise<KubernetesObject> {
+  async written(release: KubernetesObject, dryRun: boolean): Promise<KubernetesObject> {
     const present = await this.#fill();
-    if (dryRun) return this.#show(present, release);
-    await this.#reached(release, signal);
+    return dryRun ? this.#show(present, release) : this.#seen(present, release);
+  }
+
+  /** Returns the application for a release that the cache may not have received yet. */
+  #seen(present: PresentReleases, release: KubernetesObject): KubernetesObject {
     const { resourceVersion } = release.metadata;
+    this.#told.expect(Number(resourceVersion));
     const key = this.#keyOf(release.metadata);
     const shown = this.#told.get(key);
     if (shown !== undefined && releaseOf(shown).metadata.resourceVersion === resourceVersion) return shown;
-    return this.#told.at(key, Number(resourceVersion)) ?? this.#show(present, release);
+    return this.#show(present, release);
   }
 
-  /** Resolves when all changes are known that have happened before the call. */
-  async upToNow(signal: AbortSignal): Promise<void> {
-    await catchUp((await this.#fill()).together, this.#releases.client, releaseKind, signal);
+  /** Makes later lists wait for a deletion. */
+  deleted(): void {
+    this.#told.expect();
   }
 
   /** Whether the application was the same to its users at an earlier version, as far back as that is known. */
-  isSameAsAt({ live, shown }: ReadApplication, version: number): boolean {
+  async isSameAsAt({ live, shown }: ReadApplication, version: number, signal: AbortSignal): Promise<boolean> {
+    if (version > this.version) await this.lagging?.catchUp(signal);
     if (version > this.version) return false;
     if (Number(live.metadata.resourceVersion) <= version) return true;
     const { namespace = "", name = "" } = shown.metadata;
@@ -118,6 +127,7 @@ export class Applications implements ChangeSource, ReleaseFollower {
     this.#present = undefined;
     this.#filled = undefined;
     this.#told.forget();
+    if (this.#releases.isRemote) this.#told.warmUp();
   }
 
   #changed(applications: readonly ObjectKey[], version: number): void {
@@ -153,10 +163,6 @@ export class Applications implements ChangeSource, ReleaseFollower {
 
   #keyOf({ namespace = "", name = "" }: Pick<ObjectMeta, "namespace" | "name">): ObjectKey {
     return { namespace, name: applicationName(this.#definition.release.prefix, name) };
-  }
-
-  async #reached(release: KubernetesObject, signal: AbortSignal): Promise<void> {
-    await (await this.#fill()).together.reached(Number(release.metadata.resourceVersion), signal);
   }
 
   /** @param version the version of the triggering change @default the highest among the underlying objects */

@@ -1,5 +1,7 @@
 import type { ObjectKey, ServerHost } from "@slipway/apiserver";
 import {
+  ApiStatusError,
+  failure,
   type GroupVersionKind,
   getMember,
   isJsonArray,
@@ -54,11 +56,17 @@ export class Releases implements ApplicationBackend, Disposable {
   /** By name of the definition: a new one takes the place of the old one. */
   readonly #followers = new Map<string, ReleaseFollower>();
   #present: Promise<PresentReleases> | undefined;
+  #lastFailure = "";
   #isDisposed = false;
 
   constructor({ client, host }: ReleasesOptions) {
     this.client = client;
     this.host = host;
+  }
+
+  /** Whether the cluster is reached over a network, where other replicas may serve it too. */
+  get isRemote(): boolean {
+    return this.client.follow === undefined;
   }
 
   open(definition: Definition, sink: ChangeSink): KindBackend {
@@ -79,9 +87,18 @@ export class Releases implements ApplicationBackend, Disposable {
   present(): Promise<PresentReleases> {
     this.#present ??= this.#follow().catch((error: unknown) => {
       this.#present = undefined;
-      throw error;
+      throw this.isRemote ? this.#unavailable(error) : error;
     });
     return this.#present;
+  }
+
+  /** The cluster's 403 or 404 is about this server. Passed on, it would read as a verdict on the user's request. */
+  #unavailable(cause: unknown): ApiStatusError {
+    if (!this.#isDisposed && String(cause) !== this.#lastFailure) this.host.logError("list of HelmReleases", cause);
+    this.#lastFailure = String(cause);
+    const message =
+      "the storage for applications is unavailable. Try again, or ask an administrator to run slipway doctor";
+    return new ApiStatusError(failure("ServiceUnavailable", message), { cause });
   }
 
   async #follow(): Promise<PresentReleases> {

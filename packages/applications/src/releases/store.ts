@@ -76,7 +76,7 @@ export class ApplicationStore implements ObjectStore {
     try {
       return await this.#withinQuotas(caller, { name, release }, async () => {
         const created = await this.#client.create(release, { dryRun, fieldManager, signal });
-        return this.#applications.written(created, dryRun, signal);
+        return this.#applications.written(created, dryRun);
       });
     } catch (error) {
       if (isRefusal(error, "AlreadyExists")) throw await this.#taken(caller, { namespace, name }, error);
@@ -103,7 +103,7 @@ export class ApplicationStore implements ObjectStore {
     return {
       object: found.shown,
       // Releases change whenever Flux writes their status, and the application does not.
-      isSameAsAt: async (resourceVersion) => this.#applications.isSameAsAt(found, Number(resourceVersion)),
+      isSameAsAt: (resourceVersion) => this.#applications.isSameAsAt(found, Number(resourceVersion), caller.signal),
       replace: (next, how) => this.#replace(caller, found, next, how),
       remove: (how) => this.#remove(caller, found, key, how),
     };
@@ -126,8 +126,8 @@ export class ApplicationStore implements ObjectStore {
       this.#withinQuotas(caller, { name, release: next, before: live }, async () => {
         const updated = await this.#client.update(next, { dryRun, fieldManager, signal });
         // Removing the last finalizer deletes the release, and the answer does not carry the version of that deletion.
-        if (updated.metadata.deletionTimestamp !== undefined) await this.#applications.upToNow(signal);
-        return this.#applications.written(updated, dryRun, signal);
+        if (updated.metadata.deletionTimestamp !== undefined) this.#applications.deleted();
+        return this.#applications.written(updated, dryRun);
       }),
     );
   }
@@ -144,7 +144,7 @@ export class ApplicationStore implements ObjectStore {
     if (!isTenant(this.#definition) || !hasQuotas(release)) return write();
     const written = this.#lastTenant.then(async () => {
       signal.throwIfAborted();
-      const present = await this.#applications.allReleases();
+      const present = await this.#applications.allReleases(signal);
       const errors = await quotaErrors(this.#definition, release, { before, present, client: this.#client, signal });
       if (errors.length > 0) throw invalid({ group: applicationGroup, kind: this.#definition.kind }, name, errors);
       return write();
@@ -174,9 +174,9 @@ export class ApplicationStore implements ObjectStore {
         signal: caller.signal,
       });
       if (left !== undefined) {
-        return { done: false, object: await this.#applications.written(left, how.dryRun, caller.signal) };
+        return { done: false, object: await this.#applications.written(left, how.dryRun) };
       }
-      if (!how.dryRun) await this.#applications.upToNow(caller.signal);
+      if (!how.dryRun) this.#applications.deleted();
       return { done: true, object: shown };
     });
   }

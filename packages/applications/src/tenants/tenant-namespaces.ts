@@ -56,7 +56,11 @@ export class TenantNamespaces implements ObjectReader, Disposable {
           namespace.metadata.name?.startsWith(prefix) === true
             ? { kind: "TenantNamespace", apiVersion, metadata: viewedMetadata(namespace) }
             : undefined,
-        others: roleKinds.map((kind) => ({ kind: { group: "rbac.authorization.k8s.io", version: "v1", kind } })),
+        // The ClusterRole of cozystack-api covers RoleBindings only.
+        others: roleKinds.map((kind) => ({
+          kind: { group: "rbac.authorization.k8s.io", version: "v1", kind },
+          optional: kind !== "RoleBinding",
+        })),
         onOther: ({ object, before }) => {
           if (object !== undefined) this.#roles.put(object);
           else if (before !== undefined) this.#roles.remove(before);

@@ -34,7 +34,7 @@ export class ViewStore implements ObjectStore {
     await this.#reader.ready();
     const { dryRun, fieldManager } = how;
     const created = await this.#client.create(this.#views.store(sent), { dryRun, fieldManager, signal });
-    return this.#shown(created, dryRun, signal);
+    return this.#shown(created, dryRun);
   }
 
   async read(caller: Caller, key: ObjectKey): Promise<LiveObject | undefined> {
@@ -47,7 +47,7 @@ export class ViewStore implements ObjectStore {
       replace: (next, { dryRun, fieldManager }) =>
         ifUnchanged(async () => {
           const updated = await this.#client.update(this.#views.store(next, live), { dryRun, fieldManager, signal });
-          return this.#shown(updated, dryRun, signal);
+          return this.#shown(updated, dryRun);
         }),
       remove: (how) => ifUnchanged(() => this.#remove(caller, { live, object }, how)),
     };
@@ -62,13 +62,13 @@ export class ViewStore implements ObjectStore {
     const preconditions = { ...how.preconditions, uid };
     const ref = { ...this.#views.viewed.kind, namespace, name };
     const left = await this.#client.delete(ref, { ...how, preconditions, signal });
-    if (left !== undefined) return { done: false, object: await this.#shown(left, how.dryRun, signal) };
-    await this.#reader.upToNow(signal);
+    if (left !== undefined) return { done: false, object: this.#shown(left, how.dryRun) };
+    this.#reader.expect();
     return { done: true, object };
   }
 
-  async #shown(stored: KubernetesObject, dryRun: boolean, signal: AbortSignal): Promise<KubernetesObject> {
-    if (!dryRun) await this.#reader.reached(stored, signal);
+  #shown(stored: KubernetesObject, dryRun: boolean): KubernetesObject {
+    if (!dryRun) this.#reader.expect(stored);
     return this.#views.show(stored) ?? stored;
   }
 }

@@ -21,8 +21,7 @@ import {
   SlipwayError,
   unclassified,
 } from "@slipway/objects";
-import { type FollowedSelection, type FollowedTogether, followTogether } from "@slipway/objects/cluster";
-import { catchUp } from "../catch-up.ts";
+import { type FollowedSelection, type FollowedTogether, followTogether, isKindAbsent } from "@slipway/objects/cluster";
 import { managedFieldsAnnotation } from "../derived-names.ts";
 import { shownManagers } from "../managed-fields.ts";
 
@@ -57,11 +56,15 @@ export class Views implements ObjectReader, Disposable {
   readonly #told: ToldObjects;
   #following: Promise<FollowedTogether> | undefined;
   #together: FollowedTogether | undefined;
+  readonly #isRemote: boolean;
+  /** `absent`: the cluster has never served the backing kind, so lists are empty. */
+  #backingKind: "unknown" | "absent" | "served" = "unknown";
   #isDisposed = false;
 
   constructor(views: ViewedObjects, options: ViewsOptions) {
     this.#options = options;
     this.#views = views;
+    this.#isRemote = options.client.follow === undefined;
     this.#told = new ToldObjects({
       resource: views.resource,
       namespaced: views.namespaced,
@@ -70,13 +73,15 @@ export class Views implements ObjectReader, Disposable {
       fill: async () => {
         await this.#follow();
       },
+      laggingSource: () => (this.#isRemote ? this.#together : undefined),
     });
+    if (this.#isRemote) this.#told.warmUp();
   }
 
   async get(caller: Caller, key: ObjectKey, notOlderThan?: string): Promise<KubernetesObject | undefined> {
-    const { isPresent } = await this.#follow();
-    if (!isPresent && (await this.read(key, caller.signal)) === undefined) return undefined;
-    return this.#told.reader.get(caller, key, notOlderThan);
+    if (!this.#isRemote) return this.#told.reader.get(caller, key, notOlderThan);
+    const live = await this.read(key, caller.signal);
+    return live && this.#views.show(live);
   }
 
   list(caller: Caller, request: ListRequest): Promise<ListResult> {
@@ -87,8 +92,15 @@ export class Views implements ObjectReader, Disposable {
     return this.#told.reader.watch(caller, { ...request, labels: this.#withMarker(request.labels) });
   }
 
-  /** Resolves once the cache is filled. */
+  /** Resolves once the cache is filled. Rejects if the backing kind is not installed. */
   async ready(): Promise<void> {
+    const together = await this.#follow();
+    if (this.#backingKind !== "absent") return;
+    const { kind } = this.#views.viewed;
+    await this.#options.client.listMetadata(kind).catch((error: unknown) => {
+      throw inViewersWords(error, kind);
+    });
+    this.#startOver(together);
     await this.#follow();
   }
 
@@ -99,21 +111,16 @@ export class Views implements ObjectReader, Disposable {
 
   /** The object behind a view, as it is now; `undefined` when it is not shown. */
   async read({ namespace, name }: ObjectKey, signal: AbortSignal): Promise<KubernetesObject | undefined> {
-    await this.#follow();
+    await this.ready();
     const live = await this.#options.client.get({ ...this.#views.viewed.kind, namespace, name }, { signal });
     if (live === undefined || this.#views.show(live) === undefined) return undefined;
-    await this.reached(live, signal);
+    this.expect(live);
     return live;
   }
 
-  /** Resolves when lists show an object that was written. */
-  async reached({ metadata }: KubernetesObject, signal: AbortSignal): Promise<void> {
-    await (await this.#follow()).reached(Number(metadata.resourceVersion), signal);
-  }
-
-  /** Resolves when lists reflect every earlier write. Needed after a deletion, whose answer carries no version. */
-  async upToNow(signal: AbortSignal): Promise<void> {
-    await catchUp(await this.#follow(), this.#options.client, this.#views.viewed.kind, signal);
+  /** Makes later lists wait for a stored object or, without one, for a deletion. */
+  expect(stored?: KubernetesObject): void {
+    this.#told.expect(stored && Number(stored.metadata.resourceVersion));
   }
 
   [Symbol.dispose](): void {
@@ -135,9 +142,20 @@ export class Views implements ObjectReader, Disposable {
     return this.#following;
   }
 
-  async #begin(): Promise<FollowedTogether> {
-    const { viewed, others = [], onOther } = this.#views;
-    const together = await followTogether(
+  /** Failing lists of a kind that was never installed would stall the cluster's garbage collector and quota controller. */
+  async #open(): Promise<FollowedTogether> {
+    const { viewed } = this.#views;
+    const together = await this.#watch(viewed).catch((error: unknown) => {
+      if (!this.#isRemote || this.#backingKind === "served" || !isKindAbsent(error)) throw error;
+      return this.#watch({ ...viewed, optional: true });
+    });
+    this.#backingKind = Array.isArray(together.selections[0]) ? "served" : "absent";
+    return together;
+  }
+
+  #watch(viewed: FollowedSelection): Promise<FollowedTogether> {
+    const { others = [], onOther } = this.#views;
+    return followTogether(
       this.#options.client,
       [viewed, ...others],
       (selection, change) => {
@@ -147,19 +165,29 @@ export class Views implements ObjectReader, Disposable {
       },
       { onError: (error) => this.#options.host.logError(`watch for ${this.#views.resource.resource}`, error) },
     );
+  }
+
+  async #begin(): Promise<FollowedTogether> {
+    const { onOther } = this.#views;
+    const together = await this.#open();
+    if (together.lost.aborted) return this.#begin();
     const [present = [], ...around] = together.selections.map((objects) => ("refused" in objects ? [] : objects));
     for (const object of around.flat()) onOther?.({ object, before: undefined });
     this.#together = together;
     this.#told.begin(present.flatMap((object) => this.#views.show(object) ?? []));
-    together.lost.addEventListener("abort", () => {
-      together.end();
-      this.#together = undefined;
-      this.#following = undefined;
-      this.#told.forget();
-      this.#views.onLost?.();
-    });
+    together.lost.addEventListener("abort", () => this.#startOver(together));
     if (this.#isDisposed) together.end();
     return together;
+  }
+
+  #startOver(together: FollowedTogether): void {
+    if (this.#together !== together) return;
+    this.#together = undefined;
+    this.#following = undefined;
+    together.end();
+    this.#told.forget();
+    this.#views.onLost?.();
+    if (this.#isRemote && !this.#isDisposed) this.#told.warmUp();
   }
 
   #change({ object, before }: ObjectChange): void {

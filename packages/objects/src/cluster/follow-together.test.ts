@@ -171,7 +171,7 @@ test("who has missed changes is told so", async () => {
       throw expired("too old resource version: 1 (100)");
     },
   };
-  const followed = await followTogether(client, [{ kind: kinds[0] ?? fail() }], () => {}, noErrors);
+  const followed = await followTogether(client, [{ kind: kinds[0] ?? fail() }], () => {}, { ...noErrors, retryMs: 0 });
   if (!followed.lost.aborted) await new Promise((resolve) => followed.lost.addEventListener("abort", resolve));
 });
 

@@ -260,17 +260,19 @@ class JoinedWatches implements FollowedTogether {
     while (!this.#ended.signal.aborted) {
       stream.request = abortScope(this.#ended.signal);
       const { signal, end } = stream.request;
+      let isLost = false;
       try {
         const resourceVersion = String(stream.received);
         for await (const event of this.#client.watch(kind, { ...selectors, resourceVersion, signal })) {
           if (!signal.aborted) this.#arrive(stream, event);
         }
       } catch (error) {
-        if (isExpired(error) || isRefusal(error)) return this.#lose();
-        if (!signal.aborted) this.#options.onError(error);
+        isLost = isExpired(error) || isRefusal(error);
+        if (!isLost && !signal.aborted) this.#options.onError(error);
       }
       end();
-      await this.#pause();
+      await this.#pause(); // also before starting over, or a storm of 410s would become a storm of lists
+      if (isLost) this.#lose();
     }
   }
 
