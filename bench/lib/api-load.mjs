@@ -8,11 +8,13 @@ import { median } from "./statistics.mjs";
 
 /** @type {{ url: string, ca: string, cert: string, key: string, collection: string, object: object, task: string, [option: string]: unknown }} */
 const task = JSON.parse(await text(process.stdin));
+const identity = task.token === undefined ? {} : { authorization: `Bearer ${task.token}` };
 const agent = new Agent({
   keepAlive: true,
   ca: task.ca,
   cert: task.cert,
   key: task.key,
+  servername: task.servername,
   maxSockets: Number.POSITIVE_INFINITY,
 });
 
@@ -21,7 +23,7 @@ function send(method, path, body, headers = {}) {
   return new Promise((resolve, reject) => {
     const sent = request(
       new URL(path, task.url),
-      { method, agent, headers: { "user-agent": "bench", ...headers } },
+      { method, agent, headers: { "user-agent": "bench", ...identity, ...headers } },
       (response) => {
         let bytes = 0;
         response.on("data", (chunk) => {
@@ -141,7 +143,7 @@ const tasks = {
 
 function read(path) {
   return new Promise((resolve, reject) => {
-    request(new URL(path, task.url), { agent }, (response) =>
+    request(new URL(path, task.url), { agent, headers: identity }, (response) =>
       text(response).then((body) => resolve(JSON.parse(body)), reject),
     )
       .on("error", reject)
@@ -152,7 +154,7 @@ function read(path) {
 /** A stream of lines; resolves when the answer has begun. */
 function open(path, onLine) {
   return new Promise((resolve, reject) => {
-    request(new URL(path, task.url), { agent }, (response) => {
+    request(new URL(path, task.url), { agent, headers: identity }, (response) => {
       response.on("data", (chunk) => {
         for (const byte of chunk) if (byte === 10) onLine();
       });

@@ -106,8 +106,8 @@ export async function load(server, task, whenReady) {
   const child = spawn(process.execPath, [fileURLToPath(new URL("api-load.mjs", import.meta.url))], {
     stdio: ["pipe", "pipe", "inherit"],
   });
-  const { url, ca, cert, key } = server;
-  child.stdin.end(JSON.stringify({ url, ca, cert, key, ...task }));
+  const { url, ca, cert, key, token, servername } = server;
+  child.stdin.end(JSON.stringify({ url, ca, cert, key, token, servername, ...task }));
   let output = "";
   for await (const chunk of child.stdout.setEncoding("utf8")) {
     output += chunk;

@@ -70,7 +70,12 @@ const objectsOf = (text: string) =>
   parseAllDocuments(text)
     .map((document) => document.toJS())
     .filter(({ kind }) => kind !== "Namespace");
-const errorsOfDoctor = async () => (await slipway("doctor", 1)).match(/^error: .*/gm);
+
+async function errorsOfDoctor(): Promise<string[]> {
+  const failure = await slipway("doctor").catch((error) => error);
+  expect(failure).toMatchObject({ exitCode: 1, stderr: "" });
+  return failure.stdout.match(/^error: .*/gm);
+}
 
 describe("Run it in your cluster", () => {
   followGuide("run-it-in-your-cluster.md", {

@@ -1,16 +1,14 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { main } from "@slipway/cli";
 import { connect } from "@slipway/deploy/node";
 import type { JsonObject, KubeClient, KubernetesObject } from "@slipway/objects";
 import { afterAll, beforeAll, beforeEach, expect, onTestFinished, vi } from "vitest";
-import { type RealCluster, type RealClusterOptions, startRealCluster } from "../../../testbed/src/index.ts";
+import { type RealCluster, type RealClusterOptions, runProgram, startRealCluster } from "../../../testbed/src/index.ts";
 import { startBalancer } from "../../support/balancer.ts";
 import { HttpsClient, type HttpsResponse } from "../../support/control-plane-process.ts";
-import { streams } from "../../support/dev-run.ts";
 import { Pods } from "./pods.ts";
-import type { Replica } from "./replica.ts";
+import { type Replica, slipwayBin } from "./replica.ts";
 
 export const repository: string = resolve(import.meta.dirname, "../../..");
 export const apiVersion = "apps.cozystack.io/v1alpha1";
@@ -58,23 +56,18 @@ export function kubectl(line: string, ...objects: readonly object[]): Promise<st
   return cluster.run([...line.split(" "), ...(input === "" ? [] : ["-f", "-"])], { input, cwd: repository });
 }
 
-/** Runs a command of `slipway` in this process, and returns its stdout. */
-export async function slipway(line: string, exitCode = 0): Promise<string> {
-  const { host, stdout, stderr } = streams(folder);
-  expect(await main([...line.split(" "), "--kubeconfig", cluster.kubeconfig], host), stdout() + stderr()).toBe(
-    exitCode,
-  );
-  return stdout();
+export function slipway(line: string): Promise<string> {
+  return runProgram(process.execPath, [slipwayBin, ...line.split(" ")], { env: { KUBECONFIG: cluster.kubeconfig } });
 }
 
 export async function applyCrds(path: string): Promise<void> {
   await kubectl(`apply --server-side -f ${path}`);
-  await eventually(() => kubectl(`wait --for=condition=Established -f ${path}`));
+  await eventually(() => kubectl("wait --for=condition=Established crd --all"));
 }
 
 /** Installs the server, and waits until the aggregator has discovered all its groups. */
 export async function install(replicas: number): Promise<void> {
-  await slipway(`install --image=example.com/slipway:1 --replicas=${replicas} --yes`);
+  await slipway(`install --image=example.com/slipway:1 --replicas=${replicas} --yes --timeout=200`);
   await discovered();
 }
 
