@@ -48,12 +48,19 @@ export async function run(options) {
 async function compare({ cluster, client, ours }, { size, turns, log }) {
   const aggregator = await serverOf(cluster.kubeconfig);
   const direct = { ...aggregator, url: ours.url, ca: ours.ca, servername: "cozystack-api.default.svc" };
-  const single = (name, unit, mine, theirs) => row({ name, size, unit, peerName: "kube-apiserver", ours: [mine], peer: [theirs] });
+  const single = (name, unit, mine, theirs) =>
+    row({ name, size, unit, peerName: "kube-apiserver", ours: [mine], peer: [theirs] });
   const peerPid = cluster.programs.find(({ name }) => name === "kube-apiserver").pid;
   const memory = (name) => single(name, "MB", memoryMb(ours.child.pid), memoryMb(peerPid));
   await seed(aggregator, monitors, 250); // more than the server is willing to list for each change
   await seed(direct, applications, size);
-  const stored = await client.get({ group: "helm.toolkit.fluxcd.io", version: "v2", kind: "HelmRelease", namespace: "default", name: "postgres-seed-0" });
+  const stored = await client.get({
+    group: "helm.toolkit.fluxcd.io",
+    version: "v2",
+    kind: "HelmRelease",
+    namespace: "default",
+    name: "postgres-seed-0",
+  });
   const releases = target({ ...stored, plural: "helmreleases", name: stored.metadata.name });
   const rows = [{ ...single("start to Available", "ms", ours.startMs, cluster.startMs), size: 0 }, memory("memory")];
   for (const [name, workload] of Object.entries(workloads)) {
@@ -64,7 +71,8 @@ async function compare({ cluster, client, ours }, { size, turns, log }) {
       if (workload.task !== "watch") routes.direct.push(await measure(direct, applications, workload));
     }
     for (const [route, figures] of Object.entries(routes)) {
-      if (figures.length > 0) rows.push(row({ name: `${name}, ${route}, p50`, size, unit: "ms", peerName, ours: figures, peer }));
+      if (figures.length > 0)
+        rows.push(row({ name: `${name}, ${route}, p50`, size, unit: "ms", peerName, ours: figures, peer }));
     }
     log(name);
   }
@@ -83,14 +91,27 @@ async function startOurs(cluster, client) {
   process.once("exit", () => child.kill("SIGKILL"));
   const signal = AbortSignal.timeout(60_000);
   const [url, port] = /https:\S+:(\d+)/.exec(await once(child.stdout, "data", { signal }));
-  const { data } = await client.get({ group: "", version: "v1", kind: "Secret", namespace: "default", name: "serving" });
+  const { data } = await client.get({
+    group: "",
+    version: "v1",
+    kind: "Secret",
+    namespace: "default",
+    name: "serving",
+  });
   const service = { namespace: "default", name: "cozystack-api", port: Number(port) };
   for (const group of ["apps", "core", "sdn"].map((prefix) => `${prefix}.cozystack.io`)) {
     await client.create({
       apiVersion: "apiregistration.k8s.io/v1",
       kind: "APIService",
       metadata: { name: `v1alpha1.${group}` },
-      spec: { group, version: "v1alpha1", groupPriorityMinimum: 1000, versionPriority: 15, service, caBundle: data["ca.crt"] },
+      spec: {
+        group,
+        version: "v1alpha1",
+        groupPriorityMinimum: 1000,
+        versionPriority: 15,
+        service,
+        caBundle: data["ca.crt"],
+      },
     });
   }
   const list = () => client.list({ group: "apiregistration.k8s.io", version: "v1", kind: "APIService" }, { signal });

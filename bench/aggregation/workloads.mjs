@@ -5,13 +5,26 @@ import { load } from "../lib/servers.mjs";
 
 /** The server of a kubeconfig whose user has a client certificate or a token. */
 export async function serverOf(kubeconfig) {
-  const { server, tls, token } = await selectConnection(await readKubeconfig({ kubeconfig }), { readFile: readKubeconfigFile });
-  return { url: server, ca: tls.ca, cert: tls.clientCertificate, key: tls.clientKey, servername: tls.serverName, token };
+  const { server, tls, token } = await selectConnection(await readKubeconfig({ kubeconfig }), {
+    readFile: readKubeconfigFile,
+  });
+  return {
+    url: server,
+    ca: tls.ca,
+    cert: tls.clientCertificate,
+    key: tls.clientKey,
+    servername: tls.serverName,
+    token,
+  };
 }
 
 /** `name` is the existing object that watchers see change. */
 export function target({ apiVersion, plural, kind, namespace = "default", spec, labels, name = "seed-0" }) {
-  return { collection: `/apis/${apiVersion}/namespaces/${namespace}/${plural}`, object: { apiVersion, kind, metadata: { labels }, spec }, name };
+  return {
+    collection: `/apis/${apiVersion}/namespaces/${namespace}/${plural}`,
+    object: { apiVersion, kind, metadata: { labels }, spec },
+    name,
+  };
 }
 
 export function seed(server, resource, count, clients = 8) {

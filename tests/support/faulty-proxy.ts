@@ -20,9 +20,10 @@ interface ProxiedRequest {
  * - `lost answer`: the server does what it says, and nobody hears of it;
  * - `cut`: the answer ends in its middle;
  * - `slow`: the answer arrives in small pieces;
+ * - `hang`: the request is neither forwarded nor answered;
  * - a number: the status that comes instead of an answer.
  */
-export type Fault = "reset" | "lost answer" | "cut" | "slow" | 429 | 500 | 503;
+export type Fault = "reset" | "lost answer" | "cut" | "slow" | "hang" | 410 | 429 | 500 | 503;
 
 export interface FaultyProxy extends AsyncDisposable {
   /** Path. Its user is that of the kubeconfig behind the proxy. */
@@ -61,6 +62,7 @@ export async function startFaultyProxy(upstream: string, path: string): Promise<
     const asked = { method, path: url, isWrite: method !== "GET" && !url.includes("dryRun=All") };
     const body = await text(request);
     const fault = proxy.faultOf(asked);
+    if (fault === "hang") return;
     if (fault === "reset") throw new Error("reset");
     if (typeof fault === "number") {
       response.writeHead(fault, fault === 429 ? { "retry-after": "0" } : {});

@@ -1,5 +1,6 @@
 import { once } from "node:events";
 import { readFile, rename, writeFile } from "node:fs/promises";
+import { connect as connectHttp2 } from "node:http2";
 import { createConnection } from "node:net";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
@@ -263,7 +264,7 @@ describe("after a fault, the server agrees with the cluster, leaks no watch and 
   /** A write succeeds, and the lists of the observed replica and of the aggregator equal the cluster's releases. */
   async function expectAgreement(): Promise<void> {
     const versions = ({ items }: { items: KubernetesObject[] }) =>
-      items.map(({ metadata }) => `${metadata.uid} ${metadata.resourceVersion}`).sort();
+      new Set(items.map(({ metadata }) => `${metadata.uid} ${metadata.resourceVersion}`));
     await eventually(async () =>
       expect((await server.send("POST", postgreses, postgres(`after-${serial++}`))).status).toBe(201),
     );
@@ -329,24 +330,28 @@ describe("after a fault, the server agrees with the cluster, leaks no watch and 
   test("a tenant floods the server, and another one is still served", async () => {
     await kubectl("create rolebinding tenants --clusterrole=edit --user=loud --user=quiet");
     await eventually(() => kubectl("auth can-i create postgreses --as=quiet"));
-    const loud = await direct(observed);
-    const order = async (connection: HttpsClient, user: string) =>
-      (await connection.send("POST", `${postgreses}?dryRun=All`, postgres("flood"), { "impersonate-user": user }))
-        .status;
-    proxy.faultOf = ({ method }) => (method === "POST" ? "slow" : undefined);
-    let [isThrottled, isOver] = [false, false];
-    const flood = Promise.all(
-      times(250).map(async () => {
-        while (!isOver) if ((await order(loud, "loud")) === 429) isThrottled = true;
-      }),
+    // Like the aggregator, this sends the requests of all users over one connection.
+    const [cert, key] = await Promise.all(
+      ["crt", "key"].map((end) => readFile(join(cluster.pki, `front-proxy-client.${end}`))),
     );
+    const session = connectHttp2(observed.url, { cert, key, rejectUnauthorized: false });
+    const order = async (user: string): Promise<number> => {
+      const path = `${postgreses}?fieldManager=${user}`;
+      const stream = session.request({
+        ":method": "POST",
+        ":path": path,
+        "content-type": "application/json",
+        "x-remote-user": user,
+      });
+      const [headers] = await once(stream.end(JSON.stringify(postgres(user))).resume(), "response");
+      return headers[":status"];
+    };
+    proxy.faultOf = ({ path }) => (path.includes("fieldManager=loud") ? "hang" : undefined);
     try {
-      await eventually(() => expect(isThrottled).toBe(true));
-      for (const _ of times(3)) expect(await order(server, "quiet")).toBe(201);
+      expect(await Promise.race(times(500).map(() => order("loud")))).toBe(429);
+      expect(await order("quiet")).toBe(201);
     } finally {
-      isOver = true;
-      await flood;
-      loud.close();
+      session.destroy();
     }
   });
 

@@ -72,16 +72,17 @@ const objectsOf = (text: string) =>
     .filter(({ kind }) => kind !== "Namespace");
 
 async function errorsOfDoctor(): Promise<string[]> {
-  const failure = await slipway("doctor").catch((error) => error);
+  const failure = await slipway("doctor -o json").catch((error) => error);
   expect(failure).toMatchObject({ exitCode: 1, stderr: "" });
-  return failure.stdout.match(/^error: .*/gm);
+  const findings: { severity: string; problem: string }[] = JSON.parse(failure.stdout);
+  return findings.filter(({ severity }) => severity === "error").map(({ problem }) => problem);
 }
 
 describe("Run it in your cluster", () => {
   followGuide("run-it-in-your-cluster.md", {
     "Prepare the cluster": () =>
       test("doctor reports that nothing is installed", async () => {
-        expect(await errorsOfDoctor()).toContain("error: Deployment/cozy-system/cozystack-api: not found");
+        expect(await errorsOfDoctor()).toContain("Deployment/cozy-system/cozystack-api: not found");
       }),
     Install: () => {
       test("the aggregator discovers the groups", discovered);
@@ -143,6 +144,7 @@ describe("Coming from cozystack-api", () => {
 
   beforeAll(async () => {
     await eventually(() => expect(pods.running.size).toBe(0));
+    await pods.killAll();
     await applyCrds("packages/applications/crds/embedded");
     await issue("cozystack-api.cozy-system.svc");
     const service = { name: "cozystack-api", namespace: "cozy-system" };

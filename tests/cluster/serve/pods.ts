@@ -47,6 +47,11 @@ export class Pods implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     this.#stop.abort();
+    await this.killAll();
+  }
+
+  /** Kills every process, including those of deleted pods that are still draining. */
+  async killAll(): Promise<void> {
     for (const start of this.#starts.values()) await (await start)?.stop("SIGKILL");
   }
 

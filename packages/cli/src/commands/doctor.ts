@@ -1,23 +1,34 @@
+import { Option } from "commander";
 import type { CliCommand } from "../command.ts";
 import { type ExitCode, exitCodes } from "../exit-codes.ts";
 import type { CliHost } from "../host.ts";
-import { examineInstallation } from "../install/examine-installation.ts";
+import { examineInstallation, type Finding } from "../install/examine-installation.ts";
 import { addClusterFlags, type ClusterFlags, openCluster } from "../launch/flags.ts";
+import { formatData } from "../output/data.ts";
 import { inUsualPlace } from "./install.ts";
+
+interface DoctorFlags extends ClusterFlags {
+  readonly output: "text" | "json" | "yaml";
+}
 
 export const doctorCommand: CliCommand = {
   register(program, host, run) {
     addClusterFlags(program.command("doctor"))
       .description("Say what is wrong with the slipway serve of a cluster, and what to do. Exits with 1 on errors.")
-      .action((flags: ClusterFlags) => run(() => doctor(flags, host)));
+      .addOption(new Option("-o, --output <format>", "output format").choices(["text", "json", "yaml"]).default("text"))
+      .action((flags: DoctorFlags) => run(() => doctor(flags, host)));
   },
 };
 
-async function doctor(flags: ClusterFlags, host: CliHost): Promise<ExitCode> {
+async function doctor(flags: DoctorFlags, host: CliHost): Promise<ExitCode> {
   await using cluster = await openCluster(inUsualPlace(flags), [], host);
   const { client, set } = cluster;
   const findings = await examineInstallation({ client, namespace: set.namespace, now: host.server.now() });
-  for (const { severity, problem, remedy } of findings) host.stdout.write(`${severity}: ${problem}\n  ${remedy}\n`);
-  if (findings.length === 0) host.stdout.write("nothing is wrong\n");
+  host.stdout.write(flags.output === "text" ? formatFindings(findings) : formatData(findings, flags.output));
   return findings.some(({ severity }) => severity === "error") ? exitCodes.failure : exitCodes.success;
+}
+
+function formatFindings(findings: readonly Finding[]): string {
+  if (findings.length === 0) return "No problems found.\n";
+  return findings.map(({ severity, problem, remedy }) => `${severity}: ${problem}\n  ${remedy}\n`).join("");
 }

@@ -7,13 +7,13 @@ import { apiServiceKind, apiServices, certificateSecret, secretKind, serverName 
 import { certificateRotation, delegation, features, findDeniedFeatures } from "../serve/permissions.ts";
 import { parseBundle } from "../serve/serving-certificate.ts";
 
-export interface Finding {
+export type Finding = {
   /** An error breaks the installation; with a warning it works, but not in full. */
   readonly severity: "error" | "warning";
   /** The object, and what is wrong with it. */
   readonly problem: string;
   readonly remedy: string;
-}
+};
 
 export interface Installation {
   readonly client: KubeClient;
