@@ -4,6 +4,7 @@
  */
 import { Agent, request } from "node:https";
 import { text } from "node:stream/consumers";
+import { setTimeout as sleep } from "node:timers/promises";
 import { median } from "./statistics.mjs";
 
 /** @type {{ url: string, ca: string, cert: string, key: string, collection: string, object: object, task: string, [option: string]: unknown }} */
@@ -93,13 +94,23 @@ const tasks = {
     );
     return { p50: median(latencies), perSecond: (count / totalMs) * 1000 };
   },
-  async list({ count, table }) {
+  /** Posts definitions, then polls until the address `served` answers. */
+  async define({ requests, served }) {
+    await send("GET", "/version"); // the TLS handshake does not count
+    const deadline = AbortSignal.timeout(300_000);
+    const ms = await timed(async () => {
+      for (const { collection, object } of requests) await expectStatus(send("POST", collection, object, json), 201);
+      while ((await send("GET", served)).status !== 200) await sleep(2, undefined, { signal: deadline });
+    });
+    return { ms };
+  },
+  async list({ count, table, accept = "application/json" }) {
     const latencies = [];
     let bytes = 0;
     for (let i = 0; i < count; i++) {
       latencies.push(
         await timed(async () => {
-          ({ bytes } = await expectStatus(send("GET", task.collection, undefined, table ? asTable : {}), 200));
+          ({ bytes } = await expectStatus(send("GET", task.collection, undefined, table ? asTable : { accept }), 200));
         }),
       );
     }
@@ -110,14 +121,15 @@ const tasks = {
     const { metadata } = await read(`${task.collection}?limit=1`);
     let received = 0;
     let arrived = () => {};
-    const streams = await Promise.all(
-      Array.from({ length: watchers }, () =>
-        open(`${task.collection}?watch=1&resourceVersion=${metadata.resourceVersion}`, () => {
-          received++;
-          arrived();
-        }),
-      ),
-    );
+    const onLine = () => {
+      received++;
+      arrived();
+    };
+    // One at a time: a thousand simultaneous TLS handshakes can exceed a server's handshake timeout.
+    const streams = [];
+    while (streams.length < watchers) {
+      streams.push(await open(`${task.collection}?watch=1&resourceVersion=${metadata.resourceVersion}`, onLine));
+    }
     const started = new Promise((resolve) => process.once("SIGUSR2", resolve));
     process.stdout.write("ready\n");
     await started;

@@ -1,5 +1,6 @@
 /** The servers that are measured: ours and the peer, started the same way and described the same way. */
 import { spawn } from "node:child_process";
+import { existsSync } from "node:fs";
 import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -31,9 +32,9 @@ async function credentials(path) {
   };
 }
 
-/** `slipway dev` with the example platform. @returns {Promise<Server>} */
-export async function startOurs() {
-  const data = await mkdtemp(join(tmpdir(), "slipway-bench-"));
+/** `slipway dev` with the example platform. The folder `keptData`, if given, survives a restart. @returns {Promise<Server>} */
+export async function startOurs(keptData) {
+  const data = keptData ?? (await mkdtemp(join(tmpdir(), "slipway-bench-")));
   const started = performance.now();
   const bin = join(root, "packages/cli/dist/bin.js");
   const child = spawn(
@@ -73,18 +74,19 @@ export async function startOurs() {
       const ended = new Promise((resolve) => child.once("exit", resolve));
       child.kill("SIGTERM");
       await ended;
-      await rm(data, { recursive: true, force: true });
+      if (keptData === undefined) await rm(data, { recursive: true, force: true });
     },
   };
 }
 
 /** kube-apiserver with etcd and the CustomResourceDefinition of HelmRelease. @returns {Promise<Server>} */
-export async function startPeer() {
-  const cluster = await startRealCluster();
+export async function startPeer(keptData) {
+  const isRestart = keptData !== undefined && existsSync(keptData);
+  const cluster = await startRealCluster({ data: keptData });
   const definition = join(root, "packages/applications/crds/helm.toolkit.fluxcd.io_helmreleases.yaml");
   await cluster.run(["apply", "-f", definition]);
   await cluster.run(["wait", "--for=condition=Established", "-f", definition]);
-  await cluster.run(["create", "namespace", "tenant-root"]);
+  if (!isRestart) await cluster.run(["create", "namespace", "tenant-root"]);
   const pid = cluster.programs.find(({ name }) => name === "kube-apiserver")?.pid ?? 0;
   return {
     url: cluster.url,

@@ -69,7 +69,6 @@ const mistakes: readonly (readonly [severity: string, message: string, input: st
     "never evaluates",
     `${annotated('release.cozystack.io/helm-install-disable-wait: "true"')}    ‸${health("true")}`,
   ],
-  ["warning", "never matches", `${good}  secrets: {include: [{matchLabels: {‸a: "{{ .name }}"}}]}`],
   ["error", "unknown variable .Name", `${good}  secrets: {include: [{resourceNames: [‸"{{ .Name }}"]}]}`],
   ["error", "conflicts with ApplicationDefinition/cache", `${good}---\n${second("plural: queues", "‸plural: caches")}`],
   ["warning", "overlaps", `${good}---\n${second("prefix: queue-", "‸prefix: cache-disk-")}`],
@@ -93,6 +92,13 @@ test("reports all mistakes at once, and --strict fails on warnings", async () =>
   expect(await lint(size('"defualt": 1'), "-", "--strict")).toHaveProperty("code", 1);
   const { text } = await lint(size('"type": "int"').replace("caches", "Caches"), "-");
   expect(text).toMatch(/^stdin:8:5: error: .*\nstdin:13:19: error: .*\n1 definition checked: 2 errors, 0 warnings\n$/);
+});
+
+test("warns about label templates and chartRef.apiVersion, which have no effect (L35, L38)", async () => {
+  const input = `${good.replace("{kind", "{apiVersion: v1, kind")}  secrets: {include: [{matchLabels: {a: "{{ .name }}"}}]}`;
+  expect((await lint(input, "-")).text).toMatch(
+    /^stdin:15:16: warning: .*not copied.*\nstdin:17:38: warning: .*never matches/,
+  );
 });
 
 test("the example platform has no errors", async () => {

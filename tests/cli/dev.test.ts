@@ -114,6 +114,8 @@ describe("definitions", () => {
     expect(made.body.spec).toEqual({ size: 3 });
     expect((await run.client.send("GET", "/openapi/v3/apis/apps.cozystack.io/v1alpha1")).text).toContain('"default":3');
     await run.client.send("DELETE", `${definitionsPath}/gadget`);
+    // The kind is served until its last application is gone.
+    expect((await run.client.send("DELETE", `${gadgets}/a`)).status).toBe(200);
     expect((await run.client.send("GET", gadgets)).status).toBe(404);
   });
 

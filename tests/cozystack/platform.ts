@@ -62,7 +62,16 @@ export function shippedDefinitions(): Definition[] {
   });
 }
 
+const parsedFolders = new Map<string, readonly KubernetesObject[]>();
+
+/** Parsing takes longer than starting a cluster, so each folder is parsed once. */
 export function readObjects(folder: string): KubernetesObject[] {
+  const objects = parsedFolders.get(folder) ?? parseFolder(folder);
+  parsedFolders.set(folder, objects);
+  return [...objects];
+}
+
+function parseFolder(folder: string): KubernetesObject[] {
   return readdirSync(`${root}/${folder}`)
     .filter((file) => file.endsWith(".yaml"))
     .flatMap((file) => readYamlDocuments(readFileSync(`${root}/${folder}/${file}`, "utf8"), { source: file }))

@@ -33,7 +33,7 @@ test("two that come at once are not given the same", async () => {
   expect(answers.sort()).toEqual(["201", 'remaining "cpu" quota of 4', 'remaining "cpu" quota of 4']);
 });
 
-test("a quota holds below tenants without one", async () => {
+test("a quota holds below tenants without one (L22)", async () => {
   await order("tenant-root", name, { cpu: 10 });
   await order(`tenant-${name}`, "mid", { memory: "1Gi" });
   expect(await order(`tenant-${name}-mid`, "a", { cpu: 11 })).toBe('remaining "cpu" quota of 10');

@@ -72,7 +72,7 @@ function refusal(response: TestResponse): JsonObject {
 }
 
 describe("create", () => {
-  test("an existing name is 409 on the application", async () => {
+  test("an existing name is 409 on the application (L6)", async () => {
     await created("db");
     const response = await post(redis("db"));
     expect(response.status).toBe(409);
@@ -83,7 +83,7 @@ describe("create", () => {
     });
   });
 
-  test("a name that leads to another kind's release is 409 and says whose", async () => {
+  test("a name that leads to another kind's release is 409 and says whose (L9)", async () => {
     const nodes = { metadata: { name: "x" }, spec: {} };
     expect((await platform.request("POST", path(undefined, "kubernetesnodeses"), { body: nodes })).status).toBe(201);
     const cluster = { metadata: { name: "nodes-x" }, spec: {} };
@@ -181,7 +181,7 @@ describe("generateName", () => {
 });
 
 describe("dry-run", () => {
-  test("answers and stores nothing, whatever the verb", async () => {
+  test("answers and stores nothing, whatever the verb (L1)", async () => {
     await created("db", { replicas: 1 });
     const before = await platform.storage.revision();
     const dry = "?dryRun=All";
@@ -212,7 +212,7 @@ describe("PUT", () => {
     expect(await platform.storage.revision()).toBe(before);
   });
 
-  test("with a stale resourceVersion is a conflict, with the present one or none it is not", async () => {
+  test("with a stale resourceVersion is a conflict, with the present one or none it is not (L4)", async () => {
     const { metadata } = await created("db", { replicas: 1 });
     const stale = { resourceVersion: metadata.resourceVersion ?? "" };
     const second = (await put("db", redis("db", { replicas: 2 }, stale))).json() as KubernetesObject;
@@ -262,7 +262,7 @@ describe("PUT", () => {
     });
   });
 
-  test("keeps everything on the release that is not the application's", async () => {
+  test("keeps everything on the release that is not the application's (L3)", async () => {
     await created("db", { replicas: 1 }, { labels: { team: "blue" }, annotations: { note: "one" } });
     await changeRelease("redis-db", (live) => ({
       ...live,
@@ -311,7 +311,7 @@ describe("PUT", () => {
 });
 
 describe("PATCH", () => {
-  test("stores the change and no default", async () => {
+  test("stores the change and no default (L7)", async () => {
     await created("db", { replicas: 1 });
     expect((await merge("db", { spec: { external: true } })).json()).toMatchObject({
       spec: { replicas: 1, external: true, size: "1Gi" },
@@ -352,7 +352,7 @@ describe("PATCH", () => {
     expect(await platform.storage.revision()).toBe(before + 1);
   });
 
-  test("of labels leaves the values alone, hidden and big ones too", async () => {
+  test("of labels leaves the values alone, hidden and big ones too (L29)", async () => {
     await created("db", { big: 1 });
     await changeRelease("redis-db", (live) => ({
       ...live,
@@ -429,7 +429,7 @@ describe("DELETE", () => {
     expect(refusal(await remove("db"))).toMatchObject({ code: 404 });
   });
 
-  test("waits for the finalizers that users have set", async () => {
+  test("waits for the finalizers that users have set (L24)", async () => {
     const { metadata } = await created("db", {}, { finalizers: ["example.com/hold"] });
     expect(metadata.finalizers).toEqual(["example.com/hold"]);
     expect((await remove("db")).json()).toMatchObject({
@@ -459,7 +459,7 @@ describe("DELETE", () => {
     expect((await remove("db", { preconditions: { uid, resourceVersion } })).status).toBe(200);
   });
 
-  test("passes its options on", async () => {
+  test("passes its options on (L2)", async () => {
     await created("db");
     let passed: JsonObject | undefined;
     intercept.delete = async (_ref, options) => {
@@ -498,7 +498,7 @@ describe("DELETE", () => {
     expect((await remove("root", undefined, "tenants", "tenant-root")).status).toBe(404);
   });
 
-  test("of a collection takes what is selected", async () => {
+  test("of a collection takes what is selected (L23)", async () => {
     for (const [name, tier] of [
       ["a", "db"],
       ["b", "web"],
@@ -573,7 +573,7 @@ describe("reads", () => {
     });
   });
 
-  test("an empty list has the cluster's resourceVersion, and never goes back", async () => {
+  test("an empty list has the cluster's resourceVersion, and never goes back (L25)", async () => {
     const version = async () => {
       const list = (await platform.request("GET", path())).json() as { metadata: { resourceVersion: string } };
       return BigInt(list.metadata.resourceVersion);
@@ -588,7 +588,7 @@ describe("reads", () => {
   });
 
   test.for<JsonValue>(["text", [1], 5])(
-    "values that are %j can be read, listed, repaired and deleted",
+    "values that are %j can be read, listed, repaired and deleted (L40)",
     async (broken) => {
       await created("db", { replicas: 1 });
       await changeRelease("redis-db", (live) => ({
@@ -607,7 +607,7 @@ describe("reads", () => {
 });
 
 describe("the schema", () => {
-  test("refuses several things at once and stores nothing", async () => {
+  test("refuses several things at once and stores nothing (L8)", async () => {
     const response = await post(redis("db", { replicas: "three", version: "v1", resources: "big", size: 5 }));
     const status = refusal(response);
     expect(status).toMatchObject({ code: 422, reason: "Invalid" });

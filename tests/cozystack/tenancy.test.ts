@@ -1,58 +1,9 @@
-import { startTestCluster, type TestCluster } from "@slipway/apiserver/testing";
-import { applicationKind, applicationRoles, Releases, tenantChart, tenantKinds } from "@slipway/applications";
-import { readCustomResourceDefinitions } from "@slipway/applications/node";
-import type { JsonObject, KubernetesObject, ObjectRef } from "@slipway/objects";
+import type { JsonObject, KubernetesObject } from "@slipway/objects";
 import { expect, test } from "vitest";
-import { shippedDefinitions } from "./platform.ts";
-
-/** The platform as `npm start` runs it, by a clock of its own. */
-async function startTenancy(): Promise<TestCluster> {
-  const cluster = await startTestCluster({
-    definitions: await readCustomResourceDefinitions(),
-    namespaces: ["default", "tenant-root"],
-    roles: true,
-    controllers: "simulated",
-    chart: tenantChart,
-  });
-  for (const role of applicationRoles) await cluster.client.create(role);
-  const host = { now: cluster.clock.now, nameSuffix: () => "abcde", logError: () => {} };
-  const releases = new Releases({ client: cluster.client, host });
-  const kinds = shippedDefinitions().map((definition) => applicationKind(definition, releases, { host }));
-  cluster.server.catalog.offer("applications", kinds);
-  const tenants = tenantKinds({ client: cluster.client, host });
-  cluster.server.catalog.offer("tenants", tenants.kinds);
-  return {
-    ...cluster,
-    async [Symbol.asyncDispose]() {
-      releases[Symbol.dispose]();
-      tenants[Symbol.dispose]();
-      await cluster[Symbol.asyncDispose]();
-    },
-  };
-}
+import { openTenant as open, startTenancy } from "./tenancy.ts";
 
 const applications = (namespace: string, plural: string) =>
   `/apis/apps.cozystack.io/v1alpha1/namespaces/${namespace}/${plural}`;
-const tenantRef = (namespace: string, name: string): ObjectRef => ({
-  group: "apps.cozystack.io",
-  version: "v1alpha1",
-  kind: "Tenant",
-  namespace,
-  name,
-});
-
-async function open(cluster: TestCluster, namespace: string, name: string, spec: JsonObject = {}): Promise<void> {
-  const answer = await cluster.request("POST", applications(namespace, "tenants"), {
-    body: { metadata: { name }, spec },
-  });
-  expect(answer.status, answer.text).toBe(201);
-  await cluster.reach(tenantRef(namespace, name), isReady);
-}
-
-function isReady({ status }: KubernetesObject): boolean {
-  const { conditions = [] } = (status ?? {}) as { conditions?: readonly JsonObject[] };
-  return conditions.some(({ type, status: value }) => type === "Ready" && value === "True");
-}
 
 test("people of a tenant order a database, and see what is theirs and nothing else", async () => {
   await using cluster = await startTenancy();
@@ -92,7 +43,7 @@ test("a tenant's namespace has the labels, the quota and the account that Cozyst
   const inside = (kind: string, name: string) =>
     cluster.client.get({ group: "", version: "v1", kind, namespace: "tenant-team", name });
   const find = () =>
-    cluster.client.get({ ...tenantRef("", "tenant-team"), group: "", version: "v1", kind: "Namespace" });
+    cluster.client.get({ namespace: "", name: "tenant-team", group: "", version: "v1", kind: "Namespace" });
   const namespace = await find();
   expect(namespace?.metadata.labels).toMatchObject({
     "tenant.cozystack.io/tenant-root": "",

@@ -60,6 +60,21 @@ test("everybody sees the tenants in which they have a role, and who may read eve
   ]);
 });
 
+test("roles that read nothing inside a namespace reveal no tenant (L11)", async () => {
+  for (const role of ["tenantnamespaces-read", "system:discovery"]) await bind("bob", role, "tenant-a");
+  const rules = [
+    { apiGroups: ["", "absent.example.org"], resources: ["nodes", "nodes/status", "gizmos"], verbs: ["get"] },
+  ];
+  await cluster.client.create({
+    apiVersion: "rbac.authorization.k8s.io/v1",
+    kind: "ClusterRole",
+    metadata: { name: "outside" },
+    rules,
+  });
+  await bind("bob", "outside");
+  expect(await names(`${all}/tenantnamespaces`, as("bob"))).toEqual([]);
+});
+
 test("a watch of tenants ends when its user gains one, and tells of nobody else's", async () => {
   await bind("alice", "view", "tenant-a");
   const stream = cluster.stream(`${all}/tenantnamespaces?watch=true`, as("alice"))[Symbol.asyncIterator]();
@@ -85,7 +100,7 @@ async function stored(name: string): Promise<JsonValue | undefined> {
   return found?.data;
 }
 
-test("a secret that is read and written back, whole or in part, keeps its values", async () => {
+test("a secret that is read and written back, whole or in part, keeps its values (L10)", async () => {
   const created = await cluster.request("POST", secrets, { body: secret("db", { stringData: { password: "é" } }) });
   expect(created.json()).toMatchObject({
     type: "Opaque",
@@ -156,7 +171,7 @@ test("modules are the marked releases of a namespace, with their conditions", as
   });
 });
 
-test("options are computed from the cluster, and only those that can be are listed", async () => {
+test("options are computed from the cluster, and only those that can be are listed (L31)", async () => {
   const path = `${all}/namespaces/tenant-a/options`;
   const metadata = { name: "fast", annotations: { "storageclass.kubernetes.io/is-default-class": "true" } };
   await cluster.client.create({ apiVersion: "storage.k8s.io/v1", kind: "StorageClass", metadata, provisioner: "x" });

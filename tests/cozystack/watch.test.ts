@@ -127,7 +127,7 @@ test("from a list: what happens afterwards, with rising resourceVersions", async
   expect(events[0]?.object).toMatchObject({ kind: "Redis", apiVersion: "apps.cozystack.io/v1alpha1" });
 });
 
-test("what happened between the list and the watch is not lost, deletions included", async () => {
+test("what happened between the list and the watch is not lost, deletions included (L13)", async () => {
   await create("a");
   await create("b");
   const version = await listVersion();
@@ -149,14 +149,14 @@ test.for(["", "resourceVersion=0", initial, `${initial}&resourceVersion=`])(
   },
 );
 
-test("with a resourceVersion too, initial events are the whole state", async () => {
+test("with a resourceVersion too, initial events are the whole state (L39)", async () => {
   await create("a");
   await create("b");
   await using watch = open(`${initial}&resourceVersion=${await listVersion()}`);
   expect(await watch.take(3)).toEqual(["ADDED a", "ADDED b", "END"]);
 });
 
-test("nothing there: the mark alone, once, with a resourceVersion to go on from", async () => {
+test("nothing there: the mark alone, once, with a resourceVersion to go on from (L15)", async () => {
   await using watch = open(initial);
   const mark = await watch.next();
   expect(mark && describe(mark)).toBe("END");
@@ -184,7 +184,7 @@ test.for([
   ["metadata.name%3Da", ["ADDED a", "END"]],
   ["metadata.name%21%3Da", ["ADDED b", "END"]],
   ["metadata.namespace%3Dtenant-b", ["END"]],
-] as const)("field selector %s", async ([fields, expected]) => {
+] as const)("field selector %s (L17)", async ([fields, expected]) => {
   await create("a");
   await create("b");
   await using watch = open(`fieldSelector=${fields}&allowWatchBookmarks=true`);
@@ -213,7 +213,7 @@ test("a release that is labelled with another kind and back leaves and comes", a
   expect(await watch.take(2)).toEqual(["DELETED a", "ADDED a"]);
 });
 
-test("monitors that are there already count at once and make no events of their own", async () => {
+test("monitors that are there already count at once and make no events of their own (L16)", async () => {
   await create("a");
   await monitor("m", "Redis", "a");
   await report("m", true);

@@ -2,13 +2,11 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import {
-  type Authorizer,
   type Cluster,
   certificateAuthenticator,
   createMemoryStorage,
   createSigningKey,
   type HttpsClient,
-  mastersOnly,
   readSigningKey,
   type ServerHost,
   type SigningKey,
@@ -45,25 +43,20 @@ export async function startKubeCluster(crdFolder?: string, https?: HttpsClient):
   const definitions = crdFolder === undefined ? [] : readObjects(crdFolder);
   // Custom kinds were recorded with controllers at work, which leave no finalizer behind.
   const garbageCollection = crdFolder === undefined;
-  return start({ definitions, namespaces: ["default"], hasRoles: true, garbageCollection, https });
+  return start({ definitions, namespaces: ["default"], garbageCollection, https });
 }
 
 /** What the recorded answers of cozystack-api need: the platform of 31 kinds. */
-export async function startCozystackCluster(): Promise<ReplayCluster> {
-  const started = await start({
-    definitions: readObjects("packages/applications/crds"),
-    namespaces: ["default", "kube-system", "cozy-system", "tenant-root"],
-    hasRoles: false,
-  });
+export async function startCozystackCluster(hasCilium = false, https?: HttpsClient): Promise<ReplayCluster> {
+  const folders = ["packages/applications/crds", ...(hasCilium ? ["packages/applications/crds/embedded"] : [])];
+  const namespaces = ["default", "cozy-system", "tenant-root"];
+  const started = await start({ definitions: folders.flatMap((folder) => readObjects(folder)), namespaces, https });
   const { server, client } = started.cluster;
   for (const definition of readObjects("examples/platform/definitions")) await client.create(definition);
-  const ownHost = {
-    ...host(
-      () => new Date(),
-      () => {},
-    ),
-    nameSuffix: nameSuffixes(),
-  };
+  const ownHost = host(
+    () => new Date(),
+    (message, error) => started.failures.push(`${message}: ${String(error)}`),
+  );
   const releases = new Releases({ client, host: ownHost });
   const kinds = shippedDefinitions().map((definition) => applicationKind(definition, releases, { host: ownHost }));
   server.catalog.offer("applications", kinds);
@@ -139,17 +132,9 @@ function openTokenKey(): Promise<SigningKey> {
   return tokenKey;
 }
 
-/** The administrator may do everything, and everybody may ask for tenants: so Cozystack is installed. */
-const likeInstalled: Authorizer = (user, access) =>
-  access.isResource && access.resource === "tenantnamespaces" && ["get", "list", "watch"].includes(access.verb)
-    ? { allowed: true }
-    : mastersOnly()(user, access);
-
 interface StartOptions {
   readonly definitions: ReturnType<typeof readObjects>;
   readonly namespaces: readonly string[];
-  /** Whether roles decide who may do what, as in kube-apiserver; otherwise there is only the administrator. */
-  readonly hasRoles: boolean;
   /** Where webhooks are called. @default nowhere */
   readonly https?: HttpsClient | undefined;
   /** See `ClusterOptions.garbageCollection`. */
@@ -159,7 +144,6 @@ interface StartOptions {
 async function start({
   definitions,
   namespaces,
-  hasRoles,
   garbageCollection = false,
   https,
 }: StartOptions): Promise<ReplayCluster> {
@@ -182,7 +166,7 @@ async function start({
       const { authorization, [anonymousHeader]: anonymous } = request.headers;
       return authorization === undefined && anonymous === undefined ? admin : undefined;
     },
-    ...(hasRoles ? { tokenKey: openTokenKey } : { authorize: likeInstalled }),
+    tokenKey: openTokenKey,
     garbageCollection,
     version: { major: "1", minor: "36", gitVersion: "v1.36.0-slipway" },
   });

@@ -3,6 +3,7 @@ import { basename, dirname, join, relative } from "node:path";
 import { isJsonArray, isJsonObject, type JsonObject, type JsonValue, parseJson } from "@slipway/objects";
 import { jsonSpan } from "./json-span.ts";
 import { omittedBody } from "./omitted-body.ts";
+import { recordedReviews, webhookRegistrations } from "./platform-webhooks.ts";
 import type {
   HttpStep,
   KubectlStep,
@@ -42,7 +43,8 @@ export function readRecording(file: string, name: string): Recording {
   // Ids of the one begin with the name of the file, ids of the other are words.
   const prefix = `${basename(file, ".jsonl")}-`;
   const format = lines.every(({ value }) => String(value.id).startsWith(prefix)) ? "kube" : "cozystack";
-  const steps = format === "kube" ? kubeSteps(lines) : lines.map((line) => cozystackStep(line, dirname(file)));
+  const steps =
+    format === "kube" ? kubeSteps(lines) : withWebhooks(lines.map((line) => cozystackStep(line, dirname(file))));
   return { name, format, steps };
 }
 
@@ -119,9 +121,19 @@ function cozystackStep({ text, value }: Line, folder: string): HttpStep {
     body: cozystackBody(response, folder),
     watch: cozystackWatch(response),
     effects: effectsOf(value.effect),
-    calls: [],
+    calls: recordedReviews(value),
     effectsHaveManagers: ["field-manager", "foreign-put-managed"].includes(String(value.id)),
   };
+}
+
+function withWebhooks(steps: readonly HttpStep[]): readonly HttpStep[] {
+  const first = steps.findIndex(({ calls }) => calls.length > 0);
+  if (first === -1) return steps;
+  return steps.toSpliced(
+    first,
+    0,
+    ...webhookRegistrations.map((request, index) => inlineStep(request, `webhook-${index}`)),
+  );
 }
 
 function cozystackRequest(request: JsonObject, bodyText: string | undefined): RecordedRequest {

@@ -19,6 +19,8 @@ const silent: Readonly<Record<string, string>> = {
   "/x": "dial tcp 127.0.0.1:1: connect: connection refused",
 };
 
+type Respond = (path: string, review: JsonValue) => JsonValue;
+
 interface Call {
   readonly path: string;
   readonly review: JsonValue;
@@ -28,6 +30,13 @@ interface Call {
 export class RecordedWebhooks implements HttpsClient {
   #expected: RecordedCall[] = [];
   #made: Call[] = [];
+
+  readonly #respond: Respond | undefined;
+
+  /** @param respond computes the responses, for recordings that kept only the requests */
+  constructor(respond?: Respond) {
+    this.#respond = respond;
+  }
 
   begin({ calls }: HttpStep): void {
     this.#expected = [...calls];
@@ -41,8 +50,8 @@ export class RecordedWebhooks implements HttpsClient {
     this.#made.push({ path, review });
     const index = this.#expected.findIndex((call) => call.path === path);
     const [call] = index === -1 ? [] : this.#expected.splice(index, 1);
-    if (call?.answer === undefined) throw new HttpsError(`Post "${url}": ${silent[pathname] ?? "nobody was called"}`);
-    const { answer } = call;
+    const answer = call?.answer ?? (this.#respond && { response: this.#respond(pathname, review) });
+    if (answer === undefined) throw new HttpsError(`Post "${url}": ${silent[pathname] ?? "nobody was called"}`);
     if ("response" in answer) {
       const { kind = null, apiVersion = null, request } = isJsonObject(review) ? review : {};
       const uid = isJsonObject(request) ? request.uid : undefined;
@@ -52,7 +61,7 @@ export class RecordedWebhooks implements HttpsClient {
     }
     // A redirect led to a page that is not there.
     const status = answer.status === 302 ? 404 : answer.status;
-    return { status, type: answer.type, body: withUid(answer.text, call.review, review) };
+    return { status, type: answer.type, body: withUid(answer.text, call?.review, review) };
   }
 
   /** What was asked otherwise than recorded. Validating webhooks are asked at once, so their order does not count. */

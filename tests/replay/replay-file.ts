@@ -3,6 +3,7 @@ import { startCozystackCluster, startKubeCluster, startListeningKubeCluster, wor
 import { effectReader, effectRepair } from "./effects.ts";
 import { findKubectl } from "./kubectl-program.ts";
 import { type ListeningServer, runKubectlSequence } from "./kubectl-sequence.ts";
+import { answerAsPlatformWebhook } from "./platform-webhooks.ts";
 import { RecordedWebhooks, withBundles } from "./recorded-webhooks.ts";
 import type { Recording } from "./recording.ts";
 import { runSequence, type SequenceOptions, type StepResult } from "./run-sequence.ts";
@@ -57,12 +58,21 @@ export async function replayInProcess(
     const results = await runSequence(recording, { ...options, ...surroundings, ...systemOptions(name) });
     return { name, format, cases, results, failures: cluster.failures, seconds: seconds() };
   }
-  await using cluster = await startCozystackCluster();
+  const webhooks = new RecordedWebhooks(answerAsPlatformWebhook);
+  // These files were recorded after securitygroups.jsonl had installed Cilium's definition.
+  await using cluster = await startCozystackCluster(/\/(?:admission|webhooks)$/.test(name), webhooks);
   const { sender } = cluster;
   const prefixes = new Map(shippedDefinitions().map(({ plural, release }) => [plural, release.prefix]));
   const effects = effectReader(sender, prefixes);
   const repair = effectRepair(sender);
-  const results = await runSequence(recording, { ...options, sender, effects, repair, groups: cozystackGroups });
+  const results = await runSequence(recording, {
+    ...options,
+    sender,
+    effects,
+    repair,
+    webhooks,
+    groups: cozystackGroups,
+  });
   return { name, format, cases, results, failures: cluster.failures, seconds: seconds() };
 }
 

@@ -157,7 +157,7 @@ function localClient(server: LocalServer, user: UserInfo, authorizer: Authorizer
         creates: subresource === undefined && kind.verbs.includes("create") ? "if missing" : "never",
         wanted: async (current) =>
           form.dialect.readApplied(await fieldManager.apply(current, object, { manager, force }), form),
-        how: { ...howOf(options), fieldManager: manager, patch: true, applied: true },
+        how: { ...howOf(options), fieldManager: manager, patch: true, applied: true, sets: () => object },
       };
       const caller = callerOf(options, (verb) => authorize(kind, verb, key));
       return (await writeObject(caller, target, write)).object;

@@ -1,5 +1,6 @@
 import {
   ApiStatusError,
+  byCodeUnit,
   type JsonObject,
   methodNotAllowed,
   notFound,
@@ -197,15 +198,13 @@ class Server implements ApiServer {
 
   /** Serves the version and health endpoints. */
   async #describeServer({ request, info }: Visit): Promise<ApiResponse> {
-    const { host, healthChecks = [], version } = this.#options;
+    const { host, version } = this.#options;
     if (versionPaths.has(info.path)) {
       checkDocumentRoute(request, info.path, []);
       return jsonResponse(200, version, { pretty: true });
     }
     const endpoint = (info.path.split("/")[1] ?? "") as HealthEndpoint;
-    const checks = [ping, ...healthChecks, shutdownCheck(this.#isStopping)].filter(
-      ({ endpoints }) => endpoints?.includes(endpoint) ?? true,
-    );
+    const checks = this.#checksOf(endpoint);
     const rest = info.path.slice(endpoint.length + 1);
     if (rest === "") return healthResponse(endpoint, checks, info.query, host.logError);
     const name = rest.slice(1); // with slashes in it, as in `poststarthook/start-informers`
@@ -221,6 +220,7 @@ class Server implements ApiServer {
       const { contentType, body } = await metrics.expose(await this.#readGauges());
       return { status: 200, headers: { "content-type": contentType }, body };
     }
+    if (info.path === "/") return jsonResponse(200, { paths: this.#paths() }, { pretty: true });
     const own = this.#options.documents?.[info.path];
     if (own !== undefined && request.method === "GET") return own();
     const unsupported = unsupportedMethod(request.method, info.path, kinds);
@@ -237,6 +237,23 @@ class Server implements ApiServer {
     const decision = await decide(this.authorize, user, access);
     scope.record({ decision });
     if (!decision.allowed) throw accessRefused(user, access, decision.reason);
+  }
+
+  /** The index at `/`: every endpoint that is not a resource. */
+  #paths(): string[] {
+    const health = [...healthEndpoints].flatMap((endpoint) => [
+      `/${endpoint}`,
+      ...this.#checksOf(endpoint as HealthEndpoint).map(({ name }) => `/${endpoint}/${name}`),
+    ]);
+    const metrics = this.#operation.metrics === undefined ? [] : ["/metrics"];
+    return [...this.#documents.paths(), ...Object.keys(this.#options.documents ?? {}), ...health, ...metrics].sort(
+      byCodeUnit,
+    );
+  }
+
+  #checksOf(endpoint: HealthEndpoint): HealthCheck[] {
+    const all = [ping, ...(this.#options.healthChecks ?? []), shutdownCheck(this.#isStopping)];
+    return all.filter(({ endpoints }) => endpoints?.includes(endpoint) ?? true);
   }
 
   async #readGauges(): Promise<ServerGauges> {

@@ -88,7 +88,7 @@ const nameOf = (object: JsonValue | undefined): string => textAt(object, "metada
 const versionOf = (object: JsonValue | undefined): string => textAt(object, "metadata", "resourceVersion");
 
 const promises: Readonly<Record<string, (api: ReturnType<typeof connect>) => Promise<void>>> = {
-  async "list and get return what create returned, immediately"({ create, send }) {
+  async "list and get return what create returned, immediately (L21)"({ create, send }) {
     const metadata = { labels: { team: "blue" }, annotations: { note: "é" } };
     const created = await create("a", { id: 9_007_199_254_740_993n }, metadata);
     expect(created).toMatchObject({ metadata, spec: { id: 9_007_199_254_740_993n, size: 1 } });
@@ -127,6 +127,18 @@ const promises: Readonly<Record<string, (api: ReturnType<typeof connect>) => Pro
       { size: 1 },
     ]);
   },
+  async "an applied value is stored even if it equals the default, until its manager drops it"({
+    create,
+    apply,
+    send,
+    define,
+  }) {
+    await create("a");
+    await apply("one", { size: 1 });
+    define("Cache", 5);
+    expect(await send("GET", "/a")).toHaveProperty("spec.size", 1);
+    expect(await apply("one", {})).toHaveProperty("spec.size", 5);
+  },
   async "transition rules see the stored values"({ create, send }) {
     await create("a", { zone: "east" });
     expect(await send("PATCH", "/a", { spec: { zone: "west" } })).toHaveProperty("reason", "Invalid");
@@ -157,14 +169,13 @@ const promises: Readonly<Record<string, (api: ReturnType<typeof connect>) => Pro
     expect(await names(`?continue=${token}`)).toEqual(["b", "c"]);
     expect(await names()).toEqual(["a", "c"]);
   },
-  async "a watch resumes from a list and sees every change in order"({ create, send, watch }) {
-    await create("old");
-    const list = await send("GET", "");
+  async "a watch resumes from a write and sees every change in order"({ create, send, watch }) {
+    const old = await create("old");
     const created = await create("a");
     const changed = await send("PATCH", "/a", { spec: { size: 2 } });
     await send("DELETE", "/old");
     const events: JsonValue[] = [];
-    for await (const event of watch(list)) if (events.push(event) === 3) break;
+    for await (const event of watch(old)) if (events.push(event) === 3) break;
     expect(events).toMatchObject([
       { type: "ADDED", object: created },
       { type: "MODIFIED", object: changed },

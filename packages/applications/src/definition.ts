@@ -12,6 +12,7 @@ import {
   dns1035Label,
   type FieldError,
   formatFieldError,
+  type GroupVersionKind,
   getMember,
   isJsonArray,
   isJsonObject,
@@ -83,6 +84,12 @@ export interface ReadDefinition {
   /** Parts of the definition that have no effect, in the same form. */
   readonly warnings: readonly string[];
 }
+
+export const definitionKind: GroupVersionKind = {
+  group: "cozystack.io",
+  version: "v1alpha1",
+  kind: "ApplicationDefinition",
+};
 
 export const schemaField = "spec.application.openAPISchema";
 

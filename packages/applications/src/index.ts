@@ -8,7 +8,8 @@ export type {
   ReadDefinition,
   ReleaseTemplate,
 } from "./definition.ts";
-export { readDefinition } from "./definition.ts";
+export { definitionKind, readDefinition } from "./definition.ts";
+export { definitionWarnings } from "./definition-admission.ts";
 export type { DerivedName } from "./derived-names.ts";
 export {
   applicationGroup,
@@ -26,7 +27,7 @@ export { applicationKind } from "./kind.ts";
 export type { ApplicationOptions } from "./lifecycle.ts";
 export { lintDefinitions } from "./lint/lint-definitions.ts";
 export type { DefinitionProblems, LiveDefinitions, LiveDefinitionsOptions } from "./live-definitions.ts";
-export { definitionKind, definitionWarnings, serveDefinitions } from "./live-definitions.ts";
+export { serveDefinitions } from "./live-definitions.ts";
 export { createMemoryBackend } from "./memory-backend.ts";
 export type { ReleaseFlags } from "./release-flags.ts";
 export { defaultReleaseFlags } from "./release-flags.ts";

@@ -1,8 +1,9 @@
-import { aggregatedDialect, prune } from "@slipway/apiserver";
+import { prune } from "@slipway/apiserver";
 import { isJsonArray, isJsonObject, type JsonObject, type JsonValue, type KubeClient } from "@slipway/objects";
 import { expect, test } from "vitest";
 import type { Definition } from "./definition.ts";
 import { applicationKind, publishedSpec } from "./kind.ts";
+import { dialectWithStatus } from "./published.ts";
 import { Releases } from "./releases/releases.ts";
 
 const definition = { kind: "Redis", plural: "redises", singular: "redis" } as Definition;
@@ -19,13 +20,13 @@ test("a kind is served in its group, in the way of aggregated servers", () => {
     version: "v1alpha1",
     names: { kind: "Redis", plural: "redises", singular: "redis" },
     namespaced: true,
-    dialect: aggregatedDialect,
+    dialect: dialectWithStatus,
     explicitGroupVersion: true,
   });
   expect(resource.subresources).toBeUndefined();
 });
 
-test("every reference in the published schema resolves", () => {
+test("every reference in the published schema resolves (L26)", () => {
   if (!("schema" in resource.openApi)) throw new TypeError("the schema is Kubernetes' own");
   const { schemaName, schema, definitions = {} } = resource.openApi;
   expect(schemaName).toBe("com.github.cozystack.cozystack.pkg.apis.apps.v1alpha1.Redis");

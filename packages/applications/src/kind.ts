@@ -1,5 +1,4 @@
 import {
-  aggregatedDialect,
   type FieldManager,
   KindFieldManager,
   type ObjectReader,
@@ -24,7 +23,7 @@ import type { ApplicationBackend, KindBackend } from "./backend.ts";
 import type { Definition } from "./definition.ts";
 import { applicationGroup, applicationVersion } from "./derived-names.ts";
 import { type ApplicationOptions, applicationLifecycle } from "./lifecycle.ts";
-import { conditionName, publishedCondition, readableSchema, reference } from "./published.ts";
+import { conditionName, dialectWithStatus, publishedCondition, readableSchema, reference } from "./published.ts";
 import { applicationColumns } from "./table.ts";
 import { unknownFields } from "./unknown-fields.ts";
 import { shownSpec, visibleValues } from "./values.ts";
@@ -68,7 +67,7 @@ export function applicationKind(
     ),
     schema: envelope,
     unknownFields: schema && (({ spec }) => unknownFields(visibleValues(spec), schema, "spec")),
-    dialect: aggregatedDialect,
+    dialect: dialectWithStatus,
     explicitGroupVersion: true,
     table: applicationColumns,
     openApi: {

@@ -20,6 +20,8 @@ export function applicationLifecycle(
 ): Lifecycle {
   return {
     unconditionalUpdate: true,
+    // Policies and webhooks written for Cozystack can rely on `status` being present.
+    fill: (sent) => ({ ...sent, status: sent.status ?? {} }),
     begin(caller, sent) {
       const { name = "", namespace = "", resourceVersion = "" } = sent.metadata;
       if (retired !== undefined)

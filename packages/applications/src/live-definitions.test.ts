@@ -4,7 +4,9 @@ import { startTestCluster, type TestCluster } from "@slipway/apiserver/testing";
 import type { JsonObject, KubernetesObject } from "@slipway/objects";
 import { readYaml } from "@slipway/objects/yaml";
 import { expect, test } from "vitest";
-import { definitionKind, definitionWarnings, type LiveDefinitions, serveDefinitions } from "./live-definitions.ts";
+import { definitionKind } from "./definition.ts";
+import { definitionWarnings } from "./definition-admission.ts";
+import { type LiveDefinitions, serveDefinitions } from "./live-definitions.ts";
 import { defaultReleaseFlags } from "./release-flags.ts";
 
 const crds = ["cozystack.io_applicationdefinitions", "helm.toolkit.fluxcd.io_helmreleases"].map((name) =>
@@ -39,6 +41,7 @@ const valkey = { kind: "Valkey", plural: "valkeys", singular: "valkey" };
 async function start(...definitions: KubernetesObject[]): Promise<TestCluster & { readonly live: LiveDefinitions }> {
   const cluster: TestCluster = await startTestCluster({
     definitions: crds,
+    namespaces: ["default", "kube-system"],
     admission: [definitionWarnings(defaultReleaseFlags, () => cluster.server.catalog)],
   });
   for (const object of definitions) await cluster.client.create(object);
@@ -90,7 +93,7 @@ test("also over a restart: what was served before comes first", async () => {
   expect(again.kinds.map(({ kind }) => kind)).toEqual(["Later"]);
 });
 
-test("of a definition that becomes wrong the last good state is served on, and everybody is told", async () => {
+test("of a definition that becomes wrong the last good state is served on, and everybody is told (L12)", async () => {
   await using cluster = await start(definition("redis"), definition("valkey", valkey));
   const path = "/apis/cozystack.io/v1alpha1/applicationdefinitions/redis";
   const answer = await cluster.request("PATCH", path, {
@@ -154,4 +157,64 @@ test("definitions that cannot be read end the start, and nothing goes on behind 
   };
   await expect(serveDefinitions({ ...cluster, ...options, client })).rejects.toThrow("the disk is damaged");
   expect(watches).toBe(1);
+});
+
+test("a retired kind survives a restart, and its copy goes with the last application", async () => {
+  await using cluster = await start(definition("redis"));
+  const path = "/apis/apps.cozystack.io/v1alpha1/namespaces/default/redises";
+  const order = async (name: string) => (await cluster.request("POST", path, { body: { metadata: { name } } })).status;
+  const copies = async () => (await cluster.client.list({ group: "", version: "v1", kind: "Secret" })).items;
+  await order("a");
+  await cluster.client.delete({ ...definitionKind, namespace: "", name: "redis" });
+  await expect.poll(copies, { timeout: 20_000 }).toHaveLength(1);
+  await cluster.live[Symbol.asyncDispose]();
+  cluster.server.catalog.offer("ApplicationDefinition/redis", []);
+
+  await using _restarted = await serveDefinitions({ ...cluster, ...options });
+  expect(await order("b")).toBe(403);
+  expect((await cluster.request("DELETE", `${path}/a`)).status).toBe(200);
+  await expect.poll(copies, { timeout: 20_000 }).toEqual([]);
+});
+
+const redisRef = { ...definitionKind, namespace: "", name: "redis" };
+const patient = { timeout: 20_000 };
+
+test("the last good state survives a restart, and keeps its names", async () => {
+  await using cluster = await start(definition("redis"));
+  await cluster.client.patch(redisRef, [{ op: "replace", path: "/spec/application/openAPISchema", value: "{" }]);
+  await cluster.client.create(definition("aaa", { kind: "Thief" }));
+  await expect
+    .poll(() => cluster.client.list({ group: "", version: "v1", kind: "Secret" }), patient)
+    .toHaveProperty("items.length", 1);
+  await cluster.live[Symbol.asyncDispose]();
+  cluster.server.catalog.offer("ApplicationDefinition/redis", []);
+  await using live = await serveDefinitions({ ...cluster, ...options });
+  expect(kindsOf({ live })).toEqual(["Redis"]);
+});
+
+test("a new prefix waits until no application has the old one", async () => {
+  await using cluster = await start(definition("redis"));
+  const path = "/apis/apps.cozystack.io/v1alpha1/namespaces/default/redises";
+  await cluster.request("POST", path, { body: { metadata: { name: "a" } } });
+  await cluster.client.patch(redisRef, [{ op: "replace", path: "/spec/release/prefix", value: "cache-" }]);
+  await expect
+    .poll(() => conditionOf(cluster, "redis"), patient)
+    .toMatchObject({ status: "False", message: expect.stringContaining('created with "redis-"') });
+  expect((await cluster.request("DELETE", `${path}/a`)).status).toBe(200);
+  await expect.poll(() => conditionOf(cluster, "redis"), patient).toHaveProperty("status", "True");
+  expect(cluster.live.kinds).toMatchObject([{ release: { prefix: "cache-" } }]);
+});
+
+test.for(["apps", "core", "sdn"])("a CustomResourceDefinition cannot join the group %s.cozystack.io", async (name) => {
+  await using cluster = await start();
+  const group = `${name}.cozystack.io`;
+  const versions = [{ name: "v1", served: true, storage: true, schema: { openAPIV3Schema: { type: "object" } } }];
+  const spec = { group, scope: "Cluster", names: { kind: "Thief", plural: "thieves" }, versions };
+  const crd = {
+    apiVersion: "apiextensions.k8s.io/v1",
+    kind: "CustomResourceDefinition",
+    metadata: { name: `thieves.${group}` },
+    spec,
+  };
+  await expect(cluster.client.create(crd)).rejects.toThrow("the platform serves this group");
 });

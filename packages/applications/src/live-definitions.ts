@@ -1,32 +1,15 @@
-import type { AdmissionStep, ApiServer, Catalog, ServerHost } from "@slipway/apiserver";
-import { formatTime } from "@slipway/apiserver";
-import {
-  ApiStatusError,
-  byCodeUnit,
-  formatFieldError,
-  type GroupVersionKind,
-  getMember,
-  isJsonArray,
-  isJsonObject,
-  type JsonObject,
-  jsonEquals,
-  type KubeClient,
-  type KubernetesObject,
-} from "@slipway/objects";
+import type { ApiServer, ServerHost } from "@slipway/apiserver";
+import { byCodeUnit, jsonEquals, type KubeClient, type KubernetesObject } from "@slipway/objects";
 import { followObjects } from "@slipway/objects/cluster";
-import { type Definition, readDefinition } from "./definition.ts";
-import { applicationGroup } from "./derived-names.ts";
+import { type Definition, definitionKind, readDefinition } from "./definition.ts";
+import { clashesOf, identityChanges, ownerOf } from "./definition-admission.ts";
+import { isAccepted, reportStatus } from "./definition-status.ts";
 import { applicationKind } from "./kind.ts";
 import type { ReleaseFlags } from "./release-flags.ts";
 import { belongsTo } from "./releases/release.ts";
 import { Releases } from "./releases/releases.ts";
+import { SavedDefinitions } from "./saved-definitions.ts";
 import { tenantKinds } from "./tenants/tenant-kinds.ts";
-
-export const definitionKind: GroupVersionKind = {
-  group: "cozystack.io",
-  version: "v1alpha1",
-  kind: "ApplicationDefinition",
-};
 
 export interface LiveDefinitionsOptions {
   readonly client: KubeClient;
@@ -61,6 +44,7 @@ export async function serveDefinitions(options: LiveDefinitionsOptions): Promise
   const definitions = new ServedDefinitions(options, stop.signal);
   const tenants = tenantKinds(options);
   options.server.catalog.offer("tenants", tenants.kinds);
+  await definitions.restore();
   let following: Promise<void> | undefined;
   await new Promise<void>((resolve, reject) => {
     const follower = {
@@ -100,24 +84,14 @@ export async function serveDefinitions(options: LiveDefinitionsOptions): Promise
   };
 }
 
-/** Warns the client if the ApplicationDefinition it writes cannot be served. */
-export function definitionWarnings(flags: ReleaseFlags, catalog: () => Catalog): AdmissionStep {
-  return {
-    async validate(caller, { kind, object }) {
-      if (object === undefined || kind.group !== definitionKind.group || kind.names.kind !== definitionKind.kind)
-        return;
-      const { definition, problems, warnings } = readDefinition(object, flags);
-      const clashes = definition === undefined ? [] : clashesOf(definition, catalog());
-      for (const warning of warnings) caller.warn(warning);
-      for (const problem of [...problems, ...clashes]) caller.warn(`not served like this: ${problem}`);
-    },
-  };
+interface ServedDefinition extends Definition {
+  readonly source: KubernetesObject;
 }
 
 interface KnownDefinition {
   readonly object: KubernetesObject;
   /** The last good state. */
-  readonly served: Definition | undefined;
+  readonly served: ServedDefinition | undefined;
   readonly problems: readonly string[];
 }
 
@@ -127,13 +101,16 @@ class ServedDefinitions {
   readonly #signal: AbortSignal;
   readonly #known = new Map<string, KnownDefinition>();
   /** Deleted definitions that still have applications, by name. */
-  readonly #retired = new Map<string, Definition>();
+  readonly #retired = new Map<string, ServedDefinition>();
+  readonly #saved: SavedDefinitions;
+  #restored: readonly KubernetesObject[] = [];
   #hasBegun = false;
 
   constructor(options: LiveDefinitionsOptions, signal: AbortSignal) {
     this.releases = new Releases(options);
     this.#options = options;
     this.#signal = signal;
+    this.#saved = new SavedDefinitions(options.client, options.host, signal);
   }
 
   kinds(): readonly Definition[] {
@@ -148,11 +125,31 @@ class ServedDefinitions {
     return [...this.#known].sort(([a], [b]) => byCodeUnit(a, b));
   }
 
+  /** Reads what an earlier process served in place of deleted or invalid definitions. Call it before {@link begin}. */
+  async restore(): Promise<void> {
+    this.#restored = await this.#saved.read();
+  }
+
+  #resume(source: KubernetesObject): void {
+    const { definition } = readDefinition(source, this.#options.flags);
+    if (definition === undefined) return;
+    const served = { ...definition, source };
+    const known = this.#known.get(served.name);
+    if (known === undefined) void this.#retire(served);
+    else {
+      this.#known.set(served.name, { ...known, served });
+      this.#serve(served);
+    }
+  }
+
   /** Serves the existing definitions. Previously served ones go first, so that they keep their names. */
   begin(): void {
     if (this.#hasBegun) return;
     this.#hasBegun = true;
+    for (const source of this.#restored) this.#resume(source);
     const present = this.#byName().map(([, { object }]) => object);
+    // Where definitions have no status, age is the only evidence of which one had a name first.
+    present.sort((a, b) => byCodeUnit(a.metadata.creationTimestamp ?? "", b.metadata.creationTimestamp ?? ""));
     for (const object of present) if (isAccepted(object)) this.#settle(object);
     for (const object of present) if (!isAccepted(object)) this.#settle(object);
   }
@@ -167,40 +164,68 @@ class ServedDefinitions {
 
   /** Keeps serving a deleted definition's kind while applications exist, so that they remain visible. */
   deleted({ metadata: { name = "" } }: KubernetesObject): void {
-    const served = this.#known.get(name)?.served;
+    const served = this.#known.get(name)?.served ?? this.#retired.get(name);
     this.#known.delete(name);
     if (served === undefined) this.#drop(name);
     else void this.#retire(served);
   }
 
-  async #retire(definition: Definition): Promise<void> {
-    const { name, plural } = definition;
-    const { server, host } = this.#options;
-    const present = await this.releases.present().catch((error: unknown) => {
-      if (!this.#signal.aborted) host.logError(`${ownerOf(name)}: its applications cannot be read`, error);
-    });
-    if (this.#signal.aborted || this.#known.has(name)) return;
-    const isLeft = (): boolean => [...(present?.releases ?? [])].some((release) => belongsTo(definition, release));
-    if (!isLeft()) return this.#drop(name);
+  async #retire(definition: ServedDefinition): Promise<void> {
+    const { name } = definition;
+    const isCurrent = (): boolean => !this.#signal.aborted && this.#retired.get(name) === definition;
     this.#retired.set(name, definition);
-    const retired = `${ownerOf(name)} has been deleted. Apply it again to order more ${plural}; those that are there can be read, changed and deleted.`;
-    server.catalog.offer(ownerOf(name), [applicationKind(definition, this.releases, { ...this.#options, retired })]);
-    this.releases.tell(retiredName(name), {
+    this.#serve(definition);
+    const check = async (): Promise<void> => {
+      const isUsed = isCurrent() && (await this.#hasApplications(definition, check));
+      if (!isCurrent()) return;
+      if (isUsed) this.#saved.keep(definition.source);
+      else this.#drop(name);
+    };
+    await check();
+  }
+
+  /** @param recheck called when the answer may have changed to "no" */
+  async #hasApplications(definition: Definition, recheck: () => Promise<void>): Promise<boolean> {
+    const present = await this.releases.present().catch((error: unknown) => {
+      if (!this.#signal.aborted)
+        this.#options.host.logError(`${ownerOf(definition.name)}: its applications cannot be read`, error);
+    });
+    this.releases.tell(usageFollower(definition.name), {
       kind: definition.kind,
-      releaseChanged: () => {
-        if (!isLeft()) this.#drop(name);
+      releaseChanged: (key) => {
+        if (present?.release(key) === undefined) void recheck();
       },
       monitorsChanged: () => {},
       addressesChanged: () => {},
-      lost: () => void this.#retire(definition),
+      lost: () => void recheck(),
     });
+    return present === undefined || [...present.releases].some((release) => belongsTo(definition, release));
+  }
+
+  #serve(definition: Definition): void {
+    const { name, plural } = definition;
+    const retired = this.#retired.has(name)
+      ? `${ownerOf(name)} has been deleted. Apply it again to order more ${plural}; existing ones can still be read, changed and deleted.`
+      : undefined;
+    this.#options.server.catalog.offer(ownerOf(name), [
+      applicationKind(definition, this.releases, { ...this.#options, retired }),
+    ]);
+  }
+
+  #forgetFormerState(name: string): void {
+    this.#retired.delete(name);
+    this.#saved.forget(name);
+    this.releases.tell(usageFollower(name), undefined);
+  }
+
+  #withdraw(name: string): void {
+    this.#forgetFormerState(name);
+    this.#options.server.catalog.offer(ownerOf(name), []);
+    this.releases.tell(name, undefined);
   }
 
   #drop(name: string): void {
-    this.#retired.delete(name);
-    this.releases.tell(retiredName(name), undefined);
-    this.#options.server.catalog.offer(ownerOf(name), []);
-    this.releases.tell(name, undefined);
+    this.#withdraw(name);
     this.#lookAgain();
   }
 
@@ -211,67 +236,51 @@ class ServedDefinitions {
 
   #settle(object: KubernetesObject): void {
     const { name = "" } = object.metadata;
+    const served = this.#known.get(name)?.served;
+    const previous = served ?? this.#retired.get(name);
+    const changes = previous === undefined ? [] : identityChanges(previous.source, object);
+    if (previous === undefined || changes.length === 0) {
+      this.#decide(object, []);
+      return;
+    }
+    this.#known.set(name, { object, served, problems: changes });
+    const check = async (): Promise<void> => {
+      const isUsed = await this.#hasApplications(previous, check);
+      const latest = this.#known.get(name)?.object;
+      if (!this.#signal.aborted && latest !== undefined && saysTheSame(latest, object))
+        this.#decide(latest, isUsed ? changes : []);
+    };
+    void check();
+  }
+
+  /** Serves the definition, or else keeps serving its last good state. */
+  #decide(object: KubernetesObject, obstacles: readonly string[]): void {
+    const { name = "" } = object.metadata;
     const before = this.#known.get(name)?.served;
     const { definition, problems, warnings } = readDefinition(object, this.#options.flags);
-    const found = definition === undefined ? problems : this.#offer(definition);
-    const served = found.length === 0 ? definition : before;
+    const found =
+      definition === undefined || obstacles.length > 0 ? [...problems, ...obstacles] : this.#offer(definition);
+    if (found.length > 0 && before !== undefined) this.#saved.keep(before.source);
+    const served = found.length === 0 && definition !== undefined ? { ...definition, source: object } : before;
     this.#known.set(name, { object, served, problems: found });
-    void this.#tell(object, found, warnings);
+    void reportStatus(object, { problems: found, warnings }, { ...this.#options, signal: this.#signal });
     const hasOtherNames = before !== undefined && (before.kind !== served?.kind || before.plural !== served.plural);
     if (hasOtherNames) this.#lookAgain();
   }
 
   #offer(definition: Definition): readonly string[] {
     const { server } = this.#options;
-    // A definition that declares the kind again takes over its applications.
-    for (const { name, kind, release } of [...this.#retired.values()]) {
-      if (kind !== definition.kind || release.prefix !== definition.release.prefix) continue;
-      this.#retired.delete(name);
-      this.releases.tell(retiredName(name), undefined);
-      if (name !== definition.name) server.catalog.offer(ownerOf(name), []);
-    }
-    const clashes = clashesOf(definition, server.catalog);
-    if (clashes.length === 0) {
-      server.catalog.offer(ownerOf(definition.name), [applicationKind(definition, this.releases, this.#options)]);
-    }
-    return clashes;
+    // A definition that declares a retired kind again takes over its applications.
+    const predecessor = [...this.#retired.values()].find(
+      ({ kind, release }) => kind === definition.kind && release.prefix === definition.release.prefix,
+    )?.name;
+    const clashes = clashesOf(definition, server.catalog, predecessor);
+    if (clashes.length > 0) return clashes;
+    if (predecessor !== undefined) this.#withdraw(predecessor);
+    this.#forgetFormerState(definition.name);
+    this.#serve(definition);
+    return [];
   }
-
-  /** Writes the status, and records an Event if there is anything new to report. */
-  async #tell(object: KubernetesObject, problems: readonly string[], warnings: readonly string[]): Promise<void> {
-    const { client, host } = this.#options;
-    const { name = "" } = object.metadata;
-    const before = conditionOf(object);
-    const isRight = problems.length === 0;
-    const status = isRight ? "True" : "False";
-    const message = isRight ? ["the kind is served", ...warnings].join("; ") : problems.join("; ");
-    if (before?.status === status && before.message === message) return;
-    const now = formatTime(host.now());
-    const lastTransitionTime = before?.status === status ? before.lastTransitionTime : now;
-    const reason = isRight ? "Served" : "Refused";
-    const condition: JsonObject = { type: accepted, status, lastTransitionTime, reason, message };
-    const options = { fieldManager: "slipway", signal: this.#signal };
-    const ref = { ...definitionKind, namespace: "", name, subresource: "status" };
-    try {
-      await client.patch(ref, [{ op: "add", path: "/status", value: { conditions: [condition] } }], options);
-      if (!isRight) await client.create(eventAbout(object, message, now, host.nameSuffix()), options);
-    } catch (error) {
-      // The definition was deleted, has no status subresource here, or the server may not write it and said so at its start.
-      const isExpected = ApiStatusError.isApiStatusError(error) && [403, 404].includes(error.status.code ?? 0);
-      if (!this.#signal.aborted && !isExpected) host.logError(`${ownerOf(name)}: its status cannot be written`, error);
-    }
-  }
-}
-
-const accepted = "Accepted";
-
-function conditionOf({ status }: KubernetesObject): JsonObject | undefined {
-  const conditions = isJsonObject(status) ? getMember(status, "conditions") : undefined;
-  return isJsonArray(conditions) ? conditions.filter(isJsonObject).find(({ type }) => type === accepted) : undefined;
-}
-
-function isAccepted(object: KubernetesObject): boolean {
-  return conditionOf(object)?.status === "True";
 }
 
 /** Only the spec and annotations affect the served kind. */
@@ -279,40 +288,5 @@ function saysTheSame(a: KubernetesObject, b: KubernetesObject): boolean {
   return jsonEquals(a.spec, b.spec) && jsonEquals(a.metadata.annotations, b.metadata.annotations);
 }
 
-function ownerOf(name: string): string {
-  return `ApplicationDefinition/${name}`;
-}
-
-/** The name used for the notification that a deleted definition's last application is gone. */
-const retiredName = (name: string): string => `${name} (deleted)`;
-
-/** Reports the definition's names that are already taken. */
-function clashesOf({ name, kind, plural, singular }: Definition, catalog: Catalog): string[] {
-  const names = { kind, plural, singular };
-  return catalog.clashesOf(ownerOf(name), [{ group: applicationGroup, names }]).map((clash) =>
-    formatFieldError({
-      type: "FieldValueDuplicate",
-      field: `spec.application.${clash.field === "listKind" ? "kind" : clash.field}`,
-      value: clash.name,
-      detail: `${clash.holder} has it`,
-    }),
-  );
-}
-
-function eventAbout(object: KubernetesObject, message: string, time: string, suffix: string): KubernetesObject {
-  const { apiVersion, kind, metadata } = object;
-  const { name = "", uid } = metadata;
-  return {
-    apiVersion: "v1",
-    kind: "Event",
-    metadata: { name: `${name}.${suffix}`, namespace: "default" },
-    involvedObject: { apiVersion, kind, name, uid },
-    type: "Warning",
-    reason: "Refused",
-    message: message.slice(0, 1_000),
-    source: { component: "slipway" },
-    firstTimestamp: time,
-    lastTimestamp: time,
-    count: 1,
-  };
-}
+/** The name used for the notification that a definition's last application is gone. */
+const usageFollower = (name: string): string => `${name} (usage)`;

@@ -1,4 +1,4 @@
-import { parseStructuralSchema, type StructuralSchema } from "@slipway/apiserver";
+import { aggregatedDialect, type Dialect, parseStructuralSchema, type StructuralSchema } from "@slipway/apiserver";
 import { getMember, isJsonArray, isJsonObject, type JsonObject, type JsonValue } from "@slipway/objects";
 
 export const conditionName = "io.k8s.apimachinery.pkg.apis.meta.v1.Condition";
@@ -52,3 +52,9 @@ function inline(value: JsonValue, definitions: Readonly<Record<string, JsonObjec
     Object.entries(value).map(([name, member]) => [name, member && inline(member, definitions)]),
   );
 }
+
+/** For kinds with a status. Go prints that struct even when it is empty, and so also in bookmarks. */
+export const dialectWithStatus: Dialect = {
+  ...aggregatedDialect,
+  printBookmark: (type, metadata) => ({ ...aggregatedDialect.printBookmark(type, metadata), status: {} }),
+};

@@ -235,7 +235,7 @@ describe("rules in the schema", () => {
   });
 });
 
-test("an update does not judge the name, and does judge the form and the metadata", () => {
+test("an update does not judge the name, and does judge the form and the metadata (L34)", () => {
   const old = {};
   expect(() => checkUpdate(redis, application("Odd_Name"), old)).not.toThrow();
   expect(() => checkUpdate(redis, application("a", [1]), old)).toThrow(/json: cannot unmarshal array/);

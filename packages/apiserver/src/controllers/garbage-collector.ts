@@ -154,7 +154,10 @@ export class GarbageCollector {
   }
 
   #dependentsOf({ metadata }: KubernetesObject): readonly KubernetesObject[] {
-    return [...(this.#dependents.get(metadata.uid ?? "") ?? [])].flatMap((key) => this.#objects.get(key) ?? []);
+    const { uid = "", namespace } = metadata;
+    const claimants = [...(this.#dependents.get(uid) ?? [])].flatMap((key) => this.#objects.get(key) ?? []);
+    // An owner reference cannot cross namespaces, so one tenant cannot block the deletions of another.
+    return claimants.filter((each) => namespace === undefined || each.metadata.namespace === namespace);
   }
 
   async #collect(key: string): Promise<void> {

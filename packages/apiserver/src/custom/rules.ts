@@ -64,6 +64,7 @@ export function customRules({ kind, schema, statusSubresource, scale }: CustomRu
     name: dns1123Subdomain,
     unconditionalUpdate: false,
     generation: "counted",
+    defaultsBeforePreparing: true,
     prepareForCreate: (object) => (statusSubresource ? withoutMember(object, "status") : object),
     prepareForUpdate: (object, old) => (statusSubresource ? withMemberOf(object, "status", old) : object),
     isHeld: () => false,

@@ -28,7 +28,7 @@ import {
 import { formatGoValue, goKind, goType } from "../go/value.ts";
 import type { Form, PatchReader, ReadObject, ReadPatch } from "../kinds/kind.ts";
 import type { WriteHow } from "../kinds/objects.ts";
-import { duplicateField, keptUnknownFields, maxBodyDepth } from "./read-body.ts";
+import { addedUnknownFields, duplicateField, maxBodyDepth } from "./read-body.ts";
 import { remainderOf, strategicMergePatch } from "./strategic-merge-patch.ts";
 
 /** The patch types that every kind supports, by media type. */
@@ -52,8 +52,7 @@ export function readPatched(patch: ReadPatch, current: KubernetesObject, form: F
   const refuse = (why: string): ApiStatusError => invalidPatch(patch.quote(patched, current), why);
   try {
     const read = form.dialect.readPatched(patched, form, patch.source);
-    const before = new Set(keptUnknownFields(current, form));
-    const added = keptUnknownFields(read.object, form).filter((problem) => !before.has(problem));
+    const added = addedUnknownFields(read.object, current, form);
     return { ...read, problems: [...patch.problems, ...read.problems, ...added], refuse };
   } catch (error) {
     if (!ApiStatusError.isApiStatusError(error) || error.status.code !== 400) throw error;

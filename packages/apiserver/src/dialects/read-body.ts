@@ -233,6 +233,16 @@ export function keptUnknownFields(object: KubernetesObject, { unknownFields }: F
   return unknownFields === undefined ? [] : unknownFields(object).map(unknownField);
 }
 
+/** The same for a patch, which is not blamed for the fields that were already stored. */
+export function addedUnknownFields(
+  object: KubernetesObject,
+  current: KubernetesObject | undefined,
+  form: Form,
+): string[] {
+  const before = new Set(current && keptUnknownFields(current, form));
+  return keptUnknownFields(object, form).filter((problem) => !before.has(problem));
+}
+
 export function isOfForm({ apiVersion, kind }: JsonObject, { group, version, names }: Form): boolean {
   return apiVersion === formatApiVersion(group, version) && kind === names.kind;
 }

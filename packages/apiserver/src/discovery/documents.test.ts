@@ -53,7 +53,6 @@ describe("OpenAPI by Accept", () => {
     { path: "/openapi/v2", accept: "text/html", status: 406 },
     { path: v3, accept: "application/json", status: 200 },
     { path: v3, accept: "application/yaml, application/json;q=0.5", status: 200 },
-    { path: v3, accept: protobufV3, status: 406 },
     { path: v3, accept: "text/html", status: 406 },
     { path: "/openapi/v3", accept: "text/html", status: 200 },
     { path: "/openapi/v3/apis/nothing.example/v1", accept: "", status: 404 },
@@ -119,4 +118,11 @@ test("both versions mark the fields that select", async () => {
   const marked = '"x-kubernetes-selectable-fields":[{"fieldPath":"spec.size"}]';
   expect((await server.request("GET", v3)).text.split(marked)).toHaveLength(3);
   expect((await server.request("GET", "/openapi/v2")).text.split(marked)).toHaveLength(3);
+});
+
+test("OpenAPI v3 is also available in protobuf", async () => {
+  await using server = await cluster();
+  const { headers, text } = await server.request("GET", v3, { headers: { accept: protobufV3 } });
+  expect(headers["content-type"]).toBe("application/com.github.proto-openapi.spec.v3.v1.0+protobuf");
+  expect(text.slice(0, 7)).toBe("\n\x053.0.0");
 });

@@ -2,26 +2,32 @@ import type { JsonObject } from "@slipway/objects";
 import { formatJson, parseJson } from "@slipway/objects";
 import { loadDescriptions } from "@slipway/objects/kubernetes";
 import { encodeOpenApiV2 } from "../go/protobuf/openapi-v2.ts";
+import { encodeOpenApiV3 } from "../go/protobuf/openapi-v3.ts";
 import type { ServedKind } from "../kinds/kind.ts";
 import type { ApiRequest, ApiResponse } from "../request/request.ts";
 import { jsonResponse } from "../wire/answer.ts";
 import { acceptedType, negotiateDocument, parseAccept } from "../wire/negotiate.ts";
 import { aggregatedDiscovery, apiGroup, apiGroupList, apiResourceList, type GroupVersion } from "./discovery.ts";
+import { discoveryEndpoints, endpointDocument } from "./openapi-endpoints.ts";
 import { openApiV2Document } from "./openapi-v2.ts";
 import { type OpenApiInfo, openApiV3Document, openApiV3Index } from "./openapi-v3.ts";
 import { type Document, serveDocument } from "./serve-document.ts";
 
 const aggregatedType = "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList";
 
-const jsonOnly = { "application/json": "application/json" };
-/** Maps requested types to response types. Both spellings of the protobuf type get the same response type. */
-const openApiV2Types = {
-  ...jsonOnly,
-  "application/com.github.proto-openapi.spec.v2@v1.0+protobuf":
-    "application/com.github.proto-openapi.spec.v2.v1.0+protobuf",
-  "application/com.github.proto-openapi.spec.v2.v1.0+protobuf":
-    "application/com.github.proto-openapi.spec.v2.v1.0+protobuf",
-};
+const protobufEncoders = { v2: encodeOpenApiV2, v3: encodeOpenApiV3 } as const;
+type OpenApiVersion = keyof typeof protobufEncoders;
+
+/** The content type to respond with, if any is acceptable. Protobuf has two spellings; the response uses the newer. */
+function openApiType({ headers }: ApiRequest, version: OpenApiVersion): string | undefined {
+  const protobuf = (separator: string): string =>
+    `application/com.github.proto-openapi.spec.${version}${separator}v1.0+protobuf`;
+  return acceptedType(headers.accept, {
+    "application/json": "application/json",
+    [protobuf("@")]: protobuf("."),
+    [protobuf(".")]: protobuf("."),
+  });
+}
 
 /**
  * Everything that describes what is served: discovery and OpenAPI. Built on first use and kept until the
@@ -36,7 +42,7 @@ export class Documents {
   readonly #info: OpenApiInfo;
   readonly #now: () => Date;
   readonly #kept = new Map<string, Promise<Document>>();
-  #openApiV2Bytes: Uint8Array | undefined;
+  readonly #protobuf = new WeakMap<Document, Uint8Array>();
 
   constructor(
     served: () => readonly ServedKind[],
@@ -56,7 +62,6 @@ export class Documents {
     if (kinds !== this.#described) {
       this.#described = kinds;
       this.#kept.clear();
-      this.#openApiV2Bytes = undefined;
     }
     return kinds;
   }
@@ -83,19 +88,16 @@ export class Documents {
     if (path !== "/openapi/v3" && !path.startsWith("/openapi/v3/")) return undefined;
     const rest = path.replace(/^\/openapi\/v3\/?/, "").replace(/\/$/, "");
     if (rest === "") return this.#openApiIndex(request);
-    const groupVersion = this.#groupVersions().find((candidate) => openApiKey(candidate) === rest);
-    return groupVersion === undefined ? { status: 404, headers: {} } : this.#openApiV3(request, groupVersion, query);
-  }
-
-  async #openApiV3(request: ApiRequest, groupVersion: GroupVersion, query: URLSearchParams): Promise<ApiResponse> {
-    const headers = { vary: "Accept", "content-type": "application/json" };
-    if (acceptedType(request.headers.accept, jsonOnly) === undefined)
-      return { status: 406, headers: { vary: "Accept" } };
-    const document = await this.#openApiDocument(groupVersion);
+    const build = this.#openApiBuilders().get(rest);
+    if (build === undefined) return { status: 404, headers: {} };
+    const type = openApiType(request, "v3");
+    if (type === undefined) return { status: 406, headers: { vary: "Accept" } };
+    const document = this.#encoded(await this.#keep(`openapi ${rest}`, build), type, "v3");
+    const headers = { vary: "Accept", "content-type": type };
     const asked = query.get("hash") ?? "";
     if (asked === "") return serveDocument(document, request, headers);
     if (asked !== document.hash) {
-      const location = `/openapi/v3/${openApiKey(groupVersion)}?hash=${document.hash}`;
+      const location = `/openapi/v3/${rest}?hash=${document.hash}`;
       return { status: 301, headers: { ...headers, etag: `"${document.hash}"`, location } };
     }
     // The URL is content-addressed, so the response can be cached forever.
@@ -111,17 +113,26 @@ export class Documents {
   /** JSON, and the protobuf that kubectl asks for. */
   async #openApiV2(request: ApiRequest): Promise<ApiResponse> {
     const vary = ["Accept-Encoding", "Accept"];
-    const type = acceptedType(request.headers.accept, openApiV2Types);
+    const type = openApiType(request, "v2");
     if (type === undefined) return { status: 406, headers: { vary } };
     const document = await this.#keep("openapi v2", () =>
       Promise.all(this.#groupVersions().map((groupVersion) => this.#buildOpenApi(groupVersion))).then(
         openApiV2Document,
       ),
     );
-    if (type === "application/json") return serveDocument(document, request, { vary, "content-type": type });
-    this.#openApiV2Bytes ??= encodeOpenApiV2(parseJson(document.text) as JsonObject);
-    const binary = { ...document, body: this.#openApiV2Bytes };
-    return serveDocument(binary, request, { vary, "content-type": type });
+    return serveDocument(this.#encoded(document, type, "v2"), request, { vary, "content-type": type });
+  }
+
+  #encoded(document: Document, type: string, version: OpenApiVersion): Document {
+    if (type === "application/json") return document;
+    const body = this.#protobuf.get(document) ?? protobufEncoders[version](parseJson(document.text) as JsonObject);
+    this.#protobuf.set(document, body);
+    return { ...document, body };
+  }
+
+  /** The paths of all discovery and OpenAPI endpoints. */
+  paths(): string[] {
+    return [...this.#openApiBuilders().keys(), "openapi/v2", "openapi/v3", "openapi/v3/"].map((path) => `/${path}`);
   }
 
   #groupVersions(): readonly GroupVersion[] {
@@ -134,17 +145,24 @@ export class Documents {
   /** The index is always JSON, regardless of `Accept`. */
   async #openApiIndex(request: ApiRequest): Promise<ApiResponse> {
     const documents = await Promise.all(
-      this.#groupVersions().map(async (groupVersion) => ({
-        ...groupVersion,
-        hash: (await this.#openApiDocument(groupVersion)).hash,
+      Array.from(this.#openApiBuilders(), async ([path, build]) => ({
+        path,
+        hash: (await this.#keep(`openapi ${path}`, build)).hash,
       })),
     );
     const index = await this.#keep("openapi v3", () => openApiV3Index(documents));
     return serveDocument(index, request, { "content-type": "application/json" });
   }
 
-  #openApiDocument(groupVersion: GroupVersion): Promise<Document> {
-    return this.#keep(`openapi ${openApiKey(groupVersion)}`, () => this.#buildOpenApi(groupVersion));
+  /** How to build each OpenAPI v3 document, by its path below `/openapi/v3/`. */
+  #openApiBuilders(): ReadonlyMap<string, () => JsonObject | Promise<JsonObject>> {
+    const builders = new Map<string, () => JsonObject | Promise<JsonObject>>();
+    // kube-apiserver does not describe the discovery endpoint of a group that only has custom resources.
+    const groups = new Set(this.#kinds().flatMap(({ group, dialect }) => (dialect.hasOwnRoutes ? group : [])));
+    for (const endpoint of discoveryEndpoints(groups))
+      builders.set(endpoint.path, () => endpointDocument(endpoint, this.#info));
+    for (const each of this.#groupVersions()) builders.set(openApiKey(each), () => this.#buildOpenApi(each));
+    return builders;
   }
 
   async #buildOpenApi(groupVersion: GroupVersion): Promise<JsonObject> {
@@ -205,7 +223,11 @@ async function hashed(text: string, builtAt: Date): Promise<Document> {
 }
 
 function plain(value: JsonObject, request: ApiRequest, query: URLSearchParams): ApiResponse {
-  return jsonResponse(200, value, negotiateDocument(request.headers, query));
+  return jsonResponse(
+    200,
+    value,
+    negotiateDocument(request.headers, query, { hasProtobuf: value.kind === "APIResourceList" }),
+  );
 }
 
 /** `GET /api`: the core group has one version. */

@@ -283,8 +283,8 @@ describe("operations are those that the storage is able to do", () => {
 test("the index names each document by its hash", () => {
   expect(
     openApiV3Index([
-      { group: "b.example.dev", version: "v1", hash: "FF" },
-      { group: "", version: "v1", hash: "A/" },
+      { path: "apis/b.example.dev/v1", hash: "FF" },
+      { path: "api/v1", hash: "A/" },
     ]),
   ).toEqual({
     paths: {

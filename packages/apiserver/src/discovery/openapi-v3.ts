@@ -79,9 +79,8 @@ function hasScale({ subresources = [] }: ServedKind): boolean {
 }
 
 /** Answer of `GET /openapi/v3`: where the document of each group version is. A new document has a new `hash`. */
-export function openApiV3Index(documents: readonly (GroupVersion & { readonly hash: string })[]): JsonObject {
-  const paths = documents.map(({ group, hash, version }) => {
-    const path = apiPath({ group, version });
+export function openApiV3Index(documents: readonly { readonly path: string; readonly hash: string }[]): JsonObject {
+  const paths = documents.map(({ path, hash }) => {
     return [path, { serverRelativeURL: `/openapi/v3/${path}?hash=${encodeURIComponent(hash)}` }] as const;
   });
   return { paths: sorted(paths) };

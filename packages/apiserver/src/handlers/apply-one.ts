@@ -1,6 +1,6 @@
 import { badRequest, type KubernetesObject } from "@slipway/objects";
 import { type ApplyPatch, readApplyPatch } from "../dialects/apply-patch.ts";
-import { acceptObject } from "../dialects/read-body.ts";
+import { acceptObject, addedUnknownFields } from "../dialects/read-body.ts";
 import type { FieldManager } from "../kinds/objects.ts";
 import type { ApiResponse } from "../request/request.ts";
 import { booleanParameter } from "../request/request-info.ts";
@@ -28,11 +28,18 @@ export async function applyOne(
     patch ??= readApplyPatch(new TextDecoder().decode(body));
     const { applied, problems, refuse } = patch;
     const object = form.dialect.readApplied(await fieldManager.apply(current, applied, options), form);
-    return acceptObject({ object, problems, refuse }, fieldValidation, caller.warn);
+    acceptObject({ object, problems, refuse }, fieldValidation, caller.warn);
+    const unknown = addedUnknownFields(object, current, form);
+    return acceptObject({ object, problems: unknown, refuse: badRequest }, fieldValidation, caller.warn);
   };
   const { kind, subresource } = target;
   const creates = subresource === undefined && kind.verbs.includes("create") ? "if missing" : "never";
-  const write: Write = { key: info, creates, wanted, how: { ...how, patch: true, applied: true } };
+  const write: Write = {
+    key: info,
+    creates,
+    wanted,
+    how: { ...how, patch: true, applied: true, sets: () => patch?.applied ?? {} },
+  };
   const { object, created } = await writeObject(caller, target, write);
   const shown = representObject(object, form, representation, host.now());
   return jsonResponse(created ? 201 : 200, shown, representation);

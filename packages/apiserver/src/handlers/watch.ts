@@ -8,11 +8,12 @@ import {
   wireText,
 } from "@slipway/objects";
 import { type AbortScope, abortScope } from "@slipway/objects/cluster";
+import { encodeWatchFrame } from "../go/protobuf/encode-meta.ts";
 import type { Form } from "../kinds/kind.ts";
 import type { RestEvent } from "../kinds/objects.ts";
 import type { ApiResponse } from "../request/request.ts";
 import { representObject, toStatus } from "../wire/answer.ts";
-import { negotiateWatch, type Representation } from "../wire/negotiate.ts";
+import { contentTypes, negotiateWatch, type Representation } from "../wire/negotiate.ts";
 import { readerOf } from "../write/write-object.ts";
 import type { Call } from "./call.ts";
 import { type WatchOptions, watchOptions } from "./options.ts";
@@ -34,7 +35,10 @@ export async function openWatch(call: Call): Promise<ApiResponse> {
   );
   return {
     status: 200,
-    headers: { "content-type": "application/json" },
+    headers: {
+      "content-type":
+        representation.format === "protobuf" ? `${contentTypes.protobuf};stream=watch` : contentTypes.json,
+    },
     body: eventLines(events, options, representation, call, scope),
   };
 }
@@ -81,7 +85,9 @@ async function* eventLines(
   } catch (error) {
     if (scope.signal.aborted) return;
     if (!ApiStatusError.isApiStatusError(error)) host.logError(`watch ${request.url}`, error);
-    yield* counted(frame("ERROR", wireJson(toStatus(error, requestId))));
+    const status = toStatus(error, requestId);
+    const isProtobuf = representation.format === "protobuf";
+    yield* counted(isProtobuf ? encodeWatchFrame("ERROR", status) : frame("ERROR", wireJson(status)));
   } finally {
     scope.end();
   }
@@ -110,6 +116,12 @@ function eventFrames(
 ): (type: string, object: KubernetesObject, change: object | undefined) => Uint8Array | LongText {
   const { as } = transform;
   const shownAs = as === "Object" ? as : JSON.stringify(transform);
+  if (representation.format === "protobuf") {
+    return (type, object, change) =>
+      texts.frame(change, `${type} protobuf ${shownAs}`, 0, () =>
+        encodeWatchFrame(type, representObject(object, kind, { ...representation, transform }, host.now())),
+      );
+  }
   let isFirst = true;
   return (type, object, change) => {
     const now = host.now();

@@ -33,6 +33,8 @@ interface Change {
   readonly key: string;
   readonly revision: number;
   readonly previous: Stored | undefined;
+  /** Absent for a deletion. */
+  readonly value?: KubernetesObject;
 }
 
 /** Serves lists, pagination, selectors and watches for external objects. The caller reports their changes, in order. */
@@ -128,11 +130,11 @@ export class ToldObjects {
       source: {
         follow: (_prefix, listener) => this.#follow(listener, signal),
         list: async (prefix, range) => this.#list(prefix, range),
-        watch: () => this.#history(),
+        watch: (prefix, range) => this.#history(prefix, range.after, range.through),
       },
       prefix: this.#prefix,
       namespaced,
-      decode: (object) => object,
+      decode: atRevision,
       sizeOf: estimateSize,
       onUnreadable: () => {}, // what is an object already can be read
       selectableFields: {},
@@ -174,7 +176,7 @@ export class ToldObjects {
     const key = this.#keyOf(object.metadata);
     const stored = { key, revision: Number(object.metadata.resourceVersion), value: object };
     const previous = this.#present.get(key);
-    this.#note({ key, revision: stored.revision, previous });
+    this.#note({ ...stored, previous });
     this.#present.set(key, stored);
     this.#listener({ type: "put", ...stored, previous: previous?.value });
   }
@@ -212,10 +214,19 @@ export class ToldObjects {
     return { items: found.slice(0, limit), revision, more: remaining > 0, remaining };
   }
 
-  /** Clients that are further behind than the reader's log must list again. */
-  // biome-ignore lint/correctness/useYield: it only refuses
-  async *#history(): AsyncGenerator<StorageEvent<KubernetesObject>> {
-    throw this.#forgotten();
+  /** The reader's own log starts with its first read, which can be later than the first write. */
+  async *#history(
+    prefix: string,
+    from: number,
+    through = Number.POSITIVE_INFINITY,
+  ): AsyncGenerator<StorageEvent<KubernetesObject>> {
+    const changes = this.#changes.after(from);
+    if (changes === undefined) throw this.#forgotten();
+    for (const { key, revision, previous, value } of changes) {
+      if (revision > through || !key.startsWith(prefix)) continue;
+      if (value !== undefined) yield { type: "put", key, revision, value, previous: previous?.value };
+      else if (previous !== undefined) yield { type: "delete", key, revision, previous: previous.value };
+    }
   }
 
   #valuesAt(revision: number): Iterable<Stored> {
@@ -256,4 +267,12 @@ function estimateSize(value: JsonValue | undefined): number {
 async function* after<T>(prepare: () => Promise<void>, items: AsyncIterable<T>): AsyncGenerator<T> {
   await prepare();
   yield* items;
+}
+
+/** A DELETED event carries the last state of the object with the revision of its deletion. */
+function atRevision(object: KubernetesObject, revision: number): KubernetesObject {
+  const resourceVersion = String(revision);
+  return object.metadata.resourceVersion === resourceVersion
+    ? object
+    : { ...object, metadata: { ...object.metadata, resourceVersion } };
 }

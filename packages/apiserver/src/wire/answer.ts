@@ -4,6 +4,7 @@ import {
   formatApiVersion,
   goYaml,
   isJsonArray,
+  isJsonObject,
   type JsonObject,
   type JsonValue,
   type KubernetesObject,
@@ -14,12 +15,13 @@ import {
   wireJson,
   wireText,
 } from "@slipway/objects";
+import { encodeMeta, encodeMetadataItem, encodeMetadataList } from "../go/protobuf/encode-meta.ts";
 import type { Form, ObjectType } from "../kinds/kind.ts";
 import type { ListResult } from "../kinds/objects.ts";
 import { defaultColumns } from "../kinds/printer-columns.ts";
 import type { ApiRequest, ApiResponse } from "../request/request.ts";
-import { joinedBytes } from "./joined-bytes.ts";
-import { type Format, includeObjectOf, plainRepresentation, type Representation } from "./negotiate.ts";
+import { joinedBytes, joinedPieces } from "./joined-bytes.ts";
+import { contentTypes, type Format, includeObjectOf, plainRepresentation, type Representation } from "./negotiate.ts";
 import type { SharedTexts } from "./shared-texts.ts";
 import { toPartialObjectMetadata, toTable } from "./table.ts";
 
@@ -41,10 +43,12 @@ export function jsonResponse(
   options: { readonly format?: Format; readonly pretty?: boolean; readonly headers?: ApiResponse["headers"] } = {},
 ): ApiResponse {
   const { format = "json", pretty = false } = options;
+  const headers = { "content-type": contentTypes[format], ...options.headers };
+  if (format === "protobuf" && isJsonObject(value)) return { status, headers, body: encodeMeta(value) };
   const text = writtenText(value, { format, pretty });
   return {
     status,
-    headers: { "content-type": `application/${format}`, ...options.headers },
+    headers,
     body: typeof text === "string" ? text : joinedBytes(text),
     content: () => value,
   };
@@ -153,6 +157,13 @@ export function listResponse(
   texts: SharedTexts,
 ): ApiResponse {
   const outer = representEmptyList(list, resource, representation, now);
+  const { format, transform } = representation;
+  if (format === "protobuf" && transform.as === "PartialObjectMetadataList") {
+    const { version } = transform;
+    const items = list.items.map((item) => texts.bytesOf(item, version, () => encodeMetadataItem(item, version)));
+    const body = joinedPieces(encodeMetadataList(outer, version, items).values());
+    return { status: 200, headers: { "content-type": contentTypes[format] }, body };
+  }
   if (list.items.length === 0) return jsonResponse(200, outer, representation);
   const member = representation.transform.as === "Table" ? "rows" : "items";
   const marks = listMarks(member, representation);
@@ -173,7 +184,7 @@ export function listResponse(
   };
   return {
     status: 200,
-    headers: { "content-type": `application/${representation.format}` },
+    headers: { "content-type": contentTypes[format] },
     body: joinedBytes(pieces()),
   };
 }

@@ -9,7 +9,11 @@ const maxWholeBytes = 32 * 1024 * 1024;
 
 /** Concatenates the strings as UTF-8. Returns one buffer, or a stream if the result is large. */
 export function joinedBytes(texts: Iterable<string>): Uint8Array | AsyncIterable<Uint8Array> {
-  const pieces = encodedPieces(texts);
+  return joinedPieces(encodedPieces(texts));
+}
+
+/** The same for pieces that are already encoded. */
+export function joinedPieces(pieces: IterableIterator<Uint8Array>): Uint8Array | AsyncIterable<Uint8Array> {
   const whole: Uint8Array[] = [];
   let length = 0;
   for (let next = pieces.next(); next.done !== true; next = pieces.next()) {

@@ -63,7 +63,7 @@ test.for([
   "application/json;stream=foo",
   "application/yaml;stream=watch",
   "APPLICATION/JSON",
-  "application/vnd.kubernetes.protobuf",
+  "application/vnd.kubernetes.protobuf;as=Table;v=v1;g=meta.k8s.io",
 ])("Accept: %s cannot be served", (accept) => {
   const refusal = "only the following media types are accepted";
   expect(() => negotiate({ accept }, new URLSearchParams())).toThrow(refusal);
@@ -94,4 +94,11 @@ test.for([
   { agent: "kubectl/v1.36", query: "pretty", pretty: false },
 ])("$agent with ?$query is indented: $pretty", ({ agent, query, pretty }) => {
   expect(negotiate({ "user-agent": agent }, new URLSearchParams(query)).pretty).toBe(pretty);
+});
+
+test("protobuf is available for metadata and errors, but not for whole objects", () => {
+  const [accept, query] = ["application/vnd.kubernetes.protobuf", new URLSearchParams()];
+  expect(() => negotiate({ accept }, query)).toThrow("only the following media types are accepted");
+  expect(negotiate({ accept: `${accept};as=PartialObjectMetadata;v=v1;g=meta.k8s.io` }, query).format).toBe("protobuf");
+  expect(plainRepresentation({ accept }, query)?.format).toBe("protobuf");
 });

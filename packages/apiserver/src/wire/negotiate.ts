@@ -13,13 +13,24 @@ type Transform =
   | { readonly as: "PartialObjectMetadata" | "PartialObjectMetadataList"; readonly version: "v1" | "v1beta1" };
 
 /** The serialization format of a response. */
-export type Format = "json" | "yaml";
+export type Format = "json" | "yaml" | "protobuf";
+
+export const contentTypes: Readonly<Record<Format, string>> = {
+  json: "application/json",
+  yaml: "application/yaml",
+  protobuf: "application/vnd.kubernetes.protobuf",
+};
 
 export interface Representation {
   readonly transform: Transform;
   readonly format: Format;
   /** Whether JSON is indented. */
   readonly pretty: boolean;
+}
+
+interface PlainOptions {
+  /** Whether the document can be encoded as protobuf. @default true */
+  readonly hasProtobuf?: boolean;
 }
 
 interface Clause {
@@ -62,6 +73,7 @@ const formats: ReadonlyMap<string, Format> = new Map([
   ["application/*", "json"],
   ["*/*", "json"],
   ["application/yaml", "yaml"],
+  [contentTypes.protobuf, "protobuf"],
 ]);
 
 /** The media types listed in errors. Kubernetes lists protobuf even for kinds that it cannot encode that way. */
@@ -86,6 +98,8 @@ export function negotiate(
     if (format === undefined) continue;
     const transform = streams(clause, format) ? transformOf(clause, query) : undefined;
     if (transform?.as === "Table" && !hasTables) continue;
+    // Only metadata has the same protobuf message for every kind.
+    if (format === "protobuf" && (transform?.as === "Object" || transform?.as === "Table")) continue;
     if (transform !== undefined) return { transform, format, pretty: wantsPretty(headers, query, clause) };
   }
   throw notAcceptable(acceptedTypes);
@@ -109,8 +123,9 @@ export function negotiateWatch(
 export function negotiateDocument(
   headers: Readonly<Record<string, string | undefined>>,
   query: URLSearchParams,
+  options?: PlainOptions,
 ): Pick<Representation, "format" | "pretty"> {
-  const plainly = plainRepresentation(headers, query);
+  const plainly = plainRepresentation(headers, query, options);
   if (plainly === undefined) throw notAcceptable(acceptedTypes);
   return plainly;
 }
@@ -142,7 +157,7 @@ function isPlain(parameters: Clause["parameters"]): boolean {
 /** The only supported `stream` value is `watch`, and only with JSON. */
 function streams({ parameters }: Clause, format: Format): boolean {
   const stream = parameters.get("stream") ?? "";
-  return stream === "" || (stream === "watch" && format === "json");
+  return stream === "" || (stream === "watch" && format !== "yaml");
 }
 
 /**
@@ -186,13 +201,14 @@ function wantsPretty(
 export function plainRepresentation(
   headers: Readonly<Record<string, string | undefined>>,
   query: URLSearchParams,
+  { hasProtobuf = true }: PlainOptions = {},
 ): Pick<Representation, "format" | "pretty"> | undefined {
   const { accept = "" } = headers;
   if (accept === "") return { format: "json", pretty: wantsPretty(headers, query, undefined) };
   for (const clause of parseAccept(accept)) {
     const isServed = isPlain(clause.parameters) && (clause.parameters.get("sv") ?? "") === "";
     const format = isServed ? formats.get(clause.type) : undefined;
-    if (format === undefined || !streams(clause, format)) continue;
+    if (format === undefined || !streams(clause, format) || (format === "protobuf" && !hasProtobuf)) continue;
     return { format, pretty: wantsPretty(headers, query, clause) };
   }
   return undefined;

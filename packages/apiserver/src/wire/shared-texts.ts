@@ -14,6 +14,7 @@ interface Frame {
 export class SharedTexts {
   readonly #texts = new WeakMap<JsonObject, string | LongText>();
   readonly #metadataTexts = new WeakMap<JsonObject, string | LongText>();
+  readonly #bytes = new WeakMap<JsonObject, Readonly<Record<string, Uint8Array>>>();
   readonly #frames = new WeakMap<object, Map<string, Frame>>();
   readonly #encoder = new TextEncoder();
 
@@ -35,6 +36,14 @@ export class SharedTexts {
     return text;
   }
 
+  /** A binary encoding of the object, computed once for each name of an encoding. */
+  bytesOf(object: JsonObject, encoding: string, encode: () => Uint8Array): Uint8Array {
+    const known = this.#bytes.get(object);
+    const bytes = known?.[encoding] ?? encode();
+    if (known?.[encoding] === undefined) this.#bytes.set(object, { ...known, [encoding]: bytes });
+    return bytes;
+  }
+
   /**
    * Returns an encoded event, shared by all watchers that use the same representation.
    *
@@ -46,7 +55,7 @@ export class SharedTexts {
     change: object | undefined,
     representation: string,
     atMs: number,
-    make: () => string | LongText,
+    make: () => string | Uint8Array | LongText,
   ): Uint8Array | LongText {
     if (change === undefined) return this.#encoded(make());
     const frames = this.#frames.get(change) ?? new Map<string, Frame>();
@@ -60,7 +69,7 @@ export class SharedTexts {
   }
 
   /** Very large events are generated separately for each watcher as it reads them. */
-  #encoded(text: string | LongText): Uint8Array | LongText {
+  #encoded(text: string | Uint8Array | LongText): Uint8Array | LongText {
     return typeof text === "string" ? this.#encoder.encode(text) : text;
   }
 }

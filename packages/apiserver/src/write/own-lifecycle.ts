@@ -38,6 +38,8 @@ export interface ObjectRules {
   readonly countsAnnotations?: boolean | undefined;
   /** Sets a new object's server-controlled fields outside metadata, such as its status. */
   prepareForCreate(object: KubernetesObject, user: UserInfo): KubernetesObject;
+  /** Whether what `prepareForCreate` removes stays out of storage, and gets its default only on reads. @default false */
+  readonly defaultsBeforePreparing?: boolean | undefined;
   /** Sets the server-controlled fields on update, after the metadata has been prepared. */
   prepareForUpdate(object: KubernetesObject, old: KubernetesObject): KubernetesObject;
   /** Whether anything other than `metadata.finalizers` blocks deletion, such as a namespace's `spec.finalizers`. */
@@ -112,7 +114,10 @@ class OwnLifecycle implements Lifecycle {
     const { namespaced, names } = this.#form;
     const rules = this.#rules;
     const deduped = dedupeOwnerReferences(this.#newObject(sent), "body", caller.warn);
-    const object = rules.applyDefaults(rules.prepareForCreate(deduped, caller.user), caller.budget);
+    const object =
+      rules.defaultsBeforePreparing === true
+        ? rules.prepareForCreate(rules.applyDefaults(deduped, caller.budget), caller.user)
+        : rules.applyDefaults(rules.prepareForCreate(deduped, caller.user), caller.budget);
     this.#refuseInvalid(caller, object, undefined, [
       ...(object.kind === names.kind ? validateMetadata(object.metadata, { namespaced, name: rules.name }) : []),
       ...rules.validate(object, caller.budget),

@@ -40,7 +40,7 @@ function* lintPair(definition: Definition, other: Definition): Generator<Finding
     return;
   }
   const holder = `ApplicationDefinition/${other.name}`;
-  const kindNames = ({ kind }: Definition): string[] => [kind, `${kind}List`];
+  const kindNames = ({ kind }: Definition): string[] => [kind, `${kind}List`, `${kind}Status`];
   const taken = {
     kind: kindNames(definition).some((name) => kindNames(other).includes(name)),
     plural: [other.plural, other.singular].includes(definition.plural),

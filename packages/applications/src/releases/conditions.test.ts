@@ -59,7 +59,7 @@ test("the time is the newest of release, conditions and monitors", () => {
   );
 });
 
-test("a status that changes has its own time, one that stays keeps it", () => {
+test("a status that changes has its own time, one that stays keeps it (L30)", () => {
   const seen = (status: string) => ({ before: [{ type: "WorkloadsReady", status, lastTransitionTime: "then" }], now });
   const time = (monitor: MonitorState, before: string) =>
     workloadsReady({ read: true, monitors: [monitor] }, release(), seen(before))?.lastTransitionTime;
@@ -130,4 +130,12 @@ test.for([
     status,
   };
   expect(monitorState(monitor)).toEqual(state);
+});
+
+test("after a restart, a monitor dates from the last write of its status", () => {
+  const managedFields = [{ time: "2026-03-01T00:00:00Z", fieldsV1: { "f:status": { "f:operational": {} } } }];
+  const metadata = { creationTimestamp: "2026-01-01T00:00:00Z", managedFields };
+  expect(monitorState({ apiVersion: "cozystack.io/v1alpha1", kind: "WorkloadMonitor", metadata }).since).toBe(
+    "2026-03-01T00:00:00Z",
+  );
 });

@@ -1,3 +1,4 @@
+import { textAt, valueAt } from "@slipway/apiserver";
 import { getMember, isJsonArray, isJsonObject, type JsonObject, type KubernetesObject } from "@slipway/objects";
 
 /** The relevant state of one WorkloadMonitor. */
@@ -16,7 +17,11 @@ export type MonitorReading =
 export function monitorState(monitor: KubernetesObject): MonitorState {
   const status = getMember(monitor, "status");
   const operational = isJsonObject(status) ? getMember(status, "operational") : undefined;
-  const since = monitor.metadata.creationTimestamp ?? "";
+  // A monitor has no transition time. The last write by the manager of that field comes closest, and survives a restart.
+  const manager = monitor.metadata.managedFields?.find((entry) =>
+    valueAt(entry, "fieldsV1", "f:status", "f:operational"),
+  );
+  const since = textAt(manager, "time") || (monitor.metadata.creationTimestamp ?? "");
   return typeof operational === "boolean" ? { operational, since } : { since };
 }
 

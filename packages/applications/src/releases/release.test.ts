@@ -107,7 +107,7 @@ test("system keys of users are stored as users' keys", () => {
   expect(toApplication(postgres, release, nobody).metadata.labels).toEqual(labels);
 });
 
-test("no map is shared between releases, nor with the definition", () => {
+test("no map is shared between releases, nor with the definition (L5)", () => {
   const bare = { ...application, metadata: { name: "a", namespace: "n" } };
   const [first, second] = [newRelease(postgres, bare), newRelease(postgres, bare)];
   expect(first.metadata.labels).not.toBe(second.metadata.labels);
@@ -153,7 +153,7 @@ const live: KubernetesObject = {
   status: { observedGeneration: 3 },
 };
 
-test("an update replaces what is the application's and nothing else", () => {
+test("an update replaces what is the application's and nothing else (L37)", () => {
   const next = updatedRelease(postgres, application, live, { replicas: 3 });
   expect(next.metadata).toEqual({
     ...live.metadata,

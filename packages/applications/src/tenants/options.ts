@@ -102,7 +102,11 @@ export const optionSources: readonly string[] = Object.keys(sources);
 
 /** The devices that virtual machines may use, and how many there are on which nodes. */
 async function gpus({ list }: Place): Promise<readonly Item[]> {
-  const [kubevirt] = await list(kindOf("kubevirt.io", "v1", "KubeVirt"), { namespace: "cozy-kubevirt" });
+  const [kubevirt] = await list(kindOf("kubevirt.io", "v1", "KubeVirt"), { namespace: "cozy-kubevirt" }).catch(
+    (cause: unknown) => {
+      throw new Error(`list kubevirts: ${reasonOf(cause)}`, { cause });
+    },
+  );
   const permitted = valueAt(kubevirt, "spec", "configuration", "permittedHostDevices");
   const devices = ["pciHostDevices", "mediatedDevices"].flatMap((name) => {
     const listed = valueAt(permitted, name);

@@ -9,7 +9,7 @@ import {
   type TableColumns,
 } from "@slipway/apiserver";
 import { formatApiVersion, type GroupVersionKind, isJsonArray, isJsonObject, type JsonObject } from "@slipway/objects";
-import { conditionName, publishedCondition, readableSchema, reference } from "../published.ts";
+import { conditionName, dialectWithStatus, publishedCondition, readableSchema, reference } from "../published.ts";
 import { column, moduleColumns } from "../table.ts";
 import { group, version } from "./names.ts";
 import { Options } from "./options.ts";
@@ -56,6 +56,7 @@ export function tenantKinds(options: TenantKindsOptions): TenantKinds {
       readable("TenantModule", modules, {
         namespaced: true,
         table: moduleColumns,
+        dialect: dialectWithStatus,
         openApi: {
           schemaName: `${schemaPrefix}.TenantModule`,
           schema: {
@@ -132,7 +133,7 @@ export function tenantKinds(options: TenantKindsOptions): TenantKinds {
 function readable(
   kind: string,
   reader: ObjectReader,
-  rest: Pick<ServedKind, "namespaced" | "table" | "openApi">,
+  rest: Pick<ServedKind, "namespaced" | "table" | "openApi"> & Partial<Pick<ServedKind, "dialect">>,
 ): ServedKind {
   const singular = kind.toLowerCase();
   return {

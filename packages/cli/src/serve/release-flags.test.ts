@@ -22,3 +22,7 @@ test.for<[Partial<ReleaseFlagTexts>, string]>([
 ])("%j is refused as cozystack-api does", ([texts, message]) => {
   expect(() => readReleaseFlags({ ...usual, ...texts })).toThrow(expect.objectContaining({ message, code: "USAGE" }));
 });
+
+test("a duration that Flux would refuse in every release is refused at the start (L36)", () => {
+  expect(() => readReleaseFlags({ ...usual, helmreleaseInterval: "500us" })).toThrow("at least 1ms");
+});

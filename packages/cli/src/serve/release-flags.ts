@@ -29,6 +29,7 @@ export function readReleaseFlags(texts: ReleaseFlagTexts): ReleaseFlags {
 function positive(flag: string, text: string): Nanoseconds {
   const duration = readDuration(flag, text);
   if (duration <= 0n) throw usage(`${flag} must be > 0 (got ${JSON.stringify(text)})`);
+  if (duration < 1_000_000n) throw usage(`${flag} must be at least 1ms, the smallest unit that Flux accepts`);
   return duration;
 }
 

@@ -2,7 +2,7 @@ import { decodeFields } from "./decode-message.ts";
 import { layoutOf, ProtobufError, readText, readWire, type WireValue } from "./wire.ts";
 
 /** `k8s` and a zero: what every protobuf body of Kubernetes begins with. */
-const magic: readonly number[] = [0x6b, 0x38, 0x73, 0x00];
+export const magic: readonly number[] = [0x6b, 0x38, 0x73, 0x00];
 
 /** A protobuf body without its envelope. */
 export interface Envelope {

@@ -1,97 +1,22 @@
-import { BinaryWriter, WireType } from "@bufbuild/protobuf/wire";
-import { formatJson, isJsonArray, isJsonObject, type JsonObject, type JsonValue } from "@slipway/objects";
-
-/** Writes a value into the field that is open; `undefined` fields are never written. */
-type FieldWriter = (writer: BinaryWriter, number: number, value: JsonValue) => void;
-
-/** Fields of a message by their names in JSON. */
-interface MessageForm {
-  readonly fields: Readonly<Record<string, readonly [number: number, write: FieldWriter]>>;
-  /** The field that takes `x-` members. */
-  readonly extensions?: number;
-}
-
-const text: FieldWriter = (writer, number, value) => {
-  if (typeof value === "string" && value !== "") writer.tag(number, WireType.LengthDelimited).string(value);
-};
-const flag: FieldWriter = (writer, number, value) => {
-  if (value === true) writer.tag(number, WireType.Varint).bool(true);
-};
-const double: FieldWriter = (writer, number, value) => {
-  const amount = typeof value === "bigint" ? Number(value) : value;
-  if (typeof amount === "number" && amount !== 0) writer.tag(number, WireType.Bit64).double(amount);
-};
-const integer: FieldWriter = (writer, number, value) => {
-  const whole = typeof value === "bigint" || Number.isSafeInteger(value);
-  if (whole && value !== 0) writer.tag(number, WireType.Varint).int64(value as number | bigint);
-};
-
-/** Anything, as YAML text. JSON is YAML. */
-const any: FieldWriter = (writer, number, value) => {
-  writer.tag(number, WireType.LengthDelimited).fork();
-  text(writer, 2, `${formatJson(value)}\n`);
-  writer.join();
-};
-
-function repeated(write: FieldWriter): FieldWriter {
-  return (writer, number, value) => {
-    for (const item of isJsonArray(value) ? value : [value]) write(writer, number, item);
-  };
-}
-
-function message(form: () => MessageForm): FieldWriter {
-  return (writer, number, value) => {
-    if (!isJsonObject(value)) return;
-    writer.tag(number, WireType.LengthDelimited).fork();
-    writeMessage(writer, form(), value);
-    writer.join();
-  };
-}
-
-/** A message with nothing but `inner` as field `field`: how v2 says which of several forms a value has. */
-function within(field: number, inner: FieldWriter): FieldWriter {
-  return (writer, number, value) => {
-    writer.tag(number, WireType.LengthDelimited).fork();
-    inner(writer, field, value);
-    writer.join();
-  };
-}
-
-/** An object as a list of names and values. */
-function named(write: FieldWriter): FieldWriter {
-  return (writer, number, value) => {
-    for (const [name, member] of Object.entries(isJsonObject(value) ? value : {})) {
-      if (member === undefined) continue;
-      writer.tag(number, WireType.LengthDelimited).fork();
-      text(writer, 1, name);
-      write(writer, 2, member);
-      writer.join();
-    }
-  };
-}
-
-function writeMessage(writer: BinaryWriter, { fields, extensions }: MessageForm, value: JsonObject): void {
-  for (const [name, [number, write]] of Object.entries(fields)) {
-    const member = Object.hasOwn(value, name) ? value[name] : undefined;
-    if (member !== undefined) write(writer, number, member);
-  }
-  if (extensions === undefined) return;
-  for (const [name, member] of Object.entries(value)) {
-    if (name.startsWith("x-") && member !== undefined) named(any)(writer, extensions, { [name]: member });
-  }
-}
+import { isJsonObject, type JsonObject } from "@slipway/objects";
+import {
+  any,
+  double,
+  encodeDocument,
+  externalDocs,
+  type FieldWriter,
+  flag,
+  integer,
+  type MessageForm,
+  message,
+  named,
+  repeated,
+  schemaOrBoolean,
+  text,
+  within,
+} from "./gnostic.ts";
 
 const schema = message(() => schemaForm);
-
-const schemaOrBoolean: FieldWriter = (writer, number, value) => {
-  if (typeof value !== "boolean") return within(1, schema)(writer, number, value);
-  // One of two fields: also false is written.
-  writer.tag(number, WireType.LengthDelimited).fork();
-  writer.tag(2, WireType.Varint).bool(value);
-  writer.join();
-};
-
-const externalDocs = message(() => ({ fields: { description: [1, text], url: [2, text] }, extensions: 3 }));
 
 const schemaForm: MessageForm = {
   fields: {
@@ -115,7 +40,7 @@ const schemaForm: MessageForm = {
     minProperties: [18, integer],
     required: [19, repeated(text)],
     enum: [20, repeated(any)],
-    additionalProperties: [21, schemaOrBoolean],
+    additionalProperties: [21, schemaOrBoolean(schema)],
     type: [22, within(1, repeated(text))],
     items: [23, within(1, repeated(schema))],
     allOf: [24, repeated(schema)],
@@ -228,7 +153,5 @@ const document: MessageForm = {
  * the documents of this server do not have are not known here.
  */
 export function encodeOpenApiV2(swagger: JsonObject): Uint8Array {
-  const writer = new BinaryWriter();
-  writeMessage(writer, document, swagger);
-  return writer.finish();
+  return encodeDocument(document, swagger);
 }

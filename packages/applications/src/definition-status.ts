@@ -1,0 +1,75 @@
+import { formatTime, type ServerHost } from "@slipway/apiserver";
+import {
+  ApiStatusError,
+  getMember,
+  isJsonArray,
+  isJsonObject,
+  type JsonObject,
+  type KubeClient,
+  type KubernetesObject,
+} from "@slipway/objects";
+import { definitionKind, type ReadDefinition } from "./definition.ts";
+import { ownerOf } from "./definition-admission.ts";
+
+interface Reporter {
+  readonly client: KubeClient;
+  readonly host: ServerHost;
+  readonly signal: AbortSignal;
+}
+
+/** Writes the status, and records an Event if there is anything new to report. */
+export async function reportStatus(
+  object: KubernetesObject,
+  { problems, warnings }: ReadDefinition,
+  { client, host, signal }: Reporter,
+): Promise<void> {
+  const { name = "" } = object.metadata;
+  const before = conditionOf(object);
+  const isRight = problems.length === 0;
+  const status = isRight ? "True" : "False";
+  const message = isRight ? ["the kind is served", ...warnings].join("; ") : problems.join("; ");
+  if (before?.status === status && before.message === message) return;
+  const now = formatTime(host.now());
+  const lastTransitionTime = before?.status === status ? before.lastTransitionTime : now;
+  const reason = isRight ? "Served" : "Refused";
+  const condition: JsonObject = { type: accepted, status, lastTransitionTime, reason, message };
+  const options = { fieldManager: "slipway", signal };
+  const ref = { ...definitionKind, namespace: "", name, subresource: "status" };
+  try {
+    await client.patch(ref, [{ op: "add", path: "/status", value: { conditions: [condition] } }], options);
+    if (!isRight) await client.create(eventAbout(object, message, now, host.nameSuffix()), options);
+  } catch (error) {
+    // The definition was deleted, has no status subresource here, or the server may not write it and said so at its start.
+    const isExpected = ApiStatusError.isApiStatusError(error) && [403, 404].includes(error.status.code ?? 0);
+    if (!signal.aborted && !isExpected) host.logError(`${ownerOf(name)}: its status cannot be written`, error);
+  }
+}
+
+const accepted = "Accepted";
+
+function conditionOf({ status }: KubernetesObject): JsonObject | undefined {
+  const conditions = isJsonObject(status) ? getMember(status, "conditions") : undefined;
+  return isJsonArray(conditions) ? conditions.filter(isJsonObject).find(({ type }) => type === accepted) : undefined;
+}
+
+export function isAccepted(object: KubernetesObject): boolean {
+  return conditionOf(object)?.status === "True";
+}
+
+function eventAbout(object: KubernetesObject, message: string, time: string, suffix: string): KubernetesObject {
+  const { apiVersion, kind, metadata } = object;
+  const { name = "", uid } = metadata;
+  return {
+    apiVersion: "v1",
+    kind: "Event",
+    metadata: { name: `${name}.${suffix}`, namespace: "default" },
+    involvedObject: { apiVersion, kind, name, uid },
+    type: "Warning",
+    reason: "Refused",
+    message: message.slice(0, 1_000),
+    source: { component: "slipway" },
+    firstTimestamp: time,
+    lastTimestamp: time,
+    count: 1,
+  };
+}
