@@ -1,11 +1,36 @@
 import { defineConfig } from "vitest/config";
 
+const all = ["packages/*/src/**/*.test.ts", "testbed/src/**/*.test.ts", "tests/**/*.test.ts"];
+
+/**
+ * Tests that observe or change their process: its memory, CPU time, handles, timers or loaded modules. Each gets its own.
+ * All others share a worker, because importing the server again for every file would take a third of the run.
+ */
+const isolated = [
+  "packages/apiserver/src/hostile-costs.test.ts",
+  "packages/apiserver/src/node/{bad-input,hostile-requests,listener,many-watchers}.test.ts",
+  "packages/apiserver/src/read/change-log.test.ts",
+  "packages/cli/src/serve/await-definitions.test.ts",
+  "packages/core/src/node/yaml-library.test.ts",
+  "packages/objects/src/cluster/follow-together.test.ts",
+  "tests/kube-client/connection.test.ts",
+];
+
 export default defineConfig({
   ssr: { resolve: { conditions: ["slipway-source", "module", "node", "default"] } },
   test: {
     experimental: { fsModuleCache: true },
     maxWorkers: "100%", // the default leaves one core free, which is half of a small machine
-    include: ["packages/*/src/**/*.test.ts", "testbed/src/**/*.test.ts", "tests/**/*.test.ts"],
-    testTimeout: 300_000, // only ends what hangs: on a busy machine a test waits for its processor
+    // These limits only end what hangs: on a busy machine, a test may wait long for the CPU.
+    testTimeout: 300_000,
+    hookTimeout: 300_000,
+    expect: { poll: { timeout: 30_000 } },
+    projects: [
+      {
+        extends: true,
+        test: { name: "shared", include: all, exclude: [...isolated, "**/node_modules"], isolate: false },
+      },
+      { extends: true, test: { name: "isolated", include: isolated } },
+    ],
   },
 });

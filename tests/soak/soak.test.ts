@@ -1,9 +1,7 @@
 import { expect, test } from "vitest";
 import { soak } from "./soak.ts";
 
-test("watchers converge without a gap, while the server is ended, killed and loses its history", {
-  timeout: 120_000,
-}, async () => {
+test("watchers converge without a gap, while the server is ended, killed and loses its history", async () => {
   const { problems, ...counts } = await soak({
     seed: 7,
     durationMs: 5_000,
