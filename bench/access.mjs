@@ -2,9 +2,11 @@
  * What a decision costs: SubjectAccessReviews about a user with one binding, in a namespace where `size` others have theirs.
  * `npm start` and kube-apiserver take turns.
  */
+import { startTestCluster } from "../packages/apiserver/dist/testing.js";
+import { mainThreadMs } from "./lib/main-thread.mjs";
 import { cpuMs } from "./lib/process-figures.mjs";
 import { load, startOurs, startPeer } from "./lib/servers.mjs";
-import { row } from "./lib/statistics.mjs";
+import { median, row } from "./lib/statistics.mjs";
 
 const apiGroup = "rbac.authorization.k8s.io";
 const namespace = "tenant-root";
@@ -27,7 +29,7 @@ const question = (verb) => ({
   },
 });
 
-const questions = 500;
+const questions = 200;
 
 /** @param {{ size: number, turns: number, log: (text: string) => void }} options */
 export async function run({ size, turns, log }) {
@@ -55,11 +57,44 @@ export async function run({ size, turns, log }) {
       rows.push(row({ name: `access review, ${name}, CPU`, size, unit: "ms", peerName: "kube-apiserver", ...figures }));
       log(name);
     }
-    return rows;
+    return [...rows, await decisionsInProcess(size, turns, log)];
   } finally {
     await servers.ours.stop();
     await servers.peer.stop();
   }
+}
+
+const decisions = 100_000;
+
+/** The authorizer alone, without HTTP. Half of the decisions allow. */
+async function decisionsInProcess(size, turns, log) {
+  const cluster = await startTestCluster({ roles: true, namespaces: [namespace] });
+  await cluster.ready;
+  const bind = (user) => cluster.client.create({ ...binding(user).object, metadata: { name: user, namespace } });
+  const jane = { name: "jane", groups: ["system:authenticated"] };
+  const pods = { isResource: true, apiGroup: "", apiVersion: "v1", resource: "pods", subresource: "", namespace, name: "" };
+  const asked = ["get", "delete"].map((verb) => ({ ...pods, verb }));
+  const measure = async () => {
+    const microseconds = [];
+    for (let turn = 0; turn <= turns; turn++) {
+      const start = mainThreadMs();
+      let allowed = 0;
+      for (let index = 0; index < decisions; index++) {
+        if ((await cluster.server.authorize(jane, asked[index % 2])).allowed) allowed++;
+      }
+      if (allowed !== decisions / 2) throw new Error(`${allowed} of ${decisions} decisions allowed`);
+      microseconds.push(((mainThreadMs() - start) / decisions) * 1_000);
+    }
+    return microseconds.slice(1); // the first turn warms up
+  };
+  await bind("jane");
+  const peer = await measure();
+  for (let index = 0; index < size; index++) await bind(`other-${index}`);
+  const ours = await measure();
+  await cluster[Symbol.asyncDispose]();
+  const name = `one decision in process (${Math.round(1_000 / median(ours))},000 per second), CPU`;
+  log(name);
+  return row({ name, size, unit: "µs", peerName: "the same with one binding", ours, peer });
 }
 
 export const sizes = [10, 10_000];

@@ -19,9 +19,9 @@ export async function run({ size, turns, log }) {
   const ours = await startTestCluster();
   const peer = await startTestCluster();
   withoutManagers(peer);
-  const figures = { create: [[], []], change: [[], []], apply: [[], []] };
+  const figures = { create: [[], []], change: [[], []], apply: [[], []], merge: [[], []] };
   for (let turn = 0; turn < turns; turn++) {
-    const spent = { create: [0, 0], change: [0, 0], apply: [0, 0] };
+    const spent = { create: [0, 0], change: [0, 0] };
     for (let first = 0; first < size; first += batch) {
       const names = Array.from({ length: Math.min(batch, size - first) }, (_, index) => `t${turn}-${first + index}`);
       // Who begins has the colder caches, so they take turns at that too.
@@ -37,6 +37,7 @@ export async function run({ size, turns, log }) {
     }
     figures.apply[0][turn] = await measureApplies(ours, turn);
     figures.apply[1][turn] = await measurePuts(peer, turn);
+    [figures.merge[0][turn], figures.merge[1][turn]] = await measureMerges(ours, turn);
     log(`turn ${turn + 1} of ${turns}`);
   }
   await ours[Symbol.asyncDispose]();
@@ -48,6 +49,7 @@ export async function run({ size, turns, log }) {
     rowOf("create a Deployment, CPU", "ms", figures.create),
     rowOf("change it as another manager, CPU", "ms", figures.change),
     rowOf("apply a change of an object of 20 kB, CPU", "ms", figures.apply, "a PUT of it without managedFields"),
+    rowOf("of that, merging and tracking fields, CPU", "ms", figures.merge, "parsing and printing the result as JSON"),
     rowOf("heap for each object with two managers", "kB", [[memory[0]], [memory[1]]]),
   ];
 }
@@ -88,6 +90,17 @@ async function measureApplies(cluster, turn) {
   for (let value = 0; value < changes; value++) await apply(value);
   const values = Array.from({ length: changes }, (_, index) => changes + index);
   return (await measure(values, apply)) / changes;
+}
+
+/** The field manager alone. Both objects are new in each call, as they are in a request. */
+async function measureMerges({ server, client }, turn) {
+  const name = `large-${turn}`;
+  const { fieldManager } = server.catalog.find("apps", "v1", "deployments").kind;
+  const live = await client.get({ group: "apps", version: "v1", kind: "Deployment", namespace: "default", name });
+  const copy = (value) => JSON.parse(JSON.stringify(value));
+  const pairs = Array.from({ length: 4 * changes }, (_, value) => [{ ...live, spec: copy(live.spec) }, copy(large(name, value))]);
+  const merging = await measure(pairs, ([old, applied]) => fieldManager.apply(old, applied, { manager: "applier", force: true }));
+  return [merging / pairs.length, (await measure(pairs, ([old]) => copy(old))) / pairs.length];
 }
 
 async function measurePuts(cluster, turn) {

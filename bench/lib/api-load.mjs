@@ -76,8 +76,8 @@ const tasks = {
     return { p50: median(latencies), perSecond: (count / totalMs) * 1000 };
   },
   /** Posts the object as it is, `count` times: one that the server answers and does not keep. */
-  async ask({ count }) {
-    for (let i = 0; i < count; i++) await expectStatus(send("POST", task.collection, task.object, json), 201);
+  async ask({ count, status = 201 }) {
+    for (let i = 0; i < count; i++) await expectStatus(send("POST", task.collection, task.object, json), status);
     return {};
   },
   async get({ count, clients, name }) {

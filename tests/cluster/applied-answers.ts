@@ -1,22 +1,18 @@
 import { createHash } from "node:crypto";
 import { formatJson, isJsonObject, type JsonObject, type KubernetesObject, parseJson } from "@slipway/objects";
+import { mapBounded } from "../replay/map-bounded.ts";
 import { readBytes, type Sender } from "../replay/sender.ts";
 import { randomApplies } from "./random-applies.ts";
 
 /** The sequences whose answers by kube-apiserver are recorded in tests/recordings/apply. */
-export const recordedSeeds: readonly string[] = Array.from({ length: 125 }, (_, index) => `s${index}`);
+export const recordedSeeds: readonly string[] = Array.from({ length: 5_000 }, (_, index) => `s${index}`);
 
 /** How many writes a sequence has. */
-const LENGTH = 8;
+const LENGTH = 6;
 
-/** A line for each seed, with a short digest of each answer. */
-export async function digestsOf(seeds: readonly string[], namespace: string, sender: Sender): Promise<string> {
-  let lines = "";
-  for (const seed of seeds) {
-    const answers = await answersTo(seed, namespace, sender);
-    lines += `${[seed, ...answers.map(digest)].join(" ")}\n`;
-  }
-  return lines;
+/** A line for each seed, with a short digest of its answers. */
+export function digestsOf(seeds: readonly string[], namespace: string, sender: Sender): Promise<string[]> {
+  return mapBounded(seeds, 8, async (seed) => `${seed} ${digest((await answersTo(seed, namespace, sender)).join("\n"))}`);
 }
 
 function digest(answer: string): string {
@@ -28,7 +24,7 @@ export async function answersTo(seed: string, namespace: string, sender: Sender)
   const answers: string[] = [];
   let version: string | undefined;
   for (const write of randomApplies(namespace, seed, LENGTH)) {
-    const response = await sender.send(write);
+    const response = await sender.send({ ...write, body: write.body?.replace("VERSION", version ?? "1") });
     const body = parseJson(Buffer.from(await readBytes(response)).toString()) as JsonObject;
     if (response.status >= 300) {
       answers.push(`${response.status} ${withSortedCauses(body)}`);

@@ -99,11 +99,11 @@ const density = 0.2;
 function randomWrite(pick: Picker, path: string, name: string, earlier: readonly OutgoingRequest[]): OutgoingRequest {
   // The same again, while others may have written meanwhile.
   if (earlier.length > 0 && pick.chance(0.2)) return pick.one(earlier);
-  const isStatus = pick.chance(0.15);
+  const isStatus = earlier.length > 0 && pick.chance(0.15);
   const address = `${path}${isStatus ? "/status" : ""}`;
   const status = { status: pick.members(statusMembers, 0.6) };
   const metadata = isStatus ? {} : pick.members(metadataMembers, density);
-  if (pick.chance(0.65)) {
+  if (earlier.length === 0 || pick.chance(0.65)) {
     const spec = pick.chance(0.95) ? { spec: pick.members(specMembers, density) } : {};
     const parts = isStatus ? status : spec;
     const query = `fieldManager=${pick.one(["one", "two", "three"])}${pick.chance(0.4) ? "&force=true" : ""}`;
@@ -112,6 +112,11 @@ function randomWrite(pick: Picker, path: string, name: string, earlier: readonly
   }
   const updated = `${address}?fieldManager=${pick.one(["one", "four"])}`;
   if (pick.chance(0.05)) return patch(updated, "merge-patch+json", { metadata: { managedFields: [{}] } });
+  if (pick.chance(0.25)) {
+    const parts = { spec: pick.members(specMembers, density), ...status };
+    const object = { apiVersion: "record.example.dev/v1", kind: "Mosaic", metadata: { name, resourceVersion: "VERSION", ...metadata }, ...parts };
+    return { ...patch(updated, "json", object), method: "PUT" };
+  }
   if (isStatus) return patch(updated, "merge-patch+json", status);
   if (pick.chance(0.3)) {
     const value = pick.members(specMembers, density);

@@ -99,8 +99,6 @@ function changeOne(object: JsonObject, type: string, random: Random): void {
   else parent[name] = value;
 }
 
-const headers = { "User-Agent": "record/1", "Content-Type": "application/json" };
-
 interface Step {
   readonly setup?: boolean;
   readonly about: string;
@@ -112,6 +110,7 @@ interface Step {
 function formatSteps(name: string, steps: readonly Step[]): string[] {
   return steps.map(({ setup, about, method, path, body }, index) => {
     const id = `${name}-${String(index).padStart(4, "0")}`;
+    const headers = { "User-Agent": "record/1", "Content-Type": `application/${method === "PATCH" ? "merge-patch+json" : "json"}` };
     const request = { method, path, headers, body };
     return JSON.stringify({ id, ...(setup === true ? { setup } : {}), about, request, response: { status: 0 } });
   });
@@ -150,4 +149,23 @@ export function randomObjects(name: string, seed: string, length: number): strin
     return { about: example.type, method: "POST", path, body: changed(example, random) };
   });
   return formatSteps(name, [...namespaceSteps(namespace), ...steps]);
+}
+
+/** Kinds whose objects would change how later requests are answered. */
+const interfering = /^(?:admissionregistration|apiregistration|apiextensions|flowcontrol)\.|ResourceQuota|LimitRange|Namespace/;
+
+/** Creates the examples, then patches them with a random change, as dry runs. */
+export function randomUpdates(name: string, seed: string, length: number): string[] {
+  const random = seededRandom(seed);
+  const namespace = `rec-${name}`;
+  const examples = readExamples()
+    .filter(({ type }) => !interfering.test(type))
+    .map(({ type, path, body }, index) => ({ type, path: path.replace("NAMESPACE", namespace), body: { ...body, metadata: { name: `example-${index}` } } }));
+  const creates = examples.map(({ type, path, body }): Step => ({ setup: true, about: type, method: "POST", path, body }));
+  const steps = Array.from({ length }, (): Step => {
+    const example = examples[Math.floor(random() * examples.length)] as (typeof examples)[number];
+    const { metadata: _, status: __, ...body } = changed(example, random);
+    return { about: example.type, method: "PATCH", path: `${example.path}/${example.body.metadata.name}?dryRun=All`, body };
+  });
+  return formatSteps(name, [...namespaceSteps(namespace), ...creates, ...steps]);
 }

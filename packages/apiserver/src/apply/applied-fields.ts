@@ -13,11 +13,6 @@ export function appliedFields(value: JsonValue, type: FieldType, last: FieldSet 
   return appliedNode(value, type, { isOwned: false, last }) ?? NO_FIELDS;
 }
 
-/** Whether who applies `value` owns anything: not for an empty list whose items may have several owners. */
-export function hasAppliedFields(value: JsonValue, field: Field): boolean {
-  return appliedNode(value, field.type, { isOwned: isOwnedItself(value, field), last: undefined }) !== undefined;
-}
-
 function isOwnedItself(value: JsonValue, { isDeclared }: Field): boolean {
   return !isDeclared || value === null || (isJsonObject(value) && Object.keys(value).length === 0);
 }

@@ -1,92 +1,54 @@
-import {
-  isJsonArray,
-  isJsonObject,
-  type JsonArray,
-  type JsonObject,
-  type JsonValue,
-  type MutableJsonObject,
-  setMember,
-} from "@slipway/objects";
-import { hasAppliedFields } from "./applied-fields.ts";
-import { type FieldSet, isMember } from "./field-set.ts";
-import { type Field, type FieldType, granularList, granularMap, type ListType, type MapType } from "./field-type.ts";
+import { isJsonArray, isJsonObject, type JsonValue } from "@slipway/objects";
+import { appliedFields } from "./applied-fields.ts";
+import { FIELD, type FieldSet, intersectFields, isEmptyFieldSet, isMember, type MutableFieldSet, subtractFields, unionFields, unionOfAll } from "./field-set.ts";
+import { type FieldType, granularList, granularMap } from "./field-type.ts";
 import { identifyItems } from "./list-items.ts";
 
 /**
- * `value` without the fields in `last`, the ones that a manager applied before, as far as nobody owns them now. Defaults
- * and others' fields below an item of a list go with the item. A map or list that loses all it has becomes null.
+ * Removes the fields that a manager applied last time and that nobody owns now. Defaults and other managers' fields inside a
+ * list item are removed with the item. A map or list that loses everything becomes null.
  *
- * @param owners what every manager owns now, with the one that applies
+ * @param owners the current fields of every manager, including the one that applies
+ * @see Kubernetes, prune in structured-merge-diff's merge/update.go
  */
-export function giveUpFields(
-  value: JsonValue,
-  last: FieldSet,
-  owners: readonly FieldSet[],
-  type: FieldType,
-): JsonValue {
-  return prune(value, { last, owners, wasOwned: false, isUnowned: false }, type);
+export function giveUpFields(value: JsonValue, last: FieldSet, owners: readonly FieldSet[], type: FieldType): JsonValue {
+  const fieldsOf = (object: JsonValue): FieldSet => withParents(appliedFields(object, type), type);
+  const fieldsWithout = (removed: FieldSet): FieldSet => fieldsOf(without(value, removed, type));
+  const [all, previous, owned] = [fieldsOf(value), withParents(last, type), withParents(unionOfAll(owners), type)];
+  const unowned = subtractFields(all, unionFields(fieldsWithout(previous), owned));
+  // A parent that has no field left without the unowned ones is lost too.
+  const lost = subtractFields(all, fieldsWithout(unowned));
+  return without(value, intersectFields(lost, previous), type);
 }
 
-/** What is known about the path that leads to a value. */
-interface Ownership {
-  readonly last: FieldSet;
-  readonly owners: readonly FieldSet[];
-  /** Whether the manager had this path or a shorter one. */
-  readonly wasOwned: boolean;
-  /** Whether nobody owns this path, or a shorter one, that the manager had. */
-  readonly isUnowned: boolean;
+/** Adds each field that the schema declares and that has a descendant in the set. */
+function withParents(set: FieldSet, type: FieldType): FieldSet {
+  const result: MutableFieldSet = { ...set };
+  for (const [element, node = FIELD] of Object.entries(set)) {
+    if (isEmptyFieldSet(node)) continue;
+    const field = element.startsWith("f:") ? type.map?.field(element.slice(2)) : undefined;
+    const inner = withParents(node, field?.type ?? type.list?.items ?? {});
+    result[element] = field?.isDeclared ? { ".": FIELD, ...inner } : inner;
+  }
+  return result;
 }
 
-function prune(value: JsonValue, ownership: Ownership, type: FieldType): JsonValue {
+function without(value: JsonValue, removed: FieldSet, type: FieldType): JsonValue {
+  if (isEmptyFieldSet(removed)) return value;
+  const rest = (child: JsonValue, node: FieldSet | undefined, childType: FieldType = {}): JsonValue[] => {
+    if (node === undefined) return [child];
+    return isMember(node) ? [] : [without(child, node, childType)];
+  };
   const map = granularMap(type, value);
-  if (map !== undefined && isJsonObject(value)) return pruneMembers(value, ownership, map);
+  if (map !== undefined && isJsonObject(value)) {
+    const members = Object.entries(value).flatMap(([name, member]) =>
+      member === undefined ? [] : rest(member, removed[`f:${name}`], map.field(name)?.type).map((kept) => [name, kept]),
+    );
+    return members.length === 0 ? null : Object.fromEntries(members);
+  }
   const list = granularList(type, value);
-  return list !== undefined && isJsonArray(value) ? pruneItems(value, ownership, list) : value;
-}
-
-/** `undefined`: the value goes. */
-function pruneBelow(value: JsonValue, above: Ownership, field: Field): JsonValue | undefined {
-  const last = above.last[field.element];
-  if (last === undefined) return value;
-  const owners = above.owners.map((owner) => owner[field.element]).filter((node) => node !== undefined);
-  // Who owns something below a declared field also owns the field.
-  const hadIt = field.isDeclared || isMember(last);
-  const isOwned = field.isDeclared ? owners.length > 0 : owners.some(isMember);
-  const wasOwned = above.wasOwned || hadIt;
-  const isUnowned = above.isUnowned || (wasOwned && !isOwned && hasAppliedFields(value, field));
-  if (isUnowned && hadIt && hasAppliedFields(value, field)) return undefined;
-  return prune(value, { last, owners, wasOwned, isUnowned }, field.type);
-}
-
-function pruneMembers(value: JsonObject, ownership: Ownership, map: MapType): JsonObject | null {
-  const rest: MutableJsonObject = {};
-  let isChanged = false;
-  let isEmpty = true;
-  for (const name of Object.keys(value)) {
-    const member = value[name];
-    if (member === undefined) continue;
-    const field = map.field(name);
-    const next = field === undefined ? member : pruneBelow(member, ownership, field);
-    if (next !== member) isChanged = true;
-    if (next === undefined) continue;
-    setMember(rest, name, next);
-    isEmpty = false;
-  }
-  return isChanged ? (isEmpty ? null : rest) : value;
-}
-
-function pruneItems(value: JsonArray, ownership: Ownership, list: ListType): JsonArray | null {
+  if (list === undefined || !isJsonArray(value)) return value;
   const { elements } = identifyItems(value, list);
-  const rest: JsonValue[] = [];
-  let isChanged = false;
-  for (const [index, item] of value.entries()) {
-    const element = elements[index];
-    const next =
-      typeof element === "string"
-        ? pruneBelow(item, ownership, { element, type: list.items, isDeclared: false })
-        : item;
-    if (next !== item) isChanged = true;
-    if (next !== undefined) rest.push(next);
-  }
-  return isChanged ? (rest.length === 0 ? null : rest) : value;
+  const items = value.flatMap((item, index) => rest(item, removed[String(elements[index])], list.items));
+  return items.length === 0 ? null : items;
 }
