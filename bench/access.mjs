@@ -72,7 +72,15 @@ async function decisionsInProcess(size, turns, log) {
   await cluster.ready;
   const bind = (user) => cluster.client.create({ ...binding(user).object, metadata: { name: user, namespace } });
   const jane = { name: "jane", groups: ["system:authenticated"] };
-  const pods = { isResource: true, apiGroup: "", apiVersion: "v1", resource: "pods", subresource: "", namespace, name: "" };
+  const pods = {
+    isResource: true,
+    apiGroup: "",
+    apiVersion: "v1",
+    resource: "pods",
+    subresource: "",
+    namespace,
+    name: "",
+  };
   const asked = ["get", "delete"].map((verb) => ({ ...pods, verb }));
   const measure = async () => {
     const microseconds = [];

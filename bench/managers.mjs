@@ -98,8 +98,13 @@ async function measureMerges({ server, client }, turn) {
   const { fieldManager } = server.catalog.find("apps", "v1", "deployments").kind;
   const live = await client.get({ group: "apps", version: "v1", kind: "Deployment", namespace: "default", name });
   const copy = (value) => JSON.parse(JSON.stringify(value));
-  const pairs = Array.from({ length: 4 * changes }, (_, value) => [{ ...live, spec: copy(live.spec) }, copy(large(name, value))]);
-  const merging = await measure(pairs, ([old, applied]) => fieldManager.apply(old, applied, { manager: "applier", force: true }));
+  const pairs = Array.from({ length: 4 * changes }, (_, value) => [
+    { ...live, spec: copy(live.spec) },
+    copy(large(name, value)),
+  ]);
+  const merging = await measure(pairs, ([old, applied]) =>
+    fieldManager.apply(old, applied, { manager: "applier", force: true }),
+  );
   return [merging / pairs.length, (await measure(pairs, ([old]) => copy(old))) / pairs.length];
 }
 

@@ -20,7 +20,12 @@ function prometheus(size, sigv4) {
   const spec = {
     replicas: 2,
     retention: "30d",
-    containers: times((index) => ({ name: `sidecar-${index}`, image: "proxy:1", ports: [{ containerPort: 80 }], resources })),
+    containers: times((index) => ({
+      name: `sidecar-${index}`,
+      image: "proxy:1",
+      ports: [{ containerPort: 80 }],
+      resources,
+    })),
     remoteWrite: times((index) => ({ url: `https://metrics-${index}.example.com`, remoteTimeout: "30s", sigv4 })),
   };
   return { apiVersion: "monitoring.coreos.com/v1", kind: "Prometheus", metadata: { name: "main" }, spec };
@@ -43,9 +48,14 @@ export async function run({ size, turns, log }) {
     return row({ name: `${name}, CPU`, size, unit: "ms", peerName: "kube-apiserver", ...figures });
   };
   try {
-    const itself = await compare("check the definition", { collection: `${definitions}?dryRun=All`, object: definition, count: 2 });
+    const itself = await compare("check the definition", {
+      collection: `${definitions}?dryRun=All`,
+      object: definition,
+      count: 2,
+    });
     // The peer comes first, so that it has established the kind by the time it is asked.
-    for (const server of [servers.peer, servers.ours]) await load(server, { task: "ask", collection: definitions, object: definition, count: 1 });
+    for (const server of [servers.peer, servers.ours])
+      await load(server, { task: "ask", collection: definitions, object: definition, count: 1 });
     const valid = prometheus(size, { externalId: "id", roleArn: "arn" });
     const invalid = prometheus(size, { externalId: "id" });
     return [

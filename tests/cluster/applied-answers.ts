@@ -1,4 +1,5 @@
 import { createHash } from "node:crypto";
+import { readFileSync } from "node:fs";
 import { formatJson, isJsonObject, type JsonObject, type KubernetesObject, parseJson } from "@slipway/objects";
 import { mapBounded } from "../replay/map-bounded.ts";
 import { readBytes, type Sender } from "../replay/sender.ts";
@@ -12,7 +13,15 @@ const LENGTH = 6;
 
 /** A line for each seed, with a short digest of its answers. */
 export function digestsOf(seeds: readonly string[], namespace: string, sender: Sender): Promise<string[]> {
-  return mapBounded(seeds, 8, async (seed) => `${seed} ${digest((await answersTo(seed, namespace, sender)).join("\n"))}`);
+  return mapBounded(
+    seeds,
+    8,
+    async (seed) => `${seed} ${digest((await answersTo(seed, namespace, sender)).join("\n"))}`,
+  );
+}
+
+export function recordedDigests(): string[] {
+  return readFileSync("tests/recordings/apply/answers.txt", "utf8").trimEnd().split("\n");
 }
 
 function digest(answer: string): string {

@@ -1,14 +1,14 @@
-import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { startKubeCluster } from "../replay/clusters.ts";
-import { digestsOf, recordedSeeds } from "./applied-answers.ts";
+import { digestsOf, recordedDigests, recordedSeeds } from "./applied-answers.ts";
 
 // applies.cluster.ts shows what differs: SLIPWAY_SEED=s7 npm run test:cluster -- applies.
 
-test("a thousand writes of several managers are answered as kube-apiserver answered them", async () => {
+/** `SLIPWAY_RUNS=5000` replays all that are recorded. */
+const runs = Number(process.env.SLIPWAY_RUNS ?? 1_000);
+
+test("sequences of writes by several managers are answered as kube-apiserver answered them", { timeout: runs * 300 }, async () => {
   await using cluster = await startKubeCluster("tests/recordings/apply");
-  const digests = await digestsOf(recordedSeeds, "default", cluster.sender);
-  const recorded = readFileSync("tests/recordings/apply/answers.txt", "utf8");
-  expect(digests.split("\n")).toEqual(recorded.split("\n"));
+  expect(await digestsOf(recordedSeeds.slice(0, runs), "default", cluster.sender)).toEqual(recordedDigests().slice(0, runs));
   expect(cluster.failures).toEqual([]);
 });

@@ -7,18 +7,18 @@ import { httpsSender, readKubeconfig } from "../replay/https-sender.ts";
 import { readRecording } from "../replay/read-recording.ts";
 import { recordSequence } from "../replay/record-sequence.ts";
 import { replayInProcess } from "../replay/replay-file.ts";
-import { randomObjects } from "./random-objects.ts";
+import { randomObjects, randomUpdates } from "./random-objects.ts";
 
 const requests = 1_000;
 /** Expressions in CEL, old volume types and the like: see docs/compatibility.md. */
-const mostDifferent = requests * 0.04;
+const mostDifferent = requests * 0.03;
 
-test("objects with a wrong field are refused as kube-apiserver refuses them", async () => {
+test.for([["creates", randomObjects], ["updates", randomUpdates]] as const)("%s with a wrong field are refused as kube-apiserver refuses them", async ([, generate]) => {
   const seed = process.env.SLIPWAY_SEED ?? "one";
   const folder = await mkdtemp(join(tmpdir(), "slipway-objects-"));
   await using cluster = await startRealCluster();
   const sender = httpsSender(readKubeconfig(cluster.kubeconfig));
-  const lines = await recordSequence(randomObjects("objects", seed, requests), sender);
+  const lines = await recordSequence(generate("objects", seed, requests), sender);
   sender.close();
   const file = join(folder, "objects.jsonl");
   await writeFile(file, `${lines.join("\n")}\n`);

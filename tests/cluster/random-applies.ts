@@ -114,7 +114,12 @@ function randomWrite(pick: Picker, path: string, name: string, earlier: readonly
   if (pick.chance(0.05)) return patch(updated, "merge-patch+json", { metadata: { managedFields: [{}] } });
   if (pick.chance(0.25)) {
     const parts = { spec: pick.members(specMembers, density), ...status };
-    const object = { apiVersion: "record.example.dev/v1", kind: "Mosaic", metadata: { name, resourceVersion: "VERSION", ...metadata }, ...parts };
+    const object = {
+      apiVersion: "record.example.dev/v1",
+      kind: "Mosaic",
+      metadata: { name, resourceVersion: "VERSION", ...metadata },
+      ...parts,
+    };
     return { ...patch(updated, "json", object), method: "PUT" };
   }
   if (isStatus) return patch(updated, "merge-patch+json", status);

@@ -110,7 +110,10 @@ interface Step {
 function formatSteps(name: string, steps: readonly Step[]): string[] {
   return steps.map(({ setup, about, method, path, body }, index) => {
     const id = `${name}-${String(index).padStart(4, "0")}`;
-    const headers = { "User-Agent": "record/1", "Content-Type": `application/${method === "PATCH" ? "merge-patch+json" : "json"}` };
+    const headers = {
+      "User-Agent": "record/1",
+      "Content-Type": `application/${method === "PATCH" ? "merge-patch+json" : "json"}`,
+    };
     const request = { method, path, headers, body };
     return JSON.stringify({ id, ...(setup === true ? { setup } : {}), about, request, response: { status: 0 } });
   });
@@ -152,7 +155,8 @@ export function randomObjects(name: string, seed: string, length: number): strin
 }
 
 /** Kinds whose objects would change how later requests are answered. */
-const interfering = /^(?:admissionregistration|apiregistration|apiextensions|flowcontrol)\.|ResourceQuota|LimitRange|Namespace/;
+const interfering =
+  /^(?:admissionregistration|apiregistration|apiextensions|flowcontrol)\.|ResourceQuota|LimitRange|Namespace/;
 
 /** Creates the examples, then patches them with a random change, as dry runs. */
 export function randomUpdates(name: string, seed: string, length: number): string[] {
@@ -160,12 +164,23 @@ export function randomUpdates(name: string, seed: string, length: number): strin
   const namespace = `rec-${name}`;
   const examples = readExamples()
     .filter(({ type }) => !interfering.test(type))
-    .map(({ type, path, body }, index) => ({ type, path: path.replace("NAMESPACE", namespace), body: { ...body, metadata: { name: `example-${index}` } } }));
-  const creates = examples.map(({ type, path, body }): Step => ({ setup: true, about: type, method: "POST", path, body }));
+    .map(({ type, path, body }, index) => ({
+      type,
+      path: path.replace("NAMESPACE", namespace),
+      body: { ...body, metadata: { name: `example-${index}` } },
+    }));
+  const creates = examples.map(
+    ({ type, path, body }): Step => ({ setup: true, about: type, method: "POST", path, body }),
+  );
   const steps = Array.from({ length }, (): Step => {
     const example = examples[Math.floor(random() * examples.length)] as (typeof examples)[number];
     const { metadata: _, status: __, ...body } = changed(example, random);
-    return { about: example.type, method: "PATCH", path: `${example.path}/${example.body.metadata.name}?dryRun=All`, body };
+    return {
+      about: example.type,
+      method: "PATCH",
+      path: `${example.path}/${example.body.metadata.name}?dryRun=All`,
+      body,
+    };
   });
   return formatSteps(name, [...namespaceSteps(namespace), ...creates, ...steps]);
 }

@@ -10,15 +10,23 @@ const printed = [
   "apps.DaemonSetUpdateStrategy",
   "apps.DeploymentStrategy",
   "apps.StatefulSetUpdateStrategy",
+  "batch.PodFailurePolicy",
+  "batch.SuccessPolicy",
   "core.EphemeralContainer",
+  "core.EventSource",
+  "core.ObjectReference",
   "core.PersistentVolumeClaimSpec",
   "core.PersistentVolumeSource",
   "core.PodTemplateSpec",
   "core.ServicePort",
   "core.Taint",
   "core.Toleration",
+  "core.VolumeNodeAffinity",
   "policy.PodDisruptionBudgetSpec",
   "rbac.RoleRef",
+  "resource.ResourceClaimTemplateSpec",
+  "storage.CSINodeDriver",
+  "storage.VolumeAttachmentSpec",
 ];
 
 /** By name: the Go name of each field, then `<JSON name> <type>`. */

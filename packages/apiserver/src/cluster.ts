@@ -12,6 +12,7 @@ import { type FindBound, ServiceAccountTokens } from "./access/service-account-t
 import type { SigningKey } from "./access/signing-key.ts";
 import { storedRoles } from "./access/stored-roles.ts";
 import type { AdmissionStep } from "./admission/chain.ts";
+import { refuseWhilePoliciesAreDamaged } from "./admission/damaged-policies.ts";
 import { noEscalation } from "./admission/escalation.ts";
 import { namespaceLifecycle, namespaceStillExists } from "./admission/namespaces.ts";
 import { builtInKinds } from "./built-in/built-in-kinds.ts";
@@ -172,6 +173,7 @@ export function startCluster(options: ClusterOptions): Cluster {
       keepGivenKinds(given, kindsOf),
       ...(options.admission ?? []),
       ...declaredAdmission({ client: own, signal: stop.signal, host, surroundings, authorize, callWebhook }),
+      refuseWhilePoliciesAreDamaged(surroundings.kinds),
       serviceAddresses(async () => (await client.list(services)).items, host.random),
       resourceQuotas({ client: own, now: host.now }),
       // These run last, so that they see what happened during all other steps.

@@ -133,3 +133,17 @@ test("a webhook that is gone stops writes or not, as its failure policy says, an
   expect(ignored.status).toBe(200);
   expect((await cluster.request("POST", configMaps, { body })).status).toBe(201);
 });
+
+test("a malformed response follows the failure policy, and a huge one is cut short", async () => {
+  const warnings = Array.from({ length: 5_000 }, (_, index) => String(index));
+  const https = serve({
+    "/odd": () => ({ ...allowed, uid: { toString: 1 } }),
+    "/loud": () => ({ allowed: false, warnings, status: { message: "x".repeat(1_000_000) } }),
+  });
+  await using cluster = await startTestCluster({ https });
+  await configure(cluster, "Mutating", [{ path: "/odd", failurePolicy: "Ignore" }, { path: "/loud" }]);
+  const { status, text, headers } = await cluster.request("POST", configMaps, { body: configMap("a") });
+  expect(status).toBe(400);
+  expect(text.length).toBeLessThan(40_000);
+  expect(headers.warning).toHaveLength(256);
+});

@@ -18,6 +18,7 @@ import {
   readJson,
   readJsonPatch,
   type Status,
+  shorten,
 } from "@slipway/objects";
 import type { PresentObjects } from "@slipway/objects/cluster";
 import type { Authorizer } from "../access/authorization.ts";
@@ -25,7 +26,7 @@ import { readTypedObject, TypedObjectError } from "../go/typed-object.ts";
 import { goKind } from "../go/value.ts";
 import { groupResource } from "../kinds/kind.ts";
 import type { Caller } from "../kinds/objects.ts";
-import { type CallWebhook, SimulatedWebhook, type WebhookAddress, WebhookError } from "../webhooks/webhooks.ts";
+import { asText, type CallWebhook, SimulatedWebhook, type WebhookAddress, WebhookError } from "../webhooks/webhooks.ts";
 import type { AdmissionStep, MutationRounds, Review } from "./chain.ts";
 import { describePatchFailure, readChanged } from "./changed-object.ts";
 import { ConditionError, conditionsHold, ExpressionScope, type MatchCondition, readConditions } from "./expressions.ts";
@@ -147,6 +148,9 @@ function failed({ webhook }: Hook, reason: string, cause?: unknown): CallFailure
   return new CallFailure(`failed calling webhook ${goQuote(webhook.name)}: ${reason}`, { cause });
 }
 
+/** In characters, for each part of a denial that is passed on to the client. */
+const maxMessageLength = 32_768;
+
 interface Answer {
   readonly patch: string;
   readonly patchType: string;
@@ -200,14 +204,14 @@ async function ask(
   if (answer === undefined) return { patch: "", patchType: "" };
   const response = checkAnswer(hook, answer, version === "v1" ? uid : undefined, mutating);
   const notes = isJsonObject(response.auditAnnotations) ? response.auditAnnotations : {};
-  for (const [key, value] of Object.entries(notes)) annotate(caller, `${name}/${key}`, String(value));
+  for (const [key, value] of Object.entries(notes)) annotate(caller, `${name}/${key}`, asText(value));
   for (const warning of isJsonArray(response.warnings) ? response.warnings : []) {
     // Skip warnings with control characters, which could break the header line.
     if (typeof warning === "string" && warning !== "" && !/\p{Cc}/u.test(warning)) caller.warn(warning);
   }
   if (response.allowed !== true) throw refusalOf(hook, response.status);
   const { patch = "", patchType = version === "v1" ? "" : "JSONPatch" } = response;
-  return { patch: decodeBytes(hook, String(patch ?? "")), patchType: String(patchType) };
+  return { patch: decodeBytes(hook, asText(patch)), patchType: asText(patchType) };
 }
 
 /** Invalid keys are skipped, as in kube-apiserver. */
@@ -227,7 +231,8 @@ function checkAnswer(hook: Hook, answer: JsonObject, uid: string | undefined, mu
   }
   if (uid === undefined) return response;
   const { uid: echoed = "" } = response;
-  if (echoed !== uid) throw invalid(`expected response.uid=${goQuote(uid)}, got ${goQuote(String(echoed))}`);
+  if (echoed !== uid)
+    throw invalid(`expected response.uid=${goQuote(uid)}, got ${goQuote(shorten(asText(echoed), 100))}`);
   if (answer.kind === undefined) {
     throw invalid("expected webhook response of admission.k8s.io/v1, Kind=AdmissionReview, got /, Kind=");
   }
@@ -247,7 +252,9 @@ function checkAnswer(hook: Hook, answer: JsonObject, uid: string | undefined, mu
 
 function decodeBytes(hook: Hook, base64: string): string {
   try {
-    return new TextDecoder().decode(Uint8Array.from(atob(base64), (character) => character.charCodeAt(0)));
+    const binary = atob(base64);
+    const bytes = new Uint8Array(binary.length).map((_zero, index) => binary.charCodeAt(index));
+    return new TextDecoder().decode(bytes);
   } catch (cause) {
     throw failed(hook, "failed to call webhook: illegal base64 data in response.patch", cause);
   }
@@ -257,15 +264,15 @@ function decodeBytes(hook: Hook, base64: string): string {
 function refusalOf(hook: Hook, given: JsonValue | undefined): ApiStatusError {
   const { code = 0, message = "", reason = "", details, status = "" } = readStatus(hook, given);
   const denied = `admission webhook ${goQuote(hook.webhook.name)} denied the request`;
-  const why = message === "" ? reason : message;
+  const why = shorten(message === "" ? reason : message, maxMessageLength);
   return new ApiStatusError({
     kind: "Status",
     apiVersion: "v1",
     metadata: {},
     status: status === "" || status === "Success" ? "Failure" : status,
     message: why === "" ? `${denied} without explanation` : `${denied}: ${why}`,
-    ...(reason === "" ? {} : { reason }),
-    ...(details === undefined ? {} : { details }),
+    ...(reason === "" ? {} : { reason: shorten(reason, maxMessageLength) }),
+    ...(details === undefined || formatJson(details).length > maxMessageLength ? {} : { details }),
     // HTTP status codes cannot exceed 999.
     code: code > 999 ? 500 : Math.max(code, 400),
   } as Status);

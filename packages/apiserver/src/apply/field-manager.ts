@@ -235,9 +235,14 @@ export class KindFieldManager implements FieldManager {
 
     const fields = subtractTrees(appliedFields(applied, type, last?.fields), resetFields);
     let next = mergeApplied(live, applied, type);
-    if (last !== undefined && this.#versions.has(last.apiVersion) && !includesFields(fields, last.fields)) {
-      const owners = [fields, ...[...managers.values()].map((other) => other.fields)];
-      next = giveUpFields(next, last.fields, owners, type);
+    const isServed = ({ apiVersion }: Manager): boolean => this.#versions.has(apiVersion);
+    const keepsAll = last?.apiVersion === this.#apiVersion && includesFields(fields, last.fields);
+    if (last !== undefined && isServed(last) && !keepsAll && isJsonObject(next)) {
+      next = giveUpFields(next, last, [{ ...applier, fields }, ...managers.values()].filter(isServed), {
+        typeOf: (apiVersion) => (this.#versions.get(apiVersion) ?? this.#own).type,
+        convert: (object, apiVersion) =>
+          object.apiVersion === apiVersion ? object : this.#inVersion(object, apiVersion),
+      });
     }
     const { others, conflicts } = this.#disown(live, next, managers);
     const own = subtractFields(fields, systemFields);

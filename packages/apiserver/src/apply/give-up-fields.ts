@@ -1,8 +1,27 @@
-import { isJsonArray, isJsonObject, type JsonValue } from "@slipway/objects";
+import { isJsonArray, isJsonObject, type JsonObject, type JsonValue } from "@slipway/objects";
 import { appliedFields } from "./applied-fields.ts";
-import { FIELD, type FieldSet, intersectFields, isEmptyFieldSet, isMember, type MutableFieldSet, subtractFields, unionFields, unionOfAll } from "./field-set.ts";
+import type { InVersion } from "./converting-field-manager.ts";
+import {
+  FIELD,
+  type FieldSet,
+  intersectFields,
+  isEmptyFieldSet,
+  isMember,
+  type MutableFieldSet,
+  subtractFields,
+  unionFields,
+  unionOfAll,
+} from "./field-set.ts";
 import { type FieldType, granularList, granularMap } from "./field-type.ts";
 import { identifyItems } from "./list-items.ts";
+import type { Manager } from "./managed-fields.ts";
+
+type Owned = Pick<Manager, "apiVersion" | "fields">;
+
+interface Versions {
+  readonly typeOf: (apiVersion: string) => FieldType;
+  readonly convert: InVersion;
+}
 
 /**
  * Removes the fields that a manager applied last time and that nobody owns now. Defaults and other managers' fields inside a
@@ -11,14 +30,40 @@ import { identifyItems } from "./list-items.ts";
  * @param owners the current fields of every manager, including the one that applies
  * @see Kubernetes, prune in structured-merge-diff's merge/update.go
  */
-export function giveUpFields(value: JsonValue, last: FieldSet, owners: readonly FieldSet[], type: FieldType): JsonValue {
-  const fieldsOf = (object: JsonValue): FieldSet => withParents(appliedFields(object, type), type);
-  const fieldsWithout = (removed: FieldSet): FieldSet => fieldsOf(without(value, removed, type));
-  const [all, previous, owned] = [fieldsOf(value), withParents(last, type), withParents(unionOfAll(owners), type)];
-  const unowned = subtractFields(all, unionFields(fieldsWithout(previous), owned));
-  // A parent that has no field left without the unowned ones is lost too.
-  const lost = subtractFields(all, fieldsWithout(unowned));
-  return without(value, intersectFields(lost, previous), type);
+export function giveUpFields(
+  object: JsonObject,
+  last: Owned,
+  owners: readonly Owned[],
+  { typeOf, convert }: Versions,
+): JsonObject {
+  const type = typeOf(last.apiVersion);
+  const merged = convert(object, last.apiVersion);
+  const previous = withParents(last.fields, type);
+  // A conversion webhook needs a name.
+  const named = (value: JsonValue): JsonObject => {
+    const rest = isJsonObject(value) ? value : {};
+    return isJsonObject(rest.metadata) ? rest : { ...rest, metadata: { name: nameOf(object) } };
+  };
+  let pruned = without(merged, previous, type);
+  // Put back what somebody owns, in the version in which they own it.
+  for (const apiVersion of new Set([last, ...owners].map((each) => each.apiVersion))) {
+    const [whole, ownType] = [convert(object, apiVersion), typeOf(apiVersion)];
+    const owned = unionOfAll(owners.filter((each) => each.apiVersion === apiVersion).map(({ fields }) => fields));
+    const kept = unionFields(fieldsOf(convert(named(pruned), apiVersion), ownType), withParents(owned, ownType));
+    pruned = without(whole, subtractFields(fieldsOf(whole, ownType), kept), ownType);
+  }
+  // A parent that has no field left is lost too.
+  const lost = subtractFields(fieldsOf(merged, type), fieldsOf(convert(named(pruned), last.apiVersion), type));
+  const removed = intersectFields(lost, previous);
+  return isEmptyFieldSet(removed) ? object : convert(named(without(merged, removed, type)), String(object.apiVersion));
+}
+
+function nameOf({ metadata }: JsonObject): JsonValue | undefined {
+  return isJsonObject(metadata) ? metadata.name : undefined;
+}
+
+function fieldsOf(value: JsonValue, type: FieldType): FieldSet {
+  return withParents(appliedFields(value, type), type);
 }
 
 /** Adds each field that the schema declares and that has a descendant in the set. */

@@ -9,7 +9,8 @@ import {
   jsonEquals,
   type KubernetesObject,
 } from "@slipway/objects";
-import { objectAt, objectsAt, textAt, valueAt } from "./fields.ts";
+import { goObject } from "../go/internal-object.ts";
+import { numberAt, objectAt, objectsAt, textAt, valueAt } from "./fields.ts";
 
 /**
  * What is wrong with an object of one type, in Kubernetes' words. Rules of a type are lists of checks, in the order in
@@ -141,4 +142,47 @@ export function fixed(object: KubernetesObject, old: KubernetesObject, ...path: 
   const [value, before] = [valueAt(object, ...path), valueAt(old, ...path)];
   if (jsonEquals(value ?? null, before ?? null)) return [];
   return [refused(path.join("."), value ?? null, "field is immutable")];
+}
+
+/** Like {@link fixed}, for a struct that Kubernetes prints with the field names of its internal `type`. */
+export function fixedStruct(
+  type: string,
+  object: KubernetesObject,
+  old: KubernetesObject,
+  ...path: readonly string[]
+): FieldError[] {
+  return fixed(object, old, ...path).map((found) =>
+    isJsonObject(found.value) ? { ...found, value: goObject(found.value, type) } : found,
+  );
+}
+
+/** An invalid value that is too large to be quoted. */
+export function refusedUnquoted(field: string, detail: string): FieldError {
+  return { type: "FieldValueInvalid", field, hidesValue: true, detail };
+}
+
+/** Refuses a number that fails `test`. An absent number counts as 0. */
+export function numberIs(name: string, test: (number: number) => boolean, detail: string): Check {
+  return (value, at) => {
+    const number = numberAt(value, name) ?? 0;
+    return test(number) ? [] : [refused(below(at, name), number, detail)];
+  };
+}
+
+/** Refuses each value that an earlier one equals. */
+export function duplicates(values: readonly JsonValue[], fieldAt: (index: number) => string): FieldError[] {
+  const seen = new Set<JsonValue>();
+  return values.flatMap((value, index) => {
+    const isRepeated = seen.has(value);
+    seen.add(value);
+    return isRepeated ? [repeated(fieldAt(index), value)] : [];
+  });
+}
+
+/** Like {@link named}, for an optional field that must not be empty if it is set. */
+export function namedIfSet(name: string, rule: (text: string) => readonly string[]): Check {
+  return (value, at) => {
+    const text = valueAt(value, name);
+    return typeof text === "string" ? rule(text).map((detail) => refused(below(at, name), text, detail)) : [];
+  };
 }

@@ -48,7 +48,7 @@ function storageErrors(amount: JsonObject, field: string): FieldError[] {
 function sourceGroup(source: JsonObject, at: string): FieldError[] {
   const isForeign = textAt(source, "apiGroup") === "" && textAt(source, "kind") !== "PersistentVolumeClaim";
   const detail = "must be 'PersistentVolumeClaim' when referencing the default apiGroup";
-  return isForeign ? [refused(at, "", detail)] : [];
+  return isForeign ? [refused(at, textAt(source, "kind"), detail)] : [];
 }
 
 /** @see Kubernetes, ValidatePersistentVolumeClaimSpec in pkg/apis/core/validation */

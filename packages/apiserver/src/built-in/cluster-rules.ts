@@ -5,6 +5,7 @@ import {
   type FieldError,
   type JsonObject,
   type KubernetesObject,
+  labelValue,
   qualifiedName,
   type UserInfo,
 } from "@slipway/objects";
@@ -13,13 +14,16 @@ import { pathSegmentProblems } from "../write/metadata.ts";
 import {
   all,
   type Check,
+  duplicates,
   each,
   fixed,
+  fixedStruct,
   forbidden,
   inside,
   missing,
   named,
   namedRequired,
+  numberIs,
   oneOfRequired,
   refused,
   repeated,
@@ -63,6 +67,7 @@ function nodeErrors(node: KubernetesObject): FieldError[] {
     seen.add(pair);
     return [
       ...qualifiedName(key).map((detail) => refused(`${field}.key`, key, detail)),
+      ...named("value", labelValue)(taint, field),
       ...(effect === "" ? [missing(`${field}.effect`)] : taintEffectErrors(effect, `${field}.effect`)),
       ...(isRepeated
         ? [repeated(field, goObject(taint, "core.Taint"), "taints must be unique by key and effect pair")]
@@ -73,6 +78,35 @@ function nodeErrors(node: KubernetesObject): FieldError[] {
     networkErrors(range, `spec.podCIDRs[${index}]`),
   );
   return [...taints, ...networks];
+}
+
+function nodeChangeErrors(node: KubernetesObject, old: KubernetesObject): FieldError[] {
+  const isChanged = (name: string): boolean => fixed(node, old, "spec", name).length > 0;
+  const setOnce = Object.entries({ podCIDRs: "podCIDR", providerID: "providerID" })
+    .filter(([name]) => valueAt(old, "spec", name) !== undefined && isChanged(name))
+    .map(([name, word]) => forbidden(`spec.${name}`, `node updates may not change ${word} except from "" to valid`));
+  return [
+    ...nodeErrors(node),
+    ...setOnce,
+    ...(isChanged("externalID") ? [forbidden("spec.externalID", "may not be updated")] : []),
+  ];
+}
+
+function flowSchemaErrors({ metadata, spec }: KubernetesObject): readonly FieldError[] {
+  return all(
+    numberIs("matchingPrecedence", (value) => value > 0, "must be a positive value"),
+    numberIs("matchingPrecedence", (value) => value <= 10_000, "must not be greater than 10000"),
+    numberIs(
+      "matchingPrecedence",
+      (value) => value !== 1 || metadata.name === "exempt",
+      "only the schema named 'exempt' may have matchingPrecedence 1",
+    ),
+    struct(
+      "priorityLevelConfiguration",
+      required("name", "must reference a priority level"),
+      named("name", dns1123Subdomain),
+    ),
+  )(objectAt(spec), "spec");
 }
 
 const usages = (
@@ -104,6 +138,7 @@ function requestErrors({ spec }: KubernetesObject): FieldError[] {
     ...given.flatMap((usage, index) =>
       usages.includes(usage) ? [] : [unsupported(`spec.usages[${index}]`, usage, usages)],
     ),
+    ...duplicates(given, (index) => `spec.usages[${index}]`),
     ...signerErrors(signer),
     ...((numberAt(spec, "expirationSeconds") ?? 600) < 600
       ? [
@@ -188,6 +223,22 @@ const claimSpec: Check = struct(
     inside("exactly", namedRequired("deviceClassName", dns1123Subdomain), each("selectors", required("cel"))),
     each("firstAvailable", namedRequired("name", dns1123Label), namedRequired("deviceClassName", dns1123Subdomain)),
   ),
+  (devices, at) =>
+    duplicates(
+      objectsAt(devices, "requests").map((request) => textAt(request, "name")),
+      (index) => `${at}.requests[${index}]`,
+    ),
+  each("constraints", ({ matchAttribute, distinctAttribute }, at) => {
+    const detail = 'exactly one of "matchAttribute" or "distinctAttribute" is required, but multiple fields are set';
+    return (matchAttribute ?? distinctAttribute) === undefined ? [missing(at, detail)] : [];
+  }),
+  each("config", required("opaque")),
+);
+
+const deviceClassSpec: Check = all(
+  each("selectors", required("cel")),
+  each("config", required("opaque")),
+  named("extendedResourceName", (name) => (isExtendedResource(name) ? [] : ["must be a valid extended resource name"])),
 );
 
 /** Groups that this server serves are available. For the others, a controller sets the condition. */
@@ -297,29 +348,21 @@ export const clusterRules: Readonly<Record<string, KindRules>> = {
     create: newNode,
     update: withNetworks,
     check: nodeErrors,
+    checkUpdate: nodeChangeErrors,
   },
-  "flowcontrol.v1.FlowSchema": {
-    check: ({ spec }) =>
-      struct(
-        "priorityLevelConfiguration",
-        required("name", "must reference a priority level"),
-        named("name", dns1123Subdomain),
-      )(objectAt(spec), "spec"),
-  },
+  "flowcontrol.v1.FlowSchema": { check: flowSchemaErrors },
   "flowcontrol.v1.PriorityLevelConfiguration": { check: priorityLevelErrors },
-  "resource.v1.DeviceClass": {
-    check: ({ spec }) =>
-      named("extendedResourceName", (name) =>
-        isExtendedResource(name) ? [] : ["must be a valid extended resource name"],
-      )(objectAt(spec), "spec"),
-  },
+  "resource.v1.DeviceClass": { check: ({ spec }) => deviceClassSpec(objectAt(spec), "spec") },
   "resource.v1.ResourceClaim": {
     check: ({ spec }) => claimSpec(objectAt(spec), "spec"),
-    checkUpdate: (object, old) => fixed(object, old, "spec"),
+    checkUpdate: (object, old) => fixedStruct("resource.ResourceClaimSpec", object, old, "spec"),
   },
   "resource.v1.ResourceClaimTemplate": {
     check: ({ spec }) => claimSpec(objectAt(spec, "spec"), "spec.spec"),
-    checkUpdate: (object, old) => fixed(object, old, "spec"),
+    checkUpdate: (object, old) => [
+      ...claimSpec(objectAt(object, "spec", "spec"), "spec.spec"),
+      ...fixedStruct("resource.ResourceClaimTemplateSpec", object, old, "spec"),
+    ],
   },
   "resource.v1.ResourceSlice": { check: ({ spec }) => named("driver", dns1123Subdomain)(objectAt(spec), "spec") },
 };

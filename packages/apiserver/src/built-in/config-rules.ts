@@ -3,12 +3,13 @@ import {
   type FieldError,
   isJsonObject,
   type JsonObject,
+  jsonEquals,
   type KubernetesObject,
   qualifiedName,
 } from "@slipway/objects";
-import { fixed, missing, refused, required } from "./checks.ts";
+import { fixed, fixedStruct, missing, refused, required } from "./checks.ts";
 import { base64Errors, dataErrors, immutableErrors, secretTypeErrors, textToBase64 } from "./config-data.ts";
-import { objectAt, textAt, textMapAt, textsAt, valueAt, withValueAt } from "./fields.ts";
+import { numberAt, objectAt, textAt, textMapAt, textsAt, valueAt, withValueAt } from "./fields.ts";
 import type { KindRules } from "./kind-rules.ts";
 import { otherVersions } from "./other-versions.ts";
 
@@ -138,11 +139,9 @@ const oldEventFields = ["firstTimestamp", "lastTimestamp", "count", "source"] as
 
 /** Validates an events.k8s.io/v1 Event. Errors use the field names of core/v1, except for `reportingController`. */
 function newEventErrors(event: KubernetesObject): FieldError[] {
-  const core = otherVersions["events.v1.Event"]?.toStored(event) ?? event;
+  const core = asCoreEvent(event);
   const type = textAt(event, "type");
-  const errors = eventErrors(core).map((error) =>
-    error.field === "reportingComponent" ? { ...error, field: "reportingController" } : error,
-  );
+  const errors = [...eventErrors(core).map(withNewFieldName), ...seriesErrors(core)];
   if (valueAt(event, "eventTime") === undefined) errors.push(missing("eventTime"));
   if (type !== "Normal" && type !== "Warning") errors.push(refused("type", "", `has invalid value: ${type}`));
   const old = oldEventFields.filter(
@@ -169,6 +168,36 @@ export function withoutCoordination(lease: KubernetesObject, old?: KubernetesObj
   ) as KubernetesObject;
 }
 
+function asCoreEvent(event: KubernetesObject): KubernetesObject {
+  return otherVersions["events.v1.Event"]?.toStored(event) ?? event;
+}
+
+function withNewFieldName(error: FieldError): FieldError {
+  return error.field === "reportingComponent" ? { ...error, field: "reportingController" } : error;
+}
+
+function seriesErrors({ series }: KubernetesObject): FieldError[] {
+  if (series === undefined) return [];
+  const tooFew = (numberAt(series, "count") ?? 0) < 2 ? [refused("series.count", "", "should be at least 2")] : [];
+  return [...tooFew, ...required("lastObservedTime")(objectAt(series), "series")];
+}
+
+/** Through events.k8s.io/v1, only the series and the metadata of an Event can change. */
+function changedEventErrors(changed: KubernetesObject, before: KubernetesObject): FieldError[] {
+  const [event, old] = [asCoreEvent(changed), asCoreEvent(before)];
+  const unchanged = (...names: readonly string[]): FieldError[] => names.flatMap((name) => fixed(event, old, name));
+  return [
+    ...eventErrors(event),
+    ...(jsonEquals(event.series, old.series) ? [] : seriesErrors(event)),
+    ...fixedStruct("core.ObjectReference", event, old, "involvedObject"),
+    ...unchanged("reason", "message"),
+    ...fixedStruct("core.EventSource", event, old, "source"),
+    ...unchanged("firstTimestamp", "lastTimestamp", "count", "type", "eventTime", "action"),
+    ...fixedStruct("core.ObjectReference", event, old, "related"),
+    ...unchanged("reportingComponent", "reportingInstance"),
+  ].map(withNewFieldName);
+}
+
 export const configRules: Readonly<Record<string, KindRules>> = {
   "core.v1.ConfigMap": {
     check: configMapErrors,
@@ -188,5 +217,5 @@ export const configRules: Readonly<Record<string, KindRules>> = {
       ...secretErrors(object),
     ],
   },
-  "events.v1.Event": { check: newEventErrors },
+  "events.v1.Event": { check: newEventErrors, checkUpdate: changedEventErrors },
 };

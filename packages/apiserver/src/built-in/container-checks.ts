@@ -38,7 +38,6 @@ export interface PodSurroundings {
   readonly claims: ReadonlySet<string>;
   readonly gracePeriod: number | undefined;
   readonly restartPolicy: string;
-  readonly os: string;
 }
 
 export function portErrors(port: JsonValue | undefined, at: string): FieldError[] {
@@ -244,12 +243,8 @@ const probe =
     return errors;
   };
 
-const lifecycle = ({ gracePeriod, os }: PodSurroundings): Check =>
-  all(inside("postStart", handler(gracePeriod)), inside("preStop", handler(gracePeriod)), (value, at) => {
-    const isSet = valueAt(value, "stopSignal") !== undefined;
-    const detail = "may not be set for containers with empty `spec.os.name`";
-    return isSet && os === "" ? [forbidden(`${at}.stopSignal`, detail)] : [];
-  });
+const lifecycle = ({ gracePeriod }: PodSurroundings): Check =>
+  all(inside("postStart", handler(gracePeriod)), inside("preStop", handler(gracePeriod)));
 
 export const userId =
   (name: string): Check =>
@@ -263,7 +258,10 @@ export const seccompProfile: Check = (value, at) => {
   const type = textAt(value, "type");
   const profile = valueAt(value, "localhostProfile");
   const field = `${at}.localhostProfile`;
-  const errors = oneOfRequired("type", ["Localhost", "RuntimeDefault", "Unconfined"])(value, at);
+  const errors =
+    type === ""
+      ? [missing(`${at}.type`, "type is required when seccompProfile is set")]
+      : oneOf("type", ["Localhost", "RuntimeDefault", "Unconfined"])(value, at);
   if (type !== "Localhost") {
     if (profile === undefined) return errors;
     return [
@@ -311,7 +309,7 @@ const securityContext: Check = all(
   inside("appArmorProfile", appArmorProfile),
 );
 
-const resizePolicy: Check = (container, at) => {
+const resizePolicy = (container: JsonObject, at: string, pod: PodSurroundings): FieldError[] => {
   const seen = new Set<string>();
   const list = `${at}.resizePolicy`;
   return objectsAt(container, "resizePolicy").flatMap((policy, index) => {
@@ -324,6 +322,9 @@ const resizePolicy: Check = (container, at) => {
     const known = ["NotRequired", "RestartContainer"];
     if (restart === "") errors.push(missing(list));
     else if (!known.includes(restart)) errors.push(unsupported(list, restart, known));
+    if (pod.restartPolicy === "Never" && restart !== "NotRequired") {
+      errors.push(refused(list, restart, "must be 'NotRequired' when pod `restartPolicy` is 'Never'"));
+    }
     return errors;
   });
 };
@@ -343,7 +344,7 @@ function commonErrors(container: JsonObject, at: string, pod: PodSurroundings): 
     ...deviceErrors(container, at, pod.volumes),
     ...oneOfRequired("imagePullPolicy", ["Always", "IfNotPresent", "Never"])(container, at),
     ...requirementErrors(objectAt(container, "resources"), `${at}.resources`, pod.claims),
-    ...resizePolicy(container, at),
+    ...resizePolicy(container, at, pod),
     ...inside("securityContext", securityContext)(container, at),
   ];
 }

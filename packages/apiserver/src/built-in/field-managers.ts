@@ -1,5 +1,5 @@
 import { formatApiVersion, isJsonArray, isJsonObject, type JsonObject } from "@slipway/objects";
-import { type KubernetesKind, kubernetesSchema } from "@slipway/objects/kubernetes";
+import { type KubernetesKind, kubernetesKinds, kubernetesSchema } from "@slipway/objects/kubernetes";
 import { KindFieldManager } from "../apply/field-manager.ts";
 import { type FieldSet, NO_FIELDS, singleField, unionFields } from "../apply/field-set.ts";
 import type { FieldSetPool } from "../apply/field-set-pool.ts";
@@ -7,6 +7,7 @@ import { withScaleManagers } from "../apply/scale-fields.ts";
 import type { ServerHost } from "../host.ts";
 import type { Form, ServedKind, Subresource } from "../kinds/kind.ts";
 import type { FieldManager } from "../kinds/objects.ts";
+import { families } from "./other-versions.ts";
 
 interface FieldManagersOptions {
   readonly host: Pick<ServerHost, "now">;
@@ -73,7 +74,12 @@ export function fieldManager(
       ...options,
       kind,
       apiVersion,
-      versions: [{ apiVersion, schema: kubernetesSchema(type), resetFields: fieldSetOf(resetFields) }],
+      versions: [{ group, version, type }, ...siblingsOf(type)].map((each) => ({
+        apiVersion: formatApiVersion(each.group, each.version),
+        schema: kubernetesSchema(each.type),
+        resetFields: fieldSetOf(resetFields),
+      })),
+      inVersion: families.get(type)?.inVersion,
       subresource,
       emptyObject: dialect.arrange({ kind, apiVersion, metadata: {} }),
       emptyListResets: true,
@@ -111,6 +117,14 @@ function withEmptyLists<Printed extends JsonObject>(printed: Printed, sent: Json
     if (next !== own) result = { ...result, [name]: next };
   }
   return result;
+}
+
+/** The other versions in which objects of a type are served. */
+function siblingsOf(type: string): readonly KubernetesKind[] {
+  const family = families.get(type);
+  return family === undefined
+    ? []
+    : kubernetesKinds().filter((kind) => kind.type !== type && families.get(kind.type) === family);
 }
 
 function fieldSetOf(paths: readonly string[]): FieldSet {

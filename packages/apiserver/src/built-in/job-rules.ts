@@ -9,19 +9,28 @@ import {
   qualifiedName,
   sortMembers,
 } from "@slipway/objects";
+import { quotedList } from "../access/policy-rule.ts";
 import { goObject } from "../go/internal-object.ts";
 import { selectorMatches } from "../kinds/label-selector.ts";
 import {
+  all,
   type Check,
   each,
   fixed,
+  fixedStruct,
+  inside,
   missing,
+  named,
+  namedIfSet,
   notNegative,
+  oneOf,
   oneOfRequired,
   refused,
+  refusedUnquoted,
   repeated,
   required,
   unsupported,
+  when,
 } from "./checks.ts";
 import { scheduleProblem } from "./cron-schedule.ts";
 import { listAt, numberAt, objectAt, objectsAt, textAt, textMapAt, valueAt, withValueAt } from "./fields.ts";
@@ -63,11 +72,17 @@ function ownLabelErrors(job: KubernetesObject): FieldError[] {
   return [...wrong, refused("spec.selector", selector, "`selector` not auto-generated")];
 }
 
+const validValue = (name: string, words: readonly string[]): Check =>
+  all(
+    required(name, `valid values: ${quotedList(words)}`),
+    when((value) => textAt(value, name) !== "", oneOf(name, words)),
+  );
+
 const exitCodes: Check = (requirement, at) => {
   const values = listAt(requirement, "values").map(Number);
   const isIn = textAt(requirement, "operator") === "In";
-  const errors = [...oneOfRequired("operator", ["In", "NotIn"])(requirement, at)];
-  if (values.length === 0) errors.push(refused(`${at}.values`, [], "at least one value is required"));
+  const errors = [...validValue("operator", ["In", "NotIn"])(requirement, at)];
+  if (values.length === 0) errors.push(refused(`${at}.values`, null, "at least one value is required"));
   const seen = new Set<number>();
   for (const [index, value] of values.entries()) {
     if (isIn && value === 0) errors.push(refused(`${at}.values[${index}]`, 0, "must not be 0 for the In operator"));
@@ -83,11 +98,28 @@ const podCondition: Check = (pattern, at) => {
   return qualifiedName(type).map((detail) => refused(`${at}.type`, type, detail));
 };
 
-const failureRule: Check = (rule, at) => [
-  ...each("onPodConditions", podCondition)(rule, at),
-  ...oneOfRequired("action", ["Count", "FailIndex", "FailJob", "Ignore"])(rule, at),
-  ...(valueAt(rule, "onExitCodes") === undefined ? [] : exitCodes(objectAt(rule, "onExitCodes"), `${at}.onExitCodes`)),
-];
+function failureRule(spec: JsonObject): Check {
+  const containers = ["containers", "initContainers"].flatMap((list) => objectsAt(spec, "template", "spec", list));
+  const names = new Set(containers.map(({ name }) => name));
+  const knownContainer = (name: string): string[] =>
+    names.has(name) ? [] : ["must be one of the container or initContainer names in the pod template"];
+  const possibleAction = (action: string): string[] =>
+    action === "FailIndex" && spec.backoffLimitPerIndex === undefined
+      ? ["requires the backoffLimitPerIndex to be set"]
+      : [];
+  return all(
+    validValue("action", ["Count", "FailIndex", "FailJob", "Ignore"]),
+    named("action", possibleAction),
+    inside("onExitCodes", namedIfSet("containerName", knownContainer), exitCodes),
+    each("onPodConditions", podCondition),
+    (rule, at) => {
+      const hasCodes = valueAt(rule, "onExitCodes") !== undefined;
+      if (hasCodes !== objectsAt(rule, "onPodConditions").length > 0) return [];
+      const both = "specifying both OnExitCodes and OnPodConditions is not supported";
+      return [refusedUnquoted(at, hasCodes ? both : "specifying one of OnExitCodes and OnPodConditions is required")];
+    },
+  );
+}
 
 const counts = [
   "parallelism",
@@ -132,7 +164,8 @@ function jobSpecErrors(spec: JsonObject, at: string): FieldError[] {
       refused(`${at}.successPolicy`, goObject(success, "batch.SuccessPolicy"), "requires indexed completion mode"),
     );
   }
-  errors.push(...each("rules", failureRule)(objectAt(spec, "podFailurePolicy"), `${at}.podFailurePolicy`));
+  errors.push(...each("rules", failureRule(spec))(objectAt(spec, "podFailurePolicy"), `${at}.podFailurePolicy`));
+  errors.push(...oneOf("podReplacementPolicy", hasPolicy ? ["Failed"] : ["Failed", "TerminatingOrFailed"])(spec, at));
   errors.push(...templateErrors(objectAt(spec, "template"), `${at}.template`));
   if (policy === "Always" || policy === "") errors.push(missing(field, 'valid values: "OnFailure", "Never"'));
   else if (policy !== "OnFailure" && policy !== "Never") errors.push(unsupported(field, policy, restarts));
@@ -241,9 +274,10 @@ const job: KindRules = {
     ...completionErrors(object, old),
     ...fixed(object, old, "spec", "selector"),
     ...templateChangeErrors(object, old),
-    ...["completionMode", "podFailurePolicy", "backoffLimitPerIndex", "managedBy", "successPolicy"].flatMap((name) =>
-      fixed(object, old, "spec", name),
-    ),
+    ...fixed(object, old, "spec", "completionMode"),
+    ...fixedStruct("batch.PodFailurePolicy", object, old, "spec", "podFailurePolicy"),
+    ...["backoffLimitPerIndex", "managedBy"].flatMap((name) => fixed(object, old, "spec", name)),
+    ...fixedStruct("batch.SuccessPolicy", object, old, "spec", "successPolicy"),
   ],
   warnings: ({ metadata: { name = "" } }, old) => {
     const problems = old === undefined ? dns1123Label(name) : [];

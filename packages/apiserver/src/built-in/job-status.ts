@@ -1,8 +1,8 @@
 import { type FieldError, goQuote, type KubernetesObject, shorten } from "@slipway/objects";
-import { notNegative, refused } from "./checks.ts";
-import { numberAt, objectAt, textAt } from "./fields.ts";
+import { missing, notNegative, refused, refusedUnquoted } from "./checks.ts";
+import { numberAt, objectAt, objectsAt, textAt } from "./fields.ts";
 
-/** Validates the counters and the lists of indexes in the status of a Job. */
+/** Validates the counters, the conditions and the lists of indexes in the status of a Job. */
 export function jobStatusErrors(job: KubernetesObject, old: KubernetesObject): FieldError[] {
   const [spec, status] = [objectAt(job, "spec"), objectAt(job, "status")];
   const completions = numberAt(spec, "completions");
@@ -18,6 +18,7 @@ export function jobStatusErrors(job: KubernetesObject, old: KubernetesObject): F
   };
   return [
     ...notNegative("active", "succeeded", "failed", "ready", "terminating")(status, "status"),
+    ...endErrors(job).filter(({ detail }) => !endErrors(old).some((known) => known.detail === detail)),
     ...indexErrors(
       "completedIndexes",
       spec.completionMode === "Indexed",
@@ -28,7 +29,49 @@ export function jobStatusErrors(job: KubernetesObject, old: KubernetesObject): F
       spec.backoffLimitPerIndex !== undefined,
       "cannot set non-null failedIndexes when backoffLimitPerIndex is null",
     ),
+    ...["Failed", "Complete", "FailureTarget"]
+      .filter((type) => has(old, type) && !has(job, type))
+      .map((type) => badConditions(`cannot disable the terminal ${type}=True condition`)),
   ];
+}
+
+function has(job: KubernetesObject, wanted: string): boolean {
+  return objectsAt(job, "status", "conditions").some(({ type, status }) => type === wanted && status === "True");
+}
+
+function badConditions(detail: string): FieldError {
+  return refusedUnquoted("status.conditions", detail);
+}
+
+/** Contradictions about whether and how a Job has finished. */
+function endErrors(job: KubernetesObject): FieldError[] {
+  const [isComplete, isFailed] = [has(job, "Complete"), has(job, "Failed")];
+  const [start, end] = [textAt(job, "status", "startTime"), textAt(job, "status", "completionTime")];
+  const active = numberAt(job, "status", "active") ?? 0;
+  const isFinished = isComplete || isFailed;
+  const endField = "status.completionTime";
+  return [
+    isComplete && isFailed && badConditions("cannot set Complete=True and Failed=true conditions"),
+    isComplete &&
+      has(job, "FailureTarget") &&
+      badConditions("cannot set Complete=True and FailureTarget=true conditions"),
+    !isComplete &&
+      end !== "" &&
+      refused(endField, end, "cannot set completionTime when there is no Complete=True condition"),
+    isComplete && end === "" && missing(endField, "completionTime is required for Complete jobs"),
+    end !== "" && end < start && refused(endField, end, "must be equal to or after `startTime`"),
+    isFailed &&
+      !has(job, "FailureTarget") &&
+      badConditions("cannot set Failed=True condition without the FailureTarget=true condition"),
+    isComplete &&
+      !has(job, "SuccessCriteriaMet") &&
+      badConditions("cannot set Complete=True condition without the SuccessCriteriaMet=true condition"),
+    isFinished && active > 0 && refused("status.active", active, "active>0 is invalid for finished job"),
+    isFinished &&
+      start === "" &&
+      objectAt(job, "spec").suspend !== true &&
+      missing("status.startTime", "startTime is required for finished job"),
+  ].filter((found) => found !== false);
 }
 
 /** Checks a list such as `1,3-5`. */

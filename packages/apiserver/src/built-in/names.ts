@@ -55,3 +55,15 @@ export function percentage(text: string): readonly string[] {
 export function caselessSubdomain(name: string): readonly string[] {
   return dns1123Subdomain(name.toLowerCase());
 }
+
+const withUnderscores = "_?[a-z0-9]([-_a-z0-9]*[a-z0-9])?(\\._?[a-z0-9]([-_a-z0-9]*[a-z0-9])?)*";
+
+/** A DNS search domain, which may contain underscores. */
+export function searchDomain(name: string): readonly string[] {
+  if (name.length > 253) return ["must be no more than 253 characters"];
+  if (new RegExp(`^${withUnderscores}$`).test(name)) return [];
+  return [
+    "a lowercase RFC 1123 subdomain must consist of lower case alphanumeric characters, '_', '-' or '.', and must start " +
+      `and end with an alphanumeric character (e.g. 'example.com', regex used for validation is '${withUnderscores}')`,
+  ];
+}

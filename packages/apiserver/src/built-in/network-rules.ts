@@ -213,6 +213,18 @@ const ingressClassErrors = (object: KubernetesObject): FieldError[] => [
   ...inside("parameters", classParameters)(specOf(object), "spec"),
 ];
 
+function serviceRangeErrors(object: KubernetesObject): FieldError[] {
+  const ranges = textsAt(object, "spec", "cidrs");
+  if (ranges.length === 0) return [missing("spec.cidrs", "at least one CIDR required")];
+  const families = ranges.map((range) => parseNetwork(range)?.address.family);
+  const isTwice = families.length === 2 && families[0] !== undefined && families[0] === families[1];
+  const detail = "may specify no more than one IP for each IP family, i.e 192.168.0.0/24 and 2001:db8::/64";
+  return [
+    ...ranges.flatMap((range, index) => networkErrors(range, `spec.cidrs[${index}]`)),
+    ...(isTwice ? [refused("spec.cidrs", ranges, detail)] : []),
+  ];
+}
+
 export const networkRules: Readonly<Record<string, KindRules>> = {
   "networking.v1.IPAddress": {
     name: (name) =>
@@ -241,23 +253,14 @@ export const networkRules: Readonly<Record<string, KindRules>> = {
   },
   "networking.v1.NetworkPolicy": { check: (object) => networkPolicy(specOf(object), "spec") },
   "networking.v1.ServiceCIDR": {
-    check: (object) => {
-      const ranges = textsAt(object, "spec", "cidrs");
-      if (ranges.length === 0) return [missing("spec.cidrs", "at least one CIDR required")];
-      const families = ranges.map((range) => parseNetwork(range)?.address.family);
-      const isTwice = families.length === 2 && families[0] !== undefined && families[0] === families[1];
-      const detail = "may specify no more than one IP for each IP family, i.e 192.168.0.0/24 and 2001:db8::/64";
-      return [
-        ...ranges.flatMap((range, index) => networkErrors(range, `spec.cidrs[${index}]`)),
-        ...(isTwice ? [refused("spec.cidrs", ranges, detail)] : []),
-      ];
-    },
+    check: serviceRangeErrors,
     checkUpdate: (object, old) => {
       const [ranges, before] = [textsAt(object, "spec", "cidrs"), textsAt(old, "spec", "cidrs")];
-      return before.flatMap((range, index) => {
+      const changes = before.flatMap((range, index) => {
         const given = ranges[index] ?? null;
         return given === range ? [] : [refused(`spec.cidrs[${index}]`, given, "field is immutable")];
       });
+      return changes.length > 0 ? changes : serviceRangeErrors(object);
     },
   },
 };

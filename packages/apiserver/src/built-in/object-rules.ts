@@ -58,7 +58,7 @@ export function objectRules(kind: KubernetesKind, own: KindRules): ObjectRules {
   const isNamespace = type === "core.v1.Namespace";
   const fill = (object: KubernetesObject): KubernetesObject => withKubernetesDefaults(object, type) as KubernetesObject;
   const finalizers: (object: KubernetesObject) => FieldError[] =
-    plainMetadata.has(kind.group) || kind.kind === "Event" ? nothing : finalizerErrors;
+    plainMetadata.has(kind.group) || type === "core.v1.Event" ? nothing : finalizerErrors;
   return {
     name,
     unconditionalUpdate: kind.unconditionalUpdate,

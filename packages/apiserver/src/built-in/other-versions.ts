@@ -7,6 +7,7 @@ import {
   type KubernetesObject,
   parseApiVersion,
 } from "@slipway/objects";
+import type { InVersion } from "../apply/converting-field-manager.ts";
 import type { KindFamily } from "../kinds/kind.ts";
 import { objectAt, objectsAt, textAt, valueAt } from "./fields.ts";
 
@@ -207,7 +208,7 @@ export const otherVersions: Readonly<Record<string, OtherVersion>> = {
 };
 
 /** For both kinds of each pair, by type. */
-export const families: ReadonlyMap<string, KindFamily> = new Map(
+export const families: ReadonlyMap<string, BuiltInFamily> = new Map(
   Object.entries(otherVersions).flatMap(([type, other]) => {
     const family = familyOf(other);
     return [
@@ -217,16 +218,20 @@ export const families: ReadonlyMap<string, KindFamily> = new Map(
   }),
 );
 
-function familyOf({ storedAs, toStored, fromStored }: OtherVersion): KindFamily {
+function familyOf({ storedAs, toStored, fromStored }: OtherVersion): BuiltInFamily {
   const [group, version] = storedAs.split(".");
   const isStored = (apiVersion: string): boolean => {
     const parsed = parseApiVersion(apiVersion);
     return parsed.version === version && (parsed.group.split(".", 1)[0] || "core") === group;
   };
-  return {
-    async convert(object, to) {
-      const stored = isStored(object.apiVersion) ? object : toStored(object);
-      return isStored(formatApiVersion(to.group, to.version)) ? stored : fromStored(stored);
-    },
+  const inVersion = (given: JsonObject, apiVersion: string): KubernetesObject => {
+    const object = given as KubernetesObject;
+    const stored = isStored(object.apiVersion) ? object : toStored(object);
+    return isStored(apiVersion) ? stored : fromStored(stored);
   };
+  return { inVersion, convert: async (object, to) => inVersion(object, formatApiVersion(to.group, to.version)) };
+}
+
+interface BuiltInFamily extends KindFamily {
+  readonly inVersion: InVersion;
 }

@@ -23,6 +23,7 @@ import {
   repeated,
   required,
   tooLong,
+  unsupported,
   when,
 } from "./checks.ts";
 import {
@@ -35,6 +36,7 @@ import {
   userId,
 } from "./container-checks.ts";
 import { listAt, numberAt, objectAt, objectsAt, textAt, textMapAt, textsAt, valueAt } from "./fields.ts";
+import { searchDomain } from "./names.ts";
 import { addressErrors } from "./networks.ts";
 import { containerResourceNameErrors, podRequirementErrors, resourceValueErrors } from "./resource-checks.ts";
 import { affinity, labelKeyErrors, spreadConstraints, toleration } from "./selector-checks.ts";
@@ -90,6 +92,14 @@ const hostPorts =
       }),
     );
   };
+
+/** Kubernetes capitalizes two of these fields in its errors. */
+const hostNamespaces = { hostNetwork: "hostNetwork", hostPID: "HostPID", hostIPC: "HostIPC" };
+
+const userNamespace: Check = (spec, at) =>
+  Object.entries(spec.hostUsers === false ? hostNamespaces : {})
+    .filter(([name]) => spec[name] === true)
+    .map(([, shown]) => forbidden(below(at, String(shown)), "when `hostUsers` is false"));
 
 const sysctls: Check = (context, at) => {
   const names = new Set<string>();
@@ -156,6 +166,11 @@ const dnsConfig: Check = (spec, at) => {
     const detail = "must not have more than 2048 characters (including spaces) in the search list";
     errors.push(refused(`${field}.searches`, searches, detail));
   }
+  for (const [index, search] of searches.entries()) {
+    const name = search.replace(/\.$/, "");
+    if (search !== ".")
+      errors.push(...searchDomain(name).map((detail) => refused(`${field}.searches[${index}]`, name, detail)));
+  }
   for (const [index, option] of objectsAt(config, "options").entries()) {
     if (textAt(option, "name") === "") errors.push(missing(`${field}.options[${index}]`, "must not be empty"));
   }
@@ -202,7 +217,6 @@ export function podSpecErrors(spec: JsonObject, at: string, { isPod }: { readonl
     claims: new Set(objectsAt(spec, "resourceClaims").map((claim) => textAt(claim, "name"))),
     gracePeriod: numberAt(spec, "terminationGracePeriodSeconds"),
     restartPolicy: textAt(spec, "restartPolicy"),
-    os: textAt(spec, "os", "name"),
   };
   const rest = all(
     hostPorts(isPod),
@@ -218,6 +232,7 @@ export function podSpecErrors(spec: JsonObject, at: string, { isPod }: { readonl
     }),
     schedulingGates,
     spreadConstraints,
+    userNamespace,
     named("serviceAccountName", dns1123Subdomain),
     named("nodeName", dns1123Subdomain),
     between("activeDeadlineSeconds", 1, MAX_INT32),
@@ -236,9 +251,15 @@ export function podSpecErrors(spec: JsonObject, at: string, { isPod }: { readonl
     hostAliases,
     named("priorityClassName", dns1123Subdomain),
     named("runtimeClassName", dns1123Subdomain),
-    oneOf("preemptionPolicy", ["PreemptLowerPriority", "Never"]),
+    when(
+      ({ preemptionPolicy }) => preemptionPolicy !== undefined,
+      oneOfRequired("preemptionPolicy", ["PreemptLowerPriority", "Never"]),
+    ),
     overhead,
-    inside("os", required("name")),
+    inside("os", required("name"), (os, place) => {
+      const name = textAt(os, "name");
+      return ["", "linux", "windows"].includes(name) ? [] : [unsupported(place, name, ["linux", "windows"])];
+    }),
   );
   return [
     ...(pod.gracePeriod === undefined ? [missing(below(at, "terminationGracePeriodSeconds"))] : []),

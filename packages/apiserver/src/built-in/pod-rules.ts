@@ -4,6 +4,7 @@ import { unifiedDiff } from "../go/unified-diff.ts";
 import { forbidden, missing, refused } from "./checks.ts";
 import { numberAt, objectAt, objectsAt, textAt, valueAt, withValueAt } from "./fields.ts";
 import type { KindRules } from "./kind-rules.ts";
+import { withLabelKeysMerged } from "./label-keys.ts";
 import { podOnlyErrors, podSpecErrors } from "./pod-checks.ts";
 import { podWarnings } from "./pod-warnings.ts";
 import { quantityOf } from "./resource-checks.ts";
@@ -66,7 +67,7 @@ function newPod(pod: KubernetesObject): KubernetesObject {
     spec: withTolerations({
       priority: 0,
       preemptionPolicy: "PreemptLowerPriority",
-      ...spec,
+      ...withLabelKeysMerged(spec, pod.metadata.labels ?? {}),
       ...(account === "" ? {} : { serviceAccountName: account, serviceAccount: account }),
       terminationGracePeriodSeconds: grace < 0 ? 1 : grace,
     }),

@@ -5,6 +5,15 @@ import { isWhole, quantityOf } from "./resource-checks.ts";
 
 /** Warnings about pods that are accepted but probably wrong. */
 
+const oldNodeLabels: Readonly<Record<string, string>> = {
+  "beta.kubernetes.io/arch": 'deprecated since v1.14; use "kubernetes.io/arch" instead',
+  "beta.kubernetes.io/os": 'deprecated since v1.14; use "kubernetes.io/os" instead',
+  "beta.kubernetes.io/instance-type": 'deprecated since v1.17; use "node.kubernetes.io/instance-type" instead',
+  "failure-domain.beta.kubernetes.io/region": 'deprecated since v1.17; use "topology.kubernetes.io/region" instead',
+  "failure-domain.beta.kubernetes.io/zone": 'deprecated since v1.17; use "topology.kubernetes.io/zone" instead',
+  "node-role.kubernetes.io/master": 'use "node-role.kubernetes.io/control-plane" instead',
+};
+
 const oldVolumes: Readonly<Record<string, string>> = {
   photonPersistentDisk: "deprecated in v1.11, non-functional in v1.16+",
   gitRepo: "deprecated in v1.11, and disabled by default in v1.33+",
@@ -29,6 +38,9 @@ export function podWarnings(pod: JsonObject, at = ""): string[] {
     objectsAt(spec, list).map((container, index) => [container, `${root}.${list}[${index}]`] as const),
   );
   return [
+    ...Object.keys(objectAt(spec, "nodeSelector"))
+      .filter((label) => Object.hasOwn(oldNodeLabels, label))
+      .map((label) => `${root}.nodeSelector[${label}]: ${oldNodeLabels[label]}`),
     ...objectsAt(spec, "topologySpreadConstraints").flatMap((constraint, index) =>
       valueAt(constraint, "labelSelector") === undefined
         ? [`${root}.topologySpreadConstraints[${index}].labelSelector: a null labelSelector results in matching no pod`]
@@ -39,15 +51,39 @@ export function podWarnings(pod: JsonObject, at = ""): string[] {
         valueAt(volume, source) === undefined ? [] : [`${root}.volumes[${index}].${source}: ${why}`],
       ),
     ),
+    ...objectsAt(spec, "volumes")
+      .filter((volume) => objectsAt(volume, "projected", "sources").some((source) => Object.keys(source).length === 0))
+      .map((volume) => `volume ${goQuote(textAt(volume, "name"))} (Projected) has no sources provided`),
     ...twice(spec, "hostAliases", "ip", root),
     ...twice(spec, "imagePullSecrets", "name", root),
+    ...objectsAt(spec, "imagePullSecrets").flatMap((secret, index) =>
+      textAt(secret, "name") === "" ? [`${root}.imagePullSecrets[${index}].name: invalid empty name ""`] : [],
+    ),
     ...fractions(objectAt(spec, "overhead"), `${root}.overhead`),
     ...containers.flatMap(([container, place]) => containerWarnings(container, place)),
     ...portWarnings(containers),
     ...((numberAt(spec, "terminationGracePeriodSeconds") ?? 0) < 0
       ? [`${root}.terminationGracePeriodSeconds: must be >= 0; negative values are invalid and will be treated as 1`]
       : []),
+    ...["podAffinity", "podAntiAffinity"].flatMap((name) =>
+      termWarnings(objectAt(spec, "affinity", name), `${root}.affinity.${name}`),
+    ),
   ];
+}
+
+const selectorPaths = {
+  requiredDuringSchedulingIgnoredDuringExecution: ["labelSelector"],
+  preferredDuringSchedulingIgnoredDuringExecution: ["podAffinityTerm", "labelSelector"],
+};
+
+function termWarnings(affinity: JsonObject, at: string): string[] {
+  return Object.entries(selectorPaths).flatMap(([list, path]) =>
+    objectsAt(affinity, list).flatMap((term, index) =>
+      valueAt(term, ...path) === undefined
+        ? [`${at}.${list}[${index}].${path.join(".")}: a null labelSelector results in matching no pod`]
+        : [],
+    ),
+  );
 }
 
 function twice(spec: JsonObject, list: string, key: string, at: string): string[] {

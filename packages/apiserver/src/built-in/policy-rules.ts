@@ -9,6 +9,7 @@ import {
   jsonEquals,
   type KubernetesObject,
   qualifiedName,
+  validateLabels,
 } from "@slipway/objects";
 import { goObject } from "../go/internal-object.ts";
 import { pathSegmentProblems } from "../write/metadata.ts";
@@ -20,7 +21,9 @@ import {
   forbidden,
   inside,
   missing,
+  namedRequired,
   notNegative,
+  numberIs,
   oneOf,
   oneOfRequired,
   refused,
@@ -30,18 +33,19 @@ import {
   unsupported,
 } from "./checks.ts";
 import { withoutCoordination } from "./config-rules.ts";
-import { numberAt, objectAt, objectsAt, textAt, textsAt, valueAt } from "./fields.ts";
+import { numberAt, objectAt, objectsAt, textAt, textMapAt, textsAt, valueAt } from "./fields.ts";
 import type { KindRules } from "./kind-rules.ts";
 import {
   containerResourceNameErrors,
   isExtendedResource,
   isWhole,
   quantityOf,
+  requirementErrors,
   resourceNameErrors,
   resourceValueErrors,
   toNumber,
 } from "./resource-checks.ts";
-import { labelSelector } from "./selector-checks.ts";
+import { labelSelector, toleration } from "./selector-checks.ts";
 import { systemPriorities } from "./system-priorities.ts";
 import { intOrPercent, notAboveAll } from "./workload-rules.ts";
 
@@ -94,7 +98,10 @@ const metricOf = struct("metric", required("name", "must specify a metric name")
 const metricSources: Readonly<Record<string, Check>> = {
   object: all(struct("describedObject", required("kind"), required("name")), metricOf, struct("target", target)),
   external: all(metricOf, struct("target", target), eitherTotal),
-  pods: all(metricOf, struct("target", target)),
+  pods: all(
+    metricOf,
+    struct("target", target, required("averageValue", "must specify a positive target averageValue")),
+  ),
   resource: resourceMetric,
   containerResource: all(required("container", "must specify a container"), resourceMetric),
 };
@@ -119,10 +126,17 @@ const metric: Check = (value, at) => {
 };
 
 const scalingRules: Check = all(
-  notNegative("stabilizationWindowSeconds"),
+  numberIs("stabilizationWindowSeconds", (seconds) => seconds >= 0, "must be greater than or equal to zero"),
+  numberIs("stabilizationWindowSeconds", (seconds) => seconds <= 3_600, "must be less than or equal to 3600"),
   oneOf("selectPolicy", ["Disabled", "Max", "Min"]),
   required("policies", "must specify at least one Policy"),
-  each("policies", oneOfRequired("type", ["Percent", "Pods"])),
+  each(
+    "policies",
+    (policy, at) => oneOf("type", ["Percent", "Pods"])({ type: "", ...policy }, at),
+    numberIs("value", (value) => value > 0, "must be greater than zero"),
+    numberIs("periodSeconds", (seconds) => seconds > 0, "must be greater than zero"),
+    numberIs("periodSeconds", (seconds) => seconds <= 1_800, "must be less than or equal to 1800"),
+  ),
 );
 
 function scaleTargetErrors(spec: JsonObject): FieldError[] {
@@ -240,6 +254,7 @@ function scopeSelectorErrors(quota: KubernetesObject): FieldError[] {
   const at = "spec.scopeSelector.matchExpressions";
   const expressions = objectsAt(quota, "spec", "scopeSelector", "matchExpressions");
   const names = expressions.map((expression) => textAt(expression, "scopeName"));
+  const shown = goObject(objectAt(quota, "spec", "scopeSelector"), "core.ScopeSelector");
   const errors = expressions.flatMap((expression) => {
     const [scope, operator] = [textAt(expression, "scopeName"), textAt(expression, "operator")];
     const values = textsAt(expression, "values");
@@ -248,7 +263,7 @@ function scopeSelectorErrors(quota: KubernetesObject): FieldError[] {
       "ResourceQuotaScopeBestEffort, ResourceQuotaScopeNotBestEffort or ResourceQuotaScopeCrossNamespacePodAffinity";
     return [
       ...(scopes.includes(scope) ? [] : [refused(`${at}.scopeName`, scope, "unsupported scope")]),
-      ...misfitErrors(quota, scope, at, goObject(objectAt(quota, "spec", "scopeSelector"), "core.ScopeSelector")),
+      ...misfitErrors(quota, scope, at, shown),
       ...(plainScopes.includes(scope) && operator !== "Exists" ? [refused(`${at}.operator`, operator, only)] : []),
       ...selectorValueErrors(operator, values, at),
     ];
@@ -338,9 +353,11 @@ const rangeItem: Check = (item, at) => {
         errors.push(forbidden(`${at}.${name}`, "may not be specified when `type` is 'Pod'"));
     }
   }
-  for (const name of type === "Pod" ? ["max", "min"] : ["max", "min", "default", "defaultRequest"]) {
+  for (const name of type === "Pod"
+    ? ["max", "min", "maxLimitRequestRatio"]
+    : ["max", "min", "default", "defaultRequest", "maxLimitRequestRatio"]) {
     const names = Object.keys(objectAt(item, name));
-    const nameErrors = type === "Container" ? containerResourceNameErrors : resourceNameErrors;
+    const nameErrors = type === "Container" || type === "Pod" ? containerResourceNameErrors : resourceNameErrors;
     errors.push(...names.flatMap((resource) => nameErrors(resource, `${at}.${name}[${resource}]`)));
   }
   const amounts = new Set(
@@ -391,7 +408,7 @@ function priorityErrors(object: KubernetesObject): FieldError[] {
   const { name = "" } = object.metadata;
   const value = numberAt(object, "value") ?? 0;
   const detail = `priority class names with 'system-' prefix are reserved for system use only. error: ${name} is not a known system priority class`;
-  const errors = [...oneOf("preemptionPolicy", ["PreemptLowerPriority", "Never"])(object, "")];
+  const errors = [...oneOfRequired("preemptionPolicy", ["PreemptLowerPriority", "Never"])(object, "")];
   if (name.startsWith("system-")) {
     return systemPriorities.get(name)?.value === value ? errors : [forbidden("metadata.name", detail), ...errors];
   }
@@ -410,9 +427,13 @@ const leaseErrors = ({ spec }: KubernetesObject): FieldError[] => {
 };
 
 function runtimeErrors(object: KubernetesObject): FieldError[] {
-  const handler = textAt(object, "handler");
-  if (handler === "") return [missing("handler")];
-  return dns1123Label(handler).map((detail) => refused("handler", handler, detail));
+  const limits = objectAt(object, "overhead", "podFixed");
+  return [
+    ...namedRequired("handler", dns1123Label)(object, ""),
+    ...requirementErrors({ limits }, "overhead", new Set()),
+    ...validateLabels(textMapAt(object, "scheduling", "nodeSelector"), "scheduling.nodeSelector"),
+    ...inside("scheduling", each("tolerations", toleration))(object, ""),
+  ];
 }
 
 const autoscaler: KindRules = { name: dns1123Subdomain, check: autoscalerErrors };

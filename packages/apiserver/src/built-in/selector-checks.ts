@@ -213,9 +213,10 @@ export const spreadConstraints: Check = (spec, at) => {
   const constraints = objectsAt(spec, "topologySpreadConstraints");
   const identity = (constraint: JsonObject): string =>
     `{${textAt(constraint, "topologyKey")}, ${textAt(constraint, "whenUnsatisfiable")}}`;
+  const lastIndex = new Map(constraints.map((constraint, index) => [identity(constraint), index]));
   return constraints.flatMap((constraint, index) => {
     const field = `${below(at, "topologySpreadConstraints")}[${index}]`;
-    const again = constraints.slice(index + 1).some((other) => identity(other) === identity(constraint));
+    const again = lastIndex.get(identity(constraint)) !== index;
     return [
       ...spreadConstraint(constraint, field),
       ...(again ? [repeated(`${field}.{topologyKey, whenUnsatisfiable}`, identity(constraint))] : []),

@@ -15,6 +15,7 @@ import {
   inside,
   missing,
   named,
+  namedIfSet,
   oneOf,
   oneOfRequired,
   refused,
@@ -56,6 +57,15 @@ function servicePortErrors(spec: JsonObject): FieldError[] {
   });
 }
 
+function repeatedNodePorts(ports: readonly JsonObject[]): FieldError[] {
+  const seen = new Set<string>();
+  return ports.flatMap(({ protocol, nodePort }, index) => {
+    const isRepeated = seen.has(`${protocol}/${nodePort}`);
+    seen.add(`${protocol}/${nodePort}`);
+    return nodePort && isRepeated ? [repeated(`spec.ports[${index}].nodePort`, nodePort)] : [];
+  });
+}
+
 function repeatedPorts(spec: JsonObject): FieldError[] {
   const seen = new Set<string>();
   return objectsAt(spec, "ports").flatMap((port, index) => {
@@ -82,9 +92,9 @@ function typeErrors(spec: JsonObject): FieldError[] {
   const field = "spec.clusterIPs[0]";
   if (type === "ExternalName") {
     const name = textAt(spec, "externalName").replace(/\.$/, "");
-    const hasAddress = textAt(spec, "clusterIP") !== "";
+    const given = ["clusterIPs", "ipFamilies", "ipFamilyPolicy"].filter((each) => valueAt(spec, each) !== undefined);
     return [
-      ...(hasAddress ? [forbidden(field, "may not be set for ExternalName services")] : []),
+      ...given.map((each) => forbidden(`spec.${each}`, "may not be set for ExternalName services")),
       ...(name === "" ? [missing("spec.externalName")] : []),
       ...(name === "" ? [] : dns1123Subdomain(name).map((detail) => refused("spec.externalName", name, detail))),
     ];
@@ -103,6 +113,7 @@ const affinityConfig: Check = (config, at) => {
 };
 
 export function addressFieldErrors(spec: JsonObject): FieldError[] {
+  if (spec.type === "ExternalName") return [];
   const all = textsAt(spec, "clusterIPs");
   const isOther = textAt(spec, "clusterIP") !== "" && all.length > 0 && all[0] !== spec.clusterIP;
   const errors = isOther ? [refused("spec.clusterIPs", all, "first value must match `clusterIP`")] : [];
@@ -112,9 +123,7 @@ export function addressFieldErrors(spec: JsonObject): FieldError[] {
   }
   errors.push(...oneOf("ipFamilyPolicy", ["PreferDualStack", "RequireDualStack", "SingleStack"])(spec, "spec"));
   const addresses = all.flatMap((address, index) =>
-    address === "None" || textAt(spec, "type") === "ExternalName"
-      ? []
-      : addressErrors(address, `spec.clusterIPs[${index}]`),
+    address === "None" ? [] : addressErrors(address, `spec.clusterIPs[${index}]`),
   );
   errors.push(...addresses);
   if (errors.length > 0) return errors;
@@ -153,6 +162,7 @@ function trafficErrors(spec: JsonObject): FieldError[] {
   if (valueAt(spec, "loadBalancerClass") !== undefined && !isBalanced) {
     errors.push(forbidden("spec.loadBalancerClass", onlyBalanced));
   }
+  if (isBalanced) errors.push(...namedIfSet("loadBalancerClass", qualifiedName)(spec, "spec"));
   const policy = textAt(spec, "externalTrafficPolicy");
   if (policy !== "" && !isReachable(spec)) {
     errors.push(refused("spec.externalTrafficPolicy", policy, "may only be set for externally-accessible services"));
@@ -184,6 +194,7 @@ function serviceErrors(service: KubernetesObject): FieldError[] {
         )
       : []),
     ...repeatedPorts(spec),
+    ...repeatedNodePorts(ports),
     ...trafficErrors(spec),
   ];
 }
@@ -222,7 +233,7 @@ const endpointAddress: Check = (address, at) => {
   return [
     ...errors,
     ...named("hostname", dns1123Label)(address, at),
-    ...named("nodeName", dns1123Subdomain)(address, at),
+    ...namedIfSet("nodeName", dns1123Subdomain)(address, at),
     ...(parseAddress(ip) === undefined
       ? [refused(`${at}.ip`, ip, "must be a valid IP address")]
       : specialAddressErrors(ip, `${at}.ip`)),
@@ -269,7 +280,7 @@ function sliceErrors(slice: KubernetesObject): FieldError[] {
   const errors = [...oneOfRequired("addressType", addressTypes)(slice, "")];
   const endpoint: Check = (value, at) => [
     ...addresses(value, at),
-    ...named("nodeName", dns1123Subdomain)(value, at),
+    ...namedIfSet("nodeName", dns1123Subdomain)(value, at),
     ...named("hostname", dns1123Label)(value, at),
   ];
   const addresses: Check = (value, at) => {
@@ -308,6 +319,10 @@ export const serviceRules: Readonly<Record<string, KindRules>> = {
   "core.v1.Service": {
     name: dns1123Label,
     create: withoutBalancer,
+    update: (service) =>
+      textAt(service, "spec", "type") === "LoadBalancer"
+        ? service
+        : (withValueAt(service, ["status", "loadBalancer"], {}) as KubernetesObject),
     check: serviceErrors,
     checkUpdate: serviceChangeErrors,
     checkStatus: balancerStatusErrors,

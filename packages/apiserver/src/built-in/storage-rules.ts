@@ -14,8 +14,10 @@ import { unifiedDiff } from "../go/unified-diff.ts";
 import {
   all,
   type Check,
+  duplicates,
   each,
   fixed,
+  fixedStruct,
   forbidden,
   inside,
   missing,
@@ -29,7 +31,6 @@ import {
 import { claimSpec, modesAndSelector, volumeModes } from "./claim-checks.ts";
 import { numberAt, objectAt, objectsAt, textAt, textsAt, valueAt, withValueAt } from "./fields.ts";
 import type { KindRules } from "./kind-rules.ts";
-import { caselessSubdomain } from "./names.ts";
 import { quantityOf, resourceValueErrors } from "./resource-checks.ts";
 import { labelSelector, nodeSelector } from "./selector-checks.ts";
 import { driverNameErrors, volumeSources } from "./volume-checks.ts";
@@ -79,7 +80,7 @@ function withDataSource(claim: KubernetesObject, old?: KubernetesObject): Kubern
   }
   const isLocal = isJsonObject(reference) && textAt(reference, "namespace") === "";
   if (source !== undefined || !isLocal) return claim;
-  return withValueAt(claim, ["spec", "dataSource"], reference) as KubernetesObject;
+  return withValueAt(claim, ["spec", "dataSource"], { apiGroup: null, ...reference }) as KubernetesObject;
 }
 
 const persistentVolumeClaim: KindRules = {
@@ -133,7 +134,7 @@ function volumeErrors(volume: KubernetesObject): FieldError[] {
   for (const [index, name] of given.entries()) {
     const field = name === "cephfs" ? "spec.cephFS" : `spec.${name}`;
     if (index > 0) errors.push(forbidden(field, "may not specify more than 1 volume type"));
-    else errors.push(...(persistentSources[name]?.(objectAt(spec, name), field) ?? []));
+    else errors.push(...(persistentSources[name]?.(objectAt(spec, name), `spec.${name}`) ?? []));
   }
   if (given[0] === "local" && affinity === undefined) {
     errors.push(missing("spec.nodeAffinity", "Local volume requires node affinity"));
@@ -146,6 +147,10 @@ function volumeErrors(volume: KubernetesObject): FieldError[] {
     ...errors,
     ...named("storageClassName", dns1123Subdomain)(spec, "spec"),
     ...oneOf("volumeMode", volumeModes)(spec, "spec"),
+    ...named("volumeAttributesClassName", dns1123Subdomain)(spec, "spec"),
+    ...(spec.volumeAttributesClassName === undefined
+      ? []
+      : required("csi", "has to be specified when using volumeAttributesClassName")(spec, "spec")),
   ];
 }
 
@@ -160,7 +165,14 @@ function volumeChangeErrors(volume: KubernetesObject, old: KubernetesObject): Fi
     const detail = `spec.persistentvolumesource is immutable after creation\n${diff}`;
     errors.push(forbidden("spec.persistentvolumesource", detail));
   }
-  return [...errors, ...fixed(volume, old, "spec", "volumeMode")];
+  const hadAffinity = valueAt(old, "spec", "nodeAffinity") !== undefined;
+  const moved = hadAffinity ? fixedStruct("core.VolumeNodeAffinity", volume, old, "spec", "nodeAffinity") : [];
+  const detail = "field is immutable, except for updating from beta label to GA";
+  return [
+    ...errors,
+    ...fixed(volume, old, "spec", "volumeMode").map((found) => ({ ...found, field: "volumeMode" })),
+    ...moved.map((found) => ({ ...found, field: "nodeAffinity", detail })),
+  ];
 }
 
 const classFields = ["parameters", "provisioner", "reclaimPolicy", "volumeBindingMode"] as const;
@@ -178,7 +190,12 @@ const repeatedTopologies: Check = (object) => {
 const storageClassFields: Check = all(
   required("provisioner"),
   named("provisioner", (name) => qualifiedName(name.toLowerCase())),
-  each("allowedTopologies", each("matchLabelExpressions", required("key"), required("values"))),
+  each("allowedTopologies", each("matchLabelExpressions", required("key"), required("values")), (term, at) =>
+    duplicates(
+      objectsAt(term, "matchLabelExpressions").map((each) => textAt(each, "key")),
+      (index) => `${at}.matchLabelExpressions[${index}].key`,
+    ),
+  ),
   repeatedTopologies,
   oneOf("reclaimPolicy", ["Delete", "Retain"]),
   oneOf("volumeBindingMode", ["Immediate", "WaitForFirstConsumer"]),
@@ -193,6 +210,12 @@ const csiDriverSpec: Check = all(
         ? []
         : [unsupported("spec.volumeLifecycleModes", mode, csiDriverModes)],
     ),
+  ({ serviceAccountTokenInSecrets: inSecrets, tokenRequests }, at) => {
+    const detail = "serviceAccountTokenInSecrets is set but no tokenRequests are specified";
+    return inSecrets === undefined || tokenRequests !== undefined
+      ? []
+      : [refused(`${at}.serviceAccountTokenInSecrets`, inSecrets, detail)];
+  },
   oneOf("fsGroupPolicy", ["File", "None", "ReadWriteOnceWithFSType"]),
   (spec, at) => {
     const seconds = numberAt(spec, "nodeAllocatableUpdatePeriodSeconds");
@@ -203,7 +226,6 @@ const csiDriverSpec: Check = all(
 );
 
 function storageClassNameErrors(name: string): FieldError[] {
-  if (name === "") return [missing("storageClassName")];
   return dns1123Subdomain(name).map((detail) => refused("storageClassName", name, detail));
 }
 
@@ -241,6 +263,27 @@ const attachmentSpec: Check = all(
     const name = textAt(spec, "nodeName");
     return dns1123Subdomain(name).map((detail) => refused(`${at}.nodeName`, name, detail));
   },
+  inside("source", named("persistentVolumeName", dns1123Subdomain)),
+);
+
+/** Drivers can come and go, but only the `allocatable` of a registered one can change. */
+function csiNodeChangeErrors(node: KubernetesObject, old: KubernetesObject): FieldError[] {
+  const before = new Map(objectsAt(old, "spec", "drivers").map((driver) => [driver.name, driver]));
+  const changed = objectsAt(node, "spec", "drivers").filter(
+    (driver) => !jsonEquals(driver, { ...(before.get(driver.name) ?? driver), allocatable: driver.allocatable }),
+  );
+  return [
+    ...csiNodeErrors(node),
+    ...changed.map((driver) =>
+      refused("spec.drivers", goObject(driver, "storage.CSINodeDriver"), "field is immutable"),
+    ),
+  ];
+}
+
+const attributesClass: Check = all(
+  required("driverName"),
+  named("driverName", (name) => qualifiedName(name.toLowerCase())),
+  required("parameters", "must contain at least one key/value pair"),
 );
 
 export const storageRules: Readonly<Record<string, KindRules>> = {
@@ -262,12 +305,13 @@ export const storageRules: Readonly<Record<string, KindRules>> = {
   },
   "core.v1.PersistentVolumeClaim": persistentVolumeClaim,
   "storage.v1.CSIDriver": {
-    name: caselessSubdomain,
     check: ({ spec }) => csiDriverSpec(objectAt(spec), "spec"),
-    checkUpdate: (object, old) =>
-      ["attachRequired", "volumeLifecycleModes"].flatMap((name) => fixed(object, old, "spec", name)),
+    checkUpdate: (object, old) => [
+      ...csiDriverSpec(objectAt(object, "spec"), "spec"),
+      ...["attachRequired", "volumeLifecycleModes"].flatMap((name) => fixed(object, old, "spec", name)),
+    ],
   },
-  "storage.v1.CSINode": { check: csiNodeErrors },
+  "storage.v1.CSINode": { check: csiNodeErrors, checkUpdate: csiNodeChangeErrors },
   "storage.v1.CSIStorageCapacity": {
     check: (object) => [
       ...storageClassNameErrors(textAt(object, "storageClassName")),
@@ -284,10 +328,18 @@ export const storageRules: Readonly<Record<string, KindRules>> = {
   },
   "storage.v1.VolumeAttachment": {
     check: ({ spec }) => attachmentSpec(objectAt(spec), "spec"),
-    checkUpdate: (object, old) => fixed(object, old, "spec"),
+    checkUpdate: (object, old) => [
+      ...attachmentSpec(objectAt(object, "spec"), "spec"),
+      ...fixedStruct("storage.VolumeAttachmentSpec", object, old, "spec"),
+    ],
   },
   "storage.v1.VolumeAttributesClass": {
-    check: (object) => required("driverName")(object, ""),
-    checkUpdate: (object, old) => [...fixed(object, old, "driverName"), ...fixed(object, old, "parameters")],
+    check: (object) => attributesClass(object, ""),
+    checkUpdate: (object, old) => [
+      ...["driverName", "parameters"]
+        .filter((name) => !jsonEquals(object[name], old[name]))
+        .map((name) => forbidden(name, `updates to ${name} are forbidden.`)),
+      ...attributesClass(object, ""),
+    ],
   },
 };

@@ -7,6 +7,7 @@ type Note = KubernetesObject & { readonly spec: { readonly text?: string; readon
 
 /** v1 has a text, v2 has its words. */
 function converted({ spec, ...note }: Note, apiVersion: string): JsonObject {
+  if (Object.keys(spec ?? {}).length === 0) return { ...note, apiVersion, spec: {} };
   const { text = "", words = text.split(" ") } = spec;
   return { ...note, apiVersion, spec: apiVersion.endsWith("v1") ? { text: words.join(" ") } : { words } };
 }
@@ -194,4 +195,20 @@ test.for<[name: string, answer: (objects: readonly JsonObject[]) => JsonObject, 
   await read(cluster, "POST", pathOf("v1"), noteOf("a", { text: "one" }));
   webhook.answer = answer;
   expect((await cluster.request("GET", pathOf("v2", "a"))).json()).toMatchObject({ code: 500, message });
+});
+
+test("a field applied in one version is given up in another, unless somebody else owns it", async () => {
+  await using cluster = await start(new Converter());
+  const headers = { "content-type": "application/apply-patch+yaml" };
+  const apply = async (manager: string, of: string, spec: Note["spec"]) => {
+    const metadata = { name: "a", labels: { a: "b" } };
+    const body = { apiVersion: `example.dev/${of}`, kind: "Note", metadata, spec };
+    return (await cluster.request("PATCH", `${pathOf(of, "a")}?fieldManager=${manager}`, { headers, body })).json();
+  };
+  await apply("one", "v1", { text: "a b" });
+  await apply("two", "v2", { words: ["a", "b"] });
+  expect(await apply("one", "v2", {})).toMatchObject({ spec: { words: ["a", "b"] } });
+  const emptied = await apply("two", "v1", {});
+  expect(emptied).toMatchObject({ kind: "Note" });
+  expect(emptied).not.toMatchObject({ spec: { text: "a b" } });
 });

@@ -14,7 +14,7 @@ import {
   validateLabels,
 } from "@slipway/objects";
 import { goType } from "../go/value.ts";
-import { type CallWebhook, type WebhookAddress, WebhookError } from "../webhooks/webhooks.ts";
+import { asText, type CallWebhook, type WebhookAddress, WebhookError } from "../webhooks/webhooks.ts";
 
 /**
  * Converts objects of one kind from any versions to `apiVersion`.
@@ -126,11 +126,11 @@ function readResponse(
   if (!isJsonObject(response)) throw refuse("no response provided");
   const { uid: echoed = "", result, convertedObjects } = response;
   if (uid !== undefined && echoed !== uid) {
-    throw refuse(`expected response.uid=${goQuote(uid)}, got ${goQuote(String(echoed))}`);
+    throw refuse(`expected response.uid=${goQuote(uid)}, got ${goQuote(asText(echoed))}`);
   }
   const { status = "", message = "" } = isJsonObject(result) ? result : {};
   if (status !== "Success") {
-    throw refuse(message === "" ? `response.result.status was '${status}', not 'Success'` : String(message));
+    throw refuse(message === "" ? `response.result.status was '${asText(status)}', not 'Success'` : asText(message));
   }
   return isJsonArray(convertedObjects) ? convertedObjects : [];
 }
@@ -140,7 +140,7 @@ function accepted(sent: KubernetesObject, converted: JsonValue, wanted: string, 
   if (!isJsonObject(converted)) throw refuse.type(`invalid type, expected=Unstructured, got=${goType(converted)}`);
   const { apiVersion = "", kind = "", metadata } = converted;
   if (apiVersion !== wanted) {
-    throw refuse.type(`invalid groupVersion (expected ${wanted}, received ${groupVersion(String(apiVersion))})`);
+    throw refuse.type(`invalid groupVersion (expected ${wanted}, received ${groupVersion(asText(apiVersion))})`);
   }
   if (kind !== sent.kind) throw refuse.type(`invalid kind (expected ${sent.kind}, received ${kind})`);
   const shownMetadata = isJsonObject(metadata) ? metadata : {};

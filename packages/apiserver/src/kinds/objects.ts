@@ -146,6 +146,8 @@ export interface Task {
 
 /** Gets, lists and watches the objects of a kind. Rejected requests fail with `ApiStatusError`. */
 export interface ObjectReader {
+  /** The storage keys of the objects that are known to be corrupt. @default there are none */
+  damagedKeys?(): readonly string[];
   /**
    * The present object, or `undefined`.
    *

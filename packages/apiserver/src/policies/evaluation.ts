@@ -68,7 +68,7 @@ export class PolicyEvaluation {
       return this.#known;
     });
     const total = cost + this.#variables.takeCost();
-    this.#caller.budget.count(total / COST_PER_STEP);
+    this.#caller.budget.spend(total / COST_PER_STEP);
     this.#budget -= total;
     if (this.#budget < 0) throw new BudgetError();
     return isError(result) ? new EvaluationError(describeFailure(source, result.message)) : result;

@@ -161,10 +161,10 @@ async function mutated(
   const value = await new PolicyEvaluation(invocation, asking).evaluate(expression);
   if (isError(value)) throw new MutationError(value.message);
   if (patchType === "ApplyConfiguration") {
-    const changes = plainJson(value, "Object");
+    const changes = plainJson(value, budget, "Object");
     return readChanged(review, merged(review, isJsonObject(changes) ? changes : {}), budget).object;
   }
-  const operations = value instanceof List ? [...value].map((item) => plainJson(item)) : [];
+  const operations = value instanceof List ? [...value].map((item) => plainJson(item, budget)) : [];
   const { object, problems } = readChanged(review, patched(review, operations, budget), budget);
   if (problems.length > 0) throw internalError(`strict decoding error: ${problems.join(", ")}`);
   return object;

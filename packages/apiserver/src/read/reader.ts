@@ -209,6 +209,10 @@ export class ResourceReader<Value = Uint8Array> implements ObjectReader {
     }
   }
 
+  damagedKeys(): readonly string[] {
+    return this.#cache.unreadable(this.#options.prefix);
+  }
+
   /** Warns about objects omitted because their data is corrupt. Returns their keys if the list has no selector. */
   #damaged(caller: Caller, { fields }: ListRequest, { prefix, selective }: Page): readonly ObjectKey[] {
     const asked = fields.find(({ field, operator }) => field === "metadata.name" && operator === "=")?.value;

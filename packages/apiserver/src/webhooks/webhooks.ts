@@ -213,7 +213,7 @@ function readAnswer(answer: HttpsAnswer, { apiVersion, kind }: JsonObject): Json
   const found = { apiVersion: value.apiVersion ?? "", kind: value.kind ?? "" };
   const isUntyped = found.apiVersion === "" && found.kind === "";
   if (!isUntyped && (found.apiVersion !== apiVersion || found.kind !== kind)) {
-    const typeOf = (of: JsonObject): string => `(${String(of.apiVersion).split("/").at(-1)}.${of.kind})`;
+    const typeOf = (of: JsonObject): string => `(${asText(of.apiVersion).split("/").at(-1)}.${asText(of.kind)})`;
     throw new WebhookError(
       `converting ${typeOf(found)} to ${typeOf({ apiVersion, kind } as JsonObject)}: unknown conversion`,
     );
@@ -237,4 +237,10 @@ function parseLoosely(body: string): JsonValue {
     if (!body.trimStart().startsWith("{")) return body;
     throw new WebhookError(`couldn't get version/kind; json parse error: ${error.reason}`, { cause: error });
   }
+}
+
+/** A field of a webhook's response as text. `String` would throw for an object that has a field called `toString`. */
+export function asText(value: JsonValue | undefined): string {
+  if (value === undefined || value === null) return "";
+  return typeof value === "string" ? value : formatJson(value);
 }

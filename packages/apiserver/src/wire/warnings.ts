@@ -1,6 +1,8 @@
 /** Kubernetes' limits in characters: for all warnings in a response, and for each one if the total is exceeded. */
 const maxTotal = 4096;
 const maxEach = 256;
+/** Each header line has an overhead, which Kubernetes does not count. */
+const maxLines = 256;
 
 /**
  * Formats `Warning` headers with code 299, no agent and quoted text (RFC 7234, 5.5; KEP-1693). Clients reject long
@@ -11,7 +13,7 @@ export function warningHeaders(texts: readonly string[]): { readonly warning?: r
   const total = texts.reduce((sum, text) => sum + text.length, 0);
   const lines: string[] = [];
   let written = 0;
-  for (const text of texts) {
+  for (const text of texts.slice(0, maxLines)) {
     if (written >= maxTotal) break;
     const shown = total > maxTotal ? [...text.slice(0, 2 * maxEach)].slice(0, maxEach).join("") : text;
     written += shown.length;

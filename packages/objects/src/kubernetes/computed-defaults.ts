@@ -156,7 +156,8 @@ const imageName =
 
 function pullPolicy(draft: Draft, name: string, image: JsonValue | undefined): void {
   if (!isUnset(draft[name])) return;
-  const match = typeof image === "string" ? imageName.exec(image) : null;
+  // 64 hex digits are an image ID, not a name.
+  const match = typeof image === "string" && !/^[a-f0-9]{64}$/.test(image) ? imageName.exec(image) : null;
   const [, tag, digest] = match ?? [];
   const isLatest = match !== null && (tag === "latest" || (tag === undefined && digest === undefined));
   draft[name] = isLatest ? "Always" : "IfNotPresent";
