@@ -32,7 +32,9 @@ test("writes of several managers are answered as kube-apiserver answers them", a
   expect(ours.failures).toEqual([]);
 });
 
-test("the recorded answers are still those of kube-apiserver; SLIPWAY_RECORD=1 records them", { timeout: 1_800_000 }, async () => {
+test("the recorded answers are still those of kube-apiserver; SLIPWAY_RECORD=1 records them", {
+  timeout: 1_800_000,
+}, async () => {
   const records = process.env.SLIPWAY_RECORD === "1";
   const digests = await digestsOf(records ? recordedSeeds : recordedSeeds.slice(0, 100), "default", sender);
   if (records) writeFileSync(`${definitions}/answers.txt`, `${digests.join("\n")}\n`);

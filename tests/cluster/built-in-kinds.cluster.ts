@@ -13,7 +13,10 @@ const requests = 1_000;
 /** Expressions in CEL, old volume types and the like: see docs/compatibility.md. */
 const mostDifferent = requests * 0.03;
 
-test.for([["creates", randomObjects], ["updates", randomUpdates]] as const)("%s with a wrong field are refused as kube-apiserver refuses them", async ([, generate]) => {
+test.for([
+  ["creates", randomObjects],
+  ["updates", randomUpdates],
+] as const)("%s with a wrong field are refused as kube-apiserver refuses them", async ([, generate]) => {
   const seed = process.env.SLIPWAY_SEED ?? "one";
   const folder = await mkdtemp(join(tmpdir(), "slipway-objects-"));
   await using cluster = await startRealCluster();

@@ -11,6 +11,7 @@ test.for([
   },
   { rule: "what people write", text: "# c\na: b # d\n\ne:\n  - 1\n  # f\n  -\n    g: h\n  -\ni:\n" },
   { rule: "lists in brackets", text: 'a: [b, yes]\nc: [["d"], ["e", "f, [g]"]]\n' },
+  { rule: "wrapped scalars", text: "a: b\n  c\nd: \"e\n  \\ f\"\ng:\n- 'h\n  i'\n" },
   { rule: "blocks", text: "a: |\n  x\n\n    y\n\nb: |-\n  z\nc:\n- |\n  w\n- v\n" },
 ])("it reads $rule", ({ text }) => {
   expect(readSimpleYaml(text)).toBeDefined();
@@ -21,7 +22,7 @@ test.for(
     "a: [b: c]\n",
     "a: [1]\n",
     'a: ["b",]\n',
-    "a: b\n  c\n",
+    "a: b\n\n  c\n",
     "a: &b c\n",
     "a: 1\na: 2\n",
     "y: 1\n",
@@ -105,6 +106,7 @@ describe("whatever it reads, the parser reads it as the same", () => {
     ...[
       "'x' # c",
       "'x",
+      '"x',
       "x'",
       "[a]",
       "*a",
@@ -123,7 +125,10 @@ describe("whatever it reads, the parser reads it as the same", () => {
     ],
   );
   const line = fc.tuple(start, key, end).map((parts) => parts.join(""));
-  const blockLine = fc.tuple(fc.constantFrom("  ", "    ", " ", ""), fc.constantFrom("x", "", "# c", "- y", "a: b"));
+  const blockLine = fc.tuple(
+    fc.constantFrom("  ", "    ", " ", ""),
+    fc.constantFrom("x", "", "# c", "- y", "a: b", "z'", '\\ z"', "z\\", "z # c"),
+  );
   const lines = fc.array(
     fc.oneof(
       { arbitrary: line, weight: 4 },

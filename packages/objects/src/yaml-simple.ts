@@ -13,7 +13,7 @@ const MAX_LINE = 100_000;
 const notSimple = new Error("not simple");
 
 /**
- * A fast path for common YAML, many times faster than the parser. Supports block mappings and lists, single-line
+ * A fast path for common YAML, many times faster than the parser. Supports block mappings and lists, wrapped
  * scalars, `|` blocks and simple flow lists, with the same results as the parser. Returns `undefined` for anything
  * else, valid or not.
  *
@@ -139,10 +139,23 @@ class SimpleReader {
     const text = this.#text.slice(start, end).trimEnd();
     if (text === "|" || text === "|-") return this.#block(end + 1, indent, text === "|");
     this.#goTo(end + 1);
-    if (text !== "") return scalar(text);
+    if (text !== "") return scalar(this.#indent > indent ? this.#folded(text, end, indent) : text);
     if (this.#isItem() && (this.#indent > indent || (ofKey && this.#indent === indent)))
       return this.#list(this.#indent);
     return this.#indent > indent ? this.#mapping(this.#indent) : null;
+  }
+
+  /** Joins a scalar that was wrapped at spaces, as in generated CRDs. Its first line is `first`, which ends at `end`. */
+  #folded(first: string, end: number, indent: number): string {
+    const lines = [first];
+    for (let start = end + 1; this.#indent > indent; this.#goTo(start)) {
+      if (this.#offset - this.#indent !== start) throw notSimple; // a blank line or a comment was skipped
+      start = this.#text.indexOf("\n", start) + 1;
+      lines.push(this.#text.slice(this.#offset, start).trimEnd());
+    }
+    const text = lines.join(" ");
+    if (text.includes(" #") || first.startsWith("[") || lines.some((line) => line.endsWith("\\"))) throw notSimple;
+    return text;
   }
 
   #block(start: number, indent: number, hasEnd: boolean): JsonValue {
@@ -184,7 +197,7 @@ function isSurelyText(plain: string): boolean {
 }
 
 const simplePlain = /^(?:[A-Za-z0-9_./+~$(^;<=\\\xa1-\ud7ff]|-[A-Za-z0-9.]|--[A-Za-z0-9])/;
-const doubleQuoted = /^"(?:[^"\\]|\\["\\nt])*"$/;
+const doubleQuoted = /^"(?:[^"\\]|\\["\\nt ])*"$/;
 const singleQuoted = /^'(?:[^']|'')*'$/;
 
 function scalar(text: string): JsonValue {
@@ -192,7 +205,7 @@ function scalar(text: string): JsonValue {
   switch (text.charCodeAt(0)) {
     case 0x22:
       if (!doubleQuoted.test(text)) throw notSimple;
-      return JSON.parse(text);
+      return JSON.parse(text.replace(/\\./g, (escaped) => (escaped === "\\ " ? " " : escaped)));
     case 0x27:
       if (!singleQuoted.test(text)) throw notSimple;
       return text.slice(1, -1).replaceAll("''", "'");

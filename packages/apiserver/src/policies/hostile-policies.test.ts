@@ -16,16 +16,30 @@ test("a mutation that doubles its value in each variable runs out of budget", as
   const mutations = [{ patchType: "JSONPatch", jsonPatch }];
   const spec = { matchConstraints: { resourceRules }, reinvocationPolicy: "Never", variables, mutations };
   await cluster.client.create({ apiVersion, kind: "MutatingAdmissionPolicy", metadata, spec });
-  await cluster.client.create({ apiVersion, kind: "MutatingAdmissionPolicyBinding", metadata, spec: { policyName: "a" } });
+  await cluster.client.create({
+    apiVersion,
+    kind: "MutatingAdmissionPolicyBinding",
+    metadata,
+    spec: { policyName: "a" },
+  });
   expect((await cluster.request("POST", configMaps, { body: { metadata } })).status).toBe(413);
 });
 
 test("a corrupt policy stops the writes of users until an administrator deletes it", async () => {
   await using cluster = await startTestCluster({ roles: true });
   await cluster.ready;
-  const binding = { roleRef: { kind: "ClusterRole", name: "cluster-admin" }, subjects: [{ kind: "User", name: "jane" }] };
-  await cluster.client.create({ apiVersion: "rbac.authorization.k8s.io/v1", kind: "ClusterRoleBinding", metadata, ...binding });
-  const write = () => cluster.request("POST", configMaps, { headers: { "impersonate-user": "jane" }, body: { metadata } });
+  const binding = {
+    roleRef: { kind: "ClusterRole", name: "cluster-admin" },
+    subjects: [{ kind: "User", name: "jane" }],
+  };
+  await cluster.client.create({
+    apiVersion: "rbac.authorization.k8s.io/v1",
+    kind: "ClusterRoleBinding",
+    metadata,
+    ...binding,
+  });
+  const write = () =>
+    cluster.request("POST", configMaps, { headers: { "impersonate-user": "jane" }, body: { metadata } });
   await cluster.storage.create("/admissionregistration.k8s.io/validatingadmissionpolicies//a", new Uint8Array([0]));
   expect((await write()).json()).toMatchObject({ code: 500, reason: "StorageReadError", details: { name: "a" } });
   await cluster.request("DELETE", `/apis/${apiVersion}/validatingadmissionpolicies/a`);
