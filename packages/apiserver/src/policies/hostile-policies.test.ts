@@ -1,4 +1,8 @@
+import { parseApiVersion } from "@slipway/objects";
 import { expect, test } from "vitest";
+import { startCluster } from "../cluster.ts";
+import { systemHost } from "../host.ts";
+import { createMemoryStorage } from "../storage/memory-storage.ts";
 import { startTestCluster } from "../testing.ts";
 
 const apiVersion = "admissionregistration.k8s.io/v1";
@@ -26,23 +30,23 @@ test("a mutation that doubles its value in each variable runs out of budget", as
 });
 
 test("a corrupt policy stops the writes of users until an administrator deletes it", async () => {
-  await using cluster = await startTestCluster({ roles: true });
-  await cluster.ready;
-  const binding = {
-    roleRef: { kind: "ClusterRole", name: "cluster-admin" },
-    subjects: [{ kind: "User", name: "jane" }],
-  };
-  await cluster.client.create({
-    apiVersion: "rbac.authorization.k8s.io/v1",
-    kind: "ClusterRoleBinding",
-    metadata,
-    ...binding,
+  await using storage = createMemoryStorage();
+  await storage.create("/admissionregistration.k8s.io/validatingadmissionpolicies//a", new Uint8Array([0]));
+  await using cluster = startCluster({
+    storage,
+    host: systemHost(() => {}),
+    authenticate: async () => undefined,
+    authorize: () => true,
+    version: {},
   });
-  const write = () =>
-    cluster.request("POST", configMaps, { headers: { "impersonate-user": "jane" }, body: { metadata } });
-  await cluster.storage.create("/admissionregistration.k8s.io/validatingadmissionpolicies//a", new Uint8Array([0]));
-  expect((await write()).json()).toMatchObject({ code: 500, reason: "StorageReadError", details: { name: "a" } });
-  await cluster.request("DELETE", `/apis/${apiVersion}/validatingadmissionpolicies/a`);
-  expect((await write()).status).toBe(201);
-  expect(cluster.failures.splice(0)).toHaveLength(1);
+  const jane = cluster.client.as({ name: "jane", groups: [] });
+  const write = () => jane.create({ apiVersion: "v1", kind: "Namespace", metadata });
+  await expect(write()).rejects.toMatchObject({ status: { reason: "StorageReadError", details: { name: "a" } } });
+  await cluster.client.delete({
+    ...parseApiVersion(apiVersion),
+    kind: "ValidatingAdmissionPolicy",
+    namespace: "",
+    name: "a",
+  });
+  await expect(write()).resolves.toMatchObject({ metadata });
 });
