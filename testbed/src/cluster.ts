@@ -144,7 +144,7 @@ async function startPrograms(start: Start): Promise<RealCluster> {
   await start.ready("kube-apiserver", (signal) => client.waitFor("/readyz", signal));
   await Promise.all([
     startControllerManager(start, files, client),
-    ...(options.flux === true ? [startFlux(start, files, client, run, { storage, sourceHealth, helmHealth })] : []),
+    ...(options.flux === true ? [startFlux(start, files, run, { storage, sourceHealth, helmHealth })] : []),
   ]);
   return {
     url,
@@ -172,31 +172,31 @@ async function startControllerManager(start: Start, files: ClusterFiles, client:
   );
 }
 
-async function startFlux(
+export async function startFlux(
   start: Start,
-  files: ClusterFiles,
-  client: ApiClient,
+  files: Pick<ClusterFiles, "artifacts" | "kubeconfig" | "runtime">,
   run: RealCluster["run"],
   ports: FluxPorts,
+  extraFlags: readonly string[] = [],
 ): Promise<void> {
   const namespace = "flux-system";
   const definitions = await fluxDefinitions();
   await start.ready("kube-apiserver", async (signal) => {
-    // Conflict: the data are those of an earlier start.
-    await client.send("POST", "/api/v1/namespaces", signal, { metadata: { name: namespace } });
+    const input = JSON.stringify({ apiVersion: "v1", kind: "Namespace", metadata: { name: namespace } });
+    await run(["apply", "--server-side", "-f", "-"], { input, signal });
     const paths = definitions.flatMap((path) => ["-f", path]);
     await run(["apply", "--server-side", "--force-conflicts", ...paths], { signal });
     await run(["wait", "--for=condition=Established", ...paths], { signal });
   });
   const env = { KUBECONFIG: files.kubeconfig, RUNTIME_NAMESPACE: namespace, TMPDIR: files.runtime };
-  await start.program("source-controller", sourceControllerArguments(files, ports), env);
-  await start.program("helm-controller", helmControllerArguments(ports), env);
+  await start.program("source-controller", [...sourceControllerArguments(files, ports), ...extraFlags], env);
+  await start.program("helm-controller", [...helmControllerArguments(ports), ...extraFlags], env);
   await start.ready("source-controller", (signal) => poll(() => isHealthy(ports.sourceHealth), signal));
   await start.ready("helm-controller", (signal) => poll(() => isHealthy(ports.helmHealth), signal));
 }
 
 /** One attempt to start a cluster: what has to be ready is waited for until then, and no longer than the programs run. */
-class Start {
+export class Start {
   readonly paths: ProgramPaths<ProgramName>;
   readonly folders: ClusterFolders;
   readonly supervisor: Supervisor;
@@ -239,7 +239,10 @@ class Start {
   }
 }
 
-function kubectlRunner(kubectl: string, { kubeconfig, runtime }: ClusterFiles): RealCluster["run"] {
+export function kubectlRunner(
+  kubectl: string,
+  { kubeconfig, runtime }: Pick<ClusterFiles, "kubeconfig" | "runtime">,
+): RealCluster["run"] {
   // kubectl keeps what it discovers by host and port, and another cluster may have had this port before.
   const env = { KUBECONFIG: kubeconfig, KUBECACHEDIR: join(runtime, "kubectl-cache"), KUBERC: "off" };
   return (args, options) => runProgram(kubectl, args, { ...options, env: { ...env, ...options?.env } });
@@ -249,7 +252,7 @@ function isEtcdHealthy(socketPath: string): Promise<boolean> {
   return answersOk({ socketPath, path: "/health" });
 }
 
-function isHealthy(port: number): Promise<boolean> {
+export function isHealthy(port: number): Promise<boolean> {
   return answersOk({ host: "127.0.0.1", port, path: "/readyz" });
 }
 

@@ -70,7 +70,10 @@ export function controllerManagerArguments({ controllerManagerKubeconfig, pki }:
   });
 }
 
-export function sourceControllerArguments({ artifacts }: ClusterFiles, { storage, sourceHealth }: FluxPorts): string[] {
+export function sourceControllerArguments(
+  { artifacts }: Pick<ClusterFiles, "artifacts">,
+  { storage, sourceHealth }: FluxPorts,
+): string[] {
   return flags({
     "storage-path": artifacts,
     "storage-addr": `127.0.0.1:${storage}`,
@@ -92,6 +95,6 @@ function controllerFlags(healthPort: number): Readonly<Record<string, string>> {
   };
 }
 
-function flags(values: Readonly<Record<string, string>>): string[] {
+export function flags(values: Readonly<Record<string, string>>): string[] {
   return Object.entries(values).map(([name, value]) => `--${name}=${value}`);
 }

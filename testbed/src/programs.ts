@@ -7,7 +7,9 @@ export type ProgramName =
   | "cel"
   | "client-go"
   | "conformance"
+  | "conformance-webhook"
   | "etcd"
+  | "go-operator"
   | "helm"
   | "helm-controller"
   | "kube-apiserver"
@@ -18,7 +20,7 @@ export type ProgramName =
 
 /** How one program is built. */
 interface Recipe {
-  /** Below `programs/`: holds go.mod and go.sum, which fix every version. */
+  /** Relative to `programs/`: holds go.mod and go.sum, which fix every version. */
   readonly folder: string;
   /** What go.mod requires; its version is the program's. */
   readonly module: string;
@@ -62,6 +64,19 @@ const recipes: Readonly<Record<ProgramName, Recipe>> = {
     module: "k8s.io/client-go",
     package: "slipway.dev/testbed/client-go",
     sources: ["elect.go", "finalize.go", "informer.go", "main.go"],
+  },
+  "go-operator": {
+    folder: "../../examples/go-operator",
+    module: "sigs.k8s.io/controller-runtime",
+    package: "example.dev/go-operator",
+    sources: ["main.go"],
+  },
+  "conformance-webhook": {
+    folder: "conformance",
+    module: "k8s.io/kubernetes",
+    package: "slipway.dev/testbed/conformance/webhook",
+    sources: ["webhook/main.go"],
+    isExtra: true,
   },
   conformance: {
     folder: "conformance",

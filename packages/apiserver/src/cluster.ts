@@ -6,6 +6,7 @@ import {
   type KubernetesObject,
   type UserInfo,
 } from "@slipway/objects";
+import { abortScope } from "@slipway/objects/cluster";
 import { type Authenticator, firstOf, orAnonymous, serviceAccountAuthenticator } from "./access/authentication.ts";
 import type { Authorizer } from "./access/authorization.ts";
 import { type FindBound, ServiceAccountTokens } from "./access/service-account-tokens.ts";
@@ -27,6 +28,7 @@ import { reviewKinds } from "./built-in/reviews.ts";
 import { serviceAddresses } from "./built-in/service-addresses.ts";
 import { storageProtection } from "./built-in/storage-protection.ts";
 import { type TokenRequestOptions, tokenSubresource } from "./built-in/token-requests.ts";
+import { withUniqueAddresses } from "./built-in/unique-addresses.ts";
 import { type ClusterRoleControllerOptions, runClusterRoleController } from "./controllers/cluster-roles.ts";
 import { reconcileDefaultRoles } from "./controllers/default-roles.ts";
 import { runDefinitionController } from "./controllers/definitions.ts";
@@ -42,6 +44,7 @@ import type { PolicySurroundings } from "./policies/invocations.ts";
 import type { HealthCheck } from "./request/health.ts";
 import type { OperationOptions } from "./request/scope.ts";
 import { type ApiServer, type ApiServerOptions, createApiServer } from "./server.ts";
+import { createLock } from "./storage/lock.ts";
 import type { ObjectStorage } from "./storage/storage.ts";
 import { type HttpsClient, HttpsError } from "./webhooks/https-client.ts";
 import { createWebhooks } from "./webhooks/webhooks.ts";
@@ -77,6 +80,11 @@ export interface ClusterOptions {
    * so enable this only when controllers are running. @default false
    */
   readonly garbageCollection?: boolean | undefined;
+  /**
+   * Whether to start the namespace controller. A cluster needs exactly one, so disable it when servers share the storage or
+   * a kube-controller-manager runs. @default true
+   */
+  readonly namespaceController?: boolean | undefined;
   /** The response to `/version`. */
   readonly version: JsonObject;
   /** See `ApiServerOptions.operation`. */
@@ -93,6 +101,8 @@ export interface Cluster extends AsyncDisposable {
    * cannot be read.
    */
   readonly ready: Promise<void>;
+  /** Runs the controller that empties deleted namespaces, until it is disposed. See `ClusterOptions.namespaceController`. */
+  startNamespaceController(): AsyncDisposable;
 }
 
 const clusterUser: UserInfo = { name: "system:apiserver", groups: ["system:masters", "system:authenticated"] };
@@ -140,6 +150,7 @@ export function startCluster(options: ClusterOptions): Cluster {
     watch: (...asked) => client.watch(...asked),
     follow: (...asked) => client.follow(...asked),
   };
+  const listServices = async (): Promise<readonly KubernetesObject[]> => (await client.list(services)).items;
   const stop = new AbortController();
   const surroundings: PolicySurroundings = {
     client: own,
@@ -157,6 +168,7 @@ export function startCluster(options: ClusterOptions): Cluster {
     host,
     authenticate: hasRoles ? orAnonymous(authenticate) : authenticate,
     authorize,
+    catchUp: storage.catchUp?.bind(storage),
     documents: tokens === undefined ? undefined : tokenDocuments(tokens),
     version: options.version,
     info: { title: "Slipway", version: "v0.1.0" },
@@ -174,7 +186,7 @@ export function startCluster(options: ClusterOptions): Cluster {
       ...(options.admission ?? []),
       ...declaredAdmission({ client: own, signal: stop.signal, host, surroundings, authorize, callWebhook }),
       refuseWhilePoliciesAreDamaged(surroundings.kinds),
-      serviceAddresses(async () => (await client.list(services)).items, host.random),
+      serviceAddresses(listServices, host.random),
       resourceQuotas({ client: own, now: host.now }),
       // These run last, so that they see what happened during all other steps.
       ...(hasRoles ? [noEscalation({ authorize, roles: roles.index })] : []),
@@ -188,10 +200,16 @@ export function startCluster(options: ClusterOptions): Cluster {
   const client = createLocalClient(server, clusterUser);
   const findNamespace = (name: string): Promise<KubernetesObject | undefined> =>
     client.get({ group: "", version: "v1", kind: "Namespace", namespace: "", name });
+  const guardAddresses = (kind: ServedKind): ServedKind =>
+    kind.names.kind === "Service" && kind.store !== undefined
+      ? { ...kind, store: withUniqueAddresses(kind.store, createLock(storage, "/_slipway/service-lock"), listServices) }
+      : kind;
   server.catalog.offer("Kubernetes", [
-    ...builtInKinds({ storage, host, garbageCollection }).map((kind) =>
-      tokens === undefined || kind.names.kind !== "ServiceAccount" ? kind : withTokens(kind, { tokens, find, host }),
-    ),
+    ...builtInKinds({ storage, host, garbageCollection })
+      .map(guardAddresses)
+      .map((kind) =>
+        tokens === undefined || kind.names.kind !== "ServiceAccount" ? kind : withTokens(kind, { tokens, find, host }),
+      ),
     ...reviewKinds({ host, authorize, roles: hasRoles ? roles.index : undefined, tokens }),
   ]);
 
@@ -207,20 +225,32 @@ export function startCluster(options: ClusterOptions): Cluster {
     ...(hasRoles ? [startRoles({ client, server, host, signal: stop.signal })] : []),
   ]).then(() => {});
   ready.catch(() => {}); // who waits for it is told
-  const controller = runNamespaceController({
-    client,
-    server,
-    caller,
-    finalize: (name) => finalizeNamespace(server, caller, name),
-    host,
-  });
+  const startNamespaceController = (): AsyncDisposable => {
+    const scope = abortScope(stop.signal);
+    const finalize = (name: string): Promise<void> => finalizeNamespace(server, caller, name);
+    const running = runNamespaceController({
+      client,
+      server,
+      caller: { ...caller, signal: scope.signal },
+      finalize,
+      host,
+    });
+    return {
+      async [Symbol.asyncDispose]() {
+        scope.end();
+        await running;
+      },
+    };
+  };
+  const controller = options.namespaceController === false ? undefined : startNamespaceController();
   return {
     server,
     client,
     ready,
+    startNamespaceController,
     async [Symbol.asyncDispose]() {
       stop.abort();
-      await controller;
+      await controller?.[Symbol.asyncDispose]();
     },
   };
 }

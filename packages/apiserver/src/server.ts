@@ -47,6 +47,8 @@ export interface ApiServerOptions {
   readonly authenticate: Authenticator;
   /** Called for every request, and for each attribute of an impersonated user. */
   readonly authorize: Authorizer;
+  /** Awaited before each request, so that caches include what other servers have written. @default no other server writes */
+  readonly catchUp?: (() => Promise<void>) | undefined;
   /** Admission steps to run on every write, in order. @default none */
   readonly admission?: readonly AdmissionStep[] | undefined;
   /** The response to `/version`. kubectl uses `major` and `minor` to check for version skew. */
@@ -172,6 +174,8 @@ class Server implements ApiServer {
   async #route(visit: Visit): Promise<ApiResponse> {
     const { request, scope, info } = visit;
     const isAboutServer = !info.isResource && (versionPaths.has(info.path) || isHealth(info.path));
+    const { catchUp } = this.#options;
+    if (catchUp !== undefined && !isAboutServer && info.path !== "/metrics") await catchUp();
     const sender = await this.#options.authenticate(request);
     if (sender === undefined) {
       if (isAboutServer) return this.#describeServer(visit);

@@ -164,6 +164,7 @@ export async function startTestCluster(options: TestClusterOptions = {}): Promis
     server: withHandler(cluster.server, handle),
     client: watches.of(cluster.client),
     ready: cluster.ready,
+    startNamespaceController: cluster.startNamespaceController,
     storage,
     clock,
     faults,

@@ -1,5 +1,3 @@
-import { readFile } from "node:fs/promises";
-import { hostname } from "node:os";
 import { join } from "node:path";
 import {
   type Caller,
@@ -14,11 +12,8 @@ import {
   createHttpsClient,
   createMetrics,
   listen,
-  openCertificates,
   openDataFolder,
-  openSqliteStorage,
   openTokenKey,
-  writeFileAtomically,
   writeKubeconfig,
 } from "@slipway/apiserver/node";
 import {
@@ -27,7 +22,6 @@ import {
   defaultReleaseFlags,
   definitionWarnings,
   serveDefinitions,
-  tenantChart,
   tenantHosts,
 } from "@slipway/applications";
 import { readCustomResourceDefinitions } from "@slipway/applications/node";
@@ -46,15 +40,18 @@ import { CleanUp, giveUpAfterAbort } from "./clean-up.ts";
 import {
   type DefinitionFile,
   type FileProblem,
+  ignoreLostRace,
   isDamaged,
   type LoadedHashes,
   type LoadResult,
   loadDefinitions,
   readDefinitionFolder,
 } from "./definition-files.ts";
+import { type ControllerChoice, runControllers } from "./dev/controllers.ts";
+import { openState, type State, type StorageOptions } from "./dev/state.ts";
 import { versionInfo } from "./version.ts";
 
-export interface ControlPlaneOptions {
+export interface ControlPlaneOptions extends ControllerChoice, StorageOptions {
   /** 0 takes any free port. */
   readonly port: number;
   /** Absolute. Made when it is missing. */
@@ -64,11 +61,6 @@ export interface ControlPlaneOptions {
    * @default none are loaded; those in the data are served
    */
   readonly definitionsFolder?: string | undefined;
-  /**
-   * `simulated`: Deployments, Jobs, releases and the like become ready, but no container runs. `none`: no controller works on them,
-   * nor on anything else but namespaces and definitions.
-   */
-  readonly workloads: "none" | "simulated";
   readonly host: ServerHost;
   /** Ends the start when it aborts; afterwards it has no effect. */
   readonly signal?: AbortSignal | undefined;
@@ -81,6 +73,8 @@ export interface ControlPlane extends AsyncDisposable {
   /** `https://127.0.0.1:6443` */
   readonly url: string;
   readonly kubeconfig: string;
+  /** Aborts with the reason when the storage has failed for good, so that the process must be restarted. */
+  readonly failed: AbortSignal;
   /** How many kinds of applications are served at the start. */
   readonly kinds: number;
   /** How many other kinds are served that are not built into Kubernetes. */
@@ -115,24 +109,17 @@ async function start(options: ControlPlaneOptions, stack: CleanUp): Promise<Cont
   const { host, dataFolder } = options;
   const folder = stack.use(await openDataFolder(dataFolder));
   const files = await readFiles(options.definitionsFolder);
-  const storage = stack.use(
-    await openSqliteStorage({
-      path: join(folder.path, "objects.db"),
-      recordPath: join(folder.path, "last-revision"),
-      reservePath: join(folder.path, "reserve"),
-    }),
-  );
-  const isNew = (await storage.revision()) === 0;
-  const certificates = await openCertificates(join(folder.path, "certificates"), { now: host.now });
+  const state = await openState(folder.path, { ...options, now: host.now }, stack);
+  const { storage, certificates, isNew } = state;
   const flags = defaultReleaseFlags;
-  const isSimulated = options.workloads === "simulated";
   const cluster: Cluster = stack.use(
     startCluster({
       storage,
       host,
       definitions: await readCustomResourceDefinitions(),
       admission: [definitionWarnings(flags, () => cluster.server.catalog), tenantHosts(() => cluster.client)],
-      garbageCollection: isSimulated,
+      garbageCollection: options.workloads !== "none",
+      namespaceController: false, // one of the controllers below
       https: stack.use(createHttpsClient()),
       authenticate: certificateAuthenticator(),
       tokenKey: () => openTokenKey(join(folder.path, "certificates")),
@@ -142,7 +129,7 @@ async function start(options: ControlPlaneOptions, stack: CleanUp): Promise<Cont
   );
   await cluster.ready; // fails with the reason when the storage cannot be read
   const mended = await mendNamespaces(cluster);
-  const loaded = await load(cluster.client, folder.path, files.definitions, isNew);
+  const loaded = await load(cluster.client, state, files.definitions);
   const live = stack.use(await serveDefinitions({ ...cluster, flags, host }));
   const listener = await listen(cluster.server.handle, {
     port: options.port,
@@ -168,12 +155,15 @@ async function start(options: ControlPlaneOptions, stack: CleanUp): Promise<Cont
     clientCertificate: admin.certificate,
     clientKey: admin.key,
   });
-  if (isSimulated) stack.use(simulateWorkloads(cluster, certificates.ca, host, listener.url));
+  stack.use(
+    runControllers(cluster, { ...options, certificates, url: listener.url, isShared: options.etcd !== undefined }),
+  );
   await storage.assertRoom?.().catch((error: unknown) => host.logError("data folder", error));
   options.signal?.throwIfAborted();
   return {
     url: listener.url,
     kubeconfig,
+    failed: state.failed,
     kinds: live.kinds.length,
     customKinds:
       new Set((await cluster.client.kinds()).filter((kind) => builtInScope(kind) === undefined).map(formatGroupKind))
@@ -181,33 +171,6 @@ async function start(options: ControlPlaneOptions, stack: CleanUp): Promise<Cont
     problems: [...files.problems, ...loaded.problems, ...refused(live.refused, files.definitions)],
     repaired: [...(isNew ? [] : renewedAuthority(certificates, folder.path)), ...mended, ...loaded.repaired],
     [Symbol.asyncDispose]: () => stack[Symbol.asyncDispose](),
-  };
-}
-
-/** Loads and starts the controllers in the background, so that nobody waits for them. */
-function simulateWorkloads(
-  { client, server }: Cluster,
-  certificate: string,
-  host: ServerHost,
-  url: string,
-): AsyncDisposable {
-  const controllers = import("@slipway/apiserver/controllers")
-    .then(({ hostWithTimers, startControllers }) =>
-      startControllers({
-        client,
-        certificate,
-        set: "simulated",
-        host: hostWithTimers(host),
-        catalog: server.catalog,
-        chart: tenantChart,
-        server: { hostname: hostname(), port: Number(new URL(url).port || 443) },
-      }),
-    )
-    .catch((error: unknown) => host.logError("controllers", error));
-  return {
-    async [Symbol.asyncDispose]() {
-      await (await controllers)?.[Symbol.asyncDispose]();
-    },
   };
 }
 
@@ -225,12 +188,10 @@ async function readFiles(folder: string | undefined): ReturnType<typeof readDefi
 /** First the namespaces of a new data folder, then new and changed definition files; what was loaded is noted last. */
 async function load(
   client: KubeClient,
-  dataFolder: string,
+  { isNew, loadedDefinitions: notes }: State,
   definitions: readonly DefinitionFile[],
-  isNew: boolean,
 ): Promise<Pick<LoadResult, "problems" | "repaired">> {
-  const notes = join(dataFolder, "loaded-definitions.json");
-  const text = await readIfPresent(notes);
+  const text = await notes.read();
   if (text === undefined || isNew) {
     for (const name of firstNamespaces) await ensureNamespace(client, name);
     for (const role of applicationRoles) await ensureObject(client, role);
@@ -238,10 +199,10 @@ async function load(
   const loaded = text === undefined || isNew ? {} : parseHashes(text);
   const { hashes, problems, repaired } = await loadDefinitions(client, definitions, loaded ?? {});
   const next = `${JSON.stringify(hashes, undefined, 2)}\n`;
-  if (next !== text) await writeFileAtomically(notes, next, 0o600);
+  if (next !== text) await notes.write(next);
   if (loaded !== undefined) return { problems, repaired };
   const problem = "damaged, so all definition files were reloaded and changes made with kubectl were lost";
-  return { problems, repaired: [{ file: notes, problem }, ...repaired] };
+  return { problems, repaired: [{ file: notes.place, problem }, ...repaired] };
 }
 
 function ensureNamespace(client: KubeClient, name: string): Promise<void> {
@@ -252,7 +213,8 @@ function ensureNamespace(client: KubeClient, name: string): Promise<void> {
 async function ensureObject(client: KubeClient, object: KubernetesObject): Promise<void> {
   const { apiVersion, kind, metadata } = object;
   const ref = { ...parseApiVersion(apiVersion), kind, namespace: "", name: metadata.name ?? "" };
-  if ((await client.get(ref)) === undefined) await client.create(object, { fieldManager: "slipway" });
+  if ((await client.get(ref)) === undefined)
+    await client.create(object, { fieldManager: "slipway" }).catch(ignoreLostRace);
 }
 
 /** Some namespaces cannot be deleted, so that users could not make them anew when their stored data is damaged. */
@@ -280,15 +242,6 @@ async function mendNamespaces({ client, server }: Cluster): Promise<FileProblem[
     }
   }
   return mended;
-}
-
-async function readIfPresent(path: string): Promise<string | undefined> {
-  try {
-    return await readFile(path, "utf8");
-  } catch (error) {
-    if (error instanceof Error && "code" in error && error.code === "ENOENT") return undefined;
-    throw new SlipwayError(`${path}: cannot be read. Check its permissions.`, { code: "READ_FAILED", cause: error });
-  }
 }
 
 /** `undefined` when the text is damaged. */

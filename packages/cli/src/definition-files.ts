@@ -160,7 +160,7 @@ export async function loadDefinitions(
       const isDamaged = await deleteDamaged(client, ref);
       if (isDamaged) repaired.push({ file, problem: `${kind}/${ref.name}: its stored data was damaged` });
       else if (loaded[key] === hash) continue;
-      await createOrReplace(client, withReadableSchema(object), ref);
+      await createOrReplace(client, withReadableSchema(object), ref).catch(ignoreLostRace);
       hashes[key] = hash;
     } catch (error) {
       if (!ApiStatusError.isApiStatusError(error)) throw error;
@@ -200,6 +200,11 @@ export function isDamaged(error: unknown): boolean {
   return ApiStatusError.isApiStatusError(error) && error.status.reason === "StorageReadError";
 }
 
+/** Servers that start together on a shared storage create the same objects. */
+export function ignoreLostRace(error: unknown): void {
+  if (!ApiStatusError.isApiStatusError(error) || error.status.reason !== "AlreadyExists") throw error;
+}
+
 async function createOrReplace(client: KubeClient, object: KubernetesObject, ref: ObjectRef): Promise<void> {
   const present = await client.get(ref);
   if (present === undefined) {
@@ -207,5 +212,8 @@ async function createOrReplace(client: KubeClient, object: KubernetesObject, ref
     return;
   }
   const metadata = { ...object.metadata, resourceVersion: present.metadata.resourceVersion };
-  await client.update({ ...object, metadata }, { fieldManager: "slipway-definitions" });
+  await client.update({ ...object, metadata }, { fieldManager: "slipway-definitions" }).catch((error: unknown) => {
+    if (!ApiStatusError.isApiStatusError(error) || error.status.reason !== "Conflict") throw error;
+    return createOrReplace(client, object, ref);
+  });
 }

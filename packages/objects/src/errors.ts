@@ -8,6 +8,7 @@ export type SlipwayErrorCode =
   | "DATA_FOLDER_UNSAFE"
   | "DATA_FORMAT_TOO_NEW"
   | "DATA_LOST"
+  | "DECRYPTION_FAILED"
   | "DEPENDENCY_CYCLE"
   | "DISK_FULL"
   | "DUPLICATE_OBJECT"
@@ -31,6 +32,7 @@ export type SlipwayErrorCode =
   | "READ_FAILED"
   | "SET_LOCKED"
   | "STORAGE_FAILED"
+  | "STORAGE_UNAVAILABLE"
   | "USAGE";
 
 const SLIPWAY_ERROR: unique symbol = Symbol.for("slipway.SlipwayError");

@@ -59,3 +59,12 @@ test.for([
   });
   expect(await send(cluster, "POST", "b", spec)).toMatchObject({ message: `Service "b" is invalid: ${message}` });
 });
+
+test("Services that are created at the same time get different addresses", async () => {
+  await using cluster = await startTestCluster();
+  const body = { metadata: { generateName: "web-" }, spec: { type: "NodePort", ports: [{ port: 80 }] } };
+  const answers = await Promise.all(
+    [1, 2, 3].map(() => cluster.request("POST", "/api/v1/namespaces/default/services", { body })),
+  );
+  expect(new Set(answers.flatMap(({ text }) => text.match(/"(?:clusterIP|nodePort)":[^,}]+/g))).size).toBe(6);
+});

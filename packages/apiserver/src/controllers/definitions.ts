@@ -137,6 +137,12 @@ class DefinitionController {
     this.#ending.add(owner);
     const { server, caller, host } = this.#options;
     const isOver = async (): Promise<boolean> => {
+      // Another server may have finished the deletion, and a new definition may have taken the name.
+      const present = await this.#definitions.store?.read(caller, {
+        namespace: "",
+        name: definition.metadata.name ?? "",
+      });
+      if (present === undefined || !waitsForObjects(present.object)) return true;
       const kind = this.#storedKind(definition);
       const left = kind === undefined ? [] : await deleteAllObjects(caller, { ...server, kind }, "");
       if (left.length > 0) return false;

@@ -1,5 +1,7 @@
 export type { ControllerHost } from "./frame/controller-host.ts";
 export { hostWithTimers } from "./frame/controller-host.ts";
+export type { LeaderElectionOptions } from "./leader-election.ts";
+export { runAsLeader } from "./leader-election.ts";
 export type { ChartObjects, SimulatedChart } from "./simulated-charts.ts";
 export type { SimulatedNodeOptions } from "./simulated-node.ts";
 export { runSimulatedNode } from "./simulated-node.ts";

@@ -48,6 +48,9 @@ function isTerminating(namespace: KubernetesObject): boolean {
 async function endNamespace(name: string, options: NamespaceControllerOptions): Promise<void> {
   const { host, caller } = options;
   const isOver = async (): Promise<boolean> => {
+    // It may have been finalized by somebody else, and a new namespace may have taken its name.
+    const present = await options.client.get({ ...namespaceKind, namespace: "", name });
+    if (present === undefined || !isTerminating(present)) return true;
     const remains = await deleteContents(name, options);
     if (remains.objects.size > 0 || remains.failures.length > 0) {
       await tell(name, remains, options).catch(ignoreNotFound);

@@ -37,6 +37,8 @@ export interface ControllersOptions extends Pick<SystemControllersOptions, "serv
   readonly client: KubeClient;
   readonly host: ControllerHost;
   readonly set: ControllerSet;
+  /** `external` leaves HelmReleases to Flux in the set `simulated`. @default "simulated" */
+  readonly releases?: "simulated" | "external" | undefined;
   /** Of the authority that signed the server's certificate, as PEM: pods find it in `kube-root-ca.crt`. */
   readonly certificate: string;
   /**
@@ -77,6 +79,7 @@ export function startControllers({
   client,
   host,
   set,
+  releases = "simulated",
   certificate,
   catalog,
   chart,
@@ -97,7 +100,9 @@ export function startControllers({
     ].map((controller) => runController(controller, cluster)),
     runQuotaController(cluster),
     new GarbageCollector(cluster),
-    ...(isSimulated ? [runWhenServed(simulatedReleases(chart), helmReleases, cluster)] : []),
+    ...(isSimulated && releases === "simulated"
+      ? [runWhenServed(simulatedReleases(chart), helmReleases, cluster)]
+      : []),
   ];
   const node = isSimulated ? runSimulatedNode({ client, host }) : undefined;
   return {

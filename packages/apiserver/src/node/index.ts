@@ -7,6 +7,9 @@ export type {
 } from "./certificates.ts";
 export { openCertificates, renewCertificates } from "./certificates.ts";
 export { type DataFolder, openDataFolder } from "./data-folder.ts";
+export { encryptAtRest } from "./encrypted-storage.ts";
+export { type EncryptionKey, type EncryptionRule, readEncryptionConfiguration } from "./encryption-config.ts";
+export { type EtcdStorage, type EtcdStorageOptions, openEtcdStorage } from "./etcd/storage.ts";
 export { createHttpsClient } from "./https-client.ts";
 export type { CertificateSubject, KeyPair, LeafRequest, Validity } from "./issue-certificate.ts";
 export { issueAuthority, issueLeaf } from "./issue-certificate.ts";

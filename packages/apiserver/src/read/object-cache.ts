@@ -1,6 +1,6 @@
 import type { KubernetesObject } from "@slipway/objects";
 import { compareKeys } from "../storage/keys.ts";
-import type { ChangeSource, Following, StorageEvent } from "../storage/storage.ts";
+import type { ChangeSource, Following, StorageEvent, StoredValue } from "../storage/storage.ts";
 import { type CacheEvent, ChangeLog, type ChangeLogLimits } from "./change-log.ts";
 
 /** An object as everybody shares it: one value per revision, so that what is derived from it can be kept beside it. */
@@ -163,14 +163,10 @@ export class ResourceCache<Value> {
       const { items } = await source.list(prefix, { revision });
       this.#objects.clear();
       this.#unreadable.clear();
-      for (const { key, revision: at, value } of items) {
-        this.#changed = Math.max(this.#changed, at);
-        try {
-          this.#objects.set(key, { key, revision: at, object: this.#options.decode(value, at, key) });
-        } catch (error) {
-          this.#unreadable.add(key);
-          this.#options.onUnreadable(key, error);
-        }
+      for (const stored of items) {
+        this.#changed = Math.max(this.#changed, stored.revision);
+        const object = this.#decode(stored);
+        if (object !== undefined) this.#objects.set(stored.key, { key: stored.key, revision: stored.revision, object });
       }
       this.#keys = [...this.#objects.keys()];
       this.#log.clear(revision);
@@ -188,10 +184,10 @@ export class ResourceCache<Value> {
     const { key, revision } = event;
     const { decode, sizeOf } = this.#options;
     const present = this.#objects.get(key);
-    const object = event.type === "put" ? decode(event.value, revision, key) : undefined;
     // What could not be read was shown to nobody, so nobody is told that it is gone.
     const wasShown = event.previous !== undefined && !this.#unreadable.delete(key);
     const before = wasShown ? atVersion(present?.object ?? decode(event.previous, revision, key), revision) : undefined;
+    const object = event.type === "put" ? this.#decode(event) : undefined;
     this.#changed = revision;
     this.#snapshots.clear();
     if (object === undefined) this.#remove(key);
@@ -200,6 +196,17 @@ export class ResourceCache<Value> {
     const previousSize = event.previous === undefined ? 0 : sizeOf(event.previous);
     this.#log.add(change, Math.max(previousSize, event.type === "put" ? sizeOf(event.value) : 0));
     for (const listener of this.#listeners) listener(change);
+  }
+
+  /** Returns `undefined` for a value that cannot be read, such as one that another server encrypted with an unknown key. */
+  #decode({ key, revision, value }: StoredValue<Value>): KubernetesObject | undefined {
+    try {
+      return this.#options.decode(value, revision, key);
+    } catch (error) {
+      this.#unreadable.add(key);
+      this.#options.onUnreadable(key, error);
+      return undefined;
+    }
   }
 
   #put(cached: CachedObject): void {

@@ -7,10 +7,15 @@ import type { ObjectStorage, StorageEvent, StorageList, StorageListOptions, Stor
 /**
  * Contract tests for storage implementations: `storageContract("mine", () => openMine())`.
  *
- * Each call to `open` must return a new, empty storage with the default history and watch buffer sizes. The caller must
+ * Each call to `openEmpty` must return a new, empty storage with the default history and watch buffer sizes. The caller must
  * install vitest and fast-check.
  */
-export function storageContract(name: string, open: () => Promise<ObjectStorage>): void {
+export function storageContract(name: string, openEmpty: () => Promise<ObjectStorage>): void {
+  const open: Open = async () => {
+    const storage = await openEmpty();
+    origins.set(storage, await storage.revision());
+    return storage;
+  };
   describe(`storage contract: ${name}`, () => {
     describe("revisions", () => revisions(open));
     describe("values", () => values(open));
@@ -27,6 +32,10 @@ export function storageContract(name: string, open: () => Promise<ObjectStorage>
 }
 
 type Open = () => Promise<ObjectStorage>;
+
+/** The revision of each storage before its first write: 0 in our own engines, any number in etcd. */
+const origins = new WeakMap<ObjectStorage, number>();
+const originOf = (storage: ObjectStorage): number => origins.get(storage) ?? 0;
 
 const encoder = new TextEncoder();
 const decoder = new TextDecoder();
@@ -56,7 +65,7 @@ async function take(events: AsyncIterator<StorageEvent>, count: number): Promise
   return taken;
 }
 
-function startWatch(storage: ObjectStorage, prefix: string, after: number): AsyncIterator<StorageEvent> {
+function startWatch(storage: ObjectStorage, prefix: string, after = originOf(storage)): AsyncIterator<StorageEvent> {
   return storage.watch(prefix, { after })[Symbol.asyncIterator]();
 }
 
@@ -79,14 +88,14 @@ function following(open: Open): void {
     await storage.create("/a/before", bytes("1"));
     const seen: string[] = [];
     const handle = storage.follow("/a/", (event) => seen.push(describeEvent(event)));
-    expect(handle.revision).toBe(1);
+    expect(handle.revision).toBe(originOf(storage) + 1);
     const { revision } = await storage.create("/a/x", bytes("1"));
     expect(seen).toEqual(["put /a/x: 1"]);
     await storage.create("/ab/y", bytes("1"));
     await storage.update("/a/x", bytes("2"), revision);
-    await storage.delete("/a/before", 1);
+    await storage.delete("/a/before", originOf(storage) + 1);
     expect(seen).toEqual(["put /a/x: 1", "put /a/x: 1 -> 2", "delete /a/before: 1"]);
-    expect(handle.revision).toBe(5);
+    expect(handle.revision).toBe(originOf(storage) + 5);
     handle.end();
     await storage.create("/a/late", bytes("1"));
     expect(seen).toHaveLength(3);
@@ -110,10 +119,10 @@ function following(open: Open): void {
 }
 
 function revisions(open: Open): void {
-  test("an empty storage is at revision 0", async () => {
+  test("an empty storage has no items, and only shared ones start beyond revision 0", async () => {
     await using storage = await open();
-    expect(await storage.revision()).toBe(0);
-    expect(await storage.list("")).toEqual({ items: [], revision: 0, more: false, remaining: 0 });
+    if (storage.catchUp === undefined) expect(await storage.revision()).toBe(0);
+    expect(await storage.list("")).toEqual({ items: [], revision: originOf(storage), more: false, remaining: 0 });
   });
 
   test("every change of any key has a higher revision than the change before, deletions included", async () => {
@@ -161,7 +170,7 @@ function values(open: Open): void {
     expect([...((await storage.get("/a"))?.value ?? [])]).toEqual(plain);
     expect([...((await storage.list("/")).items[0]?.value ?? [])]).toEqual(plain);
     await storage.delete("/a", revision);
-    const [put, deletion] = await take(startWatch(storage, "/", 0), 2);
+    const [put, deletion] = await take(startWatch(storage, "/"), 2);
     expect(put?.type === "put" && [...put.value]).toEqual(plain);
     expect([...(deletion?.previous ?? [])]).toEqual(plain);
   });
@@ -257,10 +266,11 @@ function updatesAndDeletes(open: Open): void {
       const first = await storage.create("/a", bytes("1"));
       const second = await storage.update("/a", bytes("1b"), first.revision);
       await storage.create("/b", bytes("1"));
-      for (const expected of [0, first.revision, await storage.revision(), 1_000]) {
+      const revision = await storage.revision();
+      for (const expected of [0, first.revision, revision, second.revision + 1_000]) {
         await expect(write(storage, expected)).rejects.toMatchObject({
           reason: "conflict",
-          revision: await storage.revision(),
+          revision,
           message: expect.stringContaining(`/a: is at revision ${second.revision}, not at ${expected}`),
         });
       }
@@ -423,10 +433,15 @@ function listsAtRevision(open: Open): void {
     expect([first, second, third].map(({ remaining }) => remaining)).toEqual([3, 1, 0]);
   });
 
-  test("revision 0 is before everything", async () => {
+  test("the initial revision is before everything", async () => {
     await using storage = await open();
     await storage.create("/a", bytes("1"));
-    expect(await storage.list("/", { revision: 0 })).toEqual({ items: [], revision: 0, more: false, remaining: 0 });
+    expect(await storage.list("/", { revision: originOf(storage) })).toEqual({
+      items: [],
+      revision: originOf(storage),
+      more: false,
+      remaining: 0,
+    });
   });
 
   test("a revision of the future is refused", async () => {
@@ -506,9 +521,11 @@ function compaction(open: Open): void {
     await storage.compact(afterUpdate.revision);
     await storage.compact(afterUpdate.revision);
     await storage.compact(0);
-    await expect(storage.list("/", { revision: 0 })).rejects.toMatchObject({ revision: afterUpdate.revision });
+    await expect(storage.list("/", { revision: originOf(storage) })).rejects.toMatchObject({
+      revision: afterUpdate.revision,
+    });
     await storage.compact(deletion);
-    await expect(storage.list("/", { revision: 0 })).rejects.toMatchObject({ revision: deletion });
+    await expect(storage.list("/", { revision: originOf(storage) })).rejects.toMatchObject({ revision: deletion });
   });
 
   test("everything can be deleted and forgotten, and the revision goes on rising", async () => {
@@ -523,13 +540,16 @@ function compaction(open: Open): void {
 
   test("a revision of the future is refused", async () => {
     await using storage = await open();
-    await expect(storage.compact(1)).rejects.toMatchObject({ reason: "future", revision: 0 });
+    await expect(storage.compact(originOf(storage) + 1)).rejects.toMatchObject({
+      reason: "future",
+      revision: originOf(storage),
+    });
   });
 
   test("a running watch does not notice", async () => {
     await using storage = await open();
     const { revision } = await storage.create("/a", bytes("1"));
-    const watch = startWatch(storage, "/", 0);
+    const watch = startWatch(storage, "/");
     await take(watch, 1);
     const next = watch.next();
     await storage.compact(revision);
@@ -546,7 +566,7 @@ function watches(open: Open): void {
     const deletion = await storage.delete("/a", second.revision);
     const third = await storage.create("/a", bytes("3"));
 
-    const events = await take(startWatch(storage, "/", 0), 4);
+    const events = await take(startWatch(storage, "/"), 4);
     expect(events.map(describeEvent)).toEqual(["put /a: 1", "put /a: 1 -> 2", "delete /a: 2", "put /a: 3"]);
     const expected = [first.revision, second.revision, deletion, third.revision];
     expect(events.map(({ revision }) => revision)).toEqual(expected);
@@ -555,14 +575,14 @@ function watches(open: Open): void {
 
   test("live events are the same as those from the history", async () => {
     await using storage = await open();
-    const live = startWatch(storage, "/", 0);
+    const live = startWatch(storage, "/");
     const firstLive = live.next();
     const first = await storage.create("/a", bytes("1"));
     const second = await storage.update("/a", bytes("2"), first.revision);
     await storage.delete("/a", second.revision);
     await storage.create("/a", bytes("3"));
     const events = [(await firstLive).value as StorageEvent, ...(await take(live, 3))];
-    expect(events).toEqual(await take(startWatch(storage, "/", 0), 4));
+    expect(events).toEqual(await take(startWatch(storage, "/"), 4));
   });
 
   test("only changes after the revision", async () => {
@@ -586,13 +606,13 @@ function watches(open: Open): void {
   ])('below "$prefix": $seen, from the history and live', async ({ prefix, seen }) => {
     await using storage = await open();
     const keys = ["/g/r/ns/a", "/g/r/ns2/a", "/g/_/a", "/g/x/a", "/😀/a"];
-    const live = startWatch(storage, prefix, 0);
+    const live = startWatch(storage, prefix);
     const firstLive = live.next();
     const created = await createAll(storage, keys);
     const end = await storage.create(`${prefix}end`, bytes("end"));
 
     const fromLive = [(await firstLive).value as StorageEvent, ...(await take(live, seen.length))];
-    const fromHistory = await take(startWatch(storage, prefix, 0), seen.length + 1);
+    const fromHistory = await take(startWatch(storage, prefix), seen.length + 1);
     const expected = [...created.filter(({ key }) => seen.includes(key)), end].map(({ revision }) => revision);
     expect(fromLive.map(({ revision }) => revision)).toEqual(expected);
     expect(fromHistory).toEqual(fromLive);
@@ -604,7 +624,7 @@ function watches(open: Open): void {
     const writing = (async () => {
       for (let i = 0; i < count; i++) await storage.create(`/k/${i}`, bytes(String(i)));
     })();
-    await take(startWatch(storage, "/k/", 0), 50);
+    await take(startWatch(storage, "/k/"), 50);
     const list = await storage.list("/k/");
     const watch = startWatch(storage, "/k/", list.revision);
     const events = await take(watch, count - list.items.length);
@@ -620,7 +640,7 @@ function watches(open: Open): void {
   test("a history longer than any page is replayed whole, also while it grows", async () => {
     await using storage = await open();
     await Promise.all(Array.from({ length: 1_000 }, (_, i) => storage.create(`/k/${i}`, bytes(String(i)))));
-    const watch = startWatch(storage, "/k/", 0);
+    const watch = startWatch(storage, "/k/");
     const events = await take(watch, 500);
     await storage.create("/k/late", bytes("late"));
     events.push(...(await take(watch, 501)));
@@ -632,7 +652,7 @@ function watches(open: Open): void {
 
   test("an event is there at the latest when its write has resolved", async () => {
     await using storage = await open();
-    const watch = startWatch(storage, "/", 0);
+    const watch = startWatch(storage, "/");
     const next = watch.next();
     const order: string[] = [];
     await Promise.all([
@@ -669,7 +689,7 @@ function watches(open: Open): void {
 
   test("watches do not take events from each other", async () => {
     await using storage = await open();
-    const nexts = Array.from({ length: 20 }, () => startWatch(storage, "/", 0).next());
+    const nexts = Array.from({ length: 20 }, () => startWatch(storage, "/").next());
     const { revision } = await storage.create("/a", bytes("1"));
     for (const next of nexts) expect((await next).value).toMatchObject({ revision });
   });
@@ -677,7 +697,7 @@ function watches(open: Open): void {
   test("one watch can be iterated twice, from its start each time", async () => {
     await using storage = await open();
     await createAll(storage, ["/a", "/b"]);
-    const watch = storage.watch("/", { after: 0 });
+    const watch = storage.watch("/", { after: originOf(storage) });
     for (const round of [1, 2]) {
       const events = await take(watch[Symbol.asyncIterator](), 2);
       expect(
@@ -689,7 +709,7 @@ function watches(open: Open): void {
 
   test("several calls of next at once are answered in order", async () => {
     await using storage = await open();
-    const watch = startWatch(storage, "/", 0);
+    const watch = startWatch(storage, "/");
     const nexts = [watch.next(), watch.next(), watch.next()];
     await createAll(storage, ["/a", "/b", "/c"]);
     const events = await Promise.all(nexts);
@@ -708,13 +728,13 @@ function watches(open: Open): void {
       }
       return keys;
     };
-    expect(await seen("/", 0, second)).toEqual(["/a", "/b"]);
+    expect(await seen("/", originOf(storage), second)).toEqual(["/a", "/b"]);
     expect(await seen("/", first, other)).toEqual(["/b", "/other"]);
-    expect(await seen("/c", 0, other), "nothing of the prefix by then").toEqual([]);
-    expect(await seen("/c", 0, last)).toEqual(["/c"]);
+    expect(await seen("/c", originOf(storage), other), "nothing of the prefix by then").toEqual([]);
+    expect(await seen("/c", originOf(storage), last)).toEqual(["/c"]);
     expect(await seen("/", last, last)).toEqual([]);
     const ahead = (await storage.revision()) + 1;
-    expect(await refusal(seen("/", 0, ahead))).toMatchObject({ reason: "future" });
+    expect(await refusal(seen("/", originOf(storage), ahead))).toMatchObject({ reason: "future" });
   });
 
   test.for([
@@ -725,7 +745,7 @@ function watches(open: Open): void {
     await using storage = await open();
     await createAll(storage, ["/a", "/b", "/c"]);
     const abort = new AbortController();
-    const watch = storage.watch("/", { after: 0, signal: abort.signal })[Symbol.asyncIterator]();
+    const watch = storage.watch("/", { after: originOf(storage), signal: abort.signal })[Symbol.asyncIterator]();
     await take(watch, events);
     const waiting = waits ? watch.next() : undefined;
     abort.abort();
@@ -739,7 +759,8 @@ function watches(open: Open): void {
     await using storage = await open();
     await storage.create("/a", bytes("1"));
     const seen: StorageEvent[] = [];
-    for await (const event of storage.watch("/", { after: 0, signal: AbortSignal.abort() })) seen.push(event);
+    for await (const event of storage.watch("/", { after: originOf(storage), signal: AbortSignal.abort() }))
+      seen.push(event);
     expect(seen).toEqual([]);
   });
 
@@ -747,7 +768,7 @@ function watches(open: Open): void {
     await using storage = await open();
     await createAll(storage, ["/a", "/b"]);
     const seen: string[] = [];
-    for await (const { key } of storage.watch("/", { after: 0 })) {
+    for await (const { key } of storage.watch("/", { after: originOf(storage) })) {
       seen.push(key);
       break;
     }
@@ -757,7 +778,7 @@ function watches(open: Open): void {
 
   test("return answers a next that waits", async () => {
     await using storage = await open();
-    const watch = startWatch(storage, "/", 0);
+    const watch = startWatch(storage, "/");
     const waiting = watch.next();
     await watch.return?.();
     expect(await waiting).toEqual({ done: true, value: undefined });
@@ -765,15 +786,16 @@ function watches(open: Open): void {
 
   test("a consumer that is too slow is cut off and told so; others are not", async () => {
     await using storage = await open();
-    const slow = startWatch(storage, "/", 0);
-    const other = startWatch(storage, "/other/", 0);
+    const slow = startWatch(storage, "/");
+    const other = startWatch(storage, "/other/");
     const otherNext = other.next();
     const firstNext = slow.next();
+    await storage.create("/first", bytes("1"));
     const count = 10_100;
     for (let written = 0; written < count; written += 500) {
       await Promise.all(Array.from({ length: 500 }, (_, i) => storage.create(`/k/${written + i}`, bytes("1"))));
     }
-    expect((await firstNext).value).toMatchObject({ key: "/k/0" });
+    expect((await firstNext).value).toMatchObject({ key: "/first" });
     await expect(slow.next()).rejects.toMatchObject({ name: "StorageError", reason: "slow" });
     expect(await slow.next()).toEqual({ done: true, value: undefined });
     await storage.create("/other/a", bytes("1"));
@@ -782,7 +804,7 @@ function watches(open: Open): void {
 
   test("1,000 watches on prefixes of their own each see their own change", async () => {
     await using storage = await open();
-    const nexts = Array.from({ length: 1_000 }, (_, i) => startWatch(storage, `/k/${i}/`, 0).next());
+    const nexts = Array.from({ length: 1_000 }, (_, i) => startWatch(storage, `/k/${i}/`).next());
     await Promise.all(Array.from({ length: 1_000 }, (_, i) => storage.create(`/k/${i}/a`, bytes("1"))));
     const events = await Promise.all(nexts);
     expect(events.map(({ value }) => value?.key)).toEqual(Array.from({ length: 1_000 }, (_, i) => `/k/${i}/a`));
@@ -793,7 +815,7 @@ function disposal(open: Open): void {
   test("ends watches without an error, waiting ones and others", async () => {
     const storage = await open();
     await storage.create("/a", bytes("1"));
-    const behind = startWatch(storage, "/", 0);
+    const behind = startWatch(storage, "/");
     const waiting = startWatch(storage, "/", await storage.revision()).next();
     await take(behind, 1);
     await storage[Symbol.asyncDispose]();
@@ -821,7 +843,7 @@ function disposal(open: Open): void {
     create: (storage) => storage.create("/b", bytes("1")),
     update: (storage) => storage.update("/a", bytes("2"), 1),
     delete: (storage) => storage.delete("/a", 1),
-    watch: (storage) => startWatch(storage, "/", 0).next(),
+    watch: (storage) => startWatch(storage, "/").next(),
     compact: (storage) => storage.compact(1),
   };
 
@@ -879,7 +901,7 @@ function concurrency(open: Open): void {
     await fc.assert(
       fc.asyncProperty(fc.array(anyStep, { minLength: 1, maxLength: 40 }), async (steps) => {
         await using storage = await open();
-        const model = new Model();
+        const model = new Model(originOf(storage));
         for (const step of steps) {
           expect(await runOnStorage(storage, model, step), JSON.stringify(step)).toEqual(model.run(step));
         }
@@ -933,11 +955,14 @@ const anyStep: fc.Arbitrary<Step> = fc.oneof(
 
 /** A reference model that keeps every state in full. Revisions come from the storage, which may leave gaps. */
 class Model {
-  readonly #states: { revision: number; values: Map<string, { revision: number; value: string }> }[] = [
-    { revision: 0, values: new Map() },
-  ];
+  readonly #states: { revision: number; values: Map<string, { revision: number; value: string }> }[];
   readonly #events: { revision: number; text: string }[] = [];
-  oldest = 0;
+  oldest: number;
+
+  constructor(origin: number) {
+    this.#states = [{ revision: origin, values: new Map() }];
+    this.oldest = origin;
+  }
 
   get newest(): number {
     return this.#states.at(-1)?.revision ?? 0;

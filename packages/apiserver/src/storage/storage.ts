@@ -131,7 +131,7 @@ export interface ChangeSource<Value = Uint8Array> {
 export interface ObjectStorage extends ChangeSource, AsyncDisposable {
   follow(prefix: string, listener: (event: StorageEvent) => void): Following;
 
-  /** The newest revision; 0 before the first write. */
+  /** Returns the newest revision. An empty storage may start at any revision. */
   revision(): Promise<number>;
 
   /** Resolves to `undefined` when the key does not exist. */
@@ -158,4 +158,10 @@ export interface ObjectStorage extends ChangeSource, AsyncDisposable {
 
   /** Rejects with `DISK_FULL` while there is no space for new values. Absent if the storage cannot fill up. */
   assertRoom?(): Promise<void>;
+
+  /**
+   * Resolves once the listeners of {@link follow} have received every write that another process completed before this
+   * call. Absent if only this process writes to the storage.
+   */
+  catchUp?(): Promise<void>;
 }

@@ -60,6 +60,9 @@ export function jsonResponse(
  */
 export function toStatus(error: unknown, requestId: string): Status {
   if (ApiStatusError.isApiStatusError(error)) return error.status;
+  if (SlipwayError.isSlipwayError(error) && error.code === "STORAGE_UNAVAILABLE") {
+    return failure("ServiceUnavailable", "the storage of the server is not available; try again later");
+  }
   if (isDiskFull(error)) {
     return unclassified(
       "the disk of the server is full, and nothing was stored: make room there, or delete objects, which still works",

@@ -154,11 +154,18 @@ async function createObject(
     try {
       return await store.create(caller, object, how);
     } catch (error) {
+      if (error instanceof StaleAdmission) {
+        caller.signal.throwIfAborted();
+        return createObject(caller, { kind, admission }, store, { namespace, name }, sent, how);
+      }
       if (!isGenerated || !isTaken(error, kind)) throw error;
       if (attempt === nameAttempts) throw noNameLeft(kind, object.metadata.name ?? "", error);
     }
   }
 }
+
+/** Thrown by a store when a concurrent write has taken what admission allocated. The create starts over. */
+export class StaleAdmission extends Error {}
 
 /** Strips extra properties: the key may be an object reference, whose `kind` must not leak through. */
 const placeOf = ({ namespace, name }: ObjectKey): ObjectKey => ({ namespace, name });

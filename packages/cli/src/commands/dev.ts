@@ -5,34 +5,30 @@ import { fileURLToPath } from "node:url";
 import type { LogFormat } from "@slipway/apiserver";
 import { SlipwayError } from "@slipway/objects";
 import { kubernetesKinds } from "@slipway/objects/kubernetes";
-import { InvalidArgumentError } from "commander";
+import { Option } from "commander";
 import type { CliCommand } from "../command.ts";
 import { type ControlPlane, type ControlPlaneOptions, startControlPlane } from "../control-plane.ts";
 import type { FileProblem } from "../definition-files.ts";
+import type { ControllerChoice } from "../dev/controllers.ts";
+import { addStorageFlags, readStorageFlags, type StorageFlags } from "../dev/storage-flags.ts";
 import { exitCodes } from "../exit-codes.ts";
 import type { CliHost } from "../host.ts";
 import { type AuditFlags, openAuditFile } from "../output/audit-file.ts";
 import { serverLog } from "../output/log.ts";
 import { aborted, parseLogFormat, parsePort, parseVerbosity, unlessInterrupted } from "./server-flags.ts";
 
-interface DevFlags extends AuditFlags {
+interface DevFlags extends AuditFlags, ControllerChoice, StorageFlags {
   readonly port: number;
   readonly data: string;
   /** `false`: none. @default those of {@link example} */
   readonly definitions?: string | false;
-  readonly workloads: ControlPlaneOptions["workloads"];
   readonly verbosity: number;
   readonly logFormat: LogFormat;
 }
 
-function parseWorkloads(text: string): ControlPlaneOptions["workloads"] {
-  if (text !== "none" && text !== "simulated") throw new InvalidArgumentError("Expected none or simulated.");
-  return text;
-}
-
 export const devCommand: CliCommand = {
   register(program, host, run) {
-    program
+    const command = program
       .command("dev")
       .description("Run a control plane in this process, without a cluster. Ctrl-C stops it.")
       .option("--port <number>", "port on 127.0.0.1; 0 picks a free port", parsePort, 6443)
@@ -42,19 +38,27 @@ export const devCommand: CliCommand = {
         "ApplicationDefinitions and CustomResourceDefinitions to load (*.yaml; default: an example platform)",
       )
       .option("--no-definitions", "do not load the example platform")
-      .option(
-        "--workloads <what>",
-        "simulated (pods become ready without containers) or none",
-        parseWorkloads,
-        "simulated",
+      .addOption(
+        new Option(
+          "--workloads <what>",
+          "simulated: pods become ready without containers; external: left to a kube-controller-manager",
+        )
+          .choices(["simulated", "none", "external"])
+          .default("simulated"),
+      )
+      .addOption(
+        new Option("--releases <what>", "external: HelmReleases are left to Flux")
+          .choices(["simulated", "external"])
+          .default("simulated"),
       )
       .option("-v, --verbosity <level>", "log level: 0 logs failures, 3 also logs requests", parseVerbosity, 0)
       .option("--log-format <format>", "text (klog format) or json", parseLogFormat, "text")
       .option("--audit-policy-file <file>", "an audit.k8s.io/v1 Policy that selects the requests to log")
-      .option("--audit-log-path <file>", "the audit log, with one line of JSON per event")
+      .option("--audit-log-path <file>", "the audit log, with one line of JSON per event");
+    addStorageFlags(command)
       .addHelpText(
         "after",
-        "\nExamples:\n  slipway dev\n  slipway dev --definitions crds/\n  slipway dev --port 0 --data /tmp/platform --no-definitions",
+        "\nExamples:\n  slipway dev\n  slipway dev --definitions crds/\n  slipway dev --port 0 --data /tmp/platform --no-definitions\n  slipway dev --storage etcd://127.0.0.1:2379 --data /tmp/server-a",
       )
       .action((flags: DevFlags) => run(() => dev(flags, host)));
   },
@@ -64,7 +68,7 @@ export const devCommand: CliCommand = {
 const example = fileURLToPath(new URL("../../examples/platform", import.meta.url));
 
 async function dev(flags: DevFlags, host: CliHost): Promise<0> {
-  const { port, data, definitions, workloads, verbosity, logFormat } = flags;
+  const { port, data, definitions, workloads, releases, verbosity, logFormat } = flags;
   await using audit = await openAuditFile(flags, host);
   const { server, requestLog } = serverLog(host, { verbosity, format: logFormat });
   const starting = start({
@@ -73,6 +77,8 @@ async function dev(flags: DevFlags, host: CliHost): Promise<0> {
     definitionsFolder:
       definitions === false ? undefined : resolve(host.cwd, definitions ?? join(example, "definitions")),
     workloads,
+    releases,
+    ...(await readStorageFlags(flags, host.cwd)),
     host: server,
     signal: host.interrupted,
     requestLog(entry) {
@@ -89,9 +95,10 @@ async function dev(flags: DevFlags, host: CliHost): Promise<0> {
     host.stderr.write(describeProblems("not served", controlPlane.problems, host.cwd));
     const hasExample = definitions === undefined;
     host.stdout.write(
-      describe(controlPlane, { workloads, hasExample, dataFolder: resolve(host.cwd, data), cwd: host.cwd }),
+      describe(controlPlane, { ...flags, hasExample, dataFolder: resolve(host.cwd, data), cwd: host.cwd }),
     );
-    await aborted(host.interrupted);
+    await Promise.race([aborted(host.interrupted), aborted(controlPlane.failed)]);
+    controlPlane.failed.throwIfAborted();
     host.stderr.write("  stopping\n");
   } finally {
     await controlPlane[Symbol.asyncDispose]();
@@ -131,13 +138,16 @@ function located(file: string | undefined, problem: string, cwd: string): string
   return problem.startsWith(`${file}:`) ? short + problem.slice(file.length) : `${short}: ${problem}`;
 }
 
-const describeWorkloads = {
-  none: "  No controller runs here: Deployments get no pods, and READY stays Unknown.",
-  simulated: "  Workloads are simulated: pods and releases become ready, but no container runs.",
-} as const satisfies Record<ControlPlaneOptions["workloads"], string>;
+function describeControllers({ workloads, releases }: ControllerChoice): string {
+  if (workloads === "none") return "No controller runs here: Deployments get no pods, and READY stays Unknown.";
+  if (workloads === "external")
+    return "No controller runs here: start a kube-controller-manager, and slipway node for pods.";
+  return releases === "external"
+    ? "Workloads are simulated: pods become ready, but no container runs. HelmReleases wait for Flux."
+    : "Workloads are simulated: pods and releases become ready, but no container runs.";
+}
 
-interface Surroundings {
-  readonly workloads: ControlPlaneOptions["workloads"];
+interface Surroundings extends ControllerChoice, StorageFlags {
   /** Whether the example platform is loaded. */
   readonly hasExample: boolean;
   readonly dataFolder: string;
@@ -145,19 +155,20 @@ interface Surroundings {
 }
 
 function describe({ url, kubeconfig, kinds, customKinds }: ControlPlane, surroundings: Surroundings): string {
-  const { workloads, dataFolder, cwd } = surroundings;
+  const { storage, dataFolder, cwd } = surroundings;
+  const data = storage === "sqlite" ? `${shortPath(dataFolder, cwd)}/` : `etcd at ${storage.endpoints.join(", ")}`;
   const config = shortPath(kubeconfig, cwd);
   const shown = isAbsolute(config) ? config : `$PWD/${config}`;
   const platform = kinds === 0 ? "" : `, and ${kinds} kinds in apps.cozystack.io/v1alpha1`;
   const builtIn = new Set(kubernetesKinds().map(({ group, kind }) => `${group}/${kind}`)).size;
-  return `  Slipway control plane on ${url}   data in ${shortPath(dataFolder, cwd)}/
+  return `  Slipway control plane on ${url}   data in ${data}
   ${builtIn} built-in kinds, ${customKinds} custom kinds${platform}
 
   export KUBECONFIG=${shown}
 ${firstSteps(surroundings)
   .map((step) => `  ${step}\n`)
   .join("")}
-${describeWorkloads[workloads]}
+  ${describeControllers(surroundings)}
 `;
 }
 

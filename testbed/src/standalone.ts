@@ -1,0 +1,101 @@
+import { mkdtemp, readFile, writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { poll } from "./api-client.ts";
+import { isHealthy, kubectlRunner, Start, startFlux } from "./cluster.ts";
+import { makeFolders } from "./cluster-files.ts";
+import { flags } from "./command-lines.ts";
+import { findFreePorts } from "./ports.ts";
+import { ensurePrograms } from "./program-cache.ts";
+import type { ProgramName } from "./programs.ts";
+import { type RunningProgram, Supervisor } from "./supervisor.ts";
+
+/** Programs of the testbed that run without its kube-apiserver. They end when disposed, or with this process. */
+interface Standalone extends AsyncDisposable {
+  readonly programs: readonly RunningProgram[];
+  readLog(name: ProgramName): Promise<string>;
+}
+
+/** Starts an etcd cluster on loopback, without fsync unless it is to be measured. */
+export async function startEtcd({
+  members = 1,
+  fsync = false,
+}: { readonly members?: number; readonly fsync?: boolean } = {}): Promise<Standalone & { readonly endpoints: string[] }> {
+  const ports = await findFreePorts(members * 2);
+  const [clients, peers] = [ports.slice(0, members), ports.slice(members)];
+  const url = (port = 0): string => `http://127.0.0.1:${port}`;
+  const etcd = await supervise(["etcd"], async (start) => {
+    for (const [index, port] of clients.entries()) {
+      const settings = {
+        name: `m${index}`,
+        "data-dir": join(start.folders.data, `etcd-${index}`),
+        "listen-client-urls": url(port),
+        "advertise-client-urls": url(port),
+        "listen-peer-urls": url(peers[index]),
+        "initial-advertise-peer-urls": url(peers[index]),
+        "initial-cluster": peers.map((peer, member) => `m${member}=${url(peer)}`).join(),
+        "log-level": "warn",
+        "unsafe-no-fsync": String(!fsync),
+      };
+      await start.program("etcd", flags(settings));
+    }
+    for (const port of clients) await start.ready("etcd", (signal) => poll(() => isHealthy(port), signal));
+  });
+  return { ...etcd, endpoints: clients.map((port) => `127.0.0.1:${port}`) };
+}
+
+/** Starts kube-controller-manager with these flags, which name the API server that it works on. */
+export function attachControllerManager(settings: Readonly<Record<string, string>>): Promise<Standalone> {
+  const name = "kube-controller-manager";
+  return supervise([name], (start) => start.program(name, flags({ "secure-port": "0", ...settings })));
+}
+
+/** Installs Flux's CustomResourceDefinitions in a cluster and starts its controllers; on Linux, with leader election. */
+export function attachFlux(kubeconfig: string): Promise<Standalone> {
+  return supervise(["kubectl", "source-controller", "helm-controller"], async (start) => {
+    const { runtime } = start.folders;
+    const files = { kubeconfig, runtime, artifacts: await mkdtemp(join(runtime, "artifacts-")) };
+    const [storage = 0, sourceHealth = 0, helmHealth = 0] = await findFreePorts(3);
+    const elects = process.platform === "linux"; // macOS does not run a modified executable
+    const run = kubectlRunner(start.paths.kubectl, files);
+    const ports = { storage, sourceHealth, helmHealth };
+    await startFlux(elects ? await asInPod(start) : start, files, run, ports, [`--enable-leader-election=${elects}`]);
+  });
+}
+
+/**
+ * Flux reads the namespace of its Lease from a path that exists only in a pod, and has no flag for it. This makes copies of
+ * its executables in which that path is replaced by another of the same length.
+ */
+async function asInPod({ paths, folders, supervisor, options }: Start): Promise<Start> {
+  const inPod = "/var/run/secrets/kubernetes.io/serviceaccount/namespace";
+  const folder = await mkdtemp("/tmp/slipway-flux-");
+  supervisor.removeAtEnd([folders.runtime, folder]);
+  const replacement = join(folder, "namespace").padStart(inPod.length, "/");
+  await writeFile(replacement, "flux-system");
+  const copies = { ...paths };
+  for (const name of ["source-controller", "helm-controller"] as const) {
+    const bytes = await readFile(paths[name]);
+    bytes.write(replacement, bytes.indexOf(inPod));
+    copies[name] = join(folders.runtime, name);
+    await writeFile(copies[name], bytes, { mode: 0o700 });
+  }
+  return new Start(copies, folders, supervisor, options);
+}
+
+async function supervise(names: readonly ProgramName[], launch: (start: Start) => Promise<void>): Promise<Standalone> {
+  const paths = await ensurePrograms(names);
+  const folders = await makeFolders(undefined);
+  const supervisor = await Supervisor.start(folders.logs);
+  supervisor.removeAtEnd([folders.runtime]);
+  try {
+    await launch(new Start(paths, folders, supervisor, {}));
+  } catch (error) {
+    await supervisor[Symbol.asyncDispose]();
+    throw error;
+  }
+  return {
+    programs: supervisor.programs,
+    readLog: (name) => readFile(join(folders.logs, `${name}.log`), "utf8"),
+    [Symbol.asyncDispose]: () => supervisor[Symbol.asyncDispose](),
+  };
+}

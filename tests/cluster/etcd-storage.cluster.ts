@@ -1,0 +1,148 @@
+import { once } from "node:events";
+import { type AddressInfo, connect, createServer, type Socket } from "node:net";
+import { createServer as createTlsServer, type TlsOptions } from "node:tls";
+import { type EtcdStorageOptions, openEtcdStorage } from "@slipway/apiserver/node";
+import { afterAll, expect, test, vi } from "vitest";
+import { storageContract } from "../../packages/apiserver/src/storage/storage-contract.ts";
+import { createAuthority, startEtcd } from "../../testbed/src/index.ts";
+
+const etcd = await startEtcd();
+afterAll(() => etcd[Symbol.asyncDispose]());
+
+const value = Uint8Array.of(1);
+const patiently = { timeout: 60_000 };
+const open = (prefix: string, options?: Partial<EtcdStorageOptions>) =>
+  openEtcdStorage({ endpoints: etcd.endpoints, prefix, timeoutMs: 60_000, ...options });
+
+async function askEtcd(method: string, request: object): Promise<unknown> {
+  return (
+    await fetch(`http://${etcd.endpoints[0]}/v3/kv/${method}`, { method: "POST", body: JSON.stringify(request) })
+  ).json();
+}
+
+/** Forwards connections to etcd. `lead` cuts them and sends new ones to another address, or nowhere. */
+async function startLink(tls?: TlsOptions) {
+  let [target] = etcd.endpoints;
+  const sockets = new Set<Socket>();
+  const forward = (client: Socket): void => {
+    if (target === undefined) return void client.destroy();
+    const behind = connect(Number(target.split(":")[1]), "127.0.0.1");
+    for (const socket of [client, behind]) sockets.add(socket.on("error", () => {}));
+    client.pipe(behind).pipe(client);
+  };
+  const server = (tls === undefined ? createServer(forward) : createTlsServer(tls, forward)).listen(0, "127.0.0.1");
+  await once(server, "listening");
+  return {
+    endpoints: [`127.0.0.1:${(server.address() as AddressInfo).port}`],
+    lead(to: string | undefined) {
+      target = to;
+      for (const socket of sockets) socket.destroy();
+    },
+    [Symbol.dispose]: () => void server.close(),
+  };
+}
+
+test("revisions are etcd's own, and a write is visible to the next read of another process", async () => {
+  await using first = await open("/shared");
+  await using second = await open("/shared");
+  await using neighbour = await open("/shared/other");
+  let stored = await first.create("/a", value);
+  for (let round = 0; round < 50; round++) {
+    await neighbour.create(`/${round}`, value);
+    stored = await first.update("/a", value, stored.revision);
+    expect((await second.list("")).items).toEqual([stored]);
+  }
+  expect(await askEtcd("range", { key: btoa("/shared:/a") })).toMatchObject({
+    kvs: [{ mod_revision: `${stored.revision}` }],
+  });
+  const race = await Promise.allSettled([first, second].map((each) => each.update("/a", value, stored.revision)));
+  expect(race.map(({ status }) => status).sort()).toEqual(["fulfilled", "rejected"]);
+});
+
+test("a process that starts later has all pages of the state, and the history that etcd has", async () => {
+  await using first = await open("/late");
+  await Promise.all(Array.from({ length: 450 }, (_, index) => first.create(`/${index}`, value)));
+  const before = await first.list("");
+  await first.compact(before.revision);
+  await askEtcd("deleterange", { key: btoa("/late:/98"), range_end: btoa("/late:/a") });
+  await using late = await open("/late");
+  expect(await late.list("", { revision: before.revision })).toEqual(before);
+  const deleted: string[] = [];
+  for await (const { key } of late.watch("", { after: before.revision, through: before.revision + 1 }))
+    deleted.push(key);
+  expect(deleted).toEqual(["/98", "/99"]);
+});
+
+test("a process that is cut off serves no stale data, and catches up afterwards", async () => {
+  using link = await startLink();
+  await using near = await open("/cut");
+  await using far = await open("/cut", link);
+  const next = far
+    .watch("", { after: await far.revision() })
+    [Symbol.asyncIterator]()
+    .next();
+  link.lead(undefined);
+  const stored = await near.create("/a", value);
+  await expect(far.get("/a")).rejects.toMatchObject({ code: "STORAGE_UNAVAILABLE" });
+  link.lead(etcd.endpoints[0]);
+  expect((await next).value).toMatchObject(stored);
+});
+
+test("a process that has missed compacted changes stops instead of skipping them", async () => {
+  using link = await startLink();
+  await using near = await open("/gap");
+  await using far = await open("/gap", link);
+  link.lead(undefined);
+  await near.compact(await near.delete("/a", (await near.create("/a", value)).revision));
+  link.lead(etcd.endpoints[0]);
+  await once(far.closed, "abort");
+  await expect(far.get("/a")).rejects.toThrow("it has compacted changes that this server has not seen");
+});
+
+test("a process stops when etcd's data is replaced", async () => {
+  await using other = await startEtcd();
+  using link = await startLink();
+  await using storage = await open("/replaced", link);
+  link.lead(other.endpoints[0]);
+  await once(storage.closed, "abort");
+  await expect(storage.get("/a")).rejects.toThrow("its data was replaced or restored from a backup");
+});
+
+test("the storage outlives one of three members", async () => {
+  await using three = await startEtcd({ members: 3 });
+  await using storage = await openEtcdStorage(three);
+  const stored = await storage.create("/a", value);
+  process.kill(Number(three.programs[0]?.pid), "SIGKILL");
+  await vi.waitFor(() => storage.create(`/${crypto.randomUUID()}`, value), patiently);
+  expect(await vi.waitFor(() => storage.get("/a"), patiently)).toEqual(stored);
+});
+
+test("TLS verifies both sides", async () => {
+  const authority = createAuthority("etcd");
+  const ca = authority.certificate;
+  const server = authority.issue({ usage: "server", commonName: "etcd", ipAddresses: ["127.0.0.1"] });
+  const { certificate: cert, key } = authority.issue({ usage: "client", commonName: "slipway" });
+  using link = await startLink({ ca, cert: server.certificate, key: server.key, requestCert: true });
+  await using storage = await open("/tls", { ...link, tls: { ca, cert, key } });
+  await storage.create("/a", value);
+  for (const tls of [{ ca }, { cert, key }]) {
+    await expect(open("/tls", { ...link, tls })).rejects.toMatchObject({ code: "STORAGE_UNAVAILABLE" });
+  }
+});
+
+test("etcd's history is compacted regularly, and its size limit is reported as kube-apiserver does", async () => {
+  await using storage = await open("/limits", { compactionIntervalMs: 500 });
+  const { revision } = await storage.create("/a", new Uint8Array(1_400_000));
+  await expect
+    .poll(() => askEtcd("range", { key: "AA==", revision: revision - 1 }), patiently)
+    .toMatchObject({ code: 11 });
+  for (const size of [1_600_000, 3_000_000]) {
+    await expect(storage.create("/b", new Uint8Array(size))).rejects.toThrow(/^etcdserver: request is too large$/);
+  }
+});
+
+storageContract("etcd", async () => {
+  const storage = await open(`/${crypto.randomUUID()}`);
+  await storage.compact(await storage.revision()); // the next one need not replay the writes of earlier tests
+  return storage;
+});
