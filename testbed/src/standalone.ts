@@ -19,7 +19,10 @@ interface Standalone extends AsyncDisposable {
 export async function startEtcd({
   members = 1,
   fsync = false,
-}: { readonly members?: number; readonly fsync?: boolean } = {}): Promise<Standalone & { readonly endpoints: string[] }> {
+}: {
+  readonly members?: number;
+  readonly fsync?: boolean;
+} = {}): Promise<Standalone & { readonly endpoints: string[] }> {
   const ports = await findFreePorts(members * 2);
   const [clients, peers] = [ports.slice(0, members), ports.slice(members)];
   const url = (port = 0): string => `http://127.0.0.1:${port}`;

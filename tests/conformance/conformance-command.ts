@@ -1,16 +1,13 @@
-import { mkdir, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import { byCodeUnit } from "@slipway/objects";
 import { ensurePrograms } from "../../testbed/src/index.ts";
 import { mapBounded } from "../replay/map-bounded.ts";
-import { startProcess } from "../support/control-plane-process.ts";
+import { startDevServer } from "../support/dev-server.ts";
+import { serveWebhooks } from "./loopback-webhooks.ts";
 import { type SpecResult, specProgram } from "./spec-program.ts";
-
-const repository = resolve(import.meta.dirname, "../..");
-const listFile = join(import.meta.dirname, "specs.txt");
 
 const usage = `Usage: npm run test:conformance -- [OPTIONS] [TEXT…]
 
@@ -18,6 +15,7 @@ Runs Kubernetes' own conformance specs against \`npm start\`: those that tests/c
 the ones whose name has one of the texts in it.
 
   --all              the specs that are not listed, too
+  --quick            only those in quick.txt, as .ci/run does
   --logs DIR         writes there what each spec that has not passed has printed
   --jobs N           how many specs at once (default 8); those marked [Serial] come last, one by one
   --kubeconfig FILE  against this cluster
@@ -36,6 +34,7 @@ export async function main(args: readonly string[]): Promise<number> {
       jobs: { type: "string", default: "8" },
       kubeconfig: { type: "string" },
       logs: { type: "string" },
+      quick: { type: "boolean", default: false },
       update: { type: "boolean", default: false },
     },
   });
@@ -43,10 +42,12 @@ export async function main(args: readonly string[]): Promise<number> {
     process.stdout.write(usage);
     return 0;
   }
+  const listFile = join(import.meta.dirname, values.quick ? "quick.txt" : "specs.txt");
   const listed = new Set((await readFile(listFile, "utf8")).split("\n").filter((line) => line !== ""));
-  const { conformance, kubectl } = await ensurePrograms(["conformance", "kubectl"]);
+  const paths = await ensurePrograms(["conformance", "conformance-webhook", "kubectl"]);
   await using cluster = await clusterAt(values.kubeconfig);
-  const program = specProgram(conformance, cluster.kubeconfig, kubectl);
+  await using _webhooks = await serveWebhooks(paths["conformance-webhook"], cluster.kubeconfig);
+  const program = specProgram(paths.conformance, cluster.kubeconfig, paths.kubectl);
   const known = (await program.list()).filter((name) => name.includes("[Conformance]"));
   const isChosen = (name: string): boolean =>
     (values.all || listed.has(name)) && (positionals.length === 0 || positionals.some((text) => name.includes(text)));
@@ -99,17 +100,15 @@ interface RunningCluster extends AsyncDisposable {
 /** That of the kubeconfig, or an empty one that is there as long as it is used. */
 async function clusterAt(kubeconfig: string | undefined): Promise<RunningCluster> {
   if (kubeconfig !== undefined) return { kubeconfig: resolve(kubeconfig), [Symbol.asyncDispose]: async () => {} };
-  const data = await mkdtemp(join(tmpdir(), "slipway-conformance-"));
-  const controlPlane = await startProcess("npm", ["start", "--", "--port", "0", "--data", data], { cwd: repository });
+  const controlPlane = await startDevServer();
   // Its controllers are loaded after it answers, and the first specs would wait for them too long.
   const account = "/api/v1/namespaces/default/serviceaccounts/default";
   while ((await controlPlane.client.send("GET", account)).status !== 200) await setTimeout(100);
   return {
     kubeconfig: controlPlane.kubeconfig,
     async [Symbol.asyncDispose]() {
-      await controlPlane.stop("SIGTERM");
-      await rm(data, { recursive: true, force: true });
-      process.stderr.write(controlPlane.output().replace(/^ .*\n/gm, "")); // what it has complained about
+      process.stderr.write(controlPlane.errors());
+      await controlPlane[Symbol.asyncDispose]();
     },
   };
 }

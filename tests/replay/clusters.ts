@@ -39,10 +39,14 @@ const COMPACTED_REVISION = 20;
  *
  * @param crdFolder absent when those are Kubernetes' own
  */
-export async function startKubeCluster(crdFolder?: string, https?: HttpsClient): Promise<ReplayCluster> {
+export async function startKubeCluster(
+  crdFolder?: string,
+  https?: HttpsClient,
+  hasFinalizers = false,
+): Promise<ReplayCluster> {
   const definitions = crdFolder === undefined ? [] : readObjects(crdFolder);
   // Custom kinds were recorded with controllers at work, which leave no finalizer behind.
-  const garbageCollection = crdFolder === undefined;
+  const garbageCollection = hasFinalizers || crdFolder === undefined;
   return start({ definitions, namespaces: ["default"], garbageCollection, https });
 }
 
@@ -112,6 +116,7 @@ export function workOn(
     client: cluster.client,
     host: hostWithTimers({ now: () => new Date(), logError }),
     set,
+    issueSecretToken: cluster.issueSecretToken,
     certificate,
     catalog: cluster.server.catalog,
   });

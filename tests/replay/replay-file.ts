@@ -3,6 +3,7 @@ import { startCozystackCluster, startKubeCluster, startListeningKubeCluster, wor
 import { effectReader, effectRepair } from "./effects.ts";
 import { findKubectl } from "./kubectl-program.ts";
 import { type ListeningServer, runKubectlSequence } from "./kubectl-sequence.ts";
+import { runLifeCycle } from "./life-cycle.ts";
 import { answerAsPlatformWebhook } from "./platform-webhooks.ts";
 import { RecordedWebhooks, withBundles } from "./recorded-webhooks.ts";
 import type { Recording } from "./recording.ts";
@@ -46,9 +47,18 @@ export async function replayInProcess(
     const results = await runKubectlSequence(recording, { kubectl: kubectl.path, cluster, groups: kubeGroups });
     return { name, format, cases, results, failures: cluster.failures, seconds: seconds() };
   }
+  if (/^built-in\/http\/(?:life-|access-accounts)/.test(name)) {
+    await using cluster = await startKubeCluster();
+    const results = await runLifeCycle(recording, cluster);
+    return { name, format, cases, results, failures: cluster.failures, seconds: seconds() };
+  }
   if (format === "kube") {
     const webhooks = new RecordedWebhooks();
-    await using cluster = await startKubeCluster(definitionsOf(recording), webhooks);
+    await using cluster = await startKubeCluster(
+      definitionsOf(recording),
+      webhooks,
+      withControllers.has(name) || name.startsWith("admission/"),
+    );
     await using _system = await keepSystemObjects(name, cluster);
     const isShared = withControllers.has(name);
     await using _controllers = isShared ? workOn(cluster, "basic") : undefined;
@@ -79,6 +89,14 @@ export async function replayInProcess(
 /** Files that were recorded while controllers worked, with the recorder as scheduler and kubelet. */
 const withControllers: ReadonlySet<string> = new Set([
   "admission/policy-types",
+  "built-in/http/access-constrained",
+  "built-in/http/access-escalation",
+  "built-in/http/access-reviews",
+  "built-in/http/access-roles",
+  "built-in/http/access-tokens",
+  "kube/http/builtin",
+  "kube/http/delete-options",
+  "kube/http/owner-references",
   "built-in/http/access-bootstrap",
   "built-in/kubectl/kb-auth",
   "built-in/kubectl/kb-rollout",

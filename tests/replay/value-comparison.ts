@@ -156,6 +156,8 @@ class Comparison {
     if (times.has(name) && !Number.isNaN(Date.parse(recorded))) return matchTime(recorded, ours, this.#bindings);
     if (name === "storageVersionHash") return ours !== "" && this.#bindings.matchToken(recorded, ours);
     if (recorded === "TOKEN") return ours !== ""; // what recorders write for a service account's
+    if (recorded === btoa("TOKEN")) return ours !== "";
+    if (name === "ca.crt" && /^LS0tLS1CRUdJTi[\w+/]+=*$/.test(recorded)) return ours === btoa("the certificate\n");
     if (name === "continue") return recorded === ours || matchContinueToken(recorded, ours, this.#bindings);
     return matchText(recorded, ours, this.#bindings);
   }

@@ -1,4 +1,5 @@
 import { parseArgs } from "node:util";
+import { soakControllerManager } from "./controller-manager.ts";
 import { soak } from "./soak.ts";
 
 const usage = `Usage: npm run soak -- [OPTIONS]
@@ -9,12 +10,15 @@ watcher has to see each change once and in order, and to come to the stored stat
   --minutes N    how long there are writes (default 1)
   --watchers N   how many watchers (default 300)
   --seed N       decides what happens (default: the time)
+
+With --controller-manager, the real kube-controller-manager takes workloads through their life cycles on the server instead.
 `;
 
 export async function main(args: readonly string[]): Promise<number> {
   const { values } = parseArgs({
     args: [...args],
     options: {
+      "controller-manager": { type: "boolean", default: false },
       help: { type: "boolean", default: false },
       minutes: { type: "string", default: "1" },
       watchers: { type: "string", default: "300" },
@@ -26,6 +30,11 @@ export async function main(args: readonly string[]): Promise<number> {
     return 0;
   }
   const tell = (line: string): void => void process.stdout.write(`${line}\n`);
+  if (values["controller-manager"]) {
+    const { rounds, lostRaces, problems } = await soakControllerManager(Number(values.minutes) * 60_000, tell);
+    tell([...problems, `rounds: ${rounds}`, `lost races: ${lostRaces}`, `problems: ${problems.length}`].join("\n"));
+    return problems.length === 0 ? 0 : 1;
+  }
   tell(`seed ${values.seed}`);
   const { problems, ...counts } = await soak({
     seed: Number(values.seed),

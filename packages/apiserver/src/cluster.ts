@@ -101,6 +101,8 @@ export interface Cluster extends AsyncDisposable {
    * cannot be read.
    */
   readonly ready: Promise<void>;
+  /** Issues the token for a token Secret. Absent without `ClusterOptions.tokenKey`. */
+  readonly issueSecretToken?: ServiceAccountTokens["issueForSecret"] | undefined;
   /** Runs the controller that empties deleted namespaces, until it is disposed. See `ClusterOptions.namespaceController`. */
   startNamespaceController(): AsyncDisposable;
 }
@@ -247,6 +249,7 @@ export function startCluster(options: ClusterOptions): Cluster {
     server,
     client,
     ready,
+    issueSecretToken: tokens?.issueForSecret.bind(tokens),
     startNamespaceController,
     async [Symbol.asyncDispose]() {
       stop.abort();

@@ -156,7 +156,16 @@ export async function startTestCluster(options: TestClusterOptions = {}): Promis
   const host = { now: clock.now, after: clock.after, logError };
   const { client, server } = cluster;
   const controllers =
-    set && startControllers({ client, host, set, certificate: "the certificate\n", catalog: server.catalog, chart });
+    set &&
+    startControllers({
+      client,
+      host,
+      set,
+      certificate: "the certificate\n",
+      catalog: server.catalog,
+      chart,
+      issueSecretToken: cluster.issueSecretToken,
+    });
   const handle = watches.behind(cluster.server.handle);
   const send = (method: string, path: string, request: TestRequest = {}): Promise<ApiResponse> =>
     handle(apiRequest(method, path, request));

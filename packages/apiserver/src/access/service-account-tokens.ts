@@ -55,6 +55,10 @@ export class TokenError extends Error {
   override readonly name: string = "TokenError";
 }
 
+/** The issuer, and the prefix of the claims, of tokens that are kept in Secrets. */
+const secretIssuer = "kubernetes/serviceaccount";
+const secretClaim = "kubernetes.io/serviceaccount/";
+
 /** The allowed clock skew. */
 const leewaySeconds = 60;
 
@@ -85,7 +89,6 @@ export class ServiceAccountTokens {
 
   async issue({ account, audiences, expirationSeconds, bound, node }: TokenRequest): Promise<string> {
     const { host, issuer } = this.#options;
-    const key = await this.#openKey();
     const { name = "", namespace = "" } = account.metadata;
     const now = Math.floor(host.now().getTime() / 1_000);
     const claims = {
@@ -103,6 +106,23 @@ export class ServiceAccountTokens {
       nbf: now,
       sub: formatServiceAccountUser({ namespace, name }),
     };
+    return this.#sign(claims);
+  }
+
+  /** Issues a token without expiry or audience, which is valid as long as the named Secret holds it. */
+  issueForSecret({ metadata: { name = "", namespace = "", uid } }: KubernetesObject, secret: string): Promise<string> {
+    return this.#sign({
+      iss: secretIssuer,
+      [`${secretClaim}namespace`]: namespace,
+      [`${secretClaim}secret.name`]: secret,
+      [`${secretClaim}service-account.name`]: name,
+      [`${secretClaim}service-account.uid`]: uid,
+      sub: formatServiceAccountUser({ namespace, name }),
+    });
+  }
+
+  async #sign(claims: JsonObject): Promise<string> {
+    const key = await this.#openKey();
     const text = [{ alg: signatureAlgorithm, kid: key.id }, claims].map(encodePart).join(".");
     return `${text}.${toBase64Url(await key.sign(text))}`;
   }
@@ -115,9 +135,11 @@ export class ServiceAccountTokens {
   async review(token: string, audiences: readonly string[] = this.audiences): Promise<ReviewedToken | undefined> {
     const parts = token.split(".");
     const [header, claims] = [decodePart(parts[0]), decodePart(parts[1])];
-    if (parts.length !== 3 || header === undefined || claims?.iss !== this.#options.issuer) return undefined;
+    if (parts.length !== 3 || header === undefined || claims === undefined) return undefined;
+    const isOfSecret = claims.iss === secretIssuer;
+    if (!isOfSecret && claims.iss !== this.#options.issuer) return undefined;
     await this.#checkSignature(parts, header);
-    const own = textsOf(claims.aud);
+    const own = isOfSecret ? this.audiences : textsOf(claims.aud);
     const shared = own.filter((audience) => audiences.includes(audience));
     if (shared.length === 0) {
       throw new TokenError(
@@ -125,7 +147,19 @@ export class ServiceAccountTokens {
       );
     }
     this.#checkTimes(claims);
-    return { user: await this.#userOf(claims), audiences: shared };
+    return { user: await (isOfSecret ? this.#userOfSecret(token, claims) : this.#userOf(claims)), audiences: shared };
+  }
+
+  async #userOfSecret(token: string, claims: JsonObject): Promise<UserInfo> {
+    const claim = (name: string): string => textOf(claims, `${secretClaim}${name}`);
+    const namespace = claim("namespace");
+    const secret = await this.#options.find("Secret", namespace, claim("secret.name"));
+    if (secret === undefined || secret.metadata.deletionTimestamp !== undefined)
+      throw new TokenError("Token has been invalidated");
+    if (objectOf(secret, "data").token !== btoa(token)) throw new TokenError("Token does not match server's copy");
+    const serviceaccount = { name: claim("service-account.name"), uid: claim("service-account.uid") };
+    const { extra: _, ...user } = await this.#userOf({ "kubernetes.io": { namespace, serviceaccount } });
+    return user;
   }
 
   async #checkSignature(

@@ -3,7 +3,7 @@ import { numberAt, objectAt, objectsAt, textAt, valueAt } from "../built-in/fiel
 import { controllerRevisions, daemonSets, nodes, pods } from "./frame/kinds.ts";
 import type { ObservedCluster } from "./frame/observed-cluster.ts";
 import { claimObjects, managedBy } from "./frame/owners.ts";
-import { isOver, isReady, podFromTemplate, untilAvailable } from "./frame/pods.ts";
+import { countAvailable, createPod, isOver, isReady, podFromTemplate, untilAvailable } from "./frame/pods.ts";
 import { type Controller, keyOf } from "./frame/run-controller.ts";
 import { positive } from "./replica-sets.ts";
 import { forgetRevisions, syncRevisions } from "./revisions.ts";
@@ -56,7 +56,7 @@ export const daemonSetController: Controller = {
     for (const node of names) {
       const there = byNode.get(node) ?? [];
       for (const pod of there) if (isOver(pod)) await remove(cluster, set, pod);
-      if (there.length === 0) await create(cluster, set, node, hash);
+      if (there.length === 0) await createPod(cluster, set, podFor(set, node, hash), component);
     }
     await update(
       cluster,
@@ -66,7 +66,7 @@ export const daemonSetController: Controller = {
     );
     await forgetRevisions(cluster, set, revisions, (revision) => revision === revisions.latest);
     await cluster.writeStatus(set, statusOf(cluster, set, names, hash));
-    return undefined;
+    return countAvailable(own, numberAt(set, "spec", "minReadySeconds") ?? 0, cluster.host.now()).nextMs;
   },
 };
 
@@ -117,11 +117,6 @@ function fits(set: KubernetesObject, node: KubernetesObject): boolean {
   return (
     toleratesTaints(tolerations, objectsAt(node, "spec", "taints")) && whyUnschedulable(tolerant, node) === undefined
   );
-}
-
-async function create(cluster: ObservedCluster, set: KubernetesObject, node: string, hash: string): Promise<void> {
-  const pod = await cluster.create(podFor(set, node, hash));
-  await cluster.tell(set, { reason: "SuccessfulCreate", message: `Created pod: ${pod.metadata.name}`, component });
 }
 
 async function remove(cluster: ObservedCluster, set: KubernetesObject, pod: KubernetesObject): Promise<void> {

@@ -279,10 +279,10 @@ class Rollout {
   }
 
   async #writeStatus(current: KubernetesObject | undefined): Promise<number | undefined> {
-    const { namespace, name } = keyOf(this.#deployment);
+    const { namespace } = keyOf(this.#deployment);
     const known = this.#cluster.objects(replicaSets);
     const inNamespace = known.in(namespace).filter((set) => controllerOf(set)?.uid === this.#deployment.metadata.uid);
-    const set = current && known.get(namespace, current.metadata.name ?? name);
+    const set = inNamespace.find(({ metadata }) => metadata.uid === current?.metadata.uid);
     const { status, overdueInMs } = rolloutStatus(this.#deployment, inNamespace, set, this.#cluster.host.now());
     const { collisionCount } = objectAt(this.#deployment, "status");
     await this.#cluster.writeStatus(this.#deployment, {

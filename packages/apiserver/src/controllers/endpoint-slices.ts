@@ -7,6 +7,8 @@ import { controlledBy, isControlledBy } from "./frame/owners.ts";
 import { isOver, isReady } from "./frame/pods.ts";
 import { type Controller, keyOf, type WatchedKind } from "./frame/run-controller.ts";
 
+import { TriggerTimes } from "./trigger-times.ts";
+
 /** Pods concern the services that select them, or did before their labels changed. */
 const selected: WatchedKind = {
   kind: pods,
@@ -21,6 +23,14 @@ const selected: WatchedKind = {
   },
 };
 
+export const slicesOfServices: WatchedKind = {
+  kind: endpointSlices,
+  concerns: ({ metadata }) => {
+    const service = metadata.labels?.["kubernetes.io/service-name"];
+    return service === undefined ? [] : [{ namespace: metadata.namespace ?? "", name: service }];
+  },
+};
+
 function hasSelector(service: KubernetesObject): boolean {
   const isNamed = textAt(service, "spec", "type") === "ExternalName";
   return !isNamed && Object.keys(objectAt(service, "spec", "selector")).length > 0;
@@ -30,7 +40,7 @@ function selects(service: KubernetesObject, labels: Readonly<Record<string, stri
   return selectorMatches({ matchLabels: textMapAt(service, "spec", "selector") }, labels);
 }
 
-function slicesOf(cluster: ObservedCluster, service: KubernetesObject): readonly KubernetesObject[] {
+export function slicesOf(cluster: ObservedCluster, service: KubernetesObject): readonly KubernetesObject[] {
   const inNamespace = cluster.objects(endpointSlices).in(service.metadata.namespace ?? "");
   return inNamespace.filter((slice) => isControlledBy(slice, service));
 }
@@ -88,21 +98,12 @@ function referenceTo({ metadata }: KubernetesObject): JsonObject {
 }
 
 /** Keeps the addresses of a service's pods in EndpointSlices. @see Kubernetes, pkg/controller/endpointslice */
-export const endpointSliceController: Controller = {
+export const endpointSliceController = (triggers: TriggerTimes = new TriggerTimes()): Controller => ({
   name: "endpoint-slice-controller",
-  watches: [
-    { kind: services },
-    selected,
-    {
-      kind: endpointSlices,
-      concerns: ({ metadata }) => {
-        const service = metadata.labels?.["kubernetes.io/service-name"];
-        return service === undefined ? [] : [{ namespace: metadata.namespace ?? "", name: service }];
-      },
-    },
-  ],
+  watches: [{ kind: services }, selected, slicesOfServices],
   async reconcile({ namespace, name }, cluster) {
     const service = cluster.objects(services).get(namespace, name);
+    if (service === undefined) triggers.forget(namespace, name);
     if (service === undefined || !hasSelector(service) || service.metadata.deletionTimestamp !== undefined)
       return undefined;
     // Pods whose ports have other numbers stand in a slice of their own.
@@ -113,11 +114,12 @@ export const endpointSliceController: Controller = {
     }
     if (groups.size > 1) groups.delete("[]");
     const wanted = [...groups.values()].map((targets) => sliceContent(service, targets));
+    const stamp = triggers.observe(service, podsOf(cluster, service));
     const present = [...slicesOf(cluster, service)];
     for (const content of wanted) {
       const same = present.findIndex((slice) => jsonEquals(slice.ports ?? null, content.ports));
       const [slice] = present.splice(Math.max(0, same), 1);
-      if (slice === undefined) await cluster.create(newSlice(service, content));
+      if (slice === undefined) await cluster.create(newSlice(service, content, stamp()));
       else if (
         !jsonEquals(slice.endpoints ?? null, content.endpoints) ||
         !jsonEquals(slice.ports ?? null, content.ports)
@@ -125,13 +127,14 @@ export const endpointSliceController: Controller = {
         await cluster.patch(slice, [
           { op: "add", path: "/endpoints", value: content.endpoints },
           { op: "add", path: "/ports", value: content.ports },
+          { op: "add", path: "/metadata/annotations", value: stamp(slice.metadata.annotations) },
         ]);
       }
     }
     for (const slice of present) await cluster.delete(slice);
     return undefined;
   },
-};
+});
 
 type SliceContent = Readonly<Record<"endpoints" | "ports", readonly JsonObject[] | null>>;
 
@@ -153,7 +156,11 @@ function sliceContent(service: KubernetesObject, targets: readonly Target[]): Sl
   return { endpoints: targets.map(endpointOf), ports: first.ports };
 }
 
-function newSlice(service: KubernetesObject, content: SliceContent): KubernetesObject {
+function newSlice(
+  service: KubernetesObject,
+  content: SliceContent,
+  annotations: Readonly<Record<string, string>>,
+): KubernetesObject {
   const { name = "", namespace, labels } = service.metadata;
   return {
     apiVersion: "discovery.k8s.io/v1",
@@ -167,6 +174,7 @@ function newSlice(service: KubernetesObject, content: SliceContent): KubernetesO
         "kubernetes.io/service-name": name,
         ...(isHeadless(service) ? { "service.kubernetes.io/headless": "" } : {}),
       },
+      annotations,
       ownerReferences: [controlledBy(service)],
     },
     addressType: textsAt(service, "spec", "ipFamilies")[0] === "IPv6" ? "IPv6" : "IPv4",
@@ -175,7 +183,7 @@ function newSlice(service: KubernetesObject, content: SliceContent): KubernetesO
 }
 
 /** Keeps the same addresses in Endpoints, the older kind. @see Kubernetes, pkg/controller/endpoint */
-export const endpointsController: Controller = {
+export const endpointsController = (triggers: TriggerTimes = new TriggerTimes()): Controller => ({
   name: "endpoint-controller",
   watches: [{ kind: services }, selected, { kind: endpoints }],
   async reconcile({ namespace, name }, cluster) {
@@ -183,24 +191,34 @@ export const endpointsController: Controller = {
     const present = cluster.objects(endpoints).get(namespace, name);
     const managedBy = { "endpoints.kubernetes.io/managed-by": "endpoint-controller" };
     if (service === undefined) {
+      triggers.forget(namespace, name);
       const isOurs = present?.metadata.labels?.["endpoints.kubernetes.io/managed-by"] === "endpoint-controller";
       if (present !== undefined && isOurs) await cluster.delete(present);
       return undefined;
     }
     if (!hasSelector(service)) return undefined;
+    const stamp = triggers.observe(service, podsOf(cluster, service));
     const subsets = subsetsOf(service, targetsOf(cluster, service));
     if (present !== undefined) {
       if (!jsonEquals(present.subsets ?? [], subsets)) {
-        await cluster.patch(present, [{ op: "add", path: "/subsets", value: subsets }]);
+        await cluster.patch(present, [
+          { op: "add", path: "/subsets", value: subsets },
+          { op: "add", path: "/metadata/annotations", value: stamp(present.metadata.annotations) },
+        ]);
       }
       return undefined;
     }
     const headless = isHeadless(service) ? { "service.kubernetes.io/headless": "" } : {};
     const labels = { ...service.metadata.labels, ...managedBy, ...headless };
-    await cluster.create({ apiVersion: "v1", kind: "Endpoints", metadata: { name, namespace, labels }, subsets });
+    await cluster.create({
+      apiVersion: "v1",
+      kind: "Endpoints",
+      metadata: { name, namespace, labels, annotations: stamp() },
+      subsets,
+    });
     return undefined;
   },
-};
+});
 
 function subsetsOf(service: KubernetesObject, targets: readonly Target[]): readonly JsonObject[] {
   const publishesAll = valueAt(service, "spec", "publishNotReadyAddresses") === true;

@@ -1,21 +1,55 @@
-/** Reads a list of numbers as a Job writes it: `0-2,5`. */
-export function parseIndexes(text: string): readonly number[] {
-  return text.split(",").flatMap((range) => {
-    const [first, last = first] = range.split("-");
-    if (first === undefined || first === "") return [];
-    return Array.from({ length: Number(last) - Number(first) + 1 }, (_, offset) => Number(first) + offset);
-  });
-}
+type Range = readonly [first: number, last: number];
 
-/** Three and more in a row become a range, as Kubernetes has it: `0,1` but `0-2`. */
-export function formatIndexes(indexes: Iterable<number>): string {
-  const ranges: [first: number, last: number][] = [];
-  for (const index of [...indexes].sort((a, b) => a - b)) {
-    const range = ranges.at(-1);
-    if (range !== undefined && range[1] === index - 1) range[1] = index;
-    else ranges.push([index, index]);
+/** The completion indexes of a Job. They are kept as ranges, because `0-2000000000` is a valid list. */
+export class IndexSet {
+  /** Sorted, with gaps between them. */
+  readonly #ranges: Range[] = [];
+
+  private constructor(ranges: readonly Range[]) {
+    for (const [first, last] of ranges.toSorted(([a], [b]) => a - b)) {
+      const previous = this.#ranges.at(-1);
+      if (previous === undefined || first > previous[1] + 1) this.#ranges.push([first, last]);
+      else this.#ranges[this.#ranges.length - 1] = [previous[0], Math.max(previous[1], last)];
+    }
   }
-  return ranges
-    .map(([first, last]) => (first === last ? `${first}` : `${first}${last === first + 1 ? "," : "-"}${last}`))
-    .join(",");
+
+  /** Parses `0-2,5`, dropping indexes from `completions` on. */
+  static parse(text: string, completions: number): IndexSet {
+    const ranges = [...text.matchAll(/(\d+)(?:-(\d+))?/g)].map(
+      ([, first, last = first]): Range => [Number(first), Math.min(Number(last), completions - 1)],
+    );
+    return new IndexSet(ranges.filter(([first, last]) => first <= last));
+  }
+
+  static of(indexes: readonly number[]): IndexSet {
+    return new IndexSet(indexes.map((index) => [index, index]));
+  }
+
+  get size(): number {
+    return this.#ranges.reduce((size, [first, last]) => size + last - first + 1, 0);
+  }
+
+  has(index: number): boolean {
+    return this.#ranges.some(([first, last]) => first <= index && index <= last);
+  }
+
+  union(other: IndexSet): IndexSet {
+    return new IndexSet([...this.#ranges, ...other.#ranges]);
+  }
+
+  /** The indexes below `completions` that are not in the set, in order. */
+  *missing(completions: number): Generator<number> {
+    let index = 0;
+    for (const [first, last] of [...this.#ranges, [completions, completions] as const]) {
+      for (; index < Math.min(first, completions); index++) yield index;
+      index = last + 1;
+    }
+  }
+
+  /** As in Kubernetes, three or more consecutive indexes form a range: `0,1` but `0-2`. */
+  toString(): string {
+    return this.#ranges
+      .map(([first, last]) => (first === last ? `${first}` : `${first}${last === first + 1 ? "," : "-"}${last}`))
+      .join(",");
+  }
 }

@@ -1,19 +1,29 @@
 import type { JsonObject, KubernetesObject } from "@slipway/objects";
 import { numberAt, objectAt, objectsAt, textAt, textsAt, valueAt } from "../built-in/fields.ts";
 import { formatTime } from "../host.ts";
-import { isTrue } from "./frame/conditions.ts";
+import { isTrue, withCondition } from "./frame/conditions.ts";
 import { jobs, pods } from "./frame/kinds.ts";
 import type { ObservedCluster } from "./frame/observed-cluster.ts";
 import { claimObjects, controllerOf, isControlledBy } from "./frame/owners.ts";
-import { isActive, isOver, isReady, podFromTemplate } from "./frame/pods.ts";
+import { byUse, createPod, isActive, isOver, isReady, podsPerRound } from "./frame/pods.ts";
 import type { Controller } from "./frame/run-controller.ts";
-import { formatIndexes, parseIndexes } from "./indexes.ts";
+import { IndexSet } from "./indexes.ts";
+import {
+  backOffEnd,
+  hasFailed,
+  hasSucceeded,
+  indexFailures,
+  indexOf,
+  isTerminating,
+  isTracked,
+  newIndexedPod,
+  newPod,
+  trackingFinalizer,
+} from "./job-pods.ts";
+import { failureAction, type JobCondition, type JobCounts, outcomeOf, untilDeadline } from "./job-policies.ts";
 import { positive } from "./replica-sets.ts";
 
 const component = "job-controller";
-/** Keeps a pod that has ended until its job has counted it. */
-const tracking = "batch.kubernetes.io/job-tracking";
-const indexNote = "batch.kubernetes.io/job-completion-index";
 const jobNameLabel = "batch.kubernetes.io/job-name";
 
 /** Runs pods until enough of them have succeeded. @see Kubernetes, pkg/controller/job */
@@ -42,10 +52,10 @@ export const jobController: Controller = {
     for (const { metadata } of concerned) {
       const pod = present.get(namespace, metadata.name ?? "");
       const isOwn = own.some((each) => each.metadata.uid === metadata.uid);
-      if (pod !== undefined && isTracked(pod) && !isOwn) await release(cluster, pod);
+      if (pod !== undefined && !isOwn) await release(cluster, pod);
     }
     if (job === undefined || job.metadata.deletionTimestamp !== undefined) {
-      for (const pod of own) if (isTracked(pod)) await release(cluster, pod);
+      for (const pod of own) await release(cluster, pod);
       return undefined;
     }
     if (
@@ -55,7 +65,7 @@ export const jobController: Controller = {
       return undefined;
     }
     if (isFinished(job)) {
-      for (const pod of own) if (isTracked(pod)) await release(cluster, pod);
+      for (const pod of own) await release(cluster, pod);
       return expire(cluster, job);
     }
     return new JobRound(cluster, job, own).step();
@@ -66,12 +76,9 @@ export function isFinished(job: KubernetesObject): boolean {
   return isTrue(job, "Complete") || isTrue(job, "Failed");
 }
 
-function isTracked({ metadata }: KubernetesObject): boolean {
-  return metadata.finalizers?.includes(tracking) === true;
-}
-
 async function release(cluster: ObservedCluster, pod: KubernetesObject): Promise<void> {
-  const value = (pod.metadata.finalizers ?? []).filter((finalizer) => finalizer !== tracking);
+  if (!isTracked(pod)) return;
+  const value = (pod.metadata.finalizers ?? []).filter((finalizer) => finalizer !== trackingFinalizer);
   await cluster.patch(pod, [{ op: "replace", path: "/metadata/finalizers", value }]);
 }
 
@@ -82,217 +89,213 @@ async function expire(cluster: ObservedCluster, job: KubernetesObject): Promise<
   const end = objectsAt(job, "status", "conditions").find(({ type }) => type === "Complete" || type === "Failed");
   const leftMs = Date.parse(textAt(end, "lastTransitionTime")) + seconds * 1000 - cluster.host.now().getTime();
   if (leftMs > 0) return leftMs;
-  await cluster.delete(job, { propagationPolicy: "Background" });
+  await cluster.delete(job, { propagationPolicy: "Foreground" });
   return undefined;
 }
-
-type Ending = Readonly<Record<"type" | "reason" | "message", string>>;
-
-const reached = { reason: "CompletionsReached", message: "Reached expected number of succeeded pods" };
-
-const firstBackOffMs = 10_000;
-const lastBackOffMs = 600_000;
 
 class JobRound {
   readonly #cluster: ObservedCluster;
   readonly #job: KubernetesObject;
   readonly #pods: readonly KubernetesObject[];
+  readonly #failedPods: readonly KubernetesObject[];
   readonly #now: Date;
+  readonly #isIndexed: boolean;
+  readonly #limitPerIndex: number | undefined;
+  #conditions: readonly JsonObject[];
+  #active: readonly KubernetesObject[];
+  /** When to look at the Job again, in milliseconds from now. */
+  #waitMs: number;
 
   constructor(cluster: ObservedCluster, job: KubernetesObject, own: readonly KubernetesObject[]) {
     this.#cluster = cluster;
     this.#job = job;
-    this.#pods = own;
+    // Pods that the controller has discarded, for a suspension say, are not failures.
+    this.#pods = own.filter(
+      (pod) => isTracked(pod) || pod.metadata.deletionTimestamp === undefined || isTerminating(pod),
+    );
+    this.#failedPods = this.#pods.filter((pod) => hasFailed(job, pod) && (isTracked(pod) || !isTerminating(pod)));
     this.#now = cluster.host.now();
+    this.#isIndexed = textAt(job, "spec", "completionMode") === "Indexed";
+    this.#limitPerIndex = numberAt(job, "spec", "backoffLimitPerIndex");
+    this.#conditions = objectsAt(job, "status", "conditions");
+    this.#active = own.filter(isActive);
+    this.#waitMs = untilDeadline(job, this.#now);
   }
 
   async step(): Promise<number | undefined> {
-    const counts = await this.#count();
-    if (counts === undefined) return undefined; // the new status brings the job back here
-    const { succeeded, failed, completed } = counts;
-    const active = this.#pods.filter(isActive);
     const job = this.#job;
-    const time = formatTime(this.#now);
-    const ending = this.#endingOf(succeeded, failed);
+    const counts = await this.#count();
+    if (counts === undefined) return undefined; // the new status triggers the next round
+    const outcome = outcomeOf(job, this.#pods, counts, this.#now);
     const isSuspended = valueAt(job, "spec", "suspend") === true;
-    const startTime = isSuspended ? undefined : textAt(job, "status", "startTime") || time;
-    let conditions = objectsAt(job, "status", "conditions");
-    let running = active.length;
-    if (ending !== undefined || isSuspended) {
-      for (const pod of active) await this.#delete(pod);
-      running = 0;
+    if (outcome !== undefined) await this.#finish(outcome);
+    else {
+      await (isSuspended ? this.#discard(this.#active) : this.#scale(counts));
+      await this.#noteSuspension(isSuspended);
     }
-    const terminating = this.#cluster
-      .objects(pods)
-      .in(job.metadata.namespace ?? "")
-      .filter((pod) => isControlledBy(pod, job) && pod.metadata.deletionTimestamp !== undefined && !isOver(pod)).length;
-    let completionTime: string | undefined;
-    if (ending !== undefined) {
-      conditions = withJobCondition(conditions, ending, "True", time);
-      if (terminating === 0) {
-        const isComplete = ending.type === "SuccessCriteriaMet";
-        conditions = withJobCondition(
-          conditions,
-          { ...ending, type: isComplete ? "Complete" : "Failed" },
-          "True",
-          time,
-        );
-        if (isComplete) completionTime = time;
-        await this.#tell(
-          isComplete ? "Completed" : ending.reason,
-          isComplete ? "Job completed" : ending.message,
-          isComplete ? "Normal" : "Warning",
-        );
-      }
-    } else {
-      conditions = await this.#suspended(conditions, isSuspended, time);
-    }
-    const waitMs = ending === undefined && !isSuspended ? this.#backOffMs(failed) : 0;
-    if (ending === undefined && !isSuspended && waitMs === 0)
-      running += await this.#create(active, succeeded, completed);
+    const time = formatTime(this.#now);
     await this.#cluster.writeStatus(job, {
-      ...(conditions.length === 0 ? {} : { conditions }),
-      ...(startTime === undefined ? {} : { startTime }),
-      ...(completionTime === undefined ? {} : { completionTime }),
-      ...positive({ active: running, succeeded, failed }),
-      terminating,
-      ...(completed.size === 0 ? {} : { completedIndexes: formatIndexes(completed) }),
+      ...(this.#conditions.length === 0 ? {} : { conditions: this.#conditions }),
+      ...(isSuspended && outcome === undefined ? {} : { startTime: textAt(job, "status", "startTime") || time }),
+      ...(this.#conditions.some(({ type }) => type === "Complete") ? { completionTime: time } : {}),
+      ...positive({ active: this.#active.length, succeeded: counts.succeeded, failed: counts.failed }),
+      terminating: this.#pods.filter(isTerminating).length,
+      ...this.#indexFields(counts),
       uncountedTerminatedPods: {},
-      ready: active.filter(isReady).length,
+      ready: this.#active.filter(isReady).length,
     });
-    const deadline = numberAt(job, "spec", "activeDeadlineSeconds");
-    const untilDeadline =
-      deadline === undefined || startTime === undefined || ending !== undefined
-        ? []
-        : [Date.parse(startTime) + deadline * 1000 - this.#now.getTime()];
-    const waits = [...(waitMs > 0 ? [waitMs] : []), ...untilDeadline];
-    return waits.length === 0 ? undefined : Math.max(0, Math.min(...waits));
+    return outcome === undefined && Number.isFinite(this.#waitMs) ? this.#waitMs : undefined;
   }
 
   /**
-   * Counts each pod that has ended exactly once, also when the controller stops on the way: first the status names it, then the
-   * pod is released, then the status counts it.
+   * Counts each ended pod exactly once, even if the controller stops halfway: first the status lists it as uncounted, then
+   * its finalizer is removed, then the status counts it. Resolves to `undefined` after the first of these steps.
    */
-  async #count(): Promise<
-    { readonly succeeded: number; readonly failed: number; readonly completed: ReadonlySet<number> } | undefined
-  > {
+  async #count(): Promise<JobCounts | undefined> {
     const status = objectAt(this.#job, "status");
-    const noted = (result: string): readonly string[] => textsAt(status, "uncountedTerminatedPods", result);
-    const [won, lost] = [noted("succeeded"), noted("failed")];
-    const completed = new Set(parseIndexes(textAt(status, "completedIndexes")));
-    if (won.length + lost.length === 0) {
-      const ended = this.#pods.filter((pod) => isOver(pod) && isTracked(pod));
-      if (ended.length === 0) {
-        const [succeeded, failed] = [numberAt(status, "succeeded") ?? 0, numberAt(status, "failed") ?? 0];
-        return { succeeded, failed, completed };
-      }
-      const uidsOf = (phase: string): string[] =>
-        ended.filter((pod) => textAt(pod, "status", "phase") === phase).map(({ metadata }) => metadata.uid ?? "");
-      const [succeeded, failed] = [uidsOf("Succeeded"), uidsOf("Failed")];
-      const uncountedTerminatedPods = {
-        ...(succeeded.length === 0 ? {} : { succeeded }),
-        ...(failed.length === 0 ? {} : { failed }),
+    const [won = [], lost = []] = ["succeeded", "failed"].map((result) =>
+      textsAt(status, "uncountedTerminatedPods", result),
+    );
+    const indexes = this.#indexes();
+    const counts = {
+      ...indexes,
+      succeeded: this.#isIndexed ? indexes.completedIndexes.size : (numberAt(status, "succeeded") ?? 0) + won.length,
+      failed: (numberAt(status, "failed") ?? 0) + lost.length,
+    };
+    const outcome = outcomeOf(this.#job, this.#pods, counts, this.#now);
+    if (outcome !== undefined) this.#setCondition(outcome, "True");
+    const listed = new Set([...won, ...lost]);
+    const isNew = (pod: KubernetesObject): boolean => isTracked(pod) && !listed.has(uidOf(pod));
+    const failures = this.#failedPods.filter(
+      (pod) => isNew(pod) && (outcome !== undefined || !this.#awaitsRetry(pod, counts)),
+    );
+    const ignored = failures.filter((pod) => failureAction(this.#job, pod).action === "Ignore");
+    const succeeded = [...won, ...this.#pods.filter((pod) => isNew(pod) && hasSucceeded(pod)).map(uidOf)];
+    const failed = [...lost, ...failures.filter((pod) => !ignored.includes(pod)).map(uidOf)];
+    if (succeeded.length + failed.length > won.length + lost.length) {
+      const noted = {
+        conditions: this.#conditions,
+        ...this.#indexFields(counts),
+        uncountedTerminatedPods: { succeeded, failed },
       };
-      for (const pod of ended) {
-        const index = indexOf(pod);
-        if (index !== undefined && textAt(pod, "status", "phase") === "Succeeded") completed.add(index);
-      }
-      await this.#cluster.writeStatus(this.#job, {
-        ...status,
-        ...(completed.size === 0 ? {} : { completedIndexes: formatIndexes(completed) }),
-        uncountedTerminatedPods,
-      });
+      await this.#cluster.writeStatus(this.#job, { ...status, ...noted });
       return undefined;
     }
-    for (const pod of this.#pods) {
-      const { uid = "" } = pod.metadata;
-      if (isTracked(pod) && (won.includes(uid) || lost.includes(uid))) await release(this.#cluster, pod);
-    }
+    for (const pod of [...ignored, ...this.#pods.filter((each) => listed.has(uidOf(each)))])
+      await release(this.#cluster, pod);
+    return counts;
+  }
+
+  #indexes(): Pick<JobCounts, "completedIndexes" | "failedIndexes"> {
+    const job = this.#job;
+    const completions = this.#isIndexed ? (numberAt(job, "spec", "completions") ?? 0) : 0;
+    const extended = (field: string, ended: readonly KubernetesObject[]): IndexSet => {
+      const added = ended
+        .filter(isTracked)
+        .map(indexOf)
+        .filter((index) => index >= 0 && index < completions);
+      return IndexSet.parse(textAt(job, "status", field), completions).union(IndexSet.of(added));
+    };
+    const completedIndexes = extended("completedIndexes", this.#pods.filter(hasSucceeded));
+    const isFinal = (pod: KubernetesObject): boolean =>
+      this.#limitPerIndex !== undefined &&
+      !completedIndexes.has(indexOf(pod)) &&
+      (failureAction(job, pod).action === "FailIndex" || indexFailures(job, pod) > this.#limitPerIndex);
+    return { completedIndexes, failedIndexes: extended("failedIndexes", this.#failedPods.filter(isFinal)) };
+  }
+
+  #indexFields({ completedIndexes, failedIndexes }: JobCounts): JsonObject {
     return {
-      succeeded: isIndexed(this.#job) ? completed.size : (numberAt(status, "succeeded") ?? 0) + won.length,
-      failed: (numberAt(status, "failed") ?? 0) + lost.length,
-      completed,
+      ...(completedIndexes.size === 0 ? {} : { completedIndexes: `${completedIndexes}` }),
+      ...(this.#limitPerIndex === undefined ? {} : { failedIndexes: `${failedIndexes}` }),
     };
   }
 
-  #endingOf(succeeded: number, failed: number): Ending | undefined {
-    const job = this.#job;
-    const begun = objectsAt(job, "status", "conditions").find(({ type }) =>
-      ["SuccessCriteriaMet", "FailureTarget"].includes(String(type)),
-    );
-    if (begun !== undefined) {
-      return { type: textAt(begun, "type"), reason: textAt(begun, "reason"), message: textAt(begun, "message") };
-    }
-    const restarts = this.#pods
-      .filter((pod) => textAt(pod, "spec", "restartPolicy") === "OnFailure")
-      .flatMap((pod) => objectsAt(pod, "status", "containerStatuses"))
-      .reduce((sum, container) => sum + (numberAt(container, "restartCount") ?? 0), 0);
-    const limit = numberAt(job, "spec", "backoffLimit") ?? 6;
-    if (failed > limit || (restarts > 0 && restarts >= limit)) {
-      const message = "Job has reached the specified backoff limit";
-      return { type: "FailureTarget", reason: "BackoffLimitExceeded", message };
-    }
-    const deadline = numberAt(job, "spec", "activeDeadlineSeconds");
-    const since = Date.parse(textAt(job, "status", "startTime"));
-    if (deadline !== undefined && this.#now.getTime() - since >= deadline * 1000) {
-      const message = "Job was active longer than specified deadline";
-      return { type: "FailureTarget", reason: "DeadlineExceeded", message };
-    }
-    const completions = numberAt(job, "spec", "completions");
-    const isDone = completions === undefined ? succeeded > 0 && !this.#pods.some(isActive) : succeeded >= completions;
-    return isDone ? { type: "SuccessCriteriaMet", ...reached } : undefined;
+  /** The failure count of an index lives in its last pod, which must therefore stay until it has a replacement. */
+  #awaitsRetry(pod: KubernetesObject, { completedIndexes, failedIndexes }: JobCounts): boolean {
+    const index = indexOf(pod);
+    if (this.#limitPerIndex === undefined || completedIndexes.has(index) || failedIndexes.has(index)) return false;
+    return !this.#active.some((other) => indexOf(other) === index);
   }
 
-  async #suspended(
-    conditions: readonly JsonObject[],
-    isSuspended: boolean,
-    time: string,
-  ): Promise<readonly JsonObject[]> {
-    const before = conditions.find(({ type }) => type === "Suspended");
-    if ((before?.status === "True") === isSuspended) return conditions;
-    const what = isSuspended ? "suspended" : "resumed";
-    const [reason, message] = [isSuspended ? "Suspended" : "Resumed", `Job ${what}`];
+  /** Deletes the remaining pods. The Job is complete or failed once they have ended. */
+  async #finish(outcome: JobCondition): Promise<void> {
+    const isSuccess = outcome.type === "SuccessCriteriaMet";
+    await (isSuccess ? this.#discard(this.#active) : this.#delete(this.#active));
+    if (!this.#pods.every(isOver)) return;
+    this.#setCondition({ ...outcome, type: isSuccess ? "Complete" : "Failed" }, "True");
+    await (isSuccess
+      ? this.#tell("Completed", "Job completed")
+      : this.#tell(outcome.reason, outcome.message, "Warning"));
+  }
+
+  async #noteSuspension(isSuspended: boolean): Promise<void> {
+    if (isTrue(this.#job, "Suspended") === isSuspended) return;
+    const reason = isSuspended ? "Suspended" : "Resumed";
+    const message = `Job ${reason.toLowerCase()}`;
     await this.#tell(reason, message);
-    const condition = { type: "Suspended", reason: `Job${reason}`, message };
-    return withJobCondition(conditions, condition, isSuspended ? "True" : "False", time);
+    this.#setCondition({ type: "Suspended", reason: `Job${reason}`, message }, isSuspended ? "True" : "False");
   }
 
-  /** How long to wait after the last failure, twice as long after each. */
-  #backOffMs(failed: number): number {
-    if (failed === 0) return 0;
-    const ends = this.#pods
-      .filter((pod) => textAt(pod, "status", "phase") === "Failed")
-      .flatMap((pod) => objectsAt(pod, "status", "containerStatuses"))
-      .map((container) => Date.parse(textAt(container, "state", "terminated", "finishedAt")) || 0);
-    const backOffMs = Math.min(firstBackOffMs * 2 ** (failed - 1), lastBackOffMs);
-    return Math.max(0, Math.max(0, ...ends) + backOffMs - this.#now.getTime());
-  }
-
-  /** @returns how many pods there are more now */
-  async #create(
-    active: readonly KubernetesObject[],
-    succeeded: number,
-    completed: ReadonlySet<number>,
-  ): Promise<number> {
+  async #scale({ succeeded, completedIndexes, failedIndexes }: JobCounts): Promise<void> {
     const job = this.#job;
     const parallelism = numberAt(job, "spec", "parallelism") ?? 1;
     const completions = numberAt(job, "spec", "completions");
-    const left = completions === undefined ? (succeeded > 0 ? active.length : parallelism) : completions - succeeded;
-    const missing = Math.min(parallelism, left) - active.length;
-    for (const pod of active.slice(0, Math.max(0, -missing))) await this.#delete(pod);
-    const taken = new Set([...completed, ...active.map(indexOf)]);
-    let index = 0;
-    for (let count = 0; count < missing; count++) {
-      while (taken.has(index)) index++;
-      const pod = await this.#cluster.create(podOf(job, isIndexed(job) ? index++ : undefined));
-      await this.#tell("SuccessfulCreate", `Created pod: ${pod.metadata.name}`);
+    const left =
+      completions === undefined ? (succeeded > 0 ? this.#active.length : parallelism) : completions - succeeded;
+    const wanted = Math.max(0, Math.min(parallelism, left));
+    await this.#discard(this.#active.toSorted(byUse).slice(0, Math.max(0, this.#active.length - wanted)));
+    if (
+      this.#limitPerIndex === undefined &&
+      this.#mustWait(backOffEnd(this.#failedPods, this.#pods.filter(hasSucceeded)))
+    )
+      return;
+    const running = [...this.#active, ...this.#pods.filter((pod) => isTerminating(pod) && !hasFailed(job, pod))];
+    const taken = completedIndexes.union(failedIndexes).union(IndexSet.of(running.map(indexOf)));
+    let missing = Math.min(wanted - running.length, podsPerRound);
+    for (const index of taken.missing(completions ?? parallelism)) {
+      if (missing <= 0) return;
+      const pod = this.#isIndexed ? this.#podFor(index) : newPod(job);
+      if (pod === undefined) continue;
+      this.#active = [...this.#active, await createPod(this.#cluster, job, pod, component)];
+      missing--;
     }
-    return missing;
   }
 
-  async #delete(pod: KubernetesObject): Promise<void> {
-    await this.#cluster.delete(pod);
-    await this.#tell("SuccessfulDelete", `Deleted pod: ${pod.metadata.name}`);
+  /** `undefined` while the index backs off. */
+  #podFor(index: number): KubernetesObject | undefined {
+    const failed = this.#limitPerIndex === undefined ? [] : this.#failedPods.filter((pod) => indexOf(pod) === index);
+    if (this.#mustWait(backOffEnd(failed, []))) return undefined;
+    return newIndexedPod(this.#job, index, Math.max(0, ...failed.map((pod) => indexFailures(this.#job, pod))));
+  }
+
+  /** Whether a time is still to come. If so, a round is scheduled for it. */
+  #mustWait(untilMs: number): boolean {
+    const leftMs = untilMs - this.#now.getTime();
+    if (leftMs > 0) this.#waitMs = Math.min(this.#waitMs, leftMs);
+    return leftMs > 0;
+  }
+
+  /** Deletes pods without counting them as failed. */
+  async #discard(unwanted: readonly KubernetesObject[]): Promise<void> {
+    for (const pod of unwanted) {
+      await release(this.#cluster, pod);
+      await this.#delete([pod]);
+    }
+  }
+
+  async #delete(unwanted: readonly KubernetesObject[]): Promise<void> {
+    for (const pod of unwanted) {
+      await this.#cluster.delete(pod);
+      this.#active = this.#active.filter((other) => other !== pod);
+      await this.#tell("SuccessfulDelete", `Deleted pod: ${pod.metadata.name}`);
+    }
+  }
+
+  #setCondition(condition: JobCondition, status: "True" | "False"): void {
+    if (this.#conditions.some((each) => each.type === condition.type && each.status === status)) return;
+    const time = formatTime(this.#now);
+    this.#conditions = withCondition(this.#conditions, { ...condition, status, lastProbeTime: time }, time);
   }
 
   #tell(reason: string, message: string, type: "Normal" | "Warning" = "Normal"): Promise<void> {
@@ -300,48 +303,6 @@ class JobRound {
   }
 }
 
-function isIndexed(job: KubernetesObject): boolean {
-  return textAt(job, "spec", "completionMode") === "Indexed";
-}
-
-function indexOf({ metadata }: KubernetesObject): number | undefined {
-  const index = metadata.annotations?.[indexNote];
-  return index === undefined ? undefined : Number(index);
-}
-
-function podOf(job: KubernetesObject, index: number | undefined): KubernetesObject {
-  const pod = podFromTemplate(job, objectAt(job, "spec", "template"));
-  const finalizers = [tracking];
-  if (index === undefined) return { ...pod, metadata: { ...pod.metadata, finalizers } };
-  const { name } = job.metadata;
-  const { annotations, labels } = pod.metadata;
-  const fieldRef = { fieldPath: `metadata.labels['${indexNote}']` };
-  const variable = { name: "JOB_COMPLETION_INDEX", valueFrom: { fieldRef } };
-  const spec = objectAt(pod, "spec");
-  const containers = objectsAt(spec, "containers").map((container) => {
-    return { ...container, env: [...objectsAt(container, "env"), variable] };
-  });
-  return {
-    ...pod,
-    metadata: {
-      ...pod.metadata,
-      generateName: `${name}-${index}-`,
-      finalizers,
-      annotations: { ...annotations, [indexNote]: String(index) },
-      labels: { ...labels, [indexNote]: String(index) },
-    },
-    spec: { ...spec, containers, hostname: `${name}-${index}` },
-  };
-}
-
-function withJobCondition(
-  conditions: readonly JsonObject[],
-  { type, reason, message }: Ending,
-  status: "True" | "False",
-  time: string,
-): readonly JsonObject[] {
-  const before = conditions.find((each) => each.type === type);
-  if (before?.status === status) return conditions;
-  const next = { type, status, lastProbeTime: time, lastTransitionTime: time, reason, message };
-  return before === undefined ? [...conditions, next] : conditions.map((each) => (each === before ? next : each));
+function uidOf({ metadata }: KubernetesObject): string {
+  return metadata.uid ?? "";
 }

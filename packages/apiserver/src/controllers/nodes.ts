@@ -50,6 +50,10 @@ export function nodeLifecycleController(ownNode?: string): Controller {
         heard.delete(name);
         return undefined;
       }
+      if (!heard.has(name)) {
+        const message = `Node ${name} event: Registered Node ${name} in Controller`;
+        await cluster.tell(node, { reason: "RegisteredNode", message, component: "node-controller" });
+      }
       const now = cluster.host.now();
       const lease = cluster.objects(leases).get(leaseNamespace, name);
       const sayings = (of: KubernetesObject): string =>
@@ -92,8 +96,8 @@ async function settle(cluster: ObservedCluster, node: KubernetesObject): Promise
     (taint) =>
       before.find(({ key, effect }) => key === taint.key && effect === taint.effect) ?? { ...taint, timeAdded: time },
   );
-  const others = before.filter(({ key }) => !ownTaints.includes(String(key)));
-  const taints = [...others, ...wanted];
+  const kept = before.filter((taint) => wanted.includes(taint) || !ownTaints.includes(String(taint.key)));
+  const taints = [...new Set([...kept, ...wanted])];
   const { labels = {}, annotations = {} } = node.metadata;
   const older = ["os", "arch"].flatMap((name) => {
     const value = labels[`kubernetes.io/${name}`];

@@ -2,11 +2,20 @@ import type { GroupVersionKind, JsonObject, KubernetesObject } from "@slipway/ob
 import { numberAt, objectAt, objectsAt, textMapAt } from "../built-in/fields.ts";
 import { formatTime } from "../host.ts";
 import { selectorMatches } from "../kinds/label-selector.ts";
-import { conditionOf, withCondition } from "./frame/conditions.ts";
+import { conditionOf } from "./frame/conditions.ts";
 import { pods, replicaSets, replicationControllers } from "./frame/kinds.ts";
 import type { ObservedCluster } from "./frame/observed-cluster.ts";
 import { claimObjects, managedBy } from "./frame/owners.ts";
-import { byUse, countAvailable, isActive, isOver, isReady, podFromTemplate } from "./frame/pods.ts";
+import {
+  byUse,
+  countAvailable,
+  createPod,
+  isActive,
+  isOver,
+  isReady,
+  podFromTemplate,
+  podsPerRound,
+} from "./frame/pods.ts";
 import type { Controller } from "./frame/run-controller.ts";
 
 /** Keeps as many pods as a ReplicaSet asks for. */
@@ -58,17 +67,10 @@ async function keepCount(
   active: readonly KubernetesObject[],
 ): Promise<Failure | undefined> {
   const missing = (numberAt(owner, "spec", "replicas") ?? 0) - active.length;
-  for (let count = 0; count < missing; count++) {
+  for (let count = 0; count < Math.min(missing, podsPerRound); count++) {
     try {
-      const pod = await cluster.create(podFromTemplate(owner, objectAt(owner, "spec", "template")));
-      await cluster.tell(owner, {
-        reason: "SuccessfulCreate",
-        message: `Created pod: ${pod.metadata.name}`,
-        component,
-      });
+      await createPod(cluster, owner, podFromTemplate(owner, objectAt(owner, "spec", "template")), component);
     } catch (error) {
-      const message = `Error creating: ${messageOf(error)}`;
-      await cluster.tell(owner, { type: "Warning", reason: "FailedCreate", message, component });
       return { reason: "FailedCreate", error };
     }
   }
@@ -96,14 +98,15 @@ function statusOf(
   const ending = claimed.filter((pod) => pod.metadata.deletionTimestamp !== undefined && !isOver(pod)).length;
   const others = objectsAt(owner, "status", "conditions").filter(({ type }) => type !== "ReplicaFailure");
   const before = conditionOf(owner, "ReplicaFailure");
-  const conditions =
-    failure === undefined
-      ? others
-      : withCondition(
-          before === undefined ? others : [...others, before],
-          { type: "ReplicaFailure", status: "True", reason: failure.reason, message: messageOf(failure.error) },
-          formatTime(now),
-        );
+  // The first message stays. Each attempt names another pod, and a new status would trigger the next attempt at once.
+  const failed = failure && {
+    type: "ReplicaFailure",
+    status: "True",
+    lastTransitionTime: formatTime(now),
+    reason: failure.reason,
+    message: messageOf(failure.error),
+  };
+  const conditions = failed === undefined ? others : [...others, before ?? failed];
   const status = {
     replicas: active.length,
     ...positive({

@@ -55,6 +55,7 @@ export async function syncRevisions(
       name: `${name}-${hash}`,
       namespace,
       labels: { ...labels, [hashLabel]: hash },
+      annotations: owner.metadata.annotations,
       ownerReferences: [controlledBy(owner)],
     },
     data: { spec: { template: { ...template, $patch: "replace" } } },

@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { textAt } from "../built-in/fields.ts";
 import { startTestCluster } from "../testing.ts";
 import { configMaps, namespaces, serviceAccounts } from "./frame/kinds.ts";
 
@@ -27,4 +28,27 @@ test("a namespace that is going away gets no new account, and ends", async () =>
   const namespace = { ...namespaces, namespace: "", name: "shop" };
   await cluster.client.delete(namespace);
   await expect.poll(() => cluster.client.get(namespace), { timeout: 5000 }).toBeUndefined();
+});
+
+test("the token in a token Secret is valid until the Secret is deleted", async () => {
+  await using cluster = await startTestCluster({ controllers: "basic", roles: true });
+  const ref = { group: "", version: "v1", kind: "Secret", namespace: "default", name: "token" };
+  await cluster.reach({ ...ref, kind: "ServiceAccount", name: "default" }, () => true);
+  const metadata = {
+    name: "token",
+    namespace: "default",
+    annotations: { "kubernetes.io/service-account.name": "default" },
+  };
+  await cluster.client.create({
+    apiVersion: "v1",
+    kind: "Secret",
+    metadata,
+    type: "kubernetes.io/service-account-token",
+  });
+  await expect.poll(() => cluster.client.get(ref), { timeout: 60_000 }).toHaveProperty("data.token");
+  const headers = { authorization: `Bearer ${atob(textAt(await cluster.client.get(ref), "data", "token"))}` };
+  const ask = () => cluster.request("GET", "/api/v1/pods", { headers, anonymous: true });
+  expect((await ask()).text).toContain("system:serviceaccount:default:default");
+  await cluster.client.delete(ref);
+  expect((await ask()).status).toBe(401);
 });

@@ -1,10 +1,14 @@
 import type { KubeClient } from "@slipway/objects";
 import type { Catalog } from "../catalog.ts";
+import { autoscalerController } from "./autoscalers.ts";
+import { certificateSigner, type SignRequest } from "./certificate-signer.ts";
 import { cronJobController } from "./cron-jobs.ts";
 import { daemonSetController } from "./daemon-sets.ts";
 import { deploymentController } from "./deployments.ts";
 import { disruptionController } from "./disruption-budgets.ts";
+import { endpointMirroringController } from "./endpoint-mirroring.ts";
 import { endpointSliceController, endpointsController } from "./endpoint-slices.ts";
+import { eventExpiryController } from "./events.ts";
 import type { ControllerHost } from "./frame/controller-host.ts";
 import { helmReleases } from "./frame/kinds.ts";
 import { ObservedCluster } from "./frame/observed-cluster.ts";
@@ -22,6 +26,7 @@ import { simulatedReleases } from "./simulated-releases.ts";
 import { statefulSetController } from "./stateful-sets.ts";
 import { protectionControllers } from "./storage-protection.ts";
 import { type SystemControllersOptions, startSystemControllers } from "./system/system-controllers.ts";
+import { type IssueSecretToken, tokenSecretController } from "./token-secrets.ts";
 import { claimController, ephemeralVolumeController, volumeController } from "./volumes.ts";
 
 /**
@@ -41,6 +46,10 @@ export interface ControllersOptions extends Pick<SystemControllersOptions, "serv
   readonly releases?: "simulated" | "external" | undefined;
   /** Of the authority that signed the server's certificate, as PEM: pods find it in `kube-root-ca.crt`. */
   readonly certificate: string;
+  /** `Cluster.issueSecretToken`. @default token Secrets stay empty */
+  readonly issueSecretToken?: IssueSecretToken | undefined;
+  /** Issues client certificates. @default approved CertificateSigningRequests stay unsigned */
+  readonly signRequest?: SignRequest | undefined;
   /**
    * The kinds of the cluster, when it is in this process: what policies say about them is held against their schemas.
    * @default nobody writes the status of policies
@@ -52,13 +61,14 @@ export interface ControllersOptions extends Pick<SystemControllersOptions, "serv
 
 const basic: readonly Controller[] = [
   disruptionController,
-  endpointSliceController,
-  endpointsController,
+  endpointMirroringController,
+  eventExpiryController,
   ...protectionControllers,
   serviceAccountController,
 ];
 
 const workloads: readonly Controller[] = [
+  autoscalerController,
   claimController,
   cronJobController,
   daemonSetController,
@@ -81,6 +91,8 @@ export function startControllers({
   set,
   releases = "simulated",
   certificate,
+  signRequest,
+  issueSecretToken,
   catalog,
   chart,
   server,
@@ -92,6 +104,10 @@ export function startControllers({
   const running = [
     ...[
       ...basic,
+      endpointSliceController(),
+      endpointsController(),
+      ...(issueSecretToken === undefined ? [] : [tokenSecretController(issueSecretToken, certificate)]),
+      ...(signRequest === undefined ? [] : [certificateSigner(signRequest)]),
       rootCertificateController(certificate),
       ...(catalog === undefined ? [] : [policyTypeController(catalog)]),
       ...(set === "basic"

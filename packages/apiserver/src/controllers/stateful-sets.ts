@@ -2,8 +2,8 @@ import type { JsonObject, KubernetesObject } from "@slipway/objects";
 import { numberAt, objectAt, objectsAt, textAt, withValueAt } from "../built-in/fields.ts";
 import { controllerRevisions, persistentVolumeClaims, pods, statefulSets } from "./frame/kinds.ts";
 import type { ObservedCluster } from "./frame/observed-cluster.ts";
-import { claimObjects, managedBy } from "./frame/owners.ts";
-import { countAvailable, isOver, isReady, podFromTemplate } from "./frame/pods.ts";
+import { claimObjects, controlledBy, controllerOf, managedBy, without } from "./frame/owners.ts";
+import { countAvailable, isOver, isReady, podFromTemplate, podsPerRound } from "./frame/pods.ts";
 import type { Controller } from "./frame/run-controller.ts";
 import { positive } from "./replica-sets.ts";
 import { forgetRevisions, type Revisions, syncRevisions, templateOf } from "./revisions.ts";
@@ -92,14 +92,18 @@ class Round {
   async step(): Promise<void> {
     const start = numberAt(this.#set, "spec", "ordinals", "start") ?? 0;
     const end = start + (numberAt(this.#set, "spec", "replicas") ?? 0);
+    for (const pod of this.#pods.values()) await this.#syncClaimOwners(pod);
+    let created = 0;
     for (let ordinal = start; ordinal < end; ordinal++) {
       const pod = this.#pods.get(ordinal);
+      if (pod === undefined && ++created > podsPerRound) return;
       if (pod === undefined) await this.#create(ordinal, start);
       else if (isOver(pod) && pod.metadata.deletionTimestamp === undefined) await this.#delete(pod);
       if (this.#ordered && !isHealthy(pod)) return;
     }
     const tooMany = [...this.#pods].filter(([ordinal]) => ordinal < start || ordinal >= end).sort(([a], [b]) => b - a);
     for (const [, pod] of tooMany) {
+      if (this.#deletesClaims("whenScaled")) for (const claim of this.#claimsOf(pod)) await this.#cluster.delete(claim);
       if (pod.metadata.deletionTimestamp === undefined) await this.#delete(pod);
       if (this.#ordered) return;
     }
@@ -169,9 +173,33 @@ class Round {
       labels,
       name,
       namespace,
+      ...(this.#deletesClaims("whenDeleted") ? { ownerReferences: [controlledBy(this.#set)] } : {}),
     });
     await this.#cluster.create({ ...claim, apiVersion: "v1", kind: "PersistentVolumeClaim" } as KubernetesObject);
     await this.#tell("SuccessfulCreate", `Create Claim ${name} Pod ${pod} in StatefulSet ${setName} success`);
+  }
+
+  #deletesClaims(when: "whenDeleted" | "whenScaled"): boolean {
+    return textAt(this.#set, "spec", "persistentVolumeClaimRetentionPolicy", when) === "Delete";
+  }
+
+  #claimsOf({ metadata: { namespace = "", name } }: KubernetesObject): KubernetesObject[] {
+    const claims = this.#cluster.objects(persistentVolumeClaims);
+    return objectsAt(this.#set, "spec", "volumeClaimTemplates")
+      .flatMap((template) => claims.get(namespace, `${textAt(template, "metadata", "name")}-${name}`) ?? [])
+      .filter(({ metadata }) => metadata.deletionTimestamp === undefined);
+  }
+
+  /** Makes the set the owner of a pod's claims if they are to be deleted with it, and releases them if not. */
+  async #syncClaimOwners(pod: KubernetesObject): Promise<void> {
+    const { name, uid = "" } = this.#set.metadata;
+    const owns = this.#deletesClaims("whenDeleted");
+    for (const claim of this.#claimsOf(pod)) {
+      if (controllerOf(claim)?.uid !== (owns ? undefined : uid)) continue;
+      const value = [...without(claim.metadata.ownerReferences ?? [], uid), ...(owns ? [controlledBy(this.#set)] : [])];
+      await this.#cluster.patch(claim, [{ op: "add", path: "/metadata/ownerReferences", value }]);
+      await this.#tell("SuccessfulUpdate", `Update Pod ${pod.metadata.name} in StatefulSet ${name} successful`);
+    }
   }
 
   async #delete(pod: KubernetesObject): Promise<void> {

@@ -3,7 +3,17 @@ import { describe, expect, test } from "vitest";
 import { numberAt, objectsAt, textAt } from "../built-in/fields.ts";
 import { startTestCluster, type TestCluster } from "../testing.ts";
 import { isTrue } from "./frame/conditions.ts";
-import { cronJobs, daemonSets, jobs, nodes, pods, statefulSets } from "./frame/kinds.ts";
+import {
+  cronJobs,
+  daemonSets,
+  events,
+  jobs,
+  nodes,
+  persistentVolumeClaims,
+  pods,
+  serviceAccounts,
+  statefulSets,
+} from "./frame/kinds.ts";
 import { failureAnnotation } from "./simulated-pod.ts";
 
 const labels = { app: "shop" };
@@ -103,6 +113,31 @@ describe("a Job", () => {
     expect(job.status).toMatchObject({ succeeded: 3, completedIndexes: "0-2" });
   });
 
+  const onExit = (action: string, code = 1) => ({
+    podFailurePolicy: { rules: [{ action, onExitCodes: { operator: "In", values: [code] } }] },
+  });
+  const indexed = { completionMode: "Indexed", completions: 3 };
+  test.for<[string, JsonObject, JsonObject]>([
+    ["PodFailurePolicy", onExit("FailJob"), { failed: 1 }],
+    ["BackoffLimitExceeded", { ...onExit("FailJob", 2), backoffLimit: 1 }, { failed: 2 }],
+    ["DeadlineExceeded", { ...onExit("Ignore"), backoffLimit: 0, activeDeadlineSeconds: 8 }, {}],
+    ["FailedIndexes", { ...indexed, backoffLimitPerIndex: 1 }, { failed: 6, failedIndexes: "0-2" }],
+    ["FailedIndexes", { ...indexed, ...onExit("FailIndex"), backoffLimitPerIndex: 1 }, { failed: 3 }],
+    [
+      "MaxFailedIndexesExceeded",
+      { ...indexed, backoffLimitPerIndex: 0, maxFailedIndexes: 1 },
+      { failedIndexes: "0,1" },
+    ],
+    ["SuccessPolicy", { ...indexed, successPolicy: { rules: [{ succeededCount: 1 }] } }, { completedIndexes: "0" }],
+    ["SuccessPolicy", { ...indexed, successPolicy: { rules: [{ succeededIndexes: "1" }] } }, { succeeded: 2 }],
+  ])("ends with %s for %j", async ([reason, spec, status]) => {
+    await using cluster = await start();
+    const failure = reason === "SuccessPolicy" ? "" : "CrashLoopBackOff";
+    await cluster.client.create(workload(jobs, spec, { restartPolicy: "Never", failure }));
+    const job = await cluster.reach(ref(jobs), (each) => isTrue(each, failure === "" ? "Complete" : "Failed"));
+    expect(job.status).toMatchObject({ ...status, conditions: [{ reason }, { reason }] });
+  });
+
   test("fails after its limit", async () => {
     await using cluster = await start();
     const pod = { restartPolicy: "Never", failure: "CrashLoopBackOff" };
@@ -176,4 +211,42 @@ describe("a pod that is to fail", () => {
     await cluster.client.patch({ ...nodes, namespace: "", name: "simulated" }, [{ ...cordon, value: false }]);
     await cluster.reach(ref(pods), (each) => isTrue(each, "Ready"));
   });
+});
+
+test("a huge StatefulSet stops creating pods when it is deleted", async () => {
+  await using cluster = await startTestCluster({ controllers: "workloads" });
+  await cluster.reach(ref(serviceAccounts, "default"), () => true);
+  await cluster.client.create(workload(statefulSets, { replicas: 2e9, podManagementPolicy: "Parallel" }));
+  for await (const _ of cluster.client.watch(pods)) break;
+  await cluster.client.delete(ref(statefulSets));
+  await expect.poll(() => podNames(cluster), { timeout: 60_000 }).toEqual([]);
+});
+
+test("a StatefulSet deletes claims as its retention policy says", async () => {
+  await using cluster = await start();
+  const spec = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
+  const persistentVolumeClaimRetentionPolicy = { whenScaled: "Delete", whenDeleted: "Delete" };
+  const volumeClaimTemplates = [{ metadata: { name: "data" }, spec }];
+  await cluster.client.create(
+    workload(statefulSets, { replicas: 2, volumeClaimTemplates, persistentVolumeClaimRetentionPolicy }),
+  );
+  await cluster.reach(ref(statefulSets), (set) => numberAt(set, "status", "readyReplicas") === 2);
+  const claims = async () =>
+    (await cluster.client.list(persistentVolumeClaims)).items.map(({ metadata }) => metadata.name);
+  await cluster.client.patch(ref(statefulSets), [{ op: "replace", path: "/spec/replicas", value: 1 }]);
+  await expect.poll(claims, { timeout: 10_000 }).toEqual(["data-shop-0"]);
+  await cluster.client.delete(ref(statefulSets));
+  await expect.poll(claims, { timeout: 10_000 }).toEqual([]);
+});
+
+test("an Event expires an hour after its last write", async () => {
+  await using cluster = await startTestCluster({ controllers: "basic" });
+  for (const name of ["old", "renewed"]) {
+    const metadata = { name, namespace: "default" };
+    await cluster.client.create({ apiVersion: "v1", kind: "Event", metadata, involvedObject: metadata, reason: name });
+  }
+  cluster.clock.advance(3_000_000);
+  await cluster.client.patch(ref(events, "renewed"), [{ op: "add", path: "/count", value: 2 }]);
+  cluster.clock.advance(601_000);
+  await expect.poll(() => reasons(cluster), { timeout: 10_000 }).toEqual(["renewed"]);
 });

@@ -243,7 +243,7 @@ export interface Lifecycle {
   begin(caller: Caller, sent: KubernetesObject): KubernetesObject;
   change(caller: Caller, next: KubernetesObject, current: KubernetesObject, how: WriteHow): KubernetesObject;
   /** Returns the object marked for deletion, or `undefined` if it can be removed immediately. */
-  end(current: KubernetesObject, how: DeleteHow): KubernetesObject | undefined;
+  end(current: KubernetesObject, how: DeleteHow, caller?: Pick<Caller, "warn">): KubernetesObject | undefined;
   /** Whether an update has cleared the last obstacle to the object's pending deletion. */
   isOver(object: KubernetesObject): boolean;
   /** Whether updates without a resourceVersion are allowed. */

@@ -2,7 +2,13 @@ import { createPrivateKey, X509Certificate } from "node:crypto";
 import { chmod, readFile, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { SlipwayError } from "@slipway/objects";
-import { type CertificateSubject, issueAuthority, issueLeaf, type KeyPair } from "./issue-certificate.ts";
+import {
+  type CertificateSubject,
+  issueAuthority,
+  issueLeaf,
+  type KeyPair,
+  signClientRequest,
+} from "./issue-certificate.ts";
 import { makeFolder } from "./make-folder.ts";
 import { writeFileAtomically } from "./write-file.ts";
 
@@ -23,6 +29,8 @@ export interface Certificates {
   readonly renewed: readonly ("ca" | "server")[];
   /** Issues a client certificate, valid for one year, without storing it. Organizations are the client's groups. */
   issueClientCertificate(subject: CertificateSubject): Promise<KeyPair>;
+  /** Issues a client certificate for a PKCS #10 request. */
+  readonly signRequest: (request: string, validity: Validity) => string;
 }
 
 const DAY_MS = 24 * 60 * 60 * 1000;
@@ -54,6 +62,7 @@ export async function openCertificates(folder: string, options: CertificatesOpti
     ca: pairs.ca.certificate,
     ...pairs.server,
     renewed,
+    signRequest: (request, validity) => signClientRequest(pairs.ca, request, validity),
     issueClientCertificate: async (subject) =>
       issueLeaf(pairs.ca, { ...leafValidity(options.now()), usage: "client", subject }),
   };

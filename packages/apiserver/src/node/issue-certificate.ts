@@ -1,10 +1,12 @@
 import {
   createHash,
   createPrivateKey,
+  createPublicKey,
   generateKeyPairSync,
   type KeyObject,
   randomBytes,
   sign,
+  verify,
   X509Certificate,
 } from "node:crypto";
 import * as der from "./der.ts";
@@ -75,6 +77,33 @@ export function issueLeaf(authority: KeyPair, request: LeafRequest): KeyPair {
   return { certificate, key: exportKey(privateKey) };
 }
 
+/**
+ * Issues a client certificate for the subject and the key of a PKCS #10 request (PEM). Requested extensions are ignored.
+ *
+ * @throws {Error} if the request is malformed, is not signed by its key, or asks for the group `system:masters`
+ * @see RFC 2986, section 4
+ */
+export function signClientRequest(authority: KeyPair, request: string, validity: Validity): string {
+  const none = new Uint8Array();
+  const encoded = /-----BEGIN CERTIFICATE REQUEST-----([^-]*)/.exec(request)?.[1] ?? "";
+  const [info = none, , signature = none] = der.elements(Buffer.from(encoded, "base64"));
+  const [, subject = none, key = none] = der.elements(info);
+  const publicKey = createPublicKey({ key: Buffer.from(key), format: "der", type: "spki" });
+  const digests = publicKey.asymmetricKeyType === "ed25519" ? [null] : ["sha256", "sha384", "sha512"];
+  if (!digests.some((digest) => verify(digest, info, publicKey, der.contentOf(signature).subarray(1)))) {
+    throw new Error("the signature of the certificate request is invalid");
+  }
+  const { raw } = new X509Certificate(authority.certificate);
+  const extensions = leafExtensions({ usage: "client" }, publicKey, keyIdentifierIn(raw));
+  const signer = createPrivateKey(authority.key);
+  const certificate = signCertificate({ ...validity, issuer: subjectOf(raw), subject, publicKey, extensions, signer });
+  // Checked on the result, as the server will read it: a name can be encoded in several ways.
+  if (new X509Certificate(certificate).subject.includes("system:masters")) {
+    throw new Error("a certificate for the group system:masters is not allowed");
+  }
+  return certificate;
+}
+
 function generateKeys(): { readonly publicKey: KeyObject; readonly privateKey: KeyObject } {
   return generateKeyPairSync("ec", { namedCurve: "P-256" });
 }
@@ -83,7 +112,11 @@ function exportKey(key: KeyObject): string {
   return key.export({ type: "pkcs8", format: "pem" }).toString();
 }
 
-function leafExtensions(request: LeafRequest, publicKey: KeyObject, issuerKey: Uint8Array | undefined): Buffer[] {
+function leafExtensions(
+  request: Pick<LeafRequest, "usage" | "dnsNames" | "ipAddresses">,
+  publicKey: KeyObject,
+  issuerKey: Uint8Array | undefined,
+): Buffer[] {
   const purpose = der.objectIdentifier(request.usage === "server" ? OID.serverAuth : OID.clientAuth);
   const names = [
     ...(request.dnsNames ?? []).map((name) => der.implicit(2, Buffer.from(name, "ascii"))),

@@ -182,10 +182,20 @@ class OwnLifecycle implements Lifecycle {
     return { ...next, metadata: { ...next.metadata, generation: (current.metadata.generation ?? 0) + 1 } };
   }
 
-  end(current: KubernetesObject, { propagationPolicy, gracePeriodSeconds }: DeleteHow): KubernetesObject | undefined {
+  end(
+    current: KubernetesObject,
+    { propagationPolicy, gracePeriodSeconds }: DeleteHow,
+    caller?: Pick<Caller, "warn">,
+  ): KubernetesObject | undefined {
     const { garbageCollection } = this.#options;
     const { metadata } = current;
     const policy = propagationPolicy ?? (this.#rules.orphansByDefault === true ? "Orphan" : undefined);
+    if (policy !== propagationPolicy && current.kind === "Job") {
+      caller?.warn(
+        "child pods are preserved by default when jobs are deleted; set propagationPolicy=Background to remove them or set " +
+          "propagationPolicy=Orphan to suppress this warning",
+      );
+    }
     const finalizers = finalizersForDeletion(metadata, garbageCollection ? policy : undefined);
     const grace = this.#rules.graceOf?.(current, gracePeriodSeconds);
     if (grace === undefined && finalizers.length === 0 && !this.#rules.isHeld(current)) return undefined;

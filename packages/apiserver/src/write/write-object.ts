@@ -408,7 +408,7 @@ export async function deleteObject(
     if (live === undefined) throw notFound(groupResource(kind), key.name);
     if (live.damage === undefined) checkPreconditions(live.object, how.preconditions, kind);
     else requireNoPreconditions(how, live.damage);
-    const marked = live.damage === undefined ? kind.lifecycle.end(live.object, how) : undefined;
+    const marked = live.damage === undefined ? kind.lifecycle.end(live.object, how, caller) : undefined;
     const review: Review = {
       operation: "DELETE",
       kind,

@@ -45,6 +45,8 @@ async function load(cluster: Cluster, options: ControllerOptions): Promise<Async
       host,
       set: "simulated",
       releases,
+      issueSecretToken: cluster.issueSecretToken,
+      signRequest: certificates.signRequest,
       certificate: certificates.ca,
       catalog: cluster.server.catalog,
       server,

@@ -50,3 +50,12 @@ export const validatingPolicies: GroupVersionKind = {
 
 /** Of Flux. */
 export const helmReleases: GroupVersionKind = { group: "helm.toolkit.fluxcd.io", version: "v2", kind: "HelmRelease" };
+
+export const events: GroupVersionKind = core("Event");
+export const autoscalers: GroupVersionKind = { group: "autoscaling", version: "v2", kind: "HorizontalPodAutoscaler" };
+export const certificateRequests: GroupVersionKind = {
+  group: "certificates.k8s.io",
+  version: "v1",
+  kind: "CertificateSigningRequest",
+};
+export const secrets: GroupVersionKind = core("Secret");

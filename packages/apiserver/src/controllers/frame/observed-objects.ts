@@ -13,6 +13,8 @@ export class ObservedObjects implements ObjectFollower {
   /** The uids of objects that are gone, but whose end the watch has not told yet. */
   readonly #gone = new Set<string>();
   readonly #listeners: ChangeListener[] = [];
+  /** The newest version that the watch has reported. */
+  #watched = 0;
   #tellComplete = (): void => {};
   /** Resolves when everything that was there at the start is known. */
   readonly whenComplete: Promise<void> = new Promise((resolve) => {
@@ -39,6 +41,11 @@ export class ObservedObjects implements ObjectFollower {
 
   /** Takes over what the controller has written. */
   wrote(object: KubernetesObject): void {
+    // The watch can be faster than the answer to a write, and may already have reported the deletion of the object.
+    if (versionOf(object) > this.#watched) this.#remember(object);
+  }
+
+  #remember(object: KubernetesObject): void {
     const { namespace = "", name = "" } = object.metadata;
     const known = this.get(namespace, name);
     if (known !== undefined && versionOf(known) > versionOf(object)) return;
@@ -56,7 +63,7 @@ export class ObservedObjects implements ObjectFollower {
 
   changed(object: KubernetesObject): void {
     if (this.#gone.has(object.metadata.uid ?? "")) return;
-    this.wrote(object);
+    this.#remember(object);
     this.#tell(object);
   }
 
@@ -72,6 +79,7 @@ export class ObservedObjects implements ObjectFollower {
   }
 
   #tell(object: KubernetesObject): void {
+    this.#watched = Math.max(this.#watched, versionOf(object));
     for (const listener of this.#listeners) listener(object);
   }
 

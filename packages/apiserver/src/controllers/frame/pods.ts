@@ -1,6 +1,7 @@
 import type { JsonObject, KubernetesObject } from "@slipway/objects";
 import { objectAt, textAt } from "../../built-in/fields.ts";
 import { conditionOf, isTrue } from "./conditions.ts";
+import type { ObservedCluster } from "./observed-cluster.ts";
 import { controlledBy } from "./owners.ts";
 
 /** Neither over nor on its way out. */
@@ -82,4 +83,31 @@ function readySince(pod: KubernetesObject): number {
 
 export function createdAt({ metadata }: KubernetesObject): number {
   return Date.parse(metadata.creationTimestamp ?? "") || 0;
+}
+
+/** After creating this many pods a controller looks at their owner again, which may have been scaled down or deleted. */
+export const podsPerRound = 50;
+
+/** Creates a pod, and records the success or the failure as an Event of its owner. */
+export async function createPod(
+  cluster: ObservedCluster,
+  owner: KubernetesObject,
+  pod: KubernetesObject,
+  component: string,
+): Promise<KubernetesObject> {
+  const created = await cluster.create(pod).catch(async (error: Error) => {
+    await cluster.tell(owner, {
+      type: "Warning",
+      reason: "FailedCreate",
+      message: `Error creating: ${error.message}`,
+      component,
+    });
+    throw error;
+  });
+  await cluster.tell(owner, {
+    reason: "SuccessfulCreate",
+    message: `Created pod: ${created.metadata.name}`,
+    component,
+  });
+  return created;
 }

@@ -44,6 +44,8 @@ export function runController(controller: Controller, cluster: ObservedCluster):
       // Somebody else was faster, or the namespace is going away: no failures, and the next try sees it.
       if (signal.aborted || ["Conflict", "NotFound", "AlreadyExists"].some((reason) => hasReason(error, reason)))
         return;
+      // Admission has refused a write, for a quota say. That is reported on the object, and is no fault of the server.
+      if (hasReason(error, "Forbidden") && !/ User ".*" cannot /.test(`${error}`)) return;
       host.logError(`${controller.name}: ${key}`, error);
     },
   });

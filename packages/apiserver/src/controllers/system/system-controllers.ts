@@ -29,7 +29,7 @@ export function startSystemControllers({
   const cluster = new ObservedCluster({ client, host, signal: stop.signal, fieldManager: "kube-apiserver" });
   const controllers = [
     kubernetesService(server?.port ?? 6443),
-    ...(server ? serverControllers(server, certificate) : []),
+    ...(server ? serverControllers(server, certificate, host.now()) : []),
   ];
   const running = controllers.map((controller) => runController(controller, cluster));
   return {
@@ -41,12 +41,21 @@ export function startSystemControllers({
   };
 }
 
-function serverControllers(server: ServerIdentity, certificate: string): Controller[] {
+function serverControllers(server: ServerIdentity, certificate: string, now: Date): Controller[] {
   const namespaces = ["kube-system", "kube-public", "kube-node-lease"];
   const priorityClass = { apiVersion: "scheduling.k8s.io/v1", kind: "PriorityClass" };
   return [
     keepObjects(namespaces.map((name) => ({ apiVersion: "v1", kind: "Namespace", metadata: { name } }))),
     keepObjects([...systemPriorities].map(([name, fields]) => ({ ...priorityClass, metadata: { name }, ...fields }))),
+    // kube-controller-manager logs an error without it.
+    keepObjects([
+      {
+        apiVersion: "v1",
+        kind: "ConfigMap",
+        metadata: { name: "kube-apiserver-legacy-service-account-token-tracking", namespace: "kube-system" },
+        data: { since: now.toISOString().slice(0, 10) },
+      },
+    ]),
     identityLease(server),
     clientAuthority(certificate),
     ...serviceNetworkControllers,

@@ -1,0 +1,33 @@
+import { byCodeUnit, type KubernetesObject } from "@slipway/objects";
+import { textAt } from "../built-in/fields.ts";
+import { conditionOf } from "./frame/conditions.ts";
+
+const annotation = "endpoints.kubernetes.io/last-change-trigger-time";
+
+type Annotations = Readonly<Record<string, string>>;
+
+/** Finds out when the change happened that a write of endpoints reflects. @see Kubernetes, endpointslice/util.TriggerTimeTracker */
+export class TriggerTimes {
+  /** By `namespace/name` of a Service: the last changes of its pods' readiness, by uid. */
+  readonly #seen = new Map<string, ReadonlyMap<string | undefined, string>>();
+
+  /** Returns a function that sets the annotation to the earliest time that is new since the last call, or removes it. */
+  observe(
+    { metadata }: KubernetesObject,
+    pods: readonly KubernetesObject[],
+  ): (annotations?: Annotations) => Annotations {
+    const key = `${metadata.namespace}/${metadata.name}`;
+    const before = this.#seen.get(key);
+    const times = new Map(
+      pods.map((pod) => [pod.metadata.uid, textAt(conditionOf(pod, "Ready"), "lastTransitionTime")]),
+    );
+    this.#seen.set(key, times);
+    const changed = [...times].filter(([uid, time]) => time > (before?.get(uid) ?? "")).map(([, time]) => time);
+    const time = before === undefined ? metadata.creationTimestamp : changed.sort(byCodeUnit)[0];
+    return ({ [annotation]: _, ...others } = {}) => (time === undefined ? others : { ...others, [annotation]: time });
+  }
+
+  forget(namespace: string, name: string): void {
+    this.#seen.delete(`${namespace}/${name}`);
+  }
+}
