@@ -39,7 +39,7 @@ function deployment(index) {
 const settings = (index) => ({ apiVersion: "v1", kind: "ConfigMap", data: { index: `${index}` } });
 
 /** `size` objects, as `make` makes them, spread over `count` charts. */
-function chartsOf({ App, Chart, ApiObject }, { outdir, size, count, make, namespace, trace = false }) {
+function chartsOf({ App, Chart, ApiObject }, { outdir, size, count, make, namespace, trace }) {
   const app = new App({ outdir, trace });
   const charts = Array.from({ length: count }, (_, index) => {
     const chart = new Chart(app, `chart-${index}`, namespace ? { namespace: `team-${index}` } : {});

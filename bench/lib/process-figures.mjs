@@ -17,3 +17,9 @@ export function memoryMb(pid) {
   const status = readFileSync(`/proc/${pid}/status`, "utf8");
   return (Number(/VmRSS:\s+(\d+) kB/.exec(status)?.[1]) * 1024) / 1e6;
 }
+
+/** The most resident memory so far, in megabytes; NaN for a process that has just exited. @param {number} pid */
+export function peakMemoryMb(pid) {
+  const status = readFileSync(`/proc/${pid}/status`, "utf8");
+  return (Number(/VmHWM:\s+(\d+) kB/.exec(status)?.[1]) * 1024) / 1e6;
+}

@@ -58,6 +58,8 @@ test.for<[string, JsonObject[], number, string]>([
     "blocked: spec.selectr: there is no such field. Did you mean selector?",
   ],
   ["diff -", [{ ...secret, stringData: "a:hunter2" }], 3, "stringData"],
+  ["plan -", [{ web: { settings: configMap("a") }, more: [configMap("b")] }], 0, "1 to create, 1 unchanged"],
+  ["plan -", [{ settings: configMap("a"), typo: { metadata: {} } }], 1, "kind is missing"],
   ["adopt -", [configMap("b")], 0, "nothing to adopt"],
   ["status -o json", [], 0, '"state": "ready"'],
   ["delete -o yaml", [], 0, "- action: delete"],

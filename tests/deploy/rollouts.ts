@@ -1,6 +1,6 @@
-import { type DeployEvent, deleteSet, deploy, readStatus } from "@slipway/deploy";
+import { changesOf, createPlan, type DeployEvent, deleteSet, deploy, readStatus } from "@slipway/deploy";
 import { ApiStatusError, type JsonObject, type KubeClient, type KubernetesObject, mergePatch } from "@slipway/objects";
-import { beforeEach, describe, expect, test } from "vitest";
+import { beforeEach, describe, expect, test, vi } from "vitest";
 import { collect, compiled, configMap, Home, member } from "./deploy-contract.ts";
 import { fastHost } from "./fast-host.ts";
 import { claim, custom, definition, service, spec, statefulSet, version, web } from "./vectors.ts";
@@ -305,6 +305,46 @@ export function rollouts(where: string, connect: () => Promise<KubeClient>): voi
       await create(annotated(shard, { "applyset.kubernetes.io/tooling": "slipway/v1" }), "dead");
       expect((await collect(run([configMap("a")], { host: fastHost() }))).summary).toMatchObject({ created: 1 });
       expect(await shop.get("v1", "ConfigMap", "slipway-shop-0")).toBeUndefined();
+    });
+
+    test.for(["apply", "update"] as const)(
+      "a write by someone else before the dry-run %s does not affect the plan",
+      async (verb) => {
+        await create(configMap("a"), "before-first-apply");
+        const send = vi.fn<KubeClient["apply"]>(shop.client[verb]).mockImplementationOnce(async (...args) => {
+          await shop.client.patch(shop.ref("v1", "ConfigMap", "a"), [{ op: "add", path: "/data/b", value: "" }], {
+            fieldManager: "x",
+          });
+          return shop.client[verb](...args);
+        });
+        const plan = await createPlan([compiled(configMap("a"))], { ...shop.client, [verb]: send }, { set });
+        expect(changesOf(plan)).toMatchObject([{ action: "adopt", differences: [] }]);
+      },
+    );
+
+    test("a conflict is retried five times", async () => {
+      const apply = vi.fn().mockRejectedValue(refusal(409));
+      await collect(run([configMap("a")], { host: fastHost() }, { ...shop.client, apply }));
+      expect(apply).toHaveBeenCalledTimes(6);
+    });
+
+    test("a run that has lost its lease does not prune, and leaves the lease alone", async () => {
+      await shop.apply([configMap("old")]);
+      const lease = shop.ref("coordination.k8s.io/v1", "Lease", "slipway-shop");
+      const readinessRules = new Map([["ConfigMap", () => ({ state: "waiting", message: "" })]]);
+      const events = run([configMap("a")], { host: fastHost(), readinessRules });
+      while ((await events.next()).value?.type !== "applied");
+      await shop.client.patch(lease, [{ op: "replace", path: "/spec/holderIdentity", value: "other" }]);
+      await expect(collect(events)).rejects.toThrow("another run has taken it over");
+      expect(shop.writes).not.toContain("delete ConfigMap/old");
+      expect(await shop.client.get(lease)).toMatchObject({ spec: { holderIdentity: "other" } });
+    });
+
+    test("replicas that an autoscaler has set survive their removal from the input", async () => {
+      await shop.apply([web({ replicas: 0 })]);
+      const scale = { ...shop.ref("apps/v1", "Deployment", "web"), subresource: "scale" };
+      await shop.client.patch(scale, [{ op: "add", path: "/spec/replicas", value: 2 }], { fieldManager: "autoscaler" });
+      expect((await shop.apply([web({})])).plan).toEqual([]);
     });
 
     test("a user without leases or lists gets a warning, and the run succeeds", async () => {

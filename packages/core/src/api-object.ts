@@ -5,10 +5,9 @@ import { API_OBJECT, isMarked, mark } from "./marker.ts";
 import { type ApiObjectMetadata, ApiObjectMetadataDefinition } from "./metadata.ts";
 import { isSortDisabled } from "./node/environment.ts";
 import { rememberLocation } from "./origin.ts";
-import { areBuiltIn, type IResolver, Renderer, resolve } from "./resolve.ts";
-import { sanitizeValue } from "./sanitize.ts";
+import { hasBuiltInResolvers, leadWithIdentity, renderValue } from "./render.ts";
 import { findSelfReference } from "./self-reference.ts";
-import { chartOf, rootOf } from "./tree.ts";
+import { chartOf } from "./tree.ts";
 
 /** The contents of an object. Additional properties are passed through unchanged. */
 export interface ApiObjectProps {
@@ -122,7 +121,7 @@ export class ApiObject extends Construct {
    */
   collect(): Record<string, unknown> | undefined {
     if (this.toJson !== ApiObject.prototype.toJson || this.patches !== undefined) return undefined;
-    return areBuiltIn(resolversOf(this)) ? this.#guard(() => this.#collect()) : undefined;
+    return hasBuiltInResolvers(this) ? this.#guard(() => this.#collect()) : undefined;
   }
 
   /** Renders `collected` as {@link toJson} would. @internal */
@@ -135,15 +134,8 @@ export class ApiObject extends Construct {
   }
 
   #render(collected: Record<string, unknown>, sortKeys: boolean): any {
-    const json = this.#resolve(collected, sortKeys);
+    const json = renderValue(collected, this, { sortKeys });
     return leadWithIdentity(this.patches === undefined ? json : JsonPatch.apply(json, ...this.patches));
-  }
-
-  #resolve(collected: Record<string, unknown>, sortKeys: boolean): any {
-    if (!areBuiltIn(resolversOf(this))) return sanitizeValue(resolve([], collected, this), { sortKeys });
-    const renderer = new Renderer({ sortKeys });
-    const rendered = renderer.render(collected);
-    return renderer.hasForeign ? sanitizeValue(rendered, { sortKeys }) : rendered;
   }
 
   #guard<Result>(work: () => Result): Result {
@@ -164,10 +156,6 @@ export class ApiObject extends Construct {
   }
 }
 
-function resolversOf(construct: IConstruct): readonly IResolver[] {
-  return (rootOf(construct) as unknown as { readonly resolvers: readonly IResolver[] }).resolvers;
-}
-
 function claimTrace(construct: IConstruct): boolean {
   const app = construct.node.root as { tracesLeft?: number };
   if (!app.tracesLeft) return false;
@@ -183,22 +171,4 @@ function parseApiGroup(apiVersion: string): string {
   throw new Error(
     `invalid apiVersion ${apiVersion}, expecting GROUP/VERSION. See https://kubernetes.io/docs/reference/using-api/api-overview/#api-groups`,
   );
-}
-
-/** Whether the identity fields already come first. They usually do, unless a key such as `data` sorts earlier. */
-function isLed(json: object): boolean {
-  const names = Object.keys(json);
-  return names[0] === "apiVersion" && names[1] === "kind" && (names[2] === "metadata" || !("metadata" in json));
-}
-
-const identityMembers = ["apiVersion", "kind", "metadata"] as const;
-
-/** Moves `apiVersion`, `kind` and `metadata` to the front, if present. */
-export function leadWithIdentity(json: any): any {
-  if (isLed(json)) return json;
-  const result: Record<string, unknown> = {};
-  for (const name of identityMembers) {
-    if (name in json) result[name] = json[name];
-  }
-  return Object.assign(result, json);
 }

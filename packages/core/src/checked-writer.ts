@@ -4,9 +4,9 @@ import { ProblemSearch } from "./checks.ts";
 import { createDocumentFormatter, joinDocuments } from "./format-documents.ts";
 import { isSortDisabled } from "./node/environment.ts";
 import type { OutputFile } from "./node/output.ts";
-import { ObjectDocument, type PlannedOutput, type SynthDocument, type WrittenDocument } from "./outputs.ts";
+import type { PlannedOutput, SynthDocument, WrittenDocument } from "./outputs.ts";
 import type { Checks, SynthProblem } from "./problem.ts";
-import { isPlain } from "./resolve.ts";
+import { isPlain, ObjectDocument } from "./render.ts";
 
 /**
  * Formats documents as YAML and checks each one afterwards, because formatting reveals whether its values need closer

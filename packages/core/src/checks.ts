@@ -44,7 +44,7 @@ export class ProblemSearch {
   readonly #checks: Checks | undefined;
   readonly #problems: SynthProblem[] = [];
   readonly #outputs = new Map<string, string[]>();
-  readonly #kinds = new Map<string, KindFacts>();
+  readonly #kinds = new Map<string, Map<string, KindFacts>>();
   /** By group and kind. */
   readonly #claims = new Map<string, Claims>();
   readonly #duplicates: Claim[][] = [];
@@ -90,11 +90,15 @@ export class ProblemSearch {
   }
 
   #factsOf(apiVersion: string, kind: string): KindFacts {
-    return getOrAdd(this.#kinds, `${apiVersion} ${kind}`, () => {
-      const group = parseApiVersion(apiVersion).group;
-      const claims: Claims = getOrAdd(this.#claims, `${group}/${kind}`, () => new Map());
-      return factsOf(group, kind, claims);
-    });
+    return getOrAdd(
+      getOrAdd(this.#kinds, apiVersion, () => new Map<string, KindFacts>()),
+      kind,
+      () => {
+        const group = parseApiVersion(apiVersion).group;
+        const claims: Claims = getOrAdd(this.#claims, `${group}/${kind}`, () => new Map());
+        return factsOf(group, kind, claims);
+      },
+    );
   }
 
   /** Returns the problems of individual objects in order, followed by those involving several objects. */

@@ -1,8 +1,6 @@
-import { byCodeUnit } from "@slipway/objects";
 import type { ApiObject } from "./api-object.ts";
-import { areBuiltIn, areInOrder, type IResolver, Renderer, resolve } from "./resolve.ts";
-import { sanitizeValue, setOwn } from "./sanitize.ts";
-import { rootOf } from "./tree.ts";
+import { hasBuiltInResolvers, renderValue, sortMembers } from "./render.ts";
+import { setOwn } from "./sanitize.ts";
 
 /** An object's metadata. Additional properties are passed through unchanged. */
 export interface ApiObjectMetadata {
@@ -130,12 +128,8 @@ export class ApiObjectMetadataDefinition {
    * remains.
    */
   toJson(): any {
-    const { resolvers } = rootOf(this.apiObject) as unknown as { readonly resolvers: readonly IResolver[] };
-    if (!areBuiltIn(resolvers)) return sanitize(resolve([], this.#members(), this.apiObject));
-    if (this.#isPlain()) return this.#plainMembers();
-    const renderer = new Renderer({ sortKeys: true, dropEmpty: true });
-    const rendered = renderer.render(this.#members());
-    return renderer.hasForeign ? sanitize(rendered) : rendered;
+    if (this.#isPlain() && hasBuiltInResolvers(this.apiObject)) return this.#plainMembers();
+    return renderValue(this.#members(), this.apiObject, { sortKeys: true, dropEmpty: true });
   }
 
   /** In the order in which resolvers get to see them. */
@@ -213,13 +207,5 @@ function hasOnlyTexts(map: Readonly<Record<string, unknown>>): boolean {
 }
 
 function sortedMembers(map: Readonly<Record<string, unknown>>): Record<string, unknown> | undefined {
-  const names = Object.keys(map);
-  if (names.length === 0) return undefined;
-  const result: Record<string, unknown> = {};
-  for (const name of areInOrder(names) ? names : names.sort(byCodeUnit)) setOwn(result, name, map[name]);
-  return result;
-}
-
-function sanitize(metadata: unknown): unknown {
-  return sanitizeValue(metadata, { filterEmptyObjects: true, filterEmptyArrays: true });
+  return Object.keys(map).length === 0 ? undefined : sortMembers({ ...map });
 }

@@ -86,21 +86,11 @@ const plainPath = /^[0-9a-z]+(?:-[0-9a-z]+)*(?:\/[0-9a-z]+(?:-[0-9a-z]+)*)+$/;
 
 /** Whether the path needs no normalization for a DNS label. Most paths do not, and can skip being split. */
 function staysAsItIs(path: string, maxLen: number): boolean {
-  if (path.length + 1 + HASH_LENGTH > maxLen || !plainPath.test(path)) return false;
-  return !path.includes("default") && !path.includes("resource") && !hasNeighboursAlike(path);
+  return path.length + 1 + HASH_LENGTH <= maxLen && plainPath.test(path) && !droppedPart.test(path);
 }
 
-function hasNeighboursAlike(path: string): boolean {
-  let start = 0;
-  for (let slash = path.indexOf("/"); slash !== -1; slash = path.indexOf("/", start)) {
-    const next = path.indexOf("/", slash + 1);
-    const length = slash - start;
-    const nextLength = (next === -1 ? path.length : next) - slash - 1;
-    if (length === nextLength && path.startsWith(path.slice(start, slash), slash + 1)) return true;
-    start = slash + 1;
-  }
-  return false;
-}
+/** A hidden word, or a component that repeats its neighbour. */
+const droppedPart = /default|resource|(?:^|\/)([^/]+)\/\1(?:\/|$)/;
 
 function componentsOf(scope: Construct, { extra }: NameOptions): string[] {
   const components = scope.node.path.split("/");
@@ -117,15 +107,14 @@ function normalize(component: string, maxLen: number): string {
 }
 
 function hashOf(scope: Construct): string {
-  const hash = usesLegacyHash() ? sha256Hex(scope.node.path) : addressOf(scope);
-  return hash.slice(0, HASH_LENGTH);
+  return usesLegacyHash() ? sha256Hex(scope.node.path).slice(0, HASH_LENGTH) : shortAddressOf(scope);
 }
 
 /** Equivalent to `node.addr`, but three times faster. Nearly every object needs it for its name. */
-function addressOf({ node: { scopes } }: Construct): string {
+function shortAddressOf({ node: { scopes } }: Construct): string {
   let text = "";
   for (const { node } of scopes) if (node.id !== "Default") text += `${node.id}\n`;
-  return `c8${sha1Hex(text)}`;
+  return `c8${sha1Hex(text).slice(0, HASH_LENGTH - 2)}`;
 }
 
 /** Later components are more specific, so the leading ones are trimmed first. */

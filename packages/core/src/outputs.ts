@@ -1,9 +1,8 @@
 import type { IConstruct } from "constructs";
-import { type ApiObject, leadWithIdentity } from "./api-object.ts";
 import { Chart } from "./chart.ts";
 import { Names } from "./names.ts";
 import { isSortDisabled } from "./node/environment.ts";
-import { sortMembers } from "./resolve.ts";
+import { ObjectDocument } from "./render.ts";
 import { objectsOf } from "./synth.ts";
 
 /** One rendered object. */
@@ -21,42 +20,6 @@ export interface WrittenDocument extends SynthDocument {
   readonly text?: string | undefined;
   /** The program's input, if it is plain data. `value` is the lazily built equivalent, sorted and without nulls. */
   readonly source?: Record<string, unknown> | undefined;
-}
-
-/** An object that is rendered once, on first access to its value. */
-export class ObjectDocument implements SynthDocument {
-  readonly path: string;
-  readonly construct: ApiObject;
-  /** The object's contents in output order, if they may be plain data. Plain data skips rendering entirely. */
-  readonly source: Record<string, unknown> | undefined;
-  readonly #sortKeys: boolean;
-  readonly #collected: Record<string, unknown> | undefined;
-  #value: unknown;
-  #isRendered = false;
-
-  constructor(construct: ApiObject, sortKeys: boolean) {
-    this.path = construct.node.path;
-    this.construct = construct;
-    this.#sortKeys = sortKeys;
-    // Objects from another copy of the library have only `toJson`.
-    this.#collected = typeof construct.collect === "function" ? construct.collect() : undefined;
-    this.source = this.#collected === undefined ? undefined : arrange(this.#collected, sortKeys);
-  }
-
-  get value(): unknown {
-    if (!this.#isRendered) this.#value = this.#render();
-    this.#isRendered = true;
-    return this.#value;
-  }
-
-  #render(): unknown {
-    if (this.#collected === undefined) return this.construct.toJson();
-    return this.construct.render(this.#collected, this.#sortKeys);
-  }
-}
-
-function arrange(collected: Record<string, unknown>, sortKeys: boolean): Record<string, unknown> {
-  return leadWithIdentity(sortKeys ? sortMembers(collected) : collected);
 }
 
 /** A file to be written. */

@@ -1,4 +1,3 @@
-import { byCodeUnit } from "@slipway/objects";
 import type { IConstruct } from "constructs";
 import type { ApiObject } from "./api-object.ts";
 import { Lazy } from "./lazy.ts";
@@ -61,7 +60,7 @@ export class NumberStringUnionResolver implements IResolver {
   }
 }
 
-function isUnion(value: object): value is { readonly value: number | string } {
+export function isUnion(value: object): value is { readonly value: number | string } {
   if (Array.isArray(value) || isDictionary(value)) return false;
   const { value: inner } = value as { readonly value?: unknown };
   return typeof inner === "number" || typeof inner === "string";
@@ -77,7 +76,7 @@ export function resolve(key: string[], value: any, apiObject: ApiObject): any {
   return resolveWithin(rootOf(apiObject) as ResolverHolder, key, value, apiObject);
 }
 
-interface ResolverHolder extends IConstruct {
+export interface ResolverHolder extends IConstruct {
   readonly resolvers: readonly IResolver[];
 }
 
@@ -97,98 +96,5 @@ function resolveWithin(app: ResolverHolder, key: string[], value: any, apiObject
   for (const [name, member] of Object.entries(value)) {
     setOwn(result, name, resolveWithin(app, [...key, name], member, apiObject));
   }
-  return result;
-}
-
-const builtIn = [LazyResolver, ImplicitTokenResolver, NumberStringUnionResolver].map(
-  (resolver) => resolver.prototype.resolve,
-);
-
-/**
- * Whether these are exactly the three built-in resolvers in order, so that {@link Renderer} gives the same result. A
- * root that is not an App has no resolvers, which {@link resolve} reports.
- */
-export function areBuiltIn(resolvers: readonly IResolver[] | undefined): boolean {
-  return resolvers?.length === builtIn.length && builtIn.every((method, index) => resolvers[index]?.resolve === method);
-}
-
-/** Whether the built-in resolvers and sanitizing leave this container itself unchanged, regardless of its contents. */
-export function isPlain(container: object): boolean {
-  if (typeof (container as { readonly resolve?: unknown }).resolve === "function") return false;
-  return Array.isArray(container) || isDictionary(container);
-}
-
-interface RenderOptions {
-  readonly sortKeys: boolean;
-  /**
-   * Leave out maps and lists without members.
-   * @default false
-   */
-  readonly dropEmpty?: boolean;
-}
-
-/** Combines the built-in resolvers and sanitizing in a single pass. */
-export class Renderer {
-  readonly #sortKeys: boolean;
-  readonly #dropEmpty: boolean;
-  /** An instance of a class was left as it is; sanitizing will refuse it. */
-  hasForeign: boolean = false;
-
-  constructor({ sortKeys, dropEmpty = false }: RenderOptions) {
-    this.#sortKeys = sortKeys;
-    this.#dropEmpty = dropEmpty;
-  }
-
-  render(value: any): unknown {
-    if (typeof value !== "object") return typeof value === "function" ? this.#renderFunction(value) : value;
-    if (value === null) return undefined;
-    if (typeof value.resolve === "function") return this.render(value.resolve());
-    if (Array.isArray(value)) return this.#renderList(value);
-    if (isDictionary(value)) return this.#renderMap(value);
-    if (Lazy.isLazy(value)) return this.render(value.produce());
-    if (isUnion(value)) return { value: value.value };
-    this.hasForeign = true;
-    return value;
-  }
-
-  #renderFunction(value: { readonly resolve?: unknown }): unknown {
-    return typeof value.resolve === "function" ? this.render(value.resolve()) : value;
-  }
-
-  #renderList(list: readonly unknown[]): unknown {
-    if (this.#dropEmpty && list.length === 0) return undefined;
-    return list.map((element) => this.render(element));
-  }
-
-  #renderMap(map: Readonly<Record<string, unknown>>): unknown {
-    const result: Record<string, unknown> = {};
-    for (const [name, member] of Object.entries(map)) setPresent(result, name, this.render(member));
-    const names = Object.keys(result);
-    if (names.length === 0) return this.#dropEmpty ? undefined : result;
-    return this.#sortKeys && !areInOrder(names) ? sorted(result, names) : result;
-  }
-}
-
-/** `map` with its members in the order of their names. */
-export function sortMembers(map: Record<string, unknown>): Record<string, unknown> {
-  const names = Object.keys(map);
-  return areInOrder(names) ? map : sorted(map, names);
-}
-
-function setPresent(map: Record<string, unknown>, name: string, member: unknown): void {
-  if (member !== undefined && member !== null) setOwn(map, name, member);
-}
-
-/** Whether the names are sorted by UTF-16 code unit. Most are, so sorting can be skipped. */
-export function areInOrder(names: readonly string[]): boolean {
-  for (let index = 1; index < names.length; index += 1) {
-    if ((names[index] as string) < (names[index - 1] as string)) return false;
-  }
-  return true;
-}
-
-function sorted(map: Readonly<Record<string, unknown>>, names: string[]): Record<string, unknown> {
-  const result: Record<string, unknown> = {};
-  for (const name of names.sort(byCodeUnit)) setOwn(result, name, map[name]);
   return result;
 }

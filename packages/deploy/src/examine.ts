@@ -30,7 +30,7 @@ import {
 } from "./take-over.ts";
 import { holdsOthers, type Target } from "./target.ts";
 import type { DeployHost } from "./timing.ts";
-import { cutValues, explain, isDenial, judge } from "./verdict.ts";
+import { cutValues, explain, hasStatusCode, isDenial, judge } from "./verdict.ts";
 
 export interface ExamineContext {
   readonly client: KubeClient;
@@ -180,6 +180,7 @@ async function examineChange(
   metadata: KubernetesObject,
   takeOver: TakeOverOptions,
   context: ExamineContext,
+  triesLeft = 10,
 ): Promise<Change> {
   const { client, signal, kinds } = context;
   const { ref, body } = target;
@@ -201,13 +202,17 @@ async function examineChange(
   const attempt = await tryApply(target, live, new Set(former.map(({ manager }) => manager)), context);
   if ("change" in attempt) return attempt.change;
   const { answer, force, left } = attempt;
+  // A controller may write between our requests. Its changes must not show up as ours.
+  const startOver = (): Promise<Change> => examineChange(target, metadata, takeOver, context, triesLeft - 1);
   let next = answer;
   try {
     if (former.length > 0) next = await previewTakeOver(answer, live, takeOver, context);
   } catch (error) {
-    return blocked(target, error);
+    return hasStatusCode(error, 409) && triesLeft > 0 ? startOver() : blocked(target, error);
   }
   const differences = diffObjects(comparable(live, body), comparable(next, body));
+  const hasMoved = answer.metadata.resourceVersion !== live.metadata.resourceVersion;
+  if (hasMoved && differences.length > 0 && triesLeft > 0) return startOver();
   if (differences.length === 0 && former.length === 0 && ownsTheSame(live, answer, context.manager)) {
     return { action: "unchanged", target, live: metadata, left };
   }
@@ -267,11 +272,7 @@ async function explainRefusal(
   if (/field not declared in schema/.test(error.message) && versionPatch(live, body.apiVersion) !== undefined) {
     return { action: "change", target, live, differences: [versionMove(body, live)], body, force: false, left: [] };
   }
-  if (
-    findVersion(context.defined, ref) !== undefined &&
-    !isDenial(error) &&
-    [422, 500].includes(error.status.code ?? 0)
-  ) {
+  if (findVersion(context.defined, ref) !== undefined && !isDenial(error) && hasStatusCode(error, 422, 500)) {
     // The server has judged it by the old schema.
     const differences = diffObjects(live, body).filter(({ change }) => change !== "removed");
     const remark = "not checked by the server: this run changes its definition";

@@ -24,7 +24,7 @@ export function patient(client: KubeClient, settings: PatientClientOptions): Kub
     work: () => Promise<T>,
     subject: string | KubernetesObject,
     signal: AbortSignal | undefined,
-    limits: Pick<RetryOptions, "timeoutMs" | "unknownKindMs"> = {},
+    limits: Pick<RetryOptions, "timeoutMs" | "unknownKindMs" | "maxConflicts"> = {},
   ): Promise<T> {
     const onRetry = (error: unknown): void => {
       const [name, sent] = typeof subject === "string" ? [subject] : [formatReference(referenceOf(subject)), subject];
@@ -58,7 +58,8 @@ export function patient(client: KubeClient, settings: PatientClientOptions): Kub
     },
     update(object, options) {
       const work = (): ReturnType<KubeClient["update"]> => client.update(object, options);
-      return options?.dryRun === true ? again(work, object, options.signal) : work();
+      // A stale resourceVersion stays stale.
+      return options?.dryRun === true ? again(work, object, options.signal, { maxConflicts: 0 }) : work();
     },
     patch(ref, operations, options) {
       const work = (): ReturnType<KubeClient["patch"]> => client.patch(ref, operations, options);

@@ -118,3 +118,17 @@ test("two objects that are one in the cluster are refused with both producers", 
     /share one identity.*main\.ts:1.*main\.ts:2/s,
   );
 });
+
+test.for([
+  ["\n", false],
+  ["-----BEGIN CERTIFICATE-----", true],
+] as const)("a conversion caBundle of %j is kept: %s", ([pem, isKept]) => {
+  const spec = { conversion: { webhook: { clientConfig: { caBundle: btoa(pem) } } } };
+  const { targets } = run({
+    apiVersion: "apiextensions.k8s.io/v1",
+    kind: "CustomResourceDefinition",
+    metadata: { name: "a" },
+    spec,
+  });
+  expect(JSON.stringify(targets).includes("caBundle")).toBe(isKept);
+});

@@ -25,8 +25,6 @@ const RETRY_MS = 60_000;
 /** In milliseconds. */
 const backOff = { first: 250, longest: 5_000 } as const;
 
-const MAX_CONFLICT_RETRIES = 5;
-
 /** The default number of requests in flight. */
 export const CONCURRENCY = 16;
 
@@ -35,6 +33,8 @@ export interface RetryOptions {
   readonly signal?: AbortSignal | undefined;
   /** Give up after this long, in milliseconds. @default RETRY_MS */
   readonly timeoutMs?: number | undefined;
+  /** How often a 409 is retried. @default 5 */
+  readonly maxConflicts?: number | undefined;
   /** After it aborts, the next failure is final. */
   readonly stop?: AbortSignal | undefined;
   /** Called once, before the first retry. */
@@ -45,7 +45,7 @@ export interface RetryOptions {
 
 /** Retries `work` on transient failures. It must be idempotent, like an apply. */
 export async function withRetries<T>(work: () => Promise<T>, options: RetryOptions): Promise<T> {
-  const { host, signal, timeoutMs = RETRY_MS, unknownKindMs = 0 } = options;
+  const { host, signal, timeoutMs = RETRY_MS, unknownKindMs = 0, maxConflicts = 5 } = options;
   const startMs = host.now().getTime();
   let conflicts = 0;
   for (
@@ -61,7 +61,7 @@ export async function withRetries<T>(work: () => Promise<T>, options: RetryOptio
       const verdict = judge(error);
       const limitMs = verdict === "retry" ? timeoutMs : verdict === "unknown kind" ? unknownKindMs : 0;
       if (hasStatusCode(error, 409)) conflicts += 1;
-      if (passedMs >= limitMs || conflicts > MAX_CONFLICT_RETRIES || options.stop?.aborted === true) throw error;
+      if (passedMs >= limitMs || conflicts > maxConflicts || options.stop?.aborted === true) throw error;
       if (attempt === 1) options.onRetry?.(error);
       await host.sleep(Math.max(retryAfterMs(error), delayMs * (0.5 + host.random() / 2)), signal);
     }

@@ -26,7 +26,7 @@ export interface ManifestReadOptions extends YamlReadOptions {
    * @default false
    */
   readonly skipEmpty?: boolean | undefined;
-  /** Accept top-level arrays of objects, as written by jsonnet and CUE. kubectl rejects them. @default false */
+  /** Accept arrays and maps of objects, as written by jsonnet and CUE. kubectl rejects them. @default false */
   readonly opensArrays?: boolean | undefined;
 }
 
@@ -36,8 +36,7 @@ export function readManifests(text: string, options: ManifestReadOptions, librar
   const problems: string[] = [];
   for (const { value, line } of readYamlDocuments(text, options, library)) {
     if (options.skipEmpty === true && hasNothing(value)) continue;
-    const listed = options.opensArrays === true && isJsonArray(value) ? value : undefined;
-    const opened = listed?.flatMap((item, index) => openListAt(item, [index])) ?? openListAt(value);
+    const opened = options.opensArrays === true ? openCollections(value, []) : openListAt(value);
     for (const { value: object, path } of opened) {
       const faults = [...findFaults(object)].map((fault) => ({ ...fault, path: [...path, ...fault.path] }));
       problems.push(...faults.map((fault) => `${options.source}:${describe(fault, text, line, library())}`));
@@ -46,6 +45,15 @@ export function readManifests(text: string, options: ManifestReadOptions, librar
   }
   if (problems.length > 0) throw new SlipwayError(problems.join("\n"), { code: "INVALID_YAML" });
   return manifests;
+}
+
+function openCollections(value: JsonValue, path: Path): ReturnType<typeof openListAt> {
+  if (isJsonArray(value)) return value.flatMap((item, index) => openCollections(item, [...path, index]));
+  if (!isJsonObject(value) || "kind" in value || "apiVersion" in value || "metadata" in value)
+    return openListAt(value, path);
+  const inside = Object.entries(value).flatMap(([name, member = null]) => openCollections(member, [...path, name]));
+  const isCollection = inside.some((each) => isJsonObject(each.value) && "apiVersion" in each.value);
+  return isCollection ? inside : openListAt(value, path);
 }
 
 function* findFaults(value: JsonValue): Generator<Fault> {

@@ -79,7 +79,7 @@ function isSimple(text: string): boolean {
 
 /** Keywords have at most five letters, and `e5` is a number. */
 function beginsLongWord(text: string): boolean {
-  return text.length > 5 ? /^[fnotyFNOTY]|^[eE][A-Za-z]/.test(text) : /^[eE][A-Za-z]/.test(text);
+  return text.length > 5 ? /^[fnotyFNOTY]|^[eE][A-Za-z]|^--[a-z]/.test(text) : /^[eE][A-Za-z]/.test(text);
 }
 
 /** An indicator at the start, a colon or a hash sign that means something, or blanks at an end. */

@@ -130,7 +130,8 @@ class LineStart {
   readonly isExplicit: boolean;
   /** Caches the last value and its formatted line, because objects of a kind often repeat values. */
   #text: string | undefined;
-  #line = "";
+  #formatted = "";
+  #line: string | undefined;
 
   constructor(scalar: string, block: string, isExplicit: boolean) {
     this.scalar = scalar;
@@ -140,13 +141,16 @@ class LineStart {
 
   /** Returns the cached line if `text` equals the last value. */
   lineOf(text: string): string | undefined {
-    return text === this.#text ? this.#line : undefined;
+    if (text !== this.#text) return undefined;
+    this.#line ??= flat(this.scalar, this.#formatted);
+    return this.#line;
   }
 
-  remember(text: string, line: string): void {
+  remember(text: string, formatted: string): void {
     if (text.length > MAX_REMEMBERED) return;
     this.#text = text;
-    this.#line = line;
+    this.#formatted = formatted;
+    this.#line = undefined;
   }
 }
 
@@ -157,6 +161,8 @@ const MAX_REMEMBERED = 256;
 interface Shape {
   readonly names: readonly string[];
   readonly keys: readonly KeyLine[];
+  /** The shape that came next last time. Documents of one kind repeat the same sequence. */
+  next: Shape | undefined;
 }
 
 /** Formatting caches for one depth. Most keys, and most combinations of keys, recur. */
@@ -169,24 +175,32 @@ class Level {
   /** By the first name. */
   readonly #shapes: Map<string, Shape[]> = new Map();
   #shapeCount = 0;
+  #last: Shape | undefined;
 
   constructor(depth: number, sortKeys: boolean) {
     this.#sortKeys = sortKeys;
     this.indent = "  ".repeat(depth);
     this.lineBreak = `\n${this.indent}`;
-    this.item = `${this.lineBreak}- `;
+    this.item = flat(this.lineBreak, "- ");
   }
 
   /** Returns the object's formatted keys in output order. */
   keysOf(object: JsonObject): readonly KeyLine[] {
     const names = Object.keys(object);
-    const [first] = names;
-    if (first === undefined) return [];
-    for (const shape of this.#shapes.get(first) ?? []) if (areAlike(shape.names, names)) return shape.keys;
+    const expected = this.#last?.next;
+    const shape = expected !== undefined && areAlike(expected.names, names) ? expected : this.#shapeOf(names);
+    if (this.#last !== undefined) this.#last.next = shape;
+    this.#last = names.length <= MAX_SHAPE_LENGTH ? shape : undefined;
+    return shape.keys;
+  }
+
+  #shapeOf(names: readonly string[]): Shape {
+    const [first = ""] = names;
+    for (const shape of this.#shapes.get(first) ?? []) if (areAlike(shape.names, names)) return shape;
     const sorted = this.#sortKeys ? names.toSorted(byCodeUnit) : names;
-    const keys = sorted.map((name) => this.#key(name));
-    if (names.length <= MAX_SHAPE_LENGTH) this.#addShape(first, { names, keys });
-    return keys;
+    const shape = { names, keys: sorted.map((name) => this.#key(name)), next: undefined };
+    if (names.length <= MAX_SHAPE_LENGTH) this.#addShape(first, shape);
+    return shape;
   }
 
   #addShape(first: string, shape: Shape): void {
@@ -210,7 +224,7 @@ class Level {
     const key = {
       name,
       first: new LineStart(scalar, block, isExplicit),
-      other: new LineStart(this.lineBreak + scalar, this.lineBreak + block, isExplicit),
+      other: new LineStart(flat(this.lineBreak, scalar), flat(this.lineBreak, block), isExplicit),
       hasLoneSurrogate: loneSurrogate.test(name),
     };
     if (this.#keys.size >= MAX_KEYS) this.#keys.clear();
@@ -228,6 +242,11 @@ const MAX_SHAPES = 500;
 
 /** Maximum cached shapes with the same first key. They are searched linearly. */
 const MAX_ALIKE = 8;
+
+/** Joins into one contiguous string. V8 keeps the result of `+` as a tree, which it walks again wherever it is written. */
+function flat(start: string, end: string): string {
+  return [start, end].join("");
+}
 
 function areAlike(names: readonly string[], others: readonly string[]): boolean {
   if (names.length !== others.length) return false;
@@ -251,14 +270,16 @@ class YamlWriter {
   format(document: JsonValue | undefined): string {
     if (document === undefined && this.#lenient) return "\n";
     this.#document = document;
-    const text = this.#hasLines(document) ? this.#block(document, 0, true) : this.#scalar(document, 0);
+    const text = this.#block(document, 0, true) || this.#scalar(document, 0);
     this.#document = undefined;
     return `${text}\n`;
   }
 
-  /** `goesOn`: the first line has already been started. */
-  #block(container: JsonArray | JsonObject, depth: number, goesOn: boolean): string {
-    if (depth >= MAX_DEPTH) throw this.#refusal();
+  /** Returns `""` for a scalar or an empty collection. `goesOn`: the first line has already been started. */
+  #block(container: JsonValue | undefined, depth: number, goesOn: boolean): string {
+    if (typeof container !== "object" || container === null) return "";
+    if (this.#tidy?.accept(container) === false) throw NOT_ACCEPTED;
+    if (depth >= MAX_DEPTH && Object.keys(container).length > 0) throw this.#refusal();
     const level = this.#level(depth);
     return isJsonArray(container)
       ? this.#list(container, level, depth, goesOn)
@@ -275,8 +296,10 @@ class YamlWriter {
       const start = isBegun ? key.first : key.other;
       isBegun = false;
       if (typeof member === "string") text += start.lineOf(member) ?? this.#textLine(start, member, depth + 1);
-      else if (this.#hasLines(member)) text += start.block + this.#block(member, depth + 1, start.isExplicit);
-      else text += start.scalar + this.#scalar(member, depth + 1);
+      else {
+        const block = this.#block(member, depth + 1, start.isExplicit);
+        text += block === "" ? start.scalar + this.#scalar(member, depth + 1) : start.block + block;
+      }
     }
     return text;
   }
@@ -287,19 +310,10 @@ class YamlWriter {
     return member === null && this.#tidy !== undefined;
   }
 
-  /** Whether the value is written as a block collection. */
-  #hasLines(value: JsonValue | undefined): value is JsonArray | JsonObject {
-    if (typeof value !== "object" || value === null) return false;
-    if (this.#tidy?.accept(value) === false) throw NOT_ACCEPTED;
-    if (isJsonArray(value)) return value.length > 0;
-    for (const name in value) if (Object.hasOwn(value, name) && !this.#isAbsent(value[name])) return true;
-    return false;
-  }
-
   #textLine(start: LineStart, text: string, depth: number): string {
-    const line = start.scalar + this.#string(text, this.#level(depth).indent);
-    if (!loneSurrogate.test(text)) start.remember(text, line);
-    return line;
+    const formatted = this.#string(text, this.#level(depth).indent);
+    if (formatted === text || !loneSurrogate.test(text)) start.remember(text, formatted);
+    return start.scalar + formatted;
   }
 
   #list(list: JsonArray, level: Level, depth: number, goesOn: boolean): string {
@@ -309,7 +323,7 @@ class YamlWriter {
       if (item === undefined) this.#doubt();
       text += isBegun ? "- " : level.item;
       isBegun = false;
-      text += this.#hasLines(item) ? this.#block(item, depth + 1, true) : this.#scalar(item, depth + 1);
+      text += this.#block(item, depth + 1, true) || this.#scalar(item, depth + 1);
     }
     return text;
   }
@@ -326,7 +340,7 @@ class YamlWriter {
 
   #string(text: string, indent: string): string {
     const formatted = formatYamlString(text, indent);
-    if (formatted.startsWith('"') && loneSurrogate.test(text)) this.#doubt();
+    if (formatted !== text && loneSurrogate.test(text)) this.#doubt();
     return formatted;
   }
 

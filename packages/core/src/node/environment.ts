@@ -1,5 +1,3 @@
-import process from "node:process";
-
 /** `CDK8S_OUTDIR`: the folder that an App writes to when its program names none. */
 export function outdirFromEnvironment(): string | undefined {
   return process.env.CDK8S_OUTDIR;

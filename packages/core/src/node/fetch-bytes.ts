@@ -1,4 +1,4 @@
-import { MessageChannel, receiveMessageOnPort, Worker } from "node:worker_threads";
+import type { MessagePort } from "node:worker_threads";
 import { SlipwayError } from "@slipway/objects";
 
 export interface FetchOptions {
@@ -24,6 +24,7 @@ const MAX_REDIRECTS = 21;
  */
 export function fetchBytes(url: string, { source, idleTimeoutMs }: FetchOptions): Uint8Array {
   const progress = new Int32Array(new SharedArrayBuffer(4));
+  const { MessageChannel, Worker } = process.getBuiltinModule("node:worker_threads"); // few programs need it
   const { port1, port2 } = new MessageChannel();
   const worker = new Worker(fetcher, {
     eval: true,
@@ -46,10 +47,12 @@ export function fetchBytes(url: string, { source, idleTimeoutMs }: FetchOptions)
 }
 
 /** `progress` increases as data arrives. */
-function waitForAnswer(progress: Int32Array, port: MessageChannel["port1"], idleTimeoutMs: number): Answer {
+function waitForAnswer(progress: Int32Array, port: MessagePort, idleTimeoutMs: number): Answer {
   for (;;) {
     const seen = Atomics.load(progress, 0);
-    const received = receiveMessageOnPort(port) as { readonly message: Answer } | undefined;
+    const received = process.getBuiltinModule("node:worker_threads").receiveMessageOnPort(port) as
+      | { readonly message: Answer }
+      | undefined;
     if (received !== undefined) return received.message;
     if (Atomics.wait(progress, 0, seen, idleTimeoutMs) === "timed-out") {
       return { error: `no answer for ${idleTimeoutMs / 1000} seconds` };

@@ -1,4 +1,5 @@
-import { hash } from "node:crypto";
+// An import would evaluate all lazy exports of the module, and so load Web Crypto.
+const { hash } = process.getBuiltinModule("node:crypto");
 
 /** Returns lower-case hex. One-shot hashing is several times faster than creating a Hash object. */
 export function sha1Hex(text: string): string {
