@@ -86,3 +86,10 @@ test("Deployments become available when the test moves the clock, or lets it run
   using _time = cluster.clock.run();
   await expect.poll(() => cluster.clock.now().getTime() - before.getTime()).toBeGreaterThan(0);
 });
+
+test("misspelled options are refused", async () => {
+  await expect(startTestCluster({ controllers: "simulate" as never })).rejects.toThrow("controllers must be one of");
+  await expect(startTestCluster({ definitions: ["nope"] })).rejects.toMatchObject({ code: "READ_FAILED" });
+  await using cluster = await startTestCluster();
+  expect(() => cluster.disturb({ fault: "429" as never })).toThrow("fault must be one of");
+});

@@ -103,9 +103,24 @@ test("a process stops when etcd's data is replaced", async () => {
   await using other = await startEtcd();
   using link = await startLink();
   await using storage = await open("/replaced", link);
+  await storage.create("/a", value);
   link.lead(other.endpoints[0]);
   await once(storage.closed, "abort");
   await expect(storage.get("/a")).rejects.toThrow("its data was replaced or restored from a backup");
+});
+
+test("a process stops when a restored etcd has reached its revision again", async () => {
+  await using original = await startEtcd();
+  await using restored = await startEtcd();
+  using link = await startLink();
+  link.lead(original.endpoints[0]);
+  await using far = await open("/restored", link);
+  await using near = await open("/restored", restored);
+  await far.create("/lost", value);
+  await near.create("/other", value);
+  link.lead(restored.endpoints[0]);
+  await once(far.closed, "abort");
+  expect(far.closed.reason.message).toContain("restored from a backup");
 });
 
 test("the storage outlives one of three members", async () => {

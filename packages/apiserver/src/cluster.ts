@@ -44,6 +44,7 @@ import type { PolicySurroundings } from "./policies/invocations.ts";
 import type { HealthCheck } from "./request/health.ts";
 import type { OperationOptions } from "./request/scope.ts";
 import { type ApiServer, type ApiServerOptions, createApiServer } from "./server.ts";
+import { internalPrefix } from "./storage/keys.ts";
 import { createLock } from "./storage/lock.ts";
 import type { ObjectStorage } from "./storage/storage.ts";
 import { type HttpsClient, HttpsError } from "./webhooks/https-client.ts";
@@ -204,7 +205,10 @@ export function startCluster(options: ClusterOptions): Cluster {
     client.get({ group: "", version: "v1", kind: "Namespace", namespace: "", name });
   const guardAddresses = (kind: ServedKind): ServedKind =>
     kind.names.kind === "Service" && kind.store !== undefined
-      ? { ...kind, store: withUniqueAddresses(kind.store, createLock(storage, "/_slipway/service-lock"), listServices) }
+      ? {
+          ...kind,
+          store: withUniqueAddresses(kind.store, createLock(storage, `${internalPrefix}service-lock`), listServices),
+        }
       : kind;
   server.catalog.offer("Kubernetes", [
     ...builtInKinds({ storage, host, garbageCollection })

@@ -92,6 +92,7 @@ export type { RequestLog, RequestLogEntry } from "./request/request-log.ts";
 export type { OpenRequests, OperationOptions } from "./request/scope.ts";
 export type { ApiServer, ApiServerOptions } from "./server.ts";
 export { createApiServer } from "./server.ts";
+export { internalPrefix } from "./storage/keys.ts";
 export { createMemoryStorage } from "./storage/memory-storage.ts";
 export type {
   ObjectStorage,

@@ -93,7 +93,7 @@ test("logs and the like are up to a pod's node, and no node runs containers here
   const binding = { metadata: { name: "a" }, target: { kind: "Node", name: "n" } };
   await cluster.request("POST", `${pods}/a/binding`, { body: binding });
   for (const name of ["log", "exec", "attach", "portforward"]) {
-    const nowhere = "pod a runs nowhere: this server has no node that runs containers";
+    const nowhere = "pod a is simulated: this server has no node that runs containers";
     expect(await ask(`a/${name}`)).toEqual([400, nowhere]);
   }
   expect((await ask("b/log"))[0]).toBe(404);

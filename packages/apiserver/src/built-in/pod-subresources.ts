@@ -161,7 +161,7 @@ export async function askNode(task: Task, what: "log" | "exec" | "attach" | "por
   const { name } = task.key;
   if (what !== "portforward") checkContainer(pod, task.query.get("container") ?? "");
   if (textAt(pod, "spec", "nodeName") !== "") {
-    throw badRequest(`pod ${name} runs nowhere: this server has no node that runs containers`);
+    throw badRequest(`pod ${name} is simulated: this server has no node that runs containers`);
   }
   if (what === "log") return "";
   throw badRequest(`pod ${name} does not have a host assigned`);

@@ -42,7 +42,8 @@ export function withUniqueAddresses(
         object: live.object,
         damage: live.damage,
         remove: (how, last) => live.remove(how, last),
-        replace: (next, how) => ifFree(caller, [live.object, next], () => live.replace(next, how)),
+        replace: (next, how) =>
+          how.dryRun ? live.replace(next, how) : ifFree(caller, [live.object, next], () => live.replace(next, how)),
       };
     },
   };

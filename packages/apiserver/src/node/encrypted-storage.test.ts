@@ -1,7 +1,10 @@
 import type { JsonValue } from "@slipway/objects";
 import { expect, test } from "vitest";
+import { startCluster } from "../cluster.ts";
+import { systemHost } from "../host.ts";
 import { createMemoryStorage } from "../storage/memory-storage.ts";
 import type { ObjectStorage } from "../storage/storage.ts";
+import { startTestCluster } from "../testing.ts";
 import { encryptAtRest } from "./encrypted-storage.ts";
 import { readEncryptionConfiguration } from "./encryption-config.ts";
 
@@ -39,11 +42,11 @@ test("existing data is encrypted, moved to a new key, and decrypted again", asyn
   expect(await read(await encryptAtRest(raw, []))).toBe("hunter2");
 });
 
-test("a missing or wrong key is refused, and a ciphertext is bound to its object", async () => {
+test("a missing key, a wrong key or a misspelled resource is refused, and a ciphertext is bound to its object", async () => {
   const raw = createMemoryStorage();
   const storage = await encryptAtRest(raw, rules([key("a")]));
   await storage.create(login, plain);
-  for (const wrong of [[], rules([key("b")]), rules([key("a", btoa("x".repeat(16)))])]) {
+  for (const wrong of [[], rules([key("a")], ["secret"]), rules([key("b")]), rules([key("a", btoa("x".repeat(16)))])]) {
     await expect(encryptAtRest(raw, wrong)).rejects.toMatchObject({ code: "DECRYPTION_FAILED" });
   }
   await raw.create("//secrets/mine/copy", (await raw.get(login))?.value ?? plain);
@@ -68,4 +71,24 @@ test("a configuration that would not encrypt is refused", () => {
   expect(() => rules([key("a", "c2hvcnQ=")])).toThrow("keys[0].secret must be 16, 24 or 32 bytes in base64");
   expect(() => rules([key("a")], ["Secret"])).toThrow("resources must be a list of lower-case plural names");
   expect(() => rules([])).toThrow("providers must be a list with at least one entry");
+});
+
+test("a server that lacks another server's key stops, and reports no object as deleted", async () => {
+  const raw = createMemoryStorage();
+  const seen: string[] = [];
+  const shared = { ...raw, catchUp: async () => {}, [Symbol.asyncDispose]: async () => void seen.push("closed") };
+  await using cluster = await startTestCluster({ storage: raw });
+  const host = systemHost(() => {});
+  const storage = await encryptAtRest(shared, [], ({ code }) => seen.push(code));
+  await using lacking = startCluster({
+    storage,
+    host,
+    version: {},
+    authenticate: async () => undefined,
+    authorize: () => true,
+  });
+  await cluster.client.create({ apiVersion: "v1", kind: "Secret", metadata: { name: "login", namespace: "default" } });
+  await lacking.server.catalog.find("", "v1", "secrets")?.kind.reader?.follow?.(() => seen.push("changed"));
+  await encryptAtRest(raw, rules([key("a")]));
+  expect(seen).toEqual(["DECRYPTION_FAILED", "closed"]);
 });

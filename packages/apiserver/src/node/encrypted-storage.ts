@@ -1,6 +1,7 @@
 import { createCipheriv, createDecipheriv, randomBytes } from "node:crypto";
 import { SlipwayError } from "@slipway/objects";
 import { toEvent } from "../storage/event-hub.ts";
+import { internalPrefix } from "../storage/keys.ts";
 import { type ObjectStorage, StorageError, type StorageEvent, type StoredValue } from "../storage/storage.ts";
 import type { EncryptionKey, EncryptionRule } from "./encryption-config.ts";
 
@@ -10,28 +11,48 @@ const nonceBytes = 12;
 const tagBytes = 16;
 
 /** Exists once encryption has been used. Without it, a start without encryption need not look at every value. */
-const usedKey = "/_slipway/encryption";
+const usedKey = `${internalPrefix}encryption`;
 
 /**
  * Encrypts the resources that the rules name with AES-GCM. Values that are stored in plain text or with an older key are
  * rewritten first. Disposing the result disposes `storage`.
  *
+ * If another process writes with a key that the rules lack, `onMissingKey` is called and the storage closes: a server that
+ * went on without those objects would act as if they had been deleted.
+ *
  * @throws {SlipwayError} `DECRYPTION_FAILED` when a stored value needs a key that the rules lack; nothing is changed then.
  */
-export async function encryptAtRest(storage: ObjectStorage, rules: readonly EncryptionRule[]): Promise<ObjectStorage> {
+export async function encryptAtRest(
+  storage: ObjectStorage,
+  rules: readonly EncryptionRule[],
+  onMissingKey?: (error: SlipwayError) => void,
+): Promise<ObjectStorage> {
+  const keyring = new Keyring(rules);
+  if (storage.catchUp !== undefined) {
+    storage.follow("", (event) => {
+      if (event.type !== "put" || keyring.decrypt(event.key, event.value) !== undefined) return;
+      onMissingKey?.(missingKey(event));
+      void storage[Symbol.asyncDispose]();
+    });
+  }
   const wasUsed = (await storage.get(usedKey)) !== undefined;
   if (rules.length === 0 && !wasUsed) return storage;
-  const keyring = new Keyring(rules);
+  if (!wasUsed) await storage.create(usedKey, new Uint8Array()).catch(ignoreLostRace);
+  await rewriteOutdated(storage, keyring);
+  return withKeyring(storage, keyring);
+}
+
+/** Checks all values first, then rewrites those that are not stored as the rules say. */
+async function rewriteOutdated(storage: ObjectStorage, keyring: Keyring): Promise<void> {
   const outdated = (await storage.list("")).items.flatMap((stored) => {
     const plain = keyring.decrypt(stored.key, stored.value);
     if (plain === undefined) throw missingKey(stored);
+    if (keyNameOf(stored.value) !== undefined && keyring.ruleFor(stored.key) === undefined) throw missingRule(stored);
     return stored.key === usedKey || keyring.isCurrent(stored) ? [] : [{ ...stored, plain }];
   });
-  if (!wasUsed) await storage.create(usedKey, new Uint8Array()).catch(ignoreLostRace);
   for (const { key, plain, revision } of outdated) {
     await storage.update(key, keyring.encrypt(key, plain), revision).catch(ignoreLostRace);
   }
-  return withKeyring(storage, keyring);
 }
 
 function withKeyring(storage: ObjectStorage, keyring: Keyring): ObjectStorage {
@@ -116,11 +137,15 @@ class Keyring {
     return keyNameOf(value) === this.#writeKey(key)?.name;
   }
 
-  #writeKey(storageKey: string): EncryptionKey | undefined {
+  ruleFor(storageKey: string): EncryptionRule | undefined {
     // The server's own records hold its signing keys, and are protected like Secrets.
-    const [, group = "", resource = ""] = (storageKey.startsWith("/_slipway/") ? "//secrets" : storageKey).split("/");
+    const [, group = "", resource = ""] = (storageKey.startsWith(internalPrefix) ? "//secrets" : storageKey).split("/");
     const names = ["*.*", `*.${group}`, `${resource}.${group}`, ...(group === "" ? [resource] : [])];
-    const key = this.#rules.find(({ resources }) => resources.some((name) => names.includes(name)))?.keys[0];
+    return this.#rules.find(({ resources }) => resources.some((name) => names.includes(name)));
+  }
+
+  #writeKey(storageKey: string): EncryptionKey | undefined {
+    const key = this.ruleFor(storageKey)?.keys[0];
     return key === "identity" ? undefined : key;
   }
 }
@@ -140,6 +165,14 @@ function missingKey({ key, value }: StoredValue): SlipwayError {
   return new SlipwayError(
     `the stored value ${key} is encrypted with the key "${keyNameOf(value)}", which is missing or has another secret. ` +
       "Start with an encryption configuration that contains this key (--encryption-provider-config).",
+    { code: "DECRYPTION_FAILED" },
+  );
+}
+
+function missingRule({ key }: StoredValue): SlipwayError {
+  return new SlipwayError(
+    `the stored value ${key} is encrypted, but the encryption configuration does not list its resource. ` +
+      "Check the spelling. To decrypt a resource, list it with identity as the first provider.",
     { code: "DECRYPTION_FAILED" },
   );
 }

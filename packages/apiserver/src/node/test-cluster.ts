@@ -46,6 +46,8 @@ const dayMs = 86_400_000;
  * program, and is gone when it is disposed.
  */
 export async function startTestCluster(options: TestClusterOptions = {}): Promise<TestCluster> {
+  if (options.controllers !== undefined)
+    assertOneOf("controllers", options.controllers, ["basic", "workloads", "simulated"]);
   const definitions = await Promise.all(
     (options.definitions ?? []).map(async (given) => (typeof given === "string" ? readObjects(given) : [given])),
   );
@@ -91,7 +93,10 @@ export async function startTestCluster(options: TestClusterOptions = {}): Promis
       clientKey: admin.key,
     }),
     hangingWebhook: { url: `${listener.url}${hangingPath}`, caBundle: btoa(authority.certificate) },
-    disturb: disturbances.disturb,
+    disturb(disturbance) {
+      assertOneOf("fault", disturbance.fault, ["too many requests", "unavailable", "reset", "slow"]);
+      return disturbances.disturb(disturbance);
+    },
     async snapshot() {
       saved = await saveState(cluster.storage);
     },
@@ -101,4 +106,10 @@ export async function startTestCluster(options: TestClusterOptions = {}): Promis
       await cluster[Symbol.asyncDispose]();
     },
   };
+}
+
+/** Tests in JavaScript have no compiler to catch a typo, and would pass without testing anything. */
+function assertOneOf<Value>(option: string, value: Value, choices: readonly Value[]): void {
+  if (!choices.includes(value))
+    throw new TypeError(`${option} must be one of ${JSON.stringify(choices)}, not ${JSON.stringify(value)}`);
 }

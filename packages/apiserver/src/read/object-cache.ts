@@ -192,6 +192,8 @@ export class ResourceCache<Value> {
     this.#snapshots.clear();
     if (object === undefined) this.#remove(key);
     else this.#put({ key, revision, object });
+    // An unreadable object still exists. Reporting it as deleted would make controllers delete what depends on it.
+    if (event.type === "put" && object === undefined) return;
     const change: CacheEvent = { key, revision, object, before };
     const previousSize = event.previous === undefined ? 0 : sizeOf(event.previous);
     this.#log.add(change, Math.max(previousSize, event.type === "put" ? sizeOf(event.value) : 0));

@@ -40,3 +40,6 @@ export function prefixEnd(prefix: string): string | undefined {
   }
   return undefined;
 }
+
+/** The prefix of the server's own records. No API group can have this name. */
+export const internalPrefix = "/_slipway/";

@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { mkdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
-import { type ObjectStorage, StorageError } from "@slipway/apiserver";
+import { internalPrefix, type ObjectStorage, StorageError } from "@slipway/apiserver";
 import {
   type Certificates,
   type EncryptionRule,
@@ -68,14 +68,16 @@ export async function openState(folder: string, options: StateOptions, stack: Cl
     );
   }
   const shared = stack.use(await openEtcdStorage(etcd));
-  const storage = await encryptAtRest(shared, encryption);
-  const loadedDefinitions = storedRecord(storage, "/_slipway/loaded-definitions");
+  const failure = new AbortController();
+  shared.closed.addEventListener("abort", () => failure.abort(shared.closed.reason));
+  const storage = await encryptAtRest(shared, encryption, (error) => failure.abort(error));
+  const loadedDefinitions = storedRecord(storage, `${internalPrefix}loaded-definitions`);
   return {
     isNew: (await loadedDefinitions.read()) === undefined,
     storage,
-    certificates: await shareKeys(storedRecord(storage, "/_slipway/keys"), join(folder, "certificates"), now),
+    certificates: await shareKeys(storedRecord(storage, `${internalPrefix}keys`), join(folder, "certificates"), now),
     loadedDefinitions,
-    failed: shared.closed,
+    failed: failure.signal,
   };
 }
 

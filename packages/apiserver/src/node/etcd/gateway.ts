@@ -22,7 +22,7 @@ export interface KeyValue {
 
 /** The fields that we use of the responses to Range, Txn and Watch. */
 export interface EtcdResponse {
-  readonly header: { readonly cluster_id: string; readonly revision: string };
+  readonly header: { readonly revision: string };
   readonly kvs?: readonly KeyValue[];
   readonly more?: boolean;
   readonly succeeded?: boolean;
@@ -34,11 +34,11 @@ export interface EtcdResponse {
 }
 
 /** etcd has rejected a request. Another member would do the same. */
-export class EtcdRefusal extends SlipwayError {}
+export class EtcdError extends SlipwayError {}
 
 /** Whether etcd has rejected a request with a message that contains `reason`. */
-export function isRefusal(error: unknown, reason: string): boolean {
-  return error instanceof EtcdRefusal && error.message.includes(reason);
+export function isEtcdError(error: unknown, reason: string): boolean {
+  return error instanceof EtcdError && error.message.includes(reason);
 }
 
 /**
@@ -64,7 +64,7 @@ export class EtcdGateway implements Disposable {
   /**
    * Tries each member once. A transaction is repeated only if it was certainly not received.
    *
-   * @throws {SlipwayError} an {@link EtcdRefusal}, or `STORAGE_UNAVAILABLE`
+   * @throws {SlipwayError} an {@link EtcdError}, or `STORAGE_UNAVAILABLE`
    */
   async call(method: "range" | "txn" | "compaction", request: object): Promise<EtcdResponse> {
     for (let attempt = 1; ; attempt++) {
@@ -73,7 +73,7 @@ export class EtcdGateway implements Disposable {
         const response = await this.#post(`kv/${method}`, request, { timeout: this.timeoutMs });
         return JSON.parse(await text(response));
       } catch (error) {
-        if (error instanceof EtcdRefusal) throw error;
+        if (error instanceof EtcdError) throw error;
         this.#leave(member);
         const { code, message } = error as NodeJS.ErrnoException;
         const mayRepeat = method !== "txn" || code === "ECONNREFUSED";
@@ -129,7 +129,7 @@ export class EtcdGateway implements Disposable {
     const answer = await text(response);
     const message = /"message": *"([^"]*)/.exec(answer)?.[1] ?? `HTTP ${statusCode} ${answer.trim().slice(0, 200)}`;
     if (statusCode >= 499) throw new Error(message); // 499: the member is shutting down
-    throw new EtcdRefusal(`${this.name}: ${message}`, { code: "STORAGE_FAILED" });
+    throw new EtcdError(`${this.name}: ${message}`, { code: "STORAGE_FAILED" });
   }
 }
 

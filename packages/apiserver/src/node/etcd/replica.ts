@@ -1,8 +1,12 @@
+import { isDeepStrictEqual } from "node:util";
 import { SlipwayError } from "@slipway/objects";
 import { abortScope, pause } from "@slipway/objects/cluster";
 import type { StoredValue } from "../../storage/storage.ts";
 import { defaultHistorySize, VersionedMap } from "../../storage/versioned-map.ts";
-import { type EtcdGateway, type EtcdResponse, isRefusal, type KeyValue, toBase64 } from "./gateway.ts";
+import { type EtcdGateway, type EtcdResponse, isEtcdError, type KeyValue, toBase64 } from "./gateway.ts";
+
+const replacedData = "its data was replaced or restored from a backup";
+const missedChanges = "it has compacted changes that this server has not seen";
 
 const pageSize = 200;
 const reconnectMs = 100;
@@ -22,7 +26,6 @@ export class EtcdReplica {
   readonly #prefix: string;
   readonly #stop = new AbortController();
   readonly #waiters = new Set<() => void>();
-  #clusterId: string | undefined;
   #reconnect = (): void => {};
   #lastCatchUp: Promise<unknown> = Promise.resolve();
   #nextCatchUp: Promise<void> | undefined;
@@ -45,7 +48,7 @@ export class EtcdReplica {
         this.map.load(await this.#readAll(revision), revision);
         break;
       } catch (error) {
-        if (!isRefusal(error, "compacted")) throw error;
+        if (!isEtcdError(error, "compacted")) throw error;
       }
     }
     void this.#follow();
@@ -95,9 +98,8 @@ export class EtcdReplica {
   async #askRevision(): Promise<number> {
     const known = this.map.newest();
     const { header } = await this.#gateway.call("range", probe);
-    this.#clusterId ??= header.cluster_id;
-    if (header.cluster_id !== this.#clusterId || Number(header.revision) < known) {
-      this.#fail("its data was replaced or restored from a backup");
+    if (Number(header.revision) < known) {
+      this.#fail(replacedData);
     }
     return Number(header.revision);
   }
@@ -111,7 +113,7 @@ export class EtcdReplica {
         await this.#gateway.call("range", { ...probe, revision });
         high = revision;
       } catch (error) {
-        if (!isRefusal(error, "compacted")) throw error;
+        if (!isEtcdError(error, "compacted")) throw error;
         low = revision + 1;
       }
     }
@@ -129,25 +131,38 @@ export class EtcdReplica {
   }
 
   async #follow(): Promise<void> {
-    while (!this.closed.aborted) {
+    for (let isFirst = true; !this.closed.aborted; isFirst = false) {
       const connection = abortScope(this.closed);
       this.#reconnect = () => connection.end();
       // Failures need no report here: every read and write reports them while they last.
-      await this.#watch(connection.signal).catch(() => {});
+      await (isFirst ? Promise.resolve() : this.#verify()).then(() => this.#watch(connection.signal)).catch(() => {});
       connection.end();
       await pause(reconnectMs, this.closed);
     }
   }
 
-  async #watch(signal: AbortSignal): Promise<void> {
+  /** While the watch was down, etcd may have been restored and have reached the same revision again with other writes. */
+  async #verify(): Promise<void> {
     await this.#askRevision();
+    const { items, revision } = this.map.list("");
+    const stored = await this.#readAll(revision).catch((error: unknown) => {
+      throw isEtcdError(error, "compacted") ? this.#fail(missedChanges) : error;
+    });
+    if (!isDeepStrictEqual(stored, items)) this.#fail(replacedData);
+  }
+
+  async #watch(signal: AbortSignal): Promise<void> {
     const all = { key: probe.key, range_end: probe.key, start_revision: this.map.newest() + 1, fragment: true };
     const fragments: EtcdResponse[] = [];
     for await (const response of this.#gateway.watch(all, signal)) {
-      if (response.compact_revision !== undefined) this.#fail("it has compacted changes that this server has not seen");
+      if (response.compact_revision !== undefined) this.#fail(missedChanges);
       if (response.canceled === true) return;
       fragments.push(response);
-      if (response.fragment !== true) this.#apply(fragments.splice(0));
+      try {
+        if (response.fragment !== true) this.#apply(fragments.splice(0));
+      } catch (error) {
+        this.#fail(`one of its changes could not be applied (${error})`);
+      }
     }
   }
 

@@ -2,7 +2,7 @@ import { SlipwayError, unclassified } from "@slipway/objects";
 import { assertStorableKey, isStorableKey } from "../../storage/keys.ts";
 import { refusalOf, type Write } from "../../storage/refusals.ts";
 import type { ObjectStorage } from "../../storage/storage.ts";
-import { type EtcdConnection, EtcdGateway, isRefusal, toBase64 } from "./gateway.ts";
+import { type EtcdConnection, EtcdGateway, isEtcdError, toBase64 } from "./gateway.ts";
 import { EtcdReplica } from "./replica.ts";
 
 export interface EtcdStorageOptions extends EtcdConnection {
@@ -60,7 +60,7 @@ export async function openEtcdStorage(options: EtcdStorageOptions): Promise<Etcd
       await replica.catchUp();
       map.compact(revision);
       await gateway.call("compaction", { revision }).catch((error: unknown) => {
-        if (!isRefusal(error, "compacted")) throw error;
+        if (!isEtcdError(error, "compacted")) throw error;
       });
     },
     async [Symbol.asyncDispose]() {
@@ -139,7 +139,7 @@ function transaction(write: Write, key: string): object {
 
 /** kube-apiserver passes these refusals of etcd on to its clients. */
 function tellClient(error: unknown): never {
-  if (isRefusal(error, "space exceeded")) throw unclassified("etcdserver: mvcc: database space exceeded");
-  const isTooLarge = isRefusal(error, "too large") || isRefusal(error, "larger than max");
+  if (isEtcdError(error, "space exceeded")) throw unclassified("etcdserver: mvcc: database space exceeded");
+  const isTooLarge = isEtcdError(error, "too large") || isEtcdError(error, "larger than max");
   throw isTooLarge ? unclassified("etcdserver: request is too large") : error;
 }
