@@ -4,16 +4,17 @@ import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { basename, join, resolve } from "node:path";
-import { afterAll, beforeAll, expect, test, vi } from "vitest";
-import { type RealCluster, runProgram, startRealCluster } from "../../testbed/src/index.ts";
+import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
+import { attachFlux, ensurePrograms, type RealCluster, runProgram, startRealCluster } from "../../testbed/src/index.ts";
+import { startDevServer } from "../support/dev-server.ts";
 
+const programs = await ensurePrograms(["helm"]);
 const chart = resolve(import.meta.dirname, "../../testbed/charts/hello");
 
-let cluster: RealCluster;
+let cluster: Pick<RealCluster, "kubeconfig" | "run">;
 let folder: string;
 let server: Server;
 beforeAll(async () => {
-  cluster = await startRealCluster({ flux: true });
   folder = await mkdtemp(join(tmpdir(), "slipway-charts-"));
   await packageChart("0.1.0");
   await packageChart("0.2.0");
@@ -22,14 +23,13 @@ beforeAll(async () => {
 });
 afterAll(async () => {
   server?.close();
-  await cluster?.[Symbol.asyncDispose]();
   if (folder !== undefined) await rm(folder, { recursive: true, force: true });
 });
 
 /** Settings and caches of the person who runs this are left alone. */
 function helm(...args: readonly string[]): Promise<string> {
   const env = { HELM_CACHE_HOME: folder, HELM_CONFIG_HOME: folder, HELM_DATA_HOME: folder };
-  return runProgram(cluster.helm, args, { env });
+  return runProgram(programs.helm, args, { env });
 }
 
 function packageChart(version: string): Promise<string> {
@@ -88,27 +88,59 @@ async function expectGreeting(data: Readonly<Record<string, string>>): Promise<v
   await cluster.run(["wait", "--for=condition=Ready", "--timeout=60s", "helmrelease/greeting"]);
 }
 
-test("a HelmRelease of a chart on loopback is installed", async () => {
-  await apply(repository(), release("0.1.0", "hello"));
-  await expectGreeting({ message: "hello", chartVersion: "0.1.0" });
+describe("on kube-apiserver", () => {
+  beforeAll(async () => {
+    const real = await startRealCluster({ flux: true });
+    cluster = real;
+    return () => real[Symbol.asyncDispose]();
+  });
+  releaseLifeCycle();
 });
 
-test("other values upgrade it", async () => {
-  await apply(release("0.1.0", "good morning"));
-  await expectGreeting({ message: "good morning", chartVersion: "0.1.0" });
+describe("on npm start", () => {
+  beforeAll(async () => {
+    const ours = await startDevServer("--releases=external");
+    const flux = await attachFlux(ours.kubeconfig);
+    cluster = ours;
+    return async () => {
+      const errors = ours.errors();
+      for (const each of [flux, ours]) await each[Symbol.asyncDispose]();
+      expect(errors).toBe("");
+    };
+  });
+  releaseLifeCycle();
+
+  test.runIf(process.platform === "linux")("both controllers hold their Lease, and have recorded Events", async () => {
+    expect(await cluster.run(["get", "leases", "-n", "flux-system"])).toMatch(
+      /helm-controller.*_.*\nsource-controller.*_/,
+    );
+    expect(await cluster.run(["get", "events"])).toContain("InstallSucceeded");
+  });
 });
 
-test("another version of the chart upgrades it", async () => {
-  await apply(release("0.2.0", "good morning"));
-  await expectGreeting({ message: "good morning", chartVersion: "0.2.0" });
-  const { status } = JSON.parse(await cluster.run(["get", "helmrelease", "greeting", "-o", "json"]));
-  expect(status.history[0]).toMatchObject({ chartVersion: "0.2.0", status: "deployed", version: 3 });
-  expect(await runProgram(cluster.helm, ["list", "--short"], { env: { KUBECONFIG: cluster.kubeconfig } })).toBe(
-    "greeting\n",
-  );
-});
+function releaseLifeCycle(): void {
+  test("a HelmRelease of a chart on loopback is installed", async () => {
+    await apply(repository(), release("0.1.0", "hello"));
+    await expectGreeting({ message: "hello", chartVersion: "0.1.0" });
+  });
 
-test("deleting it uninstalls the chart", async () => {
-  await cluster.run(["delete", "helmrelease", "greeting", "--timeout=60s"]);
-  expect(await cluster.run(["get", "configmap", "greeting", "--ignore-not-found"])).toBe("");
-});
+  test("other values upgrade it", async () => {
+    await apply(release("0.1.0", "good morning"));
+    await expectGreeting({ message: "good morning", chartVersion: "0.1.0" });
+  });
+
+  test("another version of the chart upgrades it", async () => {
+    await apply(release("0.2.0", "good morning"));
+    await expectGreeting({ message: "good morning", chartVersion: "0.2.0" });
+    const { status } = JSON.parse(await cluster.run(["get", "helmrelease", "greeting", "-o", "json"]));
+    expect(status.history[0]).toMatchObject({ chartVersion: "0.2.0", status: "deployed", version: 3 });
+    expect(await runProgram(programs.helm, ["list", "--short"], { env: { KUBECONFIG: cluster.kubeconfig } })).toBe(
+      "greeting\n",
+    );
+  });
+
+  test("deleting it uninstalls the chart", async () => {
+    await cluster.run(["delete", "helmrelease", "greeting", "--timeout=60s"]);
+    expect(await cluster.run(["get", "configmap", "greeting", "--ignore-not-found"])).toBe("");
+  });
+}

@@ -53,21 +53,21 @@ export async function main(args: readonly string[]): Promise<number> {
     (values.all || listed.has(name)) && (positionals.length === 0 || positionals.some((text) => name.includes(text)));
   const chosen = known.filter(isChosen);
 
-  const run = async (name: string): Promise<SpecResult> => {
-    const result = await program.run(name);
-    process.stdout.write(`${result.outcome} ${result.seconds.toFixed(0).padStart(4)} s  ${name}\n`);
-    if (values.logs !== undefined && result.outcome !== "passed") await writeLog(values.logs, result);
-    return result;
+  const run = async (names: readonly string[]): Promise<readonly SpecResult[]> => {
+    const batch = await program.run(names);
+    for (const result of batch) {
+      process.stdout.write(`${result.outcome} ${result.seconds.toFixed(0).padStart(4)} s  ${result.name}\n`);
+      if (values.logs !== undefined && result.outcome !== "passed") await writeLog(values.logs, result);
+    }
+    return batch;
   };
-  const isSerial = (name: string): boolean => name.includes("[Serial]");
+  const serial = chosen.filter((name) => name.includes("[Serial]"));
+  const parallel = chosen.filter((name) => !serial.includes(name));
+  const jobs = Number(values.jobs);
   const results = [
-    ...(await mapBounded(
-      chosen.filter((name) => !isSerial(name)),
-      Number(values.jobs),
-      run,
-    )),
-    ...(await mapBounded(chosen.filter(isSerial), 1, run)),
-  ];
+    ...(await mapBounded(inBatches(parallel, jobs), jobs, run)),
+    ...(await mapBounded(inBatches(serial, 1), 1, run)),
+  ].flat();
 
   const gone = [...listed].filter((name) => !known.includes(name));
   const missed = results.filter(({ name, outcome }) => listed.has(name) && outcome !== "passed");
@@ -91,6 +91,16 @@ export async function main(args: readonly string[]): Promise<number> {
   const problems = gone.length + missed.length + gained.length;
   process.stdout.write(`${results.filter(hasPassed).length - gained.length} passed, ${problems} failed\n`);
   return problems === 0 ? 0 : 1;
+}
+
+const batchSize = 6;
+
+/** Deals the specs out like cards, so that the slow ones of a group end up in different batches. */
+function inBatches(names: readonly string[], jobs: number): string[][] {
+  const length = Math.min(names.length, Math.max(jobs, Math.ceil(names.length / batchSize)));
+  return Array.from({ length }, (_, batch) =>
+    names.toSorted(byCodeUnit).filter((_name, index) => index % length === batch),
+  );
 }
 
 interface RunningCluster extends AsyncDisposable {

@@ -1,5 +1,6 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
+import { existsSync } from "node:fs";
 import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -18,7 +19,8 @@ export interface SpecResult {
 export interface SpecProgram {
   /** The names of all specs. */
   list(): Promise<readonly string[]>;
-  run(name: string): Promise<SpecResult>;
+  /** Runs specs one after the other in one process, whose start costs more than most specs do. */
+  run(names: readonly string[]): Promise<readonly SpecResult[]>;
 }
 
 export function specProgram(path: string, kubeconfig: string, kubectl: string): SpecProgram {
@@ -30,24 +32,22 @@ export function specProgram(path: string, kubeconfig: string, kubectl: string): 
     const [code] = (await once(child, "close")) as [number | null];
     return { code, output: Buffer.concat(chunks).toString("utf8") };
   };
+  const report = async (args: readonly string[]): Promise<SpecResult[]> => {
+    const folder = await mkdtemp(join(tmpdir(), "slipway-specs-"));
+    try {
+      const file = join(folder, "report.json");
+      const { code, output } = await start([...args, `--ginkgo.json-report=${file}`]);
+      if (!existsSync(file)) throw new Error(`the specs have ended with code ${code} and without a report:\n${output}`);
+      return resultsOf(JSON.parse(await readFile(file, "utf8")));
+    } finally {
+      await rm(folder, { recursive: true, force: true });
+    }
+  };
   return {
-    async list() {
-      const folder = await mkdtemp(join(tmpdir(), "slipway-specs-"));
-      try {
-        const report = join(folder, "report.json");
-        const { code, output } = await start(["--ginkgo.dry-run", `--ginkgo.json-report=${report}`]);
-        if (code !== 0) throw new Error(`the specs cannot be listed:\n${output}`);
-        return namesOf(JSON.parse(await readFile(report, "utf8")));
-      } finally {
-        await rm(folder, { recursive: true, force: true });
-      }
-    },
-    async run(name) {
-      const startedAt = performance.now();
-      const { code, output } = await start([`--ginkgo.focus= ${escaped(name)}$`, "--ginkgo.v"]);
-      const seconds = (performance.now() - startedAt) / 1000;
-      const hasPassed = /^(?:SUCCESS|PASS)! -- 1 Passed/m.test(output);
-      return { name, outcome: code !== 0 ? "failed" : hasPassed ? "passed" : "skipped", seconds, output };
+    list: async () => (await report(["--ginkgo.dry-run"])).map(({ name }) => name),
+    async run(names) {
+      const results = await report(names.map((name) => `--ginkgo.focus= ${escaped(name)}$`));
+      return results.filter(({ name }) => names.includes(name));
     },
   };
 }
@@ -57,12 +57,22 @@ interface Report {
     readonly ContainerHierarchyTexts: readonly string[] | null;
     readonly LeafNodeType: string;
     readonly LeafNodeText: string;
+    readonly State: string;
+    /** In nanoseconds. */
+    readonly RunTime: number;
+    readonly CapturedGinkgoWriterOutput?: string;
+    readonly Failure?: { readonly Message: string };
   }[];
 }
 
-function namesOf(suites: readonly Report[]): string[] {
+function resultsOf(suites: readonly Report[]): SpecResult[] {
   const specs = suites.flatMap((suite) => suite.SpecReports).filter(({ LeafNodeType }) => LeafNodeType === "It");
-  return specs.map((spec) => [...(spec.ContainerHierarchyTexts ?? []), spec.LeafNodeText].join(" "));
+  return specs.map((spec) => ({
+    name: [...(spec.ContainerHierarchyTexts ?? []), spec.LeafNodeText].join(" "),
+    outcome: spec.State === "passed" || spec.State === "skipped" ? spec.State : "failed",
+    seconds: spec.RunTime / 1e9,
+    output: `${spec.CapturedGinkgoWriterOutput ?? ""}${spec.Failure?.Message ?? ""}\n`,
+  }));
 }
 
 /** As a regular expression of Go that finds just this text. */

@@ -11,17 +11,18 @@ import (
 	"net/http"
 	"os"
 
-	conversion "k8s.io/kubernetes/test/images/agnhost/crd-conversion-webhook"
+	"k8s.io/kubernetes/test/images/agnhost/crd-conversion-webhook/converter"
 	admission "k8s.io/kubernetes/test/images/agnhost/webhook"
 )
 
-// registerHandlers fills http.DefaultServeMux. The commands of agnhost do that and then listen on all interfaces; an
-// invalid port makes them panic instead.
+// registerHandlers fills http.DefaultServeMux. The admission command does that and then listens on all interfaces; an
+// invalid port makes it panic instead.
 func registerHandlers(certificate, key string, args []string) {
-	command := admission.CmdWebhook
 	if args[0] == "crd-conversion-webhook" {
-		command = conversion.CmdCrdConversionWebhook
+		http.HandleFunc("/crdconvert", converter.ServeExampleConvert)
+		return
 	}
+	command := admission.CmdWebhook
 	defer func() { _ = recover() }()
 	command.FParseErrWhitelist.UnknownFlags = true
 	command.SetArgs(append(args[1:], "--port=-1", "--tls-cert-file="+certificate, "--tls-private-key-file="+key))
