@@ -1,6 +1,6 @@
 /**
  * Applications against kube-apiserver serving the same schema as a CustomResourceDefinition. `size` is the number of
- * applications; there is one kind for every 14 of them, so 500 at the default size.
+ * applications. Watchers and kinds scale with it, to 1,000 and 500 at the default size.
  */
 import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
@@ -103,14 +103,18 @@ async function compareApplications(compare, size) {
   await compare("table of applications, p50", size, p50({ task: "list", count: 3, table: true }));
   await compare("create, 1 client, p50", size, p50({ task: "create", count: 100, clients: 1 }));
   await compare("create, 8 clients, p50", size, p50({ task: "create", count: 200, clients: 8 }));
-  await compare("1000 watchers, CPU per change", size, async (server) => {
-    let before = 0;
-    const changes = 50;
-    await load(server, { ...caches, task: "watch", watchers: 1000, changes, name: "app1" }, () => {
-      before = cpuMs(server.pid);
-    });
-    return (cpuMs(server.pid) - before) / changes;
+  const watchers = Math.ceil(size / 7);
+  // One long turn, because opening the connections takes longer than the measurement.
+  await compare(`${watchers} watchers, CPU per change`, size, (server) => cpuPerChange(server, watchers), 1);
+}
+
+async function cpuPerChange(server, watchers) {
+  const changes = 100;
+  let before = 0;
+  await load(server, { ...caches, task: "watch", watchers, changes, name: "app1" }, () => {
+    before = cpuMs(server.pid);
   });
+  return (cpuMs(server.pid) - before) / changes;
 }
 
 async function compareKinds(compare, kinds) {

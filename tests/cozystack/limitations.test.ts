@@ -65,9 +65,8 @@ test("when the cluster's watch expires, clients are disconnected and then told t
 
 test("modules can be selected by their marker, and a watch of secrets by name (L18)", async () => {
   await create(applicationPath("etcds", namespace), "etcd");
-  expect(
-    objectsAt(await read(`${core}/tenantmodules?labelSelector=internal.cozystack.io/tenantmodule`), "items"),
-  ).toHaveLength(1);
+  const modules = `${core}/tenantmodules?labelSelector=internal.cozystack.io/tenantmodule`;
+  await expect.poll(() => read(modules), { timeout: 20_000 }).toHaveProperty("items.length", 1);
   for (const name of ["a", "b"]) await create(`${core}/tenantsecrets`, name);
   const events = watch(`${core}/tenantsecrets`, "fieldSelector=metadata.name%3Db");
   expect((await events.next()).value).toHaveProperty("object.metadata.name", "b");

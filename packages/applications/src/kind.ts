@@ -122,20 +122,20 @@ function envelopeSchema(): StructuralSchema {
 const statusProperties: JsonObject = {
   version: { description: "Version of the chart that was last tried.", type: "string" },
   conditions: {
-    description: "Ready and Released as the release has them, and WorkloadsReady of its workloads.",
+    description: "Ready and Released come from the release, WorkloadsReady from its workload monitors.",
     type: "array",
     items: reference(conditionName),
   },
-  namespace: { description: "Of a Tenant: the namespace it opens.", type: "string" },
+  namespace: { description: "The namespace of the tenant. Tenants only.", type: "string" },
   externalIPsCount: {
-    description: "Of a Tenant: how many of its services have an external address.",
+    description: "The number of Services with an external address. Tenants only.",
     type: "integer",
     format: "int32",
   },
 };
 
 const publishedStatus: JsonObject = {
-  description: "What became of the application.",
+  description: "The observed state of the application.",
   type: "object",
   properties: statusProperties,
 };

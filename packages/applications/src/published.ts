@@ -26,8 +26,8 @@ export const publishedCondition: JsonObject = {
     status: { description: "One of True, False, Unknown.", type: "string", default: "" },
     observedGeneration: { type: "integer", format: "int64" },
     lastTransitionTime: { description: "When the status last changed.", type: "string", format: "date-time" },
-    reason: { description: "Why, for programs, in CamelCase.", type: "string", default: "" },
-    message: { description: "Why, for people.", type: "string", default: "" },
+    reason: { description: "A machine-readable reason, in CamelCase.", type: "string", default: "" },
+    message: { description: "A human-readable explanation.", type: "string", default: "" },
   },
 };
 

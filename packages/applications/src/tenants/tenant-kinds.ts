@@ -91,7 +91,7 @@ export function tenantKinds(options: TenantKindsOptions): TenantKinds {
           },
           definitions: {
             [`${schemaPrefix}.OptionSpec`]: {
-              description: "What can be chosen.",
+              description: "The available choices.",
               type: "object",
               properties: { items: { type: "array", items: reference(`${schemaPrefix}.OptionItem`) } },
             },
@@ -174,7 +174,7 @@ function nameAndAge(...between: ((object: JsonObject) => string)[]): TableColumn
 }
 
 const moduleStatus: JsonObject = {
-  description: "What became of the module.",
+  description: "The observed state of the module.",
   type: "object",
   properties: {
     version: { description: "Version of the chart that was last tried.", type: "string" },
@@ -188,8 +188,8 @@ const optionItem: JsonObject = {
   required: ["value"],
   properties: {
     value: { description: "What the field is set to.", type: "string", default: "" },
-    label: { description: "What people see, if not the value.", type: "string" },
-    description: { description: "What helps to choose.", type: "string" },
-    default: { description: "Whether it is chosen unless somebody chooses.", type: "boolean" },
+    label: { description: "The text to display. Defaults to the value.", type: "string" },
+    description: { description: "Additional details about the choice.", type: "string" },
+    default: { description: "Whether this choice is preselected.", type: "boolean" },
   },
 };

@@ -87,10 +87,10 @@ export const secretSchema: JsonObject = {
   description: "TenantSecret is a Secret that a tenant may see.",
   type: "object",
   properties: {
-    type: { description: "As that of the Secret.", type: "string" },
+    type: { description: "The type of the Secret.", type: "string" },
     data: { type: "object", additionalProperties: { type: "string", format: "byte" } },
     stringData: {
-      description: "Texts to store, which count before data. What is read here is what data has.",
+      description: "Plain-text values to store; they override data. On reads it repeats data, in base64.",
       type: "object",
       additionalProperties: { type: "string" },
     },
