@@ -114,7 +114,7 @@ test("explains any object, also for programs to read", async () => {
 test("-f finds the file and line that define an object", async () => {
   const configMap = (name: string) => `apiVersion: v1\nkind: ConfigMap\nmetadata: {name: ${name}}\n`;
   await writeFile(join(folder, "app.yaml"), `${configMap("a")}---\n${configMap("b")}`);
-  const { text } = await run("explain", "cm/b", "-f", "app.yaml", "-o", "json");
+  const { text } = await run("explain", "cm", "b", "-f", "app.yaml", "-o", "json");
   expect(JSON.parse(text)).toMatchObject([{ kind: "ConfigMap", name: "b", location: { file: "app.yaml", line: 5 } }]);
 });
 

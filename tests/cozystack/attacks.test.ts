@@ -204,3 +204,9 @@ test.for([
   });
   expect((await send("GET", `${theirs}/ledger`)).json()).toHaveProperty("kind", "Redis");
 });
+
+test("quota: a key that Kubernetes refuses fails the Tenant with the reason, and gives no access", async () => {
+  await attack("POST", tenants, named("greedy", { resourceQuotas: { "limits.cpu": "1000" } }));
+  await cluster.reach(release("tenant-greedy"), ({ status }) => JSON.stringify(status).includes("limits.limits.cpu"));
+  expect((await attack("POST", applicationPath("redises", "tenant-shop-greedy"), named("a"))).status).toBe(403);
+});

@@ -57,3 +57,11 @@ test("a quota that makes no sense frees nothing and stops nobody", async () => {
   expect(await order(`tenant-${name}`, "a", { cpu: "1e999999999" })).toBe("must be no more than 9E");
   expect(await order(`tenant-${name}`, "a", { cpu: 11 })).toBe('remaining "cpu" quota of 10');
 });
+
+test("lowering a tenant does not free what it has handed down", async () => {
+  await order("tenant-root", name, { cpu: 10 });
+  await order(`tenant-${name}`, "mid", { cpu: 10 });
+  await order(`tenant-${name}-mid`, "a", { cpu: 8 });
+  expect(await order(`tenant-${name}`, "mid", { cpu: 0 }, "PUT")).toBe("200");
+  expect(await order(`tenant-${name}`, "other", { cpu: 3 })).toBe('remaining "cpu" quota of 2');
+});

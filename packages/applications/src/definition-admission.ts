@@ -2,6 +2,7 @@ import { type AdmissionStep, type Catalog, textAt } from "@slipway/apiserver";
 import { formatFieldError, invalid, type KubernetesObject } from "@slipway/objects";
 import { type Definition, definitionKind, readDefinition } from "./definition.ts";
 import { applicationGroup } from "./derived-names.ts";
+import { lintSchema } from "./lint/lint-schema.ts";
 import type { ReleaseFlags } from "./release-flags.ts";
 import { group as tenantGroup } from "./tenants/names.ts";
 import { securityGroup } from "./tenants/security-groups.ts";
@@ -17,6 +18,8 @@ export function definitionWarnings(flags: ReleaseFlags, catalog: () => Catalog):
       const { definition, problems, warnings } = readDefinition(object, flags);
       const clashes = definition === undefined ? [] : clashesOf(definition, catalog());
       for (const warning of [...warnings, ...identityChanges(oldObject ?? object, object)]) caller.warn(warning);
+      for (const { severity, message } of definition === undefined ? [] : lintSchema(definition))
+        if (severity === "error") caller.warn(message);
       for (const problem of [...problems, ...clashes]) caller.warn(`not served like this: ${problem}`);
     },
   };

@@ -2,8 +2,9 @@ import { prune } from "@slipway/apiserver";
 import { isJsonArray, isJsonObject, type JsonObject, type JsonValue, type KubeClient } from "@slipway/objects";
 import { expect, test } from "vitest";
 import type { Definition } from "./definition.ts";
-import { applicationKind, publishedSpec } from "./kind.ts";
+import { applicationKind } from "./kind.ts";
 import { dialectWithStatus } from "./published.ts";
+import { publishedSpec } from "./published-spec.ts";
 import { Releases } from "./releases/releases.ts";
 
 const definition = { kind: "Redis", plural: "redises", singular: "redis" } as Definition;
@@ -96,6 +97,11 @@ test.for<readonly [string, JsonObject, JsonObject]>([
   ["references and what they refer to", { $ref: "#/definitions/a", definitions: { a: {} }, $schema: "x" }, open],
   ["members by pattern", { type: "object", patternProperties: { "^a": {} } }, { type: "object", ...open }],
   ["null beside a type", { type: ["string", "null"] }, { type: "string", nullable: true }],
+  ["an unknown type", { type: "int" }, {}],
+  ["only null", { type: "null" }, { nullable: true }],
+  ["malformed keywords", { required: true, exclusiveMinimum: 0, description: 5, maxLength: 1.5, items: 1 }, {}],
+  ["unknown keywords", { const: 1, if: { $ref: "#/a" } }, {}],
+  ["a boolean as a schema", { properties: { b: true } }, { properties: { b: {} } }],
   ["several types", { type: ["string", "integer"] }, {}],
   ["an item for each place", { type: "array", items: [{ type: "string" }] }, { type: "array", ...open }],
 ])("of JSON Schema only what Kubernetes knows is published: %s", ([, schema, published]) => {

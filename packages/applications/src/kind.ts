@@ -8,22 +8,13 @@ import {
   singleField,
   ToldObjects,
 } from "@slipway/apiserver";
-import {
-  formatApiVersion,
-  getMember,
-  isJsonArray,
-  isJsonObject,
-  type JsonArray,
-  type JsonObject,
-  type JsonValue,
-  type MutableJsonObject,
-  setMember,
-} from "@slipway/objects";
+import { formatApiVersion, type JsonObject } from "@slipway/objects";
 import type { ApplicationBackend, KindBackend } from "./backend.ts";
 import type { Definition } from "./definition.ts";
 import { applicationGroup, applicationVersion } from "./derived-names.ts";
 import { type ApplicationOptions, applicationLifecycle } from "./lifecycle.ts";
 import { conditionName, dialectWithStatus, publishedCondition, readableSchema, reference } from "./published.ts";
+import { publishedSpec } from "./published-spec.ts";
 import { applicationColumns } from "./table.ts";
 import { unknownFields } from "./unknown-fields.ts";
 import { shownSpec, visibleValues } from "./values.ts";
@@ -139,83 +130,6 @@ const publishedStatus: JsonObject = {
   type: "object",
   properties: statusProperties,
 };
-
-/**
- * Returns the spec schema to publish. A schema without properties is marked as preserving unknown fields, unless it has
- * its own rule for additional ones. Vendor extensions are kept.
- */
-export function publishedSpec(rawSchema: JsonObject | undefined): JsonObject {
-  const open = { "x-kubernetes-preserve-unknown-fields": true };
-  if (rawSchema === undefined) return { type: "object", ...open };
-  const schema = sanitize(rawSchema);
-  const isOpen =
-    getMember(rawSchema, "additionalProperties") === undefined && getMember(schema, "properties") === undefined;
-  return isOpen ? { ...schema, ...open } : schema;
-}
-
-const schemaKeywords = new Set(["additionalProperties", "items", "not"]);
-const listKeywords = new Set(["allOf", "anyOf", "oneOf"]);
-/** JSON Schema keywords that Kubernetes does not publish. Dropping one that defines members makes the object open. */
-const foreignKeywords: ReadonlyMap<string, "opens" | "goes"> = new Map([
-  ["$ref", "opens"],
-  ["additionalItems", "opens"],
-  ["dependencies", "opens"],
-  ["patternProperties", "opens"],
-  ["$defs", "goes"],
-  ["$id", "goes"],
-  ["$schema", "goes"],
-  ["definitions", "goes"],
-  ["id", "goes"],
-]);
-
-/**
- * Recursively removes boolean `additionalProperties`, which crashes kube-controller-manager's type checker and with it
- * the control plane. `true` becomes `x-kubernetes-preserve-unknown-fields`, and `false` is dropped. Also removes
- * references, which would dangle in our documents and break kubectl for the whole group.
- */
-function sanitize(schema: JsonObject): JsonObject {
-  const result: MutableJsonObject = {};
-  let isOpen = getMember(schema, "additionalProperties") === true;
-  for (const [keyword, value] of Object.entries(schema)) {
-    if (value === undefined) continue;
-    if (keyword === "additionalProperties" && typeof value === "boolean") continue;
-    if (keyword === "properties" && isJsonObject(value) && Object.keys(value).length === 0) continue;
-    const foreign = foreignKeywords.get(keyword);
-    if (foreign === "opens" || (keyword === "items" && isJsonArray(value))) isOpen = true;
-    else if (keyword === "type" && isJsonArray(value)) Object.assign(result, oneType(value));
-    else if (foreign === undefined) setMember(result, keyword, sanitizeKeyword(keyword, value));
-  }
-  if (isOpen) {
-    result["x-kubernetes-preserve-unknown-fields"] = true;
-    if (getMember(schema, "additionalProperties") === true && getMember(schema, "type") === undefined) {
-      result.type = "object";
-    }
-  }
-  return result;
-}
-
-/** `[string, null]` becomes a nullable string. With several non-null types, the type is omitted. */
-function oneType(types: JsonArray): JsonObject {
-  const [type, ...others] = types.filter((each) => each !== "null");
-  return {
-    ...(type === undefined || others.length > 0 ? {} : { type }),
-    ...(types.includes("null") ? { nullable: true } : {}),
-  };
-}
-
-function sanitizeKeyword(keyword: string, value: JsonValue): JsonValue {
-  const each = (item: JsonValue): JsonValue => (isJsonObject(item) ? sanitize(item) : item);
-  if (keyword === "properties" && isJsonObject(value)) {
-    const properties: MutableJsonObject = {};
-    for (const [name, property] of Object.entries(value)) {
-      if (property !== undefined) setMember(properties, name, each(property));
-    }
-    return properties;
-  }
-  if (schemaKeywords.has(keyword)) return each(value);
-  if (listKeywords.has(keyword) && isJsonArray(value)) return value.map(each);
-  return value;
-}
 
 /** Defaults are shown but not stored, so omitting them from a list does not count as a change. */
 function seeingDefaults(definition: Definition, managers: FieldManager): FieldManager {

@@ -1,4 +1,4 @@
-import { formatJson, type JsonObject, type JsonValue, type KubernetesObject } from "@slipway/objects";
+import { ApiStatusError, formatJson, type JsonObject, type JsonValue, type KubernetesObject } from "@slipway/objects";
 import { numberAt, objectAt, objectsAt, textAt, valueAt } from "../built-in/fields.ts";
 import { formatTime } from "../host.ts";
 import { type Condition, isTrue, withCondition } from "./frame/conditions.ts";
@@ -63,10 +63,19 @@ export const simulatedReleases = (chart: SimulatedChart = () => undefined): Cont
     const leftMs = Date.parse(textAt(reconciling, "lastTransitionTime")) + actionMs - now.getTime();
     if (leftMs > 0) return leftMs;
     const brought = chart(release, cluster.objects(namespaces).get("", namespace));
-    if (brought !== undefined && !(await bringIn(release, brought, cluster))) return actionMs;
+    let failure: string | undefined;
+    try {
+      if (brought !== undefined && !(await bringIn(release, brought, cluster))) return actionMs;
+    } catch (error) {
+      if (!ApiStatusError.isApiStatusError(error) || error.status.reason !== "Invalid") throw error;
+      failure = error.message;
+    }
     const digest = await digestOf(objectAt(release, "spec", "values"));
-    const { status, event } = finishedStatus(release, digest, formatTime(now));
-    await cluster.writeStatus(release, { ...status, ...(brought && { inventory: fluxInventory(brought) }) });
+    const { status, event } = finishedStatus(release, digest, formatTime(now), failure);
+    await cluster.writeStatus(release, {
+      ...status,
+      ...(brought && failure === undefined && { inventory: fluxInventory(brought) }),
+    });
     await cluster.tell(release, { ...event, component });
     return undefined;
   },
@@ -128,7 +137,7 @@ interface Finished {
   readonly event: { readonly type: "Normal" | "Warning"; readonly reason: string; readonly message: string };
 }
 
-function finishedStatus(release: KubernetesObject, configDigest: string, now: string): Finished {
+function finishedStatus(release: KubernetesObject, configDigest: string, now: string, failure?: string): Finished {
   const action = actionOf(release);
   const { name = "", namespace = "", generation, annotations = {} } = release.metadata;
   const releaseName = textAt(release, "spec", "releaseName") || name;
@@ -139,11 +148,11 @@ function finishedStatus(release: KubernetesObject, configDigest: string, now: st
   const before = objectsAt(release, "status", "history");
   const number = (numberAt(before[0], "version") ?? 0) + 1;
   // An application keeps the annotations of its user under names of its own.
-  const isFailing = Object.keys(annotations).some((key) => key.endsWith(failureAnnotation));
+  const isFailing = failure !== undefined || Object.keys(annotations).some((key) => key.endsWith(failureAnnotation));
   const [Action, chart] = [action === "install" ? "Install" : "Upgrade", `chart ${chartName}@${chartVersion}`];
   const reason = `${Action}${isFailing ? "Failed" : "Succeeded"}`;
   const message = isFailing
-    ? `Helm ${action} failed for release ${namespace}/${releaseName} with ${chart}: simulated, as ${failureAnnotation} asks`
+    ? `Helm ${action} failed for release ${namespace}/${releaseName} with ${chart}: ${failure ?? `simulated, as ${failureAnnotation} asks`}`
     : `Helm ${action} succeeded for release ${namespace}/${releaseName}.v${number} with ${chart}: simulated, nothing is installed`;
   const status = isFailing ? "False" : "True";
   const stalled = { reason: "RetriesExceeded", message: `Failed to ${action} after 1 attempt(s)` };

@@ -10,6 +10,7 @@ import {
 import type { JsonObject } from "@slipway/objects";
 import { type Definition, schemaField } from "../definition.ts";
 import { errorAt, type Finding, findingOf, warningAt } from "../finding.ts";
+import { isVendorKeyword, schemaKeywords, schemaTypes } from "../published-spec.ts";
 import { optionSources } from "../tenants/options.ts";
 import { unknownFields } from "../unknown-fields.ts";
 import { reservedKeyPrefix } from "../values.ts";
@@ -58,8 +59,6 @@ function* nodesOf(node: SchemaNode): Generator<SchemaNode> {
   }
 }
 
-const types = ["array", "boolean", "integer", "number", "object", "string"];
-
 const bounds = [
   ["minimum", "maximum"],
   ["minLength", "maxLength"],
@@ -67,19 +66,11 @@ const bounds = [
   ["minProperties", "maxProperties"],
 ] as const;
 
-const keywords: ReadonlySet<string> = new Set([
-  ...["type", "format", "title", "description", "default", "example", "examples", "externalDocs", "nullable"],
-  ...["properties", "additionalProperties", "required", "items", "allOf", "anyOf", "oneOf", "not"],
-  ...["enum", "pattern", "multipleOf", "uniqueItems", "exclusiveMinimum", "exclusiveMaximum", ...bounds.flat()],
-  ...["preserve-unknown-fields", "int-or-string", "embedded-resource", "validations"].map(
-    (name) => `x-kubernetes-${name}`,
-  ),
-  ...["list-type", "list-map-keys", "map-type"].map((name) => `x-kubernetes-${name}`),
-]);
+const keywords: ReadonlySet<string> = new Set(["type", ...schemaKeywords.keys()]);
 
 function* ignoredWords({ schema, raw, path }: SchemaNode): Generator<Finding> {
   for (const keyword of Object.keys(raw)) {
-    if (keywords.has(keyword) || /^x-(?!kubernetes-)/.test(keyword)) continue;
+    if (keywords.has(keyword) || isVendorKeyword(keyword)) continue;
     yield warningAt(
       `${path}.${keyword}`,
       `unknown keyword, which is ignored. ${hint(keyword, keywords, "Remove it.")}`,
@@ -87,7 +78,10 @@ function* ignoredWords({ schema, raw, path }: SchemaNode): Generator<Finding> {
   }
   const type = textAt(raw, "type");
   if (type !== "" && schema.type === undefined) {
-    yield errorAt(`${path}.type`, `unknown type "${type}". ${hint(type, types, `Use one of ${types.join(", ")}.`)}`);
+    yield errorAt(
+      `${path}.type`,
+      `unknown type "${type}". ${hint(type, schemaTypes, `Use one of ${schemaTypes.join(", ")}.`)}`,
+    );
   }
   if (type === "array" && schema.items === undefined) {
     yield warningAt(path, 'an array without "items" accepts any element. Describe its elements.');

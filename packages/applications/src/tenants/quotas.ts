@@ -104,20 +104,16 @@ export async function quotaErrors(
     .filter(({ by }) => by !== undefined);
   if (bounded.length === 0) return [];
 
-  const { items } = await client.list(quotaKind, { signal });
+  const members = new Set(bounded.flatMap(({ name, by }) => (by === undefined ? [] : poolOf(by, tenants, name))));
+  const items: KubernetesObject[] = [];
+  for (const { opens } of members) items.push(...(await client.list(quotaKind, { namespace: opens, signal })).items);
   return bounded
     .sort((a, b) => byCodeUnit(a.name, b.name))
     .flatMap(({ name, amount, by }) => {
       const limit = by?.quotas.get(name);
       if (by === undefined || limit === undefined) return [];
-      const given = sum(
-        [...tenants.values()].filter((each) => each.quotas.has(name) && boundsOf(tenants, each, name) === by),
-        ({ quotas }) => quotas.get(name),
-      );
-      const pool = [...tenants.values()].filter(
-        (each) => each === by || (!each.quotas.has(name) && boundsOf(tenants, each, name) === by),
-      );
-      const used = sum(pool, ({ opens }) => usedIn(opens, countedAs(name), items));
+      const given = allocatedBy(by, tenants, name);
+      const used = sum(poolOf(by, tenants, name), ({ opens }) => usedIn(opens, countedAs(name), items));
       const left = [given, used].reduce((rest, taken) => addQuantities(rest, negative(taken)), limit);
       if (compareQuantities(amount, left) <= 0) return [];
       const [requested, remaining, allowed, allocated, inUse] = [amount, left, limit, given, used].map(formatQuantity);
@@ -127,6 +123,31 @@ export async function quotaErrors(
         "child tenant may not be granted more quota than its parent has left";
       return [{ type: "FieldValueForbidden", field: `${field}[${name}]`, detail }] as const;
     });
+}
+
+/** The tenants whose usage counts against the quota of `owner`: itself, and descendants without a quota of their own. */
+function poolOf(owner: Tenant, tenants: ReadonlyMap<string, Tenant>, resource: string): Tenant[] {
+  return [...tenants.values()].filter(
+    (each) => each === owner || (!each.quotas.has(resource) && boundsOf(tenants, each, resource) === owner),
+  );
+}
+
+/** How much `owner` has handed down. A child counts with at least what it has handed down itself, even after it was lowered. */
+function allocatedBy(owner: Tenant, tenants: ReadonlyMap<string, Tenant>, resource: string): Quantity {
+  const children = new Map<Tenant | undefined, Tenant[]>();
+  for (const tenant of tenants.values()) {
+    if (!tenant.quotas.has(resource)) continue;
+    const parent = boundsOf(tenants, tenant, resource);
+    const siblings = children.get(parent) ?? [];
+    siblings.push(tenant);
+    children.set(parent, siblings);
+  }
+  const allocated = (parent: Tenant): Quantity =>
+    sum(children.get(parent) ?? [], (child) => {
+      const [own, below] = [child.quotas.get(resource) ?? zero, allocated(child)];
+      return compareQuantities(below, own) > 0 ? below : own;
+    });
+  return allocated(owner);
 }
 
 function tenantOf(definition: Definition, release: KubernetesObject): Tenant {

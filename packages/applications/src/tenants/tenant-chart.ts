@@ -67,8 +67,8 @@ export function tenantChart(release: KubernetesObject, home: KubernetesObject | 
         // JSON is YAML too.
         stringData: { "values.yaml": formatJson({ _cluster: { "root-host": rootHost }, _namespace: around }) },
       },
+      ...quotas, // before the roles: a tenant whose quota is refused must not get access
       ...tenantRoles.map(({ role, groups }) => binding(namespace, lineage, role, groups)),
-      ...quotas,
       infoRelease(namespace),
     ],
     absent: quotas.length > 0 ? [] : [quotaRef("ResourceQuota", namespace), quotaRef("LimitRange", namespace)],

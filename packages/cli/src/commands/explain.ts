@@ -44,12 +44,12 @@ export const explainCommand: CliCommand = {
   register(program, host, run) {
     addConnectionFlags(program.command("explain"))
       .description("Show an application or any other object with all its children, and why it is not ready.")
-      .argument("<kind/name>", "the object, for example postgres/orders")
+      .argument("<kind/name...>", "the object: postgres/orders, or postgres orders")
       .option("-n, --namespace <name>", "the namespace of the object (default: that of the context)")
       .option("-f, --filename <path>", "instead, show which construct, file and line of a program or folder defines it")
       .addOption(outputOption())
-      .action((target: string, flags: ExplainFlags) =>
-        run(() => explain(parseTarget(target, flags.namespace), flags, host)),
+      .action((words: readonly string[], flags: ExplainFlags) =>
+        run(() => explain(parseTarget(words.join("/"), flags.namespace), flags, host)),
       );
   },
 };

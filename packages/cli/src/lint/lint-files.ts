@@ -11,7 +11,7 @@ export interface SourceFile {
   readonly text: string;
 }
 
-export interface Diagnostic extends JsonObject, Pick<Finding, "severity" | "message"> {
+interface Diagnostic extends JsonObject, Pick<Finding, "severity" | "message"> {
   readonly file: string;
   readonly line: number;
   readonly column: number;
@@ -103,8 +103,9 @@ async function findAll(
   });
   const findingsOf = (object: KubernetesObject, index: number): readonly Finding[] => {
     if (!isApplicationDefinition(object) && !isCrd(object)) {
-      const message = `kind: expected ApplicationDefinition in ${definitionVersion} or CustomResourceDefinition, found ${object.kind} in ${object.apiVersion}`;
-      return [{ severity: "error", field: "kind", message }];
+      const field = object.kind === definitionKind.kind ? "apiVersion" : "kind";
+      const message = `${field}: expected ApplicationDefinition in ${definitionVersion} or CustomResourceDefinition, found ${object.kind} in ${object.apiVersion}`;
+      return [{ severity: "error", field, message }];
     }
     const own = linted[definitions.indexOf(object)] ?? [];
     const reported = new Set(own.filter(({ severity }) => severity === "error").map(({ field }) => field));
