@@ -71,10 +71,11 @@ test.for([
   expect(second.renewed).toEqual(renewed);
   expect(second.ca === first.ca).toBe(!(renewed as readonly string[]).includes("ca"));
   expect(second.certificate === first.certificate).toBe(renewed.length === 0);
-  expect({ ...third, renewed: [], issueClientCertificate: 0 }).toEqual({
+  expect({ ...third, renewed: [], issueClientCertificate: 0, signRequest: 0 }).toEqual({
     ...second,
     renewed: [],
     issueClientCertificate: 0,
+    signRequest: 0,
   });
 });
 
