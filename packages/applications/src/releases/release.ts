@@ -102,14 +102,23 @@ function withoutForeignOwners({ ownerReferences = [] }: ObjectMeta, live: Object
   return ownerReferences.filter(({ uid }) => !foreign.some((owner) => owner.uid === uid));
 }
 
+/** The garbage collector looks for these on whichever kind an owner reference names, so both kinds show them unchanged. */
+const collectorFinalizers = ["foregroundDeletion", "orphan"];
+
+/** The application's name for a finalizer of its release; `undefined` if it is hidden. */
+function shownFinalizer(stored: string): string | undefined {
+  if (collectorFinalizers.includes(stored)) return stored;
+  return stored.startsWith(storedKeyPrefix) ? stored.slice(storedKeyPrefix.length) : undefined;
+}
+
 /** Preserves the order of finalizers and owners, so that writing back the same state is a no-op. */
 function heldBy(
   { finalizers = [], ownerReferences = [] }: ObjectMeta,
   live: ObjectMeta,
 ): Pick<ObjectMeta, "finalizers" | "ownerReferences"> {
-  const wanted = finalizers.map((finalizer) => storedKeyPrefix + finalizer);
+  const wanted = finalizers.map((name) => (collectorFinalizers.includes(name) ? name : storedKeyPrefix + name));
   const kept = (live.finalizers ?? []).filter(
-    (finalizer) => !finalizer.startsWith(storedKeyPrefix) || wanted.includes(finalizer),
+    (finalizer) => shownFinalizer(finalizer) === undefined || wanted.includes(finalizer),
   );
   const allFinalizers = new Set([...kept, ...wanted]);
   const removable = usersOwners(live);
@@ -244,8 +253,7 @@ function shownMetadata({ release: { prefix } }: Definition, metadata: ObjectMeta
   const annotations = fromStoredKeys(metadata.annotations ?? {});
   const ownerReferences = usersOwners(metadata);
   const finalizers = (metadata.finalizers ?? [])
-    .filter((finalizer) => finalizer.startsWith(storedKeyPrefix))
-    .map((finalizer) => finalizer.slice(storedKeyPrefix.length));
+.flatMap((finalizer) => shownFinalizer(finalizer) ?? []);
   return {
     name: applicationName(prefix, name),
     ...(namespace === undefined ? {} : { namespace }),
