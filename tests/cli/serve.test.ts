@@ -17,7 +17,7 @@ beforeAll(async () => {
   cluster = await startDev(folder, ["--data", "data"]);
 });
 afterAll(async () => {
-  await cluster[Symbol.asyncDispose]();
+  await cluster?.[Symbol.asyncDispose]();
   await rm(folder, { recursive: true, force: true });
 });
 
@@ -73,7 +73,7 @@ test.for([
   expect(stderr()).toContain(message);
 });
 
-test("the TLS flags shape the handshake, and a renewed certificate is picked up", { timeout: 60_000 }, async () => {
+test("the TLS flags shape the handshake, and a renewed certificate is picked up", async () => {
   for (const name of ["main", "a", "b"]) await writePair(name, `${name}.test`);
   const cipher = "TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256";
   await using server = await serve(`--tls-cert-file=main.crt --tls-private-key-file=main.key --disable-http2-serving
@@ -87,7 +87,7 @@ test("the TLS flags shape the handshake, and a renewed certificate is picked up"
   expect(await server.handshake({ servername: "a.test" })).toMatchObject({ name: "a.test", protocol: "http/1.1" });
   expect(await server.handshake({ servername: "x.example.com" })).toMatchObject({ name: "b.test" });
   await writePair("main", "renewed.test");
-  await expect.poll(server.handshake, { timeout: 50_000, interval: 250 }).toMatchObject({ name: "renewed.test" });
+  await expect.poll(server.handshake, { interval: 250 }).toMatchObject({ name: "renewed.test" });
 });
 
 test("--cert-dir keeps a self-signed certificate, and flags without effect are logged", async () => {
@@ -106,12 +106,19 @@ test("the access flags replace what the cluster publishes, and requests are audi
   );
   await using server = await serve(`--requestheader-client-ca-file=ca.crt --requestheader-allowed-names=proxy
     --requestheader-username-headers=X-Who --authorization-always-allow-paths=/open*
-    --audit-policy-file=audit.yaml --audit-log-path=-`);
+    --authorization-webhook-cache-unauthorized-ttl=0s --audit-policy-file=audit.yaml --audit-log-path=-`);
   // The group is published although there are no definitions: otherwise its APIService would be unavailable.
   const group = "/apis/apps.cozystack.io/v1alpha1";
   expect(await server.status(group, "proxy", { "x-who": "jane" })).toBe(200);
   expect(await server.status(group, "proxy", { "x-remote-user": "jane" })).toBe(403);
   expect(await server.status(group, "other", { "x-who": "jane" })).toBe(401);
   expect(await server.status("/openapi/v2")).toBe(200);
+  expect(await server.status("/metrics", "proxy", { "x-who": "jane" })).toBe(403);
+  await cluster.client.send("POST", "/apis/rbac.authorization.k8s.io/v1/clusterrolebindings", {
+    metadata: { name: "jane" },
+    roleRef: { kind: "ClusterRole", name: "cluster-admin" },
+    subjects: [{ kind: "User", name: "jane" }],
+  });
+  expect(await server.status("/metrics", "proxy", { "x-who": "jane" })).toBe(200);
   expect(server.stdout()).toContain('"username":"jane"');
 });

@@ -252,8 +252,7 @@ function shownMetadata({ release: { prefix } }: Definition, metadata: ObjectMeta
   const labels = fromStoredKeys(metadata.labels ?? {});
   const annotations = fromStoredKeys(metadata.annotations ?? {});
   const ownerReferences = usersOwners(metadata);
-  const finalizers = (metadata.finalizers ?? [])
-.flatMap((finalizer) => shownFinalizer(finalizer) ?? []);
+  const finalizers = (metadata.finalizers ?? []).flatMap((finalizer) => shownFinalizer(finalizer) ?? []);
   return {
     name: applicationName(prefix, name),
     ...(namespace === undefined ? {} : { namespace }),

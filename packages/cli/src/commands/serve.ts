@@ -35,7 +35,7 @@ async function serve(flags: ServeFlags, host: CliHost): Promise<0> {
   for (const line of describeIgnoredFlags(flags)) tell(line);
   await using audit = await openAuditFile(flags, host);
   const open = (kubeconfig?: string, context?: string) =>
-    connect({ kubeconfig, context, env: host.env, prefersPod: true, watchIdleMs });
+    connect({ kubeconfig, context, env: host.env, prefersPod: true, watchIdleMs, pageSize: 2_000 });
   const openIfGiven = (kubeconfig = "") => (kubeconfig === "" ? undefined : open(kubeconfig));
   await using client = await open(flags.kubeconfig, flags.context);
   await using authenticator = await openIfGiven(flags.authenticationKubeconfig);

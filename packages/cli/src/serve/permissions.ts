@@ -62,6 +62,7 @@ export const features: readonly Feature[] = [
   { name: "tenant quotas", need: "basic", rules: [rule("", ["resourcequotas"], list)] },
   { name: "TenantNamespace", need: "basic", rules: [rule(rbac, ["rolebindings"], watch)] },
   { name: "TenantSecret", need: "basic", rules: [rule("", ["secrets"], write)] },
+  { name: "saved definitions", need: "basic", rules: [rule("", ["secrets"], ["list", "create", "patch", "delete"])] },
   { name: "SecurityGroup", need: "basic", rules: [rule("cilium.io", ["ciliumnetworkpolicies"], write)] },
   {
     name: "Option",

@@ -517,6 +517,22 @@ test("a JSON patch and an apply say what they are; a list of metadata has the ki
   expect(sent[2]?.headers.accept).toBe("application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1");
 });
 
+test("pageSize asks for pages", async () => {
+  const { client, sent } = wire([{ body: { metadata: {}, items: [] } }], { pageSize: 2 });
+  await client.list({ group: "", version: "v1", kind: "Node" });
+  expect(sent[0]?.path).toBe("/api/v1/nodes?limit=2");
+});
+
+test("a silent watch ends after watchIdleMs", async () => {
+  const send = () => new Promise<never>(() => {});
+  const events = createKubeClient({ transport: { send }, watchIdleMs: 1 }).watch({
+    group: "",
+    version: "v1",
+    kind: "Node",
+  });
+  expect(await events[Symbol.asyncIterator]().next()).toMatchObject({ done: true });
+});
+
 test("a server without the WatchList feature is listed, and watched from there", async () => {
   const message = "sendInitialEvents is forbidden for watch unless the WatchList feature gate is enabled";
   const { client, sent } = wire([

@@ -44,6 +44,8 @@ export interface KubeClientOptions {
    * @default no limit
    */
   readonly watchIdleMs?: number | undefined;
+  /** Lists are fetched in pages of this many objects, so that no response exceeds `maxAnswerBytes`. @default one response */
+  readonly pageSize?: number | undefined;
   /** Waits before retrying a throttled request. @default a real timer */
   readonly sleep?: Sleep | undefined;
 }
@@ -69,6 +71,7 @@ export function createKubeClient(options: KubeClientOptions): KubeClient {
     sleep: options.sleep ?? clientDefaults.sleep,
   });
   const maxEventBytes = options.maxEventBytes ?? clientDefaults.maxEventBytes;
+  const { pageSize } = options;
   const discovery = createDiscovery(api);
 
   async function on<T>(
@@ -114,11 +117,13 @@ export function createKubeClient(options: KubeClientOptions): KubeClient {
       }
     },
     list(kind, listOptions = {}) {
-      return call(kind, listOptions, (resource, signal) => listAll(api, resource, { ...listOptions, signal }));
+      return call(kind, listOptions, (resource, signal) =>
+        listAll(api, resource, { ...listOptions, pageSize, signal }),
+      );
     },
     async listMetadata(kind, listOptions = {}) {
       const list = await call(kind, listOptions, (resource, signal) =>
-        listAll(api, resource, { ...listOptions, signal }, METADATA_ONLY),
+        listAll(api, resource, { ...listOptions, pageSize, signal }, METADATA_ONLY),
       );
       const { group, version } = kind;
       const own = { apiVersion: formatApiVersion(group, version), kind: kind.kind };
@@ -130,7 +135,7 @@ export function createKubeClient(options: KubeClientOptions): KubeClient {
         maxEventBytes,
         openScope: () => abortScope(watchOptions.signal),
         idleMs: options.watchIdleMs,
-        list: (signal) => on(kind, signal, (resource) => listAll(api, resource, { ...watchOptions, signal })),
+        list: (signal) => on(kind, signal, (resource) => listAll(api, resource, { ...watchOptions, pageSize, signal })),
         open: (signal, afterList) =>
           on(kind, signal, (resource) => {
             const path = collectionPath(resource, watchOptions.namespace ?? "");
@@ -204,12 +209,19 @@ function kindOf({ apiVersion, kind }: KubernetesObject): GroupVersionKind {
 
 const METADATA_ONLY = "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1";
 
-/** We set no limit, but follow continue tokens in case the server paginates anyway. */
-async function listAll(api: Api, resource: ApiResource, options: ListOptions, accept?: string): Promise<ObjectList> {
+/** Follows continue tokens, also when a server paginates without being asked to. */
+async function listAll(
+  api: Api,
+  resource: ApiResource,
+  options: ListOptions & Pick<KubeClientOptions, "pageSize">,
+  accept?: string,
+): Promise<ObjectList> {
   const path = collectionPath(resource, options.namespace ?? "");
   const query = selectionQuery(options);
   const { resourceVersion = "", resourceVersionMatch } = options;
   if (resourceVersion !== "") query.set("resourceVersion", resourceVersion);
+  // Together with a version, a limit would ask for exactly that version.
+  else if (options.pageSize !== undefined) query.set("limit", String(options.pageSize));
   if (resourceVersionMatch !== undefined) query.set("resourceVersionMatch", resourceVersionMatch);
   const items: KubernetesObject[] = [];
   for (;;) {
