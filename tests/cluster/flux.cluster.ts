@@ -1,65 +1,20 @@
-import { once } from "node:events";
-import { mkdtemp, readFile, rm } from "node:fs/promises";
-import { createServer, type Server } from "node:http";
-import type { AddressInfo } from "node:net";
-import { tmpdir } from "node:os";
-import { basename, join, resolve } from "node:path";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { attachFlux, ensurePrograms, type RealCluster, runProgram, startRealCluster } from "../../testbed/src/index.ts";
 import { startDevServer } from "../support/dev-server.ts";
+import { type ChartRepository, startChartRepository } from "./chart-repository.ts";
 
 const programs = await ensurePrograms(["helm"]);
-const chart = resolve(import.meta.dirname, "../../testbed/charts/hello");
 
 let cluster: Pick<RealCluster, "kubeconfig" | "run">;
-let folder: string;
-let server: Server;
+let charts: ChartRepository;
 beforeAll(async () => {
-  folder = await mkdtemp(join(tmpdir(), "slipway-charts-"));
-  await packageChart("0.1.0");
-  await packageChart("0.2.0");
-  await helm("repo", "index", folder);
-  server = await serveFolder(folder);
+  charts = await startChartRepository(programs.helm);
 });
-afterAll(async () => {
-  server?.close();
-  if (folder !== undefined) await rm(folder, { recursive: true, force: true });
-});
-
-/** Settings and caches of the person who runs this are left alone. */
-function helm(...args: readonly string[]): Promise<string> {
-  const env = { HELM_CACHE_HOME: folder, HELM_CONFIG_HOME: folder, HELM_DATA_HOME: folder };
-  return runProgram(programs.helm, args, { env });
-}
-
-function packageChart(version: string): Promise<string> {
-  return helm("package", chart, "--version", version, "--destination", folder);
-}
-
-async function serveFolder(path: string): Promise<Server> {
-  const files = createServer((request, response) => {
-    readFile(join(path, basename(request.url ?? ""))).then(
-      (file) => response.end(file),
-      () => response.writeHead(404).end(),
-    );
-  });
-  files.listen(0, "127.0.0.1");
-  await once(files, "listening");
-  return files;
-}
+afterAll(() => charts?.[Symbol.asyncDispose]());
 
 function apply(...objects: readonly object[]): Promise<string> {
   const list = { apiVersion: "v1", kind: "List", items: objects };
   return cluster.run(["apply", "-f", "-"], { input: JSON.stringify(list) });
-}
-
-function repository(): object {
-  return {
-    apiVersion: "source.toolkit.fluxcd.io/v1",
-    kind: "HelmRepository",
-    metadata: { name: "charts", namespace: "default" },
-    spec: { interval: "1m", url: `http://127.0.0.1:${(server.address() as AddressInfo).port}` },
-  };
 }
 
 function release(version: string, message: string): object {
@@ -120,7 +75,7 @@ describe("on npm start", () => {
 
 function releaseLifeCycle(): void {
   test("a HelmRelease of a chart on loopback is installed", async () => {
-    await apply(repository(), release("0.1.0", "hello"));
+    await apply(charts.source, release("0.1.0", "hello"));
     await expectGreeting({ message: "hello", chartVersion: "0.1.0" });
   });
 

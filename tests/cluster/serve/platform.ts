@@ -47,7 +47,7 @@ export function usePlatform(options: RealClusterOptions = {}): void {
 
 /** Waits until `check` passes. */
 export function eventually<T>(check: () => T | Promise<T>): Promise<T> {
-  return vi.waitFor(check, { timeout: Number(process.env.PATIENCE ?? 150_000), interval: 250 });
+  return vi.waitFor(check, { timeout: 150_000, interval: 250 });
 }
 
 /** Runs kubectl with the words of `line`. The objects are passed as `-f -`. */
