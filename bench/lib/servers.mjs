@@ -33,7 +33,7 @@ async function credentials(path) {
 }
 
 /** `slipway dev` with the example platform. The folder `keptData`, if given, survives a restart. @returns {Promise<Server>} */
-export async function startOurs(keptData) {
+export async function startOurs(keptData, flags = []) {
   const data = keptData ?? (await mkdtemp(join(tmpdir(), "slipway-bench-")));
   const started = performance.now();
   const bin = join(root, "packages/cli/dist/bin.js");
@@ -50,6 +50,7 @@ export async function startOurs(keptData) {
       data,
       "--definitions",
       join(root, "examples/platform/definitions"),
+      ...flags,
     ],
     {
       stdio: ["ignore", "pipe", "inherit"],
@@ -68,6 +69,7 @@ export async function startOurs(keptData) {
   return {
     url,
     startMs,
+    kubeconfig: join(data, "kubeconfig"),
     pid: child.pid ?? 0,
     ...(await credentials(join(data, "kubeconfig"))),
     async stop() {

@@ -34,7 +34,7 @@ export interface EtcdResponse {
 }
 
 /** etcd has rejected a request. Another member would do the same. */
-export class EtcdError extends SlipwayError {}
+class EtcdError extends SlipwayError {}
 
 /** Whether etcd has rejected a request with a message that contains `reason`. */
 export function isEtcdError(error: unknown, reason: string): boolean {
