@@ -17,10 +17,10 @@ export interface AuditLogOptions {
   /** Receives one line of JSON, including its newline. It must not throw. */
   readonly write: (line: string) => void;
   /**
-   * The user as whom the server writes backing objects, such as the HelmRelease of an application.
+   * Returns the user as whom the server writes backing objects, such as the HelmRelease of an application.
    * @default "system:apiserver", the user of an embedded cluster
    */
-  readonly serverUser?: string | undefined;
+  readonly serverUser?: (() => string) | undefined;
 }
 
 const stage = "ResponseComplete";
@@ -35,7 +35,7 @@ const maxEventLength = 8 * 1024 * 1024;
  * @throws {SlipwayError} `USAGE` if the policy is invalid
  * @see Kubernetes, k8s.io/apiserver/pkg/audit
  */
-export function auditLog({ policy, now, write, serverUser = "system:apiserver" }: AuditLogOptions): RequestLog {
+export function auditLog({ policy, now, write, serverUser = () => "system:apiserver" }: AuditLogOptions): RequestLog {
   const rules = readAuditRules(policy);
   return (entry) => {
     const { info, sender } = entry;
@@ -44,7 +44,7 @@ export function auditLog({ policy, now, write, serverUser = "system:apiserver" }
     if (info === undefined || rule === undefined || rule.level === "None" || rule.omitStages.includes(stage)) return;
     const level = isSensitive(info) ? "Metadata" : rule.level;
     const event = { kind: "Event", apiVersion: "audit.k8s.io/v1", level, ...describeRequest(entry, info, now()) };
-    const annotations = annotationsOf(entry, info, serverUser);
+    const annotations = annotationsOf(entry, info, serverUser());
     const bodies = info.isResource ? bodiesOf(entry, { ...rule, level }) : {};
     const rest = isTooLong(bodies)
       ? { annotations: { ...annotations, "audit.k8s.io/truncated": "true" } }

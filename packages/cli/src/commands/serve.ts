@@ -8,6 +8,7 @@ import { serverLog } from "../output/log.ts";
 import { type AggregatedServer, startAggregatedServer } from "../serve/aggregated-server.ts";
 import { addServeFlags, describeIgnoredFlags, type ServeFlags } from "../serve/flags.ts";
 import { readSettings } from "../serve/settings.ts";
+import { unknownUser, whoAmI } from "../serve/who-am-i.ts";
 import { aborted, unlessInterrupted } from "./server-flags.ts";
 
 export const serveCommand: CliCommand = {
@@ -33,7 +34,8 @@ async function serve(flags: ServeFlags, host: CliHost): Promise<0> {
     format: flags.logFormat,
   });
   for (const line of describeIgnoredFlags(flags)) tell(line);
-  await using audit = await openAuditFile(flags, host);
+  let serverUser = unknownUser;
+  await using audit = await openAuditFile(flags, host, () => serverUser);
   const open = (kubeconfig?: string, context?: string) =>
     connect({ kubeconfig, context, env: host.env, prefersPod: true, watchIdleMs, pageSize: 2_000 });
   const openIfGiven = (kubeconfig = "") => (kubeconfig === "" ? undefined : open(kubeconfig));
@@ -58,6 +60,7 @@ async function serve(flags: ServeFlags, host: CliHost): Promise<0> {
   });
   await using running = await unlessInterrupted(starting, host.interrupted);
   if (running === undefined) return exitCodes.success;
+  if (audit !== undefined) serverUser = await whoAmI(client, server);
   host.stdout.write(`Serving ${running.kinds} kinds of apps.cozystack.io/v1alpha1 on ${running.url}\n`);
   await aborted(host.interrupted);
   tell("stopping");

@@ -25,6 +25,7 @@ export interface AuditFile extends AsyncDisposable {
 export async function openAuditFile(
   flags: AuditFlags,
   { cwd, server, stdout }: CliHost,
+  serverUser?: () => string,
 ): Promise<AuditFile | undefined> {
   const { auditPolicyFile, auditLogPath } = flags;
   if (auditPolicyFile === undefined && auditLogPath === undefined) return undefined;
@@ -36,11 +37,14 @@ export async function openAuditFile(
   const source = resolve(cwd, auditPolicyFile);
   const policy = readYaml(await readFile(source, "utf8").catch(cannotOpen(source)), { source });
   if (auditLogPath === "-") {
-    return { log: auditLog({ policy, now: server.now, write: stdout.write }), [Symbol.asyncDispose]: async () => {} };
+    return {
+      log: auditLog({ policy, serverUser, now: server.now, write: stdout.write }),
+      [Symbol.asyncDispose]: async () => {},
+    };
   }
   const path = resolve(cwd, auditLogPath);
   const file = createWriteStream(path, { flags: "a", mode: 0o600 });
-  const log = auditLog({ policy, now: server.now, write: (line) => void file.write(line) });
+  const log = auditLog({ policy, serverUser, now: server.now, write: (line) => void file.write(line) });
   await once(file, "open").catch(cannotOpen(path));
   file.on("error", (error) => server.logError("audit log", error));
   return {
