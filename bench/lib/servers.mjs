@@ -5,7 +5,7 @@ import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { startRealCluster } from "../../testbed/dist/index.js";
+import { compileTestbed } from "../../scripts/compile-testbed.mjs";
 
 const root = fileURLToPath(new URL("../..", import.meta.url));
 
