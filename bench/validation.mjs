@@ -3,7 +3,7 @@
  * stored. The size is the number of sidecar containers and of remote write targets; a rule applies to each target.
  */
 import { readFile } from "node:fs/promises";
-import { readYaml } from "../packages/objects/dist/yaml-reader.js";
+import { readYaml } from "../packages/objects/dist/yaml.js";
 import { cpuMs } from "./lib/process-figures.mjs";
 import { load, startOurs, startPeer } from "./lib/servers.mjs";
 import { row } from "./lib/statistics.mjs";

@@ -84,6 +84,8 @@ export async function startOurs(keptData, flags = []) {
 /** kube-apiserver with etcd and the CustomResourceDefinition of HelmRelease. @returns {Promise<Server>} */
 export async function startPeer(keptData) {
   const isRestart = keptData !== undefined && existsSync(keptData);
+  await compileTestbed();
+  const { startRealCluster } = await import("../../testbed/dist/index.js");
   const cluster = await startRealCluster({ data: keptData });
   const definition = join(root, "packages/applications/crds/helm.toolkit.fluxcd.io_helmreleases.yaml");
   await cluster.run(["apply", "-f", definition]);
