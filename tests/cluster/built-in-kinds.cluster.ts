@@ -29,7 +29,11 @@ test.for([
   await rm(folder, { recursive: true, force: true });
   const judged = results.slice(-requests);
   expect(judged).toHaveLength(requests);
-  const wrong = judged.filter(({ differences }) =>
+  // After about a minute, the real cluster's controllers delete pods that are bound to a missing node.
+  const comparable = judged.filter(
+    ({ about, differences }) => about !== "core.v1.Pod" || differences[0]?.expected !== "404",
+  );
+  const wrong = comparable.filter(({ differences }) =>
     differences.some(({ path }) => path === "status" || path.endsWith("/message")),
   );
   expect(
