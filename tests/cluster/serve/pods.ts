@@ -132,7 +132,7 @@ export async function writeAccountKubeconfig(cluster: RealCluster, account: stri
 }
 
 /** Makes the aggregator probe the server now, as a change of the Service's endpoints would. */
-export async function refreshApiServices(client: KubeClient): Promise<void> {
+async function refreshApiServices(client: KubeClient): Promise<void> {
   const { items } = await client.listMetadata(apiServiceKind);
   for (const { apiVersion, kind, metadata } of items) {
     if (!/\.(apps|core|sdn)\.cozystack\.io$/.test(metadata.name ?? "")) continue;

@@ -2,7 +2,7 @@ import { valueAt } from "@slipway/apiserver";
 import type { JsonObject, KubeClient } from "@slipway/objects";
 import { apiServices } from "./names.ts";
 
-export type PolicyRule = {
+type PolicyRule = {
   readonly apiGroups: readonly [string];
   readonly resources: readonly string[];
   readonly verbs: readonly string[];
