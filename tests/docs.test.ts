@@ -36,7 +36,7 @@ beforeAll(() => {
   mkdirSync(join(repository, "node_modules/.cache"), { recursive: true });
   folder = mkdtempSync(join(repository, "node_modules/.cache/docs-"));
   errors = compile([...all, planted]);
-}, 60_000);
+});
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 /** What the compiler says about each block. They are compiled together, each a module of its own. */

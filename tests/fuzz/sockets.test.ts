@@ -164,8 +164,8 @@ function objections(received: string): string[] {
     const isOfParser = header("audit-id") === "";
     if (isOfParser && !["400", "408", "413", "417", "431"].includes(status)) found.push(`${status} of the parser`);
     if (isOfParser || text === "") continue; // the answer to HEAD has no text
-    const bytes = Buffer.from(text, "latin1").toString("utf8");
-    const why = objection({ status: Number(status), type: header("content-type"), text: bytes });
+    const bytes = Buffer.from(text, "latin1");
+    const why = objection({ status: Number(status), type: header("content-type"), bytes });
     if (why !== undefined) found.push(why);
   }
   return found;
