@@ -32,13 +32,17 @@ const withoutReason: readonly RegExp[] = [
  * documents that are not to be had in a form that the client takes are an empty 406.
  */
 export function objection({ status, type, bytes }: Answer): string | undefined {
-const text = bytes.toString("utf8");
+  const text = bytes.toString("utf8");
   if (status >= 200 && status < 400) return undefined;
   if (status === 404 && text === "404 page not found\n") return undefined;
   if (status === 406 && text === "") return undefined;
   if (type.startsWith("text/plain")) return `${status} in plain text: ${text}`;
   // Clients that want YAML are refused in YAML: every member of a Status stands on a line of its own.
-  const body = type.includes("yaml") ? fromYaml(text) : type.includes("protobuf") ? fromProtobuf(bytes) : JSON.parse(text);
+  const body = type.includes("yaml")
+    ? fromYaml(text)
+    : type.includes("protobuf")
+      ? fromProtobuf(bytes)
+      : JSON.parse(text);
   const { kind, apiVersion, code, reason, message } = body;
   if (kind !== "Status" || apiVersion !== "v1" || code !== status) return `${status}, and no Status of it: ${text}`;
   if (typeof message !== "string" || message === "") return `a Status without a message: ${text}`;

@@ -18,13 +18,13 @@ async function send(cluster: TestCluster, { method, url, headers, body }: FuzzRe
     signal: gone.signal,
   });
   const type = String(response.headers["content-type"] ?? "");
-const chunks: (string | Uint8Array)[] = [];
-if (typeof response.body === "string" || response.body instanceof Uint8Array) chunks.push(response.body);
-else if (response.body !== undefined) {
-gone.abort();
-for await (const chunk of response.body) chunks.push(chunk);
-}
-return { status: response.status, type, bytes: Buffer.concat(chunks.map((chunk) => Buffer.from(chunk))) };
+  const chunks: (string | Uint8Array)[] = [];
+  if (typeof response.body === "string" || response.body instanceof Uint8Array) chunks.push(response.body);
+  else if (response.body !== undefined) {
+    gone.abort();
+    for await (const chunk of response.body) chunks.push(chunk);
+  }
+  return { status: response.status, type, bytes: Buffer.concat(chunks.map((chunk) => Buffer.from(chunk))) };
 }
 
 const widget = { apiVersion: "example.com/v1", kind: "Widget", metadata: { name: "a" }, spec: { size: 1 } };

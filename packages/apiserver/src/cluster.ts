@@ -17,7 +17,7 @@ import { refuseWhilePoliciesAreDamaged } from "./admission/damaged-policies.ts";
 import { noEscalation } from "./admission/escalation.ts";
 import { namespaceLifecycle, namespaceStillExists } from "./admission/namespaces.ts";
 import { builtInKinds } from "./built-in/built-in-kinds.ts";
-import { certificateSigners } from "./built-in/certificate-signers.ts";
+import { certificateAdmission } from "./built-in/certificate-admission.ts";
 import { classDefaults } from "./built-in/classes.ts";
 import { withoutNamespaceFinalizer } from "./built-in/config-rules.ts";
 import { limitRanges } from "./built-in/limit-ranges.ts";
@@ -184,7 +184,7 @@ export function startCluster(options: ClusterOptions): Cluster {
       podAccounts({ get: own.get, nameSuffix: host.nameSuffix }),
       ...(garbageCollection ? [storageProtection] : []),
       classDefaults(own),
-      certificateSigners(authorize),
+      certificateAdmission(authorize),
       keepGivenKinds(given, kindsOf),
       ...(options.admission ?? []),
       ...declaredAdmission({ client: own, signal: stop.signal, host, surroundings, authorize, callWebhook }),

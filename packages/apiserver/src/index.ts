@@ -67,10 +67,10 @@ export type {
 export { createLocalClient } from "./local-client.ts";
 export type { DeclaredAdmissionOptions } from "./policies/declared-admission.ts";
 export { declaredAdmission } from "./policies/declared-admission.ts";
+export type { MirroredObjectsOptions } from "./read/mirrored-objects.ts";
+export { MirroredObjects } from "./read/mirrored-objects.ts";
 export type { NumberedChange, NumberedObjects, PollingReaderOptions } from "./read/polling-reader.ts";
 export { pollingReader } from "./read/polling-reader.ts";
-export type { ToldObjectsOptions } from "./read/told-objects.ts";
-export { ToldObjects } from "./read/told-objects.ts";
 export type { AuditLogOptions } from "./request/audit.ts";
 export { auditLog } from "./request/audit.ts";
 export type { HealthCheck, HealthEndpoint } from "./request/health.ts";

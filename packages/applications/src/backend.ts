@@ -1,4 +1,4 @@
-import type { ObjectStore, ToldObjects } from "@slipway/apiserver";
+import type { MirroredObjects, ObjectStore } from "@slipway/apiserver";
 import type { JsonValue, KubernetesObject } from "@slipway/objects";
 import type { FollowedTogether } from "@slipway/objects/cluster";
 import type { Definition } from "./definition.ts";
@@ -13,7 +13,10 @@ export interface ApplicationBackend {
 }
 
 /** The cache that serves lists and watches. Before the store resolves a write, it must report it or `expect` it. */
-export type ChangeSink = Pick<ToldObjects, "begin" | "put" | "delete" | "forget" | "get" | "at" | "expect" | "warmUp">;
+export type ChangeSink = Pick<
+  MirroredObjects,
+  "begin" | "put" | "delete" | "forget" | "get" | "at" | "expect" | "warmUp"
+>;
 
 export interface ChangeSource {
   /** The latest resourceVersion. Every change up to it has reached the sink. */

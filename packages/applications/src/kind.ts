@@ -1,12 +1,12 @@
 import {
   type FieldManager,
   KindFieldManager,
+  MirroredObjects,
   type ObjectReader,
   type ObjectStore,
   type ServedKind,
   type StructuralSchema,
   singleField,
-  ToldObjects,
 } from "@slipway/apiserver";
 import { formatApiVersion, type JsonObject } from "@slipway/objects";
 import type { ApplicationBackend, KindBackend } from "./backend.ts";
@@ -26,7 +26,7 @@ export function applicationKind(
   options: ApplicationOptions,
 ): ServedKind {
   const { kind, plural, singular, schema } = definition;
-  const cache = new ToldObjects({
+  const cache = new MirroredObjects({
     resource: { group: applicationGroup, resource: plural },
     namespaced: true,
     knownFieldsOnly: true,

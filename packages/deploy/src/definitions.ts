@@ -7,8 +7,8 @@ import {
   type JsonValue,
   type KubeClient,
   type KubernetesObject,
+  memberAt,
 } from "@slipway/objects";
-import { memberAt } from "./member-at.ts";
 import { hasStatusCode } from "./verdict.ts";
 
 /** One served version of a CustomResourceDefinition. */

@@ -7,6 +7,7 @@ import {
   jsonEquals,
   type KubeClient,
   type KubernetesObject,
+  memberAt,
   type ObjectKey,
   SlipwayError,
 } from "@slipway/objects";
@@ -16,7 +17,6 @@ import { type DefinedVersion, findVersion } from "./definitions.ts";
 import { replaceField } from "./field-path.ts";
 import { fingerprintOf } from "./fingerprint.ts";
 import { appliedBy, managedFieldsOf, sharedItems } from "./managed-fields.ts";
-import { memberAt } from "./member-at.ts";
 import { ignoreMark, isMember, NOOP, ownerOf, withKappLabels } from "./owners.ts";
 import { probe } from "./probe.ts";
 import type { RecordEntry } from "./record.ts";

@@ -1,7 +1,6 @@
-import { isJsonObject, type KubernetesObject } from "@slipway/objects";
+import { isJsonObject, type KubernetesObject, memberAt } from "@slipway/objects";
 import { replaceField } from "./field-path.ts";
 import { managedFieldsOf } from "./managed-fields.ts";
-import { memberAt } from "./member-at.ts";
 import { type RecordEntry, recordedUid } from "./record.ts";
 import { type DeploySet, fieldManagerOf, setOfManager } from "./set.ts";
 

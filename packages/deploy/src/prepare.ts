@@ -21,6 +21,7 @@ import {
   jsonEquals,
   type KubernetesObject,
   lastAppliedAnnotation,
+  memberAt,
   normalizeSecret,
   openList,
   parseApiVersion,
@@ -32,7 +33,6 @@ import {
 } from "@slipway/objects";
 import { aggregatedApiVersion, type DefinedVersion, definedVersions, findVersion } from "./definitions.ts";
 import { replaceField } from "./field-path.ts";
-import { memberAt } from "./member-at.ts";
 import { isRecord } from "./record.ts";
 import { decodeBase64 } from "./secret-values.ts";
 import type { DeploySet } from "./set.ts";

@@ -6,6 +6,7 @@ import {
   formatReference,
   type KubeClient,
   type KubernetesObject,
+  memberAt,
   type ObjectKey,
   type ObjectRef,
   parseApiVersion,
@@ -14,7 +15,6 @@ import {
 import type { Removal } from "./change.ts";
 import { contentKinds, listContents } from "./contents.ts";
 import { findVersion } from "./definitions.ts";
-import { memberAt } from "./member-at.ts";
 import { asksForConsent, isMember, keepMark, otherSetOf } from "./owners.ts";
 import type { PlanOptions } from "./plan.ts";
 import { isRecord, type RecordEntry, recordName, type SetRecord } from "./record.ts";

@@ -10,8 +10,8 @@ import {
   type JsonObject,
   type JsonValue,
   type KubernetesObject,
+  memberAt,
 } from "@slipway/objects";
-import { memberAt } from "./member-at.ts";
 
 /**
  * Whether an object does what its spec asks for. `failed` is final: waiting longer changes nothing.

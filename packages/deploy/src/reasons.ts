@@ -5,9 +5,9 @@ import {
   type JsonValue,
   type KubeClient,
   type KubernetesObject,
+  memberAt,
   type RequestOptions,
 } from "@slipway/objects";
-import { memberAt } from "./member-at.ts";
 import { type Readiness, readinessOf } from "./readiness.ts";
 
 const pods = { group: "", version: "v1", kind: "Pod" } as const;

@@ -1,9 +1,9 @@
 import { formatGroupKind, type KubeClient, type ObjectRef } from "@slipway/objects";
 import type { DeployOptions } from "./deploy.ts";
-import { patient } from "./patient-client.ts";
 import { hasReadiness, type ReadinessState, readinessOf } from "./readiness.ts";
 import { diagnose, readingOnce } from "./reasons.ts";
 import { readRecord } from "./record-store.ts";
+import { patient } from "./retrying-client.ts";
 import type { DeploySet } from "./set.ts";
 import { survey } from "./survey.ts";
 import { CONCURRENCY, deployHost, mapBounded } from "./timing.ts";

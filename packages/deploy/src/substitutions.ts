@@ -8,11 +8,11 @@ import {
   type JsonValue,
   type KubeClient,
   type KubernetesObject,
+  memberAt,
   type ObjectRef,
   SlipwayError,
 } from "@slipway/objects";
 import { locateField, readField, replaceField } from "./field-path.ts";
-import { memberAt } from "./member-at.ts";
 import { describeProblem } from "./prepare.ts";
 import { survey } from "./survey.ts";
 import type { Target } from "./target.ts";

@@ -4,6 +4,7 @@ import {
   type JsonPatchOperation,
   type KubernetesObject,
   lastAppliedAnnotation,
+  memberAt,
 } from "@slipway/objects";
 import {
   appliedBy,
@@ -14,7 +15,6 @@ import {
   subtractFields,
   uniteFields,
 } from "./managed-fields.ts";
-import { memberAt } from "./member-at.ts";
 
 const LAST_APPLIED = `f:${lastAppliedAnnotation}`;
 

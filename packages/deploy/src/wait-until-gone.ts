@@ -3,11 +3,11 @@ import {
   isJsonArray,
   isJsonObject,
   type KubernetesObject,
+  memberAt,
   type ObjectRef,
   referenceOf,
 } from "@slipway/objects";
 import { listContents } from "./contents.ts";
-import { memberAt } from "./member-at.ts";
 import { podsUsing } from "./reasons.ts";
 import type { RunContext } from "./run-context.ts";
 

@@ -1,9 +1,8 @@
-import { builtInScope, formatGroupKind, type KubernetesObject, type ObjectKey } from "@slipway/objects";
+import { builtInScope, formatGroupKind, type KubernetesObject, memberAt, type ObjectKey } from "@slipway/objects";
 import { abortScope } from "@slipway/objects/cluster";
 import { definedVersions, findVersion, readDefinition } from "./definitions.ts";
 import { follow } from "./follow.ts";
 import { groupBy } from "./group-by.ts";
-import { memberAt } from "./member-at.ts";
 import { hasReadiness, type Readiness, type ReadinessRules, readinessOf } from "./readiness.ts";
 import { diagnose, type Reader, readingOnce } from "./reasons.ts";
 import type { RunContext } from "./run-context.ts";

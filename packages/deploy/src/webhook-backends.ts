@@ -1,5 +1,4 @@
-import { formatReference, isJsonObject } from "@slipway/objects";
-import { memberAt } from "./member-at.ts";
+import { formatReference, isJsonObject, memberAt } from "@slipway/objects";
 import type { Target } from "./target.ts";
 
 /** If `message` is about an unreachable webhook that the set itself runs, appends the workload behind it. */

@@ -5,8 +5,8 @@ import {
   isJsonArray,
   isJsonObject,
   type JsonObject,
-  type JsonValue,
   type KubernetesObject,
+  memberAt,
   SlipwayError,
 } from "@slipway/objects";
 import { parseStructuralSchema, type StructuralSchema } from "@slipway/objects/schema";
@@ -149,8 +149,13 @@ function readConversion(
   definition: KubernetesObject,
   { callWebhook: call, uuid }: Pick<CustomKindOptions, "callWebhook"> & Pick<StoredKindOptions["host"], "uuid">,
 ): Convert | undefined {
-  if (member(definition, "spec", "conversion", "strategy") !== "Webhook") return undefined;
-  const { clientConfig = {}, conversionReviewVersions = [] } = member(definition, "spec", "conversion", "webhook") as {
+  if (memberAt(definition, "spec", "conversion", "strategy") !== "Webhook") return undefined;
+  const { clientConfig = {}, conversionReviewVersions = [] } = memberAt(
+    definition,
+    "spec",
+    "conversion",
+    "webhook",
+  ) as {
     readonly clientConfig?: WebhookAddress;
     readonly conversionReviewVersions?: readonly string[];
   };
@@ -217,7 +222,7 @@ interface DefinedVersion {
 function readVersion(read: Reader, version: JsonObject, index: number): DefinedVersion {
   const name = getMember(version, "name");
   if (typeof name !== "string") throw read.refuse(`spec.versions[${index}].name is not a string`);
-  const openApiSchema = member(version, "schema", "openAPIV3Schema") ?? { type: "object" };
+  const openApiSchema = memberAt(version, "schema", "openAPIV3Schema") ?? { type: "object" };
   const { schema, problems } = parseStructuralSchema(openApiSchema, { rules: "structural" });
   if (schema === undefined || !isJsonObject(openApiSchema)) {
     throw read.refuse(`spec.versions[${index}].schema.openAPIV3Schema: ${problems.join("; ")}`);
@@ -226,7 +231,7 @@ function readVersion(read: Reader, version: JsonObject, index: number): DefinedV
     name,
     isServed: getMember(version, "served") === true,
     isStored: getMember(version, "storage") === true,
-    hasStatus: member(version, "subresources", "status") !== undefined,
+    hasStatus: memberAt(version, "subresources", "status") !== undefined,
     scale: readScale(read, version, index),
     fieldPaths: readFieldPaths(read, version, index),
     schema,
@@ -236,7 +241,7 @@ function readVersion(read: Reader, version: JsonObject, index: number): DefinedV
 }
 
 function readScale(read: Reader, version: JsonObject, index: number): ScalePaths | undefined {
-  const scale = member(version, "subresources", "scale");
+  const scale = memberAt(version, "subresources", "scale");
   if (!isJsonObject(scale)) return undefined;
   const path = (name: string): string | undefined => {
     const value = getMember(scale, name);
@@ -256,7 +261,7 @@ function readScale(read: Reader, version: JsonObject, index: number): ScalePaths
 function readFieldPaths(read: Reader, version: JsonObject, index: number): readonly string[] {
   const fields = getMember(version, "selectableFields");
   return (isJsonArray(fields) ? fields : []).map((entry, at) => {
-    const path = member(entry, "jsonPath");
+    const path = memberAt(entry, "jsonPath");
     if (typeof path === "string" && isFieldPath(path)) return path.slice(1);
     throw read.refuse(
       `spec.versions[${index}].selectableFields[${at}].jsonPath is not a path of members such as .spec.mode`,
@@ -301,18 +306,11 @@ function selectableFields(paths: readonly string[]): Record<string, (object: Kub
     paths.map((path) => {
       const segments = pathSegments(path);
       const read = (object: KubernetesObject): string => {
-        const found = member(object, ...segments) ?? null;
+        const found = memberAt(object, ...segments) ?? null;
         return found === null ? "" : formatGoValue(found);
       };
       return [path, read];
     }),
-  );
-}
-
-function member(value: JsonValue | undefined, ...path: readonly string[]): JsonValue | undefined {
-  return path.reduce<JsonValue | undefined>(
-    (parent, name) => (isJsonObject(parent) ? getMember(parent, name) : undefined),
-    value,
   );
 }
 
@@ -330,18 +328,18 @@ function reader(definition: KubernetesObject, reference: string): Reader {
   return {
     refuse,
     string(...path) {
-      const value = member(definition, ...path);
+      const value = memberAt(definition, ...path);
       if (typeof value !== "string" || value === "") throw refuse(`${path.join(".")} is missing or not a string`);
       return value;
     },
     optionalString(...path) {
-      const value = member(definition, ...path);
+      const value = memberAt(definition, ...path);
       if (value === undefined) return undefined;
       if (typeof value !== "string") throw refuse(`${path.join(".")} is not a string`);
       return value;
     },
     strings(...path) {
-      const value = member(definition, ...path);
+      const value = memberAt(definition, ...path);
       if (value === undefined) return undefined;
       if (!isJsonArray(value) || !value.every((item) => typeof item === "string")) {
         throw refuse(`${path.join(".")} is not a list of strings`);
@@ -349,7 +347,7 @@ function reader(definition: KubernetesObject, reference: string): Reader {
       return value;
     },
     objects(...path) {
-      const value = member(definition, ...path);
+      const value = memberAt(definition, ...path);
       if (!isJsonArray(value) || !value.every(isJsonObject)) throw refuse(`${path.join(".")} is not a list of objects`);
       return value;
     },

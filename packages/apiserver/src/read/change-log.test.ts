@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { ChangeLog } from "./change-log.ts";
-import { ToldObjects } from "./told-objects.ts";
+import { MirroredObjects } from "./mirrored-objects.ts";
 
 const mebibyte = 1024 * 1024;
 type Log = ChangeLog<{ readonly revision: number }>;
@@ -38,7 +38,7 @@ test.for([
   { length: mebibyte, isKept: false },
 ])("old versions of objects stored elsewhere count by their size: $length bytes", ({ length, isKept }) => {
   let version = 0;
-  const objects = new ToldObjects({
+  const objects = new MirroredObjects({
     resource: { group: "", resource: "a" },
     namespaced: false,
     version: () => version,

@@ -9,7 +9,7 @@ import type {
   RestEvent,
   WatchRequest,
 } from "../kinds/objects.ts";
-import { ToldObjects } from "./told-objects.ts";
+import { MirroredObjects } from "./mirrored-objects.ts";
 
 /** A change to one object. */
 export interface NumberedChange {
@@ -45,7 +45,7 @@ export function pollingReader(objects: NumberedObjects, options: PollingReaderOp
 
 class PollingReader implements ObjectReader {
   readonly #source: NumberedObjects;
-  readonly #told: ToldObjects;
+  readonly #told: MirroredObjects;
   readonly #pollMs: number;
   #version: number | undefined;
   #polling: Promise<void> | undefined;
@@ -53,7 +53,7 @@ class PollingReader implements ObjectReader {
   constructor(source: NumberedObjects, { resource, namespaced, pollMs = 100 }: PollingReaderOptions) {
     this.#source = source;
     this.#pollMs = pollMs;
-    this.#told = new ToldObjects({ resource, namespaced, version: () => this.#version ?? 0 });
+    this.#told = new MirroredObjects({ resource, namespaced, version: () => this.#version ?? 0 });
   }
 
   async get(caller: Caller, key: ObjectKey, notOlderThan?: string): Promise<KubernetesObject | undefined> {

@@ -44,8 +44,8 @@ export interface ReaderOptions<Value> extends ChangeLogLimits {
   readonly selectableFields: Readonly<Record<string, (object: KubernetesObject) => string>>;
   /** Rejects other fields with the message Kubernetes uses for built-in kinds that have no extra selectable fields. */
   readonly knownFieldsOnly: boolean;
-  /** Interval between bookmarks on an idle watch, in milliseconds. */
-  readonly bookmarkIntervalMs: number;
+  /** Interval between bookmarks on an idle watch, in milliseconds. @default 60_000 */
+  readonly bookmarkIntervalMs?: number | undefined;
 }
 
 /** How long before its deadline a watch sends a final bookmark, as in kube-apiserver. */
@@ -177,7 +177,7 @@ export class ResourceReader<Value = Uint8Array> implements ObjectReader {
         onAbort(); // the storage was closed: nothing comes any more
       }
     };
-    const bookmarks = setInterval(progress, this.#options.bookmarkIntervalMs);
+    const bookmarks = setInterval(progress, this.#options.bookmarkIntervalMs ?? 60_000);
     // Send a final bookmark so that the next watch resumes from the latest possible revision.
     const lastBookmark =
       lifetimeMs === undefined || lifetimeMs <= lastBookmarkMs

@@ -53,7 +53,7 @@ export function storedKind(
     codec: given,
     storedAs,
     fieldSets = new FieldSetPool(),
-    bookmarkIntervalMs = 60_000,
+    bookmarkIntervalMs,
     ...options
   }: StoredKindParts,
 ): StoredKind {

@@ -2,16 +2,15 @@ import {
   type Caller,
   type ListRequest,
   type ListResult,
+  MirroredObjects,
   type ObjectKey,
   type ObjectReader,
   type RestEvent,
-  ToldObjects,
   type WatchRequest,
 } from "@slipway/apiserver";
 import {
   byCodeUnit,
   type GroupVersionKind,
-  getMember,
   internalError,
   isJsonArray,
   isJsonObject,
@@ -19,6 +18,7 @@ import {
   type JsonValue,
   type KubeClient,
   type KubernetesObject,
+  memberAt,
   type ObjectSelection,
   SlipwayError,
 } from "@slipway/objects";
@@ -55,7 +55,7 @@ const sources: Readonly<Record<string, (place: Place) => Promise<readonly Item[]
   async appkind({ list }) {
     const definitions = await list(kindOf("cozystack.io", "v1alpha1", "ApplicationDefinition"));
     return definitions.flatMap((definition) => {
-      const kind = valueAt(definition, "spec", "application", "kind");
+      const kind = memberAt(definition, "spec", "application", "kind");
       return typeof kind === "string" ? { value: kind } : [];
     });
   },
@@ -82,16 +82,16 @@ const sources: Readonly<Record<string, (place: Place) => Promise<readonly Item[]
     });
   },
   async storagepool({ listHere }) {
-    const volumes = (await listHere(releaseKind)).map((release) => valueAt(storedValues(release), "volume"));
-    const zones = volumes.flatMap((volume) => Object.values(objectOf(valueAt(volume, "zones"))));
+    const volumes = (await listHere(releaseKind)).map((release) => memberAt(storedValues(release), "volume"));
+    const zones = volumes.flatMap((volume) => Object.values(objectOf(memberAt(volume, "zones"))));
     return [...volumes, ...zones].flatMap((holder) =>
-      Object.keys(objectOf(valueAt(holder, "pools"))).map((value) => ({ value })),
+      Object.keys(objectOf(memberAt(holder, "pools"))).map((value) => ({ value })),
     );
   },
   async vmdisk({ listHere }) {
     const disks = await listHere(kindOf(applicationGroup, applicationVersion, "VMDisk"));
     return disks.map((disk) => {
-      const [value, size] = [nameOf(disk), valueAt(disk, "spec", "storage")];
+      const [value, size] = [nameOf(disk), memberAt(disk, "spec", "storage")];
       return typeof size === "string" ? { value, label: `${value} (${size})` } : { value };
     });
   },
@@ -107,16 +107,16 @@ async function gpus({ list }: Place): Promise<readonly Item[]> {
       throw new Error(`list kubevirts: ${reasonOf(cause)}`, { cause });
     },
   );
-  const permitted = valueAt(kubevirt, "spec", "configuration", "permittedHostDevices");
+  const permitted = memberAt(kubevirt, "spec", "configuration", "permittedHostDevices");
   const devices = ["pciHostDevices", "mediatedDevices"].flatMap((name) => {
-    const listed = valueAt(permitted, name);
-    return isJsonArray(listed) ? listed.map((device) => valueAt(device, "resourceName")) : [];
+    const listed = memberAt(permitted, name);
+    return isJsonArray(listed) ? listed.map((device) => memberAt(device, "resourceName")) : [];
   });
   const nodes = await list(kindOf("", "v1", "Node"));
   return devices.flatMap((value) => {
     if (typeof value !== "string") return [];
     const counts = nodes
-      .map((node) => ({ node: nameOf(node), count: Number(valueAt(node, "status", "allocatable", value) ?? 0) }))
+      .map((node) => ({ node: nameOf(node), count: Number(memberAt(node, "status", "allocatable", value) ?? 0) }))
       .filter(({ count }) => count > 0)
       .sort((a, b) => byCodeUnit(a.node, b.node));
     const total = counts.reduce((sum, { count }) => sum + count, 0);
@@ -157,8 +157,8 @@ export class Options implements ObjectReader {
     yield* all.reader.watch(caller, request);
   }
 
-  async #all(namespace: string, signal: AbortSignal): Promise<ToldObjects> {
-    const told = new ToldObjects({
+  async #all(namespace: string, signal: AbortSignal): Promise<MirroredObjects> {
+    const told = new MirroredObjects({
       resource: { group, resource: "options" },
       namespaced: true,
       knownFieldsOnly: true,
@@ -198,10 +198,6 @@ function reasonOf(error: unknown): string {
 
 function nameOf({ metadata }: KubernetesObject): string {
   return metadata.name ?? "";
-}
-
-function valueAt(value: JsonValue | undefined, ...path: readonly string[]): JsonValue | undefined {
-  return path.reduce<JsonValue | undefined>((at, name) => (isJsonObject(at) ? getMember(at, name) : undefined), value);
 }
 
 function objectOf(value: JsonValue | undefined): JsonObject {

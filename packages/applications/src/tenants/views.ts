@@ -3,11 +3,11 @@ import {
   type LabelMatcher,
   type ListRequest,
   type ListResult,
+  MirroredObjects,
   type ObjectKey,
   type ObjectReader,
   type RestEvent,
   type ServerHost,
-  ToldObjects,
   type WatchRequest,
 } from "@slipway/apiserver";
 import {
@@ -53,7 +53,7 @@ export interface ViewedObjects {
 export class Views implements ObjectReader, Disposable {
   readonly #options: ViewsOptions;
   readonly #views: ViewedObjects;
-  readonly #told: ToldObjects;
+  readonly #told: MirroredObjects;
   #following: Promise<FollowedTogether> | undefined;
   #together: FollowedTogether | undefined;
   readonly #isRemote: boolean;
@@ -65,7 +65,7 @@ export class Views implements ObjectReader, Disposable {
     this.#options = options;
     this.#views = views;
     this.#isRemote = options.client.follow === undefined;
-    this.#told = new ToldObjects({
+    this.#told = new MirroredObjects({
       resource: views.resource,
       namespaced: views.namespaced,
       knownFieldsOnly: true,

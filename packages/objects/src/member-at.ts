@@ -1,4 +1,4 @@
-import { getMember, isJsonObject, type JsonValue } from "@slipway/objects";
+import { getMember, isJsonObject, type JsonValue } from "./json.ts";
 
 /** Returns the value at a path of member names, or `undefined` if it does not exist. */
 export function memberAt(value: JsonValue | undefined, ...path: readonly string[]): JsonValue | undefined {

@@ -14,7 +14,7 @@ import { ChangeLog } from "./change-log.ts";
 import { ResourceReader } from "./reader.ts";
 import { parseContinue } from "./resource-version.ts";
 
-export interface ToldObjectsOptions {
+export interface MirroredObjectsOptions {
   readonly resource: GroupResource;
   readonly namespaced: boolean;
   /** See {@link ReaderOptions}. @default false */
@@ -38,9 +38,9 @@ interface Change {
 }
 
 /** Serves lists, pagination, selectors and watches for external objects. The caller reports their changes, in order. */
-export class ToldObjects {
+export class MirroredObjects {
   readonly reader: ObjectReader;
-  readonly #options: ToldObjectsOptions;
+  readonly #options: MirroredObjectsOptions;
   readonly #prefix: string;
   readonly #present = new Map<string, Stored>();
   /** Undoing these gives pages and lists of an earlier version. */
@@ -54,7 +54,7 @@ export class ToldObjects {
   /** Aborts when everything is forgotten. */
   #life = new AbortController();
 
-  constructor(options: ToldObjectsOptions) {
+  constructor(options: MirroredObjectsOptions) {
     const { group, resource } = options.resource;
     this.#options = options;
     this.#prefix = `/${group}/${resource}/`;
@@ -139,7 +139,6 @@ export class ToldObjects {
       onUnreadable: () => {}, // what is an object already can be read
       selectableFields: {},
       knownFieldsOnly,
-      bookmarkIntervalMs: 60_000,
     });
   }
 

@@ -13,7 +13,7 @@ const clientSigner = "kubernetes.io/kube-apiserver-client";
  *
  * @see Kubernetes, the admission plugins CertificateApproval, CertificateSigning and CertificateSubjectRestriction
  */
-export function certificateSigners(authorize: Authorizer): AdmissionStep {
+export function certificateAdmission(authorize: Authorizer): AdmissionStep {
   return {
     async validate({ user }, review) {
       const { kind, name, object, oldObject } = review;
