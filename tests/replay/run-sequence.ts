@@ -1,4 +1,4 @@
-import { setTimeout as sleep } from "node:timers/promises";
+import { setImmediate as nextTurn, setTimeout as sleep } from "node:timers/promises";
 import { isJsonArray, isJsonObject, type JsonValue, parseJson } from "@slipway/objects";
 import { Bindings } from "./bindings.ts";
 import { type Difference, shown } from "./difference.ts";
@@ -99,6 +99,8 @@ export class Sequence {
   }
 
   async run(step: HttpStep): Promise<void> {
+    // Like a network round trip, this lets the server finish what it does after a response, such as a definition's status.
+    if (step.isRepeated) await nextTurn();
     const time = this.#clock.timeOf(step);
     if (time !== undefined) this.#options.setTime?.(time);
     const differences = await this.#differencesOf(step);

@@ -64,7 +64,9 @@ export class Program {
       return { result, cost: evaluation.cost, isCancelled: false };
     } catch (error) {
       if (!(error instanceof LimitExceeded)) throw error;
-      return { result: new EvaluationError(error.message), cost: evaluation.cost, isCancelled: true };
+      // Running out of time costs as much as reaching the limit, so a slow machine gives the same answer.
+      const cost = Math.max(evaluation.cost, MAX_COST + 1);
+      return { result: new EvaluationError(error.message), cost, isCancelled: true };
     }
   }
 }
