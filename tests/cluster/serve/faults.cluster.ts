@@ -236,6 +236,7 @@ describe("after a fault, the server agrees with the cluster, leaks no watch and 
   let atRest: { readonly watches: number; readonly memoryMb: number };
 
   beforeAll(async () => {
+    for (const index of times(5)) await send("POST", postgreses, postgres(`seed-${index}`));
     await kubectl("scale -n cozy-system deployment/cozystack-api --replicas=1");
     await eventually(() => expect(replicas()).toHaveLength(1));
     await writeAccountKubeconfig(cluster, "cozystack-api", join(folder, "account"));
