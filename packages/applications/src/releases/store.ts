@@ -36,7 +36,7 @@ interface TenantWrite {
   readonly before?: KubernetesObject;
 }
 
-/** Writers of one object that may come in between, before a write gives up. Each round one of them succeeds. */
+/** Maximum attempts under write conflicts. In each round, one of the competing writers succeeds. */
 const maxAttempts = 32;
 
 const suspendedDeletion =
@@ -85,8 +85,8 @@ export class ApplicationStore implements ObjectStore {
   }
 
   /**
-   * Why the release is there already. Two kinds may lead to one release, `kubernetes-` with `nodes-x` and
-   * `kubernetes-nodes-` with `x`; the message then says who has it.
+   * Builds the AlreadyExists error. Two kinds can map to the same release (`kubernetes-` + `nodes-x` and
+   * `kubernetes-nodes-` + `x`), in which case the message names its owner.
    */
   async #taken(caller: Caller, key: ObjectKey, cause: ApiStatusError): Promise<ApiStatusError> {
     const { status } = alreadyExists(this.#resource, key.name);
@@ -133,8 +133,8 @@ export class ApplicationStore implements ObjectStore {
   }
 
   /**
-   * Writes a release unless it is a tenant that would get more than there is. Tenants with quotas are written one after the
-   * other: two must not be given the same.
+   * Writes a release unless it is a tenant that would exceed the available quota. Tenants with quotas are written one
+   * at a time, so that capacity is never granted twice.
    */
   async #withinQuotas<T>(
     { signal }: Caller,
@@ -162,14 +162,14 @@ export class ApplicationStore implements ObjectStore {
     key: ObjectKey,
     { patch: _, preconditions, ...how }: DeleteHow,
   ): Promise<DeleteResult | undefined> {
-    // A release whose label names another application is not deleted under this name: the root tenant's.
+    // Do not delete a release whose label names another application, as the root tenant's does.
     if (live.metadata.labels?.[applicationLabels.name] !== key.name) throw notFound(this.#resource, key.name);
     if (valueAt(live, "spec", "suspend") === true) caller.warn(suspendedDeletion);
     return this.#ifUnchanged(shown, async () => {
       const { uid, resourceVersion } = live.metadata;
       const left = await this.#client.delete(this.#applications.releaseOf(key), {
         ...how,
-        // What was looked at is what goes, and not a release that has taken its place.
+        // Delete exactly the release that was read, not a replacement with the same name.
         preconditions: { uid, ...(preconditions?.resourceVersion === undefined ? {} : { resourceVersion }) },
         signal: caller.signal,
       });
@@ -181,7 +181,7 @@ export class ApplicationStore implements ObjectStore {
     });
   }
 
-  /** `undefined` when somebody else wrote in between: what the client wants is computed anew from what is there then. */
+  /** Returns `undefined` after a concurrent write, so that the update is recomputed from the new state. */
   async #ifUnchanged<T>({ metadata }: KubernetesObject, write: () => Promise<T>): Promise<T | undefined> {
     try {
       return await write();

@@ -6,14 +6,14 @@ import type { ViewedObjects, Views } from "./views.ts";
 /** Views that can be written. */
 export interface WritableViews extends ViewedObjects {
   /**
-   * What is stored of a view as it was sent.
+   * Converts a submitted view to the object to store.
    *
-   * @param live what is there already; absent for a new one
+   * @param live the existing object; absent on create
    */
   store(sent: KubernetesObject, live?: KubernetesObject): KubernetesObject;
 }
 
-/** Writes views as what is behind them. Refusals pass as the cluster words them. */
+/** Writes views to their backing objects. The cluster's errors pass through unchanged. */
 export class ViewStore implements ObjectStore {
   readonly maxAttempts = 32;
   readonly #views: WritableViews;
@@ -73,7 +73,7 @@ export class ViewStore implements ObjectStore {
   }
 }
 
-/** `undefined` when somebody else wrote in between. */
+/** Returns `undefined` if a concurrent write won. */
 async function ifUnchanged<T>(write: () => Promise<T>): Promise<T | undefined> {
   try {
     return await write();
