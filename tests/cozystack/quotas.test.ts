@@ -65,3 +65,13 @@ test("lowering a tenant does not free what it has handed down", async () => {
   expect(await order(`tenant-${name}`, "mid", { cpu: 0 }, "PUT")).toBe("200");
   expect(await order(`tenant-${name}`, "other", { cpu: 3 })).toBe('remaining "cpu" quota of 2');
 });
+
+test("a tenant that outlives its parent still counts against the quota above", async () => {
+  await order("tenant-root", name, { cpu: 10 });
+  await order(`tenant-${name}`, "mid", { cpu: 10 });
+  await order(`tenant-${name}-mid`, "a", { cpu: 8 });
+  const mid = `/apis/apps.cozystack.io/v1alpha1/namespaces/tenant-${name}/tenants/mid`;
+  expect((await platform.request("DELETE", mid)).status).toBe(200);
+  expect(await order(`tenant-${name}`, "other", { cpu: 3 })).toBe('remaining "cpu" quota of 2');
+  expect(await order(`tenant-${name}-mid`, "a", { cpu: 11 }, "PUT")).toBe('remaining "cpu" quota of 10');
+});

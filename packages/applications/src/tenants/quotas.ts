@@ -166,10 +166,18 @@ function boundsOf(tenants: ReadonlyMap<string, Tenant>, tenant: Tenant, resource
   let { declaredIn, opens } = tenant;
   while (declaredIn !== opens) {
     const parent = tenants.get(declaredIn);
-    if (parent === undefined || parent.quotas.has(resource)) return parent;
-    ({ declaredIn, opens } = parent);
+    if (parent?.quotas.has(resource)) return parent;
+    opens = declaredIn;
+    declaredIn = parent?.declaredIn ?? namespaceAbove(opens);
   }
   return undefined;
+}
+
+/** Where a deleted tenant was declared, judging by its namespace. Its children can outlive it, and still count. */
+function namespaceAbove(namespace: string): string {
+  const above = namespace.split("-").slice(0, -1).join("-");
+  if (above === "tenant") return "tenant-root";
+  return above.startsWith("tenant-") ? above : namespace;
 }
 
 interface ReadQuotas {
