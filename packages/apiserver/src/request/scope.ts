@@ -129,9 +129,10 @@ export class RequestScope {
   #isAnswered = false;
   #sender: UserInfo | undefined;
   #user: UserInfo | undefined;
-  #details: AuditDetails = {};
+  #details: AuditDetails | undefined;
   #client = "";
-  readonly #annotations = new Map<string, string>();
+  /** Created on first use, because every open watch holds a scope. */
+  #annotations: Map<string, string> | undefined;
   #giveUp: (response: ApiResponse) => void = () => {};
   readonly #onGone = (): void => this.#stop("gone");
 
@@ -266,6 +267,7 @@ export class RequestScope {
 
   /** Adds an annotation to the request's log entry. The first value for a key wins. */
   annotate(key: string, value: string): void {
+    this.#annotations ??= new Map();
     if (!this.#annotations.has(key)) this.#annotations.set(key, value);
   }
 
@@ -344,7 +346,7 @@ export class RequestScope {
       sender: this.#sender,
       user: this.#user,
       ...this.#details,
-      ...(this.#annotations.size === 0 ? {} : { annotations: Object.fromEntries(this.#annotations) }),
+      ...(this.#annotations === undefined ? {} : { annotations: Object.fromEntries(this.#annotations) }),
     });
   }
 }
