@@ -139,6 +139,8 @@ class Stream {
   position = 0;
   /** The version of the last event or bookmark; the next watch resumes here. */
   received = 0;
+  /** A list has confirmed the state at this version. Late events up to here are about objects that came and went before it. */
+  confirmed = 0;
   /** Of the open watch. */
   request: AbortScope | undefined;
   refused: string | undefined;
@@ -162,7 +164,7 @@ class Stream {
 /**
  * Merges several watches into one sequence in version order. A change is passed on once all other watches have reached its
  * version. A quiet watch reports its progress only once a minute, so the API server is asked instead (see `#probe`). An event
- * that arrives after its turn aborts `lost`: nothing is skipped silently.
+ * that arrives after its turn aborts `lost`, unless it is about a short-lived object of an optional selection.
  */
 class JoinedWatches implements FollowedTogether {
   readonly isPresent = false;
@@ -281,7 +283,8 @@ class JoinedWatches implements FollowedTogether {
     if (version <= from.received) return;
     from.received = version;
     if (version <= from.position) {
-      if (event.type !== "BOOKMARK") this.#lose();
+      const isHarmless = event.type === "BOOKMARK" || (from.selection.optional === true && version <= from.confirmed);
+      if (!isHarmless) this.#lose();
       return;
     }
     from.position = version;
@@ -360,7 +363,11 @@ class JoinedWatches implements FollowedTogether {
     const isSmall = stream.arrived.size <= maxListedObjects;
     const list = await this.#client.listMetadata(kind, { ...(isSmall ? selectors : noObjects), signal });
     const version = Number(list.resourceVersion);
-    if (stream.position >= version || (isSmall && stream.hasAll(list.items, version))) return version;
+    if (stream.position >= version) return version;
+    if (isSmall && stream.hasAll(list.items, version)) {
+      stream.confirmed = version;
+      return version;
+    }
     if (await this.#receivesWithin(stream, isSmall ? stalledMs : deliveryMs)) return stream.position;
     if (isSmall) request?.end();
     return request?.signal.aborted === false ? version : stream.position;
