@@ -30,7 +30,7 @@ async function init(folder: string, { stdout }: CliHost): Promise<0> {
   await replacePlaceholderTest(join(folder, "package.json"));
   await writeTypes(join(folder, "imports"), kubernetesTypeFiles(await loadDescriptions()));
   stdout.write("imports/ (types for all built-in kinds)\n");
-  stdout.write("\nNext, install the dependencies and run: npx slipway synth main.ts\n");
+  stdout.write("\nNext, in the project folder, install the dependencies and run: npx slipway synth main.ts\n");
   return exitCodes.success;
 }
 
