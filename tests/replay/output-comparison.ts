@@ -34,6 +34,7 @@ function lines(text: string): string[] {
         .replace(/\t\d{4}-\d\d-\d\d \d\d:\d\d:\d\d\.\d+ \+0000$/, "\tTIME")
         .replace(/\b\w{3}, \d\d \w{3} \d{4} \d\d:\d\d:\d\d \+0000$/, "TIME")
         .replace(/\b\d{4}-\d\d-\d\d \d\d:\d\d:\d\d \+0000 UTC$/, "TIME")
+        .replace(/\((?:\d+[smhdy]){1,2} ago\)/, "(AGE ago)") // the last restart of a pod, counted from today
         .replace(/kubectl-edit-\d+/g, "kubectl-edit-N")
         .replace(/\beyJ[\w-]+\.[\w-]+\.[\w-]+/g, "TOKEN"),
     )
