@@ -478,7 +478,11 @@ describe("Flux behind an application", () => {
 
   test("fails", async () => {
     await kubectl("apply", greeting({ message: "three", labels: { bad: "not a label" } }));
-    await expectState("False", "UpgradeFailed", "0.2.0", "two");
+    // Flux replaces the reason of Ready when it reconciles again before the retry is due. Released keeps the failure.
+    await expectState("False", expect.stringMatching(/^(UpgradeFailed|RetryAfterInterval)$/), "0.2.0", "two");
+    expect((await send("GET", `${greetings}/hi`)).status.conditions).toContainEqual(
+      expect.objectContaining({ type: "Released", status: "False", reason: "UpgradeFailed" }),
+    );
   });
 
   test("rolls back when an operator asks for remediation, and recovers with corrected values", async () => {
