@@ -12,7 +12,7 @@ const periodMs = 15_000;
 interface Finding {
   readonly conditions: readonly Condition[];
   readonly status?: JsonObject;
-  /** Messages by reason. They are recorded when the last of the conditions is new. */
+  /** Warning messages by reason. They are recorded as Events only when the last condition is new. */
   readonly warnings?: Readonly<Record<string, string>>;
 }
 

@@ -12,7 +12,7 @@ const allowedUsages = ["client auth", "digital signature", "key encipherment"];
 const maxSeconds = 365 * 86_400;
 const backdateMs = 300_000;
 
-/** Issues the approved requests for `kubernetes.io/kube-apiserver-client`. @see Kubernetes, pkg/controller/certificates/signer */
+/** Signs approved CertificateSigningRequests for the signer `kubernetes.io/kube-apiserver-client`. */
 export function certificateSigner(sign: SignRequest): Controller {
   return {
     name: "certificate-controller",

@@ -18,15 +18,15 @@ export interface ClusterRoleControllerOptions {
   readonly client: KubeClient;
   readonly server: ServedObjects;
   readonly host: Pick<ServerHost, "logError">;
-  /** Ends the controller. */
+  /** Stops the controller. */
   readonly signal: AbortSignal;
 }
 
 const clusterRoleKind: GroupVersionKind = { group: "rbac.authorization.k8s.io", version: "v1", kind: "ClusterRole" };
 
 /**
- * Fills ClusterRoles that have an `aggregationRule` with the rules of those that it selects, now and after each change.
- * Resolves when all present ones are filled.
+ * Keeps each ClusterRole that has an `aggregationRule` filled with the rules of the roles it selects. Resolves once the
+ * existing roles are aggregated.
  *
  * @see Kubernetes, kube-controller-manager's clusterrole-aggregation-controller
  */
@@ -59,20 +59,20 @@ async function fillAggregated(client: KubeClient): Promise<true> {
   return true;
 }
 
-/** Gives a role the rules that it selects. */
+/** Writes the aggregated rules to a role. */
 export async function fillRole(
   client: KubeClient,
   { apiVersion, kind, metadata: { name, uid } }: KubernetesObject,
   rules: readonly JsonObject[],
 ): Promise<void> {
   const how = { fieldManager: "clusterrole-aggregation-controller", force: true };
-  // With the uid, so that it is a conflict when the role is another one by now, and no new role when it is gone.
+  // The uid makes the apply fail with a conflict if the role has been replaced or deleted.
   await client.apply({ apiVersion, kind, metadata: { name, uid }, rules }, how).catch(ignoreConflict);
 }
 
 /**
- * The rules that roles should have and do not: those of all that they select, in the order of names, each rule once. A role may
- * select another one that selects.
+ * Returns the new rules of each aggregated role that is out of date: the rules of the selected roles, ordered by role
+ * name and without duplicates. Aggregation can be nested.
  */
 export function aggregatedRules(
   roles: readonly KubernetesObject[],
@@ -80,7 +80,7 @@ export function aggregatedRules(
   const sorted = roles.toSorted((a, b) => byCodeUnit(a.metadata.name ?? "", b.metadata.name ?? ""));
   const rules = new Map(sorted.map((role) => [role, objectsOf(role, "rules")]));
   const selecting = sorted.filter(({ aggregationRule }) => isJsonObject(aggregationRule));
-  // Each round hands rules on by one role; who selects himself in a circle gets nothing new.
+  // Each round propagates rules by one level. A cycle adds no new rules.
   for (let round = 0; round <= selecting.length; round++) {
     let isSettled = true;
     for (const role of selecting) {
@@ -110,7 +110,7 @@ function selectedRules(
   return found;
 }
 
-/** The change that has come between is looked at next. */
+/** A conflict is harmless: the concurrent change triggers another pass. */
 function ignoreConflict(error: unknown): void {
   if (!ApiStatusError.isApiStatusError(error) || error.status.reason !== "Conflict") throw error;
 }

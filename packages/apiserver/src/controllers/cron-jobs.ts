@@ -12,13 +12,13 @@ import { isFinished } from "./jobs.ts";
 
 const component = "cronjob-controller";
 
-/** How far back a run is looked for that nobody has started, such as while the controller was stopped. */
+/** How many minutes to look back for a missed run, for example after the controller was stopped. */
 const mostMissed = 100;
 
-/** Makes Jobs by a schedule. It looks once a minute. @see Kubernetes, pkg/controller/cronjob */
+/** Creates Jobs on a schedule, which it checks once a minute. */
 export const cronJobController: Controller = {
   name: component,
-  // No Job is adopted.
+  // The selector matches nothing, because a CronJob never adopts Jobs.
   watches: [{ kind: cronJobs }, managedBy(jobs, cronJobs, () => ({ matchLabels: { "": "" } }))],
   async reconcile({ namespace, name }, cluster) {
     const cronJob = cluster.objects(cronJobs).get(namespace, name);
@@ -50,10 +50,13 @@ export const cronJobController: Controller = {
   },
 };
 
-/** On jobs that a schedule has started. */
+/** The annotation that marks a Job as created by the schedule. */
 const scheduledFor = "batch.kubernetes.io/cronjob-scheduled-timestamp";
 
-/** Somebody else started it, perhaps by `kubectl create job --from`: it neither counts as active nor holds others back. */
+/**
+ * Warns about a Job that the controller did not create, such as one from `kubectl create job --from`. It does not count
+ * as active or block other runs.
+ */
 async function tellOfUnexpected(
   cluster: ObservedCluster,
   cronJob: KubernetesObject,
@@ -63,7 +66,7 @@ async function tellOfUnexpected(
   await cluster.tell(cronJob, { type: "Warning", reason: "UnexpectedJob", message, component });
 }
 
-/** The last minute in which a run was due and that has not been seen to yet. */
+/** Returns the most recent scheduled time that has not been handled yet. */
 function dueTime(cronJob: KubernetesObject, now: Date): Date | undefined {
   const seen = Math.max(createdAt(cronJob), Date.parse(textAt(cronJob, "status", "lastScheduleTime")) || 0);
   const deadline = numberAt(cronJob, "spec", "startingDeadlineSeconds");
@@ -128,7 +131,7 @@ async function remove(cluster: ObservedCluster, cronJob: KubernetesObject, job: 
   await cluster.tell(cronJob, { reason: "SuccessfulDelete", message: `Deleted job ${job.metadata.name}`, component });
 }
 
-/** Tells of runs that have ended since the last look. */
+/** Records Events for Jobs that have finished since the last reconcile. */
 async function noteFinished(
   cluster: ObservedCluster,
   cronJob: KubernetesObject,

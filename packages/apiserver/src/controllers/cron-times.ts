@@ -14,7 +14,7 @@ const descriptors: Readonly<Record<string, string>> = {
 export const minuteMs = 60_000;
 
 /**
- * Whether a schedule is due in a minute. The schedule must be valid: see `scheduleProblem`.
+ * Whether a schedule fires in the given minute. The schedule must be valid: see `scheduleProblem`.
  *
  * @param zone a name of the IANA time zone database @default UTC
  */
@@ -28,21 +28,21 @@ export function isDue(schedule: string, minute: Date, zone: string | undefined):
   const at = partsOf(minute, ownZone ?? zone ?? "UTC");
   const isDate = holds(dates, at.date, 1, []);
   const isWeekday = holds(weekdays, at.weekday, 0, days);
-  // Where both are limited, one of them is enough.
+  // If both the day of the month and the day of the week are restricted, either may match.
   const isDay = isOpen(dates) || isOpen(weekdays) ? isDate && isWeekday : isDate || isWeekday;
   return (
     holds(minutes, at.minute, 0, []) && holds(hours, at.hour, 0, []) && holds(inMonths, at.month, 1, months) && isDay
   );
 }
 
-/** Whether a field lets every day through. With a step above 1 it restricts, so that either day field is enough. */
+/** Whether a day field is an unrestricted wildcard. A step above 1 counts as a restriction. */
 function isOpen(field: string): boolean {
   return field.split(",").some((range) => /^[*?](?:\/1)?$/.test(range));
 }
 
 const unitMs: Readonly<Record<string, number>> = { ns: 1e-6, us: 1e-3, ms: 1, s: 1000, m: minuteMs, h: 60 * minuteMs };
 
-/** `@every 1h30m`; less than a minute counts as one. */
+/** Parses the interval of `@every 1h30m`. The minimum is one minute. */
 function everyMs(text: string): number | undefined {
   if (!text.startsWith("@every ")) return undefined;
   const parts = [...text.matchAll(/(\d+(?:\.\d+)?)(ns|us|ms|s|m|h)/g)];

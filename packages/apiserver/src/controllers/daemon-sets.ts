@@ -31,7 +31,7 @@ const ownTolerations: readonly JsonObject[] = [
   exists("unschedulable", "NoSchedule"),
 ];
 
-/** Keeps a pod on each node that fits. @see Kubernetes, pkg/controller/daemon */
+/** Runs one pod on each eligible node. */
 export const daemonSetController: Controller = {
   name: component,
   watches: [
@@ -76,7 +76,7 @@ function groupByNode(own: readonly KubernetesObject[]): ReadonlyMap<string, read
   return groups;
 }
 
-/** Where a pod is, or where it is to go. */
+/** Returns the node that a pod is bound to, or else the one that its node affinity targets. */
 function nodeOf(pod: KubernetesObject): string {
   const affinity = objectAt(pod, "spec", "affinity", "nodeAffinity", "requiredDuringSchedulingIgnoredDuringExecution");
   const [field] = objectsAt(objectsAt(affinity, "nodeSelectorTerms")[0], "matchFields");
@@ -125,7 +125,7 @@ async function remove(cluster: ObservedCluster, set: KubernetesObject, pod: Kube
   await cluster.tell(set, { reason: "SuccessfulDelete", message: `Deleted pod: ${pod.metadata.name}`, component });
 }
 
-/** Deletes old pods, as many at once as may be missing. */
+/** Deletes outdated pods, within the limit of `maxUnavailable`. */
 async function update(
   cluster: ObservedCluster,
   set: KubernetesObject,

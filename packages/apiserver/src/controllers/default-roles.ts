@@ -14,9 +14,9 @@ import { aggregatedRules, fillRole } from "./cluster-roles.ts";
 const how = { fieldManager: "kube-apiserver" } as const;
 
 /**
- * Makes the default roles and bindings that are missing, and gives those that are there what they lack. What somebody has
- * added stays; an object whose annotation `autoupdate` is `false` is left alone. One that cannot be read or written keeps no
- * other from its place: it is logged, and tried again at the next start.
+ * Creates missing default roles and bindings, and restores missing parts of existing ones. Additions by users are kept,
+ * and objects whose `autoupdate` annotation is `false` are skipped. A failure on one object does not affect the others:
+ * it is logged, and retried at the next startup.
  *
  * @see Kubernetes, "Auto-reconciliation" of default roles
  */
@@ -41,7 +41,7 @@ async function ensureNamespace(client: KubeClient, name: string): Promise<void> 
   await client.create(namespace, how).catch(ignore("AlreadyExists"));
 }
 
-/** @param rules those of the roles that it selects */
+/** @param rules the aggregated rules, if the role has an `aggregationRule` */
 async function reconcile(
   client: KubeClient,
   wanted: KubernetesObject,
@@ -57,7 +57,7 @@ async function reconcile(
   }
   if (present.metadata.annotations?.[autoUpdateAnnotation] === "false") return;
   const next = withMissing(present, wanted);
-  // Who changes it at the same time has the last word until the next start.
+  // A concurrent update wins until the next startup.
   if (!jsonEquals(next, present)) await client.update(next, how).catch(ignore("Conflict"));
 }
 

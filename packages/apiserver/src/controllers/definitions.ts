@@ -17,9 +17,9 @@ import { ignoreNotFound, untilDone } from "./retry.ts";
 
 export interface DefinitionControllerOptions {
   readonly server: ServedObjects;
-  /** Who writes the status of definitions and deletes their objects. Its signal ends the controller. */
+  /** The caller that updates CRD status and deletes custom resources. Its signal stops the controller. */
   readonly caller: Caller;
-  /** Definitions that are served whenever no stored one has their name. */
+  /** Fallback CRDs, each served unless a stored CRD has the same name. */
   readonly given: readonly KubernetesObject[];
   /** @throws {SlipwayError} `INVALID_SCHEMA` when the definition cannot be served */
   readonly kindsOf: (definition: KubernetesObject) => readonly ServedKind[];
@@ -27,11 +27,10 @@ export interface DefinitionControllerOptions {
 }
 
 /**
- * Serves the kinds of all CustomResourceDefinitions, and follows their changes: a kind is there with the request after the
- * one that defined it. Says in the status of each definition what became of it, and deletes the objects of those that are
- * going away.
+ * Serves the kinds of all CustomResourceDefinitions and tracks their changes. A kind is available to the first request
+ * after its CRD is created. Also updates CRD status, and deletes the custom resources of terminating CRDs. The `given`
+ * CRDs are served immediately; the promise resolves once the stored ones are served too.
  *
- * The given definitions are served at once. Resolves when all stored ones are.
  * @see Kubernetes, the controllers of apiextensions-apiserver for naming, establishing, API approval and finalizing
  */
 export function runDefinitionController(options: DefinitionControllerOptions): Promise<void> {
@@ -55,9 +54,9 @@ async function followDefinitions(options: DefinitionControllerOptions): Promise<
 class DefinitionController {
   readonly #definitions: ServedKind;
   readonly #options: DefinitionControllerOptions;
-  /** Definitions that lack a name: they are looked at again when others give theirs up. */
+  /** CRDs with a name conflict. They are checked again when another CRD releases its names. */
   readonly #waiting = new Map<string, KubernetesObject>();
-  /** What the kinds were made of that are served now, by definition. */
+  /** A fingerprint of each served CRD, by name, to detect changes. */
   readonly #served = new Map<string, string>();
   readonly #ending = new Set<string>();
 
@@ -103,7 +102,7 @@ class DefinitionController {
     return definitionStatus(definition, clashes, formatTime(host.now()));
   }
 
-  /** @returns whether something else is served now */
+  /** @returns whether the served kinds changed */
   #serve(definition: KubernetesObject): boolean {
     const { name = "", uid, generation, deletionTimestamp } = definition.metadata;
     if (!isEstablished(definition)) return false;

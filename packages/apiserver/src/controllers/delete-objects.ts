@@ -4,17 +4,17 @@ import type { Catalog } from "../catalog.ts";
 import type { Caller, ListRequest } from "../kinds/objects.ts";
 import { deleteObjects, readerOf, type Target } from "../write/write-object.ts";
 
-/** What controllers need of a server: the kinds, and what their writes have to pass. */
+/** The parts of a server that controllers need in order to write objects directly. */
 export interface ServedObjects {
   readonly catalog: Catalog;
   readonly admission: readonly AdmissionStep[];
 }
 
 /**
- * Deletes all objects of a kind, those of one namespace or of all.
+ * Deletes all objects of a kind.
  *
- * @param namespace `""`: all, or cluster scope
- * @returns those that are still there, because something holds them
+ * @param namespace `""` for all namespaces or a cluster-scoped kind
+ * @returns the objects that remain, for example because of finalizers
  */
 export async function deleteAllObjects(
   caller: Caller,

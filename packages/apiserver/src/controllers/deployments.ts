@@ -34,7 +34,7 @@ import {
 const component = "deployment-controller";
 const hashLabel = "pod-template-hash";
 
-/** Leads the pods of a Deployment from one template to the next. @see Kubernetes, pkg/controller/deployment */
+/** Rolls out changes to a Deployment's pod template. */
 export const deploymentController: Controller = {
   name: component,
   watches: [
@@ -108,7 +108,7 @@ class Rollout {
     return inNamespace.some((pod) => controllerOf(pod)?.uid === set.metadata.uid && !isOver(pod));
   }
 
-  /** The ReplicaSet of the present template, made if it is missing, with the newest revision. */
+  /** Finds or creates the ReplicaSet for the current template, and gives it the newest revision. */
   async #current(present: KubernetesObject | undefined, template: JsonObject): Promise<KubernetesObject> {
     const others = this.#sets.filter((set) => set !== present).map(revisionOf);
     const revision = 1n + (others.toSorted((a, b) => Number(a - b)).at(-1) ?? 0n);
@@ -149,7 +149,7 @@ class Rollout {
     return created;
   }
 
-  /** When another ReplicaSet has the name, the next round takes another hash. */
+  /** On a name collision, increments `collisionCount` so that the next attempt uses a different hash. */
   async #create(set: KubernetesObject): Promise<KubernetesObject> {
     try {
       return await this.#cluster.create(set);
@@ -164,7 +164,7 @@ class Rollout {
     }
   }
 
-  /** Annotations of the Deployment that its ReplicaSets have too. */
+  /** The annotations that ReplicaSets inherit from the Deployment. */
   #inheritedNotes(): Readonly<Record<string, string>> {
     const own = [lastAppliedAnnotation, revisionNote, historyNote, desiredReplicasNote];
     const notes = Object.entries(this.#deployment.metadata.annotations ?? {});
@@ -179,7 +179,7 @@ class Rollout {
     };
   }
 
-  /** After a roll back an old ReplicaSet becomes the newest, and remembers which revisions it had. */
+  /** After a rollback, an old ReplicaSet gets the newest revision. An annotation records its earlier revisions. */
   async #noteRevision(set: KubernetesObject, revision: bigint): Promise<KubernetesObject> {
     const before = revisionOf(set);
     const history = noteOf(set, historyNote);
@@ -197,7 +197,7 @@ class Rollout {
     return this.#cluster.patch(set, [{ op: "add", path: "/metadata/annotations", value: annotations }]);
   }
 
-  /** Notes the revision in the Deployment, and begins a new progress with it. */
+  /** Records the revision on the Deployment and initializes its `Progressing` condition. */
   async #writeRevision(
     revision: bigint,
     progress: { readonly reason: string; readonly message: string },
@@ -223,7 +223,7 @@ class Rollout {
     );
   }
 
-  /** While a rollout is paused its deadline does not run. */
+  /** Records a pause or resume, because the progress deadline does not run while a rollout is paused. */
   async #notePause(): Promise<void> {
     const deployment = this.#deployment;
     if (numberAt(deployment, "spec", "progressDeadlineSeconds") === undefined) return;
@@ -242,7 +242,7 @@ class Rollout {
     this.#deployment = await this.#cluster.writeStatus(deployment, { ...status, conditions });
   }
 
-  /** Brings a new size to the ReplicaSets that have pods. */
+  /** Distributes a new replica count over the active ReplicaSets. */
   async #resize(present: KubernetesObject | undefined): Promise<void> {
     const running = this.#sets.filter((set) => replicasOf(set) > 0);
     const [only = present ?? this.#sets.at(-1), ...others] = running;
@@ -270,7 +270,7 @@ class Rollout {
     await this.#cluster.tell(this.#deployment, { reason: "ScalingReplicaSet", message, component });
   }
 
-  /** Deletes old ReplicaSets beyond those that a roll back may want. */
+  /** Deletes scaled-down ReplicaSets beyond `revisionHistoryLimit`. */
   async #forgetOld(old: readonly KubernetesObject[]): Promise<void> {
     const kept = numberAt(this.#deployment, "spec", "revisionHistoryLimit") ?? 10;
     const idle = old.filter((set) => replicasOf(set) === 0 && numberAt(set, "status", "replicas") === 0);

@@ -17,10 +17,10 @@ import { isOver, isReady } from "./frame/pods.ts";
 import { type Controller, keyOf } from "./frame/run-controller.ts";
 import { replicasOf, shareOf } from "./rollout.ts";
 
-/** After that long an eviction counts as not carried out, when the pod is still there. */
+/** An eviction is considered abandoned if the pod has not been deleted within this time. */
 const evictionMs = 120_000;
 
-/** Says how many pods may be evicted now. @see Kubernetes, pkg/controller/disruption */
+/** Computes how many disruptions each PodDisruptionBudget currently allows. */
 export const disruptionController: Controller = {
   name: "disruption-controller",
   watches: [
@@ -88,7 +88,7 @@ const scalable: Readonly<Record<string, GroupVersionKind>> = {
   StatefulSet: statefulSets,
 };
 
-/** A share is one of the pods that their workloads want, not of those that are there. */
+/** Percentages and `maxUnavailable` refer to the workloads' desired replicas, not to the number of existing pods. */
 function wantedPods(
   cluster: ObservedCluster,
   budget: KubernetesObject,
@@ -110,7 +110,7 @@ function wantedPods(
     : { expected, desired: Math.max(0, expected - shareOf(missing, expected, Math.ceil)) };
 }
 
-/** The workload that has a size, at the end of the chain of owners. */
+/** Follows controller references up to the topmost scalable workload. */
 function workloadOf(cluster: ObservedCluster, object: KubernetesObject): KubernetesObject | undefined {
   const owner = controllerOf(object);
   const kind = scalable[owner?.kind ?? ""];

@@ -9,7 +9,7 @@ import { type Controller, keyOf, type WatchedKind } from "./frame/run-controller
 
 import { TriggerTimes } from "./trigger-times.ts";
 
-/** Pods concern the services that select them, or did before their labels changed. */
+/** A pod change queues the Services that select the pod or still list it as an endpoint. */
 const selected: WatchedKind = {
   kind: pods,
   concerns: (pod, cluster) => {
@@ -45,7 +45,7 @@ export function slicesOf(cluster: ObservedCluster, service: KubernetesObject): r
   return inNamespace.filter((slice) => isControlledBy(slice, service));
 }
 
-/** The pods behind a service that have an address. */
+/** Returns the selected pods that have an IP address and have not terminated. */
 function podsOf(cluster: ObservedCluster, service: KubernetesObject): readonly KubernetesObject[] {
   return cluster
     .objects(pods)
@@ -55,7 +55,7 @@ function podsOf(cluster: ObservedCluster, service: KubernetesObject): readonly K
     );
 }
 
-/** The number of the port that a service sends to in a pod; `undefined` when the pod has no port of that name. */
+/** Resolves a Service's target port for a pod; `undefined` if the pod has no port of that name. */
 function targetPort(port: JsonObject, pod: KubernetesObject): number | undefined {
   const target = valueAt(port, "targetPort");
   if (typeof target !== "string") return numberAt(port, "targetPort") ?? numberAt(port, "port");
@@ -68,7 +68,7 @@ function targetPort(port: JsonObject, pod: KubernetesObject): number | undefined
 
 interface Target {
   readonly pod: KubernetesObject;
-  /** As EndpointSlices have them. */
+  /** In EndpointSlice format. */
   readonly ports: readonly JsonObject[];
 }
 
@@ -97,7 +97,7 @@ function referenceTo({ metadata }: KubernetesObject): JsonObject {
   return { kind: "Pod", namespace, name, uid };
 }
 
-/** Keeps the addresses of a service's pods in EndpointSlices. @see Kubernetes, pkg/controller/endpointslice */
+/** Publishes the addresses of a Service's pods as EndpointSlices. */
 export const endpointSliceController = (triggers: TriggerTimes = new TriggerTimes()): Controller => ({
   name: "endpoint-slice-controller",
   watches: [{ kind: services }, selected, slicesOfServices],
@@ -106,7 +106,7 @@ export const endpointSliceController = (triggers: TriggerTimes = new TriggerTime
     if (service === undefined) triggers.forget(namespace, name);
     if (service === undefined || !hasSelector(service) || service.metadata.deletionTimestamp !== undefined)
       return undefined;
-    // Pods whose ports have other numbers stand in a slice of their own.
+    // Each distinct set of port numbers gets its own slice.
     const groups = new Map<string, Target[]>([["[]", []]]);
     for (const target of targetsOf(cluster, service)) {
       const key = JSON.stringify(target.ports);
@@ -182,7 +182,7 @@ function newSlice(
   };
 }
 
-/** Keeps the same addresses in Endpoints, the older kind. @see Kubernetes, pkg/controller/endpoint */
+/** Publishes the addresses of a Service's pods as legacy Endpoints. */
 export const endpointsController = (triggers: TriggerTimes = new TriggerTimes()): Controller => ({
   name: "endpoint-controller",
   watches: [{ kind: services }, selected, { kind: endpoints }],

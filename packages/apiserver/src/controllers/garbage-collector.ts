@@ -16,22 +16,21 @@ import { WorkQueue } from "./frame/work-queue.ts";
 const orphan = "orphan";
 const foreground = "foregroundDeletion";
 
-/** The key of the work that looks which kinds there are. */
+/** The queue key that triggers API discovery. */
 const kindsKey = "kinds";
 
 interface FollowedKind extends AbortScope {
   readonly whenComplete: Promise<void>;
 }
 
-/** An owner of an object: there, waiting for its dependents to go first, or gone. */
+/** An owner reference and its owner's state: present (`solid`), in foreground deletion (`waiting`) or gone. */
 interface Claim {
   readonly owner: OwnerReference;
   readonly standing: "solid" | "waiting" | "gone";
 }
 
 /**
- * Deletes objects whose owners are all gone, and carries out what a deletion asks for: `Foreground` waits for the dependents,
- * `Orphan` keeps them.
+ * Deletes objects whose owners are all gone, and implements the `Foreground` and `Orphan` propagation policies.
  *
  * @see Kubernetes, pkg/controller/garbagecollector
  */
@@ -41,7 +40,6 @@ export class GarbageCollector {
   readonly #following = new Map<string, FollowedKind>();
   readonly #watches: Promise<void>[] = [];
   #kinds: readonly ApiResource[] = [];
-  /** By key. */
   readonly #objects = new Map<string, KubernetesObject>();
   readonly #keysByUid = new Map<string, string>();
   /** The keys of dependents, by the uid of their owner. */
@@ -72,7 +70,7 @@ export class GarbageCollector {
     await Promise.all(this.#watches);
   }
 
-  /** Follows each kind in one version, and lets go of those that are not served any more. */
+  /** Watches one version of each kind, and stops watching kinds that are no longer served. */
   async #followKinds(): Promise<void> {
     const { client, signal } = this.#cluster;
     this.#kinds = await client.kinds({ refresh: true, signal });
@@ -137,7 +135,7 @@ export class GarbageCollector {
     this.#addOwners(object);
   }
 
-  /** Owners that are being deleted in the foreground wait for this object. */
+  /** Queues the owners that are in foreground deletion, since they may be waiting for this object. */
   #addOwners({ metadata }: KubernetesObject): void {
     for (const { uid } of metadata.ownerReferences ?? []) {
       const key = this.#keysByUid.get(uid);
@@ -170,7 +168,7 @@ export class GarbageCollector {
       return;
     }
     if ((await this.#claimsOn(object)).every(({ standing }) => standing === "solid")) return;
-    // What the watches tell may be old, and a deletion cannot be taken back.
+    // Read the live object, because the cache may be stale and deletion is irreversible.
     const latest = await this.#cluster.client.get(refOf(object), { signal: this.#cluster.signal });
     if (latest === undefined || latest.metadata.uid !== object.metadata.uid) return;
     const claims = await this.#claimsOn(latest);
@@ -182,7 +180,7 @@ export class GarbageCollector {
     }
     const dependents = this.#dependentsOf(latest);
     const isAwaited = claims.some(({ standing }) => standing === "waiting") && dependents.length > 0;
-    // An owner that waits for what it belongs to: one of the circle has to let go.
+    // A dependent that is also waiting may indicate an ownership cycle. Unblock the owners to avoid a deadlock.
     const doomed = isAwaited && dependents.some(isWaiting) ? await this.#unblockOwners(latest) : latest;
     const propagationPolicy = isAwaited || finalizers.includes(foreground) ? "Foreground" : "Background";
     const { uid, resourceVersion } = doomed.metadata;
@@ -212,7 +210,8 @@ export class GarbageCollector {
     const kind = this.#kinds.find(
       (each) => each.kind === owner.kind && each.group === group && each.version === version,
     );
-    // Nobody can say whether an owner of an unknown kind exists, nor one in a namespace that the reference does not name.
+    // Assume that the owner exists if it cannot be looked up: its kind is unknown, or it is namespaced and the
+    // dependent is not.
     if (kind === undefined || (kind.namespaced && namespace === "")) return "solid";
     const ref = { ...kind, namespace: kind.namespaced ? namespace : "", name: owner.name };
     const present = await this.#cluster.client.get(ref, { signal: this.#cluster.signal });

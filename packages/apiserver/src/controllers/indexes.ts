@@ -2,7 +2,7 @@ type Range = readonly [first: number, last: number];
 
 /** The completion indexes of a Job. They are kept as ranges, because `0-2000000000` is a valid list. */
 export class IndexSet {
-  /** Sorted, with gaps between them. */
+  /** Sorted, and neither overlapping nor adjacent. */
   readonly #ranges: Range[] = [];
 
   private constructor(ranges: readonly Range[]) {
@@ -13,7 +13,7 @@ export class IndexSet {
     }
   }
 
-  /** Parses `0-2,5`, dropping indexes from `completions` on. */
+  /** Parses `0-2,5`, keeping only indexes below `completions`. */
   static parse(text: string, completions: number): IndexSet {
     const ranges = [...text.matchAll(/(\d+)(?:-(\d+))?/g)].map(
       ([, first, last = first]): Range => [Number(first), Math.min(Number(last), completions - 1)],

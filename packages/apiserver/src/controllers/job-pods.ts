@@ -3,7 +3,7 @@ import { numberAt, objectAt, objectsAt, textAt } from "../built-in/fields.ts";
 import { createdAt, isOver, podFromTemplate } from "./frame/pods.ts";
 import { failureAction } from "./job-policies.ts";
 
-/** Keeps a pod that has ended until its Job has counted it. */
+/** Keeps a terminated pod until its Job has counted it. */
 export const trackingFinalizer = "batch.kubernetes.io/job-tracking";
 const indexAnnotation = "batch.kubernetes.io/job-completion-index";
 const failuresAnnotation = "batch.kubernetes.io/job-index-failure-count";
@@ -29,19 +29,24 @@ export function hasSucceeded(pod: KubernetesObject): boolean {
   return textAt(pod, "status", "phase") === "Succeeded";
 }
 
-/** A terminating pod counts as failed, unless `podReplacementPolicy` says to wait for its end. One without a node never ends. */
+/**
+ * A terminating pod counts as failed, unless `podReplacementPolicy` is `Failed`. An unscheduled one always counts,
+ * since no kubelet will terminate it.
+ */
 export function hasFailed(job: KubernetesObject, pod: KubernetesObject): boolean {
   if (!isTerminating(pod)) return textAt(pod, "status", "phase") === "Failed";
   return textAt(job, "spec", "podReplacementPolicy") !== "Failed" || textAt(pod, "spec", "nodeName") === "";
 }
 
-/** How often the index of a failed pod has failed, this pod included. */
+/** The failure count of a failed pod's index, including this pod. */
 export function indexFailures(job: KubernetesObject, pod: KubernetesObject): number {
   const earlier = Number(pod.metadata.annotations?.[failuresAnnotation]) || 0;
   return earlier + (failureAction(job, pod).action === "Ignore" ? 0 : 1);
 }
 
-/** When failed pods may be replaced, in milliseconds since 1970. The delay doubles with each failure since the last success. */
+/**
+ * When failed pods may be replaced, in Unix milliseconds. The delay doubles with each failure since the last success.
+ */
 export function backOffEnd(failed: readonly KubernetesObject[], succeeded: readonly KubernetesObject[]): number {
   const lastSuccess = Math.max(0, ...succeeded.map(finishedAt));
   const ends = failed.map(finishedAt).filter((end) => end > lastSuccess);

@@ -4,7 +4,7 @@ import { conditionOf } from "./frame/conditions.ts";
 import { isActive } from "./frame/pods.ts";
 import { IndexSet } from "./indexes.ts";
 
-/** Decides when a Job succeeds or fails. Nothing is written here. */
+/** Pure functions that decide when a Job succeeds or fails. */
 
 export interface JobCounts {
   readonly succeeded: number;

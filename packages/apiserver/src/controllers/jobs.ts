@@ -48,7 +48,7 @@ export const jobController: Controller = {
       .in(namespace)
       .filter((pod) => pod.metadata.labels?.[jobNameLabel] === name || (job !== undefined && isControlledBy(pod, job)));
     const own = job === undefined ? [] : await claimObjects(cluster, pods, job, objectAt(job, "spec", "selector"));
-    // Nobody counts the pods of a job that is gone, or that they have been taken from.
+    // Remove the tracking finalizer from pods whose Job is gone or no longer owns them.
     for (const { metadata } of concerned) {
       const pod = present.get(namespace, metadata.name ?? "");
       const isOwn = own.some((each) => each.metadata.uid === metadata.uid);
@@ -82,7 +82,7 @@ async function release(cluster: ObservedCluster, pod: KubernetesObject): Promise
   await cluster.patch(pod, [{ op: "replace", path: "/metadata/finalizers", value }]);
 }
 
-/** Deletes a finished job after its time to live. */
+/** Deletes a finished Job after `ttlSecondsAfterFinished`. */
 async function expire(cluster: ObservedCluster, job: KubernetesObject): Promise<number | undefined> {
   const seconds = numberAt(job, "spec", "ttlSecondsAfterFinished");
   if (seconds === undefined) return undefined;
@@ -103,13 +103,13 @@ class JobRound {
   readonly #limitPerIndex: number | undefined;
   #conditions: readonly JsonObject[];
   #active: readonly KubernetesObject[];
-  /** When to look at the Job again, in milliseconds from now. */
+  /** The requeue delay. */
   #waitMs: number;
 
   constructor(cluster: ObservedCluster, job: KubernetesObject, own: readonly KubernetesObject[]) {
     this.#cluster = cluster;
     this.#job = job;
-    // Pods that the controller has discarded, for a suspension say, are not failures.
+    // Pods that the controller deleted itself, for example on suspension, are not failures.
     this.#pods = own.filter(
       (pod) => isTracked(pod) || pod.metadata.deletionTimestamp === undefined || isTerminating(pod),
     );
@@ -262,14 +262,14 @@ class JobRound {
     }
   }
 
-  /** `undefined` while the index backs off. */
+  /** Builds the pod for an index; `undefined` while the index is in backoff. */
   #podFor(index: number): KubernetesObject | undefined {
     const failed = this.#limitPerIndex === undefined ? [] : this.#failedPods.filter((pod) => indexOf(pod) === index);
     if (this.#mustWait(backOffEnd(failed, []))) return undefined;
     return newIndexedPod(this.#job, index, Math.max(0, ...failed.map((pod) => indexFailures(this.#job, pod))));
   }
 
-  /** Whether a time is still to come. If so, a round is scheduled for it. */
+  /** Whether `untilMs` is in the future. If so, requeues the Job for that time. */
   #mustWait(untilMs: number): boolean {
     const leftMs = untilMs - this.#now.getTime();
     if (leftMs > 0) this.#waitMs = Math.min(this.#waitMs, leftMs);

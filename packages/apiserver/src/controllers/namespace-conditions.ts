@@ -1,17 +1,17 @@
 import { byCodeUnit, type JsonObject, type KubernetesObject } from "@slipway/objects";
 
-/** What is still in a namespace that is going away. */
+/** The content that remains in a terminating namespace. */
 export interface NamespaceRemains {
-  /** The objects that are there, by resource: `widgets.example.dev`. */
+  /** Remaining objects by resource name, such as `widgets.example.dev`. */
   readonly objects: ReadonlyMap<string, readonly KubernetesObject[]>;
   /** Why resources could not be deleted. */
   readonly failures: readonly string[];
 }
 
 /**
- * The conditions of a namespace that cannot go yet.
+ * Returns the conditions of a namespace whose deletion is blocked.
  *
- * @param before those that it has
+ * @param before its current conditions
  * @see Kubernetes, kube-controller-manager's namespacedResourcesDeleter
  */
 export function remainingConditions(

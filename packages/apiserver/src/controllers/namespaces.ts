@@ -11,9 +11,9 @@ import { ignoreNotFound, untilDone } from "./retry.ts";
 export interface NamespaceControllerOptions {
   readonly client: KubeClient;
   readonly server: ServedObjects;
-  /** As whom the contents are deleted. Its signal ends the controller. */
+  /** The caller that deletes the contents. Its signal stops the controller. */
   readonly caller: Caller;
-  /** Takes the last hold off a namespace whose contents are gone. */
+  /** Finalizes a namespace once it is empty. */
   readonly finalize: (name: string) => Promise<void>;
   readonly host: Pick<ServerHost, "logError" | "now">;
 }
@@ -21,7 +21,8 @@ export interface NamespaceControllerOptions {
 const namespaceKind: GroupVersionKind = { group: "", version: "v1", kind: "Namespace" };
 
 /**
- * Deletes what is in a namespace that is going away, then the namespace. Runs until the signal aborts.
+ * Deletes the contents of a terminating namespace, then the namespace itself. Runs until the signal aborts.
+ *
  * @see Kubernetes, kube-controller-manager's namespace controller
  */
 export async function runNamespaceController(options: NamespaceControllerOptions): Promise<void> {
@@ -48,7 +49,7 @@ function isTerminating(namespace: KubernetesObject): boolean {
 async function endNamespace(name: string, options: NamespaceControllerOptions): Promise<void> {
   const { host, caller } = options;
   const isOver = async (): Promise<boolean> => {
-    // It may have been finalized by somebody else, and a new namespace may have taken its name.
+    // Another client may have finalized the namespace, and a new one may have the same name.
     const present = await options.client.get({ ...namespaceKind, namespace: "", name });
     if (present === undefined || !isTerminating(present)) return true;
     const remains = await deleteContents(name, options);
@@ -63,14 +64,14 @@ async function endNamespace(name: string, options: NamespaceControllerOptions): 
 }
 
 /**
- * Deletes everything in the namespace: first the pods, which may need the rest until they have ended. What else cannot be
- * deleted keeps nothing.
+ * Deletes everything in the namespace. Pods go first, because they may need other objects until they terminate. A
+ * failure on any other resource does not block the rest.
  */
 async function deleteContents(
   namespace: string,
   { server, caller, host }: NamespaceControllerOptions,
 ): Promise<NamespaceRemains> {
-  // Versions of a kind share their objects. That in which they are stored comes last, and needs no webhook.
+  // All versions of a kind share their objects. Prefer the storage version, which needs no conversion webhook.
   const isStored = ({ version, storageVersion }: ServedKind): number => Number(version === storageVersion);
   const sorted = server.catalog.kinds.toSorted((a, b) => isStored(a) - isStored(b));
   const kinds = new Map(sorted.map((kind) => [`${kind.names.plural}.${kind.group}`, kind]));

@@ -11,10 +11,10 @@ import { tolerationOf } from "./taints.ts";
 
 export const leaseNamespace = "kube-node-lease";
 
-/** A node that says nothing for so long counts as lost. */
+/** A node is considered unreachable after this long without a heartbeat. */
 const graceMs = 50_000;
 
-/** A condition that keeps pods away, and the taint that does it. */
+/** Node conditions and the taints they cause. */
 const taintsByCondition = [
   ["Ready", "False", "not-ready"],
   ["Ready", "Unknown", "unreachable"],
@@ -29,18 +29,18 @@ const ownTaints = [...taintsByCondition.map(([, , name]) => name), "unschedulabl
 );
 
 /**
- * Notices nodes that are lost, and keeps pods away from those that are not well.
+ * Detects unreachable nodes and taints unhealthy ones.
  *
- * @param ownNode a node of this process, which is there as long as the controller is: after a sleep of the machine too
+ * @param ownNode a node in this process, which is never considered unreachable, even after the machine has slept
  * @see Kubernetes, pkg/controller/nodelifecycle
  */
 export function nodeLifecycleController(ownNode?: string): Controller {
-  /** By the name of a node: what it said last, and when that was heard. */
+  /** The last heartbeat of each node and when it was observed, by node name. */
   const heard = new Map<string, { readonly text: string; readonly at: number }>();
   return {
     name: "node-controller",
     watches: [
-      // When one node is well again, the others are no longer all lost.
+      // Queue every node, because `NoExecute` taints depend on whether any node is ready.
       { kind: nodes, concerns: (_node, cluster) => cluster.objects(nodes).all().map(keyOf) },
       { kind: leases, concerns: ({ metadata }) => [{ namespace: "", name: metadata.name ?? "" }] },
     ],
@@ -88,7 +88,7 @@ async function declareLost(cluster: ObservedCluster, node: KubernetesObject): Pr
   return cluster.writeStatus(node, { ...objectAt(node, "status"), conditions });
 }
 
-/** Writes the taints that follow from the state of a node, and what every node has. */
+/** Updates a node's condition taints and standard metadata. */
 async function settle(cluster: ObservedCluster, node: KubernetesObject): Promise<KubernetesObject> {
   const before = objectsAt(node, "spec", "taints");
   const time = formatTime(cluster.host.now());
@@ -127,7 +127,7 @@ function taintsOf(node: KubernetesObject, all: readonly KubernetesObject[]): Jso
     .map(([, , name]) => ({ key: `node.kubernetes.io/${name}`, effect: "NoSchedule" }));
   if (valueAt(node, "spec", "unschedulable") === true)
     taints.push({ key: "node.kubernetes.io/unschedulable", effect: "NoSchedule" });
-  // Where all are lost, it is the network: pods have nowhere to go.
+  // If no node is ready, assume a network partition and evict nothing.
   const ready = conditionOf(node, "Ready")?.status;
   const leaves = (ready === "False" || ready === "Unknown") && all.some((each) => isTrue(each, "Ready"));
   if (leaves) {
@@ -137,7 +137,7 @@ function taintsOf(node: KubernetesObject, all: readonly KubernetesObject[]): Jso
   return taints;
 }
 
-/** Pods of a node that is not ready are not ready either. */
+/** Marks the pods on a node as not ready. */
 async function markPods(cluster: ObservedCluster, nodeName: string): Promise<void> {
   const now = formatTime(cluster.host.now());
   for (const pod of cluster.objects(pods).all()) {
@@ -154,16 +154,16 @@ async function markPods(cluster: ObservedCluster, nodeName: string): Promise<voi
   }
 }
 
-/** So long a node may be gone before its pods are taken away. */
+/** How long a node may be missing before its pods are deleted. */
 const goneMs = 40_000;
 
 /**
- * Takes pods off nodes whose taints they do not tolerate, or not any longer, and off nodes that are gone.
+ * Deletes pods whose node is gone, or has a `NoExecute` taint that they do not tolerate or no longer tolerate.
  *
  * @see Kubernetes, pkg/controller/tainteviction and pkg/controller/podgc
  */
 export function evictionController(): Controller {
-  /** By the key of a pod: since when something speaks against its stay. */
+  /** When each pod became a candidate for eviction, by pod key. */
   const unwanted = new Map<string, { readonly uid: string | undefined; readonly since: number }>();
   return {
     name: "taint-eviction-controller",
@@ -199,7 +199,7 @@ export function evictionController(): Controller {
   };
 }
 
-/** For how many milliseconds a pod may stay where it is; `undefined`: as long as it likes. */
+/** How many milliseconds a pod may stay on its node; `undefined` means indefinitely. */
 function patienceFor(pod: KubernetesObject, node: KubernetesObject | undefined): number | undefined {
   if (textAt(pod, "spec", "nodeName") === "") return undefined;
   if (node === undefined) return goneMs;

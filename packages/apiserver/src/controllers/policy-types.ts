@@ -5,7 +5,7 @@ import { validatingPolicies } from "./frame/kinds.ts";
 import type { Controller } from "./frame/run-controller.ts";
 
 /**
- * Says in the status of each ValidatingAdmissionPolicy where its expressions do not fit the kinds that it names.
+ * Type-checks each ValidatingAdmissionPolicy against the kinds it matches, and reports warnings in its status.
  *
  * @see Kubernetes, pkg/controller/validatingadmissionpolicystatus
  */

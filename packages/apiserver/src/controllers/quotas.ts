@@ -15,21 +15,21 @@ import { keyOf, runController } from "./frame/run-controller.ts";
 import type { WorkQueue } from "./frame/work-queue.ts";
 
 /**
- * How long a quota must have been as it is before something is given back. What admission has let in is written down in the
- * quota before it is stored: who counts in between would not find it.
+ * How long a quota must be unchanged before its usage is lowered. Admission charges the quota before the object is
+ * stored, so a recount in between would miss the object.
  */
 const settlingMs = 1_000;
 
 const zero = parseQuantity("0");
 
 /**
- * Says how much of each quota is used. Only the kinds that quotas speak of are watched.
+ * Computes the usage of each ResourceQuota. Watches only the kinds that a quota limits.
  *
  * @see Kubernetes, pkg/controller/resourcequota
  */
 export function runQuotaController(cluster: ObservedCluster): WorkQueue {
   const followed = new Set<string>();
-  /** Since when each quota has been as it is. */
+  /** The resourceVersion of each quota and when it was first seen. */
   const versions = new Map<string, { readonly version: string | undefined; readonly since: number }>();
   const quotas = cluster.objects(resourceQuotas);
 
@@ -61,7 +61,7 @@ export function runQuotaController(cluster: ObservedCluster): WorkQueue {
       name: "resourcequota-controller",
       watches: [
         { kind: resourceQuotas },
-        // Their kinds may be counted from now on.
+        // A new CRD may add a kind that a quota counts.
         { kind: definitions, concerns: () => quotas.all().map(keyOf) },
       ],
       async reconcile({ namespace, name }) {

@@ -18,12 +18,12 @@ import {
 } from "./frame/pods.ts";
 import type { Controller } from "./frame/run-controller.ts";
 
-/** Keeps as many pods as a ReplicaSet asks for. */
+/** Maintains the desired number of pods for each ReplicaSet. */
 export const replicaSetController: Controller = replicaController("replicaset-controller", replicaSets, (owner) =>
   objectAt(owner, "spec", "selector"),
 );
 
-/** The same for ReplicationControllers, whose selector has another form. */
+/** Like `replicaSetController`, but a ReplicationController's selector is a plain label map. */
 export const replicationController: Controller = replicaController(
   "replication-controller",
   replicationControllers,
@@ -59,7 +59,7 @@ interface Failure {
   readonly error: unknown;
 }
 
-/** Makes the pods that are missing, or deletes those that are too many. */
+/** Creates missing pods or deletes surplus ones. */
 async function keepCount(
   cluster: ObservedCluster,
   component: string,
@@ -85,7 +85,7 @@ function messageOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }
 
-/** Counted before this round made or deleted pods, as Kubernetes does it: the next round has the new numbers. */
+/** As in Kubernetes, the counts predate this reconcile's creations and deletions. The next reconcile updates them. */
 function statusOf(
   owner: KubernetesObject,
   claimed: readonly KubernetesObject[],
@@ -98,7 +98,7 @@ function statusOf(
   const ending = claimed.filter((pod) => pod.metadata.deletionTimestamp !== undefined && !isOver(pod)).length;
   const others = objectsAt(owner, "status", "conditions").filter(({ type }) => type !== "ReplicaFailure");
   const before = conditionOf(owner, "ReplicaFailure");
-  // The first message stays. Each attempt names another pod, and a new status would trigger the next attempt at once.
+  // Keep the first message. Each attempt names a different pod, and a status change would trigger an immediate retry.
   const failed = failure && {
     type: "ReplicaFailure",
     status: "True",
@@ -121,7 +121,7 @@ function statusOf(
   return { status, nextMs };
 }
 
-/** Without the zeros, which Kubernetes leaves out. */
+/** Drops zero counts, which Kubernetes omits. */
 export function positive(counts: Readonly<Record<string, number>>): Readonly<Record<string, number>> {
   return Object.fromEntries(Object.entries(counts).filter(([, count]) => count !== 0));
 }

@@ -2,15 +2,14 @@ import { ApiStatusError } from "@slipway/objects";
 import { pause } from "@slipway/objects/cluster";
 import type { ServerHost } from "../host.ts";
 
-/** How long to wait before trying again, in milliseconds: twice as long each time. */
+/** The initial retry delay. It doubles with each attempt. */
 const firstMs = 500;
 const lastMs = 2_000;
 
 /**
- * Does `work` again and again until it says that it is done, or the signal aborts. A failure is logged, and no reason to
- * give up.
+ * Retries `work` until it returns true or the signal aborts. Errors are logged and retried.
  *
- * @param what starts the log line: `namespace a: contents cannot be deleted yet`
+ * @param what the log prefix, such as `namespace a: contents cannot be deleted yet`
  */
 export async function untilDone(
   what: string,
@@ -28,7 +27,7 @@ export async function untilDone(
   }
 }
 
-/** For `catch`, where the work is done when its object is gone. */
+/** A `catch` handler that treats a missing object as success. */
 export function ignoreNotFound(error: unknown): undefined {
   if (ApiStatusError.isApiStatusError(error) && error.status.reason === "NotFound") return undefined;
   throw error;

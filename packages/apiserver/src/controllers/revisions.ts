@@ -5,11 +5,11 @@ import { controllerRevisions } from "./frame/kinds.ts";
 import type { ObservedCluster } from "./frame/observed-cluster.ts";
 import { controlledBy, isControlledBy } from "./frame/owners.ts";
 
-/** The templates that a StatefulSet or DaemonSet has had, so that pods can be told apart and rolled back. */
+/** The template history of a StatefulSet or DaemonSet, used to identify outdated pods and to roll back. */
 export interface Revisions {
-  /** That of the present template. */
+  /** The revision of the current template. */
   readonly latest: KubernetesObject;
-  /** All, oldest first. */
+  /** Oldest first. */
   readonly all: readonly KubernetesObject[];
 }
 
@@ -17,16 +17,16 @@ function numberOf(revision: KubernetesObject): number {
   return numberAt(revision, "revision") ?? 0;
 }
 
-/** The template that a revision stands for. */
+/** Returns the pod template stored in a ControllerRevision. */
 export function templateOf(revision: KubernetesObject): JsonObject {
   const { $patch: _, ...template } = objectAt(revision, "data", "spec", "template");
   return template;
 }
 
 /**
- * Finds or makes the ControllerRevision of the owner's template. An old one that is wanted again becomes the newest.
+ * Finds or creates the ControllerRevision for the owner's template. A reused revision becomes the newest.
  *
- * @param hashLabel where the revision says its hash
+ * @param hashLabel the label that holds the revision's hash
  * @see Kubernetes, pkg/controller/history
  */
 export async function syncRevisions(
@@ -64,7 +64,7 @@ export async function syncRevisions(
   return { latest, all: [...all, latest] };
 }
 
-/** Deletes the oldest revisions beyond `revisionHistoryLimit`, but none that is in use. */
+/** Deletes the oldest unused revisions beyond `revisionHistoryLimit`. */
 export async function forgetRevisions(
   cluster: ObservedCluster,
   owner: KubernetesObject,

@@ -3,7 +3,7 @@ import { numberAt, objectAt, objectsAt, textAt, valueAt } from "../built-in/fiel
 import { conditionOf } from "./frame/conditions.ts";
 import { createdAt } from "./frame/pods.ts";
 
-/** The arithmetic of a Deployment's rollout. Nothing is written here. */
+/** Pure functions that compute the replica counts and status of a Deployment's rollout. */
 
 export function replicasOf(object: KubernetesObject): number {
   return numberAt(object, "spec", "replicas") ?? 0;
@@ -18,16 +18,16 @@ const counted =
   (set: KubernetesObject): number =>
     numberAt(set, "status", name) ?? 0;
 
-/** A number, or a share of `total` such as `25%`. */
+/** Resolves an integer, or a percentage of `total` such as `25%`. */
 export function shareOf(value: JsonValue | undefined, total: number, round: (share: number) => number): number {
   if (typeof value === "string") return round((Number.parseInt(value, 10) * total) / 100);
   return Number(value ?? 0);
 }
 
 export interface Limits {
-  /** How many pods there may be beyond those that are wanted. */
+  /** `maxSurge` as a number of pods. */
   readonly surge: number;
-  /** How many of those that are wanted may be missing. */
+  /** `maxUnavailable` as a number of pods. */
   readonly unavailable: number;
 }
 
@@ -55,7 +55,7 @@ export function newReplicas(
   return present + Math.max(0, Math.min(room, wanted - present));
 }
 
-/** How many pods each old ReplicaSet may keep, where that is fewer than it has. */
+/** Returns the new size of each old ReplicaSet that can be scaled down. */
 export function oldReplicas(
   deployment: KubernetesObject,
   current: KubernetesObject,
@@ -85,7 +85,7 @@ export function oldReplicas(
   return kept;
 }
 
-/** Spreads a change of size over the ReplicaSets of a rollout that is under way, each by its share. */
+/** Scales the ReplicaSets of an ongoing rollout in proportion to their sizes. */
 export function proportionalReplicas(
   deployment: KubernetesObject,
   sets: readonly KubernetesObject[],
@@ -120,13 +120,13 @@ export function noteOf({ metadata }: KubernetesObject, name: string): string {
   return metadata.annotations?.[name] ?? "";
 }
 
-/** Of 64 bits, as in Go. */
+/** Returns a bigint, because revisions are int64 in Kubernetes. */
 export function revisionOf(object: KubernetesObject): bigint {
   const note = noteOf(object, revisionNote);
   return /^\d{1,19}$/.test(note) ? BigInt(note) : 0n;
 }
 
-/** The numbers of a Deployment's status, in the order in which Kubernetes prints them. */
+/** The replica counts of a Deployment's status, in Kubernetes' field order. */
 function countsOf(
   deployment: KubernetesObject,
   sets: readonly KubernetesObject[],
@@ -147,7 +147,7 @@ function countsOf(
   };
 }
 
-/** The conditions with one of them set: if it has changed it moves to the end. */
+/** Adds or replaces a condition. A changed condition moves to the end of the list. */
 export function withDeploymentCondition(
   conditions: readonly JsonObject[],
   { type, status, reason, message }: Readonly<Record<"type" | "status" | "reason" | "message", string>>,
@@ -160,7 +160,7 @@ export function withDeploymentCondition(
   return [...conditions.filter((each) => each !== before), next];
 }
 
-/** Whether all pods are of the new template and available. */
+/** Whether all replicas are up to date and available. */
 export function isComplete(deployment: KubernetesObject, counts: JsonObject): boolean {
   const wanted = replicasOf(deployment);
   return ["replicas", "updatedReplicas", "availableReplicas"].every((name) => (counts[name] ?? 0) === wanted);
@@ -177,7 +177,7 @@ function isProgressing(deployment: KubernetesObject, counts: JsonObject): boolea
 }
 
 /**
- * The status of a Deployment, and after how many milliseconds its rollout has taken too long.
+ * Returns a Deployment's status and the time left until its progress deadline.
  *
  * @see Kubernetes, syncRolloutStatus and calculateStatus in pkg/controller/deployment
  */
@@ -232,7 +232,7 @@ export function rolloutStatus(
       set("True", "NewReplicaSetAvailable", "has successfully progressed.");
       overdueInMs = undefined;
     } else if (isProgressing(deployment, counts)) {
-      // Each step forward counts from its own time.
+      // Any progress resets the deadline.
       const others = conditions.filter(({ type }) => type !== "Progressing");
       const since = progress?.status === "True" ? (progress.lastTransitionTime ?? time) : time;
       const message = `${name} is progressing.`;

@@ -3,7 +3,7 @@ import { jsonEquals } from "@slipway/objects";
 import { configMaps, namespaces, serviceAccounts } from "./frame/kinds.ts";
 import type { Controller, WatchedKind } from "./frame/run-controller.ts";
 
-/** Objects of that name concern the namespace that they are in. */
+/** Watches objects with the given name. A change queues their namespace. */
 function inNamespaces(kind: WatchedKind["kind"], name: string): WatchedKind {
   return {
     kind,
@@ -15,7 +15,7 @@ function isOpen(namespace: KubernetesObject | undefined): namespace is Kubernete
   return namespace !== undefined && namespace.metadata.deletionTimestamp === undefined;
 }
 
-/** Keeps a ServiceAccount `default` in each namespace, as which its pods run. */
+/** Ensures that every namespace has a `default` ServiceAccount. */
 export const serviceAccountController: Controller = {
   name: "service-account-controller",
   watches: [{ kind: namespaces }, inNamespaces(serviceAccounts, "default")],
@@ -33,7 +33,7 @@ const description =
   "service IP or kubernetes.default.svc. No other usage is guaranteed across distributions of Kubernetes clusters.";
 
 /**
- * Keeps the certificate of the server's authority in each namespace, where pods find it.
+ * Publishes the cluster's CA certificate in every namespace as `kube-root-ca.crt`.
  *
  * @param certificate PEM
  */

@@ -4,16 +4,20 @@ import { namespaces } from "./frame/kinds.ts";
 import type { ObservedCluster } from "./frame/observed-cluster.ts";
 import { keyOf } from "./frame/run-controller.ts";
 
-/** What a release brings into the cluster. */
+/** The objects that a release installs. */
 export interface ChartObjects {
-  /** In the order in which they are applied. */
+  /** In apply order. */
   readonly present: readonly KubernetesObject[];
-  /** What an earlier state of the release may have brought. @default nothing */
+  /**
+   * Objects to remove if an earlier revision installed them.
+   *
+   * @default none
+   */
   readonly absent?: readonly ObjectRef[] | undefined;
 }
 
 /**
- * Stands for a chart whose objects others rely on, where nothing installs charts.
+ * Simulates a chart whose objects are needed in a cluster that does not install charts.
  *
  * @param home the namespace of the release
  * @returns `undefined` for a release of another chart
@@ -25,16 +29,16 @@ export type SimulatedChart = (
 
 const manager = { fieldManager: "helm-controller", force: true } as const;
 
-/** Flux puts them on everything that a release brings. */
+/** The labels that Flux puts on every object of a release. */
 const originLabels = { name: "helm.toolkit.fluxcd.io/name", namespace: "helm.toolkit.fluxcd.io/namespace" } as const;
 
-/** The release that has brought an object. */
+/** Returns the release that installed an object. */
 export function originOf({ metadata: { labels = {} } }: KubernetesObject): ObjectKey | undefined {
   const { [originLabels.name]: name, [originLabels.namespace]: namespace } = labels;
   return name === undefined || namespace === undefined ? undefined : { namespace, name };
 }
 
-/** Resolves to whether everything is there: a namespace that is just going away has to be gone first. */
+/** Applies a release's objects. Resolves to false if it must first wait for a terminating namespace. */
 export async function bringIn(
   release: KubernetesObject,
   { present, absent = [] }: ChartObjects,
@@ -70,7 +74,7 @@ export function fluxInventory({ present }: ChartObjects): JsonObject {
   return { entries };
 }
 
-/** The namespaces that a release has brought go with it, and all that is in them. */
+/** Deletes the namespaces that a release installed, along with their contents. */
 export async function takeAway(release: ObjectKey, cluster: ObservedCluster): Promise<void> {
   for (const namespace of cluster.objects(namespaces).all()) {
     const { deletionTimestamp } = namespace.metadata;

@@ -1,9 +1,9 @@
 import type { JsonObject } from "@slipway/objects";
 import { textAt, textsAt } from "../built-in/fields.ts";
 
-/** How long a container would run, and with which code it would end. */
+/** The simulated run time and exit code of a container. */
 export interface CommandLife {
-  /** `Infinity`: it does not end. */
+  /** `Infinity` if the container never exits. */
   readonly runsMs: number;
   readonly exitCode: number;
 }
@@ -12,8 +12,8 @@ const seconds = { s: 1, m: 60, h: 3600, d: 86_400 } as const;
 const quiet = /^(?::|true|echo\b[^&|<>`$]*)$/;
 
 /**
- * The life of a container whose command only waits and ends, such as `sleep 30; exit 1`. `undefined`: nobody can say without
- * running it.
+ * Predicts the outcome of a command that only sleeps and exits, such as `sleep 30; exit 1`. Returns `undefined` for
+ * other commands.
  */
 export function commandLife(container: JsonObject): CommandLife | undefined {
   if (/(?:^|\/)pause(?:[-:@]|$)/.test(textAt(container, "image"))) {

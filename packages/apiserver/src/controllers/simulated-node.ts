@@ -27,10 +27,9 @@ const leaseSeconds = 40;
 const hostIp = "10.244.0.1";
 
 /**
- * A node that runs no containers, with its scheduler: it takes pods that have no node yet, makes them ready after a moment, and
- * ends them when they are deleted. It works on any cluster that the client reaches, also beside a real kube-controller-manager.
- *
- * Disposing ends it; the Node stays in the cluster.
+ * Runs a simulated node and scheduler. It binds unscheduled pods, marks them ready after a delay and terminates them on
+ * deletion, without running containers. It works on any cluster, even alongside a real kube-controller-manager.
+ * Disposing stops it but leaves the Node object.
  */
 export function runSimulatedNode(options: SimulatedNodeOptions): AsyncDisposable {
   const { client, host, name = simulatedNodeName, startMs = 1000 } = options;
@@ -49,7 +48,7 @@ export function runSimulatedNode(options: SimulatedNodeOptions): AsyncDisposable
   };
 }
 
-/** Keeps the Node itself, and the lease that says it is alive. */
+/** Maintains the Node object and its heartbeat Lease. */
 function nodeController(name: string): Controller {
   return {
     name: "simulated-node",
@@ -103,7 +102,7 @@ function newNode(name: string, now: string): KubernetesObject {
   };
 }
 
-/** What the node says of itself. It is well, unless its annotation `slipway/failure` says `NotReady`. */
+/** Returns the node's conditions. It is healthy unless its `slipway/failure` annotation is `NotReady`. */
 function conditionsOf(node: KubernetesObject | undefined, now: string): readonly JsonObject[] {
   const isWell = node?.metadata.annotations?.[failureAnnotation] !== "NotReady";
   const wanted: readonly Condition[] = [
@@ -123,7 +122,7 @@ function conditionsOf(node: KubernetesObject | undefined, now: string): readonly
   return conditions;
 }
 
-/** Says again how the node is when somebody else has said otherwise: a controller that did not hear from it for a while. */
+/** Restores the node's conditions, which the node lifecycle controller overwrites after missed heartbeats. */
 async function keepConditions(cluster: ObservedCluster, node: KubernetesObject): Promise<void> {
   const conditions = conditionsOf(node, formatTime(cluster.host.now()));
   await cluster.writeStatus(node, { ...objectAt(node, "status"), conditions });
@@ -155,16 +154,16 @@ async function renewLease({ client, host, signal }: ObservedCluster, node: Kuber
   );
 }
 
-/** Schedules pods, and lets those on this node live. */
+/** Schedules pods and drives the lifecycle of those on this node. */
 function podController(name: string, startMs: number): Controller {
-  /** When the next step of a pod is due, by uid: a change by somebody else must not hasten it. */
+  /** When each pod's next step is due, by uid, so that an unrelated update does not trigger it early. */
   const due = new Map<string, number>();
   return {
     name: "simulated-pods",
     watches: [
       { kind: pods },
       {
-        // What it lets in may have changed, and whether it is there for those it has.
+        // A node change can affect both scheduling and the readiness of its pods.
         kind: nodes,
         concerns: (node, cluster) => {
           if (node.metadata.name !== name) return [];
@@ -190,7 +189,7 @@ function podController(name: string, startMs: number): Controller {
         return undefined;
       if (deletionTimestamp !== undefined) {
         due.delete(uid);
-        // Who holds the pod wants to know how it ended.
+        // A finalizer's owner, such as the Job controller, needs the pod's final status.
         const last = (pod.metadata.finalizers ?? []).length === 0 || isOver(pod) ? pod : await end(cluster, pod);
         await cluster.delete(last, { gracePeriodSeconds: 0 });
         return undefined;
@@ -251,7 +250,7 @@ async function schedule(cluster: ObservedCluster, pod: KubernetesObject, nodeNam
   }
 }
 
-/** The first address of the node's network that no pod has. */
+/** Returns the first unused address in the pod CIDR. */
 function freeAddress(all: readonly KubernetesObject[]): string {
   const taken = new Set(all.map((pod) => textAt(pod, "status", "podIP")));
   for (let number = 2; ; number++) {

@@ -6,11 +6,11 @@ import { isOver } from "./frame/pods.ts";
 import { type CommandLife, commandLife } from "./simulated-command.ts";
 import { toleratesTaints } from "./taints.ts";
 
-/** The life of a pod without containers. Nothing is written here. */
+/** Pure functions that compute the lifecycle of a simulated pod. */
 
 /**
- * On a pod, or on the template that it is made from: how it fails. It can say `ImagePullBackOff`, `CrashLoopBackOff` or
- * `Unschedulable`; a pod that is not restarted fails with `CrashLoopBackOff`.
+ * The annotation on a pod or pod template that simulates a failure: `ImagePullBackOff`, `CrashLoopBackOff` or
+ * `Unschedulable`. With `CrashLoopBackOff`, a pod that is never restarted fails instead.
  */
 export const failureAnnotation = "slipway/failure";
 
@@ -20,25 +20,25 @@ function failureOf({ metadata }: KubernetesObject): string {
 
 export interface PodStep {
   readonly status: JsonObject;
-  /** After how many milliseconds the next step comes. @default it is the last one */
+  /** The delay until the next step; absent for the last step. */
   readonly nextMs?: number | undefined;
-  /** What an Event says about it. @default nothing */
+  /** The Event to record, if any. */
   readonly event?:
     | { readonly type?: "Normal" | "Warning"; readonly reason: string; readonly message: string }
     | undefined;
 }
 
 export interface PodSurroundings {
-  /** As Kubernetes writes it. */
+  /** An RFC 3339 timestamp. */
   readonly now: string;
-  /** How long a container takes to start, and a job's to end. */
+  /** How long a container takes to start. Also its minimum run time. */
   readonly startMs: number;
   readonly hostIp: string;
-  /** The address that the pod gets. */
+  /** Allocates the pod's IP address. */
   readonly podIp: () => string;
 }
 
-/** Why a pod cannot run on a node, in the words of the scheduler; `undefined` when it can. */
+/** Returns the scheduler's message if the pod cannot run on the node. */
 export function whyUnschedulable(pod: KubernetesObject, node: KubernetesObject): string | undefined {
   const because = (why: string): string => `0/1 nodes are available: 1 ${why}.`;
   if (failureOf(pod) === "Unschedulable") return because(`Insufficient cpu (simulated, as ${failureAnnotation} asks)`);
@@ -65,7 +65,7 @@ export function whyUnschedulable(pod: KubernetesObject, node: KubernetesObject):
   return fits ? undefined : because("node(s) didn't match Pod's node affinity/selector");
 }
 
-/** The next state of a pod that has its node; `undefined` when nothing more happens to it by itself. */
+/** Returns the next state of a scheduled pod; `undefined` once it has reached a steady state. */
 export function nextStep(pod: KubernetesObject, surroundings: PodSurroundings): PodStep | undefined {
   if (isOver(pod)) return undefined;
   const before = objectsAt(pod, "status", "containerStatuses");
@@ -84,7 +84,7 @@ export function nextStep(pod: KubernetesObject, surroundings: PodSurroundings): 
   return isRestarted ? crashed(pod, before, life.exitCode, surroundings) : ended(pod, life.exitCode, surroundings);
 }
 
-/** What nobody can say without running it runs on, or, in a pod that may end, succeeds after a moment. */
+/** An unrecognized command runs forever under `restartPolicy: Always`, and otherwise succeeds after a delay. */
 function lifeOf(pod: KubernetesObject, { startMs }: PodSurroundings): CommandLife {
   const isService = textAt(pod, "spec", "restartPolicy") === "Always";
   const usual = { runsMs: isService ? Number.POSITIVE_INFINITY : 0, exitCode: 0 };
@@ -95,14 +95,16 @@ function lifeOf(pod: KubernetesObject, { startMs }: PodSurroundings): CommandLif
   };
 }
 
-/** A pod is ready when its containers are, and when everybody who has a say in it agrees. */
+/** A pod with ready containers is ready once all its readiness gates pass. */
 function readiness(pod: KubernetesObject): { readonly status: "True" | "False"; readonly reason?: string } {
   const gates = objectsAt(pod, "spec", "readinessGates");
   const isReady = gates.every(({ conditionType }) => isTrue(pod, String(conditionType)));
   return isReady ? yes : { status: "False", reason: "ReadinessGatesNotReady" };
 }
 
-/** A pod goes on. Its node may have been lost meanwhile, or a gate have opened or closed. */
+/**
+ * Refreshes the readiness of a running pod: its node may have been unreachable, or a readiness gate may have changed.
+ */
 function readyAgain(pod: KubernetesObject, leftMs: number, { now }: PodSurroundings): PodStep | undefined {
   const ready = readiness(pod);
   const isSame = conditionOf(pod, "Ready")?.status === ready.status;
@@ -119,7 +121,7 @@ function isWaitingFor(reason: string, containers: readonly JsonObject[]): boolea
   return containers.some((container) => textAt(container, "state", "waiting", "reason") === reason);
 }
 
-/** The states of all containers, with what they share. */
+/** Builds the container statuses by merging `state` over common defaults. */
 function containersOf(
   pod: KubernetesObject,
   state: (container: JsonObject, index: number) => JsonObject,
@@ -291,7 +293,7 @@ function crashed(
   };
 }
 
-/** As Go prints a duration: `10s`, `1m20s`. */
+/** Formats seconds as a Go duration: `10s`, `1m20s`. */
 function goSeconds(seconds: number): string {
   const minutes = Math.floor(seconds / 60);
   return minutes === 0 ? `${seconds}s` : `${minutes}m${seconds % 60}s`;

@@ -15,8 +15,8 @@ const actionMs = 1000;
 const dependencyMs = 5000;
 
 /**
- * Lets HelmReleases pass through the states that Flux's helm-controller writes, and installs nothing but what `chart` says. It
- * leaves no finalizer, so that releases can be deleted when it does not run.
+ * Moves HelmReleases through the same states as Flux's helm-controller, but installs only the objects that `chart`
+ * returns. It adds no finalizer, so releases can be deleted while it is not running.
  */
 export const simulatedReleases = (chart: SimulatedChart = () => undefined): Controller => ({
   name: component,
@@ -24,7 +24,7 @@ export const simulatedReleases = (chart: SimulatedChart = () => undefined): Cont
     { kind: helmReleases },
     { kind: namespaces, concerns: (namespace) => [originOf(namespace)].filter((origin) => origin !== undefined) },
     {
-      // Others may wait for it.
+      // Other releases may depend on this one.
       kind: helmReleases,
       concerns: (release, cluster) =>
         cluster
@@ -81,7 +81,7 @@ export const simulatedReleases = (chart: SimulatedChart = () => undefined): Cont
   },
 });
 
-/** As `namespace/name`. */
+/** Returns `spec.dependsOn` as `namespace/name` keys. */
 function dependenciesOf(release: KubernetesObject): readonly string[] {
   const { namespace = "" } = release.metadata;
   return objectsAt(release, "spec", "dependsOn").map(
@@ -94,7 +94,7 @@ async function digestOf(value: JsonValue): Promise<string> {
   return `sha256:${Array.from(new Uint8Array(hash), (byte) => byte.toString(16).padStart(2, "0")).join("")}`;
 }
 
-/** The status with some conditions set for the present generation, and others gone. */
+/** Returns the status with `verdicts` set for the current generation and the condition types in `gone` removed. */
 function statusWith(
   release: KubernetesObject,
   verdicts: readonly Condition[],
@@ -128,7 +128,7 @@ function runningStatus(release: KubernetesObject, now: string): JsonObject {
     { type: "Reconciling", status: "True", ...running },
     { type: "Ready", status: "Unknown", ...running },
   ];
-  // Its time says when the action began.
+  // Recreate `Reconciling` so that its transition time marks the start of this action.
   return statusWith(release, verdicts, ["Reconciling", "Stalled"], now);
 }
 
@@ -147,7 +147,7 @@ function finishedStatus(release: KubernetesObject, configDigest: string, now: st
   const chartVersion = `${/^\d+\.\d+\.\d+$/.test(version) ? version : "0.0.0"}+simulated`;
   const before = objectsAt(release, "status", "history");
   const number = (numberAt(before[0], "version") ?? 0) + 1;
-  // An application keeps the annotations of its user under names of its own.
+  // Match by suffix, because an application stores its user's annotations under a prefix.
   const isFailing = failure !== undefined || Object.keys(annotations).some((key) => key.endsWith(failureAnnotation));
   const [Action, chart] = [action === "install" ? "Install" : "Upgrade", `chart ${chartName}@${chartVersion}`];
   const reason = `${Action}${isFailing ? "Failed" : "Succeeded"}`;

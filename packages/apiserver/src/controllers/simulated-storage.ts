@@ -5,12 +5,12 @@ import type { ObservedCluster } from "./frame/observed-cluster.ts";
 import { type Controller, keyOf } from "./frame/run-controller.ts";
 import { bestVolume, classOf, nodeAnnotation, provisionerAnnotation, reserveVolume } from "./volumes.ts";
 
-/** Volumes without storage behind them, for the pods of a simulated node. */
+/** Provisions volumes without backing storage for the pods of a simulated node. */
 
 const provisioner = "simulated.slipway.dev";
 const provisionedBy = "pv.kubernetes.io/provisioned-by";
 
-/** The class that claims get in a cluster that has none. */
+/** The default StorageClass, created if the cluster has no StorageClass. */
 export const simulatedClass: KubernetesObject = {
   apiVersion: "storage.k8s.io/v1",
   kind: "StorageClass",
@@ -25,7 +25,7 @@ export const simulatedClass: KubernetesObject = {
   allowVolumeExpansion: true,
 };
 
-/** Makes the volumes that claims call for, and takes them away when nobody claims them any more. */
+/** Provisions volumes for claims and reclaims released ones. */
 export const simulatedProvisioner: Controller = {
   name: "simulated-provisioner",
   watches: [
@@ -71,7 +71,7 @@ async function reclaim(cluster: ObservedCluster, volume: KubernetesObject | unde
   if (isOver && textAt(volume, "spec", "persistentVolumeReclaimPolicy") === "Delete") await cluster.delete(volume);
 }
 
-/** The names of the claims whose volumes a pod uses. */
+/** Returns the names of the PersistentVolumeClaims that a pod uses. */
 export function claimsOf(pod: KubernetesObject): string[] {
   return objectsAt(pod, "spec", "volumes").flatMap((volume) => {
     if (valueAt(volume, "ephemeral") !== undefined) return [`${pod.metadata.name}-${textAt(volume, "name")}`];
@@ -81,9 +81,10 @@ export function claimsOf(pod: KubernetesObject): string[] {
 }
 
 /**
- * Has the claims bound that wait for their pod to get a node.
+ * Triggers binding of the pod's `WaitForFirstConsumer` claims.
  *
- * @returns why the pod has to wait, in the words of the scheduler; `""`: its volumes are on their way; `undefined`: they are there
+ * @returns the scheduler's message if the pod is unschedulable, `""` while binding is in progress, or `undefined` once
+ * all claims are bound
  */
 export async function volumesMissing(
   cluster: ObservedCluster,

@@ -30,11 +30,11 @@ import { type IssueSecretToken, tokenSecretController } from "./token-secrets.ts
 import { claimController, ephemeralVolumeController, volumeController } from "./volumes.ts";
 
 /**
- * Each has what the one before has:
- * - `basic`: what a cluster needs whoever runs its workloads: accounts, certificates, endpoints, budgets, quotas,
- *   storage in use and garbage collection;
- * - `workloads`: Deployments, Jobs and the like get their pods, which wait for a node, and claims their volumes;
- * - `simulated`: pods become ready on a node without containers, and HelmReleases although nothing is installed.
+ * Each set includes the previous one:
+ * - `basic`: controllers that every cluster needs: accounts, certificates, endpoints, budgets, quotas,
+ *   storage protection and garbage collection;
+ * - `workloads`: creates pods for Deployments, Jobs and other workloads, and binds claims; pods stay pending;
+ * - `simulated`: pods and HelmReleases become ready without running containers or installing charts.
  */
 export type ControllerSet = "basic" | "workloads" | "simulated";
 
@@ -44,18 +44,23 @@ export interface ControllersOptions extends Pick<SystemControllersOptions, "serv
   readonly set: ControllerSet;
   /** `external` leaves HelmReleases to Flux in the set `simulated`. @default "simulated" */
   readonly releases?: "simulated" | "external" | undefined;
-  /** Of the authority that signed the server's certificate, as PEM: pods find it in `kube-root-ca.crt`. */
+  /** The cluster's CA certificate as PEM, published in `kube-root-ca.crt`. */
   readonly certificate: string;
   /** `Cluster.issueSecretToken`. @default token Secrets stay empty */
   readonly issueSecretToken?: IssueSecretToken | undefined;
   /** Issues client certificates. @default approved CertificateSigningRequests stay unsigned */
   readonly signRequest?: SignRequest | undefined;
   /**
-   * The kinds of the cluster, when it is in this process: what policies say about them is held against their schemas.
-   * @default nobody writes the status of policies
+   * The kinds of an in-process cluster, used to type-check admission policies.
+   *
+   * @default policy status is not written
    */
   readonly catalog?: Pick<Catalog, "kinds"> | undefined;
-  /** What simulated releases bring into the cluster. @default nothing */
+  /**
+   * The objects that simulated releases install.
+   *
+   * @default none
+   */
   readonly chart?: SimulatedChart | undefined;
 }
 
@@ -82,8 +87,8 @@ const workloads: readonly Controller[] = [
 ];
 
 /**
- * Runs the controllers of Kubernetes on a cluster that has none. They use the client only, so the cluster may be anywhere.
- * Disposing ends them.
+ * Runs the Kubernetes controllers for a cluster that has none. They only use the client, so the cluster may be remote.
+ * Disposing stops them.
  */
 export function startControllers({
   client,

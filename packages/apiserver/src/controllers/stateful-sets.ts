@@ -11,7 +11,7 @@ import { forgetRevisions, type Revisions, syncRevisions, templateOf } from "./re
 const component = "statefulset-controller";
 const revisionLabel = "controller-revision-hash";
 
-/** Keeps pods with names of their own, one after the other. @see Kubernetes, pkg/controller/statefulset */
+/** Manages pods with stable names, in ordinal order. */
 export const statefulSetController: Controller = {
   name: component,
   watches: [
@@ -45,7 +45,7 @@ export const statefulSetController: Controller = {
   },
 };
 
-/** The number in the name of a pod, if it is one of the set. */
+/** Returns a pod's ordinal; `undefined` if the pod does not belong to the set. */
 function ordinalOf(set: KubernetesObject, { metadata }: KubernetesObject): number | undefined {
   const { name = "", ownerReferences = [] } = metadata;
   const dash = name.lastIndexOf("-");
@@ -63,12 +63,12 @@ function isHealthy(pod: KubernetesObject | undefined): boolean {
 }
 
 interface NamedRevisions extends Revisions {
-  /** Name of the revision that the pods have had so far. */
+  /** The name of the revision that was current before the update. */
   readonly current: string;
   readonly update: string;
 }
 
-/** One round over the pods of a set: where they wait for each other, it does one thing and ends. */
+/** One reconcile pass over a StatefulSet's pods. Under `OrderedReady` it stops after the first change. */
 class Round {
   readonly #cluster: ObservedCluster;
   readonly #set: KubernetesObject;

@@ -9,7 +9,7 @@ import type { Controller } from "./frame/run-controller.ts";
 interface Protection {
   readonly kind: GroupVersionKind;
   readonly isUsed: (storage: KubernetesObject, cluster: ObservedCluster) => boolean;
-  /** Objects of other kinds that use it, and what of it each uses. */
+  /** Watches for the kinds that can use this storage. */
   readonly users: Readonly<Controller["watches"]>;
 }
 
@@ -17,7 +17,7 @@ interface Protection {
 const all: readonly Protection[] = [
   {
     kind: persistentVolumeClaims,
-    // A pod without a node does not hold its claims: no node will start it once they are going.
+    // An unscheduled pod does not protect its claims: no node would start it while they are terminating.
     isUsed: ({ metadata: { name = "", namespace = "" } }, cluster) =>
       cluster
         .objects(pods)
@@ -47,7 +47,7 @@ const all: readonly Protection[] = [
   },
 ];
 
-/** Take the finalizers off storage that is to go and that nobody uses. */
+/** Controllers that remove the protection finalizer from terminating storage objects once they are unused. */
 export const protectionControllers: readonly Controller[] = all.map(({ kind, isUsed, users }) => {
   const finalizer = protections[kind.kind] ?? "";
   return {
@@ -73,7 +73,7 @@ function claimsOf(pod: KubernetesObject): string[] {
   });
 }
 
-/** The classes that a claim or a volume has, or is to get. */
+/** Returns the current and requested VolumeAttributesClasses of a claim or volume. */
 function classesOf(storage: KubernetesObject): string[] {
   return [
     textAt(storage, "spec", "volumeAttributesClassName"),

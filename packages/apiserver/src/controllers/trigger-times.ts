@@ -6,12 +6,15 @@ const annotation = "endpoints.kubernetes.io/last-change-trigger-time";
 
 type Annotations = Readonly<Record<string, string>>;
 
-/** Finds out when the change happened that a write of endpoints reflects. @see Kubernetes, endpointslice/util.TriggerTimeTracker */
+/** Computes the `last-change-trigger-time` annotation: the time of the change that caused an endpoints update. */
 export class TriggerTimes {
-  /** By `namespace/name` of a Service: the last changes of its pods' readiness, by uid. */
+  /** The last readiness transition of each pod, by Service `namespace/name` and then by pod uid. */
   readonly #seen = new Map<string, ReadonlyMap<string | undefined, string>>();
 
-  /** Returns a function that sets the annotation to the earliest time that is new since the last call, or removes it. */
+  /**
+   * Returns a function that sets the annotation to the earliest change since the last call, or removes it if nothing
+   * changed.
+   */
   observe(
     { metadata }: KubernetesObject,
     pods: readonly KubernetesObject[],

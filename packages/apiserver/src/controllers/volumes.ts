@@ -15,12 +15,12 @@ import { type Controller, keyOf } from "./frame/run-controller.ts";
 const component = "persistentvolume-controller";
 const boundByController = "pv.kubernetes.io/bound-by-controller";
 const bindCompleted = "pv.kubernetes.io/bind-completed";
-/** Says on a claim who makes its volume. */
+/** The claim annotation that names the provisioner. */
 export const provisionerAnnotation = "volume.kubernetes.io/storage-provisioner";
-/** Says on a claim that waits for a consumer where the consumer will be. */
+/** The claim annotation that names the node selected for its first consumer. */
 export const nodeAnnotation = "volume.kubernetes.io/selected-node";
 
-/** Binds claims to volumes, or calls for who makes one. @see Kubernetes, pkg/controller/volume/persistentvolume */
+/** Binds claims to volumes, or requests dynamic provisioning. */
 export const claimController: Controller = {
   name: component,
   watches: [
@@ -64,7 +64,7 @@ function claimRefOf(volume: KubernetesObject): { namespace?: string; name?: stri
   return objectAt(volume, "spec", "claimRef");
 }
 
-/** Whether a volume is kept for this claim: by its user, or because it is bound. */
+/** Whether a volume is bound or pre-bound to this claim. */
 function isFor(volume: KubernetesObject, { metadata }: KubernetesObject): boolean {
   const { namespace, name, uid } = claimRefOf(volume);
   return namespace === metadata.namespace && name === metadata.name && (uid === undefined || uid === metadata.uid);
@@ -114,7 +114,7 @@ function annotate({ metadata }: KubernetesObject, annotations: Readonly<Record<s
   return { op: "add", path: "/metadata/annotations", value: { ...metadata.annotations, ...annotations } };
 }
 
-/** The volume that was made for the claim, or the smallest free one that has all that it asks for. */
+/** Returns the volume that is pre-bound to the claim, or else the smallest available one that satisfies it. */
 export function bestVolume(
   claim: KubernetesObject,
   volumes: readonly KubernetesObject[],
@@ -139,7 +139,6 @@ export function bestVolume(
     .toSorted((a, b) => compareQuantities(sizeOf(a), sizeOf(b)))[0];
 }
 
-/** Reserves a volume for a claim. */
 export function reserveVolume(
   cluster: ObservedCluster,
   volume: KubernetesObject,
@@ -184,7 +183,7 @@ async function completeBinding(
   await cluster.writeStatus(bound, { ...objectAt(bound, "status"), phase: "Bound", accessModes, capacity });
 }
 
-/** Says of volumes whether they are free. Who has made one takes it away. */
+/** Marks volumes as `Available` or `Released`. Deleting them is up to their provisioner. */
 export const volumeController: Controller = {
   name: component,
   watches: [
@@ -206,14 +205,14 @@ export const volumeController: Controller = {
   },
 };
 
-/** `undefined` while a claim is being bound, which says so itself. */
+/** Returns `undefined` if the volume's claim exists, because the claim controller then sets the phase. */
 function phaseOf(volume: KubernetesObject, cluster: ObservedCluster): string | undefined {
   const { namespace = "", name = "", uid } = claimRefOf(volume);
   if (uid === undefined) return "Available";
   return cluster.objects(persistentVolumeClaims).get(namespace, name)?.metadata.uid === uid ? undefined : "Released";
 }
 
-/** Makes the claims that pods describe among their volumes. @see Kubernetes, pkg/controller/volume/ephemeral */
+/** Creates the claims for generic ephemeral volumes. */
 export const ephemeralVolumeController: Controller = {
   name: "ephemeral_volume",
   watches: [{ kind: pods }, { kind: persistentVolumeClaims, concerns: () => [] }],

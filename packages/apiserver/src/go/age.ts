@@ -6,8 +6,8 @@ const DAY = 24 * HOUR;
 const YEAR = 365 * DAY;
 
 /**
- * A duration as Kubernetes prints it, with two or three significant figures: `45s`, `3m20s`, `37m`, `26h`, `2y30d`.
- * Up to two seconds in the future count as now, since clocks differ; more are `<invalid>`.
+ * Formats a duration as Kubernetes does, with two or three significant figures: `45s`, `3m20s`, `37m`, `26h`, `2y30d`.
+ * To allow for clock skew, a negative duration under two seconds is `0s`; a longer one is `<invalid>`.
  */
 export function humanDuration(seconds: number): string {
   const whole = Math.trunc(seconds);
@@ -24,13 +24,13 @@ export function humanDuration(seconds: number): string {
   return `${Math.floor(whole / YEAR)}y`;
 }
 
-/** The smaller unit is left out when there is none of it. */
+/** Omits the smaller unit when it is zero. */
 function twoUnits(seconds: number, large: number, largeName: string, small: number, smallName: string): string {
   const rest = Math.floor((seconds % large) / small);
   return `${Math.floor(seconds / large)}${largeName}${rest === 0 ? "" : `${rest}${smallName}`}`;
 }
 
-/** Time since `timestamp` as tables show it; `<unknown>` when there is none, `<invalid>` when it is no time. */
+/** Formats the time since `timestamp` for a table: `<unknown>` if it is unset, `<invalid>` if it cannot be parsed. */
 export function ageOf(timestamp: string | undefined, now: Date): string {
   if (timestamp === undefined || timestamp === "" || timestamp === "null") return "<unknown>";
   const time = parseTimestamp(timestamp);

@@ -1,6 +1,6 @@
 const lineBreaks = /[\r\n]*/y;
 
-/** Where Go's decoder stops, line breaks aside; `undefined` when it reads all. */
+/** Returns the offset at which Go's base64 decoder fails; `undefined` for valid input. Line breaks are allowed. */
 export function firstWrongInBase64(text: string): number | undefined {
   const clean = text.replace(/[\r\n]/g, "");
   if (/^(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$/.test(clean)) return undefined;
@@ -11,7 +11,7 @@ export function firstWrongInBase64(text: string): number | undefined {
   return text[wrong] === "=" && inGroup >= 2 ? wrongAfter(text, wrong, 4 - inGroup) : wrong;
 }
 
-/** After padding that begins at `first` and needs `count` signs, nothing may follow. */
+/** Returns the error offset for padding that starts at `first` and should end the input after `count` characters. */
 function wrongAfter(text: string, first: number, count: number): number {
   const next = afterBreaks(text, first + 1);
   if (count === 1) return next;

@@ -1,7 +1,7 @@
-/** A length of time in whole nanoseconds, as Go's `time.Duration` has it. */
+/** The equivalent of Go's `time.Duration`. */
 export type Nanoseconds = bigint;
 
-/** The units that Go knows. Both ways of writing the micro sign are one. */
+/** Go accepts both the micro sign (U+00B5) and the Greek letter mu (U+03BC). */
 const units: ReadonlyMap<string, Nanoseconds> = new Map([
   ["ns", 1n],
   ["us", 1_000n],
@@ -13,15 +13,15 @@ const units: ReadonlyMap<string, Nanoseconds> = new Map([
   ["h", 3_600_000_000_000n],
 ]);
 
-/** Go counts in 64 bits: 292 years. Backwards, it is one nanosecond more. */
+/** The largest int64, about 292 years. A negative duration can be one nanosecond longer. */
 const longest: Nanoseconds = 2n ** 63n - 1n;
 
 const step = /(\d*)(?:\.(\d*))?([^\d.]*)/uy;
 
 /**
- * Reads a duration as Go writes it: `32s`, `1m30s`, `-1.5h`, `0`. A fraction of a nanosecond is cut off.
+ * Parses a Go duration: `32s`, `1m30s`, `-1.5h`, `0`. Fractions of a nanosecond are truncated.
  *
- * @throws {RangeError} in the words of Go's time.ParseDuration.
+ * @throws {RangeError} with the same message as Go's time.ParseDuration
  */
 export function parseGoDuration(text: string): Nanoseconds {
   const invalid = (): RangeError => new RangeError(`time: invalid duration ${quote(text)}`);
@@ -33,7 +33,7 @@ export function parseGoDuration(text: string): Nanoseconds {
   for (let at = 0; at < unsigned.length; at = step.lastIndex) {
     step.lastIndex = at;
     const [, whole = "", digits = "", unit = ""] = step.exec(unsigned) ?? [];
-    // Go's integers have room for no more digits of a fraction.
+    // Go ignores fractional digits that would overflow 64 bits.
     const fraction = digits.slice(0, 18);
     if (whole === "" && fraction === "") throw invalid();
     if (unit === "") throw new RangeError(`time: missing unit in duration ${quote(text)}`);
@@ -45,7 +45,7 @@ export function parseGoDuration(text: string): Nanoseconds {
   return text.startsWith("-") ? -total : total;
 }
 
-/** As Go prints a duration: `1.5s`, `12.345ms`, `1m0.25s`, `0s`. */
+/** Formats a duration as Go does: `1.5s`, `12.345ms`, `1m0.25s`, `0s`. */
 export function formatGoDuration(duration: Nanoseconds): string {
   if (duration < 0n) return `-${formatGoDuration(-duration)}`;
   if (duration === 0n) return "0s";
@@ -59,7 +59,7 @@ export function formatGoDuration(duration: Nanoseconds): string {
   return `${hours === 0n ? "" : `${hours}h`}${minutes % 60n}m${seconds}`;
 }
 
-/** `value` with its point `digits` places to the left, and no zeros at the end. */
+/** Formats `value / 10 ** digits` without trailing zeros. */
 function decimal(value: bigint, digits: number): string {
   const text = value.toString().padStart(digits + 1, "0");
   const fraction = text.slice(-digits).replace(/0+$/, "");

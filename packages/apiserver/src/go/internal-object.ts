@@ -9,22 +9,22 @@ import {
 } from "@slipway/objects";
 import { packedInternalTypes } from "./internal-types.ts";
 
-/** The JSON name of a field, and its type: `containers []core.Container`. */
+/** Maps each Go field to its JSON name and type, such as `containers []core.Container`. */
 type InternalType = Readonly<Record<string, string>>;
 
 let types: Readonly<Record<string, InternalType>> | undefined;
 
 function typeOf(name: string): InternalType {
-  // The generator writes the shape that the type describes.
+  // The cast is safe because the data is generated in this shape.
   types ??= JSON.parse(packedInternalTypes) as Readonly<Record<string, InternalType>>;
   return types[name] ?? {};
 }
 
 /**
- * An object as Kubernetes prints it where it shows the types that its own code works with: members have the names of Go
- * fields, and nothing is left out.
+ * Converts an object to the form in which Kubernetes prints its internal types: with Go field names and no omitted
+ * fields.
  *
- * @param type such a type: `core.PodSpec`
+ * @param type an internal type, such as `core.PodSpec`
  */
 export function goObject(object: JsonObject, type: string): JsonObject {
   const printed: MutableJsonObject = {};
@@ -34,7 +34,7 @@ export function goObject(object: JsonObject, type: string): JsonObject {
     if (name === "metadata") {
       Object.assign(printed, value.metadata);
     } else {
-      // Structs that the API embeds have no names of their own for JSON.
+      // Structs that the versioned API embeds have no JSON name.
       const isMember = (key: string): boolean => key.toLowerCase() === name.toLowerCase();
       const member = jsonName === "-" ? (Object.keys(value).find(isMember) ?? name) : jsonName;
       setMember(printed, name, goValue(getMember(value, member), fieldType));
@@ -43,7 +43,7 @@ export function goObject(object: JsonObject, type: string): JsonObject {
   return printed;
 }
 
-/** Kubernetes' code has them in the security context, the API beside it. */
+/** The internal PodSpec keeps the host namespace fields in its security context, unlike the versioned API. */
 function withHostFields(spec: JsonObject): JsonObject {
   if (!isJsonObject(spec.securityContext)) return spec;
   const { hostIPC, hostNetwork, hostPID, hostUsers, shareProcessNamespace } = spec;

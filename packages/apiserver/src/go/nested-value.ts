@@ -1,17 +1,17 @@
 import { getMember, isJsonObject, type JsonObject, type JsonValue, setMember } from "@slipway/objects";
 import { formatGoValue, goType } from "./value.ts";
 
-/** A value that is not what a path needs. The text is that of Kubernetes' helpers for unstructured objects. */
+/** A value along a path has the wrong type. Messages match Kubernetes' `unstructured` helpers. */
 export class NestedValueError extends Error {
   override readonly name: string = "NestedValueError";
 }
 
-/** The member names of `.spec.replicas`, with or without the first dot. */
+/** Splits a path such as `.spec.replicas` into field names. The leading dot is optional. */
 export function pathSegments(path: string): readonly string[] {
   return path.replace(/^\./, "").split(".");
 }
 
-/** The integer at `path`; `undefined` where a member is missing. @throws {NestedValueError} */
+/** Returns the integer at `path`, or `undefined` if it is missing. */
 export function nestedInteger(value: JsonObject, path: readonly string[]): number | bigint | undefined {
   const found = nested(value, path);
   if (found === undefined) return undefined;
@@ -19,14 +19,14 @@ export function nestedInteger(value: JsonObject, path: readonly string[]): numbe
   throw mismatch(path, found, "int64");
 }
 
-/** The text at `path`; `undefined` where a member is missing. @throws {NestedValueError} */
+/** Returns the string at `path`, or `undefined` if it is missing. */
 export function nestedText(value: JsonObject, path: readonly string[]): string | undefined {
   const found = nested(value, path);
   if (found === undefined || typeof found === "string") return found;
   throw mismatch(path, found, "string");
 }
 
-/** `value` with `inner` at `path`; objects on the way that are missing are made. @throws {NestedValueError} */
+/** Returns a copy of `value` with `inner` set at `path`, creating missing parent objects. */
 export function withNested(value: JsonObject, path: readonly string[], inner: JsonValue, depth = 1): JsonObject {
   const name = path[depth - 1] ?? "";
   const changed = { ...value };

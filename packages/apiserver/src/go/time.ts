@@ -1,17 +1,16 @@
 import { goQuote, parseTimestamp } from "@slipway/objects";
 
 type TimeType = "Time" | "MicroTime";
-/** A date alone, or a time that names no zone. */
+/** `Date` has no time of day, and `LocalTime` has no time zone. */
 type Layout = TimeType | "Date" | "LocalTime";
 
-/** Of a MicroTime: six digits, no more and no less. */
+/** A MicroTime has exactly six fractional digits. */
 const microseconds = /(\.\d{6})(?:Z|[+-]\d{2}:\d{2})$/;
 
 /**
- * A time as Go reads it into meta/v1 Time or MicroTime and prints it again: in UTC, with whole seconds or six digits of
- * them.
+ * Normalizes a timestamp as meta/v1 Time and MicroTime do: to UTC, with second or microsecond precision.
  *
- * @param refuse is told why `text` is none, in Go's words
+ * @param refuse called with Go's error message if `text` is invalid
  */
 export function readTime(text: string, type: TimeType, refuse: (why: string) => never): string {
   const isMicro = type === "MicroTime";
@@ -22,10 +21,10 @@ export function readTime(text: string, type: TimeType, refuse: (why: string) => 
 }
 
 interface Part {
-  /** As the layout has it. */
+  /** This part's text in the Go layout. */
   readonly shown: string;
   readonly pattern: RegExp;
-  /** What is out of range, and beyond which number. */
+  /** The name used in range errors, and the inclusive bounds. */
   readonly range?: readonly [what: string, least: number, most: number];
 }
 
@@ -59,7 +58,7 @@ const parts: Readonly<Record<Layout, readonly Part[]>> = {
   MicroTime: [...upToSeconds, twoDigits("05", "second", 0, 59), { shown: ".000000", pattern: /^\.\d{6}/ }, zone],
 };
 
-/** What Go's time.Parse says: the first part of the layout that does not fit, or what is out of range. */
+/** Returns the error message of Go's time.Parse for the first part that is malformed or out of range. */
 export function timeProblem(text: string, type: Layout): string {
   const layout = parts[type].map(({ shown }) => shown).join("");
   let rest = text;

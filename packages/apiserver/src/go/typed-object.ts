@@ -23,10 +23,10 @@ interface TypedObjectErrorOptions extends ErrorOptions {
   readonly isTold?: boolean;
 }
 
-/** A value that does not fit its field. The text is that of Go's decoder. */
+/** A value is invalid for its field's type. Messages match Go's decoder. */
 export class TypedObjectError extends Error {
   override readonly name: string = "TypedObjectError";
-  /** Go goes on reading after a value of the wrong type, and tells of it at the end; of a time that is none at once. */
+  /** Whether decoding stops immediately, as for an invalid time. Go reports type mismatches only at the end. */
   readonly isTold: boolean;
 
   constructor(message: string, { isTold = true, cause }: TypedObjectErrorOptions = {}) {
@@ -37,17 +37,17 @@ export class TypedObjectError extends Error {
 
 export interface TypedObject {
   readonly object: JsonObject;
-  /** Paths of members that the kind does not have: `spec.ports[0].nope`. They are not in `object`. */
+  /** Paths of unknown fields, such as `spec.ports[0].nope`. They are dropped from `object`. */
   readonly unknown: readonly string[];
 }
 
-/** Go has two decoders with words of their own: one for bodies, one for the result of a strategic merge patch. */
+/** Kubernetes decodes request bodies and strategic merge patch results with different error messages. */
 export type TypedSource = "body" | "patch";
 
 /**
- * An object of a kind of Kubernetes as Go reads it into its type and prints it again: values of the wrong type are
- * refused; null counts as nothing; what is empty is left out or added, as `omitempty` has it; times are in UTC. Members
- * stand in the order of the type. `apiVersion` and `kind` are not looked at.
+ * Normalizes a built-in object as a round trip through its Go type would. Values of the wrong type are rejected, null
+ * means unset, empty fields follow `omitempty`, times become UTC, and fields are in struct order. `apiVersion` and
+ * `kind` are not checked.
  *
  * @param message the name of its type: `apps.v1.Deployment`
  * @throws {TypedObjectError}
@@ -64,10 +64,9 @@ export function readTypedObject(value: JsonObject, message: string, source: Type
 }
 
 /**
- * The object as Go prints its type: members in the order of the type, maps sorted, and null for a time that was never set
- * where the type has one.
+ * Returns the object as Go would marshal it: fields in struct order, map keys sorted, and null for zero times.
  *
- * @throws {TypedObjectError} when the object is none of the type
+ * @throws {TypedObjectError} if the object does not match the type
  */
 export function printTypedObject(value: JsonObject, message: string): JsonObject {
   const reader = new TypedReader("body", true);
@@ -77,8 +76,8 @@ export function printTypedObject(value: JsonObject, message: string): JsonObject
 }
 
 /**
- * What has been printed of the upper two levels of objects, with its field: a write prints an object three times, and
- * changes little of it in between.
+ * Remembers already printed values in the top two levels of an object. A write prints the object three times with few
+ * changes in between.
  */
 const printedBefore = new WeakMap<JsonValue & object, TypeField>();
 
@@ -92,7 +91,7 @@ interface Place {
   readonly parent: Place | undefined;
 }
 
-/** `spec.ports[0]` */
+/** Formats a path such as `spec.ports[0]`. */
 function shownPath(place: Place | undefined): string {
   if (place === undefined) return "";
   const { parent, step } = place;
@@ -153,12 +152,12 @@ class TypedReader {
     return form === "map" && isJsonObject(value) && Object.keys(value).length === 0;
   }
 
-  /** Nulls are for what is printed. */
+  /** Zero values include nulls only when printing. */
   #zero(type: string): JsonValue {
     return this.#prints ? zeroOf(type) : zeroValue(type);
   }
 
-  /** Go reports the first mistake in the order of the body, or for a patch in the order of the type. */
+  /** Orders fields so that the first error matches Go's: document order for a body, struct order for a patch. */
   #inTurn(value: JsonObject, { byName }: Layout): string[] {
     const names = Object.keys(value);
     if (this.#source === "body") return names;
@@ -166,7 +165,7 @@ class TypedReader {
     return names.sort((a, b) => turnOf(a) - turnOf(b));
   }
 
-  /** @throws {TypedObjectError} the first that was not told */
+  /** @throws {TypedObjectError} the first deferred error, if any */
   tell(): void {
     if (this.#untold !== undefined) throw this.#untold;
   }
@@ -251,7 +250,7 @@ class TypedReader {
     }
   }
 
-  /** A schema, or what stands in its place. */
+  /** Decodes an object as a schema and passes other values through. */
   #schema(value: JsonValue, place: Place): JsonValue {
     return isJsonObject(value) ? this.struct(value, "apiextensions.v1.JSONSchemaProps", place) : value;
   }
@@ -276,12 +275,12 @@ class TypedReader {
     throw this.#mismatch(value, kind, goTypeName(place.field), place);
   }
 
-  /** @param kind what Go's reflection calls the type that is wanted, and `type` its name. */
+  /** @param kind the `reflect.Kind` of the expected Go type */
   #mismatch(value: JsonValue, kind: string, type: string, place: Place): TypedObjectError {
     return this.#source === "body" ? unmarshalError(value, type, place) : convertError(value, kind, type);
   }
 
-  /** For types that read their JSON themselves. */
+  /** The mismatch error for types with a custom `UnmarshalJSON`. */
   #customMismatch(value: JsonValue, type: string, place: Place): TypedObjectError {
     if (this.#source === "body") return unmarshalError(value, type, place);
     return new TypedObjectError(`json: cannot unmarshal ${describe(value, type)} into Go value of type ${type}`);
@@ -294,7 +293,7 @@ function unmarshalError(value: JsonValue, type: string, place: Place): TypedObje
   return new TypedObjectError(`json: cannot unmarshal ${describe(value, type)} into ${where}`, { isTold: false });
 }
 
-/** A number that is none for an integer is named. */
+/** Go's error includes the value when a number does not fit an integer field. */
 function describe(value: JsonValue, type: string): string {
   const isNumber = typeof value === "number" || typeof value === "bigint";
   return isNumber && (type === "int32" || type === "int64") ? `number ${value}` : goKind(value);
@@ -305,7 +304,7 @@ function convertError(value: JsonValue, kind: string, type: string): TypedObject
   const gotKind = got === "[]interface {}" ? "slice" : got === "map[string]interface {}" ? "map" : got;
   if (kind === "struct") return new TypedObjectError(`cannot restore struct from: ${gotKind}`);
   if (kind === "map" || kind === "slice") return new TypedObjectError(`cannot restore ${kind} from ${gotKind}`);
-  // Go converts between its numbers, and makes text of a number that is a code point.
+  // Go considers numeric types convertible to each other, and integers convertible to strings.
   const converts = got === "int64" || (got === "float64" && kind !== "string");
   return new TypedObjectError(
     converts && kind !== "bool" ? `cannot convert ${got} to ${type}` : `unrecognized type: ${kind}`,
@@ -319,7 +318,7 @@ const goNames: Readonly<Record<string, string>> = {
   "[]string": "[]string",
 };
 
-/** What Go's errors call the type of a value, or of an item. */
+/** Returns the name that Go's errors use for a field's type or element type. */
 export function goTypeName({ type, goName }: TypeField): string {
   return goName ?? goNames[type] ?? (type.includes(".") ? type.slice(type.indexOf(".") + 1) : type);
 }
@@ -328,7 +327,7 @@ function mapTypeName(field: TypeField): string {
   return field.type === "Quantity" ? "v1.ResourceList" : `map[string]${goTypeName(field)}`;
 }
 
-/** Text or a number, in its shortest form. */
+/** Parses a quantity from a string or number, and returns its canonical form. */
 function readQuantity(value: JsonValue): string {
   try {
     return formatQuantity(
@@ -393,7 +392,7 @@ function isInteger(value: JsonValue, bits: 32 | 64): value is number | bigint {
 
 const zeros = new Map<string, JsonValue>();
 
-/** Without the nulls that Go prints. */
+/** Like `zeroOf`, but without null fields. */
 function zeroValue(type: string): JsonValue {
   let zero = zeros.get(type);
   if (zero === undefined) {

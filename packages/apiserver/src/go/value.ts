@@ -1,6 +1,6 @@
 import { byCodeUnit, goFloat, isJsonArray, isJsonObject, type JsonValue } from "@slipway/objects";
 
-/** A JSON value as Go prints it by `%v`: `map[a:1 b:[x y]]`. */
+/** Formats a JSON value like Go's `%v`: `map[a:1 b:[x y]]`. */
 export function formatGoValue(value: JsonValue): string {
   if (value === null) return "<nil>";
   if (isJsonArray(value)) return `[${value.map(formatGoValue).join(" ")}]`;
@@ -13,7 +13,7 @@ export function formatGoValue(value: JsonValue): string {
   return typeof value === "number" && !Number.isInteger(value) ? goFloat(value) : String(value);
 }
 
-/** The Go type that a JSON value has in Kubernetes when nothing says which. */
+/** Returns the Go type of a JSON value in an unstructured object. */
 export function goType(value: JsonValue): string {
   if (value === null) return "%!s(<nil>)";
   if (isJsonArray(value)) return "[]interface {}";
@@ -31,7 +31,7 @@ export function goType(value: JsonValue): string {
   }
 }
 
-/** How Go's JSON decoder calls a value in its errors. */
+/** Returns the name that Go's JSON decoder uses for a value's type in errors. */
 export function goKind(value: JsonValue): string {
   if (value === null) return "null";
   if (isJsonArray(value)) return "array";

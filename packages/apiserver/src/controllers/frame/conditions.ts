@@ -16,7 +16,7 @@ export function isTrue(object: JsonValue | undefined, type: string): boolean {
   return conditionOf(object, type)?.status === "True";
 }
 
-/** The conditions with one of them set. The time of its last transition stays if its status does. */
+/** Adds or replaces a condition. `lastTransitionTime` changes only when the status does. */
 export function withCondition(
   conditions: readonly JsonObject[],
   condition: Condition,

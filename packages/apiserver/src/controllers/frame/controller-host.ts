@@ -1,15 +1,14 @@
 import type { ServerHost } from "../../host.ts";
 
-/** What controllers take from their surroundings. */
+/** The clock, timers and log that controllers use. */
 export interface ControllerHost extends Pick<ServerHost, "now" | "logError"> {
-  /** Calls `work` once, after so many milliseconds. The function that it returns cancels the call. */
+  /** Calls `work` once after `ms` milliseconds. Returns a function that cancels the call. */
   readonly after: (ms: number, work: () => void) => () => void;
 }
 
-/** Longer than this a timer of the runtime cannot wait. */
+/** The maximum delay that `setTimeout` supports. */
 const longestMs = 2 ** 31 - 1;
 
-/** A host with the timers of the runtime. */
 export function hostWithTimers({ now, logError }: Pick<ServerHost, "now" | "logError">): ControllerHost {
   return {
     now,

@@ -1,11 +1,11 @@
 import { formatJson, type JsonValue } from "@slipway/objects";
 
-/** The letters of names that Kubernetes makes up. */
+/** The alphabet that Kubernetes uses for generated names. */
 const letters = "bcdfghjklmnpqrstvwxz2456789";
 
 /**
- * A hash that stands in names and labels, such as `pod-template-hash`. It has the form of Kubernetes' own, which is a sum
- * over Go's print of a value and so has another value.
+ * Returns a hash for names and labels such as `pod-template-hash`. The format matches Kubernetes but the value differs,
+ * because Kubernetes hashes a dump of the Go struct.
  */
 export function nameHash(...values: readonly JsonValue[]): string {
   let hash = 0x811c9dc5; // FNV-1a

@@ -1,6 +1,6 @@
 import type { GroupVersionKind } from "@slipway/objects";
 
-/** The kinds of Kubernetes that controllers work with. */
+/** The kinds that controllers work with. */
 
 const core = (kind: string): GroupVersionKind => ({ group: "", version: "v1", kind });
 const apps = (kind: string): GroupVersionKind => ({ group: "apps", version: "v1", kind });
@@ -48,7 +48,6 @@ export const validatingPolicies: GroupVersionKind = {
   kind: "ValidatingAdmissionPolicy",
 };
 
-/** Of Flux. */
 export const helmReleases: GroupVersionKind = { group: "helm.toolkit.fluxcd.io", version: "v2", kind: "HelmRelease" };
 
 export const events: GroupVersionKind = core("Event");

@@ -20,24 +20,27 @@ import { ObservedObjects } from "./observed-objects.ts";
 export interface ObservedClusterOptions {
   readonly client: KubeClient;
   readonly host: ControllerHost;
-  /** Ends the watches, and writes that are under way. */
+  /** Aborts watches and in-flight writes. */
   readonly signal: AbortSignal;
-  /** Who writes, for managedFields: `kube-controller-manager`. */
+  /** The manager recorded in managedFields, such as `kube-controller-manager`. */
   readonly fieldManager: string;
 }
 
-/** What an Event tells about an object. */
+/** The content of an Event. */
 export interface Happening {
-  /** In one word: `SuccessfulCreate`. */
+  /** A CamelCase reason, such as `SuccessfulCreate`. */
   readonly reason: string;
   readonly message: string;
   /** @default "Normal" */
   readonly type?: "Normal" | "Warning" | undefined;
-  /** Who tells it: `replicaset-controller`. */
+  /** The reporting component, such as `replicaset-controller`. */
   readonly component: string;
 }
 
-/** A cluster as controllers see it: kinds are watched from the first question on, and writes are known at once. */
+/**
+ * The controllers' cached view of a cluster. Each kind is watched from its first use, and writes update the cache
+ * immediately.
+ */
 export class ObservedCluster {
   readonly client: KubeClient;
   readonly host: ControllerHost;
@@ -45,7 +48,7 @@ export class ObservedCluster {
   readonly #fieldManager: string;
   readonly #kinds = new Map<string, ObservedObjects>();
   readonly #watches: Promise<void>[] = [];
-  /** The Events that were written last, by what they say. */
+  /** Recent Events, keyed by object and content so that repeats can be counted. */
   readonly #events = new Map<string, KubernetesObject>();
   #eventCount = 0;
 
@@ -69,7 +72,7 @@ export class ObservedCluster {
     return objects;
   }
 
-  /** Resolves when every watch has ended, which they do when the signal aborts. */
+  /** Resolves once the signal has aborted and every watch has stopped. */
   async ended(): Promise<void> {
     await Promise.all(this.#watches);
   }
@@ -80,7 +83,7 @@ export class ObservedCluster {
     return created;
   }
 
-  /** Changes an object, unless somebody else has changed it since: then it rejects with reason `Conflict`. */
+  /** Patches an object. Rejects with reason `Conflict` if it has changed since it was read. */
   async patch(
     object: KubernetesObject,
     operations: readonly JsonPatchOperation[],
@@ -93,13 +96,13 @@ export class ObservedCluster {
     return patched;
   }
 
-  /** Writes the status if it differs. Like other patches it rejects when the object has changed meanwhile. */
+  /** Writes the status if it differs. Like `patch`, rejects if the object has changed since it was read. */
   async writeStatus(object: KubernetesObject, status: JsonObject): Promise<KubernetesObject> {
     if (jsonEquals(object.status ?? {}, status)) return object;
     return this.patch(object, [{ op: "add", path: "/status", value: status }], "status");
   }
 
-  /** Deletes the object, if it is still the same one. */
+  /** Deletes the object, unless it has been replaced by one with a different uid. */
   async delete(object: KubernetesObject, options?: DeleteOptions): Promise<void> {
     const { uid } = object.metadata;
     try {
@@ -111,7 +114,7 @@ export class ObservedCluster {
     }
   }
 
-  /** Writes an Event about an object, or counts one more of those that say the same. */
+  /** Records an Event for an object, or increments the count of an identical one. */
   async tell(about: KubernetesObject, { reason, message, type = "Normal", component }: Happening): Promise<void> {
     const { namespace, name = "", uid = "", resourceVersion } = about.metadata;
     const { apiVersion, kind } = about;
@@ -156,7 +159,7 @@ export class ObservedCluster {
         this.#events.delete(oldest);
       }
     } catch (error) {
-      // A refused Event, such as one in a namespace that is going away, must not keep the work from going on.
+      // A rejected Event, for example in a terminating namespace, must not fail the reconcile.
       if (!ApiStatusError.isApiStatusError(error)) throw error;
     }
   }
@@ -180,7 +183,7 @@ export function refOf({ apiVersion, kind, metadata: { namespace = "", name = "" 
   return { ...parseApiVersion(apiVersion), kind, namespace, name };
 }
 
-/** Whether the kind is gone, with the definition that it had. */
+/** Whether an error means that the kind is not served, for example because its CRD was deleted. */
 export function isNotServed(error: unknown): boolean {
   return hasReason(error, "NotFound") || (SlipwayError.isSlipwayError(error) && error.code === "INVALID_OBJECT");
 }

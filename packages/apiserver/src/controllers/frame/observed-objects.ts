@@ -4,19 +4,19 @@ import type { ObjectFollower } from "@slipway/objects/cluster";
 export type ChangeListener = (object: KubernetesObject) => void;
 
 /**
- * All objects of a kind as a controller knows them: what a watch tells, and what the controller itself has written since.
- * So a controller never makes a second pod because it has not yet heard of the first.
+ * A cache of all objects of one kind, updated by a watch and by the controller's own writes. Including those writes
+ * keeps a controller from creating a second pod before the watch has reported the first.
  */
 export class ObservedObjects implements ObjectFollower {
   /** By namespace, then by name. */
   readonly #objects = new Map<string, Map<string, KubernetesObject>>();
-  /** The uids of objects that are gone, but whose end the watch has not told yet. */
+  /** The uids of deleted objects whose deletion the watch has not reported yet. */
   readonly #gone = new Set<string>();
   readonly #listeners: ChangeListener[] = [];
   /** The newest version that the watch has reported. */
   #watched = 0;
   #tellComplete = (): void => {};
-  /** Resolves when everything that was there at the start is known. */
+  /** Resolves once the initial list is in the cache. */
   readonly whenComplete: Promise<void> = new Promise((resolve) => {
     this.#tellComplete = resolve;
   });
@@ -25,7 +25,7 @@ export class ObservedObjects implements ObjectFollower {
     return this.#objects.get(namespace)?.get(name);
   }
 
-  /** Those of one namespace; `""` has the objects of kinds without namespaces. */
+  /** Returns the objects in a namespace. Use `""` for cluster-scoped kinds. */
   in(namespace: string): readonly KubernetesObject[] {
     return [...(this.#objects.get(namespace)?.values() ?? [])];
   }
@@ -34,14 +34,14 @@ export class ObservedObjects implements ObjectFollower {
     return [...this.#objects.values()].flatMap((objects) => [...objects.values()]);
   }
 
-  /** Tells of each change and of each end, with the last state. */
+  /** Calls `listener` on every change. For a deletion it receives the object's last state. */
   onChange(listener: ChangeListener): void {
     this.#listeners.push(listener);
   }
 
-  /** Takes over what the controller has written. */
+  /** Caches an object that the controller has written. */
   wrote(object: KubernetesObject): void {
-    // The watch can be faster than the answer to a write, and may already have reported the deletion of the object.
+    // The watch can be ahead of the write's response, and may already have reported the object's deletion.
     if (versionOf(object) > this.#watched) this.#remember(object);
   }
 
@@ -53,7 +53,7 @@ export class ObservedObjects implements ObjectFollower {
     this.#objects.set(namespace, objects.set(name, object));
   }
 
-  /** Forgets what the controller has deleted. */
+  /** Drops an object that the controller has deleted. */
   removed(object: KubernetesObject): void {
     const { namespace = "", name = "", uid = "" } = object.metadata;
     if (this.get(namespace, name)?.metadata.uid !== uid) return;
@@ -90,7 +90,7 @@ export class ObservedObjects implements ObjectFollower {
   }
 }
 
-/** Versions grow, so the newer one of two is the greater. */
+/** Resource versions increase monotonically, so they can be compared as numbers. */
 function versionOf({ metadata }: KubernetesObject): number {
   return Number(metadata.resourceVersion ?? 0);
 }

@@ -10,7 +10,6 @@ import { selectorMatches } from "../../kinds/label-selector.ts";
 import type { ObservedCluster } from "./observed-cluster.ts";
 import { keyOf, type WatchedKind } from "./run-controller.ts";
 
-/** Who manages the object, if somebody does. */
 export function controllerOf({ metadata }: KubernetesObject): OwnerReference | undefined {
   return metadata.ownerReferences?.find(({ controller }) => controller === true);
 }
@@ -19,13 +18,15 @@ export function isControlledBy(object: KubernetesObject, owner: KubernetesObject
   return controllerOf(object)?.uid === owner.metadata.uid;
 }
 
-/** What objects that `owner` manages say of it. */
+/** Returns a controller reference that points to the given owner. */
 export function controlledBy({ apiVersion, kind, metadata }: KubernetesObject): OwnerReference {
   const { name = "", uid = "" } = metadata;
   return { apiVersion, kind, name, uid, controller: true, blockOwnerDeletion: true };
 }
 
-/** Objects whose changes concern the one that manages them; those that nobody manages concern whoever could adopt them. */
+/**
+ * Watches an owned kind. A change queues the object's controller or, for an orphan, every owner that could adopt it.
+ */
 export function managedBy(
   kind: GroupVersionKind,
   owners: GroupVersionKind,
@@ -52,8 +53,8 @@ function parseGroup({ apiVersion }: Pick<OwnerReference, "apiVersion">): string 
 }
 
 /**
- * The objects of a kind that `owner` manages. Those that fit its selector and have no manager are adopted, those that do not
- * fit any more are released.
+ * Returns the objects that `owner` controls. Adopts orphans that match the selector, and releases objects that no
+ * longer match.
  *
  * @see Kubernetes, pkg/controller/controller_ref_manager.go
  */

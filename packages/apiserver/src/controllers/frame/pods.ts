@@ -4,7 +4,7 @@ import { conditionOf, isTrue } from "./conditions.ts";
 import type { ObservedCluster } from "./observed-cluster.ts";
 import { controlledBy } from "./owners.ts";
 
-/** Neither over nor on its way out. */
+/** Whether a pod is neither terminated nor being deleted. */
 export function isActive(pod: KubernetesObject): boolean {
   return pod.metadata.deletionTimestamp === undefined && !isOver(pod);
 }
@@ -17,7 +17,7 @@ export function isReady(pod: KubernetesObject): boolean {
   return isTrue(pod, "Ready");
 }
 
-/** For how many milliseconds from now the pod has to stay ready until it is available; 0 when it is. */
+/** Milliseconds until the pod is available: 0 if it already is, infinite if it is not ready. */
 export function untilAvailable(pod: KubernetesObject, minReadySeconds: number, now: Date): number {
   if (!isReady(pod)) return Number.POSITIVE_INFINITY;
   if (minReadySeconds === 0) return 0;
@@ -25,7 +25,7 @@ export function untilAvailable(pod: KubernetesObject, minReadySeconds: number, n
   return Math.max(0, since + minReadySeconds * 1000 - now.getTime());
 }
 
-/** How many of the pods are available, and after how many milliseconds the next one will be. */
+/** Counts the available pods. `nextMs` is the time until the next one becomes available. */
 export function countAvailable(
   pods: readonly KubernetesObject[],
   minReadySeconds: number,
@@ -39,7 +39,7 @@ export function countAvailable(
   };
 }
 
-/** A pod as a template wants it, managed by `owner`. Without a name it gets one that begins with the owner's. */
+/** Builds a pod controlled by `owner`. If `name` is omitted, the server generates one from the owner's name. */
 export function podFromTemplate(owner: KubernetesObject, template: JsonObject, name?: string): KubernetesObject {
   const { name: _, generateName: __, ...metadata } = objectAt(template, "metadata");
   const { namespace, name: ownerName = "" } = owner.metadata;
@@ -57,7 +57,7 @@ export function podFromTemplate(owner: KubernetesObject, template: JsonObject, n
   };
 }
 
-/** Which of two pods goes first when there are too many: the one that is of less use, and the younger one. */
+/** Orders pods for scale-down: the least useful first, then the youngest. */
 export function byUse(a: KubernetesObject, b: KubernetesObject): number {
   return (
     Number(textAt(a, "spec", "nodeName") !== "") - Number(textAt(b, "spec", "nodeName") !== "") ||
@@ -85,7 +85,7 @@ export function createdAt({ metadata }: KubernetesObject): number {
   return Date.parse(metadata.creationTimestamp ?? "") || 0;
 }
 
-/** After creating this many pods a controller looks at their owner again, which may have been scaled down or deleted. */
+/** After creating this many pods, a controller rechecks their owner, which may have been scaled down or deleted. */
 export const podsPerRound = 50;
 
 /** Creates a pod, and records the success or the failure as an Event of its owner. */

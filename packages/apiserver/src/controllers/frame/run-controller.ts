@@ -4,25 +4,29 @@ import { definitions } from "./kinds.ts";
 import { hasReason, type ObservedCluster } from "./observed-cluster.ts";
 import { WorkQueue } from "./work-queue.ts";
 
-/** Kinds whose changes concern a controller. */
+/** A kind whose changes trigger a reconcile. */
 export interface WatchedKind {
   readonly kind: GroupVersionKind;
-  /** Which objects of the controller the change of this one concerns. @default the object itself */
+  /**
+   * Maps a changed object to the keys to reconcile.
+   *
+   * @default the object's own key
+   */
   readonly concerns?: ((object: KubernetesObject, cluster: ObservedCluster) => readonly ObjectKey[]) | undefined;
 }
 
-/** Rules that bring objects into the state that they ask for. */
+/** A control loop that moves objects toward their desired state. */
 export interface Controller {
-  /** As it signs its Events: `deployment-controller`. */
+  /** The name used in logs and Events, such as `deployment-controller`. */
   readonly name: string;
   readonly watches: readonly WatchedKind[];
   /** Reconciled at startup, whether or not the objects exist. @default none */
   readonly initialKeys?: readonly ObjectKey[] | undefined;
   /**
-   * Brings one object, and what belongs to it, a step nearer to its wanted state. It is called again with each change that
-   * concerns the object, so it need not wait for anything. The object may be gone.
+   * Moves one object and its dependents a step toward the desired state. It runs again after every relevant change, so
+   * it never needs to wait. The object may no longer exist.
    *
-   * @returns after how many milliseconds to look again without a change @default never
+   * @returns the requeue delay in milliseconds, or `undefined` to wait for the next change
    */
   reconcile(key: ObjectKey, cluster: ObservedCluster): Promise<number | undefined>;
 }
@@ -31,7 +35,7 @@ export function keyOf({ metadata: { namespace = "", name = "" } }: KubernetesObj
   return { namespace, name };
 }
 
-/** Runs a controller until `stop` of its queue is called. It begins when all objects that it watches are known. */
+/** Runs a controller until the returned queue is stopped. Reconciling starts once its caches have synced. */
 export function runController(controller: Controller, cluster: ObservedCluster): WorkQueue {
   const { host, signal } = cluster;
   const queue = new WorkQueue({
@@ -41,10 +45,10 @@ export function runController(controller: Controller, cluster: ObservedCluster):
       return controller.reconcile({ namespace: key.slice(0, slash), name: key.slice(slash + 1) }, cluster);
     },
     onError: (key, error) => {
-      // Somebody else was faster, or the namespace is going away: no failures, and the next try sees it.
+      // Losing a race or writing to a deleted namespace is expected. The retry sees the new state.
       if (signal.aborted || ["Conflict", "NotFound", "AlreadyExists"].some((reason) => hasReason(error, reason)))
         return;
-      // Admission has refused a write, for a quota say. That is reported on the object, and is no fault of the server.
+      // An admission denial, such as an exceeded quota, is reported on the object and is not a server error.
       if (hasReason(error, "Forbidden") && !/ User ".*" cannot /.test(`${error}`)) return;
       host.logError(`${controller.name}: ${key}`, error);
     },
@@ -65,12 +69,12 @@ export function runController(controller: Controller, cluster: ObservedCluster):
   return queue;
 }
 
-/** A controller of a kind that may come later, or never. */
+/** A controller for a kind that may not be served yet. */
 export interface WaitingController {
   stop(): Promise<void>;
 }
 
-/** Runs a controller as soon as the cluster serves the kind that it is about. */
+/** Starts a controller as soon as the cluster serves `kind`. */
 export function runWhenServed(
   controller: Controller,
   kind: GroupVersionKind,

@@ -2,15 +2,19 @@ import type { ControllerHost } from "./controller-host.ts";
 
 export interface WorkQueueOptions {
   /**
-   * Does what there is to do for a key.
+   * Processes one key.
    *
-   * @returns after how many milliseconds to look at the key again @default when it is added again
+   * @returns the requeue delay in milliseconds, or `undefined` to wait until the key is added again
    */
   readonly work: (key: string) => Promise<number | undefined>;
-  /** Is told of a failure. The key is tried again whatever it does. */
+  /** Called when `work` fails. The key is always retried. */
   readonly onError: (key: string, error: unknown) => void;
   readonly host: Pick<ControllerHost, "after">;
-  /** How many keys are worked on at once. @default 4 */
+  /**
+   * Maximum number of keys processed concurrently.
+   *
+   * @default 4
+   */
   readonly workers?: number | undefined;
 }
 
@@ -18,8 +22,8 @@ const firstRetryMs = 5;
 const lastRetryMs = 60_000;
 
 /**
- * Keys that need work. A key is worked on by one worker at a time, and once more if it was added meanwhile. After a failure
- * it is tried again, each time after twice as long a wait.
+ * A queue of keys to process. Only one worker handles a key at a time, and a key that is added in the meantime is
+ * processed again. Failures are retried with exponential backoff.
  *
  * @see Kubernetes, client-go's util/workqueue
  */
@@ -50,13 +54,13 @@ export class WorkQueue {
     this.#timers.set(key, cancel);
   }
 
-  /** Keys that were added before have waited until now. */
+  /** Starts processing, including any keys added earlier. */
   start(): void {
     this.#isRunning = true;
     this.#next();
   }
 
-  /** Takes up no more keys. Resolves when the work that has begun is over. */
+  /** Stops taking keys. Resolves when in-flight work has finished. */
   async stop(): Promise<void> {
     this.#isRunning = false;
     for (const cancel of this.#timers.values()) cancel();

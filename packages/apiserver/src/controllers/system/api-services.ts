@@ -99,7 +99,7 @@ const availability: Controller = {
   },
 };
 
-/** Keeps an APIService for each group version, and the status of those that users create. */
+/** Maintains an APIService for each group version, and the status of user-created APIServices. */
 export const apiServiceControllers: readonly Controller[] = [
   keepObjects(Object.entries(builtIn).map(([name, priorities]) => localService(name, priorities, "onstart"))),
   customGroups,

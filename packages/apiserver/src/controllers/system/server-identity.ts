@@ -52,7 +52,7 @@ async function leaseName(hostname: string): Promise<string> {
   return `apiserver-${`${bits}00`.replace(/.{5}/g, digit)}`;
 }
 
-/** Publishes the authority of client certificates, which extension servers and kube-controller-manager read at startup. */
+/** Publishes the client CA certificate, which extension servers and kube-controller-manager read at startup. */
 export function clientAuthority(certificate: string): Controller {
   const key = { namespace, name: "extension-apiserver-authentication" };
   return {

@@ -10,7 +10,7 @@ const apiVersion = "networking.k8s.io/v1";
 const serviceCidrs: GroupVersionKind = { group: "networking.k8s.io", version: "v1", kind: "ServiceCIDR" };
 const ipAddresses: GroupVersionKind = { ...serviceCidrs, kind: "IPAddress" };
 
-/** Keeps the Service through which pods would reach the API server. */
+/** Maintains the `kubernetes` Service in the `default` namespace. */
 export function kubernetesService(targetPort: number): Controller {
   const labels = { component: "apiserver", provider: "kubernetes" };
   const ports = [{ name: "https", protocol: "TCP", port: 443, targetPort }];

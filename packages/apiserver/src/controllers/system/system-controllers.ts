@@ -14,11 +14,11 @@ export interface SystemControllersOptions {
   readonly host: ControllerHost;
   /** The cluster's certificate authority, as PEM. */
   readonly certificate: string;
-  /** Where the server runs. @default it does not listen, and the Service `kubernetes` is the only object that is kept */
+  /** Where the server listens. If omitted, only the `kubernetes` Service is maintained. */
   readonly server?: ServerIdentity | undefined;
 }
 
-/** Keeps the objects that kube-apiserver creates for itself. Disposing stops that. */
+/** Maintains the objects that kube-apiserver creates for itself, until disposed. */
 export function startSystemControllers({
   client,
   host,
@@ -47,7 +47,7 @@ function serverControllers(server: ServerIdentity, certificate: string, now: Dat
   return [
     keepObjects(namespaces.map((name) => ({ apiVersion: "v1", kind: "Namespace", metadata: { name } }))),
     keepObjects([...systemPriorities].map(([name, fields]) => ({ ...priorityClass, metadata: { name }, ...fields }))),
-    // kube-controller-manager logs an error without it.
+    // kube-controller-manager logs an error if this ConfigMap is missing.
     keepObjects([
       {
         apiVersion: "v1",

@@ -22,9 +22,9 @@ import {
 } from "./wire.ts";
 import { zeroOf } from "./zero.ts";
 
-/** Nesting that JSON inside a message may have. */
+/** Maximum nesting of JSON embedded in a message. */
 const maxJsonDepth = 512;
-/** Nesting of messages: schemas contain themselves. Everything else is much flatter. */
+/** Maximum nesting of messages. Only schemas, which are recursive, can come close. */
 const maxDepth = 200;
 
 const layouts = new Map<string, MessageLayout>();
@@ -41,8 +41,8 @@ function messageLayout(message: string): MessageLayout {
 }
 
 /**
- * A message as Go prints it in JSON: bytes are base64, times RFC 3339, and what `omitempty` leaves out is absent.
- * Fields that the type does not have are dropped.
+ * Decodes a message into Go's JSON form: bytes are base64, times are RFC 3339, and empty `omitempty` fields are absent.
+ * Unknown fields are dropped.
  *
  * @param message the name of a type of `@slipway/objects/kubernetes`
  * @throws {ProtobufError}
@@ -88,7 +88,7 @@ function fieldValue(
   }
 }
 
-/** Of several values the last one counts; several messages are read as if they were one, as protobuf has it. */
+/** If a singular field occurs more than once, the last scalar wins and messages are merged, as protobuf specifies. */
 function singleValue(values: readonly WireValue[], type: string, depth: number): JsonValue {
   const last = values.at(-1);
   if (last === undefined) return zeroOf(type);
@@ -137,7 +137,7 @@ const numbers: ReadonlyMap<string, (value: bigint) => JsonValue> = new Map([
 
 type ReadForm = (bytes: Uint8Array, depth: number) => JsonValue;
 
-/** How each type is read that is neither a number nor a message of its own. */
+/** Decoders for strings, bytes and types with a custom JSON form. */
 const forms: ReadonlyMap<string, ReadForm> = new Map<string, ReadForm>([
   ["bytes", toBase64],
   ["string", readText],
@@ -179,7 +179,7 @@ function texts(bytes: Uint8Array, depth: number): JsonValue {
 
 const rawLayout = layoutOf([["raw", { numbers: [1], form: "always", type: "string" }]]);
 
-/** Carries JSON as it is. */
+/** Decodes a message that wraps raw JSON. */
 function embeddedJson(bytes: Uint8Array, depth: number): JsonValue {
   const { raw } = decodeFields(bytes, rawLayout, depth);
   if (typeof raw !== "string" || raw === "") return null;
@@ -253,11 +253,11 @@ const timestampLayout = layoutOf([
   ["nanos", { numbers: [2], form: "always", type: "int32" }],
 ]);
 
-/** Seconds from 1970 back to the year 1, the zero of Go's times, and on to the year 10000. */
+/** Go's zero time (year 1) in Unix seconds. Valid times run from here to the end of year 9999. */
 const zeroTime = -62_135_596_800;
 const endOfTime = 253_402_300_800;
 
-/** RFC 3339 in UTC; `null` for Go's zero time, which is no bytes at all on the wire. */
+/** Returns RFC 3339 in UTC, or `null` for Go's zero time, which is encoded as an empty message. */
 function time(bytes: Uint8Array, precision: "seconds" | "microseconds"): JsonValue {
   if (bytes.length === 0) return null;
   const { seconds, nanos } = decodeFields(bytes, timestampLayout, 0);

@@ -34,7 +34,7 @@ const delimited = (writer: BinaryWriter, number: number): BinaryWriter => writer
 function writeFields(writer: BinaryWriter, message: string, object: JsonValue | undefined): BinaryWriter {
   for (const [name, field] of fieldsOf(message)) {
     const value = isJsonObject(object) ? (object[name] ?? undefined) : undefined;
-    // Go's type Verbs is a message around the list.
+    // Go wraps this list in a `Verbs` message.
     if (name === "verbs")
       writeField(delimited(writer, numberOf(field)).fork(), { ...field, numbers: [1] }, value).join();
     else writeField(writer, field, value);

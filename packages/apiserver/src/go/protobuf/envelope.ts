@@ -1,16 +1,16 @@
 import { decodeFields } from "./decode-message.ts";
 import { layoutOf, ProtobufError, readText, readWire, type WireValue } from "./wire.ts";
 
-/** `k8s` and a zero: what every protobuf body of Kubernetes begins with. */
+/** The prefix of every Kubernetes protobuf body: `k8s` and a zero byte. */
 export const magic: readonly number[] = [0x6b, 0x38, 0x73, 0x00];
 
-/** A protobuf body without its envelope. */
+/** The contents of a protobuf envelope. */
 export interface Envelope {
-  /** Empty when the body does not say. */
+  /** Empty if unset. */
   readonly apiVersion: string;
-  /** Empty when the body does not say. */
+  /** Empty if unset. */
   readonly kind: string;
-  /** The message of that kind. */
+  /** The encoded object. */
   readonly raw: Uint8Array;
 }
 
@@ -19,7 +19,7 @@ const typeMetaLayout = layoutOf([
   ["kind", { numbers: [2], form: "always", type: "string" }],
 ]);
 
-/** runtime.Unknown: type, content and encoding, whose places are their numbers less one. */
+/** The first three fields of runtime.Unknown. */
 const unknownLayout = layoutOf(
   ["typeMeta", "raw", "contentEncoding"].map((name, index) => [
     name,
@@ -28,8 +28,8 @@ const unknownLayout = layoutOf(
 );
 
 /**
- * Reads the envelope of `application/vnd.kubernetes.protobuf`: four bytes of magic, then runtime.Unknown, whose content
- * type nobody reads.
+ * Decodes the envelope of `application/vnd.kubernetes.protobuf`: four magic bytes, then a runtime.Unknown. Its
+ * `contentType` is ignored.
  *
  * @throws {ProtobufError}
  * @see Kubernetes, apimachinery's serializer/protobuf

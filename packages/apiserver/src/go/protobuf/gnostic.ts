@@ -2,13 +2,13 @@
 import { BinaryWriter, WireType } from "@bufbuild/protobuf/wire";
 import { formatJson, isJsonArray, isJsonObject, type JsonObject, type JsonValue } from "@slipway/objects";
 
-/** Writes a value into the field that is open; `undefined` fields are never written. */
+/** Writes a value as field `number` of the current message. It is not called for `undefined` values. */
 export type FieldWriter = (writer: BinaryWriter, number: number, value: JsonValue) => void;
 
-/** Fields of a message by their names in JSON. */
+/** The fields of a message, by JSON name. */
 export interface MessageForm {
   readonly fields: Readonly<Record<string, readonly [number: number, write: FieldWriter]>>;
-  /** The field that takes `x-` members. */
+  /** The number of the field that holds `x-` extensions. */
   readonly extensions?: number;
 }
 
@@ -27,7 +27,7 @@ export const integer: FieldWriter = (writer, number, value) => {
   if (whole && value !== 0) writer.tag(number, WireType.Varint).int64(value as number | bigint);
 };
 
-/** Anything, as YAML text. JSON is YAML. */
+/** Writes gnostic's `Any`, which holds YAML text. JSON is valid YAML. */
 export const any: FieldWriter = (writer, number, value) => {
   writer.tag(number, WireType.LengthDelimited).fork();
   text(writer, 2, `${formatJson(value)}\n`);
@@ -49,7 +49,7 @@ export function message(form: () => MessageForm): FieldWriter {
   };
 }
 
-/** A message with nothing but `inner` as field `field`: how gnostic says which of several forms a value has. */
+/** Wraps a value in a message with a single field, which is how gnostic represents a oneof. */
 export function within(field: number, inner: FieldWriter): FieldWriter {
   return (writer, number, value) => {
     writer.tag(number, WireType.LengthDelimited).fork();
@@ -58,7 +58,7 @@ export function within(field: number, inner: FieldWriter): FieldWriter {
   };
 }
 
-/** An object as a list of names and values. */
+/** Writes an object as repeated name-value pairs. */
 export function named(write: FieldWriter): FieldWriter {
   return (writer, number, value) => {
     for (const [name, member] of Object.entries(isJsonObject(value) ? value : {})) {

@@ -149,8 +149,8 @@ const document: MessageForm = {
 };
 
 /**
- * An OpenAPI v2 document as the message `openapi.v2.Document` of gnostic, which is how kubectl reads it. Members that
- * the documents of this server do not have are not known here.
+ * Encodes a document as gnostic's `openapi.v2.Document`, which kubectl reads. Covers only the fields that this server
+ * publishes.
  */
 export function encodeOpenApiV2(swagger: JsonObject): Uint8Array {
   return encodeDocument(document, swagger);

@@ -1,15 +1,15 @@
 import { BinaryReader, WireType } from "@bufbuild/protobuf/wire";
 import type { TypeField } from "@slipway/objects/kubernetes";
 
-/** Bytes that are no message of the kind that was expected. The text says what is wrong with them. */
+/** The bytes are not a valid message of the expected type. */
 export class ProtobufError extends Error {
   override readonly name: string = "ProtobufError";
 }
 
-/** What is read of a field: where it is, and what it holds. */
+/** The information needed to decode a field. */
 export type WireField = Pick<TypeField, "form" | "numbers" | "type"> & Partial<Pick<TypeField, "printsNull">>;
 
-/** A field with its place among the fields of its message. */
+/** A field and its index in the message layout. */
 interface PlacedField {
   readonly name: string;
   readonly field: WireField;
@@ -17,11 +17,11 @@ interface PlacedField {
   readonly wireType: WireType;
 }
 
-/** A field, or the fields of a message that Go embeds: JSON has them among those of the outer one. */
+/** A field, or the fields of an embedded Go struct, which JSON inlines into the parent. */
 type Slot = PlacedField | Slots;
 type Slots = ReadonlyMap<number, Slot>;
 
-/** The fields of one message, ready to be read. */
+/** The fields of a message, indexed for decoding. */
 export interface MessageLayout {
   readonly fields: readonly PlacedField[];
   readonly slots: Slots;
@@ -56,12 +56,12 @@ function slotsOf(fields: readonly PlacedField[], depth: number): Slots {
   return slots;
 }
 
-/** A number, booleans included, as the bits of an int64; a float as itself; everything else as its bytes. */
+/** Integers and booleans are `bigint`, floats are `number`, and everything else is bytes. */
 export type WireValue = bigint | number | Uint8Array;
 
 /**
- * The values of each field that was sent, at its index, in the order in which they came. Unknown fields are skipped;
- * groups, which Kubernetes does not use, are refused.
+ * Returns the values of each field in wire order, by field index. Skips unknown fields and rejects groups, which
+ * Kubernetes does not use.
  *
  * @throws {ProtobufError}
  */
@@ -99,7 +99,7 @@ function readValue(values: WireValue[], reader: BinaryReader, slot: PlacedField,
   if (wireType === slot.wireType) {
     values.push(readSingle(reader, wireType));
   } else if (wireType === WireType.LengthDelimited && field.form === "list") {
-    // Numbers may come all at once.
+    // Repeated numbers may use packed encoding.
     const packed = new BinaryReader(reader.bytes());
     while (packed.pos < packed.len) values.push(readSingle(packed, slot.wireType));
   } else {
@@ -125,7 +125,7 @@ function malformed(cause: unknown): ProtobufError {
   return new ProtobufError(message === "premature EOF" ? "unexpected EOF" : `proto: ${message}`, { cause });
 }
 
-/** @throws {ProtobufError} when the bytes are not UTF-8: other characters in their place would be a loss. */
+/** @throws {ProtobufError} for invalid UTF-8, because replacement characters would lose data */
 export function readText(bytes: Uint8Array): string {
   try {
     return new TextDecoder("utf-8", { fatal: true, ignoreBOM: true }).decode(bytes);

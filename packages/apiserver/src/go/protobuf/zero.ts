@@ -14,7 +14,7 @@ const scalars: ReadonlyMap<string, JsonValue> = new Map<string, JsonValue>([
 
 const structs = new Map<string, JsonObject>();
 
-/** How Go prints a value of this type that was never set; `null` for a time. */
+/** Returns the JSON form of a Go type's zero value; `null` for a time. */
 export function zeroOf(type: string): JsonValue {
   const scalar = scalars.get(type) ?? structs.get(type);
   if (scalar !== undefined) return scalar;
