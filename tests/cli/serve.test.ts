@@ -1,11 +1,15 @@
 import { once } from "node:events";
 import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
-import { request } from "node:https";
+import { createServer as createHttpServer, type IncomingMessage } from "node:http";
+import { createServer, request } from "node:https";
+import { type AddressInfo, createConnection, type ListenOptions, type Server } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { type Duplex, pipeline } from "node:stream";
+import { text } from "node:stream/consumers";
 import { type ConnectionOptions, connect } from "node:tls";
 import { main } from "@slipway/cli";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { createAuthority } from "../../testbed/src/certificates.ts";
 import { type DevRun, startDev, startServing, streams } from "../support/dev-run.ts";
 
@@ -15,6 +19,9 @@ let cluster: DevRun;
 beforeAll(async () => {
   folder = await mkdtemp(join(tmpdir(), "slipway-serve-"));
   cluster = await startDev(folder, ["--data", "data"]);
+  await writeFile(join(folder, "ca.crt"), authority.certificate);
+  await writePair("client", "client", "client");
+  await writeJson("audit.yaml", { apiVersion: "audit.k8s.io/v1", kind: "Policy", rules: [{ level: "Metadata" }] });
 });
 afterAll(async () => {
   await cluster?.[Symbol.asyncDispose]();
@@ -42,17 +49,26 @@ async function serve(flags: string) {
       socket.destroy();
       return seen;
     },
-    async status(path: string, commonName?: string, headers: Record<string, string> = {}) {
+    async status(path: string, commonName?: string, headers: Record<string, string> = {}, body?: object) {
       const pair = commonName === undefined ? undefined : authority.issue({ usage: "client", commonName });
-      const sent = request({ ...address, path, headers, agent: false, cert: pair?.certificate, key: pair?.key });
-      const [response] = await once(sent.end(), "response");
+      const method = body === undefined ? "GET" : "POST";
+      const sent = request({
+        ...address,
+        method,
+        path,
+        headers,
+        agent: false,
+        cert: pair?.certificate,
+        key: pair?.key,
+      });
+      const [response] = await once(sent.end(JSON.stringify(body)), "response");
       return response.resume().statusCode;
     },
   };
 }
 
-async function writePair(file: string, commonName: string): Promise<void> {
-  const { certificate, key } = authority.issue({ usage: "server", commonName, dnsNames: [commonName] });
+async function writePair(file: string, commonName: string, usage: "server" | "client" = "server"): Promise<void> {
+  const { certificate, key } = authority.issue({ usage, commonName, dnsNames: [commonName] });
   await writeFile(join(folder, `${file}.crt`), certificate);
   await writeFile(join(folder, `${file}.key`), key);
 }
@@ -66,10 +82,10 @@ test.for([
   ["--disable-admission-plugins=PodSecurity", '"PodSecurity" is unknown'],
   ["--disable-http2-serving=maybe", "Expected true or false"],
   ["--shutdown-delay-duration=-1s", "must be >= 0"],
-  ["--audit-webhook-config-file=a", "is not supported"],
+  ["--audit-policy-file=a --audit-webhook-config-file=a --audit-webhook-mode=blocking-strict", "is not supported"],
 ])("%s is refused before the cluster is contacted", async ([flag = "", message]) => {
   const { host, stderr } = streams(folder);
-  expect(await main(["serve", "--kubeconfig=missing", flag], host)).toBe(2);
+  expect(await main(["serve", "--kubeconfig=missing", ...flag.split(" ")], host)).toBe(2);
   expect(stderr()).toContain(message);
 });
 
@@ -91,19 +107,17 @@ test("the TLS flags shape the handshake, and a renewed certificate is picked up"
 });
 
 test("--cert-dir keeps a self-signed certificate, and flags without effect are logged", async () => {
-  await using server = await serve("--cert-dir=certs --tls-min-version=VersionTLS13 --profiling=false --v=1");
+  await using server = await serve(
+    "--cert-dir=certs --tls-min-version=VersionTLS13 --profiling=false --v=1 --audit-log-path=-",
+  );
   expect(await readFile(join(folder, "certs/apiserver.crt"), "utf8")).toContain("BEGIN CERTIFICATE");
   expect(await server.handshake()).toMatchObject({ name: "localhost", protocol: "h2" });
   await expect(server.handshake({ maxVersion: "TLSv1.2" })).rejects.toThrow("protocol version");
   expect(server.stderr()).toMatch(/^I.*"--profiling has no effect/);
+  expect(server.stderr()).toContain("--audit-log-path has no effect: it needs --audit-policy-file");
 });
 
 test("the access flags replace what the cluster publishes, and requests are audited", async () => {
-  await writeFile(join(folder, "ca.crt"), authority.certificate);
-  await writeFile(
-    join(folder, "audit.yaml"),
-    "{apiVersion: audit.k8s.io/v1, kind: Policy, rules: [{level: Metadata}]}",
-  );
   await using server = await serve(`--requestheader-client-ca-file=ca.crt --requestheader-allowed-names=proxy
     --requestheader-username-headers=X-Who --authorization-always-allow-paths=/open*
     --authorization-webhook-cache-unauthorized-ttl=0s --audit-policy-file=audit.yaml --audit-log-path=-`);
@@ -121,4 +135,110 @@ test("the access flags replace what the cluster publishes, and requests are audi
   });
   expect(await server.status("/metrics", "proxy", { "x-who": "jane" })).toBe(200);
   expect(server.stdout()).toContain('"username":"jane"');
+});
+
+async function writeJson(name: string, value: object): Promise<string> {
+  await writeFile(join(folder, name), JSON.stringify(value));
+  return join(folder, name);
+}
+
+/** TLS options of a server on loopback that requires a client certificate. */
+function mutualTls() {
+  const { certificate: cert, key } = authority.issue({ usage: "server", commonName: "peer", dnsNames: ["localhost"] });
+  return { cert, key, ca: authority.certificate, requestCert: true };
+}
+
+async function listenOn(server: Server, where: ListenOptions = { host: "127.0.0.1", port: 0 }): Promise<string> {
+  await once(server.listen(where), "listening");
+  onTestFinished(() => void server.close());
+  return `https://localhost:${(server.address() as AddressInfo).port}`;
+}
+
+/** Records its calls, and allows every AdmissionReview. */
+async function startWebhook() {
+  const calls: object[] = [];
+  const server = createServer(mutualTls(), async (incoming, response) => {
+    const body = JSON.parse(await text(incoming));
+    calls.push({ path: incoming.url, authorization: incoming.headers.authorization, body });
+    response.end(JSON.stringify({ ...body, response: { uid: body.request?.uid, allowed: true } }));
+  });
+  return { calls, url: await listenOn(server) };
+}
+
+const clientFiles = { "client-certificate": "client.crt", "client-key": "client.key" };
+
+test.for(["direct", "tcp", "uds"] as const)("audit events reach the webhook: %s", async (route) => {
+  const { calls, url } = await startWebhook();
+  const tunnels: string[] = [];
+  const proxy = route === "tcp" ? createServer(mutualTls()) : createHttpServer();
+  proxy.on("connect", (incoming: IncomingMessage, socket: Duplex) => {
+    tunnels.push(`https://${incoming.url}`);
+    socket.write("HTTP/1.1 200 OK\r\n\r\n");
+    pipeline(socket, createConnection(Number(new URL(url).port), "127.0.0.1"), socket, () => {});
+  });
+  const [caBundle, clientCert, clientKey, udsName] = ["ca.crt", "client.crt", "client.key", "proxy"].map((name) =>
+    join(folder, name),
+  );
+  const proxyUrl = await listenOn(proxy, route === "uds" ? { path: udsName } : undefined);
+  const connection = {
+    direct: { proxyProtocol: "Direct" },
+    tcp: {
+      proxyProtocol: "HTTPConnect",
+      transport: { tcp: { url: proxyUrl, tlsConfig: { caBundle, clientCert, clientKey } } },
+    },
+    uds: { proxyProtocol: "HTTPConnect", transport: { uds: { udsName } } },
+  }[route];
+  await writeJson("egress", {
+    apiVersion: "apiserver.k8s.io/v1beta1",
+    kind: "EgressSelectorConfiguration",
+    egressSelections: [
+      { name: "cluster", connection: { proxyProtocol: "GRPC" } },
+      { name: "controlplane", connection },
+    ],
+  });
+  await writeJson("receiver", {
+    clusters: [{ name: "a", cluster: { server: `${url}/events`, "certificate-authority": "ca.crt" } }],
+    users: [{ name: "a", user: { ...clientFiles, username: "jane", password: "secret" } }],
+    contexts: [{ name: "a", context: { cluster: "a", user: "a" } }],
+    "current-context": "a",
+  });
+  {
+    await using server = await serve(
+      "--audit-policy-file=audit.yaml --audit-webhook-config-file=receiver --egress-selector-config-file=egress",
+    );
+    expect(await server.status("/metrics")).toBe(403);
+  }
+  const body = { kind: "EventList", items: [{ requestURI: "/metrics", responseStatus: { code: 403 } }] };
+  expect(calls).toMatchObject([{ path: "/events", authorization: `Basic ${btoa("jane:secret")}`, body }]);
+  expect(tunnels).toEqual(route === "direct" ? [] : [url]);
+});
+
+test("admission webhooks get the credentials of --admission-control-config-file", async () => {
+  const { calls, url } = await startWebhook();
+  const plugins: object[] = [];
+  for (const type of ["Mutating", "Validating"]) {
+    const users = [{ name: new URL(url).host, user: { ...clientFiles, token: type } }];
+    const configuration = { kind: "WebhookAdmissionConfiguration", kubeConfigFile: await writeJson(type, { users }) };
+    plugins.push({ name: `${type}AdmissionWebhook`, configuration });
+    const webhook = {
+      name: "hook.example.com",
+      clientConfig: { url, caBundle: btoa(authority.certificate) },
+      rules: [{ apiGroups: ["core.cozystack.io"], apiVersions: ["*"], operations: ["CREATE"], resources: ["*"] }],
+      sideEffects: "None",
+      admissionReviewVersions: ["v1"],
+    };
+    await cluster.client.send(
+      "POST",
+      `/apis/admissionregistration.k8s.io/v1/${type.toLowerCase()}webhookconfigurations`,
+      { metadata: { name: "hook" }, webhooks: [webhook] },
+    );
+  }
+  await writeJson("admission", { kind: "AdmissionConfiguration", plugins });
+  await using server = await serve("--admission-control-config-file=admission --requestheader-client-ca-file=ca.crt");
+  const headers = { "x-remote-user": "jane", "x-remote-group": "system:masters", "content-type": "application/json" };
+  const secret = { apiVersion: "core.cozystack.io/v1alpha1", kind: "TenantSecret", metadata: { name: "a" } };
+  expect(
+    await server.status(`/apis/${secret.apiVersion}/namespaces/default/tenantsecrets`, "proxy", headers, secret),
+  ).toBe(201);
+  expect(calls).toMatchObject([{ authorization: "Bearer Mutating" }, { authorization: "Bearer Validating" }]);
 });

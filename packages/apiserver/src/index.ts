@@ -105,9 +105,9 @@ export type {
 } from "./storage/storage.ts";
 export { StorageError } from "./storage/storage.ts";
 export type { StoredKindOptions } from "./stored/stored-kind.ts";
-export type { HttpsAnswer, HttpsClient, HttpsRequest } from "./webhooks/https-client.ts";
+export type { HttpsAnswer, HttpsClient, HttpsCredentials, HttpsRequest } from "./webhooks/https-client.ts";
 export { HttpsError } from "./webhooks/https-client.ts";
-export type { CallWebhook, WebhooksOptions } from "./webhooks/webhooks.ts";
+export type { CallWebhook, WebhookCredentials, WebhooksOptions } from "./webhooks/webhooks.ts";
 export { createWebhooks } from "./webhooks/webhooks.ts";
 export type { Target, Write, Written } from "./write/write-object.ts";
 export { writeObject } from "./write/write-object.ts";

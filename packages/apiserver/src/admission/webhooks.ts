@@ -190,6 +190,7 @@ async function ask(
   const sent = { ...identity, request: { uid, ...request, ...objects, dryRun, options } };
   const answer = await call(clientConfig, {
     review: sent,
+    mutating,
     timeoutMs: timeoutSeconds * 1000,
     signal: caller.signal,
   }).catch((error: unknown) => {

@@ -14,13 +14,15 @@ beforeAll(async () => {
   const leaf = issueLeaf(ca, {
     subject: { commonName: "hook" },
     usage: "server",
+    dnsNames: ["localhost"],
     ipAddresses: ["127.0.0.1"],
     ...validity,
   });
   server = createServer({ cert: leaf.certificate, key: leaf.key }, (request, response) => {
-    const path = new URL(request.url ?? "", origin).pathname;
+    const { pathname: path, searchParams } = new URL(request.url ?? "", origin);
     if (path === "/closes") request.socket.destroy();
-    else if (path === "/moved") response.writeHead(302, { location: "/echo" }).end();
+    else if (path === "/moved") response.writeHead(302, { location: searchParams.get("to") ?? "/echo" }).end();
+    else if (path === "/authorization") response.end(request.headers.authorization ?? "none");
     else if (path === "/long") response.end("x".repeat(2_000));
     else if (path === "/endless") response.write("x");
     else if (path !== "/silent") {
@@ -41,6 +43,7 @@ afterAll(() => {
 });
 
 interface Options {
+  readonly credentials?: { readonly authorization: string };
   readonly url?: string;
   readonly ca?: string | undefined;
   readonly timeoutMs?: number;
@@ -90,4 +93,11 @@ test.for<[name: string, path: string, answer: string, options?: Options]>([
   ],
 ])("%s", async ([, path, answer, options]) => {
   expect(await post(path, options)).toBe(answer);
+});
+
+test("credentials follow a redirect within their origin only", async () => {
+  const options = { credentials: { authorization: "secret" } };
+  const elsewhere = origin.replace("127.0.0.1", "localhost");
+  expect(await post(`/moved?to=${origin}/authorization`, options)).toBe("200  secret");
+  expect(await post(`/moved?to=${elsewhere}/authorization`, options)).toBe("200  none");
 });

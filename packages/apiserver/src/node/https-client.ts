@@ -55,6 +55,7 @@ function answerOf(request: HttpsRequest, hop: Hop, agent: Agent, signal: AbortSi
   const hostname = url.hostname.replace(/^\[|\]$/g, "");
   const isFirst = url.origin === new URL(request.url).origin;
   const place = isFirst && address !== undefined ? address : { host: hostname, port: Number(url.port || 443) };
+  const { authorization, clientCertificate: cert, clientKey: key } = (isFirst && request.credentials) || {};
   return new Promise((resolve, reject) => {
     const outgoing = send(
       {
@@ -64,12 +65,15 @@ function answerOf(request: HttpsRequest, hop: Hop, agent: Agent, signal: AbortSi
         agent,
         signal,
         ca,
+        cert,
+        key,
         // The TLS server name cannot be an IP address; addresses are verified separately.
         servername: /^[\d.]+$|:/.test(hostname) ? "" : hostname,
         headers: {
           host: url.host,
           accept: "application/json, */*",
           "user-agent": "kube-apiserver-admission",
+          ...(authorization === undefined ? {} : { authorization }),
           ...(method === "POST"
             ? { "content-type": "application/json", "content-length": Buffer.byteLength(body) }
             : {}),

@@ -13,6 +13,17 @@ export interface HttpsRequest {
   /** A longer answer is refused. */
   readonly maxAnswerBytes: number;
   readonly signal: AbortSignal;
+  /** Never sent to another origin after a redirect. @default none */
+  readonly credentials?: HttpsCredentials | undefined;
+}
+
+export interface HttpsCredentials {
+  /** The value of the `Authorization` header. */
+  readonly authorization?: string | undefined;
+  /** PEM. */
+  readonly clientCertificate?: string | undefined;
+  /** PEM. */
+  readonly clientKey?: string | undefined;
 }
 
 export interface HttpsAnswer {

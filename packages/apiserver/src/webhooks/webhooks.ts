@@ -10,7 +10,7 @@ import {
   readJson,
 } from "@slipway/objects";
 import { maxBodyDepth, notAnObject } from "../dialects/read-body.ts";
-import { type HttpsAnswer, type HttpsClient, HttpsError } from "./https-client.ts";
+import { type HttpsAnswer, type HttpsClient, type HttpsCredentials, HttpsError } from "./https-client.ts";
 
 /** Where a webhook is, as its configuration says: with a `url` or a `service`. */
 export interface WebhookAddress {
@@ -32,6 +32,8 @@ export interface WebhookAddress {
 interface WebhookCall {
   /** A whole review: `apiVersion`, `kind` and `request`. */
   readonly review: JsonObject;
+  /** Whether a mutating admission webhook is called. @default false */
+  readonly mutating?: boolean | undefined;
   readonly timeoutMs: number;
   readonly signal: AbortSignal;
 }
@@ -45,7 +47,12 @@ export class SimulatedWebhook extends WebhookError {}
 /** Sends reviews to webhooks. Rejects with a {@link WebhookError}. */
 export type CallWebhook = (address: WebhookAddress, call: WebhookCall) => Promise<JsonObject>;
 
+/** Returns the credentials to present to a webhook, if there are any. */
+export type WebhookCredentials = (url: URL, mutating: boolean) => Promise<HttpsCredentials | undefined>;
+
 export interface WebhooksOptions {
+  /** @default none */
+  readonly credentials?: WebhookCredentials | undefined;
   readonly https: HttpsClient;
   /** Finds Services and their EndpointSlices. */
   readonly client: Pick<KubeClient, "get" | "list">;
@@ -60,22 +67,21 @@ const maxAnswerBytes = 16 * 1024 * 1024;
 
 export function createWebhooks(options: WebhooksOptions): CallWebhook {
   const { https } = options;
-  return async ({ url, service, caBundle = "" }, { review, timeoutMs, signal }) => {
+  return async ({ url, service, caBundle = "" }, { review, mutating = false, timeoutMs, signal }) => {
     const ca = readBundle(caBundle);
     const base = url ?? (service === undefined ? "" : serviceUrl(service));
     if (base === "") throw new WebhookError("webhook configuration must have either service or URL");
     const target = `${base}?timeout=${Math.ceil(timeoutMs / 1000)}s`;
-    let address: Endpoint | undefined;
-    if (service !== undefined) {
-      address = await findEndpoint(service, options).catch((error: unknown) => {
-        if (error instanceof SimulatedWebhook) throw error;
-        throw new WebhookError(`Post ${goQuote(target)}: ${messageOf(error)}`, { cause: error });
-      });
-    }
+    const fail = (error: unknown): never => {
+      if (error instanceof SimulatedWebhook) throw error;
+      throw new WebhookError(`Post ${goQuote(target)}: ${messageOf(error)}`, { cause: error });
+    };
+    const address = service && (await findEndpoint(service, options).catch(fail));
+    const credentials = await options.credentials?.(new URL(base), mutating).catch(fail);
     try {
       const body = formatJson(review);
       return readAnswer(
-        await https.post({ url: target, body, ca, address, timeoutMs, maxAnswerBytes, signal }),
+        await https.post({ url: target, body, ca, address, credentials, timeoutMs, maxAnswerBytes, signal }),
         review,
       );
     } catch (error) {

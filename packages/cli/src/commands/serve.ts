@@ -5,7 +5,9 @@ import { exitCodes } from "../exit-codes.ts";
 import type { CliHost } from "../host.ts";
 import { openAuditFile } from "../output/audit-file.ts";
 import { serverLog } from "../output/log.ts";
+import { readAdmissionConfig } from "../serve/admission-config.ts";
 import { type AggregatedServer, startAggregatedServer } from "../serve/aggregated-server.ts";
+import { openAuditWebhook } from "../serve/audit-webhook.ts";
 import { addServeFlags, describeIgnoredFlags, type ServeFlags } from "../serve/flags.ts";
 import { readSettings } from "../serve/settings.ts";
 import { unknownUser, whoAmI } from "../serve/who-am-i.ts";
@@ -28,14 +30,18 @@ export const serveCommand: CliCommand = {
 const watchIdleMs = 90_000;
 
 async function serve(flags: ServeFlags, host: CliHost): Promise<0> {
-  const { access, shutdownDelayMs, ...settings } = readSettings(flags, host.cwd);
+  const { access, shutdownDelayMs, admissionConfigFile, audit: auditing, ...settings } = readSettings(flags, host.cwd);
   const { server, requestLog, tell } = serverLog(host, {
     verbosity: flags.v ?? flags.verbosity,
     format: flags.logFormat,
   });
   for (const line of describeIgnoredFlags(flags)) tell(line);
   let serverUser = unknownUser;
-  await using audit = await openAuditFile(flags, host, () => serverUser);
+  await using webhook = auditing?.webhook && (await openAuditWebhook(auditing.webhook, host.env, tell));
+  await using audit =
+    auditing && (await openAuditFile(flags, host, { ...auditing, webhook, serverUser: () => serverUser }));
+  const webhookCredentials =
+    admissionConfigFile === undefined ? undefined : await readAdmissionConfig(admissionConfigFile, host.env);
   const open = (kubeconfig?: string, context?: string) =>
     connect({ kubeconfig, context, env: host.env, prefersPod: true, watchIdleMs, pageSize: 2_000 });
   const openIfGiven = (kubeconfig = "") => (kubeconfig === "" ? undefined : open(kubeconfig));
@@ -45,6 +51,7 @@ async function serve(flags: ServeFlags, host: CliHost): Promise<0> {
   const starting = startAggregatedServer({
     ...settings,
     client,
+    webhookCredentials,
     access: {
       ...access,
       authentication: { ...access.authentication, client: authenticator },

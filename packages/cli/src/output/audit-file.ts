@@ -1,11 +1,10 @@
-import { once } from "node:events";
-import { createWriteStream } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { resolve } from "node:path";
 import { auditLog, type RequestLog } from "@slipway/apiserver";
 import { SlipwayError } from "@slipway/objects";
 import { readYaml } from "@slipway/objects/yaml";
 import type { CliHost } from "../host.ts";
+import { openRotatedFile, type Rotation } from "./rotated-file.ts";
 
 export interface AuditFlags {
   readonly auditPolicyFile?: string;
@@ -16,42 +15,55 @@ export interface AuditFile extends AsyncDisposable {
   readonly log: RequestLog;
 }
 
+/** Receives audit events, each as one line of JSON. */
+export interface AuditSink extends AsyncDisposable {
+  write(line: string): void;
+}
+
+export interface AuditOptions {
+  /** The user as whom the server writes backing objects. */
+  readonly serverUser?: (() => string) | undefined;
+  readonly rotation?: Rotation | undefined;
+  /** Also receives the events. The caller disposes it. */
+  readonly webhook?: AuditSink | undefined;
+}
+
 /**
- * Appends audit events to the `--audit-log-path` file, which only its owner can read.
+ * Writes the events that `--audit-policy-file` selects to `--audit-log-path` and to the webhook.
  *
  * @returns `undefined` if auditing is off
  * @throws {SlipwayError} `USAGE` for invalid flags or policies; `READ_FAILED`
  */
 export async function openAuditFile(
-  flags: AuditFlags,
-  { cwd, server, stdout }: CliHost,
-  serverUser?: () => string,
+  { auditPolicyFile = "", auditLogPath = "" }: AuditFlags,
+  host: CliHost,
+  { serverUser, rotation, webhook }: AuditOptions = {},
 ): Promise<AuditFile | undefined> {
-  const { auditPolicyFile, auditLogPath } = flags;
-  if (auditPolicyFile === undefined && auditLogPath === undefined) return undefined;
-  if (auditPolicyFile === undefined || auditLogPath === undefined) {
-    throw new SlipwayError("--audit-policy-file and --audit-log-path must be used together.", {
-      code: "USAGE",
-    });
+  const hasBackend = auditLogPath !== "" || webhook !== undefined;
+  if (auditPolicyFile === "" && !hasBackend) return undefined;
+  if (auditPolicyFile === "" || !hasBackend) {
+    throw new SlipwayError("--audit-policy-file and --audit-log-path must be used together.", { code: "USAGE" });
   }
-  const source = resolve(cwd, auditPolicyFile);
+  const source = resolve(host.cwd, auditPolicyFile);
   const policy = readYaml(await readFile(source, "utf8").catch(cannotOpen(source)), { source });
-  if (auditLogPath === "-") {
-    return {
-      log: auditLog({ policy, serverUser, now: server.now, write: stdout.write }),
-      [Symbol.asyncDispose]: async () => {},
-    };
-  }
-  const path = resolve(cwd, auditLogPath);
-  const file = createWriteStream(path, { flags: "a", mode: 0o600 });
-  const log = auditLog({ policy, serverUser, now: server.now, write: (line) => void file.write(line) });
-  await once(file, "open").catch(cannotOpen(path));
-  file.on("error", (error) => server.logError("audit log", error));
+  const write = (line: string): void => {
+    file?.write(line);
+    webhook?.write(line);
+  };
+  const log = auditLog({ policy, serverUser, now: host.server.now, write });
+  const file = auditLogPath === "" ? undefined : await openLog(auditLogPath, host, rotation);
+  return { log, [Symbol.asyncDispose]: async () => file?.[Symbol.asyncDispose]() };
+}
+
+async function openLog(name: string, { cwd, server, stdout }: CliHost, rotation?: Rotation): Promise<AuditSink> {
+  if (name === "-") return { write: stdout.write, [Symbol.asyncDispose]: async () => {} };
+  const path = resolve(cwd, name);
+  const onError = (error: unknown): void => server.logError("audit log", error);
+  const file = await openRotatedFile(path, { rotation, now: server.now, onError }).catch(cannotOpen(path));
+  file.on("error", onError);
   return {
-    log,
-    async [Symbol.asyncDispose]() {
-      if (file.errored === null) await new Promise<void>((done) => file.end(() => done()));
-    },
+    write: (line) => void file.write(line),
+    [Symbol.asyncDispose]: () => new Promise<void>((done) => file.end(() => done())),
   };
 }
 

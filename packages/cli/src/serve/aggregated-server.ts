@@ -7,6 +7,7 @@ import {
   namespaceLifecycle,
   type RequestLog,
   type ServerHost,
+  type WebhookCredentials,
 } from "@slipway/apiserver";
 import {
   createHttpsClient,
@@ -42,6 +43,8 @@ export interface AggregatedServerOptions {
   readonly access?: AccessOptions | undefined;
   /** Admission plugins that are off. @default none */
   readonly disabledPlugins?: readonly string[] | undefined;
+  /** @default webhooks are called without credentials */
+  readonly webhookCredentials?: WebhookCredentials | undefined;
   readonly flags: ReleaseFlags;
   readonly host: ServerHost;
   /** Logs what the start is waiting for, and which features are off. */
@@ -131,7 +134,7 @@ async function start(options: AggregatedServerOptions, started: CleanUp): Promis
   };
 }
 
-interface ServerParts extends FactsOptions, Pick<AggregatedServerOptions, "requestLog"> {
+interface ServerParts extends FactsOptions, Pick<AggregatedServerOptions, "requestLog" | "webhookCredentials"> {
   readonly disabledPlugins: readonly string[];
   readonly findNamespace: FindNamespace;
 }
@@ -141,7 +144,7 @@ async function createServer(
   { authenticate, authorize }: DelegatedAccess,
   started: CleanUp,
 ): Promise<ApiServer> {
-  const { client, host, findNamespace, disabledPlugins, requestLog } = parts;
+  const { client, host, findNamespace, disabledPlugins, requestLog, webhookCredentials: credentials } = parts;
   const https = started.use(createHttpsClient());
   // kube-apiserver runs no admission for the requests that it proxies.
   const admission: AdmissionStep[] = [
@@ -150,7 +153,7 @@ async function createServer(
       ...parts,
       authorize,
       surroundings: { client, findNamespace, kinds: () => server.catalog.kinds },
-      callWebhook: createWebhooks({ https, client, random: host.random, reachesClusterIps: true }),
+      callWebhook: createWebhooks({ https, client, credentials, random: host.random, reachesClusterIps: true }),
     }),
   ];
   const server: ApiServer = createApiServer({

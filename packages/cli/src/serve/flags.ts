@@ -2,7 +2,7 @@ import type { LogFormat } from "@slipway/apiserver";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { parseLogFormat, parsePort, parseVerbosity } from "../commands/server-flags.ts";
 import type { AuditFlags } from "../output/audit-file.ts";
-import { type ReleaseFlagTexts, usage } from "./release-flags.ts";
+import type { ReleaseFlagTexts } from "./release-flags.ts";
 
 /** The flags of cozystack-api and of the Kubernetes library that it is built on, and a few of our own. */
 export interface ServeFlags extends ReleaseFlagTexts, AuditFlags {
@@ -37,6 +37,18 @@ export interface ServeFlags extends ReleaseFlagTexts, AuditFlags {
   readonly authorizationAlwaysAllowPaths?: readonly string[];
   readonly enableAdmissionPlugins?: readonly string[];
   readonly disableAdmissionPlugins?: readonly string[];
+  readonly admissionControlConfigFile?: string;
+  readonly auditLogMaxsize: number;
+  readonly auditLogMaxbackup: number;
+  readonly auditLogMaxage: number;
+  readonly auditLogCompress?: boolean;
+  readonly auditWebhookConfigFile?: string;
+  readonly auditWebhookMode: string;
+  readonly auditWebhookInitialBackoff: string;
+  readonly auditWebhookBatchBufferSize: number;
+  readonly auditWebhookBatchMaxSize: number;
+  readonly auditWebhookBatchMaxWait: string;
+  readonly egressSelectorConfigFile?: string;
   readonly verbosity: number;
   /** klog's spelling of `--verbosity`. */
   readonly v?: number;
@@ -89,29 +101,35 @@ export function addServeFlags(command: Command): Command {
     .option("--authorization-always-allow-paths <list>", "paths open to everyone, besides health checks", parseList)
     .option("--enable-admission-plugins <list>", "all plugins are on by default", parseList)
     .option("--disable-admission-plugins <list>", "such as MutatingAdmissionWebhook", parseList)
+    .option("--admission-control-config-file <file>", "an AdmissionConfiguration with credentials for webhooks")
     .optionsGroup("Logging:")
     .option("-v, --verbosity <level>", "0 logs failures, 3 also logs requests", parseVerbosity, 0)
     .addOption(new Option("--v <level>").argParser(parseVerbosity).hideHelp())
     .option("--log-format <format>", "text or json", parseLogFormat, "text")
+    .optionsGroup("Auditing:")
     .option("--audit-policy-file <file>", "a Policy of audit.k8s.io/v1")
-    .option("--audit-log-path <file>", "where audit events are written; - is stdout");
+    .option("--audit-log-path <file>", "where audit events are written; - is stdout")
+    .option("--audit-log-maxsize <megabytes>", "size at which the file is rotated", parseCount, 100)
+    .option("--audit-log-maxbackup <n>", "rotated files to keep; 0 keeps all", parseCount, 0)
+    .option("--audit-log-maxage <days>", "how long rotated files are kept; 0 is forever", parseCount, 0)
+    .option("--audit-log-compress [bool]", "compress rotated files with gzip", parseBoolean)
+    .option("--audit-webhook-config-file <file>", "a kubeconfig that names a receiver of audit events")
+    .option("--audit-webhook-mode <mode>", "batch, or blocking to send events at once", "batch")
+    .option("--audit-webhook-initial-backoff <duration>", "delay before the first retry", "10s")
+    .option("--audit-webhook-batch-buffer-size <n>", "events that may wait; more are dropped", parseCount, 10_000)
+    .option("--audit-webhook-batch-max-size <n>", "events per request", parseCount, 400)
+    .option("--audit-webhook-batch-max-wait <duration>", "how long to wait for a full batch", "30s")
+    .option("--egress-selector-config-file <file>", "an EgressSelectorConfiguration; routes the audit webhook");
 }
 
 interface UnsupportedFlags {
   readonly flags: readonly string[];
   readonly why: string;
-  /** Whether ignoring them would weaken security, so that the server does not start. */
-  readonly isRefused?: true;
 }
 
-const auditTuning = [
-  "mode",
-  "version",
-  ...["buffer-size", "max-size", "max-wait", "throttle-burst", "throttle-enable", "throttle-qps"].map(
-    (name) => `batch-${name}`,
-  ),
-  ...["enabled", "max-batch-size", "max-event-size"].map((name) => `truncate-${name}`),
-];
+const prefixed = (prefix: string, names: readonly string[]): string[] => names.map((name) => `${prefix}-${name}`);
+const throttling = prefixed("batch-throttle", ["burst", "enable", "qps"]);
+const truncation = prefixed("truncate", ["enabled", "max-batch-size", "max-event-size"]);
 
 const unsupported: readonly UnsupportedFlags[] = [
   { flags: ["profiling", "contention-profiling", "debug-socket-path"], why: "use NODE_OPTIONS=--inspect to profile" },
@@ -123,42 +141,40 @@ const unsupported: readonly UnsupportedFlags[] = [
     why: "the log goes to stderr, unbuffered",
   },
   {
-    flags: ["maxage", "maxbackup", "maxsize", "compress"].map((name) => `audit-log-${name}`),
-    why: "the audit log is not rotated; use --audit-log-path=- or logrotate with copytruncate",
-  },
-  {
-    flags: ["format", ...auditTuning].map((name) => `audit-log-${name}`),
+    flags: prefixed("audit-log", [
+      "format",
+      "mode",
+      "batch-buffer-size",
+      "batch-max-size",
+      "batch-max-wait",
+      ...throttling,
+    ]),
     why: "each event is written at once, as JSON",
   },
+  { flags: prefixed("audit-webhook", throttling), why: "one batch is sent at a time" },
+  { flags: ["audit-log-version", "audit-webhook-version"], why: "events are always audit.k8s.io/v1" },
   {
-    flags: ["initial-backoff", ...auditTuning].map((name) => `audit-webhook-${name}`),
-    why: "there is no audit webhook",
+    flags: [...prefixed("audit-log", truncation), ...prefixed("audit-webhook", truncation)],
+    why: "events above 8 MiB are always written without their bodies",
   },
-  {
-    flags: ["audit-webhook-config-file"],
-    why: "Use --audit-log-path, or the audit webhook of kube-apiserver.",
-    isRefused: true,
-  },
-  {
-    flags: ["admission-control-config-file"],
-    why: "Remove it if your webhooks accept callers without credentials.",
-    isRefused: true,
-  },
-  { flags: ["egress-selector-config-file"], why: "Remove it if the pod may reach webhooks directly.", isRefused: true },
 ];
 
-/**
- * Returns a log line for each given flag that has no effect.
- *
- * @throws {SlipwayError} `USAGE` for a flag that cannot be ignored safely
- */
+/** Flags that work only together with one of some others. */
+const prerequisites: Readonly<Record<string, readonly string[]>> = {
+  "audit-policy-file": ["audit-log-path", "audit-webhook-config-file"],
+  "audit-log-path": ["audit-policy-file"],
+  "audit-webhook-config-file": ["audit-policy-file"],
+  "egress-selector-config-file": ["audit-webhook-config-file"],
+};
+
+/** Returns a log line for each given flag that has no effect. */
 export function describeIgnoredFlags(given: ServeFlags): string[] {
   const isGiven = (name: string): boolean => (Reflect.get(given, new Option(`--${name}`).attributeName()) ?? "") !== "";
-  return unsupported.flatMap(({ flags, why, isRefused }) =>
-    flags.filter(isGiven).map((name) => {
-      if (isRefused) throw usage(`--${name} is not supported. ${why}`);
-      return `--${name} has no effect: ${why}`;
-    }),
+  const incomplete = Object.entries(prerequisites)
+    .filter(([, others]) => !others.some(isGiven))
+    .map(([name, others]) => ({ flags: [name], why: `it needs --${others.join(" or --")}` }));
+  return [...unsupported, ...incomplete].flatMap(({ flags, why }) =>
+    flags.filter(isGiven).map((name) => `--${name} has no effect: ${why}`),
   );
 }
 

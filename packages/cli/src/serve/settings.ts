@@ -2,7 +2,9 @@ import { resolve } from "node:path";
 import { getCiphers } from "node:tls";
 import { usualFrontProxyHeaders } from "@slipway/apiserver";
 import type { ProtocolOptions } from "@slipway/apiserver/node";
+import type { Rotation } from "../output/rotated-file.ts";
 import type { AggregatedServerOptions } from "./aggregated-server.ts";
+import type { AuditBatching, AuditWebhookOptions } from "./audit-webhook.ts";
 import { certificateInSecret } from "./certificate-in-secret.ts";
 import type { AccessOptions } from "./delegated-access.ts";
 import type { ServeFlags } from "./flags.ts";
@@ -18,6 +20,9 @@ import {
 export interface ServeSettings extends Omit<AggregatedServerOptions, "client" | "host" | "tell" | "signal"> {
   readonly access: AccessOptions;
   readonly shutdownDelayMs: number;
+  readonly admissionConfigFile: string | undefined;
+  /** Absent without a policy or without a backend. */
+  readonly audit: { readonly rotation: Rotation; readonly webhook: AuditWebhookOptions | undefined } | undefined;
 }
 
 /**
@@ -37,6 +42,42 @@ export function readSettings(flags: ServeFlags, cwd: string): ServeSettings {
     access: readAccess(flags, cwd),
     disabledPlugins: readDisabledPlugins(flags),
     shutdownDelayMs: readMs("--shutdown-delay-duration", flags.shutdownDelayDuration),
+    admissionConfigFile: readPath(cwd, flags.admissionControlConfigFile),
+    audit: readAudit(flags, cwd),
+  };
+}
+
+function readPath(cwd: string, text = ""): string | undefined {
+  return text === "" ? undefined : resolve(cwd, text);
+}
+
+function readAudit(flags: ServeFlags, cwd: string): ServeSettings["audit"] {
+  const { auditPolicyFile = "", auditLogPath = "" } = flags;
+  const kubeconfig = readPath(cwd, flags.auditWebhookConfigFile);
+  if (auditPolicyFile === "" || (auditLogPath === "" && kubeconfig === undefined)) return undefined;
+  const egressSelectorFile = readPath(cwd, flags.egressSelectorConfigFile);
+  return {
+    rotation: {
+      maxBytes: (flags.auditLogMaxsize || 100) * 1024 * 1024,
+      maxBackups: flags.auditLogMaxbackup,
+      maxAgeMs: flags.auditLogMaxage * 24 * 3_600_000,
+      compress: flags.auditLogCompress === true,
+    },
+    webhook: kubeconfig === undefined ? undefined : { kubeconfig, egressSelectorFile, ...readBatching(flags) },
+  };
+}
+
+function readBatching(flags: ServeFlags): AuditBatching {
+  const { auditWebhookMode: mode, auditWebhookBatchBufferSize: bufferSize, auditWebhookBatchMaxSize: maxSize } = flags;
+  if (mode !== "batch" && mode !== "blocking")
+    throw usage(`--audit-webhook-mode ${mode} is not supported. Use batch or blocking.`);
+  if (bufferSize === 0) throw usage("--audit-webhook-batch-buffer-size must be > 0");
+  if (maxSize === 0) throw usage("--audit-webhook-batch-max-size must be > 0");
+  return {
+    bufferSize,
+    maxSize,
+    maxWaitMs: mode === "batch" ? readMs("--audit-webhook-batch-max-wait", flags.auditWebhookBatchMaxWait) : 0,
+    initialBackoffMs: readMs("--audit-webhook-initial-backoff", flags.auditWebhookInitialBackoff),
   };
 }
 
@@ -97,7 +138,7 @@ function toOpenSslName(suite: string): string {
 }
 
 function readAccess(flags: ServeFlags, cwd: string): AccessOptions {
-  const { clientCaFile = "", requestheaderClientCaFile = "" } = flags;
+  const { requestheaderClientCaFile = "" } = flags;
   const lookup = flags.authenticationTolerateLookupFailure === true ? "optional" : "required";
   const frontProxy = {
     caFile: resolve(cwd, requestheaderClientCaFile),
@@ -120,7 +161,7 @@ function readAccess(flags: ServeFlags, cwd: string): AccessOptions {
     },
     alwaysAllowPaths: flags.authorizationAlwaysAllowPaths?.map((path) => path.replace(/^\/?/, "/")),
     lookup: flags.authenticationSkipLookup === true ? "skipped" : lookup,
-    clientCaFile: clientCaFile === "" ? undefined : resolve(cwd, clientCaFile),
+    clientCaFile: readPath(cwd, flags.clientCaFile),
     frontProxy: requestheaderClientCaFile === "" ? undefined : frontProxy,
   };
 }

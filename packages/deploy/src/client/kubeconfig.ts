@@ -36,6 +36,8 @@ export interface ConnectionSettings {
   /** The context's namespace, or `default` if it has none. */
   readonly namespace: string;
   readonly tls: TlsSettings;
+  /** `username:password`; see {@link KubeconfigSelection.allowsBasicAuth}. */
+  readonly basicAuth?: string | undefined;
   readonly token?: string | undefined;
   /** Takes precedence over `token`. These files are rotated while clients run, so reread it periodically. */
   readonly tokenFile?: string | undefined;
@@ -79,6 +81,8 @@ export interface KubeconfigSelection {
   readonly context?: string | undefined;
   /** Reads a file referenced by the kubeconfig. */
   readonly readFile: (path: string) => Promise<string>;
+  /** Whether the user may have a password. Webhooks accept passwords; API servers do not. @default false */
+  readonly allowsBasicAuth?: boolean | undefined;
 }
 
 /**
@@ -148,7 +152,7 @@ export function mergeKubeconfigs(files: readonly Kubeconfig[]): Kubeconfig {
  */
 export async function selectConnection(
   config: Kubeconfig,
-  { context: name = config.currentContext, readFile }: KubeconfigSelection,
+  { context: name = config.currentContext, readFile, allowsBasicAuth = false }: KubeconfigSelection,
 ): Promise<ConnectionSettings> {
   const context = findContext(config, name);
   const problems = new Problems();
@@ -168,7 +172,7 @@ export async function selectConnection(
   problems.throwAny();
   const cluster = new Stanza(clusterEntry ?? nobody, problems);
   const user = new Stanza(userEntry ?? nobody, problems);
-  refuseUnsupported(user);
+  refuseUnsupported(user, allowsBasicAuth ? ["username", "password"] : []);
   const server = readServer(cluster);
   const ca = await cluster.content("certificate-authority", readFile);
   const insecureSkipVerify = cluster.flag("insecure-skip-tls-verify");
@@ -182,7 +186,7 @@ export async function selectConnection(
     user.problem(`client-${has}`, `needs its client-${lacks} or client-${lacks}-data.`);
   }
   const { "tls-server-name": serverName } = cluster.texts("tls-server-name");
-  const { token } = user.texts("token");
+  const { token, username, password = "" } = user.texts("token", "username", "password");
   const tokenFile = user.path("tokenFile");
   const { "proxy-url": proxy } = cluster.texts("proxy-url");
   const exec = readExecPlugin(user, cluster, { server, ca, serverName, insecureSkipVerify, proxy });
@@ -192,6 +196,7 @@ export async function selectConnection(
     server,
     namespace: namespace ?? "default",
     tls: { ca, clientCertificate, clientKey, serverName, insecureSkipVerify },
+    basicAuth: username && `${username}:${password}`,
     token,
     tokenFile,
     exec,
@@ -327,8 +332,9 @@ const unsupportedUserFields: Readonly<Record<string, string>> = {
   password: `API servers no longer take passwords. ${useOthers}.`,
 };
 
-function refuseUnsupported(user: Stanza): void {
+function refuseUnsupported(user: Stanza, allowed: readonly string[]): void {
   const lines = Object.entries(unsupportedUserFields)
+    .filter(([name]) => !allowed.includes(name))
     .map(([name, why]) => user.refusal(name, why))
     .filter((line) => line !== undefined);
   if (lines.length > 0) throw new SlipwayError(lines.join("\n"), { code: "USAGE" });

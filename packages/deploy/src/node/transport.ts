@@ -21,6 +21,16 @@ export interface TransportOptions {
   readonly answerTimeoutMs?: number | undefined;
   /** The environment for proxy settings and credential plugins. @default process.env */
   readonly env?: Environment | undefined;
+  /** Takes precedence over the proxy of the kubeconfig and of the environment. */
+  readonly tunnel?: Tunnel | undefined;
+}
+
+/** An HTTP CONNECT proxy. */
+export interface Tunnel {
+  readonly url: string;
+  /** A Unix socket to connect to instead of the host of `url`. */
+  readonly socketPath?: string | undefined;
+  readonly tls?: TlsSettings | undefined;
 }
 
 const transportDefaults = { connectTimeoutMs: 10_000, answerTimeoutMs: 75_000 } as const satisfies TransportOptions;
@@ -42,14 +52,14 @@ export function createTransport(
   const url = new URL(settings.server);
   const env = options.env ?? process.env;
   const proxy =
-    settings.proxy === undefined
+    options.tunnel?.url ??
+    (settings.proxy === undefined
       ? proxyFromEnvironment(url, env)
-      : readProxyUrl(settings.proxy, `${settings.server}: proxy-url`);
+      : readProxyUrl(settings.proxy, `${settings.server}: proxy-url`));
   const route: Route = { server: settings.server, proxy };
   const answerTimeoutMs = options.answerTimeoutMs ?? transportDefaults.answerTimeoutMs;
-  const { token, tokenFile, tls, exec } = settings;
-  const isKnown = token !== undefined || tokenFile !== undefined || tls.clientCertificate !== undefined;
-  const plugin = exec === undefined || isKnown ? undefined : new ExecCredentials(exec, env);
+  const { tls } = settings;
+  const plugin = pluginOf(settings, env);
   const prefix = url.pathname.replace(/\/+$/, "");
 
   let connections = { certificate: tls.clientCertificate, dispatcher: connectTo(url, tls, proxy, options) };
@@ -71,7 +81,7 @@ export function createTransport(
         origin: url.origin,
         method,
         path: `${prefix}${path}`,
-        headers: { ...request.headers, ...authorization(credentials) },
+        headers: { ...request.headers, ...authorization(credentials, settings) },
         body: body ?? null,
         signal: signal ?? null,
         bodyTimeout: isOpenEnded === true ? 0 : answerTimeoutMs,
@@ -102,6 +112,28 @@ export function createTransport(
   };
 }
 
+export interface PresentedCredentials extends Omit<Credentials, "token"> {
+  /** The value of the `Authorization` header. */
+  readonly authorization?: string | undefined;
+}
+
+/** Returns a function that yields the user's current credentials, for callers that have their own HTTP client. */
+export function credentialsOf(settings: ConnectionSettings, env: Environment): () => Promise<PresentedCredentials> {
+  const plugin = pluginOf(settings, env);
+  return async () => {
+    const credentials = (await plugin?.get()) ?? { ...settings.tls, token: await readToken(settings) };
+    const { clientCertificate, clientKey } = credentials;
+    return { clientCertificate, clientKey, ...authorization(credentials, settings) };
+  };
+}
+
+/** Credentials in the kubeconfig take precedence over its plugin. */
+function pluginOf(settings: ConnectionSettings, env: Environment): ExecCredentials | undefined {
+  const { token, tokenFile, basicAuth, tls, exec } = settings;
+  const isKnown = (token ?? tokenFile ?? basicAuth ?? tls.clientCertificate) !== undefined;
+  return exec === undefined || isKnown ? undefined : new ExecCredentials(exec, env);
+}
+
 /** The way to a server. */
 interface Route {
   readonly server: string;
@@ -121,9 +153,14 @@ function connectTo(url: URL, tls: TlsSettings, proxy: string | undefined, option
     headersTimeout: answerTimeoutMs,
     bodyTimeout: answerTimeoutMs,
   };
-  return proxy === undefined
-    ? new Pool(url.origin, { connect, ...limits })
-    : new ProxyAgent({ uri: proxy, requestTls: connect, proxyTls: { timeout: connect.timeout }, ...limits });
+  if (proxy === undefined) return new Pool(url.origin, { connect, ...limits });
+  const { tunnel } = options;
+  const proxyTls = {
+    ...(tunnel?.tls && tlsOptions(tunnel.tls, new URL(proxy).origin)),
+    socketPath: tunnel?.socketPath ?? null,
+    timeout: connect.timeout,
+  };
+  return new ProxyAgent({ uri: proxy, requestTls: connect, proxyTls, ...limits });
 }
 
 async function* bytes(
@@ -146,8 +183,9 @@ function joinHeaders(headers: Dispatcher.ResponseData["headers"]): TransportResp
   );
 }
 
-function authorization({ token }: Credentials): Readonly<Record<string, string>> {
-  return token === undefined || token === "" ? {} : { authorization: `Bearer ${token}` };
+function authorization({ token = "" }: Credentials, { basicAuth }: ConnectionSettings): { authorization?: string } {
+  if (token !== "") return { authorization: `Bearer ${token}` };
+  return basicAuth === undefined ? {} : { authorization: `Basic ${Buffer.from(basicAuth).toString("base64")}` };
 }
 
 /** The token file is read for each request, because it can be rotated at any time. */
