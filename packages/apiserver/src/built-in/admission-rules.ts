@@ -32,11 +32,11 @@ import type { KindRules } from "./kind-rules.ts";
 import { labelSelector } from "./selector-checks.ts";
 import { reviewVersionErrors, webhookAddress } from "./webhook-address.ts";
 
-/** Webhooks, admission policies and their bindings. Apart from the others: to check their expressions takes much code. */
+/** Rules for webhooks, admission policies and their bindings. Kept separate because they need the CEL compiler. */
 
 const operations = ["*", "CONNECT", "CREATE", "DELETE", "UPDATE"] as const;
 
-/** A list in which `*` stands alone. */
+/** Requires a list in which `*` cannot be combined with other entries. */
 const listed = (name: string, others: string): Check => {
   const isAlone: Check = (rule, at) => {
     const names = textsAt(rule, name);
@@ -46,7 +46,7 @@ const listed = (name: string, others: string): Check => {
   return all(required(name), isAlone);
 };
 
-/** One rule about requests. */
+/** Validates a RuleWithOperations. */
 const requestRule: Check = all(
   listed("operations", "operations"),
   (rule, at) =>
@@ -66,7 +66,7 @@ const requestRule: Check = all(
   oneOf("scope", ["*", "Cluster", "Namespaced"]),
 );
 
-/** `pods/*` and `pods/log` say the same thing twice. */
+/** Rejects overlapping resources, such as `pods/*` with `pods/log`. */
 function resourceErrors(rule: JsonObject, at: string): FieldError[] {
   const resources = textsAt(rule, "resources");
   const errors: FieldError[] = [];
@@ -206,7 +206,6 @@ const namedRule: Check = all((rule, at) => {
   });
 }, requestRule);
 
-/** Which requests a policy or a binding is about. */
 const matchResources: Check = all(
   oneOf("matchPolicy", ["Equivalent", "Exact"]),
   inside("namespaceSelector", labelSelector),
@@ -215,7 +214,7 @@ const matchResources: Check = all(
   each("excludeResourceRules", namedRule),
 );
 
-/** Deletions have no object that could be changed. */
+/** Mutating policies cannot match DELETE, which has no object to mutate. */
 const onlyChangeable =
   (name: string): Check =>
   (spec, at) =>

@@ -5,8 +5,8 @@ import { writeObject } from "../write/write-object.ts";
 import { bindPod } from "./pod-subresources.ts";
 
 /**
- * `/api/v1/namespaces/NAMESPACE/bindings`, the older address at which a scheduler gives a pod to a node: what is created there
- * does the same as `/binding` below the pod.
+ * Serves the legacy endpoint `/api/v1/namespaces/NAMESPACE/bindings`. Creating a Binding there is equivalent to using
+ * the pod's `binding` subresource.
  *
  * @param pods the kind whose objects are bound
  */
@@ -34,7 +34,7 @@ export function bindingKind(pods: () => ServedKind | undefined, now: () => Date)
         const { namespace = "", name = "" } = binding.metadata;
         const key = { namespace, name };
         const below = kind.subresources?.find(({ name }) => name === "binding");
-        // It manages the fields of bindings, and the pod has others.
+        // The subresource's field manager is for Bindings, so it cannot be used on the pod.
         const subresource = below && { ...below, fieldManager: undefined };
         await bindPod(
           {

@@ -47,10 +47,7 @@ export interface BuiltInKindsOptions {
   readonly garbageCollection: boolean;
 }
 
-/**
- * The built-in kinds of Kubernetes. The server reads, completes, validates and prints their objects as kube-apiserver does
- * it. Controllers are not here.
- */
+/** Returns the built-in kinds, which are decoded, defaulted, validated and printed as in kube-apiserver. */
 export function builtInKinds(options: BuiltInKindsOptions): ServedKind[] {
   const shared = { ...options, fieldSets: new FieldSetPool(compareElements) };
   const budgets = budgetsOf(() => kinds);
@@ -100,7 +97,7 @@ function builtInKind(
       selectableFields,
       storedAs: other && { ...other, form: formOf(kindOf(other.storedAs)) },
     }),
-    // The data has them in the order of discovery.
+    // The generated data lists verbs in discovery order.
     verbs: kind.verbs as readonly Verb[],
     subresources: kind.subresources.flatMap((subresource): Subresource[] => {
       const { name, verbs, resetFields } = subresource;
@@ -147,14 +144,14 @@ function kindOf(type: string): KubernetesKind {
   return found;
 }
 
-/** What a subresource reads, where that is no view of the object. */
+/** The request body type of a subresource that has its own kind, such as Eviction. */
 function taskForm({ group, version, kind }: KubernetesSubresource): Form {
   const type = `${group.split(".", 1)[0] || "core"}.${version}.${kind}`;
   const names = { kind, plural: `${kind.toLowerCase()}s`, singular: kind.toLowerCase() };
   return { group, version, names, namespaced: true, dialect: builtInDialect(type) };
 }
 
-/** The subresources that do something, by name. */
+/** The subresources that perform an action, by name. */
 const performers = (now: () => Date, budgets: DisruptionBudgets): Readonly<Record<string, Subresource["perform"]>> => ({
   attach: (task) => askNode(task, "attach"),
   binding: (task) => silently(bindPod(task, now)),
@@ -164,7 +161,7 @@ const performers = (now: () => Date, budgets: DisruptionBudgets): Readonly<Recor
   portforward: (task) => askNode(task, "portforward"),
 });
 
-/** Done without a text to answer with. */
+/** Adapts an action that returns no text. */
 const silently = (work: Promise<void>): Promise<undefined> => work.then(() => undefined);
 
 /** The subresources that change a part of the object, by name. */
@@ -187,7 +184,7 @@ const changers: Readonly<Record<string, (main: ObjectRules, now: () => Date) => 
   }),
 };
 
-/** What the server itself does needs no check. */
+/** Writes that the server makes itself skip validation. */
 function taskRules(main: ObjectRules): ObjectRules {
   return {
     ...main,
@@ -198,7 +195,7 @@ function taskRules(main: ObjectRules): ObjectRules {
   };
 }
 
-/** What a selector compares: a member of the same path, but for a few. */
+/** Returns the getter for a field selector key. With a few exceptions, the key is the field's path. */
 function selectorValue(type: string, path: string): (object: KubernetesObject) => string {
   if (path === "source") return (event) => textAt(event, "source", "component") || textAt(event, "reportingComponent");
   if (path === "status.podIPs") return (pod) => textAt(pod, "status", "podIP");
@@ -223,8 +220,8 @@ function statusRules(main: ObjectRules, resetFields: readonly string[], own: Kin
 }
 
 /**
- * Rules of `/api/v1/namespaces/NAME/finalize`, which takes `spec.finalizers` and removes a namespace that has none left.
- * Everything but the status is the client's.
+ * Rules for `/api/v1/namespaces/NAME/finalize`, which updates `spec.finalizers` and removes a terminating namespace
+ * once none remain. The client can change anything except the status.
  */
 function finalizeRules(main: ObjectRules): ObjectRules {
   return {

@@ -13,12 +13,12 @@ import { goObject } from "../go/internal-object.ts";
 import { numberAt, objectAt, objectsAt, textAt, valueAt } from "./fields.ts";
 
 /**
- * What is wrong with an object of one type, in Kubernetes' words. Rules of a type are lists of checks, in the order in
- * which Kubernetes validates; `at` is where the object stands.
+ * Validates the value at field path `at`, with Kubernetes' error messages. Checks are listed in the order in which
+ * Kubernetes runs them.
  */
 export type Check = (value: JsonObject, at: string) => readonly FieldError[];
 
-/** The path of a member: `spec.ports`. */
+/** Appends a field name to a path. */
 export function below(at: string, name: string): string {
   return at === "" ? name : `${at}.${name}`;
 }
@@ -92,7 +92,7 @@ export function namedRequired(name: string, rule: (text: string) => readonly str
   return all(required(name), named(name, rule));
 }
 
-/** Applies a rule for names to a text field that is not empty. */
+/** Validates a string field with a name rule, unless the field is empty. */
 export function named(name: string, rule: (text: string) => readonly string[]): Check {
   return (value, at) => {
     const text = textAt(value, name);
@@ -137,7 +137,7 @@ export function each(name: string, ...checks: readonly Check[]): Check {
     objectsAt(value, name).flatMap((item, index) => runChecks(checks, item, `${below(at, name)}[${index}]`));
 }
 
-/** A field that an update may not change. */
+/** Rejects changes to an immutable field. */
 export function fixed(object: KubernetesObject, old: KubernetesObject, ...path: readonly string[]): FieldError[] {
   const [value, before] = [valueAt(object, ...path), valueAt(old, ...path)];
   if (jsonEquals(value ?? null, before ?? null)) return [];
@@ -169,7 +169,7 @@ export function numberIs(name: string, test: (number: number) => boolean, detail
   };
 }
 
-/** Refuses each value that an earlier one equals. */
+/** Reports each value that duplicates an earlier one. */
 export function duplicates(values: readonly JsonValue[], fieldAt: (index: number) => string): FieldError[] {
   const seen = new Set<JsonValue>();
   return values.flatMap((value, index) => {

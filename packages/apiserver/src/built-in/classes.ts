@@ -12,7 +12,7 @@ import { withTolerations } from "./pod-rules.ts";
 import { quantityOf } from "./resource-checks.ts";
 import { systemPriorities } from "./system-priorities.ts";
 
-/** Classes that objects refer to. Objects without a class get the default one. */
+/** Admission for priority, runtime, storage and ingress classes. Objects without a class get the default one. */
 
 export type ClassReader = Pick<KubeClient, "get" | "list">;
 

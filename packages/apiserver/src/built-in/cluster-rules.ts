@@ -49,7 +49,7 @@ function newNode(node: KubernetesObject): KubernetesObject {
   );
 }
 
-/** `podCIDR` is the first of `podCIDRs`: each of them fills the other. */
+/** Defaults `podCIDR` and `podCIDRs` from each other. */
 function withNetworks(node: KubernetesObject): KubernetesObject {
   const [one, all] = [textAt(node, "spec", "podCIDR"), textsAt(node, "spec", "podCIDRs")];
   if (one !== "" && all.length === 0) return withValueAt(node, ["spec", "podCIDRs"], [one]) as KubernetesObject;
@@ -291,7 +291,7 @@ function conditionsOf(request: KubernetesObject, kind: string): readonly JsonObj
   return objectsAt(request, "status", "conditions").filter(({ type }) => type === kind);
 }
 
-/** `/status` changes the conditions too, but for those that decide. */
+/** `/status` can also change conditions, except `Approved` and `Denied`. */
 function withOwnConditions(request: KubernetesObject, old: KubernetesObject, sent: KubernetesObject): KubernetesObject {
   const kept = new Map(decisions.map((type) => [String(type), [...conditionsOf(old, type)]]));
   const conditions = objectsAt(sent, "status", "conditions").map((condition) => {
@@ -304,7 +304,7 @@ function withOwnConditions(request: KubernetesObject, old: KubernetesObject, sen
   return withValueAt(request, ["status", "conditions"], value) as KubernetesObject;
 }
 
-/** What was decided about a request stays. */
+/** The `Approved`, `Denied` and `Failed` conditions cannot be removed. */
 export function lostDecisionErrors(request: KubernetesObject, old: KubernetesObject): FieldError[] {
   return [...decisions, "Failed"].flatMap((type) =>
     conditionsOf(request, type).length < conditionsOf(old, type).length

@@ -7,7 +7,7 @@ import { tableOf } from "./tables.ts";
 
 const type = "core.v1.ComponentStatus";
 
-/** Nobody writes them. */
+/** ComponentStatuses are read-only. */
 const lifecycle: Lifecycle = {
   begin: (_caller, status) => status,
   change: (_caller, next) => next,
@@ -16,7 +16,7 @@ const lifecycle: Lifecycle = {
   unconditionalUpdate: false,
 };
 
-/** `kubectl get componentstatuses`: whether what the server needs is well. Here that is its storage. */
+/** Serves `kubectl get componentstatuses`. Storage is the only component of this server. */
 export function componentStatuses(checkStorage: () => Promise<unknown>): ServedKind[] {
   return kubernetesKinds()
     .filter((kind) => kind.type === type)

@@ -12,7 +12,7 @@ import { goKind } from "../go/value.ts";
 
 const keyPattern = /^[-._a-zA-Z0-9]+$/;
 
-/** What a key of a ConfigMap or Secret must be. @see Kubernetes, apimachinery's IsConfigMapKey */
+/** Validates a ConfigMap or Secret key. */
 export function configKey(key: string): string[] {
   const problems: string[] = [];
   if (utf8Length(key) > 253) problems.push("must be no more than 253 characters");
@@ -36,8 +36,8 @@ function mapOf(value: JsonValue | undefined): JsonObject {
 }
 
 /**
- * @param options.base64 which of the fields hold bytes
- * @param options.whole what is too long when all values together are
+ * @param options.base64 the fields whose values are base64-encoded
+ * @param options.whole the field to report when the total size exceeds the limit
  */
 export function dataErrors(
   object: KubernetesObject,
@@ -74,7 +74,7 @@ function utf8Length(text: string): number {
   return new TextEncoder().encode(text).length;
 }
 
-/** `immutable: true` can be set but not taken back, and then the data stays as it is. */
+/** Once `immutable` is true, neither it nor the data can change. */
 export function immutableErrors(
   object: KubernetesObject,
   old: KubernetesObject,
@@ -108,14 +108,14 @@ export function base64Errors(object: KubernetesObject, field: string): FieldErro
   );
 }
 
-/** Keys that the data of a Secret must have, by its type. */
+/** Required data keys, by Secret type. */
 const requiredKeys: Readonly<Record<string, readonly string[]>> = {
   "kubernetes.io/dockercfg": [".dockercfg"],
   "kubernetes.io/dockerconfigjson": [".dockerconfigjson"],
   "kubernetes.io/ssh-auth": ["ssh-privatekey"],
   "kubernetes.io/tls": ["tls.crt", "tls.key"],
 };
-/** What has to be JSON. */
+/** Secret types whose data must be valid JSON. */
 const jsonTypes: readonly string[] = ["kubernetes.io/dockercfg", "kubernetes.io/dockerconfigjson"];
 const accountName = "kubernetes.io/service-account.name";
 

@@ -153,12 +153,12 @@ function newEventErrors(event: KubernetesObject): FieldError[] {
 }
 
 /**
- * Fields of coordinated elections, which kube-apiserver drops unless its feature gate CoordinatedLeaderElection is open.
- * It is closed by default, and nobody here chooses a leader.
+ * kube-apiserver drops these fields unless the CoordinatedLeaderElection feature gate is enabled. It is off by default,
+ * and this server does not implement it.
  */
 const coordinationFields = ["strategy", "preferredHolder"] as const;
 
-/** Fields that are stored already are kept. */
+/** Drops the coordinated election fields, unless the stored Lease already has them. */
 export function withoutCoordination(lease: KubernetesObject, old?: KubernetesObject): KubernetesObject {
   const dropped = coordinationFields.filter((name) => valueAt(old, "spec", name) === undefined);
   const given = dropped.filter((name) => valueAt(lease, "spec", name) !== undefined);

@@ -21,7 +21,7 @@ const descriptors: readonly string[] = [
   "@hourly",
 ];
 
-/** Why Kubernetes cannot read a schedule, in the words of its parser (robfig/cron); `undefined` when it can. */
+/** Returns the error message of Kubernetes' parser (robfig/cron) if the schedule is invalid. */
 export function scheduleProblem(schedule: string): string | undefined {
   if (schedule === "") return "empty spec string";
   const text = schedule.replace(/^(?:CRON_)?TZ=\S*\s*/, "");

@@ -18,8 +18,8 @@ import { objectAt, objectsAt, textAt, textsAt } from "./fields.ts";
 import { reviewVersionErrors, webhookAddress } from "./webhook-address.ts";
 
 /**
- * What is wrong with a CustomResourceDefinition beside its metadata, in the words and the order of Kubernetes. It is typed,
- * and its defaults are filled in.
+ * Validates a decoded and defaulted CustomResourceDefinition, apart from the generic metadata checks. Messages and
+ * their order match Kubernetes.
  *
  * @see Kubernetes, ValidateCustomResourceDefinition in apiextensions' validation
  */
@@ -44,7 +44,7 @@ function otherErrors(definition: KubernetesObject): FieldError[] {
   ];
 }
 
-/** The same for a changed definition: what addresses and stored objects depend on stays. */
+/** Validates a CRD update. Fields that determine URLs and stored objects are immutable. */
 export function definitionUpdateErrors(definition: KubernetesObject, old: KubernetesObject): FieldError[] {
   const [spec, before] = [objectAt(definition, "spec"), objectAt(old, "spec")];
   const [names, namesBefore] = [objectAt(spec, "names"), objectAt(before, "names")];
@@ -61,7 +61,7 @@ export function definitionUpdateErrors(definition: KubernetesObject, old: Kubern
   ];
 }
 
-/** Versions in which objects may be stored have to stay readable. */
+/** Every version that may still have stored objects must remain in `spec.versions`. */
 export function storedVersionErrors(definition: KubernetesObject): FieldError[] {
   const field = "status.storedVersions";
   const stored = getMember(objectAt(definition, "status"), "storedVersions") ?? null;
@@ -94,7 +94,7 @@ export function conditionOf(definition: KubernetesObject, type: string): JsonObj
 
 function specErrors(spec: JsonObject): FieldError[] {
   const versions = objectsAt(spec, "versions");
-  // Kubernetes keeps what all versions have in common at the top, and calls it by its place there.
+  // Kubernetes moves fields that are identical in all versions to the top level, and reports errors there.
   const isCommon = (name: string): boolean =>
     versions.every((version) => jsonEquals(getMember(version, name), getMember(versions[0] ?? {}, name)));
   const perVersion = ["schema", "subresources", "additionalPrinterColumns", "selectableFields"].filter(
@@ -302,12 +302,12 @@ function conversionErrors(conversion: JsonObject): FieldError[] {
 
 const approval = "api-approved.kubernetes.io";
 
-/** Groups of Kubernetes itself: their definitions say where they were approved. */
+/** Whether a group is reserved for Kubernetes, so that its CRDs need an API approval annotation. */
 export function isProtectedGroup(group: string): boolean {
   return /(?:^|\.)(?:k8s\.io|kubernetes\.io)$/.test(group);
 }
 
-/** What the annotation of a definition says about its approval. */
+/** Classifies a CRD's `api-approved.kubernetes.io` annotation. */
 export function approvalOf({ metadata }: KubernetesObject): "missing" | "approved" | "unapproved" | "invalid" {
   const value = metadata.annotations?.[approval] ?? "";
   if (value === "") return "missing";
@@ -361,7 +361,7 @@ function forbidden(field: string, detail: string): FieldError {
   return { type: "FieldValueForbidden", field, detail };
 }
 
-/** The names that a definition asks for. */
+/** Returns the requested names, which may differ from the accepted ones. */
 export function namesOf(definition: KubernetesObject): KindNames {
   const names = objectAt(objectAt(definition, "spec"), "names");
   return {

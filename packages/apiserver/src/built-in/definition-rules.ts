@@ -2,7 +2,7 @@ import { definitionErrors, definitionUpdateErrors, storedVersionErrors } from ".
 import { markedForCleanup, withStoredVersions } from "./definition-status.ts";
 import type { KindRules } from "./kind-rules.ts";
 
-/** Of CustomResourceDefinitions. A controller writes the rest of their status, and serves their kinds. */
+/** Rules for CustomResourceDefinitions. A controller writes the rest of their status and serves their kinds. */
 export const definitionRules: Readonly<Record<string, KindRules>> = {
   "apiextensions.v1.CustomResourceDefinition": {
     create: withStoredVersions,

@@ -13,15 +13,14 @@ interface Condition {
 }
 
 /**
- * The status of a definition whose names are accepted but for `clashes`. A definition that was established once stays so,
- * under the names that it has.
+ * Computes a CRD's status from its name conflicts. Once established, a CRD stays established under its accepted names.
  *
  * @see Kubernetes, the naming, establishing and API approval controllers of apiextensions
  */
 export function definitionStatus(definition: KubernetesObject, clashes: readonly NameClash[], now: string): JsonObject {
   const status = objectAt(definition, "status");
   const wasEstablished = conditionOf(definition, "Established")?.status === "True";
-  // Of several clashes the last is told, in the order in which Kubernetes looks at names.
+  // Like Kubernetes, report only the last conflict found.
   const clash = clashes.at(-1);
   const accepted: Condition =
     clash === undefined
@@ -56,7 +55,7 @@ export function definitionStatus(definition: KubernetesObject, clashes: readonly
   };
 }
 
-/** The names asked for; those that somebody else has stay as they were accepted before. */
+/** Accepts the requested names. A conflicting name keeps its previously accepted value. */
 function acceptedNames(asked: JsonObject, before: JsonObject, clashes: readonly NameClash[]): JsonObject {
   const isFree = (field: string): boolean => clashes.every((clash) => clash.field !== field);
   const names: Record<string, JsonValue | undefined> = {};
@@ -75,7 +74,7 @@ function approvalCondition(definition: KubernetesObject): Condition[] {
     : [{ type, status: "False", reason: "UnapprovedAnnotation", message: `not approved: "${annotation}"` }];
 }
 
-/** The conditions with this one among them. Its time is that of its last change of status. */
+/** Adds or replaces a condition. `lastTransitionTime` changes only when the status does. */
 function withCondition(
   conditions: readonly JsonObject[],
   { type, status, reason, message }: Condition,
@@ -88,7 +87,7 @@ function withCondition(
   return conditions.map((condition) => (condition !== before || jsonEquals(before, next) ? condition : next));
 }
 
-/** The definition with the names that are served. */
+/** Returns the CRD with `spec.names` replaced by the accepted names, if it has any. */
 export function withAcceptedNames(definition: KubernetesObject): KubernetesObject {
   const accepted = objectAt(objectAt(definition, "status"), "acceptedNames");
   if (textAt(accepted, "plural") === "") return definition;
@@ -106,7 +105,7 @@ export function waitsForObjects({ metadata }: KubernetesObject): boolean {
   return metadata.deletionTimestamp !== undefined && metadata.finalizers?.includes(cleanup) === true;
 }
 
-/** A definition that is going away stays until its objects are gone. */
+/** Marks a deleted CRD as terminating, which keeps it until its custom resources are gone. */
 export function markedForCleanup(definition: KubernetesObject, old: KubernetesObject): KubernetesObject {
   const { deletionGracePeriodSeconds: _, ...metadata } = definition.metadata;
   const { deletionTimestamp = "", finalizers = [] } = metadata;
@@ -132,7 +131,7 @@ export function withoutCleanup(definition: KubernetesObject): KubernetesObject {
   };
 }
 
-/** The version in which objects are stored from now on is among those in which there may be some. */
+/** Adds the current storage version to `status.storedVersions`. */
 export function withStoredVersions(definition: KubernetesObject): KubernetesObject {
   const known = textsAt(definition, "status", "storedVersions");
   const stored = objectsAt(definition, "spec", "versions").find((version) => version.storage === true);

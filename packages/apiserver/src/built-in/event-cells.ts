@@ -3,7 +3,7 @@ import { ageOf } from "../go/age.ts";
 import { numberAt, textAt, valueAt } from "./fields.ts";
 import type { Cells } from "./kind-rules.ts";
 
-/** The kinds of both groups differ in names alone: `involvedObject` is `regarding`, `message` is `note`. */
+/** Returns the first non-empty field. The two Event APIs use different names, such as `message` and `note`. */
 const either = (event: KubernetesObject, ...names: readonly string[]): string =>
   names.map((name) => textAt(event, ...name.split("."))).find((text) => text !== "") ?? "";
 

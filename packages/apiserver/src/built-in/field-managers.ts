@@ -15,7 +15,7 @@ interface FieldManagersOptions {
   readonly fieldSets: FieldSetPool;
 }
 
-/** A kind of Kubernetes that keeps `metadata.managedFields` and can be applied, itself and its subresources. */
+/** Adds `metadata.managedFields` tracking and server-side apply to a built-in kind and its subresources. */
 export function withFieldManagers(
   kind: ServedKind,
   { type, resetFields, subresources }: KubernetesKind,
@@ -57,11 +57,11 @@ interface Endpoint {
   readonly type: string;
   /** Empty for the object itself. */
   readonly subresource: string;
-  /** Paths that a write leaves as they are: `spec`, `metadata.labels`. */
+  /** Paths that this endpoint cannot change, such as `spec` or `metadata.labels`. */
   readonly resetFields: readonly string[];
 }
 
-/** Keeps who manages the fields of objects of one type. */
+/** Creates the field manager for one endpoint. */
 export function fieldManager(
   { form, type, subresource, resetFields }: Endpoint,
   options: FieldManagersOptions,
@@ -85,7 +85,7 @@ export function fieldManager(
       emptyListResets: true,
     });
   };
-  // Made when it is needed first: a server has hundreds, and uses few.
+  // Created lazily, because a server has hundreds of field managers and uses few of them.
   let made: KindFieldManager | undefined;
   const fields = (): KindFieldManager => {
     made ??= make();
@@ -95,7 +95,7 @@ export function fieldManager(
     apply: (live, applied, how) => fields().apply(live, applied, how),
     merge: (live, patch) => fields().merge(live, patch),
     update(live, next, manager) {
-      // Managers own what Go prints, also where nobody sent it.
+      // A manager owns every field that Go serializes, including those that the client did not send.
       const printed = dialect.arrange(next);
       const { managedFields } = next.metadata;
       const sent = { ...withEmptyLists(printed, next), metadata: { ...printed.metadata, managedFields } };
@@ -105,8 +105,8 @@ export function fieldManager(
 }
 
 /**
- * Puts back the empty lists that were printed as null: the sender of one owns it, although null is stored. That only matters
- * in the top two levels, where the empty object has a null too.
+ * Restores empty lists that were serialized as null, so that the client that sent one owns it. This only matters in the
+ * top two levels, where the zero object also has null.
  */
 function withEmptyLists<Printed extends JsonObject>(printed: Printed, sent: JsonObject, levels = 2): Printed {
   let result = printed;

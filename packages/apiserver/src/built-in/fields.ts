@@ -1,6 +1,6 @@
 import { isJsonArray, isJsonObject, type JsonObject, type JsonValue } from "@slipway/objects";
 
-/** Members of objects that were read into their type already: what has another form there counts as absent. */
+/** Field accessors for decoded objects. A value of the wrong type is treated as absent. */
 
 export function objectAt(value: JsonValue | undefined, ...path: readonly string[]): JsonObject {
   const found = valueAt(value, ...path);
@@ -36,13 +36,13 @@ export function textsAt(value: JsonValue | undefined, ...path: readonly string[]
   return listAt(value, ...path).filter((item) => typeof item === "string");
 }
 
-/** What is no text is left out. */
+/** Skips values that are not strings. */
 export function textMapAt(value: JsonValue | undefined, ...path: readonly string[]): Readonly<Record<string, string>> {
   const entries = Object.entries(objectAt(value, ...path)).filter((entry) => typeof entry[1] === "string");
   return Object.fromEntries(entries) as Record<string, string>;
 }
 
-/** `object` with the member at `path` replaced, or removed by `undefined`. Nothing else changes. */
+/** Returns a copy of `object` with the field at `path` replaced, or removed if `value` is `undefined`. */
 export function withValueAt(object: JsonObject, path: readonly string[], value: JsonValue | undefined): JsonObject {
   const [name, ...rest] = path;
   if (name === undefined) return object;

@@ -16,17 +16,15 @@ import { kindRules, objectRules } from "./object-rules.ts";
 const rulesByType = new Map<string, ObjectRules>();
 
 /**
- * Finds what kube-apiserver would refuse in the values of a new object of one of its own kinds. The fields of the object have
- * to be those of its type already. Its namespace may be missing: whoever applies it gives it one.
- *
- * Kinds that {@link holdExpressions} have a function of their own, `findErrorsWithExpressions`, which needs more code.
+ * Validates a new built-in object as kube-apiserver would. Its fields must already match its type. The namespace may be
+ * omitted, since it can be set at apply time. Use `findErrorsWithExpressions` for kinds that {@link holdExpressions}.
  */
 export function findBuiltInErrors(
   object: JsonObject,
   kind: KubernetesKind,
   own: KindRules = kindRules(kind.type),
 ): readonly FieldError[] {
-  // What is not stored is a question or a task. Events speak of the namespace that they are sent to.
+  // Skip kinds that are never stored, and Events, whose validity depends on the request's namespace.
   if (!kind.verbs.includes("list") || kind.kind === "Event") return [];
   let rules = rulesByType.get(kind.type);
   if (rules === undefined) {
@@ -51,7 +49,7 @@ export function findBuiltInErrors(
   }
 }
 
-/** A default that is taken from a wrong value, as `targetPort` is from `port`, is wrong in the same way. */
+/** Whether an error repeats an earlier one, as when `targetPort` is defaulted from an invalid `port`. */
 function repeats({ value, detail }: FieldError, earlier: readonly FieldError[]): boolean {
   return value !== undefined && earlier.some((error) => error.value === value && error.detail === detail);
 }
@@ -64,7 +62,7 @@ function isSent(object: JsonObject, field: string): boolean {
   return value !== undefined;
 }
 
-/** Whether objects of the kind hold expressions in CEL: definitions of custom kinds, policies, webhooks. */
+/** Whether the kind can contain CEL expressions: CRDs, admission policies and webhook configurations. */
 export function holdExpressions({ group }: Pick<KubernetesKind, "group">): boolean {
   return group === "apiextensions.k8s.io" || group === "admissionregistration.k8s.io";
 }

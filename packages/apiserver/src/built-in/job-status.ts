@@ -43,7 +43,7 @@ function badConditions(detail: string): FieldError {
   return refusedUnquoted("status.conditions", detail);
 }
 
-/** Contradictions about whether and how a Job has finished. */
+/** Rejects a status that is inconsistent about whether and how the Job finished. */
 function endErrors(job: KubernetesObject): FieldError[] {
   const [isComplete, isFailed] = [has(job, "Complete"), has(job, "Failed")];
   const [start, end] = [textAt(job, "status", "startTime"), textAt(job, "status", "completionTime")];

@@ -1,26 +1,34 @@
 import type { FieldError, JsonValue, KubernetesObject, UserInfo } from "@slipway/objects";
 import type { NameRule } from "../write/metadata.ts";
 
-/**
- * The rules of a built-in kind that its generated data does not contain. Objects have their defaults already, and are
- * never changed.
- */
+/** The hand-written rules of a built-in kind. Hooks receive defaulted objects and must not mutate them. */
 export interface KindRules {
   /** @default a DNS subdomain */
   readonly name?: NameRule;
-  /** What the server makes of an object before anybody else sees it. */
+  /** Normalizes an incoming object before admission. */
   readonly accept?: (object: KubernetesObject) => KubernetesObject;
-  /** What the server decides about a new object; a status of the client is gone by then. */
+  /** Sets server-controlled fields on a new object, after the client's status has been dropped. */
   readonly create?: (object: KubernetesObject, user: UserInfo) => KubernetesObject;
-  /** Whether a new object may bring its status along. @default false */
+  /**
+   * Whether the client can set the status on create.
+   *
+   * @default false
+   */
   readonly keepsStatus?: boolean;
   readonly update?: (object: KubernetesObject, old: KubernetesObject) => KubernetesObject;
-  /** What is wrong with it, its metadata apart. */
+  /** Validates everything except the metadata. */
   readonly check?: (object: KubernetesObject) => readonly FieldError[];
-  /** The same for a changed object. @default as for a new one */
+  /**
+   * Validates an update.
+   *
+   * @default `check`
+   */
   readonly checkUpdate?: (object: KubernetesObject, old: KubernetesObject) => readonly FieldError[];
-  /** What the server decides where only the status changes. */
-  /** @param sent what the client has sent, with the fields that `object` has from the old one */
+  /**
+   * Sets server-controlled fields on a status update.
+   *
+   * @param sent the client's object, before any fields were restored from `old`
+   */
   readonly updateStatus?: (
     object: KubernetesObject,
     old: KubernetesObject,
@@ -28,16 +36,20 @@ export interface KindRules {
     sent: KubernetesObject,
   ) => KubernetesObject;
   readonly checkStatus?: (object: KubernetesObject, old: KubernetesObject) => readonly FieldError[];
-  /** Whether something beside finalizers keeps a deleted object. @default nothing does */
+  /**
+   * Whether something other than `metadata.finalizers` blocks removal.
+   *
+   * @default false
+   */
   readonly isHeld?: (object: KubernetesObject) => boolean;
-  /** What a deletion changes in an object that stays for now; its metadata says already that it is deleted. */
+  /** Updates an object whose deletion is pending. Its `deletionTimestamp` is already set. */
   readonly end?: (object: KubernetesObject, old: KubernetesObject) => KubernetesObject;
-  /** What a client should know although the write succeeds. */
+  /** Returns warnings for a successful write. */
   readonly warnings?: (object: KubernetesObject, old: KubernetesObject | undefined) => readonly string[];
 }
 
 /** What `kubectl get` shows in one column. */
 export type Cell = (object: KubernetesObject, now: Date) => JsonValue;
 
-/** By the names of columns. */
+/** Keyed by column name. */
 export type Cells = Readonly<Record<string, Cell>>;

@@ -19,7 +19,7 @@ import { toNumber } from "./resource-checks.ts";
 const zero = parseQuantity("0");
 const kind: GroupVersionKind = { group: "", version: "v1", kind: "LimitRange" };
 
-/** One entry of a LimitRange: what holds for each container, pod or claim. */
+/** One item of a LimitRange: the constraints on each container, pod or claim. */
 interface Limit {
   /** `Container`, `Pod` or `PersistentVolumeClaim`. */
   readonly type: string;
@@ -28,7 +28,6 @@ interface Limit {
   readonly maxLimitRequestRatio: Amounts;
 }
 
-/** What somebody asks for. */
 interface Asked {
   readonly requests: Amounts;
   readonly limits: Amounts;
@@ -73,7 +72,7 @@ function isOfKind({ kind: { group, names } }: Review, name: string): boolean {
   return group === "" && names.kind === name;
 }
 
-/** Resources of a pod change through `resize` alone. */
+/** Whether LimitRanges apply to a request. After creation, pod resources change only through `resize`. */
 function concerns(review: Review): boolean {
   const { operation, subresource, oldObject } = review;
   if (operation === "DELETE" || oldObject?.metadata.deletionTimestamp !== undefined) return false;
@@ -141,7 +140,7 @@ function problemsOf(limit: Limit, review: Review): readonly string[] {
   return containers.flatMap((container) => computeProblems(limit, ownOf(container)));
 }
 
-/** Claims have requests alone. */
+/** Only the requests of a claim are checked, not its limits. */
 function claimProblems(limit: Limit, { requests }: Asked): readonly string[] {
   return [
     ...minimumProblems(limit, { requests, limits: new Map() }),

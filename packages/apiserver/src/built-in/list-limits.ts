@@ -9,10 +9,12 @@ const expensiveLists: ReadonlySet<string> = new Set(
   ).split(" "),
 );
 
-/** Fields with free content, which the rules of built-in kinds do not inspect. */
+/** Free-form fields, which the rules of built-in kinds do not inspect. */
 const opaqueFields: ReadonlySet<string> = new Set(["data", "managedFields", "openAPIV3Schema", "parameters"]);
 
-/** For all lists of one name in an object together. Real objects have a few dozen. */
+/**
+ * The limit for the combined length of all lists with the same name in one object. Real objects have a few dozen items.
+ */
 const maxItems = 2_000;
 const pairsPerStep = 8;
 

@@ -1,6 +1,6 @@
 import { dns1123Subdomain } from "@slipway/objects";
 
-/** Rules for names. Each returned text is an error message of Kubernetes. */
+/** Name validators, which return Kubernetes' error messages. */
 
 export function portNumber(port: number): readonly string[] {
   return port >= 1 && port <= 65_535 ? [] : ["must be between 1 and 65535, inclusive"];

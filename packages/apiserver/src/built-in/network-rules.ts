@@ -109,7 +109,7 @@ function ingressErrors({ spec }: KubernetesObject): FieldError[] {
 
 const oldClass = "kubernetes.io/ingress.class";
 
-/** Checked on creation only: existing objects may keep the annotation beside the field. */
+/** Checked only on create, because existing objects may have both the annotation and the field. */
 function oldClassErrors(ingress: KubernetesObject): FieldError[] {
   const [annotation, name] = [ingress.metadata.annotations?.[oldClass], textAt(ingress, "spec", "ingressClassName")];
   if (annotation === undefined || name === "" || annotation === name) return [];
@@ -196,7 +196,7 @@ const classParameters: Check = all(
   },
 );
 
-/** `acme.io/foo` */
+/** Validates a domain-prefixed path such as `acme.io/foo`. */
 export function domainPathErrors(text: string, at: string): FieldError[] {
   if (text === "") return [missing(at)];
   const [host = "", path = ""] = [text.split("/", 1)[0], text.slice(text.indexOf("/") + 1)];

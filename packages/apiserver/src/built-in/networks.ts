@@ -8,7 +8,7 @@ export interface Address {
   readonly bits: bigint;
 }
 
-/** `undefined` if the text is no address. {@link addressErrors} refuses leading zeros. */
+/** Returns `undefined` for an invalid address. Accepts leading zeros, which {@link addressErrors} rejects. */
 export function parseAddress(text: string): Address | undefined {
   return text.includes(":") ? parseV6(text) : parseV4(text);
 }

@@ -32,15 +32,15 @@ const rules: Readonly<Record<string, KindRules>> = {
 };
 
 /**
- * What the data of a kind cannot say. Those of CustomResourceDefinitions, webhooks and admission policies are in
- * `definition-rules.ts` and `admission-rules.ts`: they need much code.
+ * Returns the hand-written rules for a type. Rules for CRDs, webhooks and admission policies need the CEL compiler, so
+ * they are kept separately in `definition-rules.ts` and `admission-rules.ts`.
  */
 export function kindRules(type: string): KindRules {
   const other = otherVersions[type];
   return rules[type] ?? (other === undefined ? {} : rulesOf(other));
 }
 
-/** What is wrong with an object that is kept as one of another version. */
+/** Derives the rules for a version by converting its objects to the storage version. */
 function rulesOf({ storedAs, toStored, fromStored }: OtherVersion): KindRules {
   const { check = nothing, checkUpdate = check } = rules[storedAs] ?? {};
   return {
@@ -50,7 +50,7 @@ function rulesOf({ storedAs, toStored, fromStored }: OtherVersion): KindRules {
   };
 }
 
-/** All rules of a kind, for its objects as a whole. */
+/** Combines generated and hand-written rules for a kind's main resource. */
 export function objectRules(kind: KubernetesKind, own: KindRules): ObjectRules {
   const { type, subresources, resetFields, namespaced } = kind;
   const { name = dns1123Subdomain, check = nothing, checkUpdate = check } = own;
@@ -89,7 +89,7 @@ export function objectRules(kind: KubernetesKind, own: KindRules): ObjectRules {
     expressions: undefined,
     warnings: (object, old) => [...(own.warnings ?? nothing)(object, old), ...templateWarnings(object, old)],
     validate: (object) => [...finalizers(object), ...check(object)],
-    // In the order in which Kubernetes validates a kind; what it validates twice it also tells twice.
+    // Errors are in Kubernetes' order, and are duplicated where Kubernetes validates twice.
     validateUpdate: (object, old) => [
       ...finalizers(object),
       ...(revalidated.has(kind.kind)
@@ -103,7 +103,7 @@ export function objectRules(kind: KubernetesKind, own: KindRules): ObjectRules {
 
 export const nothing = (): [] => [];
 
-/** Groups that do not look at finalizers without a domain. */
+/** API groups that accept finalizers without a domain prefix. */
 const plainMetadata: ReadonlySet<string> = new Set([
   "admissionregistration.k8s.io",
   "apiextensions.k8s.io",
@@ -113,7 +113,7 @@ const plainMetadata: ReadonlySet<string> = new Set([
   "policy",
 ]);
 
-/** Kinds whose changed objects are checked like new ones once more, with their metadata. */
+/** Kinds whose updates also run create validation, including the metadata checks. */
 const revalidated: ReadonlySet<string> = new Set([
   "ClusterRole",
   "ClusterRoleBinding",
@@ -142,7 +142,7 @@ const revalidated: ReadonlySet<string> = new Set([
 
 const templatePaths = ["template", "spec.template", "spec.jobTemplate.spec.template"] as const;
 
-/** Of the pods that a workload will have. */
+/** Returns pod warnings for a workload's new or changed template. */
 function templateWarnings(object: KubernetesObject, old: KubernetesObject | undefined): string[] {
   return templatePaths.flatMap((at) => {
     const template = valueAt(object, ...at.split("."));
@@ -151,7 +151,7 @@ function templateWarnings(object: KubernetesObject, old: KubernetesObject | unde
   });
 }
 
-/** What an address does not write is as it was. */
+/** Resets `paths`, which the endpoint cannot change, to their values in `old`. */
 export function restored(object: KubernetesObject, old: KubernetesObject, paths: readonly string[]): KubernetesObject {
   let next = object;
   for (const path of paths) {
@@ -163,7 +163,7 @@ export function restored(object: KubernetesObject, old: KubernetesObject, paths:
   return { ...next, metadata: { ...next.metadata, resourceVersion, managedFields } };
 }
 
-/** There is no grace for namespaces, and so no word of it. */
+/** Marks a namespace as `Terminating`. Namespaces have no deletion grace period. */
 function terminating(namespace: KubernetesObject): KubernetesObject {
   const { deletionGracePeriodSeconds: _, ...metadata } = namespace.metadata;
   return withValueAt({ ...namespace, metadata }, ["status", "phase"], "Terminating") as KubernetesObject;

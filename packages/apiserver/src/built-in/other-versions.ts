@@ -44,7 +44,7 @@ const events: OtherVersion = {
 };
 
 const prefix = "autoscaling.alpha.kubernetes.io/";
-/** autoscaling/v1 keeps in these annotations what it has no fields for. */
+/** The annotations in which autoscaling/v1 preserves fields that exist only in v2. */
 const carried = ["metrics", "current-metrics", "behavior", "conditions"].map((name) => prefix + name);
 
 const defined = (object: JsonObject): JsonObject =>
@@ -201,13 +201,13 @@ const autoscalers: OtherVersion = {
   },
 };
 
-/** By type. */
+/** Keyed by type name. */
 export const otherVersions: Readonly<Record<string, OtherVersion>> = {
   "autoscaling.v1.HorizontalPodAutoscaler": autoscalers,
   "events.v1.Event": events,
 };
 
-/** For both kinds of each pair, by type. */
+/** Maps the type name of either version to their shared family. */
 export const families: ReadonlyMap<string, BuiltInFamily> = new Map(
   Object.entries(otherVersions).flatMap(([type, other]) => {
     const family = familyOf(other);

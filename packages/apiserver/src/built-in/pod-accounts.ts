@@ -25,9 +25,9 @@ export interface PodAccountOptions {
 }
 
 /**
- * Gives pods the ServiceAccount that they run as, its token and its pull secrets. Refuses accounts that do not exist and
- * secrets that an account does not allow. The account `default` counts as there: a controller makes it in each new namespace,
- * a moment later.
+ * Sets a pod's ServiceAccount, token volume and image pull secrets. Rejects missing accounts and secrets that the
+ * account does not allow. The `default` account is assumed to exist, because a controller creates it shortly after the
+ * namespace.
  *
  * @see Kubernetes, the ServiceAccount admission plugin
  */
@@ -70,12 +70,12 @@ function isAboutPod({ kind: { group, names }, subresource }: Review): boolean {
   return group === "" && names.kind === "Pod" && (subresource === "" || subresource === "ephemeralcontainers");
 }
 
-/** A mirror shows a pod that a node runs on its own. */
+/** A mirror pod represents a kubelet's static pod. */
 function isMirror({ metadata }: KubernetesObject): boolean {
   return metadata.annotations?.["kubernetes.io/config.mirror"] !== undefined;
 }
 
-/** The pod with its token in each container that has nothing else in that place. */
+/** Mounts the token in every container that has no other mount at that path. */
 function withToken(spec: JsonObject, nameSuffix: () => string): JsonObject {
   const volumes = objectsAt(spec, "volumes");
   const present = volumes.find((volume) => textAt(volume, "name").startsWith(tokenVolume));
@@ -110,7 +110,7 @@ function mirrorProblem({ spec }: KubernetesObject): string | undefined {
   return hasToken ? "a mirror pod may not use ServiceAccountToken volume projections" : undefined;
 }
 
-/** What an account with `kubernetes.io/enforce-mountable-secrets` does not allow. */
+/** Returns a message if the pod violates its account's `kubernetes.io/enforce-mountable-secrets`. */
 function secretProblem(pod: KubernetesObject, account: KubernetesObject, { operation }: Review): string | undefined {
   const { name, annotations = {} } = account.metadata;
   const isStrict = /^(?:1|t|T|true|TRUE|True)$/.test(annotations["kubernetes.io/enforce-mountable-secrets"] ?? "");
@@ -138,7 +138,7 @@ interface SecretUse {
   readonly secret: string;
   /** `container web with envVar A` */
   readonly where: string;
-  /** Whether it is in a container that was added to a running pod. */
+  /** Whether the reference is in an ephemeral container. */
   readonly isLate: boolean;
 }
 

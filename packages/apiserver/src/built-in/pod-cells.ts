@@ -9,7 +9,7 @@ interface PodSummary {
   readonly ready: number;
   readonly total: number;
   readonly restarts: number;
-  /** Of the last container that ended; empty when none did. */
+  /** When a container last terminated; empty if none has. */
   readonly lastRestart: string;
 }
 
@@ -29,7 +29,7 @@ function endReason(state: JsonObject, prefix = ""): string {
   return signal === 0 ? `${prefix}ExitCode:${numberAt(state, "exitCode") ?? 0}` : `${prefix}Signal:${signal}`;
 }
 
-/** Why a pod still initializes; `undefined` when that init container is done. */
+/** Returns the `Init:` status for an init container; `undefined` if it no longer blocks the pod. */
 function initReason(status: JsonObject, container: JsonObject | undefined, progress: string): string | undefined {
   const ended = valueAt(status, "state", "terminated");
   const waiting = textAt(status, "state", "waiting", "reason");

@@ -205,9 +205,9 @@ const restartPolicies = ["Always", "OnFailure", "Never"] as const;
 const dnsPolicies = ["ClusterFirstWithHostNet", "ClusterFirst", "Default", "None"] as const;
 
 /**
- * The spec of a pod, or of a template for pods.
+ * Validates the spec of a pod or pod template.
  *
- * @param options.isPod whether it is the former, of which some more is asked
+ * @param options.isPod enables the checks that do not apply to templates
  * @see Kubernetes, ValidatePodSpec in pkg/apis/core/validation
  */
 export function podSpecErrors(spec: JsonObject, at: string, { isPod }: { readonly isPod: boolean }): FieldError[] {
@@ -273,7 +273,7 @@ export function podSpecErrors(spec: JsonObject, at: string, { isPod }: { readonl
   ];
 }
 
-/** What is asked of a pod and not of a template. */
+/** Checks that apply to pods but not to templates. */
 export function podOnlyErrors(spec: JsonObject): FieldError[] {
   const tokens =
     textAt(spec, "serviceAccountName") !== ""

@@ -161,7 +161,7 @@ function podChangeErrors(pod: KubernetesObject, oldPod: KubernetesObject): Field
   return [...errors, forbidden("spec", `pod updates may not change fields other than ${changeable}\n${diff}`)];
 }
 
-/** What `/ephemeralcontainers` takes: more of them, and no change of those that are there. */
+/** Validates an `/ephemeralcontainers` update: containers can be added, but not changed or removed. */
 export function ephemeralContainerErrors(pod: KubernetesObject, oldPod: KubernetesObject): FieldError[] {
   const spec = objectAt(pod, "spec");
   const field = "spec.ephemeralContainers";
@@ -182,7 +182,8 @@ export function ephemeralContainerErrors(pod: KubernetesObject, oldPod: Kubernet
 }
 
 /**
- * How many seconds a pod has to end: none where nobody runs it.
+ * Returns a pod's deletion grace period in seconds: 0 if it is unscheduled or has terminated.
+ *
  * @see Kubernetes, CheckGracefulDelete in pkg/registry/core/pod
  */
 export function podGrace(pod: KubernetesObject, asked: number | undefined): number {
@@ -198,7 +199,7 @@ export const podRules: Readonly<Record<string, KindRules>> = {
     create: newPod,
     check: newPodErrors,
     checkUpdate: podChangeErrors,
-    // Whoever changes a pod is a controller.
+    // Warn only on create, because pod updates usually come from controllers.
     warnings: (pod, old) => (old === undefined ? podWarnings(pod) : []),
   },
 };

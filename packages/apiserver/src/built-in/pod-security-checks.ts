@@ -1,12 +1,11 @@
 import { byCodeUnit, type JsonObject, type KubernetesObject } from "@slipway/objects";
 import { numberAt, objectAt, objectsAt, textAt, textsAt, valueAt } from "./fields.ts";
 
-/** The pod security standards: what `baseline` and `restricted` forbid, in Kubernetes' words. */
+/** The `baseline` and `restricted` Pod Security Standards, with Kubernetes' messages. */
 
 /** `privileged`, `baseline` or `restricted`, as of a minor version of Kubernetes. */
 export interface SecurityLevel {
   readonly level: string;
-  /** `latest`: as of the newest one. */
   readonly version: "latest" | number;
 }
 
@@ -17,12 +16,11 @@ export interface Violation {
   readonly detail: string;
 }
 
-/** What a check looks at. */
 interface Pod {
   readonly annotations: Readonly<Record<string, string>>;
   readonly spec: JsonObject;
   readonly security: JsonObject;
-  /** In the order in which they are named. */
+  /** In the order in which messages list them. */
   readonly containers: readonly Container[];
 }
 
@@ -34,9 +32,13 @@ interface Container {
 
 interface Check {
   readonly level: "baseline" | "restricted";
-  /** The minor version with which it came. @default 0 */
+  /**
+   * The minor version that introduced the check.
+   *
+   * @default 0
+   */
   readonly since?: number | undefined;
-  /** A weaker check that it takes the place of. */
+  /** A weaker check that this one overrides. */
   readonly replaces?: Check | undefined;
   find(pod: Pod, minor: number): Violation | undefined;
 }
@@ -53,7 +55,7 @@ const setters = (isPod: boolean, names: readonly string[]): string =>
 const namesOf = (containers: readonly Container[]): readonly string[] => containers.map(({ name }) => name);
 
 const isWindows = ({ spec }: Pod): boolean => textAt(spec, "os", "name") === "windows";
-/** Root in a user namespace is nobody outside of it. */
+/** Root inside a user namespace is unprivileged on the host. */
 const hasOwnUsers = ({ spec }: Pod, minor: number): boolean => minor >= 35 && valueAt(spec, "hostUsers") === false;
 
 const appArmorKey = "container.apparmor.security.beta.kubernetes.io/";
@@ -241,7 +243,7 @@ const seccomp: Check = {
   },
 };
 
-/** With the minor version since which each is allowed. */
+/** Safe sysctls, each with the minor version that first allowed it. */
 const sysctls: Readonly<Record<string, number>> = {
   "kernel.shm_rmid_forced": 0,
   "net.ipv4.ip_local_port_range": 0,
@@ -364,14 +366,14 @@ const someSeccomp: Check = {
   },
 };
 
-/** In the order in which they are told. */
+/** In reporting order. */
 const checks: readonly Check[] = [
   ...[appArmor, capabilities, hostNamespaces, hostPaths, hostPorts, probeHosts, privileged, procMount, seLinux],
   ...[seccomp, forbiddenSysctls, windowsHostProcess],
   ...[privilegeEscalation, fewCapabilities, alwaysMasked, fewVolumes, nonRoot, nonZeroUser, someSeccomp],
 ];
 
-/** With it the last check came or changed. */
+/** The last minor version that added or changed a check. */
 const newestMinor = 35;
 
 export function findViolations(

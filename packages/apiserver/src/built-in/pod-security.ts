@@ -16,16 +16,16 @@ import { findViolations, type SecurityLevel, type Violation } from "./pod-securi
 const prefix = "pod-security.kubernetes.io/";
 const levels = ["privileged", "baseline", "restricted"] as const;
 
-/** What the labels of a namespace ask of its pods. */
+/** The Pod Security levels set by a namespace's labels. */
 interface SecurityPolicy {
   readonly enforce: SecurityLevel;
   readonly audit: SecurityLevel;
   readonly warn: SecurityLevel;
-  /** Labels that cannot be read. */
+  /** Errors for invalid labels. */
   readonly errors: readonly FieldError[];
 }
 
-/** Where kinds that make pods have the template. */
+/** The path of the pod template in each workload resource. */
 const templates: Readonly<Record<string, readonly string[]>> = {
   "/podtemplates": ["template"],
   "/replicationcontrollers": ["spec", "template"],
@@ -37,7 +37,7 @@ const templates: Readonly<Record<string, readonly string[]>> = {
   "batch/jobs": ["spec", "template"],
 };
 
-/** These change nothing that counts. */
+/** Subresources that cannot affect pod security. */
 const harmless: ReadonlySet<string> = new Set("attach binding eviction exec log portforward proxy status".split(" "));
 
 export interface PodSecurityOptions {
@@ -46,7 +46,7 @@ export interface PodSecurityOptions {
 }
 
 /**
- * Holds pods to the security standard that the labels of their namespace name.
+ * Enforces the Pod Security Standard set by the labels of a pod's namespace.
  *
  * @see Kubernetes, the PodSecurity admission plugin
  */
@@ -66,14 +66,14 @@ export function podSecurity({ client, findNamespace }: PodSecurityOptions): Admi
       if (isPod && oldObject !== undefined && !hasOtherImages(object, oldObject)) return;
       const namespace = await findNamespace(caller, review.namespace);
       const policy = readPolicy(namespace?.metadata.labels);
-      // A template has the metadata and spec of a pod, without apiVersion and kind; only those two are judged.
+      // The cast is safe because the checks read only `metadata` and `spec`.
       const pod = isPod ? object : (objectAt(object, ...(path ?? [])) as unknown as KubernetesObject);
       judge(pod, policy, { caller, review, isPod });
     },
   };
 }
 
-/** Throws when the pod is refused; a kind that makes pods is only warned. */
+/** Throws if a pod violates the enforced level. Workloads are never rejected. */
 function judge(
   pod: KubernetesObject,
   { enforce, audit, warn, errors }: SecurityPolicy,
@@ -108,7 +108,7 @@ function readPolicy(labels: Readonly<Record<string, string>> = {}): SecurityPoli
   const refuse = (label: string, value: string, why: string): void => {
     errors.push(refused(`metadata.labels[${label}]`, value, why));
   };
-  /** @param unreadable what counts instead of a level that is none */
+  /** @param unreadable the fallback for an invalid level */
   const levelOf = (mode: string, unreadable: string): string | undefined => {
     const label = prefix + mode;
     const value = labels[label];
@@ -133,7 +133,7 @@ function readPolicy(labels: Readonly<Record<string, string>> = {}): SecurityPoli
     version: versionOf("audit") ?? "latest",
   } as const;
   const [warnLevel, warnVersion] = [levelOf("warn", "privileged"), versionOf("warn")];
-  // Who enforces is warned of as much.
+  // `warn` defaults to the `enforce` level.
   const isSame = warnLevel === undefined && isEnforced && enforce.level !== "privileged";
   const warn: SecurityLevel = isSame
     ? { level: enforce.level, version: warnVersion ?? enforce.version }
@@ -157,7 +157,7 @@ function hasOtherImages(pod: KubernetesObject, old: KubernetesObject): boolean {
   );
 }
 
-/** Refuses labels that cannot be read, and warns of the pods that a stricter level would not let in. */
+/** Rejects invalid labels, and warns about existing pods that violate a new `enforce` level. */
 async function checkNamespace(
   caller: Caller,
   namespace: KubernetesObject,
@@ -182,7 +182,7 @@ async function checkNamespace(
   for (const warning of warnings) caller.warn(warning);
 }
 
-/** One for all pods that violate the same rules: `a (and 2 other pods): host namespaces`. */
+/** Returns one warning per group of pods with the same violations: `a (and 2 other pods): host namespaces`. */
 function podWarnings(pods: readonly KubernetesObject[], enforce: SecurityLevel): readonly string[] {
   const byReasons = new Map<string, string[]>();
   for (const pod of pods) {

@@ -18,9 +18,7 @@ import { forbidden as forbiddenField, missing, unsupported } from "./checks.ts";
 import { numberAt, objectAt, objectsAt, textAt, textMapAt, textsAt, valueAt, withValueAt } from "./fields.ts";
 import { podOnlyErrors, podSpecErrors } from "./pod-checks.ts";
 
-/** The subresources of pods. */
 
-/** Sets a condition of the pod. */
 function withCondition(pod: KubernetesObject, condition: JsonObject, now: Date): KubernetesObject {
   const conditions = objectsAt(pod, "status", "conditions");
   const next = { ...condition, lastProbeTime: null, lastTransitionTime: formatTime(now) };
@@ -151,9 +149,9 @@ export function readConnectionOptions(kind: string): (query: URLSearchParams) =>
 }
 
 /**
- * Logs, `exec`, `attach` and port forwarding are up to the pod's node, and no node runs containers here.
+ * Handles logs, `exec`, `attach` and port forwarding. These need a kubelet, so most requests are rejected.
  *
- * @returns the logs of a pod without a node, which has none
+ * @returns an empty log for an unscheduled pod
  * @see Kubernetes, LogLocation and streamLocation in pkg/registry/core/pod
  */
 export async function askNode(task: Task, what: "log" | "exec" | "attach" | "portforward"): Promise<string> {

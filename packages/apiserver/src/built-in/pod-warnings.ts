@@ -27,8 +27,8 @@ const oldVolumes: Readonly<Record<string, string>> = {
 };
 
 /**
- * @param pod a pod, or the template of one
- * @param at where it stands: `spec.template` @default an object of its own
+ * @param pod a pod or pod template
+ * @param at the path of a template, such as `spec.template`; empty for a pod
  * @see Kubernetes, warningsForPodSpecAndMeta in pkg/api/pod
  */
 export function podWarnings(pod: JsonObject, at = ""): string[] {
@@ -127,7 +127,7 @@ function containerWarnings(container: JsonObject, at: string): string[] {
   ];
 }
 
-/** Each pair of ports can give a warning. */
+/** Bounds the number of warnings, which is quadratic in the number of ports. */
 const maxComparedPorts = 200;
 
 function portWarnings(containers: readonly (readonly [container: JsonObject, at: string])[]): string[] {

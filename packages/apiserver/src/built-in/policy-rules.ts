@@ -49,7 +49,9 @@ import { labelSelector, toleration } from "./selector-checks.ts";
 import { systemPriorities } from "./system-priorities.ts";
 import { intOrPercent, notAboveAll } from "./workload-rules.ts";
 
-/** Autoscalers, budgets, quotas, ranges, priorities, runtimes and leases. */
+/**
+ * Rules for autoscalers, PodDisruptionBudgets, ResourceQuotas, LimitRanges, PriorityClasses, RuntimeClasses and Leases.
+ */
 
 const target: Check = (value, at) => {
   const type = textAt(value, "type");
@@ -81,7 +83,7 @@ const resourceMetric: Check = all(
   },
 );
 
-/** An external metric has either a total or an average per pod as target. */
+/** An external metric must target either a total value or a per-pod average. */
 const eitherTotal: Check = (source, at) => {
   const given = ["value", "averageValue"].filter((name) => valueAt(source, "target", name) !== undefined);
   const of = "a target value for metric or a per-pod target";
@@ -224,7 +226,7 @@ function fitsScope(scope: string, resource: string): boolean {
   return !isPodScope || terminatingOnly.test(resource);
 }
 
-/** Scopes that hold for a pod or not: there is nothing to compare. */
+/** Boolean scopes, which take no values. */
 const plainScopes = ["Terminating", "NotTerminating", "BestEffort", "NotBestEffort", "CrossNamespacePodAffinity"];
 
 function scopeErrors(quota: KubernetesObject): FieldError[] {

@@ -15,14 +15,14 @@ import { listAt, numberAt, objectAt, objectsAt, textAt, textsAt, valueAt } from 
 import { qualityOfService } from "./pod-rules.ts";
 import { isExtendedResource } from "./resource-checks.ts";
 
-/** What objects use of a ResourceQuota: the same for those who count and those who refuse. */
+/** Computes ResourceQuota usage for both the quota controller and admission. */
 
-/** What a quota can say about the objects of a kind, beside `count/<resource>.<group>`. */
+/** The quota evaluator for a kind, covering resources other than `count/<resource>.<group>`. */
 interface Measure {
-  /** Whether a quota of that name is about these objects. */
+  /** Whether this kind consumes the named quota resource. */
   counts(resource: string): boolean;
   usage(object: KubernetesObject, now: Date): Amounts;
-  /** Whether the object is in the scope. @default it is in none */
+  /** If omitted, the kind matches no scope. */
   isInScope?(object: KubernetesObject, scope: Scope): boolean;
 }
 
@@ -35,7 +35,7 @@ interface Scope {
 const one = parseQuantity("1");
 const zero = parseQuantity("0");
 
-/** What is never counted: Events, and what is not stored. */
+/** Resources that quotas ignore: Events and kinds that are never stored. */
 const uncounted: ReadonlySet<string> = new Set([
   "/bindings",
   "/componentstatuses",
@@ -68,7 +68,7 @@ const measures: Readonly<Record<string, Measure>> = {
   },
 };
 
-/** Kinds that were counted by their own name before there was `count/`. */
+/** Counts objects under a legacy name without the `count/` prefix. */
 function byName(name: string): Measure {
   return { counts: (resource) => resource === name, usage: () => new Map([[name, one]]) };
 }
@@ -84,17 +84,17 @@ export function isCounted({ group, resource }: GroupResource): boolean {
   return !uncounted.has(`${group}/${resource}`);
 }
 
-/** Whether a quota for `resource` is about the objects of a kind. */
+/** Whether a quota on `resource` applies to a kind. */
 export function limits(resource: string, kind: GroupResource): boolean {
   return resource === countName(kind) || measureOf(kind)?.counts(resource) === true;
 }
 
-/** Everything that the object uses, by the names that quotas have for it. */
+/** Returns an object's usage, by quota resource name. */
 export function usageOf(object: KubernetesObject, kind: GroupResource, now: Date): Amounts {
   return new Map([[countName(kind), one], ...(measureOf(kind)?.usage(object, now) ?? [])]);
 }
 
-/** Whether the scopes of the quota, all of them, hold for the object. */
+/** Whether the object matches all of the quota's scopes. */
 export function isInScopes(object: KubernetesObject, kind: GroupResource, quota: KubernetesObject): boolean {
   const scopes = [
     ...textsAt(quota, "spec", "scopes").map((scopeName) => ({ scopeName, operator: "Exists", values: [] })),
@@ -107,7 +107,7 @@ export function isInScopes(object: KubernetesObject, kind: GroupResource, quota:
   return scopes.every((scope) => measureOf(kind)?.isInScope?.(object, scope) === true);
 }
 
-/** As a label selector would, with each name as the value of a label. */
+/** Matches like a label selector, treating each name as a label value. */
 function selects({ operator, values }: Scope, names: readonly string[]): boolean {
   if (operator === "Exists") return names.length > 0;
   if (operator === "DoesNotExist") return names.length === 0;
@@ -115,13 +115,13 @@ function selects({ operator, values }: Scope, names: readonly string[]): boolean
   return names.length === 0 || names.some((name) => !values.includes(name));
 }
 
-/** The resources of which each container must say what it needs, once a quota limits them. */
+/** Resources that every container must specify if a quota limits them. */
 const demanded: readonly string[] = ["cpu", "limits.cpu", "limits.memory", "memory", "requests.cpu", "requests.memory"];
 
 /**
- * Which containers of a pod do not say what they need of the resources: `limits.memory for: web; requests.cpu for: web`.
+ * Lists the containers that omit required resources: `limits.memory for: web; requests.cpu for: web`.
  *
- * @returns `undefined` when all do, or the pod says it for all of them
+ * @returns `undefined` if nothing is missing or the pod sets pod-level resources
  */
 export function missingAmounts(pod: KubernetesObject, resources: readonly string[]): string | undefined {
   const spec = objectAt(pod, "spec");
@@ -152,7 +152,7 @@ function isOfPods(resource: string): boolean {
   return prefix === "requests" && isExtendedResource(name);
 }
 
-/** Pods that have ended, or are long overdue, use nothing but their place in the storage. */
+/** Pods that have terminated or are past their deletion grace period count only toward `count/pods`. */
 function podUsage(pod: KubernetesObject, now: Date): Amounts {
   if (isOver(pod, now)) return new Map();
   const spec = objectAt(pod, "spec");
@@ -237,7 +237,7 @@ function attributeClassesOf({ spec, status }: KubernetesObject): readonly string
   ].filter(Boolean);
 }
 
-/** Counts the node ports that a Service will have: they may not be given out yet. */
+/** Includes node ports that have not been allocated yet. */
 function serviceUsage({ spec }: KubernetesObject): Amounts {
   const type = textAt(spec, "type");
   const ports = objectsAt(spec, "ports");

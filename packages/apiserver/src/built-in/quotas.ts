@@ -19,14 +19,14 @@ import { isCounted, isInScopes, isTerminating, limits, missingAmounts, usageOf }
 
 const kind: GroupVersionKind = { group: "", version: "v1", kind: "ResourceQuota" };
 
-/** A write that waits until it is known whether it fits. */
+/** A write waiting for quota evaluation. */
 interface Claimant {
   readonly review: Review & { readonly object: KubernetesObject };
   readonly accept: () => void;
   readonly refuse: (error: unknown) => void;
 }
 
-/** A quota, and what is used of it once all who have been let in are there. */
+/** A quota and its usage, including the writes admitted so far. */
 interface Account {
   readonly quota: KubernetesObject;
   readonly hard: Amounts;
@@ -39,14 +39,14 @@ export interface QuotaOptions {
 }
 
 /**
- * Refuses what does not fit into the ResourceQuotas of its namespace. What is let in is written down in their status before
- * it is stored, so that many at once cannot take more than there is. What then is not stored after all counts until the
- * quota controller has counted again. Stands behind everything else that may refuse.
+ * Rejects writes that would exceed a ResourceQuota. Usage is recorded in the quota's status before the object is
+ * stored, so concurrent writes cannot overcommit. If the write then fails, the charge remains until the quota
+ * controller recounts. This must be the last admission step.
  *
  * @see Kubernetes, the ResourceQuota admission plugin
  */
 export function resourceQuotas({ client, now }: QuotaOptions): AdmissionStep {
-  /** Those who have come while others were looked at, by namespace. One write of a quota is for all of them. */
+  /** Writes that arrived during an evaluation, by namespace. They are batched into one quota update. */
   const waiting = new Map<string, Claimant[]>();
   const quotasIn = async (namespace: string): Promise<readonly KubernetesObject[]> =>
     (await client.list(kind, { namespace })).items;
@@ -65,7 +65,7 @@ export function resourceQuotas({ client, now }: QuotaOptions): AdmissionStep {
     waiting.delete(namespace);
   };
 
-  /** Lets in who fits into all the quotas, in order, and writes down what is used then. */
+  /** Admits, in order, the writes that fit every quota, and records the new usage. */
   const settle = async (claimants: readonly Claimant[], quotas: readonly KubernetesObject[]): Promise<void> => {
     const before = quotas.map(accountOf);
     let accounts: readonly Account[] = before;
@@ -82,7 +82,7 @@ export function resourceQuotas({ client, now }: QuotaOptions): AdmissionStep {
     const changed = accounts.filter((account, index) => account !== before[index]);
     const overtaken = (await Promise.all(changed.map(write))).filter((name) => name !== undefined);
     if (overtaken.length > 0) {
-      // Those that could be written hold the charge already.
+      // Retry only the quotas that conflicted; the others are already charged.
       const present = await quotasIn(quotas[0]?.metadata.namespace ?? "");
       return settle(
         fitting,
@@ -92,7 +92,7 @@ export function resourceQuotas({ client, now }: QuotaOptions): AdmissionStep {
     for (const { accept } of fitting) accept();
   };
 
-  /** @returns the name of the quota if somebody else has written it meanwhile */
+  /** @returns the quota's name if the update conflicted */
   const write = async ({ quota, used }: Account): Promise<string | undefined> => {
     const { namespace = "", name = "", resourceVersion = "" } = quota.metadata;
     const operations: readonly JsonPatchOperation[] = [
@@ -130,7 +130,7 @@ export function resourceQuotas({ client, now }: QuotaOptions): AdmissionStep {
   };
 }
 
-/** Of most kinds only the number counts. */
+/** Whether a write can increase usage. For most kinds, only a create can. */
 function mayUseMore({ kind: served, operation, subresource, object, oldObject }: Review): boolean {
   if (!isCounted(groupResource(served))) return false;
   const address = [served.group, served.names.plural, subresource].join("/");
@@ -154,9 +154,9 @@ function accountOf(quota: KubernetesObject): Account {
 }
 
 /**
- * The accounts with what the write adds to them; those that it does not concern are the same objects.
+ * Adds a write's usage to the accounts. Unaffected accounts keep their identity.
  *
- * @throws {ApiStatusError} `Forbidden` when it does not fit into one of them
+ * @throws {ApiStatusError} `Forbidden` if a quota would be exceeded
  */
 function charge(
   accounts: readonly Account[],
@@ -195,7 +195,7 @@ function charge(
   });
 }
 
-/** What is used less than before is given back by the quota controller alone. */
+/** Ignores decreases, because only the quota controller lowers usage. */
 function increase(now: Amounts, before: Amounts): Amounts {
   return new Map(
     Array.from(now, ([name, amount]): [string, Quantity] => {

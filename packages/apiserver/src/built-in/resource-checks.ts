@@ -23,7 +23,7 @@ export function quantityOf(value: JsonValue | undefined): Quantity {
   return value === undefined ? zero : parseQuantity(String(value));
 }
 
-/** As near as a number can be: for ratios. */
+/** Approximates a quantity as a float, for computing ratios. */
 export function toNumber({ unscaled, exponent }: Quantity): number {
   return Number(`${unscaled}e${exponent}`);
 }
@@ -104,7 +104,7 @@ function pageSize(name: string): bigint {
   }
 }
 
-/** More zeros than this do not change which 64-bit numbers divide an amount. */
+/** Further trailing zeros do not affect whether a 64-bit integer divides an amount. */
 const maxZeros = 64;
 
 function toInteger({ unscaled, exponent }: Quantity): bigint {

@@ -24,22 +24,20 @@ import { objectAt, textAt, textsAt, valueAt } from "./fields.ts";
 export interface ReviewOptions {
   readonly host: Pick<ServerHost, "now">;
   readonly authorize: Authorizer;
-  /** What the rules of a user are read from. Absent: nobody knows them. */
+  /** The RBAC roles used to list a user's rules. If omitted, rules cannot be listed. */
   readonly roles?: (() => Promise<RoleIndex>) | undefined;
-  /** Absent: no token is known. */
+  /** If omitted, no token authenticates. */
   readonly tokens?: Pick<ServiceAccountTokens, "review"> | undefined;
 }
 
-/** A question that is asked by creating an object: the answer is its status, and nothing is stored. */
+/** A review kind. The client creates an object and receives the answer in its status; nothing is stored. */
 interface Question {
-  /** @default nothing can be wrong with it */
+  /** @default no validation */
   readonly check?: ((review: KubernetesObject) => readonly FieldError[]) | undefined;
   answer(caller: Caller, review: KubernetesObject): Promise<JsonObject>;
 }
 
-/**
- * The kinds with which users ask what they and others may do, and who somebody is: `kubectl auth can-i` and `whoami`.
- */
+/** The authentication and authorization review kinds, used by `kubectl auth can-i` and `kubectl auth whoami`. */
 export function reviewKinds(options: ReviewOptions): ServedKind[] {
   const questions = questionsOf(options);
   const managers = { host: options.host, fieldSets: new FieldSetPool() };
@@ -145,7 +143,7 @@ async function reviewToken(
   }
 }
 
-/** What a review asks about. */
+/** Reads the request attributes from an access review's spec. */
 function readAccess(spec: KubernetesObject[string]): Access {
   const path = valueAt(spec, "nonResourceAttributes");
   if (path !== undefined) return { isResource: false, verb: textAt(path, "verb"), path: textAt(path, "path") };

@@ -24,7 +24,7 @@ function toScale(object: KubernetesObject): KubernetesObject {
   };
 }
 
-/** How `/scale` shows a workload: an autoscaling/v1 Scale of its replicas. */
+/** Converts between a workload and the autoscaling/v1 Scale of its `/scale` subresource. */
 export const workloadScale: Lens = {
   show: toScale,
   current: toScale,

@@ -10,7 +10,7 @@ import { addressFieldErrors, isHeadless, isReachable } from "./service-rules.ts"
 
 export const serviceNetwork = "10.96.0.0/16";
 const network = { text: serviceNetwork, base: 0x0a600000n, size: 1 << 16 };
-/** Not allocated automatically, so that users can choose from them. */
+/** The number of addresses reserved for static assignment. */
 const keptAddresses = 256;
 const ports = { first: 30_000, last: 32_767, kept: 86 };
 
@@ -222,7 +222,7 @@ function portProblems(port: number, taken: ReadonlySet<number>): string[] {
   return [`provided port is not in the valid range. The range of valid ports is ${ports.first}-${ports.last}`];
 }
 
-/** From a random place on, so that two who choose at once seldom choose the same. */
+/** Searches from a random offset, so that concurrent allocations rarely collide. */
 function anyFree(
   first: number,
   last: number,

@@ -240,7 +240,7 @@ const endpointAddress: Check = (address, at) => {
   ];
 };
 
-/** Addresses that no endpoint can have: traffic would not leave the node, or reach it. */
+/** Rejects unspecified, loopback and link-local endpoint addresses. */
 function specialAddressErrors(ip: string, at: string): FieldError[] {
   const address = parseAddress(ip);
   if (address === undefined) return [];
@@ -307,7 +307,7 @@ function sliceErrors(slice: KubernetesObject): FieldError[] {
     : [...errors, ...each("endpoints", endpoint)(slice, ""), ...each("ports", ports)(slice, "")];
 }
 
-/** What no load balancer sees yet. */
+/** Resets the status to an empty `loadBalancer`. */
 function withoutBalancer(service: KubernetesObject): KubernetesObject {
   return withValueAt(service, ["status"], { loadBalancer: {} }) as KubernetesObject;
 }

@@ -1,7 +1,7 @@
 import type { KubernetesObject } from "@slipway/objects";
 import type { AdmissionStep } from "../admission/chain.ts";
 
-/** What keeps storage from going while it is used, by kind. */
+/** The finalizers that prevent deletion of storage in use, by kind. */
 export const protections: Readonly<Record<string, string>> = {
   PersistentVolume: "kubernetes.io/pv-protection",
   PersistentVolumeClaim: "kubernetes.io/pvc-protection",
@@ -9,7 +9,7 @@ export const protections: Readonly<Record<string, string>> = {
 };
 
 /**
- * Puts a finalizer on new storage. A controller takes it off when nobody uses it any more.
+ * Adds a protection finalizer to new storage objects. A controller removes it once they are deleted and unused.
  *
  * @see Kubernetes, the admission plugin StorageObjectInUseProtection
  */

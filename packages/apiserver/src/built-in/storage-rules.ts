@@ -266,7 +266,7 @@ const attachmentSpec: Check = all(
   inside("source", named("persistentVolumeName", dns1123Subdomain)),
 );
 
-/** Drivers can come and go, but only the `allocatable` of a registered one can change. */
+/** Drivers can be added and removed, but `allocatable` is the only mutable field of an existing one. */
 function csiNodeChangeErrors(node: KubernetesObject, old: KubernetesObject): FieldError[] {
   const before = new Map(objectsAt(old, "spec", "drivers").map((driver) => [driver.name, driver]));
   const changed = objectsAt(node, "spec", "drivers").filter(

@@ -46,7 +46,7 @@ export const scaleTable: TableColumns = {
   ],
 };
 
-/** The columns of a kind, as its data describes them. */
+/** Builds a kind's table from its generated column definitions. */
 export function tableOf({ columns, type }: KubernetesKind): TableColumns {
   if (columns === undefined) return plainTable;
   const own = cells[type] ?? {};
@@ -98,7 +98,7 @@ const joined =
   (object) =>
     textsAt(object, ...path.split(".")).join(separator) || otherwise;
 
-/** The first few of a list, and how many more there are. */
+/** Formats the first `most` items and a count of the rest. */
 function few(items: readonly string[], most: number, total = items.length): string {
   if (total === 0) return "<none>";
   const shown = items.slice(0, most).join(",");
@@ -409,7 +409,7 @@ const flag =
 
 const size = (value: JsonValue | undefined): number => Object.keys(objectAt(value)).length;
 
-/** `fast (default)`: as one of the annotations says. */
+/** Appends `(default)` to the name if one of the given annotations is `true`. */
 const className =
   (...marks: readonly string[]): Cell =>
   ({ metadata: { name = "", annotations = {} } }) =>

@@ -36,7 +36,7 @@ const form: Form = {
 const defaultSeconds = 3_600;
 const leastSeconds = 600;
 
-/** `/token` of ServiceAccounts: a token for each object that is created there (`kubectl create token`). */
+/** The `token` subresource of ServiceAccounts, used by `kubectl create token`. */
 export function tokenSubresource(options: TokenRequestOptions): Subresource {
   return {
     name: "token",
@@ -67,7 +67,7 @@ const lifecycle: Lifecycle = {
   unconditionalUpdate: true,
 };
 
-/** Whole numbers above 2^53 are too long anyway. */
+/** Precision loss above 2^53 is harmless, because such values exceed the maximum anyway. */
 function secondsOf(request: KubernetesObject): number {
   return Number(valueAt(request, "spec", "expirationSeconds") ?? defaultSeconds);
 }
@@ -102,7 +102,7 @@ async function answer(
   });
 }
 
-/** The object with which the token is to end. */
+/** Looks up the object that the token is bound to. */
 async function findReferred(
   reference: JsonObject,
   account: KubernetesObject,

@@ -8,8 +8,8 @@ export { compilePredicate } from "../cel/predicate.ts";
 export { readCustomSchema } from "../custom/read-custom-schema.ts";
 
 /**
- * Finds what kube-apiserver would refuse in a new object that holds expressions: a CustomResourceDefinition, an admission
- * policy, the configuration of a webhook.
+ * Validates a new CustomResourceDefinition, admission policy or webhook configuration as kube-apiserver would,
+ * including its CEL expressions.
  */
 export function findErrorsWithExpressions(object: JsonObject, kind: KubernetesKind): readonly FieldError[] {
   return findBuiltInErrors(object, kind, definitionRules[kind.type] ?? admissionRules[kind.type]);

@@ -275,7 +275,7 @@ export const volumeSources: Readonly<Record<string, Check>> = {
   vsphereVolume: required("volumePath"),
 };
 
-/** Kubernetes looks for an `emptyDir` first, and then in the order of the type; `name` is not among them. */
+/** Kubernetes checks `emptyDir` first, then the other sources in struct order. */
 const sourceNames = new Set(["emptyDir", ...(findType("core.v1.Volume")?.fields.keys() ?? [])]);
 sourceNames.delete("name");
 

@@ -2,9 +2,9 @@ import { dns1035Label, dns1123Subdomain, type FieldError, type JsonObject } from
 import { below, type Check, missing, refused } from "./checks.ts";
 import { numberAt, objectAt, textAt, valueAt } from "./fields.ts";
 
-/** Checks of what objects say about webhooks, those of admission and those that convert. */
+/** Validation shared by admission and conversion webhooks. */
 
-/** A `clientConfig`. @see Kubernetes, k8s.io/apiserver/pkg/util/webhook/validation.go */
+/** Validates a `clientConfig`. */
 export const webhookAddress: Check = (config, at) => {
   const [url, service] = [valueAt(config, "url"), valueAt(config, "service")];
   if ((url === undefined) === (service === undefined)) {
@@ -34,7 +34,7 @@ function urlErrors(url: string, at: string): FieldError[] {
 function serviceErrors(service: JsonObject, at: string): FieldError[] {
   const port = numberAt(service, "port") ?? 443;
   return [
-    // Kubernetes takes the one for the other.
+    // Kubernetes swaps these two field paths in its errors.
     ...(textAt(service, "namespace") === "" ? [missing(`${at}.name`)] : []),
     ...(textAt(service, "name") === "" ? [missing(`${at}.namespace`)] : []),
     ...(port >= 1 && port <= 65_535
@@ -58,7 +58,7 @@ function pathErrors(path: string, at: string): FieldError[] {
   ];
 }
 
-/** The versions of a review that a webhook knows. */
+/** Validates `admissionReviewVersions` or `conversionReviewVersions`. */
 export function reviewVersionErrors(versions: readonly string[], at: string, whenNone = ""): FieldError[] {
   if (versions.length === 0) return [missing(at, whenNone)];
   const isKnown = versions.some((version) => version === "v1" || version === "v1beta1");

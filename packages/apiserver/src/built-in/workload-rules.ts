@@ -37,7 +37,6 @@ import { isUsableSelector, labelSelector } from "./selector-checks.ts";
 
 const notMatching = "`selector` does not match template `labels`";
 
-/** Validates a pod template. */
 export function templateErrors(template: JsonObject, at: string): FieldError[] {
   const labels = textMapAt(template, "metadata", "labels");
   const annotations = textMapAt(template, "metadata", "annotations");

@@ -12,19 +12,23 @@ import { storedPolicies } from "./stored-policies.ts";
 import { readValidatingPolicy, validatingPolicies } from "./validating.ts";
 
 export interface DeclaredAdmissionOptions {
-  /** Of the cluster that has the policies and webhooks. */
+  /** A client for the cluster that stores the policies and webhook configurations. */
   readonly client: Pick<KubeClient, "follow" | "watch">;
-  /** Ends the watches. */
+  /** Stops the watches. */
   readonly signal: AbortSignal;
   readonly host: Pick<ServerHost, "logError" | "uuid">;
   readonly surroundings: PolicySurroundings;
   readonly authorize: Authorizer;
   readonly callWebhook: CallWebhook;
-  /** Admission plugins that are off, by their names in Kubernetes: `MutatingAdmissionWebhook`. @default none */
+  /**
+   * The Kubernetes names of disabled admission plugins, such as `MutatingAdmissionWebhook`.
+   *
+   * @default none
+   */
   readonly disabledPlugins?: readonly string[] | undefined;
 }
 
-/** What the policies and webhooks of a cluster demand of every write, in the order of kube-apiserver. */
+/** Returns the admission steps for a cluster's policies and webhooks, in kube-apiserver's order. */
 export function declaredAdmission(options: DeclaredAdmissionOptions): readonly AdmissionStep[] {
   const { client, signal, host, surroundings, authorize, callWebhook } = options;
   const present = (kind: string): PresentObjects =>

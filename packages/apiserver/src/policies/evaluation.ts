@@ -8,10 +8,10 @@ import type { Caller } from "../kinds/objects.ts";
 import type { Invocation } from "./invocations.ts";
 import type { Policy, PolicyVariable } from "./policy.ts";
 
-/** What the expressions of a policy may cost together. */
+/** The total cost budget for a policy's expressions. */
 const maxPolicyCost = 10_000_000;
 
-/** Says that the expressions of a policy cost too much together, in Kubernetes' words. */
+/** A policy's expressions exceeded their cost budget. */
 export class BudgetError extends Error {
   override readonly message: string = outOfBudget;
 }
@@ -21,11 +21,15 @@ export interface EvaluationOptions {
   readonly authorize: Authorizer;
   /** @default {@link maxPolicyCost} */
   readonly budget?: number | undefined;
-  /** Whether expressions may ask what somebody may do. @default true */
+  /**
+   * Whether expressions can use `authorizer`.
+   *
+   * @default true
+   */
   readonly hasAuthorizer?: boolean | undefined;
 }
 
-/** Evaluates expressions of a policy about one request. They share the values of its variables. */
+/** Evaluates a policy's expressions for one request. Variable values are shared between the expressions. */
 export class PolicyEvaluation {
   readonly scope: ExpressionScope;
   readonly #variables: VariableValues;
@@ -52,13 +56,13 @@ export class PolicyEvaluation {
     this.#known = new Map(known);
   }
 
-  /** What is left for further expressions. */
+  /** The remaining cost budget. */
   get budget(): number {
     return this.#budget;
   }
 
   /**
-   * @returns the value, or why there is none, in Kubernetes' words
+   * @returns the value, or an error with Kubernetes' message
    * @throws {BudgetError}
    */
   async evaluate({ source, program, problem }: Expression): Promise<Value | EvaluationError> {
@@ -75,7 +79,7 @@ export class PolicyEvaluation {
   }
 }
 
-/** Expressions see no managers and owners of a namespace. */
+/** `namespaceObject` omits managedFields and ownerReferences. */
 function visiblePart({ metadata, spec = {}, status = {} }: KubernetesObject): JsonObject {
   const { managedFields: _m, ownerReferences: _o, ...visible } = metadata;
   return { metadata: visible as JsonObject, spec, status };
@@ -83,12 +87,12 @@ function visiblePart({ metadata, spec = {}, status = {} }: KubernetesObject): Js
 
 type Evaluate = (program: NonNullable<Expression["program"]>) => { readonly result: Result; readonly cost: number };
 
-/** The value of `variables`: each is evaluated when it is first asked for. */
+/** The `variables` map. Each variable is evaluated on first use. */
 class VariableValues extends Mapping {
   readonly #expressions: ReadonlyMap<string, Expression>;
   readonly #evaluate: Evaluate;
   readonly #values = new Map<string, { readonly result: Result; readonly cost: number }>();
-  /** Those of an expression that may have to be evaluated again. */
+  /** Variables computed for the current expression, which may need to be evaluated again. */
   #unsettled: string[] = [];
   #cost = 0;
 
@@ -128,14 +132,14 @@ class VariableValues extends Mapping {
       : { result, cost };
   }
 
-  /** An authorizer had no answer yet: what was made of that does not count. */
+  /** Discards values that were computed while an authorization decision was pending. */
   forgetUnsettled(): void {
     for (const name of this.#unsettled) this.#values.delete(name);
     this.#unsettled = [];
     this.#cost = 0;
   }
 
-  /** What the evaluations since the last call have cost. */
+  /** Returns the cost accumulated since the last call. */
   takeCost(): number {
     const cost = this.#cost;
     this.#unsettled = [];

@@ -12,24 +12,24 @@ import { selectorMatches } from "../kinds/label-selector.ts";
 import { type Binding, formatKind, type ParamKind, type ParamRef, type Policy } from "./policy.ts";
 import type { BoundPolicy } from "./stored-policies.ts";
 
-/** One evaluation of a policy: by one binding, with one parameter. */
+/** One evaluation of a policy, for one binding and one parameter object. */
 export interface Invocation<P extends Policy> {
   readonly policy: P;
   readonly binding: Binding;
-  /** In the version that the policy's rule names. */
+  /** The request, converted to the version that the policy matched. */
   readonly review: Review;
-  /** `null` where the binding names none. */
+  /** `null` if the binding has no parameters. */
   readonly params: KubernetesObject | null;
-  /** That of the object; `null` for what is in none, and for namespaces. */
+  /** The object's namespace; `null` for cluster-scoped objects, including Namespaces. */
   readonly namespace: KubernetesObject | null;
 }
 
-/** A policy that cannot be asked. Its failure policy says what becomes of the request. */
+/** A policy that cannot be evaluated. Its `failurePolicy` decides whether the request is rejected. */
 export interface Misfit<P extends Policy> {
   readonly policy: P;
-  /** Absent when no binding can be asked. */
+  /** Absent if the problem affects all bindings. */
   readonly binding?: Binding | undefined;
-  /** In Kubernetes' words. */
+  /** The error message, as in Kubernetes. */
   readonly problem: string;
 }
 
@@ -37,10 +37,10 @@ export interface PolicySurroundings extends MatchSurroundings {
   readonly client: Pick<KubeClient, "get" | "list" | "kinds">;
 }
 
-/** Questions to the server, of which nothing is stored. Webhooks hear of them, policies do not. */
+/** Groups of review kinds, which are never stored. Webhooks apply to them, but policies do not. */
 const reviewGroups: ReadonlySet<string> = new Set(["authentication.k8s.io", "authorization.k8s.io"]);
 
-/** Who is to be asked about a request, in order. */
+/** Returns the policy evaluations that a request needs, in order. */
 export async function invocationsFor<P extends Policy>(
   policies: readonly BoundPolicy<P>[],
   review: Review,
@@ -71,7 +71,7 @@ export async function invocationsFor<P extends Policy>(
   return found;
 }
 
-/** Why a policy or a binding cannot be used, in Kubernetes' words. */
+/** A policy or binding is misconfigured. Messages match Kubernetes. */
 class ConfigurationError extends Error {}
 
 function problemOf(error: unknown): string {
@@ -83,7 +83,7 @@ interface ServedParams extends GroupVersionKind {
   readonly namespaced: boolean;
 }
 
-/** In an aggregated server, parameters are usually of a kind that only its cluster serves. */
+/** Uses discovery, because an aggregated server usually does not serve the parameter kind itself. */
 async function findParamKind({ apiVersion, kind }: ParamKind, { client }: PolicySurroundings): Promise<ServedParams> {
   const { group, version } = parseApiVersion(apiVersion);
   for (const refresh of [false, true]) {

@@ -8,7 +8,7 @@ import { type Policy, readPolicy, variablesType } from "./policy.ts";
 /** A MutatingAdmissionPolicy with its expressions compiled. */
 export interface MutatingPolicy extends Policy {
   readonly mutations: readonly Mutation[];
-  /** Whether it is asked again when the object has changed since. */
+  /** Whether the policy runs again after a later mutation (`reinvocationPolicy: IfNeeded`). */
   readonly isReinvoked: boolean;
 }
 
@@ -43,7 +43,7 @@ const results = {
 } as const;
 
 export function readMutatingPolicy(object: KubernetesObject): MutatingPolicy {
-  // Stored objects have passed the checks of their kind.
+  // The cast is safe because stored objects have been validated.
   const { mutations = [], reinvocationPolicy } = (object.spec ?? {}) as unknown as MutatingSpec;
   const { policy, environment: own } = readPolicy(object, environment);
   return {

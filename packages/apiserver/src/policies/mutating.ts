@@ -51,7 +51,7 @@ export function mutatingPolicies({ policies, surroundings, authorize }: Mutating
   };
 }
 
-/** Who was asked in the first round, and who must be asked again in the second one. */
+/** Tracks which policies ran in the first pass and which need reinvocation. */
 class Memory {
   readonly again = new Set<string>();
   last: KubernetesObject | undefined;
@@ -70,7 +70,7 @@ class Memory {
 type Asking = Pick<EvaluationOptions, "authorize" | "caller">;
 type Changeable = Review & { readonly object: KubernetesObject };
 
-/** Why a policy cannot change an object, in Kubernetes' words. */
+/** A mutation could not be applied. Messages match Kubernetes. */
 class MutationError extends Error {}
 
 class Round {
@@ -78,7 +78,7 @@ class Round {
   readonly #rounds: MutationRounds;
   readonly #memory: Memory;
   readonly #problems: string[] = [];
-  /** Whether the first of them is about an expression or what it made, and not about the policy as such. */
+  /** Whether the first problem came from an expression or its result, rather than from the policy's configuration. */
   #isInvalid = false;
   #hasMutated = false;
   #review: Changeable;
@@ -131,7 +131,7 @@ class Round {
     }
   }
 
-  /** @throws {ApiStatusError} when a policy failed whose failures count */
+  /** @throws {ApiStatusError} if a policy with `failurePolicy: Fail` failed */
   end(): KubernetesObject {
     if (this.#hasMutated) {
       this.#memory.changed();
@@ -150,7 +150,7 @@ function isProblem(error: unknown): error is Error {
   return [BudgetError, MutationError, UnfitValue].some((type) => error instanceof type);
 }
 
-/** The object as one mutation leaves it, with defaults for what it brings. */
+/** Applies one mutation and defaults the result. */
 async function mutated(
   { patchType, expression }: Mutation,
   invocation: Invocation<MutatingPolicy> & { readonly review: Changeable },
@@ -170,7 +170,7 @@ async function mutated(
   return object;
 }
 
-/** Custom kinds are found a little later there: so a kind without fields of its own cannot be changed. */
+/** Merges an apply configuration into the object. Fails if the kind has no field manager. */
 function merged(review: Changeable, changes: JsonObject): KubernetesObject {
   const { kind, subresource, object } = review;
   const below = kind.subresources?.find(({ name }) => name === subresource);

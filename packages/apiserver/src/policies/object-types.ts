@@ -7,9 +7,9 @@ import type { ServedKind } from "../kinds/kind.ts";
 const declared = new WeakMap<ServedKind, { readonly type: DeclaredType | undefined }>();
 
 /**
- * The type that expressions see in the objects of a kind, as its published schema describes them.
+ * Returns the CEL type of a kind's objects, derived from its OpenAPI schema.
  *
- * @returns `undefined` when the schema says too little
+ * @returns `undefined` if the schema does not determine a type
  */
 export function typeOfObjects(kind: ServedKind): DeclaredType | undefined {
   const known = declared.get(kind);
@@ -23,7 +23,7 @@ export function typeOfObjects(kind: ServedKind): DeclaredType | undefined {
 
 const objectMeta = "meta.v1.ObjectMeta";
 
-/** Complete in itself: what it refers to is put in its place. */
+/** Returns the kind's schema with all references inlined. */
 function publishedSchema({ openApi }: ServedKind): JsonObject {
   const isKubernetes = "type" in openApi;
   const schemas = new Map(openApiSchemas([isKubernetes ? openApi.type : objectMeta]));
@@ -49,7 +49,7 @@ function refTo(name: string): JsonObject {
   return { $ref: prefix + name };
 }
 
-/** @param within the schemas around this one: whatever refers to one of them is an object without fields, as in Kubernetes */
+/** @param within the enclosing schemas; as in Kubernetes, a recursive reference becomes an object without fields */
 function withoutReferences(
   schema: JsonObject,
   schemas: ReadonlyMap<string, JsonObject>,
@@ -73,12 +73,12 @@ function withoutReferences(
     }),
     ...(items !== undefined && { items: inside(items) }),
     ...(additionalProperties !== undefined && { additionalProperties: inside(additionalProperties) }),
-    // Kubernetes' own kinds and custom ones say it in two ways.
+    // Built-in kinds mark int-or-string with a format, while CRDs use an extension.
     ...(format === "int-or-string" && { "x-kubernetes-int-or-string": true }),
   };
 }
 
-/** What has a description of its own refers to its schema inside `allOf`. */
+/** A property with its own description wraps its `$ref` in `allOf`. */
 function referenceOf({ $ref: reference, allOf }: JsonObject): string | undefined {
   if (typeof reference === "string") return reference;
   const [first] = isJsonArray(allOf) ? allOf : [];

@@ -2,16 +2,16 @@ import { type Budget, type JsonValue, type MutableJsonObject, setMember } from "
 import { StructValue } from "../cel/mutation.ts";
 import { formatValue, isError, List, Mapping, type Result, typeOf, Unsigned } from "../cel/value.ts";
 
-/** Says that a value of an expression cannot be a part of an object, in Kubernetes' words. */
+/** A CEL value cannot be used in an object. Messages match Kubernetes. */
 export class UnfitValue extends Error {}
 
 const stepsPerValue = 10;
 const charactersPerStep = 2;
 
 /**
- * What an expression made, as JSON.
+ * Converts a CEL value to JSON.
  *
- * @param path the name that the type of a struct must have here: `Object.spec`. @default any, for the outermost
+ * @param path the struct type expected here, such as `Object.spec`; if omitted, any type is accepted
  * @throws {UnfitValue}
  */
 export function plainJson(value: Result, budget: Budget, path?: string): JsonValue {
@@ -28,7 +28,7 @@ export function plainJson(value: Result, budget: Budget, path?: string): JsonVal
     const rule = "which matches field name path from root Object type";
     throw new UnfitValue(`type mismatch: unexpected type name "${value.typeName}", expected "${path}", ${rule}`);
   }
-  // The value of a JSON patch may be for any place.
+  // A JSONPatch value can target any path, so it can have any type.
   const own = value instanceof StructValue && value.typeName !== "JSONPatch" ? value.typeName : path;
   const object: MutableJsonObject = {};
   for (const [key, member] of value) {

@@ -13,16 +13,16 @@ import { structType, Type, types } from "../cel/type.ts";
 /** What validating and mutating policies have in common, with their expressions compiled. */
 export interface Policy {
   readonly name: string;
-  /** `Fail` or `Ignore`: what becomes of a request when the policy itself fails. */
+  /** `Fail` or `Ignore`: how to handle a request when the policy cannot be evaluated. */
   readonly failurePolicy: string;
   readonly constraints: MatchConstraints;
   readonly conditions: readonly MatchCondition[];
   readonly variables: readonly PolicyVariable[];
-  /** Of the objects that parametrize it. @default it has no parameters */
+  /** Absent if the policy has no parameters. */
   readonly paramKind?: ParamKind | undefined;
 }
 
-/** Other expressions know it as `variables.NAME`. */
+/** Available to other expressions as `variables.NAME`. */
 export interface PolicyVariable {
   readonly name: string;
   readonly expression: Expression;
@@ -33,7 +33,7 @@ export interface ParamKind {
   readonly kind: string;
 }
 
-/** Puts a policy into force. */
+/** A binding of a validating or mutating admission policy. */
 export interface Binding {
   readonly name: string;
   readonly policyName: string;
@@ -50,12 +50,12 @@ export interface ParamRef {
   readonly parameterNotFoundAction?: string | undefined;
 }
 
-/** As Kubernetes names kinds in its texts: `apps/v1, Kind=Deployment`, `/v1, Kind=Pod`. */
+/** Formats a kind as in Kubernetes' messages: `apps/v1, Kind=Deployment`, `/v1, Kind=Pod`. */
 export function formatKind({ group, version, kind }: GroupVersionKind): string {
   return `${group}/${version}, Kind=${kind}`;
 }
 
-/** The part of a policy's spec that all policies have. It was read into its type, so nothing else is there. */
+/** The spec fields shared by validating and mutating policies. */
 interface PolicySpec {
   readonly failurePolicy?: string;
   readonly matchConstraints?: MatchConstraints;
@@ -67,12 +67,12 @@ interface PolicySpec {
 /** The name of the type of `variables`. */
 export const variablesType = "kubernetes.variables";
 
-/** @param base what the expressions of all policies of the sort may use @default that of validating policies */
+/** @param base the CEL environment for this kind of policy; defaults to the one for validating policies */
 export function readPolicy(
   { metadata, spec }: KubernetesObject,
   base: Environment = admissionEnvironment,
 ): { readonly policy: Policy; readonly environment: Environment } {
-  // Stored objects have passed the checks of their kind.
+  // The cast is safe because stored objects have been validated.
   const { failurePolicy = "Fail", matchConstraints = {}, ...rest } = (spec ?? {}) as unknown as PolicySpec;
   const { environment, variables } = withVariables(rest, base);
   const policy: Policy = {
@@ -91,7 +91,7 @@ function withParams(base: Environment, { paramKind }: PolicySpec): Environment {
   return { ...base, variables: new Map([...base.variables, ["params", types.dyn]]) };
 }
 
-/** A variable may use those before it. Match conditions use none. */
+/** A variable can refer to earlier variables. Match conditions cannot refer to any. */
 function withVariables(
   spec: PolicySpec,
   base: Environment,
@@ -116,7 +116,7 @@ function withVariables(
   return { environment, variables: read };
 }
 
-/** Others know nothing about the fields of a variable, only whether it is a list or a map. */
+/** Keeps primitive, list and map types. Structs and other types become `dyn`. */
 function typeOfVariable(type: Type): Type {
   if (type.kind === "list" || type.kind === "map") {
     return new Type(type.kind, type.name, type.parameters.map(typeOfVariable));
@@ -130,7 +130,7 @@ export function readBinding({ metadata, spec }: KubernetesObject): Binding {
     matchResources = {},
     paramRef,
     validationActions = [],
-    // Checked when it was stored.
+    // The cast is safe because stored objects have been validated.
   } = (spec ?? {}) as unknown as {
     readonly policyName?: string;
     readonly matchResources?: MatchConstraints;

@@ -2,7 +2,7 @@ import type { KubernetesObject } from "@slipway/objects";
 import type { PresentObjects } from "@slipway/objects/cluster";
 import { type Binding, type Policy, readBinding } from "./policy.ts";
 
-/** A policy with the bindings that put it into force; there is at least one. */
+/** A policy and its bindings, of which there is at least one. */
 export interface BoundPolicy<P extends Policy> {
   readonly policy: P;
   readonly bindings: readonly Binding[];
@@ -11,11 +11,11 @@ export interface BoundPolicy<P extends Policy> {
 export interface StoredPoliciesOptions<P extends Policy> {
   readonly policies: PresentObjects;
   readonly bindings: PresentObjects;
-  /** Compiles a policy, when a request comes after a change of it. */
+  /** Compiles a policy. Called on the first request after the policy changes. */
   readonly read: (object: KubernetesObject) => P;
 }
 
-/** The policies of one sort that are in force, in the order of their names. */
+/** Returns a function that lists the bound policies of one kind, sorted by name. */
 export function storedPolicies<P extends Policy>(
   options: StoredPoliciesOptions<P>,
 ): () => Promise<readonly BoundPolicy<P>[]> {

@@ -7,11 +7,11 @@ import type { ServedKind } from "../kinds/kind.ts";
 import { typeOfObjects } from "./object-types.ts";
 import { formatKind, type ParamKind, readPolicy } from "./policy.ts";
 
-/** As the status of a policy has it. */
+/** An entry of `status.typeChecking.expressionWarnings`. */
 export interface ExpressionWarning {
   /** `spec.validations[0].expression` */
   readonly fieldRef: string;
-  /** What the expression gets wrong, for each kind. */
+  /** The type errors for each matched kind. */
   readonly warning: string;
 }
 
@@ -28,13 +28,13 @@ interface ResourceRule {
 }
 
 /**
- * Where the validations of a ValidatingAdmissionPolicy do not fit the kinds that it names: they would fail for each object.
- * Rules with wildcards name none.
+ * Type-checks the validations of a ValidatingAdmissionPolicy against the kinds it matches. Rules with wildcards are
+ * skipped.
  *
  * @see Kubernetes, k8s.io/apiserver/pkg/admission/plugin/policy/validating/typechecking.go
  */
 export function findTypeWarnings(policy: KubernetesObject, kinds: readonly ServedKind[]): readonly ExpressionWarning[] {
-  // Stored objects have passed the checks of their kind.
+  // The cast is safe because stored objects have been validated.
   const { matchConstraints, paramKind, validations = [] } = (policy.spec ?? {}) as unknown as CheckedSpec;
   const params = kinds.find(
     ({ group, version, names }) =>
@@ -57,7 +57,7 @@ export function findTypeWarnings(policy: KubernetesObject, kinds: readonly Serve
   ]);
 }
 
-/** What is known of `object` and `params`, in place of anything. */
+/** Returns an environment in which `object`, `oldObject` and `params` have schema types instead of `dyn`. */
 function environmentFor(kind: ServedKind, params: ServedKind | undefined): Environment {
   const [object, parameter] = [typeOfObjects(kind), params && typeOfObjects(params)];
   const structs = [object, parameter].flatMap((type) => (type === undefined ? [] : [structsIn(type)]));
@@ -82,7 +82,7 @@ function environmentFor(kind: ServedKind, params: ServedKind | undefined): Envir
   };
 }
 
-/** More kinds of one rule are not looked at. */
+/** Maximum number of kinds checked per rule. */
 const maxKinds = 10;
 
 function kindsToCheck(rules: readonly ResourceRule[], kinds: readonly ServedKind[]): readonly ServedKind[] {
@@ -92,7 +92,7 @@ function kindsToCheck(rules: readonly ResourceRule[], kinds: readonly ServedKind
     const named = apiGroups.toSorted(byCodeUnit).flatMap((group) =>
       apiVersions.toSorted(byCodeUnit).flatMap((version) =>
         resources.toSorted(byCodeUnit).flatMap((resource) =>
-          // Like Kubernetes, which takes the core group for any.
+          // As in Kubernetes, an empty group matches any group.
           kinds.filter(
             (kind) =>
               (group === "" || kind.group === group) && kind.version === version && kind.names.plural === resource,

@@ -18,7 +18,7 @@ export interface ValidatingPolicy extends Policy {
 
 interface Validation {
   readonly expression: Expression;
-  /** `""`: none. */
+  /** Empty if unset. */
   readonly message: string;
   readonly messageExpression: Expression | undefined;
   readonly reason: StatusReason;
@@ -40,7 +40,7 @@ interface ValidatingSpec {
 }
 
 export function readValidatingPolicy(object: KubernetesObject): ValidatingPolicy {
-  // Stored objects have passed the checks of their kind.
+  // The cast is safe because stored objects have been validated.
   const { validations = [], auditAnnotations = [] } = (object.spec ?? {}) as unknown as ValidatingSpec;
   const { policy, environment } = readPolicy(object);
   const forMessages = withoutAuthorizer(environment);
@@ -65,16 +65,16 @@ function withoutAuthorizer(environment: Environment): Environment {
   return { ...environment, variables };
 }
 
-/** Why a policy does not want a request. */
+/** The reason a policy denies a request. */
 interface Denial {
   readonly message: string;
   /** @default "Invalid" */
   readonly reason?: StatusReason | undefined;
-  /** Which of the policy's validations it is. Without one, the request is refused whatever the binding does. */
+  /** The index of the failed validation. If absent, the request is denied regardless of `validationActions`. */
   readonly index?: number | undefined;
 }
 
-/** The first denial, by whom. */
+/** The first denial, with the policy and binding that caused it. */
 interface Refusal {
   readonly policy: Policy;
   readonly binding?: Binding | undefined;
@@ -133,7 +133,7 @@ function describeForAudit({ policy, binding }: Invocation<Policy>, { message, in
   return formatJson([failure]);
 }
 
-/** Speaks of something forbidden, whatever its reason. */
+/** The message always says "forbidden", even when the status reason differs. */
 function refusedBy({ policy, binding, denial }: Refusal, review: Review): ApiStatusError {
   const by = binding === undefined ? "" : ` with binding '${binding.name}'`;
   const message = `ValidatingAdmissionPolicy '${policy.name}'${by} denied request: ${denial.message}`;
@@ -179,7 +179,7 @@ async function denialsOf(
   return denials;
 }
 
-/** Longer messages of expressions are not shown, in bytes. */
+/** Maximum size of a `messageExpression` result in bytes. Longer results are ignored. */
 const maxMessageSize = 5 * 1024;
 
 async function messageOf(
@@ -198,10 +198,10 @@ async function messageOf(
   return (isShown ? own : message.trim()) || `failed expression: ${expression.source.trim()}`;
 }
 
-/** Longer values are cut. */
+/** Longer values are truncated. */
 const maxAnnotationLength = 10 * 1024;
 
-/** What policies note in the audit log. Several bindings may give one key different values. */
+/** Collects audit annotations. Different bindings can produce different values for the same key. */
 class Annotations {
   readonly #values = new Map<string, Set<string>>();
 
@@ -214,7 +214,7 @@ class Annotations {
   }
 }
 
-/** @returns why annotations could not be made, where that refuses the request */
+/** @returns the denials caused by annotations that failed to evaluate */
 async function annotate(
   invocation: Invocation<ValidatingPolicy>,
   asked: Asked,
