@@ -16,20 +16,20 @@ import {
 
 export type Step = (run: Evaluation) => Result;
 
-/** One step into a value: `.name`, `[0]`, `.?name`. */
+/** A field selection or index: `.name`, `[0]`, `.?name`. */
 export interface Qualifier {
   readonly key: Step;
-  /** From here on, what is missing gives an optional without a value instead of an error. */
+  /** From this qualifier on, a missing value yields an empty optional instead of an error. */
   readonly isOptional: boolean;
-  /** For `has()`: gives whether there is something. */
+  /** Whether this is the presence test of `has()`. */
   readonly isTest: boolean;
 }
 
-/** A variable or other value with steps into it. */
+/** A value followed by a chain of qualifiers. */
 export interface Attribute {
   readonly base: Step;
   readonly qualifiers: readonly Qualifier[];
-  /** Beside that of the steps. A choice between two values costs nothing. */
+  /** The base cost, excluding qualifiers. It is 0 for a conditional. */
   readonly cost: 0 | 1;
 }
 
@@ -37,7 +37,7 @@ export function withQualifier(attribute: Attribute, qualifier: Qualifier): Attri
   return { ...attribute, qualifiers: [...attribute.qualifiers, qualifier] };
 }
 
-/** Each step costs one unit, unless it is optional and leads nowhere. */
+/** Each qualifier costs one unit, unless it is optional and finds nothing. */
 export function resolve({ base, qualifiers }: Attribute, run: Evaluation): Result {
   let value = base(run);
   if (qualifiers.length === 0 || isError(value)) return value;
@@ -60,14 +60,14 @@ export function resolve({ base, qualifiers }: Attribute, run: Evaluation): Resul
   return isOptional ? new Optional(value) : value;
 }
 
-/** Types of what can be looked up in a map or list. */
+/** Types that can be map keys or list indexes. */
 const keyKinds: ReadonlySet<Type["kind"]> = new Set(["bool", "double", "int", "string", "uint"]);
 
 export function findKeyProblem(key: Value): EvaluationError | undefined {
   return keyKinds.has(typeOf(key).kind) ? undefined : new EvaluationError(`invalid qualifier type: ${goTypeOf(key)}`);
 }
 
-/** `undefined` when `value` has nothing there. */
+/** Returns `undefined` if the key or index is missing. */
 function find(value: Value, key: Value): Result | undefined {
   const problem = findKeyProblem(key);
   if (problem !== undefined) return problem;

@@ -28,30 +28,30 @@ import {
 } from "./type.ts";
 import { typeOf } from "./value.ts";
 
-/** What a name or call stands for. */
+/** What an identifier or call resolves to. */
 export type Reference =
   | { readonly kind: "variable"; readonly name: string }
   | { readonly kind: "type"; readonly value: Type }
   | {
       readonly kind: "function";
       readonly definition: FunctionDefinition;
-      /** Those that fit. Several when types are known only at evaluation. */
+      /** The matching overloads. There can be several if operand types are dynamic. */
       readonly overloads: readonly Overload[];
-      /** The receiver first. */
+      /** The receiver, if any, followed by the arguments. */
       readonly operands: readonly Expression[];
     };
 
 export interface Checked {
   readonly expression: Expression;
   readonly issues: readonly Issue[];
-  /** Names of all variables of the environment that it refers to. */
+  /** The declared variables that the expression refers to. */
   readonly variables: ReadonlySet<string>;
   typeOf(expression: Expression): Type;
-  /** `undefined` for a selected field and for what is no name or call. */
+  /** Returns `undefined` unless the expression is a name or a call. */
   referenceOf(expression: Expression): Reference | undefined;
 }
 
-/** Finds the type of everything in `expression`, with the rules and the issues of cel-go. */
+/** Type-checks an expression, with the same rules and messages as cel-go. */
 export function check(expression: Expression, environment: Environment): Checked {
   const checker = new Checker(environment);
   checker.check(expression);
@@ -73,10 +73,10 @@ const typeNames: ReadonlyMap<string, Type> = new Map(
   ].map((type) => [type.name, type]),
 );
 
-/** The type of a map has two in it, so that a few nested macros could make one larger than the memory. */
+/** A map type has two parameters, so nested macros can grow a type exponentially. */
 const MAX_TYPE_LENGTH = 10_000;
 
-/** More are not printed. */
+/** Further issues would not be printed anyway. */
 const MAX_REPEATED_ISSUES = 100;
 
 type Scope = ReadonlyMap<string, Type>;
@@ -89,14 +89,14 @@ class Checker {
   readonly #issuesOf = new Map<Expression, readonly Issue[]>();
   readonly #inference = new Inference();
   readonly #environment: Environment;
-  /** The variables of macros around the present expression; the last ones are the innermost. */
+  /** The variables of enclosing macros, innermost last. */
   readonly #scopes: Scope[] = [];
 
   constructor(environment: Environment) {
     this.#environment = environment;
   }
 
-  /** Macros may put one expression in two places: then its issues are told twice. */
+  /** A macro can use an expression twice, in which case its issues are reported twice. */
   check(expression: Expression): Type {
     const known = this.#types.get(expression);
     if (known !== undefined) {
@@ -276,7 +276,7 @@ class Checker {
     return { overloads, result };
   }
 
-  /** Each operand is told by itself when it is no bool. */
+  /** Reports a separate issue for each operand that is not a bool. */
   #logic({ overloads }: FunctionDefinition, operands: readonly Expression[]): Resolution {
     let result: Type = types.bool;
     for (const operand of operands) {
@@ -288,7 +288,7 @@ class Checker {
     return { overloads, result };
   }
 
-  /** The types of a signature with type parameters of their own. */
+  /** Copies a signature with fresh type parameters. */
   #instantiate(signature: readonly Type[]): readonly Type[] {
     const parameters = new Map<string, Type>();
     const replace = (type: Type): Type => {
@@ -302,7 +302,7 @@ class Checker {
     return signature.map(replace);
   }
 
-  /** The type of a member that may be left out: that of the value inside the optional. */
+  /** Returns the type of an element in a literal, unwrapped if the element is optional. */
   #memberType(value: Expression, isOptional: boolean): Type {
     const type = this.check(value);
     if (!isOptional) return type;
@@ -311,7 +311,7 @@ class Checker {
     return inner ?? type;
   }
 
-  /** The type of all members together. Mixed ones are found later, since `format` may have them. */
+  /** Returns the common type of a literal's elements. Mixed types are rejected later, because `format` allows them. */
   #join(before: Type | undefined, type: Type): Type {
     if (before === undefined) return type;
     return this.#fits(before, type) ? moreGeneral(before, type) : types.dyn;
@@ -396,7 +396,7 @@ class Checker {
   }
 }
 
-/** There is one namespace, so that `.name` is `name`. */
+/** There is only one namespace, so `.name` equals `name`. */
 function withoutDot(name: string): string {
   return name.replace(/^\./, "");
 }

@@ -14,19 +14,19 @@ import type { Type } from "./type.ts";
 import { findMistakes } from "./validators.ts";
 import { EvaluationError, type Result } from "./value.ts";
 
-/** What one evaluation may cost in Kubernetes. */
+/** Kubernetes' cost limit for a single evaluation. */
 const MAX_COST = 1_000_000;
 
 export interface Outcome {
   readonly result: Result;
   readonly cost: number;
-  /** Whether the evaluation was ended because of its cost. */
+  /** Whether the evaluation exceeded its cost or time limit. */
   readonly isCancelled: boolean;
 }
 
 /** An expression that can be evaluated any number of times. */
 export class Program {
-  /** Of the result. */
+  /** The result type. */
   readonly type: Type;
   readonly #checked: Checked;
   readonly #step: Step;
@@ -42,7 +42,7 @@ export class Program {
     return this.#checked.variables.has(variable);
   }
 
-  /** What an evaluation may cost when `self` has the type `root`. */
+  /** Estimates the cost of an evaluation in which `self` has the type `root`. */
   estimate(root?: DeclaredType): Estimate {
     try {
       return withinLimits(() => estimateCost(this.#checked, root));
@@ -53,9 +53,9 @@ export class Program {
   }
 
   /**
-   * Never throws for what is in the variables.
+   * Evaluates the expression. Evaluation errors are returned, not thrown.
    *
-   * @param deadline of several evaluations together
+   * @param deadline a deadline shared by several evaluations
    */
   evaluate(variables: ReadonlyMap<string, Result>, deadline?: number): Outcome {
     const evaluation = new Evaluation(variables, MAX_COST);
@@ -71,7 +71,7 @@ export class Program {
   }
 }
 
-/** Why an expression is refused, in Kubernetes' words. */
+/** An expression is invalid. Messages match Kubernetes. */
 export class CompileError extends Error {}
 
 /** @throws {CompileError} */
@@ -102,7 +102,7 @@ function refuse(source: string, issues: readonly Issue[]): void {
   if (issues.length > 0) throw new CompileError(`compilation failed: ${formatIssues(source, issues)}`);
 }
 
-/** The first syntax error of an expression whose variables and functions are not known here. */
+/** Returns the first syntax error, without type-checking. */
 export function findSyntaxError(source: string): Issue | undefined {
   try {
     return withinLimits(() => parse(source, macros).issues[0]);

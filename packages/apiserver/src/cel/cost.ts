@@ -1,7 +1,7 @@
 import { type Type, types } from "./type.ts";
 import { type Result, sizeOf } from "./value.ts";
 
-/** A least and a greatest number. Nothing is beyond {@link UNBOUNDED}. */
+/** An inclusive range, capped at {@link UNBOUNDED}. */
 export interface Estimate {
   readonly min: number;
   readonly max: number;
@@ -24,12 +24,11 @@ export function multiply(a: Estimate, b: Estimate): Estimate {
   return bounded(a.min * b.min, a.max * b.max);
 }
 
-/** Rounded up. */
+/** Multiplies both bounds by `factor`, rounding up. */
 export function scale({ min, max }: Estimate, factor: number): Estimate {
   return bounded(Math.ceil(min * factor), Math.ceil(max * factor));
 }
 
-/** From the lower minimum to the higher maximum. */
 export function union(a: Estimate, b: Estimate): Estimate {
   return { min: Math.min(a.min, b.min), max: Math.max(a.max, b.max) };
 }
@@ -38,12 +37,11 @@ function bounded(min: number, max: number): Estimate {
   return { min: Math.min(min, UNBOUNDED), max: Math.min(max, UNBOUNDED) };
 }
 
-/** What is known before evaluation about the receiver or an argument of a call. */
+/** Static information about the receiver or an argument of a call. */
 export interface Operand {
   readonly type: Type;
-  /** `undefined` when nothing is known about it. */
   readonly knownSize: Estimate | undefined;
-  /** {@link knownSize}, or anything from nothing to everything. */
+  /** {@link knownSize}, or an unbounded range if the size is unknown. */
   readonly size: Estimate;
   /** The value of an integer literal. */
   readonly integer: number | undefined;
@@ -53,18 +51,18 @@ export interface Operand {
 
 export interface CallEstimate {
   readonly cost: Estimate;
-  /** How large the result is, where that is known. */
+  /** The size of the result, if known. */
   readonly size?: Estimate | undefined;
 }
 
-/** The cost of a call without that of its operands, which come with the receiver first. */
+/** The cost of a call, excluding the cost of its operands. The receiver is the first operand. */
 export interface Cost {
-  /** The real cost, known before the call is made. */
+  /** The runtime cost, computed before the call is made. */
   readonly actual: (operands: readonly Result[]) => number;
   readonly estimate: (operands: readonly Operand[]) => CallEstimate;
 }
 
-/** Stands for an operand that a call lacks, which the type checker refuses. */
+/** A placeholder for a missing operand. The type checker rejects such calls. */
 export const noOperand: Operand = {
   type: types.dyn,
   knownSize: undefined,
@@ -79,10 +77,10 @@ export function constantCost(value: number): Cost {
 
 export const unitCost: Cost = constantCost(1);
 
-/** Of looking at one character. */
+/** The cost of traversing one character. */
 export const PER_CHARACTER = 0.1;
 
-/** Grows with the size of the first operand; `sameSize` says that the result is as large. */
+/** A cost proportional to the size of the first operand. With `sameSize`, the result has that size too. */
 export function traversalCost(factor: number, sameSize = false): Cost {
   return {
     actual: ([text = null]) => Math.ceil(sizeOf(text) * factor),
@@ -90,7 +88,7 @@ export function traversalCost(factor: number, sameSize = false): Cost {
   };
 }
 
-/** Of one character of a regular expression, for ten characters of text. */
+/** The cost of one pattern character per ten characters of input. */
 const PER_PATTERN_CHARACTER = 0.25;
 
 /** The cost of matching a text with a regular expression of `patternSize` characters. */
@@ -98,7 +96,7 @@ export function patternCost(textSize: number, patternSize: number): number {
   return Math.ceil((textSize + 1) * PER_CHARACTER) * Math.ceil(patternSize * PER_PATTERN_CHARACTER);
 }
 
-/** Of a regular expression, the second operand, over a text. */
+/** The cost of matching the first operand against the regular expression in the second. */
 export const matchCost: Cost = {
   actual: ([text = null, pattern = null]) => patternCost(sizeOf(text), sizeOf(pattern)),
   estimate: ([text = noOperand, pattern = noOperand]) => ({

@@ -3,27 +3,27 @@ import type { StructTypes } from "./environment.ts";
 import { escapeFieldName, isReservedWord } from "./field-name.ts";
 import { listOf, mapOf, structType, type Type, types } from "./type.ts";
 
-/** A type that a schema declares, with what the schema says about sizes. */
+/** A type derived from a schema, with the schema's size limits. */
 export interface DeclaredType {
   readonly type: Type;
-  /** The number of characters, items or members; 0 for what has none. */
+  /** The maximum length of a string, list or map; 0 for types without a length. */
   readonly maxElements: number;
-  /** Bytes that a value takes at least in JSON. */
+  /** The minimum size of a value as JSON, in bytes. */
   readonly minSize: number;
-  /** By their names in expressions. Only structs have them. */
+  /** The fields of a struct, by escaped name. */
   readonly fields?: ReadonlyMap<string, DeclaredType> | undefined;
-  /** Only maps have them. */
+  /** The key type of a map. */
   readonly key?: DeclaredType | undefined;
-  /** Items of a list, values of a map. */
+  /** The item type of a list, or the value type of a map. */
   readonly item?: DeclaredType | undefined;
 }
 
-/** Bytes of the largest request, from which Kubernetes guesses how much there can be of anything without a limit. */
+/** The maximum request size in bytes. Kubernetes uses it to estimate sizes that a schema leaves unbounded. */
 export const MAX_REQUEST_SIZE: number = 3 * 1024 * 1024;
 
 const MAX_TEXT = MAX_REQUEST_SIZE - 2;
 
-/** What every resource has, whatever its schema says. */
+/** Properties that every resource has, regardless of its schema. */
 const resourceProperties = parseStructuralSchema(
   {
     type: "object",
@@ -36,7 +36,7 @@ const resourceProperties = parseStructuralSchema(
   { rules: "lenient" },
 ).schema?.properties;
 
-/** `schema` as expressions see that of a resource: of the metadata, only the name is there. */
+/** Ensures that a resource's schema exposes `apiVersion`, `kind`, `metadata.name` and `metadata.generateName`. */
 export function asResource(schema: StructuralSchema): StructuralSchema {
   const metadata = schema.properties.get("metadata");
   const texts = [
@@ -48,10 +48,9 @@ export function asResource(schema: StructuralSchema): StructuralSchema {
 }
 
 /**
- * The type of the values that `schema` describes; `undefined` when expressions cannot see them, since it says too
- * little.
+ * Returns the CEL type of a schema; `undefined` if the schema is untyped, which hides its values from expressions.
  *
- * @param name of the type, when it is a struct. Those inside it are named after it.
+ * @param name the type name for a struct, and the prefix for nested structs
  */
 export function declareType(schema: StructuralSchema, name: string, isResource: boolean): DeclaredType | undefined {
   if (schema.intOrString) return { type: types.dyn, maxElements: maxTextLength(schema), minSize: 1 };
@@ -120,7 +119,7 @@ function declareText(schema: StructuralSchema): DeclaredType {
   }
 }
 
-/** In bytes: a character may take four. */
+/** Returns the maximum length in bytes, assuming four bytes per character. */
 function maxTextLength({ maxLength, enum: values, intOrString }: StructuralSchema): number {
   if (maxLength !== undefined) return Math.max(maxLength, 0) * 4;
   if (values === undefined || intOrString) return MAX_TEXT;

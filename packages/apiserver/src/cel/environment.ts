@@ -11,7 +11,7 @@ export interface StructTypes {
 export interface StructFields {
   /** `undefined` when the type has no such field. */
   typeOf(field: string): Type | undefined;
-  /** Makes a value: `Object{spec: …}`. @default expressions cannot make values of this type */
+  /** Constructs a value from a literal such as `Object{spec: …}`. Absent if the type cannot be constructed. */
   readonly create?: ((fields: ReadonlyMap<string, Value>) => Result) | undefined;
 }
 

@@ -20,19 +20,19 @@ import type { Type } from "./type.ts";
 import { sizeOf } from "./value.ts";
 
 /**
- * What evaluating the expression costs at least and at most, as Kubernetes estimates it before it lets a rule into a
- * schema. `self` has the type `root`; without one, nothing is known about the sizes of variables.
+ * Estimates the cost range of an expression, as Kubernetes does when validating a CRD. `root` is the type of `self`;
+ * without it, variable sizes are unknown.
  */
 export function estimateCost(checked: Checked, root?: DeclaredType): Estimate {
   return new Estimator(checked, root).cost(checked.expression);
 }
 
-/** Where a value comes from: a part of the schema, or none that the schema knows. */
+/** The schema node that a value comes from, if any. */
 interface Place {
   readonly declared: DeclaredType | undefined;
 }
 
-/** What is in a list or map. */
+/** Size estimates for the elements of a list or map. */
 interface Contents {
   readonly isList: boolean;
   readonly key: Estimate;
@@ -67,7 +67,7 @@ class Estimator {
     this.#root = root;
   }
 
-  /** Macros may put one expression in two places. */
+  /** Memoized, because a macro can use an expression twice. */
   cost(expression: Expression): Estimate {
     const known = this.#costs.get(expression);
     if (known !== undefined) return known;
@@ -111,7 +111,7 @@ class Estimator {
     return local === undefined ? this.#places.get(expression) : local.place;
   }
 
-  /** A step from nowhere leads to the root: Kubernetes takes the first name of a path for that of a variable. */
+  /** A path's first step always resolves to the root, because Kubernetes assumes that it names a variable. */
   #step(from: Place | undefined, next: (declared: DeclaredType) => DeclaredType | undefined): Place {
     if (from === undefined) return { declared: this.#root };
     return { declared: from.declared === undefined ? undefined : next(from.declared) };
@@ -184,7 +184,7 @@ class Estimator {
     return add(condition, union(yes, no));
   }
 
-  /** What is in either of two lists or maps, when both are known. */
+  /** Returns the union of the element sizes of two lists or maps, if both are known. */
   #common(expressions: readonly Expression[]): Contents | undefined {
     const [a, b] = expressions.map((expression) => this.#contentsOf(expression));
     if (a === undefined || b === undefined) return undefined;
@@ -311,7 +311,7 @@ class Estimator {
   }
 }
 
-/** What a macro makes to give a value a name. */
+/** Whether a comprehension only binds a variable, without iterating. */
 function isBinding({ range, condition }: Comprehension): boolean {
   return range.kind === "list" && range.items.length === 0 && condition.kind === "literal" && condition.value === false;
 }

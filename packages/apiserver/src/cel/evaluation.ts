@@ -4,7 +4,7 @@ import type { Result } from "./value.ts";
 /** One evaluation of an expression: its variables, and what it has cost so far. */
 export class Evaluation {
   readonly variables: ReadonlyMap<string, Result>;
-  /** The variables of macros, each in a place of its own. */
+  /** One slot per macro variable. */
   readonly locals: (Result | undefined)[] = [];
   cost = 0;
   readonly #limit: number;

@@ -1,7 +1,7 @@
 import type { Value } from "./value.ts";
 
 interface Node {
-  /** Where errors point to, in UTF-16 units of the source. */
+  /** The source offset for errors, in UTF-16 code units. */
   readonly at: number;
 }
 
@@ -33,7 +33,7 @@ export interface Call extends Node {
 
 export interface ListItem {
   readonly value: Expression;
-  /** `[?x]`: left out when `x` has no value. */
+  /** Whether the item is written `[?x]`, which omits it when `x` is empty. */
   readonly isOptional: boolean;
 }
 
@@ -66,8 +66,8 @@ export interface CreateStruct extends Node {
 }
 
 /**
- * What macros such as `all` and `map` become: `accumulator` starts as `initial`, and for each item of `range` becomes
- * `step` while `condition` holds.
+ * The expansion of macros such as `all` and `map`. `accumulator` starts as `initial`, and is set to `step` for each
+ * item of `range` while `condition` holds.
  */
 export interface Comprehension extends Node {
   readonly kind: "comprehension";
@@ -85,7 +85,7 @@ export interface Comprehension extends Node {
 
 export type Expression = Literal | Identifier | Select | Call | CreateList | CreateMap | CreateStruct | Comprehension;
 
-/** The expressions directly below `expression`, in the order in which they are written. */
+/** Returns the direct subexpressions in source order. */
 export function childrenOf(expression: Expression): readonly Expression[] {
   switch (expression.kind) {
     case "literal":

@@ -1,4 +1,3 @@
-/** Words that cannot be names in expressions. */
 const reserved: ReadonlySet<string> = new Set([
   ..."true false null in as break const continue else for function if import let".split(" "),
   ..."loop package namespace return var void while".split(" "),
@@ -13,8 +12,8 @@ const escapes: ReadonlyMap<string, string> = new Map([
 const characters = new Map(Array.from(escapes, ([character, name]) => [name, character]));
 
 /**
- * The name of a property in expressions: `dash-ed` is `dash__dash__ed`, `if` is `__if__`. `undefined` when it has
- * characters that cannot be written, so that no expression can name it.
+ * Escapes a property name for CEL: `dash-ed` becomes `dash__dash__ed`, and `if` becomes `__if__`. Returns `undefined`
+ * if the name has characters that cannot be escaped.
  */
 export function escapeFieldName(name: string): string | undefined {
   if (!/^[A-Za-z_./-][\w./-]*$/.test(name)) return undefined;
@@ -22,7 +21,7 @@ export function escapeFieldName(name: string): string | undefined {
   return name.replace(/__|[-./]/g, (character) => `__${escapes.get(character)}__`);
 }
 
-/** The property that an expression means; `undefined` when the name has an escape that is none. */
+/** Reverses {@link escapeFieldName}. Returns `undefined` for an invalid escape. */
 export function unescapeFieldName(escaped: string): string | undefined {
   if (!escaped.includes("__")) return escaped;
   let isRight = true;

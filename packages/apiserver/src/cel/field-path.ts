@@ -9,9 +9,9 @@ const escapes: ReadonlyMap<string, string> = new Map([
 ]);
 
 /**
- * Reads the path to a member such as `.spec['a.b']`, which stands beside a rule.
+ * Parses a rule's `fieldPath`, such as `.spec['a.b']`.
  *
- * @returns the path as errors print it; `undefined` when it is malformed or leads to nothing in the schema
+ * @returns the path as shown in errors; `undefined` if it is malformed or not in the schema
  */
 export function readFieldPath(path: string, schema: StructuralSchema): string | undefined {
   let printed = "";

@@ -13,24 +13,24 @@ import {
   type Value,
 } from "./value.ts";
 
-/** Gets the receiver first, and only values of the types that its signature names. */
+/** Receives operands that match its signature, starting with the receiver. */
 export type Implementation = (...operands: never[]) => Result;
 
 export interface Overload {
   readonly isMember: boolean;
-  /** The receiver of a member comes first. */
+  /** For a member function, the receiver comes first. */
   readonly parameters: readonly Type[];
   readonly result: Type;
-  /** Absent when the function does it for all of its overloads. */
+  /** Absent if the function has one implementation for all overloads. */
   readonly call: Implementation | undefined;
-  /** @default that of the function */
+  /** @default the function's cost */
   readonly cost: Cost | undefined;
 }
 
 export interface FunctionDefinition {
   readonly name: string;
   readonly overloads: readonly Overload[];
-  /** For all overloads. It gets whatever values there are, and answers with an error for those it does not take. */
+  /** An implementation shared by all overloads. It must check operand types and return an error on a mismatch. */
   readonly call?: ((...operands: readonly Value[]) => Result) | undefined;
   /** @default 1 */
   readonly cost?: Cost | undefined;
@@ -126,7 +126,7 @@ function parseType(text: string): Type {
   return namedTypes.get(name) ?? (name.startsWith("net.") ? opaqueType(name) : structType(name));
 }
 
-/** Whether a value may be passed for `type`. Of lists and maps, the first item tells. */
+/** Whether a value matches a parameter type. For lists and maps, only the first element is checked. */
 export function accepts(type: Type, value: Result): boolean {
   if (isError(value)) return false;
   if (type.kind === "dyn" || type.kind === "param") return true;
@@ -138,7 +138,7 @@ export function accepts(type: Type, value: Result): boolean {
   return true;
 }
 
-/** What an operation on `value` gives that its type does not have. Some types say so themselves, in other words. */
+/** Returns the error for an unsupported operation. cel-go omits the name for strings, durations and timestamps. */
 export function lacks(value: Value, name: string): EvaluationError {
   const isReceiver = typeof value === "string" || value instanceof Duration || value instanceof Timestamp;
   return isReceiver ? noSuchOverload : new EvaluationError(`no such overload: ${name}`);

@@ -1,6 +1,6 @@
 import { goQuote } from "@slipway/objects";
 
-/** An address of version 4 or 6, as Go's netip package reads it. */
+/** An IPv4 or IPv6 address, like Go's `netip.Addr`. */
 export interface IpAddress {
   /** 32 or 128. */
   readonly bits: number;
@@ -9,7 +9,7 @@ export interface IpAddress {
   readonly zone: string;
 }
 
-/** @returns why `text` is no address, in Go's words */
+/** @returns the address, or the error message of Go's `netip.ParseAddr` */
 export function parseIpAddress(text: string): IpAddress | string {
   const refuse = (why: string, at = ""): string =>
     `ParseAddr(${goQuote(text)}): ${why}${at === "" ? "" : ` (at ${goQuote(at)})`}`;
@@ -55,7 +55,7 @@ function readIpv4(text: string, refuse: Refuse): bigint | string {
 
 function readIpv6(text: string, refuse: Refuse): bigint | string {
   const groups: bigint[] = [];
-  /** Before which group the `::` stands. */
+  /** The index of the group that follows `::`, or -1. */
   let gap = text.startsWith("::") ? 0 : -1;
   let rest = gap === 0 ? text.slice(2) : text;
   while (groups.length < 8 && !(rest === "" && gap === groups.length)) {
@@ -93,12 +93,12 @@ function readIpv6(text: string, refuse: Refuse): bigint | string {
   return groups.reduce((value, group) => (value << 16n) | group, 0n);
 }
 
-/** Whether it is an IPv4 address in the clothes of IPv6: `::ffff:1.2.3.4`. */
+/** Whether this is an IPv4-mapped IPv6 address, such as `::ffff:1.2.3.4`. */
 export function isMappedIpv4({ bits, value }: IpAddress): boolean {
   return bits === 128 && value >> 32n === 0xffffn;
 }
 
-/** In the canonical form: lower case, with `::` for the longest row of zeros. */
+/** Returns the canonical form: lowercase, with `::` for the longest run of zeros. */
 export function formatIpAddress({ bits, value }: IpAddress): string {
   const size = bits === 32 ? 8n : 16n;
   const count = bits === 32 ? 4 : 8;
@@ -120,11 +120,15 @@ export function formatIpAddress({ bits, value }: IpAddress): string {
 
 export interface AddressPrefix {
   readonly address: IpAddress;
-  /** Of the network, from the left. */
+  /** The prefix length in bits. */
   readonly length: number;
 }
 
-/** @returns why `text` is no prefix such as `10.0.0.0/8`, in Go's words */
+/**
+ * Parses a CIDR such as `10.0.0.0/8`, or returns the error message of Go's `netip.ParsePrefix`.
+ *
+ * @returns why `text` is no prefix such as `10.0.0.0/8`, in Go's words
+ */
 export function parseAddressPrefix(text: string): AddressPrefix | string {
   const refuse = (why: string): string => `netip.ParsePrefix(${goQuote(text)}): ${why}`;
   const slash = text.lastIndexOf("/");
@@ -137,7 +141,7 @@ export function parseAddressPrefix(text: string): AddressPrefix | string {
   return Number(length) > address.bits ? refuse("prefix length out of range") : { address, length: Number(length) };
 }
 
-/** The address of the network: without the bits behind the prefix. */
+/** Returns the network address by clearing the host bits. */
 export function maskAddress({ address, length }: AddressPrefix): IpAddress {
   const host = BigInt(address.bits - length);
   return { ...address, value: (address.value >> host) << host };

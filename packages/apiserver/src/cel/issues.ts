@@ -1,16 +1,16 @@
-/** Something wrong with an expression, as cel-go tells it. */
+/** A compile error, with cel-go's message. */
 export interface Issue {
-  /** Index in UTF-16 units of the source; `undefined` when it concerns all of it. */
+  /** The source offset in UTF-16 code units; `undefined` if the issue applies to the whole expression. */
   readonly at: number | undefined;
   readonly message: string;
 }
 
-/** More are counted, but not printed. */
+/** Further issues are counted but not printed. */
 const MAX_ISSUES = 100;
-/** Longer lines are not printed again. */
+/** Longer source lines are not quoted in errors. */
 const MAX_LINE_BYTES = 16_384;
 
-/** All issues in the order of the source, each with its line and a caret below the place. */
+/** Formats issues in source order, each with its source line and a caret. */
 export function formatIssues(source: string, issues: readonly Issue[]): string {
   const located = issues.slice(0, MAX_ISSUES).map((issue) => ({ ...issue, ...locate(source, issue.at) }));
   const lines = located
@@ -43,7 +43,7 @@ function locate(source: string, at: number | undefined): Location {
   };
 }
 
-/** Characters outside ASCII are taken for wide ones. */
+/** Treats all non-ASCII characters as full-width. */
 function pointer(line: string | undefined, column: number): string {
   if (line === undefined || new TextEncoder().encode(line).length > MAX_LINE_BYTES) return "";
   const characters = [...line.replaceAll("\t", " ")];

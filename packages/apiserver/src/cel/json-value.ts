@@ -1,7 +1,7 @@
 import { isJsonArray, isJsonObject, type JsonArray, type JsonObject, type JsonValue } from "@slipway/objects";
 import { List, Mapping, type Value } from "./value.ts";
 
-/** JSON that no schema describes, as a value of type dyn. Whole numbers are ints. */
+/** Converts schemaless JSON to a CEL value. Whole numbers become ints. */
 export function jsonValue(json: JsonValue): Value {
   if (typeof json === "number" || typeof json === "bigint") return numberValue(json);
   if (isJsonArray(json)) return new JsonList(json);
@@ -53,7 +53,7 @@ class JsonMap extends Mapping {
     return this.#keys;
   }
 
-  /** Each member is read once, so that an expression may ask for it as often as it likes. */
+  /** Caches converted values, so repeated lookups are cheap. */
   find(key: Value): Value | undefined {
     if (typeof key !== "string" || !Object.hasOwn(this.#object, key)) return undefined;
     const value = this.#members.get(key) ?? jsonValue(this.#object[key] ?? null);

@@ -13,7 +13,7 @@ import { times } from "./functions/times.ts";
 import { urls } from "./functions/urls.ts";
 import { versions } from "./functions/versions.ts";
 
-/** What every expression in Kubernetes 1.36 may use; it has no variables yet. */
+/** The base environment of Kubernetes 1.36: all library functions and no variables. */
 export const kubernetesEnvironment: Environment = {
   functions: mergeFunctions([
     ...[...operators, ...conversions, ...strings, ...times],

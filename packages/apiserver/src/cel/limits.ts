@@ -1,24 +1,24 @@
-/** Ends an evaluation that takes more than it may. Thrown inside; callers get an error value or a compile error. */
+/** Aborts work that exceeds a limit. Internal: callers receive an error value or a compile error. */
 export class LimitExceeded extends Error {
   override readonly message: string = "operation cancelled: actual cost limit exceeded";
 }
 
-/** Some steps take longer than they cost. No expression within its cost limit needs a tenth of this. */
+/** A backstop for operations that are slower than their cost suggests. Normal expressions need under a tenth of it. */
 export const MAX_MILLISECONDS = 5_000;
-/** The clock is looked at once in so many steps. */
+/** The number of steps between clock reads. */
 const STEPS_PER_LOOK = 16;
 
-/** That of the innermost {@link withinLimits}. Expressions never wait, so nothing else runs meanwhile. */
+/** The deadline of the innermost {@link withinLimits}. Module state is safe because evaluation is synchronous. */
 let deadline = Number.POSITIVE_INFINITY;
 let steps = 0;
 
-/** The deadline of work that begins now, by the clock of `performance.now()`. */
+/** Returns the deadline for work that starts now, on the `performance.now()` clock. */
 export function newDeadline(): number {
   return performance.now() + MAX_MILLISECONDS;
 }
 
 /**
- * Ends `run` when time, the stack or the length of a text runs out, whatever an expression asks for.
+ * Calls `run`, aborting it if it passes the deadline, overflows the stack or exceeds the maximum string length.
  *
  * @throws {LimitExceeded}
  */
@@ -35,7 +35,7 @@ export function withinLimits<Result>(run: () => Result, until: number = newDeadl
 }
 
 /**
- * For every step that may be repeated without end.
+ * Call this on each iteration of a potentially unbounded loop.
  *
  * @throws {LimitExceeded}
  */

@@ -2,10 +2,9 @@ import { parseDouble } from "./functions/conversions.ts";
 import { parseInteger } from "./time.ts";
 import { Unsigned, type Value } from "./value.ts";
 
-/** Why a token stands for no value. */
 export class LiteralError extends Error {}
 
-/** `-0xff`, with its sign. */
+/** Parses a signed decimal or hexadecimal literal, such as `-0xff`. */
 export function readInt(text: string): bigint {
   const [, sign, digits = ""] = /^(-?)(.*)$/.exec(text) ?? [];
   const magnitude = readDigits(digits);
@@ -66,12 +65,12 @@ function unquote(text: string): { readonly content: string; readonly isRaw: bool
   return { content: normalized.slice(quotes, -quotes), isRaw };
 }
 
-/** An escape, or characters up to the next one. */
+/** Matches one escape sequence or a run of plain characters. */
 const escapes = /\\(?:[0-3][0-7]{2}|[xX].{2}|u.{4}|U.{8}|.)|[^\\]+/gsu;
 
 const named: Readonly<Record<string, number>> = { a: 7, b: 8, f: 12, n: 10, r: 13, t: 9, v: 11 };
 
-/** The character of an escape; `undefined` for a text without one. */
+/** Returns the code point of an escape sequence; `undefined` for plain text. */
 function codeOf(part: string): number | undefined {
   if (!part.startsWith("\\")) return undefined;
   const letter = part.charAt(1);

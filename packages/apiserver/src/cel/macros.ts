@@ -1,7 +1,7 @@
 import type { Expression, Identifier, ListItem, MapEntry } from "./expression.ts";
 import type { Value } from "./value.ts";
 
-/** Makes an expression of the arguments of a call, before anything in them has a type. `at` is the call's place. */
+/** Expands a call before type checking. `at` is the call's source offset. */
 type Macro = (args: readonly Expression[], target: Expression, at: number) => Expression;
 
 export type Macros = ReadonlyMap<string, Macro>;
@@ -10,7 +10,7 @@ export function macroKey(name: string, args: number, isMember: boolean): string 
   return `${isMember ? "member " : ""}${name}/${args}`;
 }
 
-/** Why a call is no use of its macro. */
+/** A macro was called with invalid arguments. */
 export class MacroError extends Error {
   readonly at: number;
 
@@ -20,11 +20,11 @@ export class MacroError extends Error {
   }
 }
 
-/** No expression can name it. */
+/** Not a valid identifier, so it cannot collide with user variables. */
 const ACCUMULATOR = "@result";
 const OLD_ACCUMULATOR = "__result__";
 
-/** Makes the parts of an expansion, all at the place of the call. */
+/** Builds the nodes of a macro expansion, all with the call's source offset. */
 class Builder {
   readonly #at: number;
 
@@ -61,7 +61,7 @@ class Builder {
     return this.name(ACCUMULATOR);
   }
 
-  /** Goes over `range`; see {@link Comprehension}. */
+  /** Builds a {@link Comprehension} over `range`. */
   loop(range: Expression, variables: Variables, parts: LoopParts): Expression {
     const [variable, second] = variables;
     const { initial, condition = this.value(true), step, result = this.result } = parts;
@@ -80,7 +80,7 @@ class Builder {
     };
   }
 
-  /** `result` where `name` stands for `value`, which is evaluated at most once. */
+  /** Binds `name` to `value` within `result`. `value` is evaluated at most once. */
   bind(name: string, value: Expression, result: Expression): Expression {
     return {
       ...{ kind: "comprehension", range: this.list(), variable: "#unused", accumulator: name, initial: value },
@@ -93,14 +93,14 @@ type Variables = readonly [variable: string, second?: string];
 
 interface LoopParts {
   readonly initial: Expression;
-  /** @default always */
+  /** @default true */
   readonly condition?: Expression;
   readonly step: Expression;
   /** @default the accumulator */
   readonly result?: Expression;
 }
 
-/** The last argument becomes a loop, those before it are the names of its variables. */
+/** Builds a loop from a macro's last argument. The earlier arguments name the loop variables. */
 type Loop = (make: Builder, body: Expression) => LoopParts;
 
 const all: Loop = (make, test) => ({
@@ -151,7 +151,7 @@ const filter: Macro = ([variable, test], target, at) => {
   return make.loop(target, [name], filtered(make, toList(make, variable as Expression), [test as Expression]));
 };
 
-/** The step is left out where the condition, if there is one, does not hold. */
+/** Skips the step for items that fail the optional condition. */
 function filtered(make: Builder, parts: LoopParts, [condition]: readonly Expression[]): LoopParts {
   return condition === undefined ? parts : { ...parts, step: make.call("_?_:_", condition, parts.step, make.result) };
 }
@@ -164,7 +164,7 @@ function nameOf(variable: Expression | undefined, problem: string): string {
   return variable.name;
 }
 
-/** Macros with an index or key before the item or value. */
+/** Builds a macro that binds both the index or key and the value. */
 function withTwoVariables(loop: Loop): Macro {
   return ([first, second, ...rest], target, at) => {
     const make = new Builder(at);
@@ -197,7 +197,7 @@ const has: Macro = ([argument], _, at) => {
   return { ...argument, isTest: true, at };
 };
 
-/** `value.optMap(x, x + 1)`: nothing when there is no value. */
+/** Builds a macro such as `value.optMap(x, x + 1)`, which yields `optional.none()` for an empty optional. */
 function optional(name: string, wrap: (make: Builder, result: Expression) => Expression): Macro {
   return ([variable, body], target, at) => {
     const make = new Builder(at);
@@ -242,7 +242,7 @@ const members: readonly [name: string, args: number, macro: Macro][] = [
   ["sortBy", 2, sortBy],
 ];
 
-/** Those that Kubernetes has. */
+/** The macros that Kubernetes enables. */
 export const macros: Macros = new Map([
   [macroKey("has", 1, false), has],
   ...members.map(([name, args, macro]): [string, Macro] => [macroKey(name, args, true), macro]),

@@ -5,9 +5,9 @@ import { kubernetesEnvironment } from "./kubernetes.ts";
 import { opaqueType, type Type, types } from "./type.ts";
 import { EntryMap, type Result, type Value } from "./value.ts";
 
-/** A value that an expression made by the name of its type: `Object.spec{replicas: 3}`. */
+/** The value of a struct literal, such as `Object.spec{replicas: 3}`. */
 export class StructValue extends EntryMap {
-  /** Kubernetes says no more. */
+  /** Kubernetes does not report a more specific type. */
   override readonly type: Type = types.type;
   readonly typeName: string;
 
@@ -16,7 +16,7 @@ export class StructValue extends EntryMap {
     this.typeName = typeName;
   }
 
-  /** Fields that nobody set are null. */
+  /** Unset fields are null. */
   override find(key: Value): Result {
     return super.find(key) ?? null;
   }
@@ -34,7 +34,7 @@ const patchFields: Readonly<Record<string, Type>> = {
   from: types.string,
   value: types.dyn,
 };
-/** Takes nothing, and errors print nothing for it. */
+/** A type that accepts no value and has an empty name in errors. */
 const noType = opaqueType("");
 
 /** Escapes a name for a JSON pointer. */
@@ -44,7 +44,7 @@ const escapeKey = defineFunction(
   traversalCost(PER_CHARACTER, true),
 );
 
-/** What the expressions of a MutatingAdmissionPolicy may use beside that of other policies. */
+/** The base environment plus the types and functions specific to MutatingAdmissionPolicy. */
 export const mutationEnvironment: Environment = {
   ...kubernetesEnvironment,
   functions: mergeFunctions([...kubernetesEnvironment.functions.values(), escapeKey]),

@@ -5,23 +5,21 @@ import { MacroError, type Macros, macroKey } from "./macros.ts";
 import { formatKinds, type Token, type TokenKind, tokenize } from "./tokens.ts";
 import type { Value } from "./value.ts";
 
-/** Characters of the longest expression. */
+/** Maximum expression length in code points. */
 const MAX_LENGTH = 100_000;
-/** How deep expressions nest, and how long a chain of operators or members may be. */
+/** Maximum nesting depth, which also limits chains of operators and field selections. */
 const MAX_DEPTH = 250;
 const MAX_SYNTAX_ERRORS = 100;
 
 export interface Parsed {
-  /** Means nothing when there are issues. */
+  /** Valid only if there are no issues. */
   readonly expression: Expression;
   readonly issues: readonly Issue[];
 }
 
 /**
- * Reads an expression and expands its macros.
- *
- * The issues are those of cel-go, whose parser is generated: it goes on after a mistake by leaving out one token,
- * taking one for granted, or skipping to the end of what it was reading.
+ * Parses an expression and expands its macros. To report the same issues as cel-go, it imitates ANTLR's error recovery:
+ * drop one token, assume a missing one, or skip to the end of the current rule.
  */
 export function parse(source: string, macros: Macros): Parsed {
   const length = [...source].length;
@@ -40,10 +38,10 @@ export function parse(source: string, macros: Macros): Parsed {
   }
 }
 
-/** Ends the parsing at once. */
+/** Aborts parsing when a limit is exceeded. */
 class TooMuch extends Error {}
 
-/** Ends the rule that is being read: its tokens do not fit. */
+/** Aborts the current grammar rule on an unexpected token. */
 class Mismatch extends Error {}
 
 const literalStarts: readonly TokenKind[] = [
@@ -61,7 +59,7 @@ const comparisons: ReadonlySet<TokenKind> = new Set(["'<'", "'<='", "'>='", "'>'
 const products: ReadonlySet<TokenKind> = new Set(["'*'", "'/'", "'%'"]);
 const sums: ReadonlySet<TokenKind> = new Set(["'+'", "'-'"]);
 
-/** What may come after an operand. */
+/** Operators that can follow an operand. */
 const operators: ReadonlySet<TokenKind> = new Set([...comparisons, ...products, ...sums, "'&&'", "'||'", "'?'"]);
 
 const reserved: ReadonlySet<string> = new Set([
@@ -77,9 +75,9 @@ class Parser {
   #position = 0;
   #depth = 0;
   #syntaxErrors = 0;
-  /** After a mistake, others are not reported until a token fits again. */
+  /** After an error, further errors are suppressed until a token matches. */
   #isRecovering = false;
-  /** Tokens that end each of the brackets and choices around the present one, the innermost last. */
+  /** The tokens that close each enclosing bracket or conditional, innermost last. */
   readonly #closers: (readonly TokenKind[])[] = [];
 
   constructor(source: string, issues: Issue[], macros: Macros) {
@@ -118,7 +116,7 @@ class Parser {
     return this.#isNext(kind) ? this.#take() : undefined;
   }
 
-  /** Takes a token of this kind, leaves out one before it, or does without it when `after` comes already. */
+  /** Consumes a token of `kind`. Recovers by dropping one extra token, or by assuming it if one of `after` is next. */
   #expect(kind: TokenKind, after: readonly TokenKind[] = []): Token {
     if (this.#isNext(kind)) return this.#take();
     const expected = new Set([kind]);
@@ -129,7 +127,7 @@ class Parser {
     return { kind, text: "", at: this.#next.at };
   }
 
-  /** Checks that one of `kinds` comes, after leaving out at most one token. */
+  /** Requires one of `kinds` to be next, dropping at most one extra token. */
   #expectOneOf(kinds: readonly TokenKind[]): void {
     if (this.#isNext(...kinds)) return;
     const expected = new Set(kinds);
@@ -157,7 +155,7 @@ class Parser {
     this.#issues.push({ at: this.#next.at, message: `Syntax error: ${message}` });
   }
 
-  /** Runs `read`; after a mismatch, skips to what may follow an operand here. */
+  /** Runs `read`. After a mismatch, skips to the next token that can follow an operand. */
   #recovering(read: () => Expression): Expression {
     const { at } = this.#next;
     try {
@@ -203,7 +201,7 @@ class Parser {
     return this.#chain("'&&'", "_&&_", () => this.#comparison());
   }
 
-  /** Operands of one logical operator: as a balanced tree, so that a long chain is not a deep one. */
+  /** Parses a chain of one logical operator into a balanced tree, to keep long chains shallow. */
   #chain(operator: TokenKind, name: string, operand: () => Expression): Expression {
     const operands = [operand()];
     const places: number[] = [];
@@ -260,14 +258,14 @@ class Parser {
     throw new Mismatch();
   }
 
-  /** No rule has the present token behind `first`. */
+  /** The message for when no grammar rule allows the current token after `first`. */
   #noAlternative(first: Token): string {
     const { kind, text, at } = this.#next;
     const input = this.#source.slice(first.at, kind === "<EOF>" ? at : at + text.length);
     return `no viable alternative at input ${quoteInput(input)}`;
   }
 
-  /** One minus before a number is a part of it; several are operators. */
+  /** A single minus before a number is part of the literal. Repeated ones are operators. */
   #isNegativeNumber(): boolean {
     const following = this.#tokens[this.#position + 1]?.kind;
     return following === "NUM_INT" || following === "NUM_FLOAT";
@@ -341,7 +339,7 @@ class Parser {
     return args;
   }
 
-  /** One or more, with commas between them. A comma is left when none of `starts`, if given, follows it. */
+  /** Parses one or more comma-separated items. If `starts` is given, stops before a comma that none of them follows. */
   #list<Item>(read: () => Item, starts?: readonly TokenKind[]): Item[] {
     const items = [read()];
     while (this.#isNext("','")) {
@@ -377,7 +375,7 @@ class Parser {
     }
   }
 
-  /** The items of a list, map or struct, and the bracket at its end. */
+  /** Parses the items and the closing bracket of a list, map or struct. */
   #enclosed<Item>(closer: "']'" | "'}'", starts: readonly TokenKind[], read: () => Item): Item[] {
     const items = this.#within([closer, "','"], () => {
       this.#expectOneOf([...starts, "','", closer]);
@@ -431,7 +429,7 @@ class Parser {
       : this.#call(text, open, undefined, args);
   }
 
-  /** `a.b.c`, taken up to the brace that follows it; `undefined` when none does. */
+  /** Consumes a qualified name such as `a.b.c` if `{` follows it. Otherwise returns `undefined`. */
   #typeName(first: string): string | undefined {
     let name = first;
     let end = this.#position;

@@ -9,7 +9,7 @@ const MAX_PROGRAM_SIZE = 50_000;
 /** Instructions times characters: the worst case of one match, which cannot be interrupted. */
 const MAX_MATCH_STEPS = 50_000_000;
 
-/** Expressions use few patterns, but for every item of a list. */
+/** Cached because expressions often apply the same few patterns to every item of a list. */
 const patterns = new BoundedCache<RE2JS | string>(4 * MAX_PROGRAM_SIZE, (compiled) =>
   typeof compiled === "string" ? compiled.length : compiled.programSize(),
 );

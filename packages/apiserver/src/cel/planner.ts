@@ -25,11 +25,11 @@ import {
   wholeNumber,
 } from "./value.ts";
 
-/** Why an expression with the right types still cannot be evaluated: a constant in it is wrong. */
+/** A well-typed expression contains an invalid constant. */
 export class PlanError extends Error {}
 
 /**
- * Turns a checked expression into functions. What is constant is calculated here, and costs nothing later.
+ * Compiles a checked expression to closures. Constants are folded, so they have no runtime cost.
  *
  * @throws {PlanError}
  */
@@ -38,10 +38,10 @@ export function plan(checked: Checked, structs: StructTypes): Step {
 }
 
 interface Plan {
-  /** Evaluates, and charges for it. */
+  /** Evaluates the expression and charges its cost. */
   readonly run: Step;
   readonly constant?: Value | undefined;
-  /** For what more steps can be added to, so that all of them are one. */
+  /** Set if further qualifiers can be appended to form a single attribute. */
   readonly attribute?: Attribute | undefined;
 }
 
@@ -60,7 +60,7 @@ function constantPlan(constant: Value): Plan {
   return { constant, run: () => constant };
 }
 
-/** Functions of one constant that are calculated at once. */
+/** Conversions that are folded when their argument is constant. */
 const conversions: ReadonlySet<string> = new Set([
   ...["bool", "bytes", "double", "duration", "dyn", "int", "string", "timestamp", "type", "uint"],
 ]);
@@ -72,7 +72,7 @@ class Planner {
   readonly #checked: Checked;
   readonly #structs: StructTypes;
   readonly #plans = new Map<Expression, Plan>();
-  /** Where the variables of the macros around the present expression are kept. */
+  /** Getters for the variables of enclosing macros. */
   readonly #scopes: ReadonlyMap<string, Step>[] = [];
   #locals = 0;
 
@@ -81,7 +81,7 @@ class Planner {
     this.#structs = structs;
   }
 
-  /** Macros may put one expression in two places. */
+  /** Memoized, because a macro can use an expression twice. */
   plan(expression: Expression): Plan {
     const known = this.#plans.get(expression);
     if (known !== undefined) return known;
@@ -204,7 +204,7 @@ class Planner {
       return constantPlan(value);
     }
     const cost = (overloads.length === 1 ? overloads[0]?.cost : undefined) ?? definition.cost;
-    // With more operands than two, or when only their values tell which overload is meant, an error ends the call.
+    // Stop at the first operand error if there are more than two operands or the overload is chosen at run time.
     const endsEarly = operands.length > 2 || isFixed || (overloads.length > 1 && definition.call === undefined);
     const steps = operands.map(({ run }) => run);
     return {
@@ -298,7 +298,7 @@ class Planner {
       (run) =>
         run.locals[place] ?? null;
     const isBuilding = accumulator.startsWith("@result");
-    // The first who asks for it calculates it.
+    // The accumulator is initialized on first use.
     const readTotal: Step = (run) => {
       run.locals[total] ??= isBuilding ? growing(initial(run)) : initial(run);
       return run.locals[total] as Result;
@@ -331,7 +331,7 @@ class Planner {
   }
 }
 
-/** The values of the variables of a loop, in its order. */
+/** The values of a loop's variables, in iteration order. */
 type Entries = readonly [firsts: readonly Result[], seconds?: readonly Result[]];
 
 /** The items of a list, or the keys of a map. */
@@ -361,7 +361,7 @@ function finished(result: Result): Result {
   return result instanceof GrowingList ? new ItemList(result.items) : result;
 }
 
-/** `&&` and `||`: an operand that decides wins over errors, also over those before it. */
+/** Implements `&&` and `||`. A decisive operand overrides errors, including earlier ones. */
 function logic(operands: readonly Step[], decisive: boolean): Step {
   return (run) => {
     let error: EvaluationError | undefined;
@@ -374,7 +374,7 @@ function logic(operands: readonly Step[], decisive: boolean): Step {
   };
 }
 
-/** For the conditions of loops: an error does not end one. */
+/** Used in loop conditions, so that an error does not stop the loop. */
 function notStrictlyFalse([operand]: readonly Step[]): Step {
   return (run) => {
     const value = operand?.(run);
@@ -383,7 +383,7 @@ function notStrictlyFalse([operand]: readonly Step[]): Step {
   };
 }
 
-/** `a.or(b)` and `a.orValue(b)`, which cost nothing beside their operands. */
+/** Implements `a.or(b)` and `a.orValue(b)`, which add no cost of their own. */
 function alternative([first, second]: readonly Step[], isUnwrapped: boolean): Step {
   return (run) => {
     const value = first?.(run) ?? null;
@@ -393,7 +393,7 @@ function alternative([first, second]: readonly Step[], isUnwrapped: boolean): St
   };
 }
 
-/** A constant when all parts are. */
+/** Plans a composite literal, folding it if all its parts are constant. */
 function created(parts: readonly Plan[], cost: number, create: Step): Plan {
   if (parts.some(({ constant }) => constant === undefined)) return { run: charging(create, cost) };
   const value = create(new Evaluation(new Map(), Number.POSITIVE_INFINITY));
@@ -413,7 +413,7 @@ function notOptional(what: string, value: Value): EvaluationError {
   return new EvaluationError(`cannot initialize optional ${what} from non-optional value ${formatValue(value)}`);
 }
 
-/** `in` with a constant list of simple values: a look into a set, which costs nothing. */
+/** Optimizes `in` over a constant list of scalars into a set lookup with no cost. */
 function searchIn(value: Plan | undefined, list: Value | undefined): Plan | undefined {
   if (!(list instanceof ItemList) || value === undefined) return undefined;
   if (list.size === 0) return constantPlan(false);
@@ -433,7 +433,7 @@ function refusePattern(pattern: string): void {
   if (typeof compiled === "string") throw new PlanError(compiled);
 }
 
-/** Calls the overload that takes the values; an error tells that none does. */
+/** Dispatches to the overload that matches the operand values, or returns an error. */
 function implementation(
   { name, call, overloads: all }: FunctionDefinition,
   overloads: readonly Overload[],
@@ -450,12 +450,12 @@ function implementation(
         parameters.every((type, index) => accepts(type, operands[index] ?? null)),
     );
     if (overload?.call === undefined) return isPattern ? noSuchOverload : noOverloadFor(name, operands);
-    // The types have just been compared with those that the implementation names.
+    // The cast is safe because the operands match the overload's signature.
     return (overload.call as (...values: readonly Value[]) => Result)(...operands);
   };
 }
 
-/** `type(list)` is the value of the name `list`, whatever is in it. */
+/** Drops type parameters, so that `type([1]) == list`. */
 function typeOfNamed(type: Type): Type {
   return new Type(type.kind, type.name);
 }

@@ -1,24 +1,24 @@
 import { goQuote } from "@slipway/objects";
 import { parseIpAddress } from "./ip-address.ts";
 
-/** An absolute URL or an absolute path, as Go reads it. */
+/** An absolute URL or absolute path, parsed as in Go. */
 export interface RequestUrl {
   readonly scheme: string;
   /** With the port, and with brackets around an IPv6 address. */
   readonly host: string;
   readonly escapedPath: string;
   readonly query: string;
-  /** As Go prints it again. */
+  /** The result of Go's `URL.String`. */
   readonly text: string;
 }
 
-/** Why a text is no URL. Thrown inside this file only. */
+/** A parse error, caught within this file. */
 class UrlProblem extends Error {}
 
-/** @returns why `text` is no URL, in Go's words */
+/** @returns the URL, or Go's error message */
 export function parseRequestUrl(text: string): RequestUrl | string {
   try {
-    // Kubernetes reads it twice: the first time, the fragment belongs to the path or query.
+    // Kubernetes parses the URL twice. The first pass treats the fragment as part of the path or query.
     parse(text, true);
     const [address = "", ...fragments] = text.split("#");
     const url = parse(address, false);
@@ -30,7 +30,7 @@ export function parseRequestUrl(text: string): RequestUrl | string {
   }
 }
 
-/** Only a request may have a path that begins with two slashes. */
+/** With `isRequest`, a leading `//` starts a path rather than a host. */
 function parse(text: string, isRequest: boolean): RequestUrl {
   // biome-ignore lint/suspicious/noControlCharactersInRegex: they are what is refused
   if (/[\x00-\x1f\x7f]/.test(text)) throw new UrlProblem("net/url: invalid control character in URL");
@@ -84,7 +84,7 @@ function checkPort(port: string): void {
   if (!/^(?::\d*)?$/.test(port)) throw new UrlProblem(`invalid port ${goQuote(port)} after host`);
 }
 
-/** Only characters outside ASCII may be escaped in the name of a host. */
+/** In a host name, only non-ASCII bytes may be percent-encoded. */
 function unescapeHost(host: string): string {
   const ascii = /%(?![89a-f][\da-f])(?:[\da-f]{2})/i.exec(host)?.[0];
   if (ascii !== undefined) throw new UrlProblem(`invalid URL escape ${goQuote(ascii)}`);
@@ -103,7 +103,7 @@ function unescapeBytes(text: string): Uint8Array {
   return Uint8Array.from(unescaped, (character) => character.charCodeAt(0));
 }
 
-/** As written, when everything in it that must be escaped is. */
+/** Keeps the original encoding if it is valid. */
 function escapePath(path: string): string {
   const bytes = unescapeBytes(path);
   return /^[\w\-.~!$&'()*+,;=:@[\]/%]*$/.test(path) ? path : escapeBytes(bytes, /[\w\-.~$&+,/:;=@]/);
@@ -123,7 +123,7 @@ export function splitHost(host: string): { readonly name: string; readonly port:
   return { name: name.replace(/^\[(.*)\]$/s, "$1"), port };
 }
 
-/** The values of each parameter, in their order. What cannot be read is left out. */
+/** Returns the values of each parameter in order, skipping malformed pairs. */
 export function parseQuery(query: string): ReadonlyMap<string, readonly string[]> {
   const parameters = new Map<string, string[]>();
   for (const part of query.split("&")) {

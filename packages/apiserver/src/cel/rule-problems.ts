@@ -5,15 +5,14 @@ import { type DeclaredType, declareType, MAX_REQUEST_SIZE } from "./declared-typ
 import { readFieldPath } from "./field-path.ts";
 import { compileRule, type Rule, type RuleText, readRule, ruleReasons } from "./rule.ts";
 
-/** What Kubernetes lets one rule cost by its estimate, and all rules of a schema together. */
+/** Kubernetes' limits on estimated cost, per rule and per schema. */
 const MAX_RULE_COST = 10_000_000;
 const MAX_SCHEMA_COST = 100_000_000;
-/** How many of the most expensive rules are named when all of them cost too much. */
+/** How many of the most expensive rules to report when the total exceeds the limit. */
 const NAMED_RULES = 4;
 
 /**
- * What is wrong with the rules in a schema whose other parts are right: expressions that cannot be compiled, or that
- * may cost too much. `path` is where the schema stands.
+ * Reports rules that fail to compile or exceed the estimated cost limits. The schema at `path` must otherwise be valid.
  */
 export function findRuleProblems(schema: StructuralSchema, path: string): FieldError[] {
   const search = new Search();
@@ -24,9 +23,9 @@ export function findRuleProblems(schema: StructuralSchema, path: string): FieldE
 interface Place {
   readonly path: string;
   readonly isRoot: boolean;
-  /** How many values there can be here; `undefined` when the schema sets no limit. */
+  /** The maximum cardinality of this node; `undefined` if it is unbounded. */
   readonly copies: number | undefined;
-  /** The list around here whose items cannot be told from those before. */
+  /** The path of an enclosing list whose items cannot be correlated with their old values. */
   readonly changing: string | undefined;
 }
 
@@ -35,7 +34,7 @@ class Search {
   #total = 0;
   readonly #expensive: { readonly field: string; readonly cost: number }[] = [];
 
-  /** Rules are compiled only where all texts of this part of the schema are right. Tells whether they are. */
+  /** Returns whether the rule fields in this subtree are well-formed. Rules are compiled only if they are. */
   visit(schema: StructuralSchema, place: Place): boolean {
     const { items, properties, additionalProperties, validations } = schema;
     const { path, changing } = place;
@@ -111,7 +110,7 @@ function ruleField(path: string, index: number): string {
   return `${path}.x-kubernetes-validations[${index}]`;
 }
 
-/** How many values there can be one level below `schema`, of which there can be so many. */
+/** Returns the maximum cardinality of a schema's children, given its own. */
 function childCopies(schema: StructuralSchema, copies: number | undefined): number | undefined {
   const isMap = schema.type === "object" && schema.additionalProperties !== undefined;
   const limit = isMap ? schema.maxProperties : schema.type === "array" ? schema.maxItems : 1;
@@ -126,7 +125,7 @@ function tooExpensive(field: string, what: string, cost: number, limit: number):
   return { type: "FieldValueForbidden", field, detail: `${what} exceeds budget by factor of ${shown} (${advice})` };
 }
 
-/** As errors print the rule that they are about. */
+/** Returns a rule in the form that Kubernetes prints in errors. */
 function printed(text: RuleText): JsonValue {
   return {
     Rule: text.rule,

@@ -8,7 +8,7 @@ import { readFieldPath } from "./field-path.ts";
 import { kubernetesEnvironment } from "./kubernetes.ts";
 import { optionalOf } from "./type.ts";
 
-/** One entry of `x-kubernetes-validations`. What is not there is empty. */
+/** One entry of `x-kubernetes-validations`. Unset fields are empty. */
 export interface RuleText {
   readonly rule: string;
   readonly message: string;
@@ -34,7 +34,7 @@ export function readRule(raw: JsonObject): RuleText {
   };
 }
 
-/** The reasons that a rule may give, and Kubernetes' order of them. */
+/** The valid values of `reason`, in Kubernetes' order. */
 export const ruleReasons: readonly FieldErrorType[] = [
   "FieldValueDuplicate",
   "FieldValueForbidden",
@@ -46,12 +46,12 @@ export interface Rule {
   readonly text: RuleText;
   /** Absent when the rule cannot be compiled. */
   readonly program?: Program | undefined;
-  /** Why it cannot be, in Kubernetes' words. */
+  /** The compile error, with Kubernetes' message. */
   readonly problem?: string | undefined;
   readonly message?: Program | undefined;
   readonly messageProblem?: string | undefined;
   readonly usesOldSelf: boolean;
-  /** Where errors are reported, seen from the value that the rule is about. */
+  /** The path at which errors are reported, relative to `self`. */
   readonly fieldPath: string;
 }
 

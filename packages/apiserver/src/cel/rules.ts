@@ -17,32 +17,32 @@ import { compileRule, type Rule, type RuleText, readRule, ruleReasons } from "./
 import { typedValue } from "./typed-value.ts";
 import { isError, Optional, type Result } from "./value.ts";
 
-/** What all rules of one object may cost together. */
+/** The total cost budget for validating one object. */
 const MAX_TOTAL_COST = 10_000_000;
-/** Of Kubernetes' units of cost, in a step of a budget. */
+/** CEL cost units per step of a request's `Budget`. */
 export const COST_PER_STEP = 10;
-/** Bytes of a message that an expression gives. */
+/** Maximum size of a `messageExpression` result in bytes. */
 const MAX_MESSAGE_SIZE = 5 * 1024;
 
 export interface RuleFindings {
   readonly errors: readonly FieldError[];
-  /** Errors of values that were there before and have not changed. They may stay. */
+  /** Ratcheted errors, which are tolerated because the value has not changed. */
   readonly known: readonly string[];
 }
 
 /** The rules in `x-kubernetes-validations` everywhere in a schema. */
 export interface SchemaRules {
   /**
-   * `old` is what an update replaces. Values that may be null are not checked when they are. The rules have a budget of
-   * their own, in Kubernetes' units; `budget` is told what they have cost.
+   * Evaluates the rules, skipping null values. `old` is the previous object on update. The rules have their own CEL
+   * cost budget, and their cost is also charged to `budget`.
    */
   check(object: JsonObject, old?: JsonObject, budget?: Budget): RuleFindings;
 }
 
 /**
- * `undefined` when the schema has no rules. They are compiled when the first value comes that they apply to.
+ * Returns a schema's rules, or `undefined` if it has none. Each rule is compiled on first use.
  *
- * @param under where the values stand in their object, such as `spec`. @default they are whole objects
+ * @param under the path of the validated values, such as `spec`; empty for whole objects
  */
 export function readRules(schema: StructuralSchema, under = ""): SchemaRules | undefined {
   const root = readNode(schema, under === "");
@@ -58,7 +58,7 @@ export function readRules(schema: StructuralSchema, under = ""): SchemaRules | u
   );
 }
 
-/** A part of the schema with rules on it or below it. */
+/** A schema node that has rules, or descendants with rules. */
 interface Node {
   readonly schema: StructuralSchema;
   readonly rules: () => readonly Rule[];
@@ -94,7 +94,7 @@ function once<Value>(make: () => Value): () => Value {
   };
 }
 
-/** None where the schema says too little about the values. */
+/** Returns no rules if the schema has no CEL type. */
 function compileRules(schema: StructuralSchema, isResource: boolean): readonly Rule[] {
   if (schema.validations.length === 0) return [];
   const self = declareType(schema, "selfType", isResource);
@@ -103,10 +103,10 @@ function compileRules(schema: StructuralSchema, isResource: boolean): readonly R
 
 interface Place {
   readonly value: JsonValue;
-  /** What was here before; `undefined` when nothing was, or nobody can tell. */
+  /** The old value; `undefined` if there was none or it cannot be correlated. */
   readonly old: JsonValue | undefined;
   readonly path: string;
-  /** The innermost value around here, or this one, of which the old one is known: unchanged, its errors may stay. */
+  /** This value or its nearest ancestor with a known old value. If that is unchanged, errors are ratcheted. */
   readonly unchanged: Pair | undefined;
 }
 
@@ -118,17 +118,17 @@ interface Pair {
 
 type Variables = ReadonlyMap<string, Result>;
 
-/** What the rules of one value are evaluated with. */
+/** The context for evaluating the rules of one value. */
 interface Subject {
   readonly place: Place;
-  /** As the schema has it. */
+  /** The schema's `type`. */
   readonly type: string | undefined;
   readonly variables: Variables;
 }
 
 const OUT_OF_BUDGET = "validation failed due to running out of cost budget, no further validation rules will be run";
 
-/** Ends the check: there is no budget left. */
+/** Aborts validation when the cost budget is exhausted. */
 class BudgetSpent extends Error {}
 
 class RuleCheck implements RuleFindings {
@@ -219,7 +219,7 @@ class RuleCheck implements RuleFindings {
     return { type, value: about.place.value, hidesValue, detail: type === "FieldValueDuplicate" ? undefined : detail };
   }
 
-  /** What the rule says when it does not hold. An expression that gives no good text is ignored. */
+  /** Returns a rule's failure message. An unusable `messageExpression` result falls back to the static message. */
   #messageOf(rule: Rule, about: Subject): string {
     const { text, message } = rule;
     const fallback = text.message === "" ? `failed rule: ${ruleName(text)}` : text.message.trim();
@@ -239,7 +239,7 @@ class RuleCheck implements RuleFindings {
     return trimmed === "" || trimmed.includes("\n") || isTooLong ? fallback : trimmed;
   }
 
-  /** For rules that could not be evaluated. Instead of the value, the error has its type. */
+  /** Reports a rule that could not be evaluated. The error shows the value's type instead of the value. */
   #fail({ place, type }: Subject, detail: string): void {
     this.#report(place.path, { type: "FieldValueInvalid", value: type ?? "", detail });
   }
@@ -249,7 +249,7 @@ class RuleCheck implements RuleFindings {
     throw new BudgetSpent();
   }
 
-  /** An error that may stay when nothing has changed, unless the rule is about the change. */
+  /** Reports a failed rule. The error is ratcheted if the value is unchanged and the rule does not use `oldSelf`. */
   #refuse(rule: Rule, place: Place, error: Omit<FieldError, "field">): void {
     const path = rule.fieldPath === "" ? place.path : childPath(place.path, rule.fieldPath);
     if (rule.usesOldSelf || place.unchanged === undefined || !isUnchanged(place.unchanged)) this.#report(path, error);
@@ -282,7 +282,7 @@ function explainError(message: string, isCancelled: boolean, rule: string): stri
     : `${message} evaluating rule: ${rule}`;
 }
 
-/** Whether the value is what it was, in the eyes of the schema: members that it does not know count as changed. */
+/** Compares a value with its old value. Fields that are not in the schema count as changed. */
 function isUnchanged({ value, old, schema }: Pair): boolean {
   if (old === undefined) return false;
   if (isJsonArray(value) && isJsonArray(old)) return areItemsUnchanged(value, old, schema);
@@ -298,7 +298,7 @@ function isUnchanged({ value, old, schema }: Pair): boolean {
   );
 }
 
-/** The order of a list of type map does not count. */
+/** Ignores item order for `x-kubernetes-list-type: map`. */
 function areItemsUnchanged(value: readonly JsonValue[], old: readonly JsonValue[], schema: StructuralSchema): boolean {
   const { items, listType } = schema;
   if (listType !== "map" || items === undefined) return jsonEquals(value, old);

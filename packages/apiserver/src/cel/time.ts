@@ -5,14 +5,14 @@ import { Duration, Timestamp } from "./value.ts";
 const SECOND = 1_000_000_000n;
 const MILLISECOND = 1_000_000n;
 
-/** `undefined` when `text` is no integer or has more digits than 64 bits hold, however many of them there are. */
+/** Parses a decimal integer; `undefined` if it is invalid or has more than 20 significant digits. */
 export function parseInteger(text: string): bigint | undefined {
   const [, sign, digits] = /^([+-]?)0*(\d{1,20})$/.exec(text) ?? [];
   if (digits === undefined) return undefined;
   return sign === "-" ? -BigInt(digits) : BigInt(digits);
 }
 
-/** `undefined` when `text` is no duration as Go writes it. */
+/** Parses a Go duration; `undefined` if it is invalid. */
 export function parseDuration(text: string): Duration | undefined {
   try {
     return new Duration(parseGoDuration(text));
@@ -22,14 +22,14 @@ export function parseDuration(text: string): Duration | undefined {
   }
 }
 
-/** In seconds, as `string(duration)` gives it: `5400s`, `0.000000001s`. */
+/** Formats a duration in seconds, like `string(duration)`: `5400s`, `0.000000001s`. */
 export function formatDuration({ nanoseconds }: Duration): string {
   const seconds = Number(nanoseconds) / 1e9;
   const text = seconds.toString();
   return `${text.includes("e") ? seconds.toFixed(9).replace(/0+$/, "") : text}s`;
 }
 
-/** A timestamp of RFC 3339; `undefined` when `text` is none. It may be outside the years that CEL knows. */
+/** Parses an RFC 3339 timestamp; `undefined` if it is invalid. Does not check CEL's range of years. */
 export function parseTimestamp(text: string): Timestamp | undefined {
   const [, fraction = "", sign = "", hours = 0, minutes = 0] =
     /(?:[.,](\d+))?(?:Z|([+-])(\d{2}):(\d{2}))$/.exec(text) ?? [];
@@ -40,7 +40,7 @@ export function parseTimestamp(text: string): Timestamp | undefined {
   return new Timestamp(seconds * SECOND + BigInt(fraction.slice(0, 9).padEnd(9, "0")), offset);
 }
 
-/** In the time zone in which it was written. */
+/** Formats a timestamp with its original UTC offset. */
 export function formatTimestamp(value: Timestamp): string {
   const { date, nanosecond } = localTime(value, value.offsetMinutes * 60);
   const fraction = nanosecond === 0 ? "" : `.${nanosecond.toString().padStart(9, "0").replace(/0+$/, "")}`;
@@ -52,7 +52,7 @@ export function formatTimestamp(value: Timestamp): string {
 }
 
 export interface LocalTime {
-  /** Its UTC parts are those of the local time. Whole seconds. */
+  /** A Date whose UTC fields hold the local time, in whole seconds. */
   readonly date: Date;
   readonly nanosecond: number;
 }
@@ -64,9 +64,9 @@ function localTime({ nanoseconds }: Timestamp, offsetSeconds: number): LocalTime
 }
 
 /**
- * The time on a clock in `zone`: a name such as `Europe/Berlin`, or an offset such as `-11:30`.
+ * Converts a timestamp to local time in `zone`: a name such as `Europe/Berlin`, or an offset such as `-11:30`.
  *
- * @returns why there is no such zone, in Go's words
+ * @returns Go's error message if the zone is invalid
  */
 export function timeIn(value: Timestamp, zone: string): LocalTime | string {
   const colon = zone.indexOf(":");
@@ -84,10 +84,10 @@ export function timeIn(value: Timestamp, zone: string): LocalTime | string {
 }
 
 const formats = new Map<string, Intl.DateTimeFormat>();
-/** More than there are zones; names come from clients. */
+/** Bounds the cache, because clients choose the zone names. It exceeds the number of real zones. */
 const MAX_FORMATS = 1000;
 
-/** Seconds east of Greenwich; `undefined` when there is no such zone. */
+/** Returns the UTC offset in seconds; `undefined` for an unknown zone. */
 function offsetOfZone(zone: string, milliseconds: number): number | undefined {
   if (!/^[A-Za-z]/.test(zone)) return undefined;
   let format = formats.get(zone);

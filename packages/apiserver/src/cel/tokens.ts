@@ -1,6 +1,6 @@
 import type { Issue } from "./issues.ts";
 
-/** As syntax errors name them, in the order in which these list them. */
+/** The names and their order match cel-go's syntax errors. */
 const tokenKinds = [
   "<EOF>",
   "'=='",
@@ -62,7 +62,7 @@ const quoted = [
   ...['[rR]"""[^]*?"""', "[rR]'''[^]*?'''", '[rR]"[^"\\n\\r]*"', "[rR]'[^'\\n\\r]*'"],
 ].join("|");
 
-/** What a text may be, in the order in which it is tried. */
+/** Token patterns, in matching order. */
 const shapes: readonly (readonly [kind: TokenKind | "skipped" | "symbol", pattern: string])[] = [
   ["skipped", String.raw`[\t \r\n\f]+|\/\/[^\n]*`],
   ["BYTES", `[bB](?:${quoted})`],
@@ -78,7 +78,7 @@ const scanner = new RegExp(shapes.map(([, pattern]) => `(${pattern})`).join("|")
 
 const keywords: ReadonlySet<string> = new Set(["in", "true", "false", "null"]);
 
-/** Ends with a token of kind `<EOF>`. What is no token is left out and reported. */
+/** Returns the tokens, ending with `<EOF>`. Unrecognized input is reported and skipped. */
 export function tokenize(source: string, issues: Issue[]): Token[] {
   const tokens: Token[] = [];
   let at = 0;
@@ -105,12 +105,12 @@ const unfinished = new RegExp(
   "y",
 );
 
-/** From `at` to the character that no token can have there. */
+/** Returns the input from `at` through the first character that cannot continue a token. */
 function unreadable(source: string, at: number): string {
   unfinished.lastIndex = at;
   const begun = unfinished.exec(source)?.[0].length ?? 0;
   const next = at + begun;
-  // In a text, the backslash may still be part of an escape; what follows it is not.
+  // For an invalid escape, include the character after the backslash.
   const end = source[next] === "\\" ? next + 2 : next + String.fromCodePoint(source.codePointAt(next) ?? 0x20).length;
   return source.slice(at, end);
 }

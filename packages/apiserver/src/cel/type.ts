@@ -17,13 +17,13 @@ type Kind =
   | "type"
   | "uint";
 
-/** A type of the Common Expression Language. Two types are the same when their `text` is. */
+/** A CEL type. Two types are equal if their `text` is equal. */
 export class Type {
   readonly kind: Kind;
   /** Without parameters: `list`, `google.protobuf.Duration`, `kubernetes.Quantity`. */
   readonly name: string;
   readonly parameters: readonly Type[];
-  /** As values of type `type` are printed: `map(string, int)`. */
+  /** The full name, such as `map(string, int)`. */
   readonly text: string;
 
   constructor(kind: Kind, name: string, parameters: readonly Type[] = []) {
@@ -95,7 +95,7 @@ const shortNames: ReadonlyMap<Kind, string> = new Map([
   ["timestamp", "timestamp"],
 ]);
 
-/** As compile errors print it: `duration`, `null`, `map(string, int)`. */
+/** Formats a type for compile errors: `duration`, `null`, `map(string, int)`. */
 export function formatType(type: Type): string {
   return shortNames.get(type.kind) ?? withParameters(type.name, type.parameters, formatType);
 }
@@ -117,11 +117,7 @@ export function unwrapOptional(type: Type): Type | undefined {
   return type.name === "optional_type" ? (type.parameters[0] ?? types.dyn) : undefined;
 }
 
-/**
- * What is known about type parameters while an expression is checked.
- *
- * The rules are those of cel-go's checker, on which the texts of compile errors depend.
- */
+/** Tracks type parameter bindings during type checking. It follows cel-go's rules so that error messages match. */
 export class Inference {
   readonly #known = new Map<string, Type>();
   /** What `#known` held before each change, so that a failed attempt can be undone. */
@@ -134,7 +130,9 @@ export class Inference {
     return parameter;
   }
 
-  /** Whether a value of each of `found` fits where `wanted` is expected. Learns from it only when all of them do. */
+  /**
+   * Whether each type in `found` is assignable to its counterpart in `wanted`. New bindings are kept only if all are.
+   */
   fits(wanted: readonly Type[], found: readonly Type[]): boolean {
     const start = this.#changes.length;
     if (this.#allFit(wanted, found)) return true;
@@ -146,7 +144,7 @@ export class Inference {
     return false;
   }
 
-  /** `type` with what is known in place of its parameters, and `rest`, if given, in place of the others. */
+  /** Substitutes bound type parameters. Unbound ones become `rest`, if given. */
   resolve(type: Type, rest?: Type): Type {
     const known = type.kind === "param" ? this.#known.get(type.name) : undefined;
     if (known !== undefined) return this.resolve(known, rest);
@@ -208,7 +206,7 @@ function isNullable({ kind }: Type): boolean {
   return ["null", "opaque", "struct", "duration", "timestamp"].includes(kind);
 }
 
-/** Of two types that fit each other: the one that says less. */
+/** Returns the less specific of two compatible types. */
 export function moreGeneral(a: Type, b: Type): Type {
   return isLessSpecific(a, b) ? a : b;
 }

@@ -30,7 +30,7 @@ import {
   type Value,
 } from "./value.ts";
 
-/** JSON as its schema describes it: a text with the format `duration` is a duration. */
+/** Converts JSON to a CEL value using its schema. For example, a string with `format: duration` becomes a duration. */
 export function typedValue(json: JsonValue, schema: StructuralSchema): Result {
   if (json === null) return schema.nullable ? null : invalid("got null for schema with nullable=false");
   if (schema.intOrString) {
@@ -93,7 +93,7 @@ function typedText(text: string, format: string | undefined): Result {
   }
 }
 
-/** Of base64, only the alphabet for URLs counts. */
+/** Accepts only the URL-safe base64 alphabet. */
 function bytesFrom(text: string): Result {
   const standard = text.replace(/[+/]/g, "!").replaceAll("-", "+").replaceAll("_", "/");
   const wrong = firstWrongInBase64(standard);
@@ -102,7 +102,7 @@ function bytesFrom(text: string): Result {
 }
 
 const MINUTE = 60_000_000_000n;
-/** By what a unit starts with, or is. */
+/** Units are matched by abbreviation or by prefix. */
 const looseUnits: readonly (readonly [RegExp, bigint])[] = [
   [/^(?:ns$|nano)/, 1n],
   [/^(?:us$|µs$|micro)/, 1_000n],
@@ -114,7 +114,7 @@ const looseUnits: readonly (readonly [RegExp, bigint])[] = [
   [/^(?:w$|wk$|week)/, 7n * 24n * 60n * MINUTE],
 ];
 
-/** Like the format `duration` of schemas: `1 day` and `2 weeks` are durations too. */
+/** Parses the OpenAPI `duration` format, which also accepts `1 day` and `2 weeks`. */
 function parseLooseDuration(text: string): Duration | undefined {
   const exact = parseDuration(text);
   if (exact !== undefined) return exact;
@@ -126,7 +126,7 @@ function parseLooseDuration(text: string): Duration | undefined {
   return total === undefined ? undefined : new Duration(BigInt.asIntN(64, total));
 }
 
-/** What a schema lets through without describing it. It can only be compared. */
+/** A preserved unknown field. It supports only equality. */
 class PreservedValue extends Opaque {
   readonly type: Type = opaqueType("unknown");
   readonly json: JsonValue;
@@ -141,7 +141,7 @@ class PreservedValue extends Opaque {
   }
 }
 
-/** An object with properties, or a map. Properties have the names that expressions use. */
+/** An object or a map. Properties are looked up by their escaped names. */
 class TypedObject extends Mapping {
   readonly #json: JsonObject;
   readonly #schema: StructuralSchema;
@@ -168,7 +168,7 @@ class TypedObject extends Mapping {
     }
   }
 
-  /** Each member is read once, so that an expression may ask for it as often as it likes. */
+  /** Caches converted values, so repeated lookups are cheap. */
   find(key: Value): Result | undefined {
     if (typeof key !== "string") return noSuchOverload;
     const value = this.#members.get(key) ?? this.#read(key);
@@ -214,7 +214,7 @@ function typedList(json: JsonArray, schema: StructuralSchema): Result {
   return listType === "set" ? new KeyedList(json.length, read, formatValue) : new TypedList(json.length, read);
 }
 
-/** Each item is read once. */
+/** Converts items lazily and caches them. */
 class TypedList extends List {
   readonly size: number;
   readonly #read: (index: number) => Result;
@@ -239,14 +239,14 @@ class TypedList extends List {
   }
 }
 
-/** The keys of an item in a list of type map, as one text. */
+/** Serializes an item's `x-kubernetes-list-map-keys` values into one string. */
 function mapKeys(names: readonly string[]): (item: Result) => string {
   const keys = names.map((name) => escapeFieldName(name) ?? name);
   return (item) =>
     JSON.stringify(keys.map((key) => (item instanceof Mapping ? formatValue(item.find(key) ?? null) : "")));
 }
 
-/** A list of type set or map: its order does not count, and adding an item that is there replaces it. */
+/** A list of type `set` or `map`. Equality ignores order, and concatenation replaces items with the same key. */
 class KeyedList extends TypedList {
   readonly #keyOf: (item: Result) => string;
   #byKey: EntryMap | undefined;

@@ -8,7 +8,7 @@ import { parseDuration, parseTimestamp } from "./time.ts";
 import { formatType, type Type, types, unwrapOptional } from "./type.ts";
 import type { Value } from "./value.ts";
 
-/** What Kubernetes refuses in an expression whose types are right: constants that mean nothing, lists of mixed types. */
+/** Runs Kubernetes' extra checks on a well-typed expression, which reject invalid constants and mixed-type literals. */
 export function findMistakes(checked: Checked): Issue[] {
   const issues: Issue[] = [];
   const seen = new Set<Expression>();
@@ -26,7 +26,7 @@ export function findMistakes(checked: Checked): Issue[] {
   return issues;
 }
 
-/** Functions whose first argument, when it is a literal, must mean something. */
+/** Functions whose first argument is validated at compile time if it is a literal. */
 const literalTests: ReadonlyMap<string, (value: Value) => boolean> = new Map([
   ["duration", (value: Value) => typeof value === "string" && parseDuration(value) !== undefined],
   ["timestamp", isTimestamp],
@@ -62,7 +62,7 @@ function formatMistakes({ name, target, args: [list], at }: Call, checked: Check
   return problem === undefined ? [] : [{ at: problem.expression?.at ?? at, message: problem.message }];
 }
 
-/** The type of a member; of one that may be left out, that of the value inside the optional. */
+/** Returns the type of an element in a literal, unwrapped if the element is optional. */
 function memberType(checked: Checked, value: Expression, isOptional: boolean): Type {
   const type = checked.typeOf(value);
   return isOptional ? (unwrapOptional(type) ?? types.dyn) : type;

@@ -22,10 +22,10 @@ export type Value =
   | Opaque
   | Type;
 
-/** What an expression gives: errors are values too, since `true || error` is true. */
+/** The result of an expression. Errors are values, because `true || error` is true. */
 export type Result = Value | EvaluationError;
 
-/** Why an expression has no value, in the words of cel-go. Returned, never thrown. */
+/** An evaluation error with cel-go's message. It is returned, never thrown. */
 export class EvaluationError {
   readonly message: string;
 
@@ -58,9 +58,9 @@ export class Duration {
 }
 
 export class Timestamp {
-  /** Since 1970. */
+  /** Since the Unix epoch. */
   readonly nanoseconds: bigint;
-  /** The time zone in which the timestamp was written, and is printed. */
+  /** The original UTC offset, used for formatting. */
   readonly offsetMinutes: number;
 
   constructor(nanoseconds: bigint, offsetMinutes = 0) {
@@ -81,13 +81,13 @@ export class Optional {
 /** A value of a library's own type, such as a URL or a quantity. */
 export abstract class Opaque {
   abstract readonly type: Type;
-  /** What counts for the cost of functions. */
+  /** The size used in cost calculations. */
   readonly size: number = 1;
   /** `other` is a value of the same class. */
   abstract equals(other: this): boolean;
 }
 
-/** Types of values that do not tell the types of what is in them. */
+/** The runtime types of containers, which have no type parameters. */
 const bareTypes = {
   list: new Type("list", "list"),
   map: new Type("map", "map"),
@@ -96,7 +96,7 @@ const bareTypes = {
 
 export abstract class List {
   abstract readonly size: number;
-  /** The item at `index`, which is within the list. */
+  /** `index` must be in range. */
   abstract at(index: number): Result;
 
   *[Symbol.iterator](): Generator<Result> {
@@ -125,10 +125,10 @@ export abstract class List {
   }
 }
 
-/** Adding lists costs one unit however long they are, so that a short expression could ask for endless ones. */
+/** Concatenation costs one unit regardless of length, so a short expression could otherwise build a huge list. */
 const MAX_ITEMS = 10_000_000;
 
-/** Two lists one after the other, without a copy of either. */
+/** A view of two concatenated lists, without copying. */
 class JoinedList extends List {
   readonly size: number;
   readonly #first: List;
@@ -146,7 +146,7 @@ class JoinedList extends List {
   }
 }
 
-/** A list whose items are at hand. */
+/** A list backed by an array. */
 export class ItemList extends List {
   readonly items: readonly Result[];
 
@@ -164,7 +164,7 @@ export class ItemList extends List {
   }
 }
 
-/** A list that a comprehension builds: `plus` changes it, so that a thousand items need no thousand copies. */
+/** A comprehension's accumulator. `plus` appends in place to avoid quadratic copying. */
 export class GrowingList extends ItemList {
   readonly #items: Result[];
 
@@ -181,7 +181,7 @@ export class GrowingList extends ItemList {
 }
 
 export abstract class Mapping {
-  /** What `type(value)` gives. */
+  /** The result of `type(value)`. */
   readonly type: Type = bareTypes.map;
   abstract readonly size: number;
   abstract keys(): Iterable<Value>;
@@ -203,7 +203,7 @@ export abstract class Mapping {
   }
 }
 
-/** A map whose entries are at hand. */
+/** A map that stores its entries directly. */
 export class EntryMap extends Mapping {
   readonly #entries = new Map<string, readonly [key: Value, value: Result]>();
 
@@ -228,7 +228,7 @@ export class EntryMap extends Mapping {
     return undefined;
   }
 
-  /** For those who build the map; nobody changes one that an expression can see. */
+  /** Call this only while building the map, before an expression can see it. */
   set(key: Value, value: Result): void {
     this.#entries.set(keyText(key), [key, value]);
   }
@@ -239,11 +239,11 @@ export class EntryMap extends Mapping {
 }
 
 function keyText(key: Value): string {
-  // Zero and its negative are equal, and print differently.
+  // 0 and -0 are the same key but format differently.
   return `${typeOf(key).name} ${key === 0 ? "0" : formatValue(key)}`;
 }
 
-/** Under which texts a key may stand: whole numbers are equal across types. */
+/** Returns the internal keys to try. Equal whole numbers match across numeric types. */
 function keyTexts(key: Value): readonly string[] {
   const whole = wholeNumber(key);
   if (whole === undefined) return [keyText(key)];
@@ -258,7 +258,7 @@ export function wholeNumber(value: Value): bigint | undefined {
   return typeof value === "number" && Number.isInteger(value) ? BigInt(value) : undefined;
 }
 
-/** The type as `type(value)` gives it: without the types of items. */
+/** Returns the runtime type, which has no type parameters. */
 export function typeOf(value: Value): Type {
   switch (typeof value) {
     case "boolean":
@@ -285,7 +285,7 @@ function typeOfObject(value: Exclude<Value, boolean | bigint | number | string>)
   return value instanceof Optional ? bareTypes.optional : types.type;
 }
 
-/** As cel-go calls its own types in errors. */
+/** Returns the Go type name that cel-go uses in errors. */
 export function goTypeOf(value: Value): string {
   const { kind } = typeOf(value);
   const name = `${kind.charAt(0).toUpperCase()}${kind.slice(1)}`;
@@ -293,7 +293,7 @@ export function goTypeOf(value: Value): string {
   return kind === "list" || kind === "map" ? `*types.base${name}` : `types.${name}`;
 }
 
-/** Whether both are equal; an error where one of them cannot be compared. Numbers are equal across types. */
+/** Implements `==`, returning an error for incomparable values. Numbers compare across types. */
 export function equal(a: Result, b: Result): Result {
   if (isError(a)) return a;
   if (isError(b)) return b;
@@ -320,16 +320,16 @@ function isNumber(value: Value): value is NumberValue {
   return typeof value === "bigint" || typeof value === "number" || value instanceof Unsigned;
 }
 
-/** NaN when one of them is. */
+/** Returns NaN if either operand is NaN. */
 function compareNumbers(a: NumberValue, b: NumberValue): number {
   const [left, right] = [a instanceof Unsigned ? a.value : a, b instanceof Unsigned ? b.value : b];
   if (typeof left === typeof right) return left < right ? -1 : left > right ? 1 : left === right ? 0 : Number.NaN;
-  // A double is compared with the double that is nearest to the integer.
+  // To compare an integer with a double, convert it to the nearest double.
   const difference = Number(left) - Number(right);
   return difference === 0 || Number.isNaN(difference) ? difference : Math.sign(difference);
 }
 
-/** Negative, zero or positive; an error for values that have no order. */
+/** Returns a negative number, zero or a positive number; an error if the values cannot be ordered. */
 export function compare(a: Value, b: Value): number | EvaluationError {
   const order = isNumber(a) && isNumber(b) ? compareNumbers(a, b) : undefined;
   if (Number.isNaN(a) || Number.isNaN(order)) return new EvaluationError("NaN values cannot be ordered");
@@ -343,7 +343,7 @@ export function compare(a: Value, b: Value): number | EvaluationError {
   return noSuchOverload;
 }
 
-/** By code point, as the bytes of UTF-8 are ordered. */
+/** Compares by code point, which matches UTF-8 byte order. */
 function compareStrings(a: string, b: string): number {
   if (a === b) return 0;
   const length = Math.min(a.length, b.length);
@@ -354,7 +354,7 @@ function compareStrings(a: string, b: string): number {
   return a.length - b.length;
 }
 
-/** Surrogates stand for the characters that come last. */
+/** Surrogates encode the highest code points, so they sort last. */
 function rank(unit: number): number {
   return unit >= 0xd800 && unit <= 0xdfff ? unit + 0x10000 : unit;
 }
@@ -368,7 +368,7 @@ function compareBytes(a: Uint8Array, b: Uint8Array): number {
   return a.length - b.length;
 }
 
-/** As error messages print a value. */
+/** Formats a value for error messages. */
 export function formatValue(value: Result): string {
   if (isError(value)) return value.message;
   if (typeof value === "number") return goFloat(value);
@@ -382,7 +382,7 @@ export function formatValue(value: Result): string {
   return value instanceof Opaque || value instanceof Optional ? typeOf(value).text : String(value);
 }
 
-/** In the units that costs are counted in: characters, bytes, items; 1 for what has no size. */
+/** Returns the size used for costs: the number of code points, bytes or items, or 1 for other values. */
 export function sizeOf(value: Result): number {
   if (typeof value === "string") return countCodePoints(value);
   if (value instanceof Uint8Array) return value.length;

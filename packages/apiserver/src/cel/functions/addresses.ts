@@ -26,7 +26,6 @@ import { EvaluationError, noSuchOverload, Opaque, type Result, sizeOf } from "..
 const ipType = opaqueType("net.IP");
 const cidrType = opaqueType("net.CIDR");
 
-/** An IP address. */
 export class Ip extends Opaque {
   readonly type: Type = ipType;
   readonly address: IpAddress;
@@ -59,7 +58,7 @@ export class Cidr extends Opaque {
     return prefix.length === this.prefix.length && new Ip(prefix.address).equals(new Ip(this.prefix.address));
   }
 
-  /** Also holds for the address of a network, if that is no larger. */
+  /** Whether the network contains an address or, if `length` is given, a subnet. */
   contains({ bits, value }: IpAddress, length: number = bits): boolean {
     const { address } = this.prefix;
     const host = BigInt(bits - this.prefix.length);
@@ -103,13 +102,13 @@ const isLinkLocalUnicast = within("169.254.0.0/16", "fe80::/10");
 const isBroadcast = within("255.255.255.255/32");
 const isLocalControl = within("224.0.0.0/24");
 
-/** The flags of an IPv6 address, its third digit, do not matter. */
+/** Ignores the IPv6 multicast flags, which are the third hex digit. */
 function isLinkLocalMulticast(ip: Ip): boolean {
   const { bits, value } = ip.address;
   return bits === 32 ? isLocalControl(ip) : ((value >> 112n) & 0xff0fn) === 0xff02n;
 }
 
-/** Private addresses count as global here. */
+/** As in Go, this includes private addresses. */
 function isGlobalUnicast(ip: Ip): boolean {
   return ![isUnspecified, isLoopback, isMulticast, isLinkLocalUnicast, isBroadcast].some((test) => test(ip));
 }
@@ -124,7 +123,7 @@ function containsCidr(cidr: Cidr, other: Cidr | EvaluationError): Result {
 
 const addressSize: Estimate = { min: 4, max: 16 };
 
-/** The cost of comparing two addresses `times` times, and of reading the second operand if it is a text. */
+/** The cost of `containsIP` and `containsCIDR`, including parsing a string argument. */
 function comparisonCost(isNetwork: boolean, isText: boolean): Cost {
   return {
     actual: ([cidr = null, other = null]) => {

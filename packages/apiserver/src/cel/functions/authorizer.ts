@@ -15,9 +15,9 @@ import { defineFunction, type FunctionDefinition, type Implementation } from "..
 import { structType, type Type } from "../type.ts";
 import { EvaluationError, Opaque, sizeOf } from "../value.ts";
 
-/** What an expression asks about: a path, or something that may be done with a resource. */
+/** The attributes of an authorization check on a resource or a non-resource path. */
 export interface AccessQuestion {
-  /** Another than the one who sent the request. */
+  /** Checks this ServiceAccount instead of the requesting user. */
   readonly serviceAccount?: { readonly namespace: string; readonly name: string } | undefined;
   readonly verb: string;
   readonly path?: string | undefined;
@@ -33,11 +33,11 @@ export interface AccessQuestion {
 interface AccessAnswer {
   readonly allowed: boolean;
   readonly reason: string;
-  /** Why nobody could decide. */
+  /** The error, if the authorizer failed. */
   readonly error?: string | undefined;
 }
 
-/** Decides for `authorizer` in expressions; the caller knows the user. Must answer at once. */
+/** Answers `authorizer` checks synchronously, on behalf of the requesting user. */
 export type AccessCheck = (question: AccessQuestion) => AccessAnswer;
 
 const PREFIX = "kubernetes.authorization.";
@@ -85,7 +85,7 @@ export function authorizerValue(check: AccessCheck): Opaque {
 
 export const authorizerType: Type = structType(`${PREFIX}Authorizer`);
 
-/** The value of `authorizer.requestResource`: it asks about what the request is about. */
+/** The value of `authorizer.requestResource`: a check preset to the request's resource. */
 export function resourceCheckValue(check: AccessCheck, request: Omit<AccessQuestion, "verb">): Opaque {
   return new AccessStep("ResourceCheck", check, request);
 }
@@ -94,7 +94,7 @@ export const resourceCheckType: Type = structType(`${PREFIX}ResourceCheck`);
 
 const checkCost = constantCost(350_000);
 
-/** Of reading a selector, which is taken for a list of requirements of two characters each. */
+/** The cost of parsing a selector, assuming one requirement for every two characters. */
 const selectorCost: Cost = {
   actual: ([, text = null]) => ofSelector(exactly(sizeOf(text))).max,
   estimate: ([, { size } = noOperand]) => ({ cost: ofSelector(size) }),

@@ -19,7 +19,7 @@ function cannotConvert(from: string, to: string): EvaluationError {
   return new EvaluationError(`type conversion error from '${from}' to '${to}'`);
 }
 
-/** `convert`, or the error for a text that stands for no such value. */
+/** Wraps a string parser so that `undefined` becomes a conversion error. */
 function fromText(to: string, convert: (text: string) => Result | undefined): (text: string) => Result {
   return (text) => convert(text) ?? cannotConvert("string", to);
 }
@@ -34,7 +34,7 @@ function parseBool(text: string): boolean | undefined {
   return falseTexts.has(text) ? false : undefined;
 }
 
-/** As Go reads a float: decimal, hexadecimal with an exponent, with `_` between digits, infinity in several spellings. */
+/** Parses a float as Go does, including hexadecimal notation, `_` separators, infinity and NaN. */
 export function parseDouble(text: string): number | undefined {
   const [, sign, name] = /^([+-]?)(inf|infinity|nan)$/i.exec(text) ?? [];
   if (name !== undefined) {

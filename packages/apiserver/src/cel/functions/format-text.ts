@@ -19,7 +19,7 @@ import {
 } from "../value.ts";
 import { parseDouble, textOfBytes } from "./conversions.ts";
 
-/** What a clause such as `%d` takes, and how it says that it was given something else. */
+/** A formatting clause such as `%d`, with the types it accepts and its error message for others. */
 interface Clause {
   readonly kinds: ReadonlySet<Type["kind"]>;
   readonly problem: string;
@@ -90,9 +90,9 @@ interface Placeholder {
 }
 
 /**
- * Splits a template such as `%s is %.2f` into texts and placeholders.
+ * Splits a template such as `%s is %.2f` into literal text and placeholders.
  *
- * @returns why it is none, when it needs more than `count` arguments or has an unknown clause
+ * @returns an error if a clause is invalid or more than `count` arguments are needed
  */
 function parseTemplate(template: string, count: number): readonly (string | Placeholder)[] | EvaluationError {
   const parts: (string | Placeholder)[] = [];
@@ -126,7 +126,7 @@ function parseTemplate(template: string, count: number): readonly (string | Plac
 
 const placeholder = /%(?:\.(\d*))?(.?)/suy;
 
-/** `digits` are those between a point and `letter`; `undefined` without a point. */
+/** `digits` is the text between the `.` and `letter`; `undefined` if there is no `.`. */
 function precisionProblem(digits: string | undefined, letter: string): string | undefined {
   if (digits === undefined) return undefined;
   if (letter === "") return "error while parsing precision: could not find end of precision specifier";
@@ -148,7 +148,7 @@ export function formatText(template: string, values: List): Result {
   return text;
 }
 
-/** Why a value somewhere inside an argument has no text. */
+/** A value nested in an argument cannot be formatted. */
 class FormatError extends Error {}
 
 function formatArgument({ clause, precision }: Placeholder, value: Result): string | EvaluationError {
@@ -167,11 +167,11 @@ function wrongType({ problem }: Clause, type: string): EvaluationError {
 
 export interface FormatProblem {
   readonly message: string;
-  /** What is wrong; absent when it is the call. */
+  /** The offending argument; absent if the problem is the call itself. */
   readonly expression?: Expression | undefined;
 }
 
-/** What can be said about a call whose template is known, and the types of its arguments. */
+/** Checks a constant template against the static types of its arguments. */
 export function checkFormat(
   template: string,
   values: readonly Expression[],
@@ -195,7 +195,7 @@ export function checkFormat(
   return { message: `too many arguments supplied to string.format (expected ${expected}, got ${values.length})` };
 }
 
-/** The first that `find` finds something for. */
+/** Returns the first result of `find` that is not `undefined`. */
 function firstOf<Item, Found>(items: readonly Item[], find: (item: Item) => Found | undefined): Found | undefined {
   for (const item of items) {
     const found = find(item);
@@ -218,14 +218,14 @@ function bytesInHex(value: string | Uint8Array): string {
   return Array.from(bytes, (byte) => byte.toString(16).padStart(2, "0")).join("");
 }
 
-/** Numbers that JSON cannot say may be given as text. */
+/** Also accepts NaN and infinities as strings, since JSON cannot represent them as numbers. */
 function mapNumber(value: Value, format: (number: number) => string): string | undefined {
   if (typeof value === "number") return format(value);
   const isSpecial = value === "NaN" || value === "Infinity" || value === "-Infinity";
   return isSpecial ? format(parseDouble(value) ?? Number.NaN) : undefined;
 }
 
-/** `%s` of a value; `undefined` for types that it does not take. */
+/** Formats a value for `%s`; `undefined` for unsupported types. */
 function textOf(value: Value): string | undefined {
   if (value instanceof List) return listText(value);
   if (value instanceof Mapping) return mapText(value);
@@ -251,7 +251,7 @@ function mapText(map: Mapping): string {
   return `{${sorted.map(([key, value]) => `${key}:${value}`).join(", ")}}`;
 }
 
-/** A value inside a list or map, written so that its type can be told. */
+/** Formats an element of a list or map as a CEL literal. */
 function memberText(value: Result): string {
   if (isError(value)) throw new FormatError(value.message);
   if (value instanceof Opaque) throw new FormatError(`no formatting function for ${value.type.name}`);
@@ -266,7 +266,7 @@ function memberText(value: Result): string {
   return value instanceof Timestamp ? `timestamp(${goQuote(text)})` : text;
 }
 
-/** As Go's text package prints numbers in English: with commas between thousands. */
+/** Formats with thousands separators, as Go's x/text package does for English. */
 function fixed(number: number, precision: number): string {
   if (!Number.isFinite(number)) return specialNumber(number);
   const places = precision % 256; // Go keeps it in one byte
@@ -290,7 +290,7 @@ function decimalDigits(number: number, places: number): string {
 
 const superscripts = "⁰¹²³⁴⁵⁶⁷⁸⁹";
 
-/** Six digits behind the point, whatever the precision; that counts only for what has no digits. */
+/** Always prints six fractional digits. The precision only pads NaN and infinities. */
 function scientific(number: number, precision: number): string {
   if (!Number.isFinite(number)) return specialNumber(number).padStart(precision);
   const [mantissa = "", exponent = ""] = number.toExponential(DEFAULT_PRECISION).split("e");

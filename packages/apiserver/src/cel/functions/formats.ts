@@ -10,11 +10,11 @@ const formatType = structType("kubernetes.NamedFormat");
 
 interface TextFormat {
   readonly problems: (text: string) => readonly string[];
-  /** Characters of the regular expression that Kubernetes would use. Only costs depend on it. */
+  /** The length of Kubernetes' regular expression for this format. Used only for costs. */
   readonly patternSize: number;
 }
 
-/** A format that texts may have, such as that of the names of objects. */
+/** A named string format, such as `dns1123Label`. */
 class NamedFormat extends Opaque {
   readonly type: Type = formatType;
   readonly name: string;
@@ -31,7 +31,7 @@ class NamedFormat extends Opaque {
   }
 }
 
-/** The beginning of a name that the server completes may end in a dash. */
+/** Allows a trailing dash, as in `generateName`. */
 function asPrefix(check: (text: string) => readonly string[]): (text: string) => readonly string[] {
   return (text) => check(text.length > 1 && text.endsWith("-") ? `${text.slice(0, -2)}a` : text);
 }
@@ -63,7 +63,7 @@ const formats: Readonly<Record<string, TextFormat>> = {
 
 const named = new Map(Object.entries(formats).map(([name, format]) => [name, new NamedFormat(name, format)]));
 
-/** What Kubernetes estimates for the pattern of any format. */
+/** The fixed pattern cost that Kubernetes estimates for every format. */
 const ESTIMATED_PATTERN_COST = 128 * 0.25;
 
 const validateCost: Cost = {

@@ -32,7 +32,7 @@ import { plus } from "./operators.ts";
 
 const comparable = ["int", "uint", "double", "bool", "duration", "timestamp", "string", "bytes"];
 
-/** Visits everything once. */
+/** The cost of one full traversal. */
 const visitCost: Cost = {
   actual: ([value = null]) => countVisits(value),
   estimate: ([{ size, item } = noOperand]) => {
@@ -44,7 +44,7 @@ const visitCost: Cost = {
 
 const utf8 = new TextEncoder();
 
-/** Texts count by their bytes here, and short ones not at all. */
+/** Strings are charged by byte length and rounded down, so short ones are free. */
 function countVisits(value: Result): number {
   if (typeof value === "string") return Math.trunc(utf8.encode(value).length * PER_CHARACTER);
   if (value instanceof Uint8Array) return Math.trunc(value.length * PER_CHARACTER);
@@ -58,7 +58,7 @@ function countVisits(value: Result): number {
   return visits;
 }
 
-/** One overload for each type of items that the function takes. */
+/** Builds one overload per supported item type. */
 function forItems(
   types: readonly string[],
   signature: (type: string) => string,
@@ -84,7 +84,7 @@ function sum(list: List, zero: Value): Result {
   return total;
 }
 
-/** The item that is `better` than all others; of equal ones the first. */
+/** Implements `min` and `max`. The first item wins a tie. */
 function best(name: string, isBetter: (order: number) => boolean): (list: List) => Result {
   return (list) => {
     let found: Value | undefined;
@@ -96,7 +96,7 @@ function best(name: string, isBetter: (order: number) => boolean): (list: List) 
   };
 }
 
-/** Values that have no order count as equal. */
+/** Treats incomparable values as equal. */
 function orderOf(a: Value, b: Value): number {
   const order = compare(a, b);
   return typeof order === "number" ? order : 0;
@@ -147,7 +147,7 @@ function cannotFlatten(value: Value, depth: Value | undefined): EvaluationError 
   return new EvaluationError(`no such overload: ${type}.flatten(${depth === undefined ? "" : typeOf(depth).name})`);
 }
 
-/** The items of `list` in the order of `keys`, which has as many. */
+/** Sorts `list` by the corresponding items of `keys`. */
 function sortByKeys(list: List, keys: List): Result {
   if (list.size !== keys.size) {
     const sizes = `${list.size} and ${keys.size} elements respectively`;
@@ -173,7 +173,7 @@ function distinct(list: List): List {
   return new ItemList(items);
 }
 
-/** The numbers from 0 to `size - 1`, each made when it is asked for. */
+/** A lazy list of the integers from 0 to `size - 1`. */
 class Range extends List {
   readonly size: number;
 
@@ -223,7 +223,7 @@ const flattenCost: Cost = {
     estimateNewList(size, depth === undefined ? 1 : Math.max(depth.integer ?? UNBOUNDED, 0)),
 };
 
-/** Of comparing each item with each, of the operand with that number. */
+/** The cost of comparing all pairs of items in the operand at index `operand`. */
 function pairsCost(operand: number, estimatedFactor = 2): Cost {
   return {
     actual: (operands) => {

@@ -17,7 +17,7 @@ import {
   type Value,
 } from "../value.ts";
 
-/** What an operator does with operands of one type; the right one may be of any type. */
+/** Applies an operator. Returns `undefined` if it does not support the left operand's type. */
 type Arithmetic = (left: Value, right: Value) => Result | undefined;
 
 const MIN_SECONDS = -62_135_596_800n;
@@ -38,7 +38,7 @@ function duration(nanoseconds: bigint): Result {
   return BigInt.asIntN(64, nanoseconds) === nanoseconds ? new Duration(nanoseconds) : overflow;
 }
 
-/** Only the years 1 to 9999 exist. */
+/** Returns an overflow error outside the years 1 to 9999. */
 export function timestamp(nanoseconds: bigint, offsetMinutes?: number): Result {
   const isInRange = nanoseconds >= MIN_SECONDS * SECOND && nanoseconds < (MAX_SECONDS + 1n) * SECOND;
   return isInRange ? new Timestamp(nanoseconds, offsetMinutes) : new EvaluationError("timestamp overflow");
@@ -49,7 +49,7 @@ interface NumberOperations {
   readonly doubles?: (left: number, right: number) => number;
 }
 
-/** `undefined` when the left operand is no number, or the operator has no meaning for its type. */
+/** Builds the int, uint and double cases of an operator. */
 function onNumbers({ ints, doubles }: NumberOperations): Arithmetic {
   return (left, right) => {
     if (typeof left === "bigint") {
@@ -127,7 +127,7 @@ function comparison(name: string, holds: (order: number) => boolean): FunctionDe
   const numbers = ["int", "uint", "double"];
   const pairs = numbers.flatMap((left) => numbers.map((right) => `(${left}, ${right}) bool`));
   const others = ["timestamp", "duration"].map((type) => `(${type}, ${type}) bool`);
-  // The first that fits tells the type of a variable that may have any.
+  // Order matters: the first matching signature determines the type of an unbound type parameter.
   const signatures = Object.fromEntries([
     ...["(bool, bool) bool", ...pairs, ...others].map((signature) => [signature, undefined]),
     ["(string, string) bool", comparisonCost],
@@ -144,7 +144,7 @@ function comparison(name: string, holds: (order: number) => boolean): FunctionDe
   );
 }
 
-/** Both values are looked at until the shorter one ends. */
+/** Proportional to the size of the shorter operand. */
 const comparisonCost: Cost = {
   actual: ([left = null, right = null]) => Math.ceil(smallerSize(left, right) * PER_CHARACTER),
   estimate: ([left = noOperand, right = noOperand]) => {
@@ -153,7 +153,7 @@ const comparisonCost: Cost = {
   },
 };
 
-/** Does not count the characters of a text that is much longer than the other. */
+/** Avoids counting the code points of a string that is clearly the longer one. */
 function smallerSize(left: Result, right: Result): number {
   if (typeof left === "string" && typeof right === "string") {
     if (left.length * 2 <= right.length) return sizeOf(left);
@@ -165,7 +165,7 @@ function smallerSize(left: Result, right: Result): number {
 /** The longest name of a format. */
 const MAX_FORMAT_SIZE = 64;
 
-/** Kubernetes' own types are compared at once, whatever their size. */
+/** Comparing Kubernetes library types has a constant runtime cost. */
 const equalityCost: Cost = {
   actual: (operands) => (operands[0] instanceof Opaque ? 1 : comparisonCost.actual(operands)),
   estimate: (operands) => {
@@ -201,7 +201,7 @@ const searchCost: Cost = {
 
 const numeric = ["(double, double) double", "(int, int) int", "(uint, uint) uint"];
 
-/** Only types stand here where an operator does not evaluate all of its operands. */
+/** Short-circuiting operators only declare their signatures here. The planner implements them. */
 export const operators: readonly FunctionDefinition[] = [
   defineOperator("_?_:_", ["(bool, A, A) A"], () => noSuchOverload),
   defineOperator("_&&_", ["(bool, bool) bool"], () => noSuchOverload),

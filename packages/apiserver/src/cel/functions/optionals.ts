@@ -13,7 +13,7 @@ import {
   type Value,
 } from "../value.ts";
 
-/** Whether `value` is what a field has that nobody set. */
+/** Whether `value` is its type's zero value. */
 function isZero(value: Value): boolean {
   if (value instanceof Unsigned) return value.value === 0n;
   if (value instanceof Duration) return value.nanoseconds === 0n;
@@ -37,7 +37,7 @@ function itemAt(list: List, index: number): Result {
   return item instanceof EvaluationError ? item : new Optional(item);
 }
 
-/** `or` and `orValue` do not evaluate their argument when they need not: only their types stand here. */
+/** `or` and `orValue` short-circuit, so they only declare their signatures here. The planner implements them. */
 export const optionals: readonly FunctionDefinition[] = [
   defineFunction("optional.of", { "(V) optional(V)": (value: Value) => new Optional(value) }),
   defineFunction("optional.ofNonZeroValue", {
@@ -63,7 +63,7 @@ export const optionals: readonly FunctionDefinition[] = [
   defineFunction("unwrapOpt", { "list(optional(V)).() list(V)": unwrap }),
 ];
 
-/** What `transformMap` and `transformMapEntry` build their map with. */
+/** Internal functions used by `transformMap` and `transformMapEntry`. */
 export const mapBuilders: readonly FunctionDefinition[] = [
   defineFunction("cel.@mapInsert", {
     "(map(K, V), K, V) map(K, V)": (map: EntryMap, key: Value, value: Value) => insert(map, [[key, value]]),
@@ -71,7 +71,7 @@ export const mapBuilders: readonly FunctionDefinition[] = [
   }),
 ];
 
-/** Changes `map`, which only the macro knows. */
+/** Mutates `map`, which is safe because it is the macro's private accumulator. */
 function insert(map: EntryMap, entries: Iterable<readonly [Value, Result]>): Result {
   for (const [key, value] of entries) {
     if (map.find(key) !== undefined)

@@ -34,10 +34,10 @@ function read(text: string): QuantityValue | EvaluationError {
   }
 }
 
-/** Kubernetes computes with 64 bits while there are no more digits than this. */
+/** Kubernetes uses int64 arithmetic for quantities of up to this many digits. */
 const MAX_DIGITS = 18;
 
-/** `undefined` for fractions, also for those that end in zeros such as `1000m`, and for what 64 bits cannot hold. */
+/** Returns `undefined` on int64 overflow or for a fractional scale, even if the value is whole, as in `1000m`. */
 function integerOf({ quantity: { unscaled, exponent } }: QuantityValue): bigint | undefined {
   if (exponent < 0 || exponent > MAX_DIGITS || unscaled.toString().replace("-", "").length > MAX_DIGITS)
     return undefined;
@@ -45,7 +45,7 @@ function integerOf({ quantity: { unscaled, exponent } }: QuantityValue): bigint 
   return BigInt.asIntN(64, value) === value ? value : undefined;
 }
 
-/** Digits between the two numbers; more of them would take very long. */
+/** Maximum difference between the exponents of two operands. Larger ones would be too slow to compute. */
 const MAX_DISTANCE = 1000;
 
 function add(a: Quantity, b: Quantity, sign: 1n | -1n): Result {

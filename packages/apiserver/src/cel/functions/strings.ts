@@ -26,7 +26,7 @@ import {
 } from "../value.ts";
 import { formatText } from "./format-text.ts";
 
-/** Characters of the longest text that a function makes: a short expression could ask for more than there is memory. */
+/** Maximum length of a result string. Without a limit, a short expression could exhaust memory. */
 const MAX_LENGTH = 2 ** 26;
 
 function bounded(length: number, make: () => string): Result {
@@ -41,7 +41,7 @@ const containsCost: Cost = {
   }),
 };
 
-/** Counted by the text, estimated by what is looked for. */
+/** The runtime cost depends on the receiver, but the estimate depends on the prefix or suffix. */
 const affixCost: Cost = {
   ...traversalCost(PER_CHARACTER),
   estimate: ([, affix = noOperand]) => ({ cost: scale(affix.size, PER_CHARACTER) }),
@@ -88,7 +88,7 @@ function joinedSize(list: Result, separator: Result): number {
   return Math.max(size - gap, 0);
 }
 
-/** How often a text can be found in another and what stands there then decide how large the result may be. */
+/** Estimates the result size from the possible number of matches and the size of the replacement. */
 const replaceCost: Cost = {
   ...twoTraversals,
   estimate: ([{ size } = noOperand, { size: old } = noOperand, { size: replacement } = noOperand]) => {
@@ -104,7 +104,7 @@ const replaceCost: Cost = {
 
 interface Replaced {
   readonly count: number;
-  /** Characters that stay. */
+  /** The number of characters that are not replaced. */
   readonly kept: number;
 }
 
@@ -135,7 +135,7 @@ function substring(text: string, start: bigint, end?: bigint): Result {
   return characters.slice(Number(start), Number(stop)).join("");
 }
 
-/** The index in UTF-16 units of the character at `index`. */
+/** Converts a code point index to a UTF-16 index. */
 function unitIndex(text: string, index: number): number {
   let units = 0;
   for (let count = 0; count < index && units < text.length; count += 1) {
@@ -163,7 +163,7 @@ function characterIndex(text: string, unit: number): bigint {
   return unit === -1 ? -1n : BigInt(sizeOf(text.slice(0, unit)));
 }
 
-/** At most `count` times, or everywhere when it is negative. An empty `old` stands around every character. */
+/** Replaces up to `count` matches, or all if it is negative. An empty `old` matches at every character boundary. */
 function replace(text: string, old: string, replacement: string, count = -1n): Result {
   if (old === "") return insert(text, replacement, count < 0n ? Number.POSITIVE_INFINITY : Number(count));
   const parts = split(text, old, count < 0n ? count : count + 1n);
@@ -177,7 +177,7 @@ function insert(text: string, inserted: string, count: number): Result {
   );
 }
 
-/** Into at most `count` parts, or all of them when it is negative. Nothing separates any two characters. */
+/** Splits into at most `count` parts, or without limit if it is negative. An empty separator splits into characters. */
 function split(text: string, separator: string, count: bigint): string[] {
   if (count === 0n) return [];
   const parts = separator === "" ? [...text] : text.split(separator);

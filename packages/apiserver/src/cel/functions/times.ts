@@ -2,7 +2,7 @@ import { defineFunction, type FunctionDefinition, type Implementation } from "..
 import { type LocalTime, timeIn } from "../time.ts";
 import { type Duration, EvaluationError, type Timestamp } from "../value.ts";
 
-/** Of a timestamp: in UTC, or in the time zone that the argument names. */
+/** Builds the overloads of a timestamp accessor, whose time zone argument defaults to UTC. */
 function timePart(read: (time: LocalTime) => number): Readonly<Record<string, Implementation>> {
   const readIn = (value: Timestamp, zone = "UTC"): bigint | EvaluationError => {
     const time = timeIn(value, zone);
@@ -14,7 +14,7 @@ function timePart(read: (time: LocalTime) => number): Readonly<Record<string, Im
   };
 }
 
-/** A duration in whole units of so many nanoseconds. */
+/** Builds a duration accessor that truncates to a unit of `nanoseconds`. */
 function inUnits(nanoseconds: bigint): Readonly<Record<string, Implementation>> {
   return { "duration.() int": (value: Duration) => value.nanoseconds / nanoseconds };
 }

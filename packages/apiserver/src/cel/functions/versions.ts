@@ -21,7 +21,7 @@ export class Semver extends Opaque {
     this.build = build;
   }
 
-  /** What was built does not count. */
+  /** Ignores build metadata. */
   equals(other: Semver): boolean {
     return compare(this, other) === 0n;
   }
@@ -34,7 +34,7 @@ export class Semver extends Opaque {
 
 const isNumeric = (text: string): boolean => /^\d+$/.test(text);
 
-/** A version with a prerelease comes before the same one without. */
+/** A prerelease sorts before the corresponding release. */
 function compare(a: Semver, b: Semver): bigint {
   for (const [index, number] of a.numbers.entries()) {
     const other = b.numbers[index] ?? 0n;
@@ -52,7 +52,7 @@ function compare(a: Semver, b: Semver): bigint {
   return a.prerelease.length < b.prerelease.length ? -1n : 0n;
 }
 
-/** Numbers come before words. */
+/** Numeric identifiers sort before alphanumeric ones. */
 function comparePrereleases(a: string, b: string): bigint {
   if (isNumeric(a) !== isNumeric(b)) return isNumeric(a) ? -1n : 1n;
   const isLess = isNumeric(a) ? BigInt(a) < BigInt(b) : a < b;
@@ -61,7 +61,7 @@ function comparePrereleases(a: string, b: string): bigint {
 
 const MAX_UINT64 = 2n ** 64n - 1n;
 
-/** @returns why `text` is no version, in the words of the library that Kubernetes uses */
+/** @returns the version, or the error message of Kubernetes' semver library */
 function parse(text: string): Semver | string {
   if (text === "") return "Version string empty";
   const [, major, minor, rest] = /^([^.]*)\.([^.]*)\.(.*)$/s.exec(text) ?? [];
@@ -111,7 +111,7 @@ function buildProblem(text: string): string | undefined {
   return /^[\dA-Za-z-]+$/.test(text) ? undefined : `Invalid character(s) found in build meta data ${goQuote(text)}`;
 }
 
-/** Takes what people write too: `v1.2` is 1.2.0, `01.02.03` is 1.2.3. */
+/** Normalizes loose versions: `v1.2` becomes `1.2.0`, and `01.02.03` becomes `1.2.3`. */
 function normalize(text: string): string {
   const [, major = "", minor, patch] = /^v?([^.]*)(?:\.([^.]*)(?:\.(.*))?)?$/s.exec(text) ?? [];
   const parts = [major, minor, patch].filter((part) => part !== undefined).map(withoutZeros);
