@@ -18,7 +18,6 @@ import { forbidden as forbiddenField, missing, unsupported } from "./checks.ts";
 import { numberAt, objectAt, objectsAt, textAt, textMapAt, textsAt, valueAt, withValueAt } from "./fields.ts";
 import { podOnlyErrors, podSpecErrors } from "./pod-checks.ts";
 
-
 function withCondition(pod: KubernetesObject, condition: JsonObject, now: Date): KubernetesObject {
   const conditions = objectsAt(pod, "status", "conditions");
   const next = { ...condition, lastProbeTime: null, lastTransitionTime: formatTime(now) };

@@ -98,7 +98,7 @@ function offsetOfZone(zone: string, milliseconds: number): number | undefined {
       return undefined;
     }
     const { timeZone } = format.resolvedOptions();
-    if (timeZone !== zone && timeZone.toLowerCase() === zone.toLowerCase()) return undefined; // Go knows it as a file
+    if (timeZone !== zone && timeZone.toLowerCase() === zone.toLowerCase()) return undefined; // Go is case-sensitive
     if (formats.size < MAX_FORMATS) formats.set(zone, format);
   }
   const [, sign, hours = 0, minutes = 0, seconds = 0] =

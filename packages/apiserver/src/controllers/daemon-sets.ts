@@ -112,7 +112,7 @@ function podFor(set: KubernetesObject, node: string, hash: string): KubernetesOb
 function fits(set: KubernetesObject, node: KubernetesObject): boolean {
   const pod = podFromTemplate(set, objectAt(set, "spec", "template"));
   const tolerations = [...objectsAt(pod, "spec", "tolerations"), ...ownTolerations];
-  const { annotations: _, ...metadata } = pod.metadata; // a simulated failure is one of the pods
+  const { annotations: _, ...metadata } = pod.metadata; // a simulated failure must not exclude the node
   const tolerant = { ...pod, metadata, spec: { ...objectAt(pod, "spec"), tolerations } };
   return (
     toleratesTaints(tolerations, objectsAt(node, "spec", "taints")) && whyUnschedulable(tolerant, node) === undefined

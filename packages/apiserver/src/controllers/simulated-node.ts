@@ -228,11 +228,11 @@ function isUnbound(pod: KubernetesObject): boolean {
 async function schedule(cluster: ObservedCluster, pod: KubernetesObject, nodeName: string): Promise<undefined> {
   const component = "default-scheduler";
   const node = cluster.objects(nodes).get("", nodeName);
-  if (node === undefined) return; // its arrival brings the pod back here
+  if (node === undefined) return; // requeued when the node appears
   const { namespace, name = "", uid } = pod.metadata;
   const unfit = whyUnschedulable(pod, node);
   const missing = unfit === undefined ? await volumesMissing(cluster, pod, nodeName) : undefined;
-  if (missing === "") return; // their arrival brings the pod back here
+  if (missing === "") return; // requeued when the claims are bound
   const message = unfit ?? (missing === undefined ? undefined : `0/1 nodes are available: ${missing}.`);
   if (message === undefined) {
     const target = { apiVersion: "v1", kind: "Node", name: nodeName };

@@ -161,7 +161,7 @@ async function completeBinding(
   const status = objectAt(claim, "status");
   const isComplete = claim.metadata.annotations?.[bindCompleted] !== undefined;
   if (found === undefined || (claimRefOf(found).name !== undefined && !isFor(found, claim))) {
-    if (!isComplete) return; // the volume that it names may come, or become free
+    if (!isComplete) return; // the named volume may still appear or become available
     await cluster.writeStatus(claim, { ...status, phase: "Lost" });
     const message =
       found === undefined

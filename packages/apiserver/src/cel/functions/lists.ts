@@ -203,7 +203,7 @@ const sliceCost: Cost = {
   },
   estimate: ([{ size } = noOperand, start, end]) => {
     const length = Math.max(end?.integer ?? size.max, 0) - Math.max(start?.integer ?? 0, 0);
-    return estimateNewList(exactly(length < 0 ? UNBOUNDED : length)); // Kubernetes counts without a sign
+    return estimateNewList(exactly(length < 0 ? UNBOUNDED : length)); // Kubernetes casts to uint64
   },
 };
 

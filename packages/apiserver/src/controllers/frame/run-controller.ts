@@ -59,7 +59,7 @@ export function runController(controller: Controller, cluster: ObservedCluster):
     const hear = (object: KubernetesObject): void => {
       for (const { namespace, name } of concerns(object, cluster)) queue.add(`${namespace}/${name}`);
     };
-    for (const object of objects.all()) hear(object); // known already, because others watch the kind
+    for (const object of objects.all()) hear(object); // already cached for other controllers
     objects.onChange(hear);
     return objects.whenComplete;
   });

@@ -79,7 +79,7 @@ export class WorkQueue {
   }
 
   async #work(key: string): Promise<void> {
-    await undefined; // changes that arrive together are one piece of work
+    await undefined; // batch changes that arrive together
     try {
       const again = await this.#options.work(key);
       this.#failures.delete(key);
