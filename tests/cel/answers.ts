@@ -22,7 +22,6 @@ import { Cidr, formatCidr, Ip } from "../../packages/apiserver/src/cel/functions
 import { QuantityValue } from "../../packages/apiserver/src/cel/functions/quantities.ts";
 import { UrlValue } from "../../packages/apiserver/src/cel/functions/urls.ts";
 import { Semver } from "../../packages/apiserver/src/cel/functions/versions.ts";
-import { formatIpAddress } from "../../packages/apiserver/src/cel/ip-address.ts";
 import { jsonValue } from "../../packages/apiserver/src/cel/json-value.ts";
 import { kubernetesEnvironment } from "../../packages/apiserver/src/cel/kubernetes.ts";
 import { mutationEnvironment, StructValue } from "../../packages/apiserver/src/cel/mutation.ts";
@@ -40,6 +39,7 @@ import {
   Timestamp,
   Unsigned,
 } from "../../packages/apiserver/src/cel/value.ts";
+import { formatIpAddress } from "../../packages/apiserver/src/go/ip-address.ts";
 
 /** An expression with its answer, see packages/apiserver/recordings/README.md. */
 export interface Recorded {

@@ -1,6 +1,5 @@
-import { type JsonObject, type KubernetesObject, notFound } from "@slipway/objects";
+import { isEmptySelector, type JsonObject, type KubernetesObject, notFound, selectorMatches } from "@slipway/objects";
 import { type Form, isNamespaceKind, type ServedKind } from "../kinds/kind.ts";
-import { isEmptySelector, selectorMatches } from "../kinds/label-selector.ts";
 import type { Review } from "./chain.ts";
 
 /** Selects the requests that a webhook, policy or binding applies to. Defaults have already been applied. */

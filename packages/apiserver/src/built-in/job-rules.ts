@@ -7,11 +7,11 @@ import {
   jsonEquals,
   type KubernetesObject,
   qualifiedName,
+  selectorMatches,
   sortMembers,
 } from "@slipway/objects";
 import { quotedList } from "../access/policy-rule.ts";
 import { goObject } from "../go/internal-object.ts";
-import { selectorMatches } from "../kinds/label-selector.ts";
 import {
   all,
   type Check,

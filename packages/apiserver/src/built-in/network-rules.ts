@@ -6,6 +6,7 @@ import {
   type JsonObject,
   type KubernetesObject,
 } from "@slipway/objects";
+import { prefixContains } from "../go/ip-address.ts";
 import {
   all,
   below,
@@ -25,7 +26,7 @@ import { portErrors } from "./container-checks.ts";
 import { numberAt, objectAt, objectsAt, textAt, textsAt, valueAt } from "./fields.ts";
 import type { KindRules } from "./kind-rules.ts";
 import { portName, portNumber, wildcardSubdomain } from "./names.ts";
-import { contains, networkErrors, parseAddress, parseNetwork } from "./networks.ts";
+import { networkErrors, parseAddress, parseNetwork } from "./networks.ts";
 import { labelSelector } from "./selector-checks.ts";
 
 const backend: Check = (value, at) => {
@@ -147,7 +148,7 @@ const ipBlock: Check = (block, at) => {
     ...textsAt(block, "except").flatMap((except, index) => {
       const field = `${at}.except[${index}]`;
       const part = parseNetwork(except);
-      const isInside = part !== undefined && contains(network, part.address) && part.prefix > network.prefix;
+      const isInside = part !== undefined && prefixContains(network, part.address) && part.length > network.length;
       const outside =
         part === undefined || isInside ? [] : [refused(field, except, "must be a strict subset of `cidr`")];
       return [...networkErrors(except, field), ...outside];
@@ -216,7 +217,7 @@ const ingressClassErrors = (object: KubernetesObject): FieldError[] => [
 function serviceRangeErrors(object: KubernetesObject): FieldError[] {
   const ranges = textsAt(object, "spec", "cidrs");
   if (ranges.length === 0) return [missing("spec.cidrs", "at least one CIDR required")];
-  const families = ranges.map((range) => parseNetwork(range)?.address.family);
+  const families = ranges.map((range) => parseNetwork(range)?.address.bits);
   const isTwice = families.length === 2 && families[0] !== undefined && families[0] === families[1];
   const detail = "may specify no more than one IP for each IP family, i.e 192.168.0.0/24 and 2001:db8::/64";
   return [

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
-import { addressErrors, contains, formatV4, networkErrors, parseAddress, parseNetwork } from "./networks.ts";
+import { formatIpAddress, prefixContains } from "../go/ip-address.ts";
+import { addressErrors, networkErrors, parseAddress, parseNetwork } from "./networks.ts";
 
 const details = (errors: readonly { readonly detail?: string | undefined }[]): (string | undefined)[] =>
   errors.map(({ detail }) => detail);
@@ -12,9 +13,12 @@ test.for([
   ["10.0.0", "must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ffff)"],
   ["10.0.0.256", "must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ffff)"],
   ["1::2::3", "must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ffff)"],
+  ["1.2.3.4::", "must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ffff)"],
+  ["fe80::1%eth0", "must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ffff)"],
+  ["64:ff9b::010.0.0.1", "must not have leading 0s"],
   ["10.0.01.1", "must not have leading 0s"],
   ["::ffff:10.0.0.1", "must not be an IPv4-mapped IPv6 address"],
-] as const)("%s is none that is taken: %s", ([text, detail]) => {
+] as const)("%s is rejected: %s", ([text, detail]) => {
   expect(details(addressErrors(text, "ip"))).toEqual([detail]);
 });
 
@@ -22,10 +26,11 @@ test("a network holds the addresses that share its prefix", () => {
   const network = parseNetwork("10.96.0.0/16");
   const holds = (text: string): boolean => {
     const address = parseAddress(text);
-    return network !== undefined && address !== undefined && contains(network, address);
+    return network !== undefined && address !== undefined && prefixContains(network, address);
   };
   expect(["10.96.0.1", "10.96.255.255", "10.97.0.0", "::1"].map(holds)).toEqual([true, true, false, false]);
   expect(networkErrors("10.96.0.0/16", "cidr")).toEqual([]);
   expect(networkErrors("10.96.0.0/33", "cidr")).toHaveLength(1);
-  expect(formatV4(parseAddress("10.96.1.2")?.bits ?? 0n)).toBe("10.96.1.2");
+  const address = parseAddress("10.96.1.2");
+  expect(address && formatIpAddress(address)).toBe("10.96.1.2");
 });

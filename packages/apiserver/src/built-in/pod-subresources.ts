@@ -9,10 +9,10 @@ import {
   jsonEquals,
   type KubernetesObject,
   type StatusCause,
+  selectorMatches,
   unclassified,
 } from "@slipway/objects";
 import { formatTime } from "../host.ts";
-import { selectorMatches } from "../kinds/label-selector.ts";
 import type { Task } from "../kinds/objects.ts";
 import { forbidden as forbiddenField, missing, unsupported } from "./checks.ts";
 import { numberAt, objectAt, objectsAt, textAt, textMapAt, textsAt, valueAt, withValueAt } from "./fields.ts";

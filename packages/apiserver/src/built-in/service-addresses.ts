@@ -1,9 +1,10 @@
 import { type FieldError, invalid, type JsonObject, type JsonValue, type KubernetesObject } from "@slipway/objects";
 import { withKubernetesDefaults } from "@slipway/objects/kubernetes";
 import type { AdmissionStep } from "../admission/chain.ts";
+import { formatIpAddress, prefixContains } from "../go/ip-address.ts";
 import { refused } from "./checks.ts";
 import { numberAt, objectAt, objectsAt, textAt, textsAt, valueAt } from "./fields.ts";
-import { contains, formatV4, parseAddress, parseNetwork } from "./networks.ts";
+import { parseAddress, parseNetwork } from "./networks.ts";
 import { addressFieldErrors, isHeadless, isReachable } from "./service-rules.ts";
 
 /** Allocates cluster IPs and node ports. */
@@ -165,11 +166,12 @@ function giveAddress(
   return [];
 }
 
-const addressAt = (offset: number): string => formatV4(network.base + BigInt(offset));
+const addressAt = (offset: number): string =>
+  formatIpAddress({ bits: 32, value: network.base + BigInt(offset), zone: "" });
 
 function outsideOfNetwork(text: string): string | undefined {
   const [range, address] = [parseNetwork(network.text), parseAddress(text)];
-  const isInside = range !== undefined && address !== undefined && contains(range, address);
+  const isInside = range !== undefined && address !== undefined && prefixContains(range, address);
   return isInside ? undefined : "the provided network does not match the current range";
 }
 

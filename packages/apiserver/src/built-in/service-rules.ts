@@ -244,15 +244,15 @@ const endpointAddress: Check = (address, at) => {
 function specialAddressErrors(ip: string, at: string): FieldError[] {
   const address = parseAddress(ip);
   if (address === undefined) return [];
-  const isV4 = address.family === "IPv4";
-  const top = isV4 ? address.bits >> 24n : undefined;
-  if (address.bits === 0n) return [refused(at, ip, `may not be unspecified (${isV4 ? "0.0.0.0" : "::"})`)];
-  if (top === 127n || (!isV4 && address.bits === 1n)) {
+  const isV4 = address.bits === 32;
+  const top = isV4 ? address.value >> 24n : undefined;
+  if (address.value === 0n) return [refused(at, ip, `may not be unspecified (${isV4 ? "0.0.0.0" : "::"})`)];
+  if (top === 127n || (!isV4 && address.value === 1n)) {
     return [refused(at, ip, "may not be in the loopback range (127.0.0.0/8, ::1/128)")];
   }
-  const isLinkLocal = isV4 ? address.bits >> 16n === 0xa9fen : address.bits >> 118n === 0x3fan;
+  const isLinkLocal = isV4 ? address.value >> 16n === 0xa9fen : address.value >> 118n === 0x3fan;
   if (isLinkLocal) return [refused(at, ip, "may not be in the link-local range (169.254.0.0/16, fe80::/10)")];
-  const isMulticast = isV4 ? address.bits >> 8n === 0xe00000n : address.bits >> 112n === 0xff02n;
+  const isMulticast = isV4 ? address.value >> 8n === 0xe00000n : address.value >> 112n === 0xff02n;
   return isMulticast ? [refused(at, ip, "may not be in the link-local multicast range (224.0.0.0/24, ff02::/10)")] : [];
 }
 
@@ -290,7 +290,7 @@ function sliceErrors(slice: KubernetesObject): FieldError[] {
       const field = `${at}.addresses[${index}]`;
       if (type === "FQDN") return dns1123Subdomain(address).map((detail) => refused(field, address, detail));
       const invalid = addressErrors(address, field);
-      const family = parseAddress(address)?.family;
+      const family = parseAddress(address)?.bits === 32 ? "IPv4" : "IPv6";
       if (invalid.length > 0) return invalid;
       if (type !== "" && family !== type) {
         return [refused(`${at}.addresses`, address, `must be an ${type} address`)];

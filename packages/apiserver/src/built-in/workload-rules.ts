@@ -1,15 +1,16 @@
 import {
   dns1123Label,
   type FieldError,
+  isEmptySelector,
   type JsonObject,
   type JsonValue,
   jsonEquals,
   type KubernetesObject,
+  selectorMatches,
   validateAnnotations,
   validateLabels,
 } from "@slipway/objects";
 import { goObject } from "../go/internal-object.ts";
-import { isEmptySelector, selectorMatches } from "../kinds/label-selector.ts";
 import {
   all,
   below,

@@ -1,5 +1,5 @@
 import { goQuote } from "@slipway/objects";
-import { parseIpAddress } from "./ip-address.ts";
+import { parseIpAddress } from "../go/ip-address.ts";
 
 /** An absolute URL or absolute path, parsed as in Go. */
 export interface RequestUrl {

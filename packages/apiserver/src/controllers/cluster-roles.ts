@@ -7,10 +7,10 @@ import {
   jsonEquals,
   type KubeClient,
   type KubernetesObject,
+  selectorMatches,
 } from "@slipway/objects";
 import { objectsOf } from "../access/policy-rule.ts";
 import type { ServerHost } from "../host.ts";
-import { selectorMatches } from "../kinds/label-selector.ts";
 import type { ServedObjects } from "./delete-objects.ts";
 import { untilDone } from "./retry.ts";
 

@@ -1,7 +1,6 @@
-import type { GroupVersionKind, KubernetesObject } from "@slipway/objects";
+import { type GroupVersionKind, type KubernetesObject, selectorMatches } from "@slipway/objects";
 import { numberAt, objectAt, objectsAt, textAt, textMapAt, valueAt } from "../built-in/fields.ts";
 import { formatTime } from "../host.ts";
-import { selectorMatches } from "../kinds/label-selector.ts";
 import { withCondition } from "./frame/conditions.ts";
 import {
   deployments,

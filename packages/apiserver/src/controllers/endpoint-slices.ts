@@ -1,6 +1,5 @@
-import { type JsonObject, jsonEquals, type KubernetesObject } from "@slipway/objects";
+import { type JsonObject, jsonEquals, type KubernetesObject, selectorMatches } from "@slipway/objects";
 import { numberAt, objectAt, objectsAt, textAt, textMapAt, textsAt, valueAt } from "../built-in/fields.ts";
-import { selectorMatches } from "../kinds/label-selector.ts";
 import { endpointSlices, endpoints, pods, services } from "./frame/kinds.ts";
 import type { ObservedCluster } from "./frame/observed-cluster.ts";
 import { controlledBy, isControlledBy } from "./frame/owners.ts";

@@ -1,7 +1,6 @@
-import type { GroupVersionKind, JsonObject, KubernetesObject } from "@slipway/objects";
+import { type GroupVersionKind, type JsonObject, type KubernetesObject, selectorMatches } from "@slipway/objects";
 import { numberAt, objectAt, objectsAt, textMapAt } from "../built-in/fields.ts";
 import { formatTime } from "../host.ts";
-import { selectorMatches } from "../kinds/label-selector.ts";
 import { conditionOf } from "./frame/conditions.ts";
 import { pods, replicaSets, replicationControllers } from "./frame/kinds.ts";
 import type { ObservedCluster } from "./frame/observed-cluster.ts";

@@ -1,6 +1,5 @@
-import type { JsonObject, KubernetesObject } from "@slipway/objects";
+import { type JsonObject, type KubernetesObject, selectorMatches } from "@slipway/objects";
 import { numberAt, objectAt, objectsAt, textAt, valueAt } from "../built-in/fields.ts";
-import { selectorMatches } from "../kinds/label-selector.ts";
 import { conditionOf, isTrue, withCondition } from "./frame/conditions.ts";
 import { isOver } from "./frame/pods.ts";
 import { type CommandLife, commandLife } from "./simulated-command.ts";

@@ -4,9 +4,9 @@ import {
   type JsonPatchOperation,
   type KubernetesObject,
   parseQuantity,
+  selectorMatches,
 } from "@slipway/objects";
 import { objectAt, objectsAt, textAt, textsAt, valueAt } from "../built-in/fields.ts";
-import { selectorMatches } from "../kinds/label-selector.ts";
 import { persistentVolumeClaims, persistentVolumes, pods, storageClasses } from "./frame/kinds.ts";
 import type { Happening, ObservedCluster } from "./frame/observed-cluster.ts";
 import { controlledBy } from "./frame/owners.ts";

@@ -9,6 +9,7 @@ import {
   verify,
   X509Certificate,
 } from "node:crypto";
+import { parseIpAddress } from "../go/ip-address.ts";
 import * as der from "./der.ts";
 
 /** A certificate with its private key, both PEM (the key PKCS #8). */
@@ -198,15 +199,10 @@ function identifierOf(publicKey: KeyObject): Buffer {
     .digest();
 }
 
-/** Four bytes, or sixteen. */
-function addressBytes(address: string): Buffer {
-  if (!address.includes(":")) return Buffer.from(address.split(".").map(Number));
-  const [before = "", after] = address.split("::");
-  const groups = (text = ""): number[] =>
-    text === "" ? [] : text.split(":").map((group) => Number.parseInt(group, 16));
-  const [head, tail] = [groups(before), groups(after)];
-  const all = [...head, ...new Array<number>(8 - head.length - tail.length).fill(0), ...tail];
-  return Buffer.from(all.flatMap((group) => [group >> 8, group & 0xff]));
+function addressBytes(text: string): Buffer {
+  const address = parseIpAddress(text);
+  if (typeof address === "string") throw new RangeError(address);
+  return Buffer.from(address.value.toString(16).padStart(address.bits / 4, "0"), "hex");
 }
 
 /** 16 bytes, positive and without leading zero. @see RFC 5280, section 4.1.2.2 */

@@ -4,11 +4,11 @@ import {
   type KubeClient,
   type KubernetesObject,
   parseApiVersion,
+  selectorMatches,
 } from "@slipway/objects";
 import type { Review } from "../admission/chain.ts";
 import { isExempt, type MatchSurroundings, matchReview, namespaceOf } from "../admission/matching.ts";
 import { isNamespaceKind } from "../kinds/kind.ts";
-import { selectorMatches } from "../kinds/label-selector.ts";
 import { type Binding, formatKind, type ParamKind, type ParamRef, type Policy } from "./policy.ts";
 import type { BoundPolicy } from "./stored-policies.ts";
 

@@ -1,6 +1,7 @@
 import { isJsonObject, type JsonObject, type JsonValue } from "../json.ts";
+import { selectorMatches } from "../match-labels.ts";
 import { formatReference, referenceOf } from "../reference.ts";
-import { formatLabels, formatSelector, PodLabels, selects } from "./selectors.ts";
+import { formatLabels, formatSelector, PodLabels } from "./selectors.ts";
 
 const template = ["spec", "template", "metadata", "labels"] as const;
 
@@ -71,7 +72,7 @@ export class PodSelectors<Subject extends { readonly object: JsonObject }> {
     this.#pods.add(namespaceOf(object), object, pod);
     const own = ownSelectors.get(object.kind);
     const selected = own && selectorAt(object, own);
-    if (selected === undefined || selects(selected.selector, pod)) return undefined;
+    if (selected === undefined || selectorMatches(selected.selector, pod)) return undefined;
     const fact =
       `${formatSelector(selected.selector)} does not select the pods of the template, which have ` +
       `${formatLabels(pod)}. Make them the same.`;

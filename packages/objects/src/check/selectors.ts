@@ -1,25 +1,7 @@
-import { getMember, isJsonArray, isJsonObject, type JsonObject, type JsonValue } from "../json.ts";
+import { isJsonArray, isJsonObject, type JsonObject } from "../json.ts";
+import { selectorMatches } from "../match-labels.ts";
 
 type Labels = JsonObject;
-
-/** Whether a LabelSelector, such as a Deployment's `spec.selector`, matches the labels. */
-export function selects(selector: JsonObject, labels: Labels): boolean {
-  const { matchLabels, matchExpressions } = selector;
-  if (isJsonObject(matchLabels)) {
-    for (const key in matchLabels) if (labels[key] !== matchLabels[key]) return false;
-  }
-  return !isJsonArray(matchExpressions) || matchExpressions.every((each) => holds(each, labels));
-}
-
-function holds(expression: JsonValue, labels: Labels): boolean {
-  if (!isJsonObject(expression)) return true;
-  const { key, operator, values } = expression;
-  const value = typeof key === "string" ? getMember(labels, key) : undefined;
-  const isListed = value !== undefined && isJsonArray(values) && values.includes(value);
-  if (operator === "Exists") return value !== undefined;
-  if (operator === "DoesNotExist") return value === undefined;
-  return operator === "In" ? isListed : !isListed;
-}
 
 /** A selector as people write it: `app=web,tier in (a,b)`. */
 export function formatSelector({ matchLabels, matchExpressions }: JsonObject): string {
@@ -70,7 +52,7 @@ export class PodLabels {
   findMissed(namespace: string, selector: JsonObject): readonly Pod[] | undefined {
     const pods = this.#byNamespace.get(namespace);
     if (pods === undefined || pods.all.length === 0) return undefined;
-    if (pods.candidates(selector).some(({ labels }) => selects(selector, labels))) return undefined;
+    if (pods.candidates(selector).some(({ labels }) => selectorMatches(selector, labels))) return undefined;
     const wanted = isJsonObject(selector.matchLabels) ? Object.entries(selector.matchLabels) : [];
     const countShared = ({ labels }: Pod): number => wanted.filter(([key, value]) => labels[key] === value).length;
     const nearest = pods.all

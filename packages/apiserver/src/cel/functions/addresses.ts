@@ -1,5 +1,15 @@
 import { goQuote } from "@slipway/objects";
 import {
+  type AddressPrefix,
+  formatIpAddress,
+  type IpAddress,
+  isMappedIpv4,
+  maskAddress,
+  parseAddressPrefix,
+  parseIpAddress,
+  prefixContains,
+} from "../../go/ip-address.ts";
+import {
   add,
   type Cost,
   type Estimate,
@@ -11,15 +21,6 @@ import {
   unitCost,
 } from "../cost.ts";
 import { defineFunction, type FunctionDefinition } from "../function.ts";
-import {
-  type AddressPrefix,
-  formatIpAddress,
-  type IpAddress,
-  isMappedIpv4,
-  maskAddress,
-  parseAddressPrefix,
-  parseIpAddress,
-} from "../ip-address.ts";
 import { opaqueType, type Type } from "../type.ts";
 import { EvaluationError, noSuchOverload, Opaque, type Result, sizeOf } from "../value.ts";
 
@@ -59,10 +60,8 @@ export class Cidr extends Opaque {
   }
 
   /** Whether the network contains an address or, if `length` is given, a subnet. */
-  contains({ bits, value }: IpAddress, length: number = bits): boolean {
-    const { address } = this.prefix;
-    const host = BigInt(bits - this.prefix.length);
-    return bits === address.bits && length >= this.prefix.length && value >> host === address.value >> host;
+  contains(address: IpAddress, length: number = address.bits): boolean {
+    return length >= this.prefix.length && prefixContains(this.prefix, address);
   }
 }
 

@@ -5,8 +5,8 @@ import {
   type KubernetesObject,
   type OwnerReference,
   parseApiVersion,
+  selectorMatches,
 } from "@slipway/objects";
-import { selectorMatches } from "../../kinds/label-selector.ts";
 import type { ObservedCluster } from "./observed-cluster.ts";
 import { keyOf, type WatchedKind } from "./run-controller.ts";
 

@@ -146,3 +146,8 @@ export function maskAddress({ address, length }: AddressPrefix): IpAddress {
   const host = BigInt(address.bits - length);
   return { ...address, value: (address.value >> host) << host };
 }
+
+export function prefixContains({ address, length }: AddressPrefix, { bits, value }: IpAddress): boolean {
+  const host = BigInt(address.bits - length);
+  return bits === address.bits && value >> host === address.value >> host;
+}
