@@ -76,11 +76,12 @@ async function* eventLines(
       if (event.type === "BOOKMARK" && !isWanted(event, options)) continue;
       // An event holds a single object and cannot be sent as a list, so kube-apiserver ends the watch at the first one.
       if (representation.transform.as === "PartialObjectMetadataList") return;
-      if (event.type !== "BOOKMARK") {
-        yield* counted(frameOf(event.type, event.object, event.change));
-      } else {
-        yield* counted(frameOf("BOOKMARK", bookmark(event.resourceVersion, event.initialEventsEnd, kind), undefined));
-      }
+      const encoded =
+        event.type === "BOOKMARK"
+          ? frameOf("BOOKMARK", bookmark(event.resourceVersion, event.initialEventsEnd, kind), undefined)
+          : frameOf(event.type, event.object, event.change);
+      // `yield*` would wrap the chunks in an async iterator, which costs several promises per watcher and event.
+      for (const chunk of counted(encoded)) yield chunk;
     }
   } catch (error) {
     if (scope.signal.aborted) return;

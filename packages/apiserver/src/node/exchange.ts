@@ -53,7 +53,7 @@ export class Exchange {
   /** Nothing more can be sent. */
   #isCut = false;
   #sentBytes = 0;
-  #wake: () => void = () => {};
+  readonly #onCut = new Set<() => void>();
 
   constructor(wire: Wire, peer: Peer, options: ExchangeOptions) {
     this.#wire = wire;
@@ -98,7 +98,7 @@ export class Exchange {
     if (this.#isCut) return;
     this.#isCut = true;
     if (!this.#isEnded) this.#abort.abort(noLongerNeeded);
-    this.#wake();
+    for (const wake of this.#onCut) wake();
   }
 
   async #answer(): Promise<ApiResponse> {
@@ -186,15 +186,7 @@ export class Exchange {
     try {
       this.#wire.start(status, headers, false);
       this.#wire.flush();
-      while (!this.#isCut) {
-        const next = await this.#untilCut(this.#next(chunks));
-        if (next === undefined) return;
-        if (next.done === true) {
-          isDone = true;
-          break;
-        }
-        await this.#write(typeof next.value === "string" ? Buffer.from(next.value, "utf8") : next.value);
-      }
+      isDone = (await this.#untilCut(this.#pipe(chunks))) === true;
     } finally {
       this.#isStreaming = false;
       if (!isDone) giveBack(chunks);
@@ -202,22 +194,31 @@ export class Exchange {
     await this.#end();
   }
 
-  /** A stream that was asked to stop may throw, which counts as a normal end. */
-  async #next(chunks: AsyncIterator<Chunk>): Promise<IteratorResult<Chunk>> {
+  /** Resolves to whether the stream ended. The loop runs for every watcher and event, so it awaits only when it must. */
+  async #pipe(chunks: AsyncIterator<Chunk>): Promise<boolean> {
     try {
-      return await chunks.next();
+      while (!this.#isCut) {
+        const { done, value } = await chunks.next();
+        if (done === true) return true;
+        const backpressure = this.#write(typeof value === "string" ? Buffer.from(value, "utf8") : value);
+        if (backpressure !== undefined) await backpressure;
+      }
+      return false;
     } catch (error) {
-      if (this.#isStopping) return { done: true, value: undefined };
+      if (this.#isStopping) return true; // a stream that was asked to stop may throw
       throw error;
     }
   }
 
-  async #write(chunk: Uint8Array): Promise<void> {
+  /** Returns a promise if the caller must wait for the client before it writes more. */
+  #write(chunk: Uint8Array): Promise<void> | undefined {
     const { out } = this.#wire;
-    if (this.#isCut || chunk.byteLength === 0) return;
+    if (this.#isCut || chunk.byteLength === 0) return undefined;
     this.#sentBytes += chunk.byteLength;
-    if (out.writableLength + chunk.byteLength < MAX_UNSENT_BYTES) out.write(chunk);
-    else await this.#untilTaken((taken) => out.write(chunk, taken));
+    if (out.writableLength + chunk.byteLength >= MAX_UNSENT_BYTES)
+      return this.#untilTaken((taken) => out.write(chunk, taken));
+    out.write(chunk);
+    return undefined;
   }
 
   async #end(): Promise<void> {
@@ -239,9 +240,10 @@ export class Exchange {
    */
   #untilCut<T>(work: Promise<T>): Promise<T | undefined> {
     return new Promise((resolve, reject) => {
-      this.#wake = () => resolve(undefined);
-      if (this.#isCut) resolve(undefined);
-      work.then(resolve, reject);
+      const wake = (): void => resolve(undefined);
+      if (this.#isCut) wake();
+      this.#onCut.add(wake);
+      void work.then(resolve, reject).then(() => this.#onCut.delete(wake));
     });
   }
 

@@ -29,11 +29,11 @@ export class WatchCursor<T> {
   }
 
   /**
-   * Returns the next event, or `undefined` at the end. Supports only one reader.
+   * Returns the next event, or `undefined` at the end. Returns a promise only if it has to wait. Supports only one reader.
    *
    * @param tooSlow creates the error to throw if the next change has been dropped from the log
    */
-  async next(tooSlow: () => Error): Promise<T | undefined> {
+  next(tooSlow: () => Error): T | undefined | Promise<T | undefined> {
     const end = Math.min(this.#log.end, this.#end);
     while (this.#position < end) {
       const change = this.#log.at(this.#position);
