@@ -2,6 +2,7 @@ import { type AdmissionStep, type Catalog, textAt } from "@slipway/apiserver";
 import { formatFieldError, invalid, type KubernetesObject } from "@slipway/objects";
 import { type Definition, definitionKind, readDefinition } from "./definition.ts";
 import { applicationGroup } from "./derived-names.ts";
+import { isApplicationKind } from "./kind.ts";
 import { lintSchema } from "./lint/lint-schema.ts";
 import type { ReleaseFlags } from "./release-flags.ts";
 import { group as tenantGroup } from "./tenants/names.ts";
@@ -17,7 +18,10 @@ export function definitionWarnings(flags: ReleaseFlags, catalog: () => Catalog):
         return;
       const { definition, problems, warnings } = readDefinition(object, flags);
       const clashes = definition === undefined ? [] : clashesOf(definition, catalog());
-      for (const warning of [...warnings, ...identityChanges(oldObject ?? object, object)]) caller.warn(warning);
+      const served = catalog()
+        .kindsOf(ownerOf(object.metadata.name ?? ""))
+        .find(isApplicationKind)?.definition;
+      for (const warning of [...warnings, ...identityChanges(served, object)]) caller.warn(warning);
       for (const { severity, message } of definition === undefined ? [] : lintSchema(definition))
         if (severity === "error") caller.warn(message);
       for (const problem of [...problems, ...clashes]) caller.warn(`not served like this: ${problem}`);
@@ -26,10 +30,11 @@ export function definitionWarnings(flags: ReleaseFlags, catalog: () => Catalog):
 }
 
 /** The kind and the prefix determine which releases are the applications of a definition. */
-export function identityChanges(old: KubernetesObject, object: KubernetesObject): string[] {
-  return ["spec.application.kind", "spec.release.prefix"].flatMap((field) => {
-    const [before, now] = [old, object].map((each) => textAt(each, ...field.split(".")));
-    return before === now
+export function identityChanges(served: Definition | undefined, object: KubernetesObject): string[] {
+  if (served === undefined) return [];
+  const identity = { "spec.application.kind": served.kind, "spec.release.prefix": served.release.prefix };
+  return Object.entries(identity).flatMap(([field, before]) => {
+    return before === textAt(object, ...field.split("."))
       ? []
       : `${field}: the change takes effect only when no application created with "${before}" is left`;
   });

@@ -2,6 +2,8 @@ import type { JsonObject, JsonValue, KubernetesObject } from "@slipway/objects";
 import { expect, test } from "vitest";
 import { readDefinition } from "./definition.ts";
 import { defaultReleaseFlags, type ReleaseFlags } from "./release-flags.ts";
+import { checkCreate } from "./rules.ts";
+import { shownSpec } from "./values.ts";
 
 interface Overrides {
   readonly application?: JsonObject;
@@ -60,7 +62,7 @@ test.for(["", "  \n\t"])("blank schema text %j means no schema", (openAPISchema)
   expect(definition?.schema).toBeUndefined();
 });
 
-const unread = "; specs are neither checked nor given defaults";
+const unread = "Values are still validated; remove or replace this keyword .*";
 
 test.for<readonly [string, JsonObject, string]>([
   ["$ref", { properties: { a: { $ref: "#/x" } } }, unread],
@@ -68,11 +70,11 @@ test.for<readonly [string, JsonObject, string]>([
   ["id", { id: "x" }, unread],
   ["patternProperties", { patternProperties: { "^a": { type: "string" } } }, unread],
   ["a list of types", { properties: { a: { type: ["string", "null"] } } }, unread],
-  ["a scalar", { type: "string" }, unread],
+  ["a scalar", { type: "string" }, "; specs are neither checked nor given defaults"],
   [
     "a rule that cannot be read",
     { "x-kubernetes-validations": [{ rule: "self +" }] },
-    "; none of the schema's rules is enforced",
+    "; this rule is skipped until it is corrected",
   ],
 ])("a schema with %s is published, and its kind served with a warning", ([, schema, warning]) => {
   const { definition, problems, warnings } = read({
@@ -81,6 +83,36 @@ test.for<readonly [string, JsonObject, string]>([
   expect(problems).toEqual([]);
   expect(definition?.rawSchema).toMatchObject(schema);
   expect(warnings).toEqual([expect.stringMatching(new RegExp(`^spec.application.openAPISchema.*${warning}$`, "s"))]);
+});
+
+const size = { type: "integer", default: 1, "x-kubernetes-validations": [{ rule: "self < 10" }] };
+const ref = { $ref: "#/definitions/x" };
+
+function withSchema(root: JsonObject, a: JsonObject = {}) {
+  const openAPISchema = JSON.stringify({ type: "object", properties: { size, a }, ...root });
+  return read({ application: { openAPISchema } }).definition ?? expect.unreachable();
+}
+
+test.for<readonly [flaw: string, root: JsonObject, property: JsonObject, valid: JsonValue]>([
+  ["$schema", { $schema: "x", required: ["setByTheChart"] }, {}, 1],
+  ["$ref", {}, ref, { b: 1 }],
+  ["$ref in not", {}, { not: ref }, 1],
+  ["$ref in oneOf", {}, { oneOf: [ref, ref] }, 1],
+  ["patternProperties", {}, { patternProperties: { "^n": {} }, additionalProperties: { type: "string" } }, { n: 1 }],
+  ["a list of types", {}, { type: "array", items: { type: ["string", "integer", "null"] } }, ["x", 1, null]],
+  ["preserve-unknown-fields: false", { "x-kubernetes-preserve-unknown-fields": false }, {}, 1],
+  ["a misspelt rule", { "x-kubernetes-validations": [{ rule: "self.sise > 0" }] }, {}, 1],
+  ["a rule that is a string", { "x-kubernetes-validations": ["false"] }, {}, 1],
+])("%s refuses no valid spec, and the other checks stay on", ([, root, property, a]) => {
+  const create = (spec: JsonObject) => () =>
+    checkCreate(withSchema(root, property), { apiVersion: "v1", kind: "Redis", metadata: { name: "a" }, spec });
+  expect(create({ a })).not.toThrow();
+  expect(create({ size: "lots" })).toThrow("must be of type integer");
+  expect(create({ size: 10 })).toThrow("failed rule: self < 10");
+});
+
+test("a schema with unsupported keywords shows no defaults, as in Cozystack", () => {
+  expect([{}, { $schema: "x" }].map((root) => shownSpec(withSchema(root), {}))).toEqual([{ size: 1 }, {}]);
 });
 
 interface BadRow {

@@ -1,33 +1,22 @@
-import {
-  findRuleProblems,
-  formatGoDuration,
-  type Nanoseconds,
-  parseGoDuration,
-  parseStructuralSchema,
-  readRules,
-  type SchemaRules,
-  type StructuralSchema,
-} from "@slipway/apiserver";
+import { formatGoDuration, type Nanoseconds, parseGoDuration } from "@slipway/apiserver";
 import {
   dns1035Label,
   type FieldError,
-  formatFieldError,
   type GroupVersionKind,
   getMember,
   isJsonArray,
   isJsonObject,
   type JsonObject,
-  JsonSyntaxError,
   type JsonValue,
   type KubernetesObject,
   parseApiVersion,
-  parseJson,
   tellFirst,
   validateLabels,
 } from "@slipway/objects";
 import { maxNameLength } from "./derived-names.ts";
-import { errorAt, type Finding, findingOf } from "./finding.ts";
+import { type Finding, findingOf } from "./finding.ts";
 import type { ReleaseFlags } from "./release-flags.ts";
+import { readSpecSchema, type SpecSchema, schemaField } from "./spec-schema.ts";
 
 /** A CEL expression set that tells helm-controller when an object of a release is healthy. */
 export interface HealthCheckExpression extends JsonObject {
@@ -61,19 +50,13 @@ export interface ReleaseTemplate {
 }
 
 /** A kind as an ApplicationDefinition declares it, checked. */
-export interface Definition {
+export interface Definition extends SpecSchema {
   /** The name of the ApplicationDefinition. */
   readonly name: string;
   readonly kind: string;
   readonly plural: string;
   readonly singular: string;
   readonly release: ReleaseTemplate;
-  /** The schema of the application's spec. Absent if there is none or it cannot be used for validation. */
-  readonly schema?: StructuralSchema | undefined;
-  /** As it was written, for publishing. Absent for a kind without a schema. */
-  readonly rawSchema?: JsonObject | undefined;
-  /** The expressions in the schema, if it has any. */
-  readonly rules?: SchemaRules | undefined;
 }
 
 export interface ReadDefinition {
@@ -91,8 +74,6 @@ export const definitionKind: GroupVersionKind = {
   kind: "ApplicationDefinition",
 };
 
-export const schemaField = "spec.application.openAPISchema";
-
 /**
  * Reads an ApplicationDefinition (`cozystack.io/v1alpha1`) as untrusted input. Never throws: everything wrong with it
  * is in `problems`, and its kind is then not served.
@@ -101,14 +82,14 @@ export function readDefinition(object: KubernetesObject, flags: ReleaseFlags): R
   const { draft, findings } = examineDefinition(object, flags);
   const messages = (wanted: Finding["severity"]): readonly string[] =>
     tellFirst(
-      findings.filter(({ severity }) => severity === wanted),
+      findings.filter(({ severity, isTolerated }) => (isTolerated === true ? "warning" : severity) === wanted),
       ({ message }) => message,
     );
   const [problems, warnings] = [messages("error"), messages("warning")];
   return problems.length > 0 ? { problems, warnings } : { definition: draft, problems, warnings };
 }
 
-/** Reads as much of a definition as possible. The draft must not be served if any finding is an error. */
+/** Reads as much of a definition as possible. The draft must not be served if it has an error that is not tolerated. */
 export function examineDefinition(
   object: KubernetesObject,
   flags: ReleaseFlags,
@@ -159,15 +140,7 @@ function readNames(
   return { kind, plural: label("plural"), singular: label("singular") };
 }
 
-/**
- * Parses the schema from its JSON string; a blank string means no schema. A schema with unsupported keywords, such as
- * `$ref`, is published as far as clients understand it but is not enforced. This keeps kinds working that were written
- * for a server without validation.
- */
-function readSchema(
-  application: JsonObject | undefined,
-  fields: Fields,
-): Pick<Definition, "schema" | "rawSchema" | "rules"> {
+function readSchema(application: JsonObject | undefined, fields: Fields): SpecSchema {
   const at = schemaField;
   if (application === undefined) return {};
   const text = getMember(application, "openAPISchema");
@@ -179,42 +152,9 @@ function readSchema(
     );
     return {};
   }
-  if (text.trim() === "") return {};
-  const raw = readSchemaText(text, at, fields);
-  if (raw === undefined) return {};
-  const { schema, errors } = parseStructuralSchema(raw, { rules: "lenient", path: at });
-  if (errors.some(({ field }) => field === at)) {
-    for (const error of errors) fields.add(error);
-    return {};
-  }
-  const unchecked = "specs are neither checked nor given defaults";
-  for (const error of errors) fields.warn(error, unchecked);
-  if (schema === undefined) return { rawSchema: raw };
-  const { type = "object" } = schema;
-  if (type !== "object") {
-    fields.warn(
-      { type: "FieldValueInvalid", field: `${at}.type`, value: type, detail: "must be object at the root" },
-      unchecked,
-    );
-    return { rawSchema: raw };
-  }
-  // Chart schemas rarely set the limits that a cost estimate needs, so cost is enforced during evaluation only.
-  const wrongRules = findRuleProblems(schema, at).filter((problem) => problem.type !== "FieldValueForbidden");
-  if (wrongRules.length === 0) return { schema, rawSchema: raw, rules: readRules(schema, "spec") };
-  for (const problem of wrongRules) fields.warn(problem, "none of the schema's rules is enforced");
-  return { schema, rawSchema: raw };
-}
-
-function readSchemaText(text: string, at: string, fields: Fields): JsonObject | undefined {
-  try {
-    const raw = parseJson(text);
-    if (isJsonObject(raw)) return raw;
-    fields.findings.push(errorAt(at, "must be a JSON object"));
-  } catch (error) {
-    if (!(error instanceof JsonSyntaxError)) throw error;
-    fields.findings.push({ ...errorAt(at, `invalid JSON at its ${error.message}`), offset: error.offset });
-  }
-  return undefined;
+  const { findings, ...schema } = readSpecSchema(text);
+  for (const finding of findings) fields.findings.push(finding);
+  return schema;
 }
 
 type ReleaseOfSpec = Pick<ReleaseTemplate, "prefix" | "labels" | "chartRef" | "waitStrategy" | "healthCheckExprs">;
@@ -361,14 +301,6 @@ class Fields {
 
   add(error: FieldError): void {
     this.findings.push(findingOf(error));
-  }
-
-  warn(error: FieldError, consequence: string): void {
-    this.findings.push({
-      severity: "warning",
-      field: error.field,
-      message: `${formatFieldError(error)}; ${consequence}`,
-    });
   }
 
   invalid(field: string, value: JsonValue, detail: string): void {

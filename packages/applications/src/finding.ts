@@ -4,6 +4,8 @@ import { type FieldError, formatFieldError } from "@slipway/objects";
 export interface Finding {
   /** An error keeps the kind or one of its fields from working. With a warning it works, but probably not as intended. */
   readonly severity: "error" | "warning";
+  /** Whether the kind is served despite this error. @default false */
+  readonly isTolerated?: boolean | undefined;
   /** Continues into the JSON text of the schema: `spec.application.openAPISchema.properties[size].default`. */
   readonly field: string;
   /** Position within the string at `field`, for syntax errors. */

@@ -15,17 +15,27 @@ import { applicationGroup, applicationVersion } from "./derived-names.ts";
 import { type ApplicationOptions, applicationLifecycle } from "./lifecycle.ts";
 import { conditionName, dialectWithStatus, publishedCondition, readableSchema, reference } from "./published.ts";
 import { publishedSpec } from "./published-spec.ts";
+import { completeSchema } from "./spec-schema.ts";
 import { applicationColumns } from "./table.ts";
 import { unknownFields } from "./unknown-fields.ts";
 import { shownSpec, visibleValues } from "./values.ts";
+
+export interface ApplicationKind extends ServedKind {
+  readonly definition: Definition;
+}
+
+export function isApplicationKind(kind: ServedKind): kind is ApplicationKind {
+  return "definition" in kind;
+}
 
 /** Builds the served kind for a definition. It supersedes any kind built from an earlier state of that definition. */
 export function applicationKind(
   definition: Definition,
   backend: ApplicationBackend,
   options: ApplicationOptions,
-): ServedKind {
-  const { kind, plural, singular, schema } = definition;
+): ApplicationKind {
+  const { kind, plural, singular } = definition;
+  const schema = completeSchema(definition);
   const cache = new MirroredObjects({
     resource: { group: applicationGroup, resource: plural },
     namespaced: true,
@@ -39,6 +49,7 @@ export function applicationKind(
   const apiVersion = formatApiVersion(applicationGroup, applicationVersion);
   const schemaName = `com.github.cozystack.cozystack.pkg.apis.apps.v1alpha1.${kind}`;
   return {
+    definition,
     group: applicationGroup,
     version: applicationVersion,
     names: { kind, plural, singular },

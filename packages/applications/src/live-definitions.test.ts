@@ -205,6 +205,25 @@ test("a new prefix waits until no application has the old one", async () => {
   expect(cluster.live.kinds).toMatchObject([{ release: { prefix: "cache-" } }]);
 });
 
+test("a pending prefix shows in the table, and reverting it gives no warning", async () => {
+  await using cluster = await start(definition("redis"));
+  await cluster.request("POST", "/apis/apps.cozystack.io/v1alpha1/namespaces/default/redises", {
+    body: { metadata: { name: "a" } },
+  });
+  const path = "/apis/cozystack.io/v1alpha1/applicationdefinitions/redis";
+  const headers = { "content-type": "application/merge-patch+json" };
+  const setPrefix = async (prefix: string) =>
+    (await cluster.request("PATCH", path, { headers, body: { spec: { release: { prefix } } } })).headers.warning;
+  const table = async () =>
+    (
+      await cluster.request("GET", path, { headers: { accept: "application/json;as=Table;v=v1;g=meta.k8s.io" } })
+    ).json();
+  expect(await setPrefix("r-")).toEqual([expect.stringContaining("redis-")]);
+  await expect.poll(table, patient).toHaveProperty("rows.0.cells.2", "False");
+  expect(await setPrefix("redis-")).toBeUndefined();
+  await expect.poll(table, patient).toHaveProperty("rows.0.cells.2", "True");
+});
+
 test.for(["apps", "core", "sdn"])("a CustomResourceDefinition cannot join the group %s.cozystack.io", async (name) => {
   await using cluster = await start();
   const group = `${name}.cozystack.io`;

@@ -238,7 +238,7 @@ class ServedDefinitions {
     const { name = "" } = object.metadata;
     const served = this.#known.get(name)?.served;
     const previous = served ?? this.#retired.get(name);
-    const changes = previous === undefined ? [] : identityChanges(previous.source, object);
+    const changes = identityChanges(previous, object);
     if (previous === undefined || changes.length === 0) {
       this.#decide(object, []);
       return;

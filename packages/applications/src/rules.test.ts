@@ -255,3 +255,9 @@ test("a key is judged under the name it is stored by, and named as the user wrot
     `Invalid value: "${domain}/k": prefix part must be no more than 235 bytes`,
   ]);
 });
+
+test("below the top level, the platform's keys are reserved and other names may start with an underscore", () => {
+  const create = (key: string) => () => checkCreate(redis, application("a", { dns: [{ records: { [key]: "x" } }] }));
+  expect(create("_acme-challenge")).not.toThrow();
+  for (const key of ["_cluster", "_namespace"]) expect(create(key)).toThrow(`spec.dns[0].records.${key}: Forbidden`);
+});

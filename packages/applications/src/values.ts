@@ -3,6 +3,7 @@ import { isJsonObject, type JsonObject, type JsonValue, type KubernetesObject, s
 import { carryOverShown, setMembersOfSpec } from "./carry-over.ts";
 import { showDefaults } from "./defaults.ts";
 import type { Definition } from "./definition.ts";
+import { completeSchema } from "./spec-schema.ts";
 
 /** Top-level values with this prefix belong to the platform. Users can neither read nor write them. */
 export const reservedKeyPrefix = "_";
@@ -24,7 +25,8 @@ export function visibleValues(values: JsonValue | undefined): JsonObject {
  * The spec that clients see for stored values: reserved keys removed, schema defaults applied, keys sorted.
  * Values that are not an object appear as an empty spec, so that the user can still repair or delete the application.
  */
-export function shownSpec({ schema }: Definition, values: JsonValue | undefined): JsonValue | undefined {
+export function shownSpec(definition: Definition, values: JsonValue | undefined): JsonValue | undefined {
+  const schema = completeSchema(definition);
   if (values === undefined && schema === undefined) return undefined;
   const visible = visibleValues(values);
   return sortMembers(schema === undefined ? visible : showDefaults(visible, schema));

@@ -13,10 +13,12 @@ const NAMED_RULES = 4;
 
 /**
  * Reports rules that fail to compile or exceed the estimated cost limits. The schema at `path` must otherwise be valid.
+ *
+ * @param isRoot whether the schema describes whole objects, which also have apiVersion, kind and metadata
  */
-export function findRuleProblems(schema: StructuralSchema, path: string): FieldError[] {
+export function findRuleProblems(schema: StructuralSchema, path: string, isRoot = true): FieldError[] {
   const search = new Search();
-  search.visit(schema, { path, isRoot: true, copies: 1, changing: undefined });
+  search.visit(schema, { path, isRoot, copies: 1, changing: undefined });
   return [...search.problems, ...search.totalProblems(path)];
 }
 

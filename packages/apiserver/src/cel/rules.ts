@@ -43,13 +43,18 @@ export interface SchemaRules {
  * Returns a schema's rules, or `undefined` if it has none. Each rule is compiled on first use.
  *
  * @param under the path of the validated values, such as `spec`; empty for whole objects
+ * @param broken whether a rule that does not compile fails every value or is skipped
  */
-export function readRules(schema: StructuralSchema, under = ""): SchemaRules | undefined {
+export function readRules(
+  schema: StructuralSchema,
+  under = "",
+  broken: "fail" | "skip" = "fail",
+): SchemaRules | undefined {
   const root = readNode(schema, under === "");
   return (
     root && {
       check(object, old, budget) {
-        const run = new RuleCheck();
+        const run = new RuleCheck(broken === "skip");
         run.visit(root, { value: object, old, path: under, unchanged: { value: object, old, schema } });
         budget?.count(run.cost / COST_PER_STEP);
         return run;
@@ -136,6 +141,11 @@ class RuleCheck implements RuleFindings {
   readonly known: string[] = [];
   #costLeft = MAX_TOTAL_COST;
   readonly #deadline = newDeadline();
+  readonly #skipsBroken: boolean;
+
+  constructor(skipsBroken: boolean) {
+    this.#skipsBroken = skipsBroken;
+  }
 
   get cost(): number {
     return MAX_TOTAL_COST - this.#costLeft;
@@ -196,7 +206,7 @@ class RuleCheck implements RuleFindings {
     const { text, program, problem } = rule;
     if (text.rule.trim() === "") return;
     if (program === undefined) {
-      this.#fail(about, `rule compile error: ${problem}`);
+      if (!this.#skipsBroken) this.#fail(about, `rule compile error: ${problem}`);
       return;
     }
     const { result, cost, isCancelled } = program.evaluate(variables, this.#deadline);

@@ -1,10 +1,11 @@
 import { findSyntaxError, objectsAt, textMapAt, textsAt, valueAt } from "@slipway/apiserver";
 import { dns1123Subdomain, type KubernetesObject } from "@slipway/objects";
 import { kubernetesKinds } from "@slipway/objects/kubernetes";
-import { annotationKeys, type Definition, examineDefinition, schemaField } from "../definition.ts";
+import { annotationKeys, type Definition, examineDefinition } from "../definition.ts";
 import { applicationGroup, applicationLabels, isTenant, storedKeyPrefix, tenantPrefix } from "../derived-names.ts";
 import { errorAt, type Finding, warningAt } from "../finding.ts";
 import { defaultReleaseFlags } from "../release-flags.ts";
+import { schemaField } from "../spec-schema.ts";
 import { hint } from "./hint.ts";
 import { lintSchema } from "./lint-schema.ts";
 
@@ -14,7 +15,7 @@ export function lintDefinitions(objects: readonly KubernetesObject[]): Finding[]
   return all.map(({ object, draft, findings }, index) => [
     ...findings,
     ...lintNames(draft),
-    ...lintSchema(draft),
+    ...[...lintSchema(draft)].filter(({ field }) => !findings.some((known) => known.field === field)),
     ...lintRelease(draft),
     ...lintHealthChecks(draft),
     ...lintIgnoredFields(object),

@@ -8,10 +8,11 @@ import {
   validate,
 } from "@slipway/apiserver";
 import type { JsonObject } from "@slipway/objects";
-import { type Definition, schemaField } from "../definition.ts";
+import type { Definition } from "../definition.ts";
 import { errorAt, type Finding, findingOf, warningAt } from "../finding.ts";
 import { isVendorKeyword, schemaKeywords, schemaTypes } from "../published-spec.ts";
-import { optionSources } from "../tenants/options.ts";
+import { schemaField } from "../spec-schema.ts";
+import { optionSources } from "../tenants/option-sources.ts";
 import { unknownFields } from "../unknown-fields.ts";
 import { reservedKeyPrefix } from "../values.ts";
 import { hint } from "./hint.ts";

@@ -8,177 +8,117 @@ import {
   type RestEvent,
   type WatchRequest,
 } from "@slipway/apiserver";
-import {
-  byCodeUnit,
-  type GroupVersionKind,
-  internalError,
-  isJsonArray,
-  isJsonObject,
-  type JsonObject,
-  type JsonValue,
-  type KubeClient,
-  type KubernetesObject,
-  memberAt,
-  type ObjectSelection,
-  SlipwayError,
-} from "@slipway/objects";
-import { applicationGroup, applicationVersion } from "../derived-names.ts";
-import { isRefusal } from "../releases/backend-errors.ts";
-import { releaseKind, storedValues } from "../releases/release.ts";
+import { expired, type GroupVersionKind, internalError, jsonEquals, type KubernetesObject } from "@slipway/objects";
+import { abortScope, pause, untilAborted } from "@slipway/objects/cluster";
+import { KindCache, type KindCacheOptions, retryMs } from "./kind-cache.ts";
 import { apiVersion, group } from "./names.ts";
+import { isNotInstalled, type OptionInputs, optionItems, optionSources, reasonOf } from "./option-sources.ts";
 
-/** One choice that a form offers. */
-interface Item {
-  readonly value: string;
-  readonly label?: string | undefined;
-  readonly description?: string | undefined;
-  readonly default?: true | undefined;
+interface Watcher {
+  readonly namespace: string;
+  /** Makes the watch recompute its Options. */
+  wake(): void;
 }
 
-interface Place {
-  /** Lists the objects of a kind. Cluster-scoped objects are not returned if a namespace is given. */
-  list(kind: GroupVersionKind, selection?: ObjectSelection): Promise<readonly KubernetesObject[]>;
-  /** Lists the objects of a kind in the request's namespace. */
-  listHere(kind: GroupVersionKind): Promise<readonly KubernetesObject[]>;
-}
+/**
+ * Choices for dashboard forms, computed from cached objects that tenants cannot read directly.
+ *
+ * Options have no history. Gets and lists report resourceVersion 0, as in Cozystack, so the watch that follows starts with
+ * the current state. Its events have increasing versions, because informers treat an unchanged version as a resync.
+ */
+export class Options implements ObjectReader, Disposable {
+  readonly #options: KindCacheOptions;
+  readonly #caches = new Map<string, KindCache>();
+  readonly #watchers = new Set<Watcher>();
+  readonly #life = abortScope();
+  #version = 0;
 
-const kindOf = (of: string, version: string, kind: string): GroupVersionKind => ({ group: of, version, kind });
-const backups = (kind: string): GroupVersionKind => kindOf("backups.cozystack.io", "v1alpha1", kind);
-const instances = (kind: string): GroupVersionKind => kindOf("instancetype.kubevirt.io", "v1beta1", kind);
-const names = (objects: readonly KubernetesObject[]): Item[] => objects.map((object) => ({ value: nameOf(object) }));
-
-const imagePrefix = "vm-default-images-";
-const defaultClass = "storageclass.kubernetes.io/is-default-class";
-
-/** Where the choices of each list come from. */
-const sources: Readonly<Record<string, (place: Place) => Promise<readonly Item[]>>> = {
-  async appkind({ list }) {
-    const definitions = await list(kindOf("cozystack.io", "v1alpha1", "ApplicationDefinition"));
-    return definitions.flatMap((definition) => {
-      const kind = memberAt(definition, "spec", "application", "kind");
-      return typeof kind === "string" ? { value: kind } : [];
-    });
-  },
-  backup: async ({ listHere }) => names(await listHere(backups("Backup"))),
-  backupclass: async ({ list }) => names(await list(backups("BackupClass"))),
-  gpu: gpus,
-  async image({ list }) {
-    const claims = await list(kindOf("", "v1", "PersistentVolumeClaim"), { namespace: "cozy-public" });
-    return names(claims).flatMap(({ value }) =>
-      value.startsWith(imagePrefix) ? { value: value.slice(imagePrefix.length) } : [],
-    );
-  },
-  instanceprofile: async ({ list }) => names(await list(instances("VirtualMachineClusterPreference"))),
-  instancetype: async ({ list }) => names(await list(instances("VirtualMachineClusterInstancetype"))),
-  network: async ({ listHere }) =>
-    names(await listHere(kindOf("k8s.cni.cncf.io", "v1", "NetworkAttachmentDefinition"))),
-  plan: async ({ listHere }) => names(await listHere(backups("Plan"))),
-  async storageclass({ list }) {
-    const classes = await list(kindOf("storage.k8s.io", "v1", "StorageClass"));
-    return classes.map((each) => {
-      const value = nameOf(each);
-      const isDefault = each.metadata.annotations?.[defaultClass] === "true";
-      return isDefault ? { value, label: `${value} (default)`, default: true } : { value };
-    });
-  },
-  async storagepool({ listHere }) {
-    const volumes = (await listHere(releaseKind)).map((release) => memberAt(storedValues(release), "volume"));
-    const zones = volumes.flatMap((volume) => Object.values(objectOf(memberAt(volume, "zones"))));
-    return [...volumes, ...zones].flatMap((holder) =>
-      Object.keys(objectOf(memberAt(holder, "pools"))).map((value) => ({ value })),
-    );
-  },
-  async vmdisk({ listHere }) {
-    const disks = await listHere(kindOf(applicationGroup, applicationVersion, "VMDisk"));
-    return disks.map((disk) => {
-      const [value, size] = [nameOf(disk), memberAt(disk, "spec", "storage")];
-      return typeof size === "string" ? { value, label: `${value} (${size})` } : { value };
-    });
-  },
-};
-
-/** The names that `x-cozystack-options` in a schema can refer to. */
-export const optionSources: readonly string[] = Object.keys(sources);
-
-/** The devices that virtual machines may use, and how many there are on which nodes. */
-async function gpus({ list }: Place): Promise<readonly Item[]> {
-  const [kubevirt] = await list(kindOf("kubevirt.io", "v1", "KubeVirt"), { namespace: "cozy-kubevirt" }).catch(
-    (cause: unknown) => {
-      throw new Error(`list kubevirts: ${reasonOf(cause)}`, { cause });
-    },
-  );
-  const permitted = memberAt(kubevirt, "spec", "configuration", "permittedHostDevices");
-  const devices = ["pciHostDevices", "mediatedDevices"].flatMap((name) => {
-    const listed = memberAt(permitted, name);
-    return isJsonArray(listed) ? listed.map((device) => memberAt(device, "resourceName")) : [];
-  });
-  const nodes = await list(kindOf("", "v1", "Node"));
-  return devices.flatMap((value) => {
-    if (typeof value !== "string") return [];
-    const counts = nodes
-      .map((node) => ({ node: nameOf(node), count: Number(memberAt(node, "status", "allocatable", value) ?? 0) }))
-      .filter(({ count }) => count > 0)
-      .sort((a, b) => byCodeUnit(a.node, b.node));
-    const total = counts.reduce((sum, { count }) => sum + count, 0);
-    const description =
-      total === 0
-        ? "not currently available on any node"
-        : `${total} available on ${counts.map(({ node }) => node).join(", ")}`;
-    return { value, description };
-  });
-}
-
-/** Choices for dashboard forms, derived on each request from objects that tenants cannot read directly. */
-export class Options implements ObjectReader {
-  readonly #client: KubeClient;
-
-  constructor(client: KubeClient) {
-    this.#client = client;
+  constructor(options: KindCacheOptions) {
+    this.#options = options;
   }
 
   async get({ signal }: Caller, { namespace, name }: ObjectKey): Promise<KubernetesObject | undefined> {
-    if (!Object.hasOwn(sources, name)) return undefined;
+    if (!optionSources.includes(name)) return undefined;
+    const option = this.#compute(name, namespace).catch((cause: unknown) => {
+      throw internalError(`compute options for "${name}": ${reasonOf(cause)}`, { cause });
+    });
+    return untilAborted(option, signal);
+  }
+
+  /** Omits sources that fail, with a warning unless they are just not installed. `limit` is ignored. */
+  async list(caller: Caller, { namespace, labels, fields }: ListRequest): Promise<ListResult> {
+    const options = this.#computeAll(namespace, (name, error) => {
+      if (!isNotInstalled(error)) caller.warn(`Option "${name}" is unavailable: ${reasonOf(error)}`);
+    });
+    const mirror = newMirror(() => 0);
+    mirror.begin(await untilAborted(options, caller.signal));
+    return mirror.reader.list(caller, { namespace, labels, fields });
+  }
+
+  async *watch(caller: Caller, { resourceVersion = "", ...request }: WatchRequest): AsyncGenerator<RestEvent> {
+    if (Number(resourceVersion) !== 0 && request.sendInitialEvents !== true) {
+      throw expired("a watch of Options cannot be resumed; list again and watch from there");
+    }
+    const { signal, end } = abortScope([caller.signal, this.#life.signal]);
+    const mirror = newMirror(() => this.#version);
     try {
-      return await this.#compute(name, namespace, signal);
-    } catch (error) {
-      signal.throwIfAborted();
-      throw internalError(`compute options for "${name}": ${reasonOf(error)}`, { cause: error });
+      await untilAborted(this.#refresh(mirror, request.namespace), signal);
+      void this.#keepFresh(mirror, request.namespace, signal);
+      yield* mirror.reader.watch({ ...caller, signal }, request);
+    } finally {
+      end();
     }
   }
 
-  /** Returns all available lists. `limit` is ignored. */
-  async list(caller: Caller, { namespace, labels, fields }: ListRequest): Promise<ListResult> {
-    return (await this.#all(namespace, caller.signal)).reader.list(caller, { namespace, labels, fields });
+  [Symbol.dispose](): void {
+    this.#life.end();
+    for (const cache of this.#caches.values()) cache[Symbol.dispose]();
   }
 
-  /** Sends the current state and no further events. Clients must ask again for updates. */
-  async *watch(caller: Caller, request: WatchRequest): AsyncGenerator<RestEvent> {
-    const all = await this.#all(request.namespace, caller.signal);
-    yield* all.reader.watch(caller, request);
+  /** Refreshes after each change, and periodically to retry unavailable sources. Changes during a refresh are coalesced. */
+  async #keepFresh(mirror: MirroredObjects, namespace: string, signal: AbortSignal): Promise<void> {
+    while (!signal.aborted) {
+      const unchanged = abortScope(signal);
+      const watcher = { namespace, wake: unchanged.end };
+      this.#watchers.add(watcher);
+      await this.#refresh(mirror, namespace);
+      await pause(retryMs, unchanged.signal);
+      unchanged.end();
+      this.#watchers.delete(watcher);
+    }
   }
 
-  async #all(namespace: string, signal: AbortSignal): Promise<MirroredObjects> {
-    const told = new MirroredObjects({
-      resource: { group, resource: "options" },
-      namespaced: true,
-      knownFieldsOnly: true,
-      version: () => 0,
+  /** An Option keeps its last state while its source fails, and is deleted when its source is uninstalled. */
+  async #refresh(mirror: MirroredObjects, namespace: string): Promise<void> {
+    const options = await this.#computeAll(namespace, (name, error) => {
+      if (isNotInstalled(error)) mirror.delete({ namespace, name }, this.#nextVersion());
     });
-    const made = await Promise.allSettled(Object.keys(sources).map((name) => this.#compute(name, namespace, signal)));
-    signal.throwIfAborted();
-    told.begin(made.flatMap((each) => (each.status === "fulfilled" ? each.value : [])));
-    return told;
+    for (const option of options) {
+      const { metadata, spec } = option;
+      if (jsonEquals(spec, mirror.get({ namespace, name: metadata.name ?? "" })?.spec)) continue;
+      mirror.put({ ...option, metadata: { ...metadata, resourceVersion: String(this.#nextVersion()) } });
+    }
   }
 
-  async #compute(name: string, namespace: string, signal: AbortSignal): Promise<KubernetesObject> {
-    const list: Place["list"] = async (kind, selection) =>
-      (await this.#client.list(kind, { ...selection, signal })).items;
-    const listHere: Place["listHere"] = async (kind) => (namespace === "" ? [] : list(kind, { namespace }));
-    const found = (await sources[name]?.({ list, listHere })) ?? [];
-    const byValue = new Map(found.map((item) => [item.value, item]));
-    const items = [...byValue.values()]
-      .sort((a, b) => byCodeUnit(a.value, b.value))
-      .map((item): JsonObject => ({ ...item }));
+  /** Based on the clock, so that versions do not start over after a restart or on another replica. */
+  #nextVersion(): number {
+    this.#version = Math.max(this.#version + 1, this.#options.host.now().getTime());
+    return this.#version;
+  }
+
+  async #computeAll(namespace: string, onError: (name: string, error: unknown) => void): Promise<KubernetesObject[]> {
+    const options = optionSources.map((name) =>
+      this.#compute(name, namespace).catch((error: unknown) => onError(name, error)),
+    );
+    return (await Promise.all(options)).flatMap((option) => option ?? []);
+  }
+
+  async #compute(name: string, namespace: string): Promise<KubernetesObject> {
+    const inputs: OptionInputs = {
+      list: async (kind, shared = "") => this.#cacheOf(kind, shared).list(shared),
+      listHere: async (kind) => (namespace === "" ? [] : this.#cacheOf(kind).list(namespace)),
+    };
+    const items = await optionItems(name, inputs);
     return {
       kind: "Option",
       apiVersion,
@@ -186,20 +126,28 @@ export class Options implements ObjectReader {
       spec: items.length === 0 ? {} : { items },
     };
   }
+
+  /** @param shared the namespace that all tenants read, `""` for a cluster-scoped kind. @default each reads its own */
+  #cacheOf(kind: GroupVersionKind, shared?: string): KindCache {
+    this.#life.signal.throwIfAborted();
+    const key = `${kind.group}/${kind.kind}/${shared}`;
+    const known = this.#caches.get(key);
+    if (known !== undefined) return known;
+    const fieldSelector = shared ? `metadata.namespace=${shared}` : undefined;
+    const cache = new KindCache({ kind, fieldSelector }, this.#options, (changed) => {
+      for (const { namespace, wake } of this.#watchers)
+        if (changed === undefined || changed === (shared ?? namespace)) wake();
+    });
+    this.#caches.set(key, cache);
+    return cache;
+  }
 }
 
-/** A missing kind is not a failure; it is just not installed. */
-function reasonOf(error: unknown): string {
-  const isMissing =
-    isRefusal(error, "NotFound") || (SlipwayError.isSlipwayError(error) && error.code === "INVALID_OBJECT");
-  if (isMissing) return "the server could not find the requested resource";
-  return error instanceof Error ? error.message : String(error);
-}
-
-function nameOf({ metadata }: KubernetesObject): string {
-  return metadata.name ?? "";
-}
-
-function objectOf(value: JsonValue | undefined): JsonObject {
-  return isJsonObject(value) ? value : {};
+function newMirror(version: () => number): MirroredObjects {
+  return new MirroredObjects({
+    resource: { group, resource: "options" },
+    namespaced: true,
+    knownFieldsOnly: true,
+    version,
+  });
 }

@@ -40,6 +40,7 @@ export function tenantKinds(options: TenantKindsOptions): TenantKinds {
   const modules = new Views(tenantModules(host.now), options);
   const secrets = new Views(tenantSecrets, options);
   const groups = new Views(securityGroups, options);
+  const choices = new Options(options);
   return {
     kinds: [
       readable("TenantNamespace", namespaces, {
@@ -73,7 +74,7 @@ export function tenantKinds(options: TenantKindsOptions): TenantKinds {
           },
         },
       }),
-      readable("Option", new Options(client), {
+      readable("Option", choices, {
         namespaced: true,
         table: {
           columns: [column("NAME", ""), { ...column("ITEMS", ""), type: "integer" }],
@@ -125,7 +126,7 @@ export function tenantKinds(options: TenantKindsOptions): TenantKinds {
       },
     ],
     [Symbol.dispose]() {
-      for (const reader of [namespaces, modules, secrets, groups]) reader[Symbol.dispose]();
+      for (const reader of [namespaces, modules, secrets, groups, choices]) reader[Symbol.dispose]();
     },
   };
 }

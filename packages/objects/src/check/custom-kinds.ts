@@ -2,6 +2,7 @@ import { type FieldError, formatFieldErrorBody } from "../field-error.ts";
 import { formatApiVersion, parseApiVersion } from "../gvk.ts";
 import { getMember, isJsonArray, isJsonObject, type JsonObject, type JsonValue } from "../json.ts";
 import { parseJson } from "../json-reader.ts";
+import { memberAt } from "../member-at.ts";
 import type { FieldProblemOptions } from "./field-problems.ts";
 import type { FieldProblem } from "./object-problem.ts";
 import { suggest } from "./suggest.ts";
@@ -74,7 +75,7 @@ export class CustomKinds {
     }
     const { unknown, errors } = this.#checkOf(`${apiVersion} ${kind}`, versions.get(version))(object);
     return [
-      ...unknown.map((field) => ({ code: "UNKNOWN_FIELD", field, fact: "there is no such field." }) as const),
+      ...unknown.map((field) => unknownField(field, versions.get(version))),
       ...errors.map((error) => problemOf(error)),
     ];
   }
@@ -87,6 +88,21 @@ export class CustomKinds {
     }
     return check;
   }
+}
+
+/** Suggests a declared sibling with a similar name. */
+function unknownField(field: string, schema: JsonValue | undefined): FieldProblem {
+  const steps = field.split(/\.|(?=\[)/);
+  const name = steps.pop() ?? "";
+  let parent = schema;
+  for (const step of steps) {
+    parent =
+      memberAt(parent, "properties", step) ?? memberAt(parent, "items") ?? memberAt(parent, "additionalProperties");
+  }
+  const siblings = memberAt(parent, "properties");
+  const meant = suggest(name, isJsonObject(siblings) ? Object.keys(siblings) : []);
+  const remedy = meant === undefined ? "" : ` Did you mean ${meant}?`;
+  return { code: "UNKNOWN_FIELD", field, fact: `there is no such field.${remedy}` };
 }
 
 /** @param options set `hidesValues` for objects whose values must not be logged */
