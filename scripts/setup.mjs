@@ -1,7 +1,7 @@
 /** What a clone needs before anything of it runs: a fitting Node, installed packages, and a build. */
 import { createHash } from "node:crypto";
-import { existsSync } from "node:fs";
-import { mkdir, readdir, readFile, stat, writeFile } from "node:fs/promises";
+import { existsSync, readdirSync, statSync } from "node:fs";
+import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { basename, dirname, join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import { run } from "./run.mjs";
@@ -168,15 +168,14 @@ async function describeSources(packages) {
   const files = [join(root, "tsconfig.json"), join(root, "tsconfig.base.json"), dropInScript, dropInDeclarations];
   for (const folder of packages) {
     files.push(...["package.json", "tsconfig.json"].map((name) => join(folder, name)).filter(existsSync));
-    const entries = await readdir(join(folder, "src"), { recursive: true });
-    files.push(...entries.filter((name) => /(?<!\.test)\.m?ts$/.test(name)).map((name) => join(folder, "src", name)));
+    const entries = readdirSync(join(folder, "src"), { recursive: true, withFileTypes: true });
+    const sources = entries.filter(({ name }) => /(?<!\.test)\.m?ts$/.test(name));
+    files.push(...sources.map(({ parentPath, name }) => join(parentPath, name)));
   }
-  const lines = await Promise.all(
-    files.sort(byCodeUnit).map(async (file) => {
-      const { mtimeMs, size } = await stat(file);
-      return `${relative(root, file)} ${size} ${mtimeMs}\n`;
-    }),
-  );
+  const lines = files.sort(byCodeUnit).map((file) => {
+    const { mtimeMs, size } = statSync(file);
+    return `${file.slice(root.length)} ${size} ${mtimeMs}\n`;
+  });
   const tools = await Promise.all(
     ["rolldown", "typescript", "yaml"].map(async (name) => {
       const { version } = await readJson(join(modules, name, "package.json"));

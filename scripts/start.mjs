@@ -5,8 +5,7 @@ await runScript(async () => {
   checkNode();
   await ensureInstalled();
   await ensureBuilt();
-  const { keepHeapSmall } = await import("../packages/cli/dist/small-heap.js");
-  keepHeapSmall();
-  const { main, processHost } = await import("../packages/cli/dist/index.js");
-  return main(["dev", ...process.argv.slice(2)], processHost());
+  process.argv.splice(2, 0, "dev");
+  await import("../packages/cli/dist/bin.js");
+  return process.exitCode;
 });

@@ -53,7 +53,7 @@ function localClient(server: LocalServer, user: UserInfo, authorizer: Authorizer
   const callerOf = (options?: RequestOptions, authorize: Caller["authorize"] = async () => {}): Caller => {
     options?.signal?.throwIfAborted();
     const { signal = new AbortController().signal } = options ?? {};
-    return { user, signal, warn: () => {}, budget: new Budget(), authorize };
+    return { user, signal, warn: () => {}, ignoresWarnings: true, budget: new Budget(), authorize };
   };
   const authorize = (
     kind: ServedKind,

@@ -14,6 +14,7 @@ export function definitionWarnings(flags: ReleaseFlags, catalog: () => Catalog):
     async validate(caller, { kind, object, oldObject }) {
       if (object !== undefined && oldObject === undefined && kind.group === "apiextensions.k8s.io")
         refusePlatformGroup(object);
+      if (caller.ignoresWarnings === true) return;
       if (object === undefined || kind.group !== definitionKind.group || kind.names.kind !== definitionKind.kind)
         return;
       const { definition, problems, warnings } = readDefinition(object, flags);

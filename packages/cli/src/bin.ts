@@ -1,5 +1,7 @@
 #!/usr/bin/env node
+import { createRequire } from "node:module";
 import process from "node:process";
+import { quietly } from "./program/quietly.ts";
 import { keepHeapSmall } from "./small-heap.ts";
 
 const [name, ...args] = process.argv.slice(2);
@@ -13,7 +15,11 @@ async function runSynth(): Promise<number> {
 }
 
 async function runMain(): Promise<number> {
-  if (name === "dev" || name === "serve") keepHeapSmall();
+  if (name === "dev" || name === "serve") {
+    keepHeapSmall();
+    // A server has hundreds of modules. `require` reads them without the thread pool round trips that `import` makes for each.
+    quietly(() => createRequire(import.meta.url)(`./commands/${name}.js`));
+  }
   const [{ processHost }, { main }] = await Promise.all([import("./host.ts"), import("./main.ts")]);
   return main(process.argv.slice(2), processHost());
 }

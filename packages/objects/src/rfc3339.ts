@@ -4,10 +4,15 @@ const timestamp = /^(\d{4}-\d{2}-\d{2})T(\d{2}):(\d{2}):(\d{2})([.,]\d+)?(Z|([+-
 /** Whether `text` is a date that exists: `2020-02-29`. */
 export function isDate(text: string): boolean {
   const [, year, month, day] = fullDate.exec(text) ?? [];
-  if (year === undefined) return false;
-  const date = new Date(0);
-  date.setUTCFullYear(Number(year), Number(month) - 1, Number(day));
-  return date.getUTCMonth() === Number(month) - 1 && date.getUTCDate() === Number(day);
+  return year !== undefined && Number(day) >= 1 && Number(day) <= daysInMonth(Number(year), Number(month));
+}
+
+const monthLengths = [31, 28, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31];
+
+/** Returns 0 for a month that does not exist. January is 1. */
+function daysInMonth(year: number, month: number): number {
+  const isLeapYear = year % 4 === 0 && (year % 100 !== 0 || year % 400 === 0);
+  return month === 2 && isLeapYear ? 29 : (monthLengths[month - 1] ?? 0);
 }
 
 /** Whether `text` matches the schema format `date-time`. Case is ignored, and the offset's range is not checked. */
@@ -25,11 +30,8 @@ export function parseTimestamp(text: string): number | undefined {
   if (!isDate(date)) return undefined;
   if (Number(hour) > 23 || Number(minute) > 59 || Number(second) > 59) return undefined;
   if (Number(offsetHour ?? 0) > 23 || Number(offsetMinute ?? 0) > 59) return undefined;
-  const [year, month, day] = date.split("-").map(Number);
-  const local = new Date(0);
-  local.setUTCFullYear(year ?? 0, (month ?? 1) - 1, day ?? 1);
-  local.setUTCHours(Number(hour), Number(minute), Number(second));
+  const local = Date.parse(`${text.slice(0, 19)}Z`);
   const offsetMinutes = (Number(offsetHour ?? 0) * 60 + Number(offsetMinute ?? 0)) * (sign === "-" ? -1 : 1);
   const fractionMs = fraction === undefined ? 0 : Number(`0.${fraction.slice(1)}`) * 1_000;
-  return local.getTime() + fractionMs - offsetMinutes * 60_000;
+  return local + fractionMs - offsetMinutes * 60_000;
 }

@@ -1,6 +1,7 @@
 import {
   ApiStatusError,
   byCodeUnit,
+  formatJson,
   type GroupVersionKind,
   isJsonObject,
   type JsonObject,
@@ -8,6 +9,7 @@ import {
   type KubeClient,
   type KubernetesObject,
   selectorMatches,
+  sortMembers,
 } from "@slipway/objects";
 import { objectsOf } from "../access/policy-rule.ts";
 import type { ServerHost } from "../host.ts";
@@ -100,14 +102,14 @@ function selectedRules(
 ): readonly JsonObject[] {
   const { aggregationRule } = role;
   const selectors = isJsonObject(aggregationRule) ? objectsOf(aggregationRule, "clusterRoleSelectors") : [];
-  const found: JsonObject[] = [];
+  const found = new Map<string, JsonObject>();
   for (const selector of selectors) {
     for (const [other, own] of rules) {
       if (other === role || !selectorMatches(selector, other.metadata.labels ?? {})) continue;
-      for (const rule of own) if (!found.some((known) => jsonEquals(known, rule))) found.push(rule);
+      for (const rule of own) found.set(formatJson(sortMembers(rule)), rule);
     }
   }
-  return found;
+  return [...found.values()];
 }
 
 /** A conflict is harmless: the concurrent change triggers another pass. */

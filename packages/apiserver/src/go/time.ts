@@ -16,8 +16,8 @@ export function readTime(text: string, type: TimeType, refuse: (why: string) => 
   const isMicro = type === "MicroTime";
   const milliseconds = isMicro && !microseconds.test(text) ? undefined : parseTimestamp(text);
   if (milliseconds === undefined) return refuse(timeProblem(text, type));
-  const seconds = new Date(Math.floor(milliseconds / 1000) * 1000).toISOString().slice(0, 19);
-  return `${seconds}${isMicro ? microseconds.exec(text)?.[1] : ""}Z`;
+  const utc = text.endsWith("Z") ? text : new Date(Math.floor(milliseconds / 1000) * 1000).toISOString();
+  return `${utc.slice(0, 19)}${isMicro ? microseconds.exec(text)?.[1] : ""}Z`;
 }
 
 interface Part {

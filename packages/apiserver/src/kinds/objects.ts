@@ -13,6 +13,8 @@ import type { Verb } from "../request/request-info.ts";
 /** The context of a request: its user, lifetime and work budget. */
 export interface Caller {
   readonly user: UserInfo;
+  /** Whether warnings are discarded, so that expensive ones need not be computed. @default false */
+  readonly ignoresWarnings?: boolean | undefined;
   /** Aborts when the client disconnects or the deadline passes. */
   readonly signal: AbortSignal;
   /** Adds a `Warning` header to the response. Duplicates are dropped. */

@@ -23,6 +23,8 @@ export type PatternCompiler = (source: string) => SchemaPattern;
 /** Makes the patterns of one schema. Each is compiled at its first use, and all of them share one bound on size. */
 export function createPatternCompiler(): PatternCompiler {
   let left = MAX_PROGRAM_SIZE;
+  /** Generated schemas repeat a few patterns, such as that of a quantity, dozens of times. */
+  const programs = new Map<string, RE2JS | string>();
 
   const compile = (source: string): RE2JS | string => {
     if (source.length > MAX_SOURCE_LENGTH || left <= 0 || expandedPatternSize(source) > MAX_PROGRAM_SIZE)
@@ -37,10 +39,10 @@ export function createPatternCompiler(): PatternCompiler {
   };
 
   return (source) => {
-    let cached: RE2JS | string | undefined;
     const compiled = (): RE2JS | string => {
-      cached ??= compile(source);
-      return cached;
+      const program = programs.get(source) ?? compile(source);
+      programs.set(source, program);
+      return program;
     };
     return Object.freeze({
       source,
