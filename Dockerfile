@@ -13,6 +13,8 @@ RUN npm init --yes >/dev/null && npm install --offline --omit=dev --ignore-scrip
 # mounts its key with mode 0400.
 FROM node:24-slim AS cozystack-api
 ENV NODE_ENV=production
+# Makes glibc return large buffers to the system after a burst of traffic; see SECURITY.md.
+ENV MALLOC_MMAP_THRESHOLD_=32768
 COPY --from=install /slipway /slipway
 ENTRYPOINT ["node", "/slipway/node_modules/@slipway/cli/dist/bin.js", "serve"]
 

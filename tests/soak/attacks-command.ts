@@ -33,7 +33,7 @@ const warmUpShare = 0.05;
 /** Memory is measured this long after an attack, when the watch history that it caused has expired. */
 const restMs = 160_000;
 /** How much more memory the server may use in the end, in bytes. */
-const allowedGrowth = 20_000_000;
+const allowedGrowth = { used: 20_000_000, resident: 100_000_000 };
 const script = resolve(import.meta.dirname, "../../scripts/test-process.mjs");
 
 interface Round extends Experience {
@@ -73,7 +73,8 @@ export async function main(args: readonly string[]): Promise<number> {
     const minutes = Number(values.minutes);
     const before = report("warm-up", await round(minutes * warmUpShare));
     const after = report("attack", await round(minutes));
-    return before.failures + after.failures === 0 && after.used - before.used < allowedGrowth ? 0 : 1;
+    const hasGrown = (figure: "used" | "resident"): boolean => after[figure] - before[figure] >= allowedGrowth[figure];
+    return before.failures + after.failures > 0 || hasGrown("used") || hasGrown("resident") ? 1 : 0;
   } finally {
     await server.stop("at once");
     await rm(data, { recursive: true, force: true });
@@ -101,7 +102,10 @@ async function send(target: Target, requests: readonly Order[]): Promise<void> {
 }
 
 /** Prints the figures of a round and returns those that decide. */
-function report(title: string, { failures, memory, ...counts }: Round): Record<"failures" | "used", number> {
+function report(
+  title: string,
+  { failures, memory, ...counts }: Round,
+): Record<"failures" | "used" | "resident", number> {
   const figures = {
     ...counts,
     failures: failures.length,

@@ -1,4 +1,5 @@
 import { constants } from "node:crypto";
+import { setMaxIdleHTTPParsers } from "node:http";
 import { createSecureServer, type Http2SecureServer } from "node:http2";
 import type { AddressInfo } from "node:net";
 import { createSecureContext, type SecureContextOptions } from "node:tls";
@@ -127,6 +128,8 @@ const MAX_HEADER_PAIRS = 4_096;
 const MAX_CONCURRENT_STREAMS = 1_000;
 /** In megabytes. Node refuses new streams of a session whose unsent answers exceed it. */
 const MAX_SESSION_MEMORY = 256;
+/** Node pools 1,000 HTTP/1.1 parsers per process by default, and each keeps the headers of the last request that it read. */
+const MAX_IDLE_PARSERS = 16;
 
 /**
  * Serves `handler` over TLS, HTTP/1.1 and HTTP/2 on one port. A client may present a certificate and need not.
@@ -134,6 +137,7 @@ const MAX_SESSION_MEMORY = 256;
  * @throws {SlipwayError} `PORT_IN_USE` when another process listens there; `USAGE` when the address cannot be used.
  */
 export async function listen(handler: RequestHandler, options: ListenOptions): Promise<Listener> {
+  setMaxIdleHTTPParsers(MAX_IDLE_PARSERS);
   const settings = withDefaults(options);
   const { host, onError, requestTimeoutMs, answerTimeoutMs, stallTimeoutMs, now } = settings;
   let authorities: ClientAuthorities = settings;
