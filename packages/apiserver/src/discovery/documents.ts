@@ -34,14 +34,13 @@ function openApiType({ headers }: ApiRequest, version: OpenApiVersion): string |
  * kinds change.
  */
 export class Documents {
-  readonly #served: () => readonly ServedKind[];
-  /** The kinds that the cached documents describe. */
-  #described: readonly ServedKind[] = [];
+  readonly #kinds: () => readonly ServedKind[];
   /** Published even while they have no kinds. */
   readonly #permanent: readonly GroupVersion[];
   readonly #info: OpenApiInfo;
   readonly #now: () => Date;
-  readonly #kept = new Map<string, Promise<Document>>();
+  /** Keyed by the kinds that the documents describe, so that both are released when the kinds change. */
+  readonly #kept = new WeakMap<readonly ServedKind[], Map<string, Promise<Document>>>();
   readonly #protobuf = new WeakMap<Document, Uint8Array>();
 
   constructor(
@@ -51,24 +50,13 @@ export class Documents {
     permanent: readonly GroupVersion[] = [],
   ) {
     this.#permanent = permanent;
-    this.#served = served;
+    this.#kinds = served;
     this.#info = info;
     this.#now = now;
   }
 
-  /** Returns the currently served kinds, and clears the cache if they have changed. */
-  #kinds(): readonly ServedKind[] {
-    const kinds = this.#served();
-    if (kinds !== this.#described) {
-      this.#described = kinds;
-      this.#kept.clear();
-    }
-    return kinds;
-  }
-
   /** The answer for a discovery path, `undefined` when nothing is served there. */
   async discovery(request: ApiRequest, path: string, query: URLSearchParams): Promise<ApiResponse | undefined> {
-    this.#kinds();
     const parts = path.split("/").filter((part) => part !== "");
     if (parts[0] === "api" && parts.length <= 2) return this.#legacy(parts[1], request, query);
     if (parts[0] !== "apis" || parts.length > 3) return undefined;
@@ -83,7 +71,6 @@ export class Documents {
 
   /** The answer for `/openapi/v2` and what is below `/openapi/v3`; `undefined` for any other path. */
   async openApi(request: ApiRequest, path: string, query: URLSearchParams): Promise<ApiResponse | undefined> {
-    this.#kinds();
     if (path === "/openapi/v2") return this.#openApiV2(request);
     if (path !== "/openapi/v3" && !path.startsWith("/openapi/v3/")) return undefined;
     const rest = path.replace(/^\/openapi\/v3\/?/, "").replace(/\/$/, "");
@@ -201,11 +188,12 @@ export class Documents {
   }
 
   #keep(name: string, build: () => JsonObject | Promise<JsonObject>): Promise<Document> {
-    this.#kinds();
-    const kept = this.#kept.get(name);
+    const documents = this.#kept.get(this.#kinds()) ?? new Map<string, Promise<Document>>();
+    this.#kept.set(this.#kinds(), documents);
+    const kept = documents.get(name);
     if (kept !== undefined) return kept;
     const made = Promise.resolve(build()).then((value) => hashed(`${formatJson(value)}\n`, this.#now()));
-    this.#kept.set(name, made);
+    documents.set(name, made);
     return made;
   }
 }
