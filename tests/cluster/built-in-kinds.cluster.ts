@@ -10,8 +10,8 @@ import { replayInProcess } from "../replay/replay-file.ts";
 import { randomObjects, randomUpdates } from "./random-objects.ts";
 
 const requests = 1_000;
-/** Expressions in CEL, old volume types and the like: see docs/compatibility.md. */
-const mostDifferent = requests * 0.03;
+/** Under 1% differ with a typical seed: see "Known gaps in validation" in docs/compatibility.md. */
+const mostDifferent = requests * 0.02;
 
 test.for([
   ["creates", randomObjects],
@@ -20,6 +20,8 @@ test.for([
   const seed = process.env.SLIPWAY_SEED ?? "one";
   const folder = await mkdtemp(join(tmpdir(), "slipway-objects-"));
   await using cluster = await startRealCluster();
+  // Controllers would bind claims and delete pods during the run, so the answers would depend on timing.
+  await cluster.kill("kube-controller-manager");
   const sender = httpsSender(readKubeconfig(cluster.kubeconfig));
   const lines = await recordSequence(generate("objects", seed, requests), sender);
   sender.close();
@@ -29,11 +31,7 @@ test.for([
   await rm(folder, { recursive: true, force: true });
   const judged = results.slice(-requests);
   expect(judged).toHaveLength(requests);
-  // After about a minute, the real cluster's controllers delete pods that are bound to a missing node.
-  const comparable = judged.filter(
-    ({ about, differences }) => about !== "core.v1.Pod" || differences[0]?.expected !== "404",
-  );
-  const wrong = comparable.filter(({ differences }) =>
+  const wrong = judged.filter(({ differences }) =>
     differences.some(({ path }) => path === "status" || path.endsWith("/message")),
   );
   expect(

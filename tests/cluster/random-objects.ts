@@ -13,7 +13,7 @@ interface Example {
 }
 
 /** Bodies that a real server has taken, of every kind. */
-function readExamples(): Example[] {
+function readExamples(namespace: string): Example[] {
   const types = new Map(
     kubernetesKinds().map(({ group, version, plural, type }) => [`${group}/${version}/${plural}`, type]),
   );
@@ -21,7 +21,9 @@ function readExamples(): Example[] {
   return files.flatMap((name) => {
     const lines = readFileSync(`${recordings}/${name}`, "utf8").trim().split("\n");
     return lines.flatMap((line) => {
-      const { request, response } = parseJson(line) as { request?: JsonObject; response?: JsonObject };
+      // An Event about an object in another namespace would always be refused, which would hide other errors.
+      const moved = line.replaceAll(/"namespace":"rec-[^"]*"/g, `"namespace":"${namespace}"`);
+      const { request, response } = parseJson(moved) as { request?: JsonObject; response?: JsonObject };
       const path = String(request?.path ?? "").replace(/\/namespaces\/[^/]+\//, "/namespaces/NAMESPACE/");
       const address = /^\/(?:api|apis\/([^/]+))\/([^/]+)\/(?:namespaces\/NAMESPACE\/)?([^/?]+)$/.exec(path);
       const type = types.get(`${address?.[1] ?? ""}/${address?.[2]}/${address?.[3]}`);
@@ -145,7 +147,7 @@ function changed({ body, type }: Example, random: Random): JsonObject {
 export function randomObjects(name: string, seed: string, length: number): string[] {
   const random = seededRandom(seed);
   const namespace = `rec-${name}`;
-  const examples = readExamples();
+  const examples = readExamples(namespace);
   const steps = Array.from({ length }, (): Step => {
     const example = examples[Math.floor(random() * examples.length)] as Example;
     const path = `${example.path.replace("NAMESPACE", namespace)}?dryRun=All`;
@@ -162,7 +164,7 @@ const interfering =
 export function randomUpdates(name: string, seed: string, length: number): string[] {
   const random = seededRandom(seed);
   const namespace = `rec-${name}`;
-  const examples = readExamples()
+  const examples = readExamples(namespace)
     .filter(({ type }) => !interfering.test(type))
     .map(({ type, path, body }, index) => ({
       type,

@@ -38,6 +38,9 @@ export function packInternalTypes(source, types) {
     const [group, type] = name.split(".");
     const json = types[`${group}.v1`][type] ?? {};
     const jsonNames = new Map(Object.keys(json).map((each) => [each.toLowerCase(), each]));
+    // Some fields have a JSON name that is unlike their Go name: `CephMonitors` is `monitors`.
+    const versioned = jsonNames.size === 0 ? [] : source.find(`k8s.io/api/${group}/v1`, type).fields;
+    for (const field of versioned) if (!field.isEmbedded) jsonNames.set(field.goName.toLowerCase(), field.name);
     packed[name] = {};
     for (const { goName, type: goType } of fieldsOf(source, group, type)) {
       const described = describe(source, goType);

@@ -20,6 +20,7 @@ import { builtInKinds } from "./built-in/built-in-kinds.ts";
 import { certificateAdmission } from "./built-in/certificate-admission.ts";
 import { classDefaults } from "./built-in/classes.ts";
 import { withoutNamespaceFinalizer } from "./built-in/config-rules.ts";
+import { deviceAdminAccess } from "./built-in/device-admission.ts";
 import { limitRanges } from "./built-in/limit-ranges.ts";
 import { podAccounts } from "./built-in/pod-accounts.ts";
 import { podSecurity } from "./built-in/pod-security.ts";
@@ -184,6 +185,7 @@ export function startCluster(options: ClusterOptions): Cluster {
       podAccounts({ get: own.get, nameSuffix: host.nameSuffix }),
       ...(garbageCollection ? [storageProtection] : []),
       classDefaults(own),
+      deviceAdminAccess((name) => findNamespace(name)),
       certificateAdmission(authorize),
       keepGivenKinds(given, kindsOf),
       ...(options.admission ?? []),

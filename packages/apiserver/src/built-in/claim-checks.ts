@@ -1,4 +1,4 @@
-import { dns1123Subdomain, type FieldError, type JsonObject } from "@slipway/objects";
+import { dns1123Subdomain, type FieldError, type JsonObject, type KubernetesObject } from "@slipway/objects";
 import {
   all,
   below,
@@ -12,8 +12,8 @@ import {
   required,
   unsupported,
 } from "./checks.ts";
-import { objectAt, textAt, textsAt } from "./fields.ts";
-import { quantityOf, resourceValueErrors } from "./resource-checks.ts";
+import { objectAt, textAt, textsAt, valueAt } from "./fields.ts";
+import { quantityOf } from "./resource-checks.ts";
 import { labelSelector } from "./selector-checks.ts";
 
 /** Validates the spec of a PersistentVolumeClaim, also in templates of StatefulSets and volumes. */
@@ -31,7 +31,9 @@ export const modesAndSelector: Check = all(
       ...modes
         .filter((mode) => !(accessModes as readonly string[]).includes(mode))
         .map((mode) => unsupported(field, mode, accessModes)),
-      ...(modes.includes("ReadWriteOncePod") && modes.length > 1 ? [forbidden(field, detail)] : []),
+      ...(modes.includes("ReadWriteOncePod") && accessModes.filter((mode) => modes.includes(mode)).length > 1
+        ? [forbidden(field, detail)]
+        : []),
     ];
   },
   inside("selector", labelSelector),
@@ -40,9 +42,7 @@ export const modesAndSelector: Check = all(
 function storageErrors(amount: JsonObject, field: string): FieldError[] {
   const { storage } = amount;
   if (storage === undefined || storage === null) return [missing(field)];
-  const errors = resourceValueErrors("storage", storage, field);
-  if (errors.length > 0 || quantityOf(storage).unscaled > 0n) return errors;
-  return [refused(field, storage, "must be greater than zero")];
+  return quantityOf(storage).unscaled > 0n ? [] : [refused(field, storage, "must be greater than zero")];
 }
 
 function sourceGroup(source: JsonObject, at: string): FieldError[] {
@@ -58,6 +58,17 @@ export const claimSpec: Check = all(
   named("storageClassName", dns1123Subdomain),
   oneOf("volumeMode", volumeModes),
   named("volumeAttributesClassName", dns1123Subdomain),
-  inside("dataSource", required("name"), required("kind"), sourceGroup),
-  inside("dataSourceRef", required("name"), required("kind"), sourceGroup),
+  inside("dataSource", required("name"), required("kind"), sourceGroup, named("apiGroup", dns1123Subdomain)),
+  inside("dataSourceRef", required("name"), required("kind"), sourceGroup, named("apiGroup", dns1123Subdomain)),
+  ({ dataSource, dataSourceRef }, at) => {
+    const differs = ["apiGroup", "kind", "name"].some(
+      (name) => valueAt(dataSource, name) !== valueAt(dataSourceRef, name),
+    );
+    return dataSource && dataSourceRef && differs ? [refused(at, {}, "must match dataSourceRef")] : [];
+  },
 );
+
+export function storageClassOf(claim: KubernetesObject): string | undefined {
+  const name = valueAt(claim, "spec", "storageClassName");
+  return typeof name === "string" ? name : claim.metadata.annotations?.["volume.beta.kubernetes.io/storage-class"];
+}

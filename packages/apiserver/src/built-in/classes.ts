@@ -7,6 +7,7 @@ import {
   type KubernetesObject,
 } from "@slipway/objects";
 import { type AdmissionStep, type Review, refusal } from "../admission/chain.ts";
+import { storageClassOf } from "./claim-checks.ts";
 import { numberAt, objectAt, objectsAt, textAt, textMapAt, valueAt, withValueAt } from "./fields.ts";
 import { withTolerations } from "./pod-rules.ts";
 import { quantityOf } from "./resource-checks.ts";
@@ -97,7 +98,7 @@ async function withPriority(pod: KubernetesObject, review: Review, classes: Clas
     );
   }
   const policy = textAt(found, "preemptionPolicy") || "PreemptLowerPriority";
-  const givenPolicy = textAt(pod, "spec", "preemptionPolicy") || policy;
+  const givenPolicy = valueAt(pod, "spec", "preemptionPolicy") ?? policy;
   if (givenPolicy !== policy) {
     throw refusal(
       review,
@@ -150,11 +151,6 @@ const storageMarks = [
   "storageclass.kubernetes.io/is-default-class",
   "storageclass.beta.kubernetes.io/is-default-class",
 ] as const;
-
-export function storageClassOf(claim: KubernetesObject): string | undefined {
-  const name = valueAt(claim, "spec", "storageClassName");
-  return typeof name === "string" ? name : claim.metadata.annotations?.["volume.beta.kubernetes.io/storage-class"];
-}
 
 async function withStorageClass(
   claim: KubernetesObject,

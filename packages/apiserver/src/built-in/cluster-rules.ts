@@ -13,6 +13,7 @@ import { goObject } from "../go/internal-object.ts";
 import { pathSegmentProblems } from "../write/metadata.ts";
 import {
   all,
+  between,
   type Check,
   duplicates,
   each,
@@ -24,15 +25,18 @@ import {
   named,
   namedRequired,
   numberIs,
+  oneOf,
   oneOfRequired,
   refused,
   repeated,
   required,
   struct,
   unsupported,
+  when,
 } from "./checks.ts";
 import { numberAt, objectAt, objectsAt, textAt, textsAt, valueAt, withValueAt } from "./fields.ts";
 import type { KindRules } from "./kind-rules.ts";
+import { portNumber } from "./names.ts";
 import { networkErrors } from "./networks.ts";
 import { isExtendedResource } from "./resource-checks.ts";
 import { taintEffectErrors } from "./selector-checks.ts";
@@ -49,10 +53,10 @@ function newNode(node: KubernetesObject): KubernetesObject {
   );
 }
 
-/** Defaults `podCIDR` and `podCIDRs` from each other. */
+/** Keeps `podCIDR` equal to the first of `podCIDRs`. If they disagree, `podCIDR` wins. */
 function withNetworks(node: KubernetesObject): KubernetesObject {
   const [one, all] = [textAt(node, "spec", "podCIDR"), textsAt(node, "spec", "podCIDRs")];
-  if (one !== "" && all.length === 0) return withValueAt(node, ["spec", "podCIDRs"], [one]) as KubernetesObject;
+  if (one !== "" && all[0] !== one) return withValueAt(node, ["spec", "podCIDRs"], [one]) as KubernetesObject;
   const [first] = all;
   return one === "" && first !== undefined ? (withValueAt(node, ["spec", "podCIDR"], first) as KubernetesObject) : node;
 }
@@ -101,10 +105,19 @@ function flowSchemaErrors({ metadata, spec }: KubernetesObject): readonly FieldE
       (value) => value !== 1 || metadata.name === "exempt",
       "only the schema named 'exempt' may have matchingPrecedence 1",
     ),
+    inside("distinguisherMethod", (method, at) => {
+      const [type, types] = [textAt(method, "type"), ["ByNamespace", "ByUser"]];
+      return types.includes(type) ? [] : [unsupported(`${at}.type`, { Type: type }, types)];
+    }),
     struct(
       "priorityLevelConfiguration",
       required("name", "must reference a priority level"),
       named("name", dns1123Subdomain),
+    ),
+    each("rules", required("subjects", "subjects must contain at least one value"), (rule, at) =>
+      rule.resourceRules || rule.nonResourceRules
+        ? []
+        : [missing(at, "at least one of resourceRules and nonResourceRules has to be non-empty")],
     ),
   )(objectAt(spec), "spec");
 }
@@ -122,7 +135,8 @@ function signerErrors(signer: string): FieldError[] {
   if (path.length !== 1 || path[0] === "") {
     return [refused(field, signer, "must be a fully qualified domain and path of the form 'example.com/signer-name'")];
   }
-  return dns1123Subdomain(domain).map((detail) => refused(field, domain, detail));
+  const tooShort = domain.includes(".") ? [] : ["should be a domain with at least two segments separated by dots"];
+  return [...dns1123Subdomain(domain), ...tooShort].map((detail) => refused(field, domain, detail));
 }
 
 function requestErrors({ spec }: KubernetesObject): FieldError[] {
@@ -155,11 +169,12 @@ function requestErrors({ spec }: KubernetesObject): FieldError[] {
 function apiServiceErrors(service: KubernetesObject): FieldError[] {
   const spec = objectAt(service, "spec");
   const [group, version] = [textAt(spec, "group"), textAt(spec, "version")];
-  const { name = "" } = service.metadata;
-  const errors: FieldError[] = [];
-  if (name !== "" && name !== `${version}.${group}`) {
-    errors.push(refused("metadata.name", name, `must be \`spec.version+"."+spec.group\`: "${version}.${group}"`));
-  }
+  const expected = `${version}.${group}`;
+  const nameRule = (name: string): string[] =>
+    name === expected ? [] : [`must be \`spec.version+"."+spec.group\`: "${expected}"`];
+  const errors = ["generateName", "name"].flatMap((field) =>
+    named(field, nameRule)(objectAt(service, "metadata"), "metadata"),
+  );
   if (group === "" && version !== "v1") {
     errors.push(missing("spec.group", "only v1 may have an empty group and it better be legacy kube"));
   }
@@ -188,10 +203,12 @@ function apiServiceErrors(service: KubernetesObject): FieldError[] {
   }
   const isContradiction = spec.insecureSkipTLSVerify === true && textAt(spec, "caBundle") !== "";
   errors.push(...struct("service", required("namespace"), required("name"))(spec, "spec"));
+  const port = numberAt(spec, "service", "port") ?? 443;
+  errors.push(...portNumber(port).map((detail) => refused("spec.service.port", port, `port is not valid: ${detail}`)));
   return isContradiction ? [...errors, refused(field, true, "may not be true if caBundle is present")] : errors;
 }
 
-function priorityLevelErrors({ spec }: KubernetesObject): FieldError[] {
+function priorityLevelErrors({ metadata, spec }: KubernetesObject): FieldError[] {
   const own = objectAt(spec);
   const response = all(oneOfRequired("type", ["Queue", "Reject"]), (value, at) => {
     const [type, queuing] = [textAt(value, "type"), valueAt(value, "queuing")];
@@ -202,11 +219,43 @@ function priorityLevelErrors({ spec }: KubernetesObject): FieldError[] {
     const isMissing = type === "Queue" && queuing === undefined;
     return isMissing ? [missing(field, "must not be empty if limited.limitResponse.type is Limited")] : [];
   });
+  const limited = all(
+    numberIs("nominalConcurrencyShares", (shares) => shares >= 0, "must be a non-negative integer"),
+    struct("limitResponse", response),
+    between("lendablePercent", 0, 100),
+    numberIs("borrowingLimitPercent", (percent) => percent >= 0, "if specified, must be a non-negative integer"),
+  );
+  const type = textAt(own, "type");
+  const isMisnamed = (type === "Exempt") !== (metadata.name === "exempt");
   return [
+    ...(isMisnamed ? [refused("spec.type", type, "must be 'Exempt' if and only if `name` is 'exempt'")] : []),
     ...oneOfRequired("type", ["Exempt", "Limited"])(own, "spec"),
-    ...inside("limited", struct("limitResponse", response))(own, "spec"),
+    ...(type === "Exempt" && own.limited ? [forbidden("spec.limited", "must be nil if the type is not Limited")] : []),
+    ...(type === "Limited" && own.exempt ? [forbidden("spec.exempt", "must be nil if the type is Limited")] : []),
+    ...(type === "Limited"
+      ? all(required("limited", "must not be empty when type is Limited"), inside("limited", limited))(own, "spec")
+      : []),
   ];
 }
+
+const deviceRequest: Check = all(
+  namedRequired("deviceClassName", dns1123Subdomain),
+  each("selectors", required("cel")),
+  oneOf("allocationMode", ["All", "ExactCount"]),
+  when(
+    ({ allocationMode }) => allocationMode === "All",
+    numberIs("count", (count) => count === 0, "must not be specified when allocationMode is 'All'"),
+  ),
+  when(
+    ({ allocationMode }) => allocationMode === "ExactCount",
+    numberIs("count", (count) => count > 0, "must be greater than zero"),
+  ),
+);
+
+const requestedDevices: Check = all(
+  inside("exactly", deviceRequest),
+  each("firstAvailable", namedRequired("name", dns1123Label), deviceRequest),
+);
 
 const claimSpec: Check = struct(
   "devices",
@@ -218,10 +267,10 @@ const claimSpec: Check = struct(
       const given = ["exactly", "firstAvailable"].filter((name) => valueAt(request, name) !== undefined);
       const detail = "exactly one of `exactly` or `firstAvailable` is required";
       if (given.length === 0) return [missing(at, detail)];
-      return given.length === 1 ? [] : [refused(at, null, `${detail}, but multiple fields are set`)];
+      return given.length === 1
+        ? requestedDevices(request, at)
+        : [refused(at, null, `${detail}, but multiple fields are set`)];
     },
-    inside("exactly", namedRequired("deviceClassName", dns1123Subdomain), each("selectors", required("cel"))),
-    each("firstAvailable", namedRequired("name", dns1123Label), namedRequired("deviceClassName", dns1123Subdomain)),
   ),
   (devices, at) =>
     duplicates(
@@ -352,7 +401,10 @@ export const clusterRules: Readonly<Record<string, KindRules>> = {
   },
   "flowcontrol.v1.FlowSchema": { check: flowSchemaErrors },
   "flowcontrol.v1.PriorityLevelConfiguration": { check: priorityLevelErrors },
-  "resource.v1.DeviceClass": { check: ({ spec }) => deviceClassSpec(objectAt(spec), "spec") },
+  "resource.v1.DeviceClass": {
+    name: (name) => dns1123Subdomain(name).map((detail) => detail.replace("253 characters", "253 bytes")),
+    check: ({ spec }) => deviceClassSpec(objectAt(spec), "spec"),
+  },
   "resource.v1.ResourceClaim": {
     check: ({ spec }) => claimSpec(objectAt(spec), "spec"),
     checkUpdate: (object, old) => fixedStruct("resource.ResourceClaimSpec", object, old, "spec"),

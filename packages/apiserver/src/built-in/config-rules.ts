@@ -7,6 +7,7 @@ import {
   type KubernetesObject,
   qualifiedName,
 } from "@slipway/objects";
+import { pathSegmentProblems } from "../write/metadata.ts";
 import { fixed, fixedStruct, missing, refused, required } from "./checks.ts";
 import { base64Errors, dataErrors, immutableErrors, secretTypeErrors, textToBase64 } from "./config-data.ts";
 import { numberAt, objectAt, textAt, textMapAt, textsAt, valueAt, withValueAt } from "./fields.ts";
@@ -152,22 +153,6 @@ function newEventErrors(event: KubernetesObject): FieldError[] {
   return [...errors, ...old.map((name) => refused(name, "", "needs to be unset"))];
 }
 
-/**
- * kube-apiserver drops these fields unless the CoordinatedLeaderElection feature gate is enabled. It is off by default,
- * and this server does not implement it.
- */
-const coordinationFields = ["strategy", "preferredHolder"] as const;
-
-/** Drops the coordinated election fields, unless the stored Lease already has them. */
-export function withoutCoordination(lease: KubernetesObject, old?: KubernetesObject): KubernetesObject {
-  const dropped = coordinationFields.filter((name) => valueAt(old, "spec", name) === undefined);
-  const given = dropped.filter((name) => valueAt(lease, "spec", name) !== undefined);
-  return given.reduce<JsonObject>(
-    (object, name) => withValueAt(object, ["spec", name], undefined),
-    lease,
-  ) as KubernetesObject;
-}
-
 function asCoreEvent(event: KubernetesObject): KubernetesObject {
   return otherVersions["events.v1.Event"]?.toStored(event) ?? event;
 }
@@ -184,7 +169,17 @@ function seriesErrors({ series }: KubernetesObject): FieldError[] {
 
 /** Through events.k8s.io/v1, only the series and the metadata of an Event can change. */
 function changedEventErrors(changed: KubernetesObject, before: KubernetesObject): FieldError[] {
-  const [event, old] = [asCoreEvent(changed), asCoreEvent(before)];
+  const zeros = {
+    reason: "",
+    message: "",
+    count: 0,
+    type: "",
+    action: "",
+    reportingComponent: "",
+    reportingInstance: "",
+  };
+  const event: KubernetesObject = { ...zeros, ...asCoreEvent(changed) };
+  const old: KubernetesObject = { ...zeros, ...asCoreEvent(before) };
   const unchanged = (...names: readonly string[]): FieldError[] => names.flatMap((name) => fixed(event, old, name));
   return [
     ...eventErrors(event),
@@ -203,7 +198,7 @@ export const configRules: Readonly<Record<string, KindRules>> = {
     check: configMapErrors,
     checkUpdate: (object, old) => [...immutableErrors(object, old, ["data", "binaryData"]), ...configMapErrors(object)],
   },
-  "core.v1.Event": { check: eventErrors },
+  "core.v1.Event": { name: pathSegmentProblems, check: eventErrors },
   "core.v1.Namespace": namespace,
   "core.v1.Secret": {
     warnings: certificateWarnings,

@@ -30,7 +30,9 @@ export function definitionErrors(definition: KubernetesObject): FieldError[] {
 function nameOfDefinition(definition: KubernetesObject): FieldError[] {
   const { name = "" } = definition.metadata;
   const expected = `${textAt(definition, "spec", "names", "plural")}.${textAt(definition, "spec", "group")}`;
-  return name === expected ? [] : [invalid("metadata.name", name, 'must be spec.names.plural+"."+spec.group')];
+  return name === "" || name === expected
+    ? []
+    : [invalid("metadata.name", name, 'must be spec.names.plural+"."+spec.group')];
 }
 
 function otherErrors(definition: KubernetesObject): FieldError[] {
@@ -117,7 +119,7 @@ function specErrors(spec: JsonObject): FieldError[] {
       ];
     }),
     ...versionSetErrors(versions),
-    ...(first === undefined ? [] : labelErrors("spec.version", textAt(first, "name"))),
+    ...(textAt(first, "name") === "" ? [] : labelErrors("spec.version", textAt(first, "name"))),
     ...nameErrors(objectAt(spec, "names")),
     ...(first === undefined
       ? []
@@ -155,7 +157,13 @@ function versionSetErrors(versions: readonly JsonObject[]): FieldError[] {
       : [invalid("spec.versions", shown, "must contain unique version names")]),
     ...(stored.length === 1
       ? []
-      : [invalid("spec.versions", shown, "must have exactly one version marked as storage version")]),
+      : [
+          invalid(
+            "spec.versions",
+            versions.length === 0 ? null : shown,
+            "must have exactly one version marked as storage version",
+          ),
+        ]),
   ];
 }
 

@@ -6,6 +6,7 @@ import {
   type JsonValue,
   jsonEquals,
   type KubernetesObject,
+  labelValue,
   qualifiedName,
   selectorMatches,
   sortMembers,
@@ -51,7 +52,8 @@ function withSelector(job: KubernetesObject): KubernetesObject {
   const own = { [controllerUid]: uid, [jobName]: name, "controller-uid": uid, "job-name": name };
   const labels = { ...own, ...textMapAt(job, "spec", "template", "metadata", "labels") };
   const matchLabels = { [controllerUid]: uid, ...textMapAt(job, "spec", "selector", "matchLabels") };
-  const { labels: given = labels } = job.metadata;
+  // A name that is not a valid label value is reported for the template only.
+  const given = job.metadata.labels ?? (labelValue(name).length === 0 ? labels : undefined);
   const labelled = withValueAt(job, ["spec", "template", "metadata", "labels"], sortMembers(labels));
   const selecting = withValueAt(labelled, ["spec", "selector", "matchLabels"], sortMembers(matchLabels));
   return withValueAt(selecting, ["metadata", "labels"], given) as KubernetesObject;
@@ -149,7 +151,8 @@ function jobSpecErrors(spec: JsonObject, at: string): FieldError[] {
   const policy = textAt(spec, "template", "spec", "restartPolicy");
   const hasPolicy = valueAt(spec, "podFailurePolicy") !== undefined;
   const errors = [...notNegative(...counts)(spec, at)];
-  if (mode !== "" && mode !== "NonIndexed" && mode !== "Indexed") {
+  const isKnownMode = ["", "NonIndexed", "Indexed"].includes(mode);
+  if (!isKnownMode) {
     errors.push(unsupported(`${at}.completionMode`, mode, ["NonIndexed", "Indexed"]));
   }
   const manager = valueAt(spec, "managedBy");
@@ -157,12 +160,15 @@ function jobSpecErrors(spec: JsonObject, at: string): FieldError[] {
   if (valueAt(spec, "maxFailedIndexes") !== undefined && valueAt(spec, "backoffLimitPerIndex") === undefined) {
     errors.push(missing(`${at}.backoffLimitPerIndex`, "when maxFailedIndexes is specified"));
   }
-  errors.push(...indexErrors(spec, at));
+  if (isKnownMode) errors.push(...indexErrors(spec, at));
   const success = valueAt(spec, "successPolicy");
   if (isJsonObject(success) && mode !== "Indexed") {
     errors.push(
       refused(`${at}.successPolicy`, goObject(success, "batch.SuccessPolicy"), "requires indexed completion mode"),
     );
+  } else {
+    const detail = "at least one rules must be specified when the successPolicy is specified";
+    errors.push(...inside("successPolicy", required("rules", detail))(spec, at));
   }
   errors.push(...each("rules", failureRule(spec))(objectAt(spec, "podFailurePolicy"), `${at}.podFailurePolicy`));
   errors.push(...oneOf("podReplacementPolicy", hasPolicy ? ["Failed"] : ["Failed", "TerminatingOrFailed"])(spec, at));
@@ -179,11 +185,12 @@ function specErrors({ spec }: KubernetesObject): FieldError[] {
   const own = objectAt(spec);
   const selector = valueAt(own, "selector");
   const labels = valueAt(own, "template", "metadata", "labels");
+  const invalid = inside("selector", labelSelector)(own, "spec");
   const matches = selector !== undefined && selectorMatches(objectAt(selector), textMapAt(labels));
   return [
     ...jobSpecErrors(own, "spec"),
-    ...(selector === undefined ? [missing("spec.selector")] : labelSelector(objectAt(selector), "spec.selector")),
-    ...(matches
+    ...(selector === undefined ? [missing("spec.selector")] : invalid),
+    ...(matches || invalid.length > 0
       ? []
       : [refused("spec.template.metadata.labels", labels ?? null, "`selector` does not match template `labels`")]),
   ];

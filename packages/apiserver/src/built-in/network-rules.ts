@@ -7,6 +7,7 @@ import {
   type KubernetesObject,
 } from "@slipway/objects";
 import { prefixContains } from "../go/ip-address.ts";
+import { pathSegmentProblems } from "../write/metadata.ts";
 import {
   all,
   below,
@@ -17,9 +18,12 @@ import {
   inside,
   missing,
   named,
+  namedIfSet,
+  namedRequired,
   refused,
   required,
   struct,
+  tooLong,
   unsupported,
 } from "./checks.ts";
 import { portErrors } from "./container-checks.ts";
@@ -29,12 +33,18 @@ import { portName, portNumber, wildcardSubdomain } from "./names.ts";
 import { networkErrors, parseAddress, parseNetwork } from "./networks.ts";
 import { labelSelector } from "./selector-checks.ts";
 
+const typedReference: Check = all(
+  namedIfSet("apiGroup", dns1123Subdomain),
+  namedRequired("kind", pathSegmentProblems),
+  namedRequired("name", pathSegmentProblems),
+);
+
 const backend: Check = (value, at) => {
   const [resource, service] = [valueAt(value, "resource"), valueAt(value, "service")];
   if (resource !== undefined && service !== undefined) {
     return [refused(at, "", "cannot set both resource and service backends")];
   }
-  if (resource !== undefined) return inside("resource", required("kind"), required("name"))(value, at);
+  if (resource !== undefined) return inside("resource", typedReference)(value, at);
   if (service === undefined) return [refused(at, "", "resource or service backend is required")];
   const name = textAt(service, "port", "name");
   const number = numberAt(service, "port", "number") ?? 0;
@@ -181,21 +191,16 @@ const networkPolicy: Check = all(
   },
 );
 
-const classParameters: Check = all(
-  named("apiGroup", dns1123Subdomain),
-  required("kind"),
-  required("name"),
-  (reference, at) => {
-    const [scope, namespace] = [valueAt(reference, "scope"), valueAt(reference, "namespace")];
-    const field = `${at}.namespace`;
-    if (scope === undefined) return [missing(`${at}.scope`)];
-    if (scope === "Cluster") {
-      return namespace === undefined ? [] : [forbidden(field, "`parameters.scope` is set to 'Cluster'")];
-    }
-    if (scope !== "Namespace") return [unsupported(`${at}.scope`, scope, ["Cluster", "Namespace"])];
-    return namespace === undefined ? [missing(field, "`parameters.scope` is set to 'Namespace'")] : [];
-  },
-);
+const classParameters: Check = all(typedReference, (reference, at) => {
+  const [scope, namespace] = [valueAt(reference, "scope"), valueAt(reference, "namespace")];
+  const field = `${at}.namespace`;
+  if (scope === undefined) return [missing(`${at}.scope`)];
+  if (scope === "Cluster") {
+    return namespace === undefined ? [] : [forbidden(field, "`parameters.scope` is set to 'Cluster'")];
+  }
+  if (scope !== "Namespace") return [unsupported(`${at}.scope`, scope, ["Cluster", "Namespace"])];
+  return namespace === undefined ? [missing(field, "`parameters.scope` is set to 'Namespace'")] : [];
+});
 
 /** Validates a domain-prefixed path such as `acme.io/foo`. */
 export function domainPathErrors(text: string, at: string): FieldError[] {
@@ -210,6 +215,7 @@ export function domainPathErrors(text: string, at: string): FieldError[] {
 const specOf = (object: JsonObject): JsonObject => objectAt(object, "spec");
 
 const ingressClassErrors = (object: KubernetesObject): FieldError[] => [
+  ...(textAt(object, "spec", "controller").length > 250 ? [tooLong("spec.controller", 250)] : []),
   ...domainPathErrors(textAt(object, "spec", "controller"), "spec.controller"),
   ...inside("parameters", classParameters)(specOf(object), "spec"),
 ];

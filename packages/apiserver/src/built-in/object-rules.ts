@@ -6,6 +6,7 @@ import { accessRules } from "./access-rules.ts";
 import { clusterRules } from "./cluster-rules.ts";
 import { configRules, finalizerErrors, finalizersOf } from "./config-rules.ts";
 import { valueAt, withValueAt } from "./fields.ts";
+import { gatedFieldFilter } from "./gated-fields.ts";
 import { jobRules } from "./job-rules.ts";
 import type { KindRules } from "./kind-rules.ts";
 import { limitLists } from "./list-limits.ts";
@@ -57,6 +58,7 @@ export function objectRules(kind: KubernetesKind, own: KindRules): ObjectRules {
   const hasStatus = subresources.some((below) => below.name === "status");
   const isNamespace = type === "core.v1.Namespace";
   const fill = (object: KubernetesObject): KubernetesObject => withKubernetesDefaults(object, type) as KubernetesObject;
+  const dropGated = gatedFieldFilter(type);
   const finalizers: (object: KubernetesObject) => FieldError[] =
     plainMetadata.has(kind.group) || type === "core.v1.Event" ? nothing : finalizerErrors;
   return {
@@ -70,11 +72,11 @@ export function objectRules(kind: KubernetesKind, own: KindRules): ObjectRules {
           ? (withValueAt(object, ["status"], undefined) as KubernetesObject)
           : object,
       );
-      return own.create?.(fresh, user) ?? fresh;
+      return dropGated(own.create?.(fresh, user) ?? fresh);
     },
     prepareForUpdate: (object, old) => {
       const kept = restored(fill(object), old, resetFields);
-      return own.update?.(kept, old) ?? kept;
+      return dropGated(own.update?.(kept, old) ?? kept, old);
     },
     isHeld: isNamespace ? (object) => finalizersOf(object).length > 0 : (own.isHeld ?? (() => false)),
     prepareForDeletion: isNamespace ? terminating : (own.end ?? ((object) => object)),

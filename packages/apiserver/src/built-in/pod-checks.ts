@@ -17,6 +17,8 @@ import {
   inside,
   missing,
   named,
+  namedIfSet,
+  notFound,
   oneOf,
   oneOfRequired,
   refused,
@@ -201,6 +203,18 @@ const overhead: Check = (spec, at) =>
     return [...containerResourceNameErrors(name, field), ...resourceValueErrors(name, value, field)];
   });
 
+/** Environment variables can be read only from files in an `emptyDir` volume. */
+const variableFiles: Check = (spec, at) => {
+  const volumes = new Map(objectsAt(spec, "volumes").map((volume) => [volume.name, volume]));
+  const reference: Check = (value, place) => {
+    const [name, field] = [textAt(value, "volumeName"), `${place}.volumeName`];
+    if (!volumes.has(name)) return [notFound(field, name)];
+    return volumes.get(name)?.emptyDir ? [] : [refused(field, name, "referenced volume must be of type emptyDir")];
+  };
+  const variables = each("env", inside("valueFrom", inside("fileKeyRef", reference)));
+  return ["initContainers", "containers", "ephemeralContainers"].flatMap((list) => each(list, variables)(spec, at));
+};
+
 const restartPolicies = ["Always", "OnFailure", "Never"] as const;
 const dnsPolicies = ["ClusterFirstWithHostNet", "ClusterFirst", "Default", "None"] as const;
 
@@ -242,6 +256,9 @@ export function podSpecErrors(spec: JsonObject, at: string, { isPod }: { readonl
       if (typeof name !== "string") return [];
       const field = below(at, "hostnameOverride");
       return [
+        ...["setHostnameAsFQDN", "hostNetwork"]
+          .filter((other) => value[other] === true)
+          .map((other) => forbidden(field, `may not be specified when ${other} is true`)),
         ...(name.length > 64 ? [tooLong(field, 64)] : []),
         ...dns1123Subdomain(name).map((detail) => refused(field, name, detail)),
       ];
@@ -250,12 +267,13 @@ export function podSpecErrors(spec: JsonObject, at: string, { isPod }: { readonl
     each("tolerations", toleration),
     hostAliases,
     named("priorityClassName", dns1123Subdomain),
-    named("runtimeClassName", dns1123Subdomain),
+    namedIfSet("runtimeClassName", dns1123Subdomain),
     when(
       ({ preemptionPolicy }) => preemptionPolicy !== undefined,
       oneOfRequired("preemptionPolicy", ["PreemptLowerPriority", "Never"]),
     ),
     overhead,
+    variableFiles,
     inside("os", required("name"), (os, place) => {
       const name = textAt(os, "name");
       return ["", "linux", "windows"].includes(name) ? [] : [unsupported(place, name, ["linux", "windows"])];
@@ -292,5 +310,5 @@ export function podOnlyErrors(spec: JsonObject): FieldError[] {
       return image.trim() === image ? [] : [refused(`spec.${list}[${index}].image`, image, detail)];
     }),
   );
-  return [...tokens, ...images];
+  return [...each("volumes", inside("image", required("reference")))(spec, "spec"), ...tokens, ...images];
 }

@@ -1,7 +1,7 @@
 import { type FieldError, type JsonObject, jsonEquals, type KubernetesObject } from "@slipway/objects";
 import { goObject } from "../go/internal-object.ts";
 import { unifiedDiff } from "../go/unified-diff.ts";
-import { forbidden, missing, refused } from "./checks.ts";
+import { between, forbidden, missing, refused } from "./checks.ts";
 import { numberAt, objectAt, objectsAt, textAt, valueAt, withValueAt } from "./fields.ts";
 import type { KindRules } from "./kind-rules.ts";
 import { withLabelKeysMerged } from "./label-keys.ts";
@@ -53,8 +53,7 @@ export function withTolerations(spec: JsonObject): JsonObject {
 function newPod(pod: KubernetesObject): KubernetesObject {
   const spec = objectAt(pod, "spec");
   const account = textAt(spec, "serviceAccountName") || textAt(spec, "serviceAccount");
-  const grace = numberAt(spec, "terminationGracePeriodSeconds") ?? 30;
-  const isGated = objectsAt(spec, "schedulingGates").length > 0;
+  const isGated = hasGates(spec);
   const gated = {
     type: "PodScheduled",
     status: "False",
@@ -69,16 +68,21 @@ function newPod(pod: KubernetesObject): KubernetesObject {
       preemptionPolicy: "PreemptLowerPriority",
       ...withLabelKeysMerged(spec, pod.metadata.labels ?? {}),
       ...(account === "" ? {} : { serviceAccountName: account, serviceAccount: account }),
-      terminationGracePeriodSeconds: grace < 0 ? 1 : grace,
     }),
     status: { phase: "Pending", qosClass: qualityOfService(spec), ...(isGated ? { conditions: [gated] } : {}) },
   } as KubernetesObject;
 }
 
+/** A negative grace period means one second. */
+function withValidGrace(pod: KubernetesObject): KubernetesObject {
+  const path = ["spec", "terminationGracePeriodSeconds"];
+  return (numberAt(pod, ...path) ?? 0) < 0 ? (withValueAt(pod, path, 1) as KubernetesObject) : pod;
+}
+
 function newPodErrors(pod: KubernetesObject): FieldError[] {
   const spec = objectAt(pod, "spec");
   const hasEphemeral = objectsAt(spec, "ephemeralContainers").length > 0;
-  const isEarly = textAt(spec, "nodeName") !== "" && objectsAt(spec, "schedulingGates").length > 0;
+  const isEarly = textAt(spec, "nodeName") !== "" && hasGates(spec);
   return [
     ...podSpecErrors(spec, "spec", { isPod: true }),
     ...podOnlyErrors(spec),
@@ -97,6 +101,8 @@ function deadlineErrors(spec: JsonObject, old: JsonObject): FieldError[] {
   if (deadline === undefined) {
     return before === undefined ? [] : [refused(field, null, "must not update from a positive integer to nil value")];
   }
+  const range = between("activeDeadlineSeconds", 0, 2 ** 31 - 1)(spec, "spec");
+  if (range.length > 0) return [...range];
   const isLonger = before !== undefined && before < deadline;
   return isLonger ? [refused(field, deadline, "must be less than or equal to previous value")] : [];
 }
@@ -114,10 +120,55 @@ function tolerationErrors(spec: JsonObject, old: JsonObject): FieldError[] {
 
 function gateErrors(spec: JsonObject, old: JsonObject): FieldError[] {
   const known = new Set(objectsAt(old, "schedulingGates").map((gate) => gate.name));
-  return objectsAt(spec, "schedulingGates").flatMap((gate, index) => {
-    const detail = `only deletion is allowed, but found new scheduling gate '${textAt(gate, "name")}'`;
-    return known.has(gate.name) ? [] : [forbidden(`spec.schedulingGates[${index}].name`, detail)];
+  const lastIndexes = new Map(objectsAt(spec, "schedulingGates").map((gate, index) => [textAt(gate, "name"), index]));
+  return [...lastIndexes].flatMap(([name, index]) => {
+    const detail = `only deletion is allowed, but found new scheduling gate '${name}'`;
+    return known.has(name) ? [] : [forbidden(`spec.schedulingGates[${index}].name`, detail)];
   });
+}
+
+const hasGates = (spec: JsonObject): boolean => objectsAt(spec, "schedulingGates").length > 0;
+
+function nodeSelectorChangeErrors(spec: JsonObject, old: JsonObject): FieldError[] {
+  const selector = valueAt(spec, "nodeSelector") ?? null;
+  const isKept = Object.entries(objectAt(old, "nodeSelector")).every(
+    ([key, value]) => valueAt(selector, key) === value,
+  );
+  const detail = "only additions to spec.nodeSelector are allowed (no mutations or deletions)";
+  return isKept ? [] : [refused("spec.nodeSelector", selector, detail)];
+}
+
+/** Whether `term` only appends requirements. An empty term matches no node, so it must stay empty. */
+function narrows(term: JsonObject, old: JsonObject | undefined): boolean {
+  const lists = ["matchExpressions", "matchFields"].map((name) => ({
+    now: objectsAt(term, name),
+    before: objectsAt(old, name),
+  }));
+  const wasEmpty = lists.every(({ before }) => before.length === 0);
+  return lists.every(({ now, before }) => jsonEquals(wasEmpty ? now : now.slice(0, before.length), before));
+}
+
+function nodeAffinityChangeErrors(spec: JsonObject, old: JsonObject): FieldError[] {
+  const path = ["affinity", "nodeAffinity", "requiredDuringSchedulingIgnoredDuringExecution", "nodeSelectorTerms"];
+  const [terms, before] = [objectsAt(spec, ...path), objectsAt(old, ...path)];
+  if (before.length === 0) return [];
+  const field = `spec.${path.join(".")}`;
+  const shown = (term: JsonObject): JsonObject => goObject(term, "core.NodeSelectorTerm");
+  if (terms.length !== before.length) {
+    const detail = "no additions/deletions to non-empty NodeSelectorTerms list are allowed";
+    return [refused(field, terms.length === 0 ? null : terms.map(shown), detail)];
+  }
+  const detail = "only additions are allowed (no mutations or deletions)";
+  return terms.flatMap((term, index) =>
+    narrows(term, before[index]) ? [] : [refused(`${field}[${index}]`, shown(term), detail)],
+  );
+}
+
+/** While a pod has scheduling gates, its node selector and node affinity may be narrowed. */
+function withOldPlacement(spec: JsonObject, old: JsonObject): JsonObject {
+  const affinity = withValueAt(objectAt(spec, "affinity"), ["nodeAffinity"], valueAt(old, "affinity", "nodeAffinity"));
+  const next = withValueAt(spec, ["nodeSelector"], old.nodeSelector);
+  return withValueAt(next, ["affinity"], jsonEquals(affinity, objectAt(old, "affinity")) ? old.affinity : affinity);
 }
 
 /** The new spec with the old values of all fields that may change. */
@@ -134,15 +185,12 @@ function withOldParts(spec: JsonObject, old: JsonObject): JsonObject {
   }
   for (const name of ["activeDeadlineSeconds", "tolerations", "schedulingGates"])
     next = withValueAt(next, [name], valueAt(old, name));
-  // The node selector may change while the pod has scheduling gates.
-  if (objectsAt(old, "schedulingGates").length > 0)
-    next = withValueAt(next, ["nodeSelector"], valueAt(old, "nodeSelector"));
-  return next;
+  return hasGates(old) ? withOldPlacement(next, old) : next;
 }
 
 function podChangeErrors(pod: KubernetesObject, oldPod: KubernetesObject): FieldError[] {
   const [spec, old] = [objectAt(pod, "spec"), objectAt(oldPod, "spec")];
-  const errors = [...podSpecErrors(spec, "spec", { isPod: true }), ...podOnlyErrors(spec)];
+  let errors = [...podSpecErrors(spec, "spec", { isPod: true }), ...podOnlyErrors(spec)];
   for (const list of ["containers", "initContainers"]) {
     const containers = objectsAt(spec, list);
     if (containers.length !== objectsAt(old, list).length) {
@@ -155,6 +203,7 @@ function podChangeErrors(pod: KubernetesObject, oldPod: KubernetesObject): Field
   const deadline = deadlineErrors(spec, old);
   if (deadline.length > 0) return [...errors, ...deadline];
   errors.push(...tolerationErrors(spec, old), ...gateErrors(spec, old));
+  if (hasGates(old)) errors = errors.concat(nodeSelectorChangeErrors(spec, old), nodeAffinityChangeErrors(spec, old));
   const rest = withOldParts(spec, old);
   if (jsonEquals(rest, old)) return errors;
   const diff = unifiedDiff(goObject(old, "core.PodSpec"), goObject(rest, "core.PodSpec"));
@@ -196,7 +245,8 @@ export function podGrace(pod: KubernetesObject, asked: number | undefined): numb
 
 export const podRules: Readonly<Record<string, KindRules>> = {
   "core.v1.Pod": {
-    create: newPod,
+    create: (pod) => newPod(withValidGrace(pod)),
+    update: withValidGrace,
     check: newPodErrors,
     checkUpdate: podChangeErrors,
     // Warn only on create, because pod updates usually come from controllers.

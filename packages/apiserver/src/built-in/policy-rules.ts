@@ -31,8 +31,8 @@ import {
   required,
   struct,
   unsupported,
+  when,
 } from "./checks.ts";
-import { withoutCoordination } from "./config-rules.ts";
 import { numberAt, objectAt, objectsAt, textAt, textMapAt, textsAt, valueAt } from "./fields.ts";
 import type { KindRules } from "./kind-rules.ts";
 import {
@@ -92,13 +92,22 @@ const eitherTotal: Check = (source, at) => {
   return given.length === 2 ? [forbidden(`${at}.target.value`, both)] : [];
 };
 
+const objectTarget = when(
+  ({ value }) => value === undefined,
+  required("averageValue", "must set either a target value or averageValue"),
+);
+
 const metricTypes = ["ContainerResource", "External", "Object", "Pods", "Resource"] as const;
 
 const metricOf = struct("metric", required("name", "must specify a metric name"));
 
 /** In the order in which Kubernetes looks for them. */
 const metricSources: Readonly<Record<string, Check>> = {
-  object: all(struct("describedObject", required("kind"), required("name")), metricOf, struct("target", target)),
+  object: all(
+    struct("describedObject", required("kind"), required("name")),
+    metricOf,
+    struct("target", target, objectTarget),
+  ),
   external: all(metricOf, struct("target", target), eitherTotal),
   pods: all(
     metricOf,
@@ -139,6 +148,10 @@ const scalingRules: Check = all(
     numberIs("periodSeconds", (seconds) => seconds > 0, "must be greater than zero"),
     numberIs("periodSeconds", (seconds) => seconds <= 1_800, "must be less than or equal to 1800"),
   ),
+  ({ tolerance }, at) =>
+    tolerance && quantityOf(tolerance).unscaled < 0n
+      ? [refused(`${at}.tolerance`, tolerance, "must be greater than or equal to 0")]
+      : [],
 );
 
 function scaleTargetErrors(spec: JsonObject): FieldError[] {
@@ -343,12 +356,18 @@ const bounds: readonly Bound[] = [
 
 const rangeTypes: ReadonlySet<string> = new Set(["Container", "PersistentVolumeClaim", "Pod"]);
 
-const rangeItem: Check = (item, at) => {
+const rangeType: Check = (item, at) => {
   const type = textAt(item, "type");
   const errors = qualifiedName(type).map((detail) => refused(`${at}.type`, type, detail));
   if (errors.length === 0 && !type.includes("/") && !rangeTypes.has(type)) {
     errors.push(refused(`${at}.type`, type, "must be a standard limit type or fully qualified"));
   }
+  return errors;
+};
+
+const rangeItem: Check = (item, at) => {
+  const type = textAt(item, "type");
+  const errors: FieldError[] = [];
   if (type === "Pod") {
     for (const name of ["default", "defaultRequest"]) {
       if (Object.keys(objectAt(item, name)).length > 0)
@@ -402,7 +421,11 @@ function limitRangeErrors(range: KubernetesObject): FieldError[] {
     const field = `spec.limits[${index}]`;
     const isRepeated = types.has(type);
     types.add(type);
-    return [...(isRepeated ? [repeated(`${field}.type`, type)] : []), ...rangeItem(item, field)];
+    return [
+      ...rangeType(item, field),
+      ...(isRepeated ? [repeated(`${field}.type`, type)] : []),
+      ...rangeItem(item, field),
+    ];
   });
 }
 
@@ -442,11 +465,7 @@ const autoscaler: KindRules = { name: dns1123Subdomain, check: autoscalerErrors 
 
 export const policyRules: Readonly<Record<string, KindRules>> = {
   "autoscaling.v2.HorizontalPodAutoscaler": autoscaler,
-  "coordination.v1.Lease": {
-    create: (lease) => withoutCoordination(lease),
-    update: withoutCoordination,
-    check: leaseErrors,
-  },
+  "coordination.v1.Lease": { check: leaseErrors },
   "core.v1.LimitRange": {
     create: (range) => {
       const { name = "", uid = "" } = range.metadata;

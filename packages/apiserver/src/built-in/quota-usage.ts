@@ -10,7 +10,7 @@ import {
   roundQuantityUp,
 } from "@slipway/objects";
 import { type Amounts, parseAmounts, sumAmounts, wholePodAmounts } from "@slipway/objects/kubernetes";
-import { storageClassOf } from "./classes.ts";
+import { storageClassOf } from "./claim-checks.ts";
 import { listAt, numberAt, objectAt, objectsAt, textAt, textsAt, valueAt } from "./fields.ts";
 import { qualityOfService } from "./pod-rules.ts";
 import { isExtendedResource } from "./resource-checks.ts";

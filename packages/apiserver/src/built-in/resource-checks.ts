@@ -156,7 +156,7 @@ function claimErrors(requirements: JsonObject, at: string, claims: ReadonlySet<s
   return objectsAt(requirements, "claims").flatMap((claim, index) => {
     const name = textAt(claim, "name");
     const field = `${at}[${index}]`;
-    if (name === "") return [missing(field), notFound(field, name, knownClaims(claims))];
+    if (name === "") return [missing(field)];
     return claims.has(name) ? [] : [notFound(field, name, knownClaims(claims))];
   });
 }

@@ -10,6 +10,7 @@ import {
 import { goObject } from "../go/internal-object.ts";
 import {
   type Check,
+  duplicates,
   each,
   forbidden,
   inside,
@@ -52,7 +53,7 @@ function servicePortErrors(spec: JsonObject): FieldError[] {
       ...portErrors(numberAt(port, "port") ?? 0, `${field}.port`),
       ...oneOfRequired("protocol", ["SCTP", "TCP", "UDP"])(port, field),
       ...portErrors(valueAt(port, "targetPort"), `${field}.targetPort`),
-      ...named("appProtocol", qualifiedName)(port, field),
+      ...namedIfSet("appProtocol", qualifiedName)(port, field),
     ];
   });
 }
@@ -127,15 +128,17 @@ export function addressFieldErrors(spec: JsonObject): FieldError[] {
   );
   errors.push(...addresses);
   if (errors.length > 0) return errors;
-  for (const [index, family] of textsAt(spec, "ipFamilies").entries()) {
-    // A headless service without a selector may have any family.
-    const isFree = isHeadless(spec) && Object.keys(objectAt(spec, "selector")).length === 0;
-    if (family !== "IPv4" && !isFree)
-      errors.push(refused(`spec.ipFamilies[${index}]`, family, "not configured on this cluster"));
+  // A headless service without a selector may have any family.
+  if (isHeadless(spec) && Object.keys(objectAt(spec, "selector")).length === 0) return [];
+  if (spec.ipFamilyPolicy === "RequireDualStack") {
+    errors.push(
+      refused("spec.ipFamilyPolicy", "RequireDualStack", "this cluster is not configured for dual-stack services"),
+    );
   }
-  const needsBoth = textAt(spec, "ipFamilyPolicy") === "RequireDualStack" && !isHeadless(spec);
-  const detail = "this cluster is not configured for dual-stack services";
-  return needsBoth ? [...errors, refused("spec.ipFamilyPolicy", "RequireDualStack", detail)] : errors;
+  for (const [index, family] of textsAt(spec, "ipFamilies").entries()) {
+    if (family !== "IPv4") errors.push(refused(`spec.ipFamilies[${index}]`, family, "not configured on this cluster"));
+  }
+  return errors;
 }
 
 function trafficErrors(spec: JsonObject): FieldError[] {
@@ -268,10 +271,22 @@ const subset: Check = (value, at) => {
       ...named("name", dns1123Label)(port, place),
       ...portErrors(numberAt(port, "port") ?? 0, `${place}.port`),
       ...oneOfRequired("protocol", ["SCTP", "TCP", "UDP"])(port, place),
-      ...named("appProtocol", qualifiedName)(port, place),
+      ...namedIfSet("appProtocol", qualifiedName)(port, place),
     ])(value, at),
   ];
 };
+
+/** Validates a fully qualified domain name, which may end with a dot. */
+function domainErrors(address: string, field: string): FieldError[] {
+  if (address === "") return [missing(field)];
+  const name = address.replace(/\.$/, "");
+  const problems = dns1123Subdomain(name);
+  if (problems.length > 0) return [refused(field, name, problems.join())];
+  if (!name.includes("."))
+    return [refused(field, name, "should be a domain with at least two segments separated by dots")];
+  const label = name.split(".").find((part) => dns1123Label(part).length > 0);
+  return label === undefined ? [] : [refused(field, label, dns1123Label(label).join())];
+}
 
 const addressTypes = ["FQDN", "IPv4", "IPv6"] as const;
 
@@ -288,7 +303,7 @@ function sliceErrors(slice: KubernetesObject): FieldError[] {
     if (addresses.length === 0) return [missing(`${at}.addresses`, "must contain at least 1 address")];
     return addresses.flatMap((address, index) => {
       const field = `${at}.addresses[${index}]`;
-      if (type === "FQDN") return dns1123Subdomain(address).map((detail) => refused(field, address, detail));
+      if (type === "FQDN") return domainErrors(address, field);
       const invalid = addressErrors(address, field);
       const family = parseAddress(address)?.bits === 32 ? "IPv4" : "IPv6";
       if (invalid.length > 0) return invalid;
@@ -301,10 +316,17 @@ function sliceErrors(slice: KubernetesObject): FieldError[] {
   const ports: Check = (port, at) => [
     ...named("name", dns1123Label)(port, at),
     ...oneOfRequired("protocol", ["SCTP", "TCP", "UDP"])(port, at),
+    ...namedIfSet("appProtocol", qualifiedName)(port, at),
   ];
+  const portNames = objectsAt(slice, "ports").map((port) => textAt(port, "name"));
   return errors.length > 0
     ? errors
-    : [...errors, ...each("endpoints", endpoint)(slice, ""), ...each("ports", ports)(slice, "")];
+    : [
+        ...errors,
+        ...each("endpoints", endpoint)(slice, ""),
+        ...each("ports", ports)(slice, ""),
+        ...duplicates(portNames, (index) => `ports[${index}].name`),
+      ];
 }
 
 /** Resets the status to an empty `loadBalancer`. */

@@ -8,7 +8,6 @@ import {
   type KubernetesObject,
   qualifiedName,
 } from "@slipway/objects";
-import { findType } from "@slipway/objects/kubernetes";
 import { goObject } from "../go/internal-object.ts";
 import { unifiedDiff } from "../go/unified-diff.ts";
 import {
@@ -27,39 +26,55 @@ import {
   repeated,
   required,
   unsupported,
+  when,
 } from "./checks.ts";
-import { claimSpec, modesAndSelector, volumeModes } from "./claim-checks.ts";
+import { claimSpec, modesAndSelector, storageClassOf, volumeModes } from "./claim-checks.ts";
 import { numberAt, objectAt, objectsAt, textAt, textsAt, valueAt, withValueAt } from "./fields.ts";
 import type { KindRules } from "./kind-rules.ts";
-import { quantityOf, resourceValueErrors } from "./resource-checks.ts";
-import { labelSelector, nodeSelector } from "./selector-checks.ts";
-import { driverNameErrors, volumeSources } from "./volume-checks.ts";
+import { quantityOf, resourceValueErrors, toNumber } from "./resource-checks.ts";
+import { labelKeyErrors, labelSelector, nodeSelector } from "./selector-checks.ts";
+import { driverNameErrors, persistentSource, persistentSourceNames, tokenLifetimeErrors } from "./volume-checks.ts";
 
 /** PersistentVolumes, PersistentVolumeClaims and the kinds of storage.k8s.io. */
 
 const onlyBound =
   "spec is immutable after creation except resources.requests and volumeAttributesClassName for bound claims";
 
+const requestedSize = ["resources", "requests", "storage"];
+
+/** The paths in the spec of a claim that this update may change. */
+function mutableClaimFields(claim: KubernetesObject, old: KubernetesObject): string[][] {
+  const oldClass = storageClassOf(old);
+  const setsClass =
+    valueAt(old, "spec", "storageClassName") === undefined &&
+    (oldClass === undefined || oldClass === storageClassOf(claim));
+  return [
+    ...(textAt(old, "spec", "volumeName") === "" ? [["volumeName"]] : []),
+    ...(setsClass ? [["storageClassName"]] : []),
+    ...(textAt(claim, "status", "phase") === "Bound" ? [requestedSize, ["volumeAttributesClassName"]] : []),
+  ];
+}
+
+/** A request may shrink to recover from a failed expansion, as long as it stays above the actual capacity. */
+function shrinkErrors(claim: KubernetesObject, old: KubernetesObject): FieldError[] {
+  const size = quantityOf(valueAt(claim, "spec", ...requestedSize));
+  const shrinks = compareQuantities(size, quantityOf(valueAt(old, "spec", ...requestedSize))) < 0;
+  if (!shrinks || compareQuantities(size, quantityOf(valueAt(old, "status", "capacity", "storage"))) > 0) return [];
+  return [forbidden("spec.resources.requests.storage", "field can not be less than status.capacity")];
+}
+
+function fixedVolumeMode(object: KubernetesObject, old: KubernetesObject): FieldError[] {
+  return fixed(object, old, "spec", "volumeMode").map((found) => ({ ...found, field: "volumeMode" }));
+}
+
 function claimChangeErrors(claim: KubernetesObject, old: KubernetesObject): FieldError[] {
-  const path = ["resources", "requests", "storage"];
-  const [asked, before] = [valueAt(claim, "spec", ...path), valueAt(old, "spec", ...path)];
-  const isBound = textAt(old, "status", "phase") === "Bound" && textAt(claim, "status", "phase") === "Bound";
-  let spec = objectAt(claim, "spec");
   const oldSpec = objectAt(old, "spec");
-  if (textAt(oldSpec, "volumeName") === "") spec = withValueAt(spec, ["volumeName"], valueAt(oldSpec, "volumeName"));
-  if (isBound) {
-    spec = withValueAt(spec, path, before);
-    spec = withValueAt(spec, ["volumeAttributesClassName"], valueAt(oldSpec, "volumeAttributesClassName"));
-  }
-  if (!jsonEquals(spec, oldSpec)) {
-    const diff = unifiedDiff(goObject(oldSpec, claimType), goObject(spec, claimType));
-    return [forbidden("spec", `${onlyBound}\n${diff}`)];
-  }
-  const capacity = valueAt(old, "status", "capacity", "storage");
-  const shrinks = isBound && compareQuantities(quantityOf(asked), quantityOf(before)) < 0;
-  const isLess = capacity !== undefined && compareQuantities(quantityOf(asked), quantityOf(capacity)) <= 0;
-  const detail = isLess ? "field can not be less than status.capacity" : "field can not be less than previous value";
-  return shrinks ? [forbidden("spec.resources.requests.storage", detail)] : [];
+  let spec = objectAt(claim, "spec");
+  for (const path of mutableClaimFields(claim, old)) spec = withValueAt(spec, path, valueAt(oldSpec, ...path));
+  const errors = [...shrinkErrors(claim, old), ...fixedVolumeMode(claim, old)];
+  if (jsonEquals(spec, oldSpec)) return errors;
+  const diff = unifiedDiff(goObject(oldSpec, claimType), goObject(spec, claimType));
+  return [forbidden("spec", `${onlyBound}\n${diff}`), ...errors];
 }
 
 const claimType = "core.PersistentVolumeClaimSpec";
@@ -90,26 +105,10 @@ const persistentVolumeClaim: KindRules = {
   checkUpdate: (claim, old) => [...claimSpec(objectAt(claim, "spec"), "spec"), ...claimChangeErrors(claim, old)],
 };
 
-const sourceNames = new Set(
-  [...(findType("core.v1.PersistentVolumeSpec")?.fields ?? [])]
-    .filter(([, { embedded }]) => embedded.includes("PersistentVolumeSource"))
-    .map(([name]) => name),
-);
-
-const persistentSources: Readonly<Record<string, Check>> = {
-  ...volumeSources,
-  csi: (value, at) => [
-    ...driverNameErrors(textAt(value, "driver"), `${at}.driver`),
-    ...required("volumeHandle")(value, at),
-  ],
-  glusterfs: all(required("endpoints"), required("path")),
-  local: required("path"),
-};
-
 function volumeErrors(volume: KubernetesObject): FieldError[] {
   const spec = objectAt(volume, "spec");
   const capacity = objectAt(spec, "capacity");
-  const given = Object.keys(spec).filter((name) => sourceNames.has(name));
+  const source = persistentSourceNames.find((name) => valueAt(spec, name) !== undefined);
   const affinity = valueAt(spec, "nodeAffinity");
   const hasModes = textsAt(spec, "accessModes").length > 0;
   const errors = hasModes ? [...modesAndSelector(spec, "spec")] : [missing("spec.accessModes")];
@@ -120,8 +119,10 @@ function volumeErrors(volume: KubernetesObject): FieldError[] {
   }
   for (const [name, value = null] of Object.entries(capacity)) {
     const field = `spec.capacity[${name}]`;
-    errors.push(...resourceValueErrors(name, value, field));
-    if (quantityOf(value).unscaled === 0n) errors.push(refused(field, value, "must be greater than zero"));
+    const amount = quantityOf(value);
+    if (amount.unscaled < 0n)
+      errors.push(refused(field, Math.floor(toNumber(amount)), "must be a valid resource quantity"));
+    if (amount.unscaled <= 0n) errors.push(refused(field, value, "must be greater than zero"));
   }
   errors.push(...oneOf("persistentVolumeReclaimPolicy", ["Delete", "Recycle", "Retain"])(spec, "spec"));
   errors.push(
@@ -131,15 +132,10 @@ function volumeErrors(volume: KubernetesObject): FieldError[] {
       inside("required", nodeSelector),
     )(spec, "spec"),
   );
-  for (const [index, name] of given.entries()) {
-    const field = name === "cephfs" ? "spec.cephFS" : `spec.${name}`;
-    if (index > 0) errors.push(forbidden(field, "may not specify more than 1 volume type"));
-    else errors.push(...(persistentSources[name]?.(objectAt(spec, name), `spec.${name}`) ?? []));
-  }
-  if (given[0] === "local" && affinity === undefined) {
+  for (const error of persistentSource(spec, "spec")) errors.push(error);
+  if (source === "local" && affinity === undefined) {
     errors.push(missing("spec.nodeAffinity", "Local volume requires node affinity"));
   }
-  if (given.length === 0) errors.push(missing("spec", "must specify a volume type"));
   const recyclesRoot = textAt(spec, "hostPath", "path") === "/" && spec.persistentVolumeReclaimPolicy === "Recycle";
   const detail = "may not be 'recycle' for a hostPath mount of '/'";
   if (recyclesRoot) errors.push(forbidden("spec.persistentVolumeReclaimPolicy", detail));
@@ -150,14 +146,23 @@ function volumeErrors(volume: KubernetesObject): FieldError[] {
     ...named("volumeAttributesClassName", dns1123Subdomain)(spec, "spec"),
     ...(spec.volumeAttributesClassName === undefined
       ? []
-      : required("csi", "has to be specified when using volumeAttributesClassName")(spec, "spec")),
+      : all(
+          required("volumeAttributesClassName", "an empty string is disallowed"),
+          required("csi", "has to be specified when using volumeAttributesClassName"),
+        )(spec, "spec")),
   ];
 }
 
 function volumeChangeErrors(volume: KubernetesObject, old: KubernetesObject): FieldError[] {
   const sourceOf = (object: KubernetesObject): JsonObject =>
-    Object.fromEntries(Object.entries(objectAt(object, "spec")).filter(([name]) => sourceNames.has(name)));
-  const [source, before] = [sourceOf(volume), sourceOf(old)];
+    Object.fromEntries(
+      Object.entries(objectAt(object, "spec")).filter(([name]) => persistentSourceNames.includes(name)),
+    );
+  // The secret for expansion may be added later.
+  const secret = ["csi", "controllerExpandSecretRef"];
+  const [sent, before] = [sourceOf(volume), sourceOf(old)];
+  const mayAddSecret = sent.csi !== undefined && before.csi !== undefined && valueAt(before, ...secret) === undefined;
+  const source = mayAddSecret ? withValueAt(sent, secret, undefined) : sent;
   const errors = volumeErrors(volume);
   if (!jsonEquals(source, before)) {
     const type = "core.PersistentVolumeSource";
@@ -170,7 +175,7 @@ function volumeChangeErrors(volume: KubernetesObject, old: KubernetesObject): Fi
   const detail = "field is immutable, except for updating from beta label to GA";
   return [
     ...errors,
-    ...fixed(volume, old, "spec", "volumeMode").map((found) => ({ ...found, field: "volumeMode" })),
+    ...fixedVolumeMode(volume, old),
     ...moved.map((found) => ({ ...found, field: "nodeAffinity", detail })),
   ];
 }
@@ -187,10 +192,16 @@ const repeatedTopologies: Check = (object) => {
   });
 };
 
+const topologyRequirement: Check = all(
+  required("values"),
+  (value, at) => duplicates(textsAt(value, "values"), (index) => `${at}.values[${index}]`),
+  (value, at) => labelKeyErrors(textAt(value, "key"), `${at}.key`),
+);
+
 const storageClassFields: Check = all(
   required("provisioner"),
   named("provisioner", (name) => qualifiedName(name.toLowerCase())),
-  each("allowedTopologies", each("matchLabelExpressions", required("key"), required("values")), (term, at) =>
+  each("allowedTopologies", each("matchLabelExpressions", topologyRequirement), (term, at) =>
     duplicates(
       objectsAt(term, "matchLabelExpressions").map((each) => textAt(each, "key")),
       (index) => `${at}.matchLabelExpressions[${index}].key`,
@@ -201,7 +212,7 @@ const storageClassFields: Check = all(
   oneOf("volumeBindingMode", ["Immediate", "WaitForFirstConsumer"]),
 );
 
-const csiDriverModes = ["Ephemeral", "Persistent"] as const;
+const csiDriverModes = ["Persistent", "Ephemeral"] as const;
 
 const csiDriverSpec: Check = all(
   (spec) =>
@@ -216,6 +227,10 @@ const csiDriverSpec: Check = all(
       ? []
       : [refused(`${at}.serviceAccountTokenInSecrets`, inSecrets, detail)];
   },
+  each(
+    "tokenRequests",
+    when((request) => request.expirationSeconds !== undefined, tokenLifetimeErrors),
+  ),
   oneOf("fsGroupPolicy", ["File", "None", "ReadWriteOnceWithFSType"]),
   (spec, at) => {
     const seconds = numberAt(spec, "nodeAllocatableUpdatePeriodSeconds");
@@ -225,8 +240,13 @@ const csiDriverSpec: Check = all(
   },
 );
 
-function storageClassNameErrors(name: string): FieldError[] {
-  return dns1123Subdomain(name).map((detail) => refused("storageClassName", name, detail));
+function storageCapacityErrors(object: KubernetesObject): FieldError[] {
+  const [name, capacity] = [textAt(object, "storageClassName"), valueAt(object, "capacity")];
+  return [
+    ...inside("nodeTopology", labelSelector)(object, ""),
+    ...dns1123Subdomain(name).map((detail) => refused("storageClassName", name, detail)),
+    ...(capacity === undefined ? [] : resourceValueErrors("storage", capacity, "capacity")),
+  ];
 }
 
 function csiNodeErrors(node: KubernetesObject): FieldError[] {
@@ -308,16 +328,18 @@ export const storageRules: Readonly<Record<string, KindRules>> = {
     check: ({ spec }) => csiDriverSpec(objectAt(spec), "spec"),
     checkUpdate: (object, old) => [
       ...csiDriverSpec(objectAt(object, "spec"), "spec"),
-      ...["attachRequired", "volumeLifecycleModes"].flatMap((name) => fixed(object, old, "spec", name)),
+      ...fixed(object, old, "spec", "attachRequired").map((found) => ({ ...found, field: "spec.attachedRequired" })),
+      ...fixed(object, old, "spec", "volumeLifecycleModes"),
     ],
   },
   "storage.v1.CSINode": { check: csiNodeErrors, checkUpdate: csiNodeChangeErrors },
   "storage.v1.CSIStorageCapacity": {
-    check: (object) => [
-      ...storageClassNameErrors(textAt(object, "storageClassName")),
-      ...inside("nodeTopology", labelSelector)(object, ""),
+    check: storageCapacityErrors,
+    checkUpdate: (object, old) => [
+      ...storageCapacityErrors(object),
+      ...fixed(object, old, "nodeTopology"),
+      ...fixed(object, old, "storageClassName"),
     ],
-    checkUpdate: (object, old) => [...fixed(object, old, "nodeTopology"), ...fixed(object, old, "storageClassName")],
   },
   "storage.v1.StorageClass": {
     check: (object) => storageClassFields(object, ""),

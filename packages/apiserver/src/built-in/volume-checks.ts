@@ -6,7 +6,6 @@ import {
   type JsonObject,
   type JsonValue,
 } from "@slipway/objects";
-import { findType } from "@slipway/objects/kubernetes";
 import {
   all,
   below,
@@ -15,6 +14,7 @@ import {
   forbidden,
   inside,
   missing,
+  namedRequired,
   oneOf,
   refused,
   repeated,
@@ -24,9 +24,10 @@ import {
 import { claimSpec } from "./claim-checks.ts";
 import { configKey } from "./config-data.ts";
 import { numberAt, objectAt, objectsAt, textAt, valueAt } from "./fields.ts";
+import { legacyPersistentSources, legacySources } from "./legacy-volumes.ts";
 import { caselessSubdomain } from "./names.ts";
 import { quantityOf } from "./resource-checks.ts";
-import { labelKeyErrors, labelSelector } from "./selector-checks.ts";
+import { labelKeyErrors } from "./selector-checks.ts";
 
 /** Volumes of pods, and the sources that persistent volumes share with them. */
 
@@ -145,7 +146,7 @@ const downwardFile: Check = (file, at) => {
 /** Kubernetes reports errors of these files without their index. */
 const downwardFiles: Check = (value, at) => objectsAt(value, "items").flatMap((file) => downwardFile(file, at));
 
-function tokenLifetimeErrors(value: JsonObject, at: string): FieldError[] {
+export function tokenLifetimeErrors(value: JsonObject, at: string): FieldError[] {
   const seconds = numberAt(value, "expirationSeconds") ?? 0;
   const field = `${at}.expirationSeconds`;
   if (seconds < 600) return [refused(field, seconds, "may not specify a duration less than 10 minutes")];
@@ -163,20 +164,7 @@ const projection: Check = (source, at) => {
       ...required("path")(token, volume),
       ...filePathErrors(textAt(token, "path"), `${volume}.path`),
     ])(source, at),
-    ...inside("clusterTrustBundle", trustBundle)(source, at),
     ...(sources > 1 ? [forbidden(at, "may not specify more than 1 volume type per source")] : []),
-  ];
-};
-
-const trustBundle: Check = (bundle, at) => {
-  const named = valueAt(bundle, "name") !== undefined;
-  const signed = valueAt(bundle, "signerName") !== undefined;
-  return [
-    ...(named && signed ? [refused(at, bundle, "only one of name and signerName may be used")] : []),
-    ...(named || signed ? [] : [missing(at, "either name or signerName must be specified")]),
-    ...inside("labelSelector", labelSelector)(bundle, at),
-    ...required("path")(bundle, at),
-    ...filePathErrors(textAt(bundle, "path"), `${at}.path`),
   ];
 };
 
@@ -220,6 +208,8 @@ const hostPath: Check = (value, at) => {
   ];
 };
 
+const csiDriver: Check = (value, at) => driverNameErrors(textAt(value, "driver"), `${at}.driver`);
+
 const nfs: Check = all(required("server"), required("path"), (value, at) => {
   const path = textAt(value, "path");
   return path.startsWith("/") ? [] : [refused(`${at}.path`, path, "must be an absolute path")];
@@ -236,14 +226,10 @@ export function driverNameErrors(name: string, at: string): FieldError[] {
 }
 
 /** Checks by source. Sources that are not listed have no checks. */
-export const volumeSources: Readonly<Record<string, Check>> = {
-  awsElasticBlockStore: required("volumeID"),
-  azureDisk: all(required("diskName"), required("diskURI")),
-  azureFile: all(required("secretName"), required("shareName")),
-  cephfs: required("monitors"),
-  cinder: required("volumeID"),
+const podSources: Readonly<Record<string, Check>> = {
+  ...legacySources,
   configMap: all(required("name"), fileMode("defaultMode"), each("items", keyToPath)),
-  csi: (value, at) => driverNameErrors(textAt(value, "driver"), `${at}.driver`),
+  csi: all(csiDriver, inside("nodePublishSecretRef", required("name"))),
   downwardAPI: all(fileMode("defaultMode"), downwardFiles),
   emptyDir: (value, at) => {
     const limit = valueAt(value, "sizeLimit");
@@ -255,46 +241,67 @@ export const volumeSources: Readonly<Record<string, Check>> = {
     if (valueAt(value, "volumeClaimTemplate") === undefined) return [missing(template)];
     return claimSpec(objectAt(value, "volumeClaimTemplate", "spec"), `${template}.spec`);
   },
-  flexVolume: required("driver"),
-  gcePersistentDisk: required("pdName"),
-  gitRepo: required("repository"),
-  glusterfs: all(required("endpoints"), required("path")),
+  gitRepo: all(required("repository"), (value, at) =>
+    relativePathErrors(textAt(value, "directory"), `${at}.directory`),
+  ),
   hostPath,
   image: oneOf("pullPolicy", ["Always", "IfNotPresent", "Never"]),
-  iscsi: all(required("targetPortal"), required("iqn")),
   nfs,
   persistentVolumeClaim: required("claimName"),
-  photonPersistentDisk: required("pdID"),
-  portworxVolume: required("volumeID"),
   projected: all(fileMode("defaultMode"), each("sources", projection), projectedPaths),
-  quobyte: all(required("registry"), required("volume")),
-  rbd: all(required("monitors"), required("image")),
-  scaleIO: all(required("gateway"), required("system"), required("volumeName")),
   secret: all(required("secretName"), fileMode("defaultMode"), each("items", keyToPath)),
-  storageos: required("volumeName"),
-  vsphereVolume: required("volumePath"),
 };
 
-/** Kubernetes checks `emptyDir` first, then the other sources in struct order. */
-const sourceNames = new Set(["emptyDir", ...(findType("core.v1.Volume")?.fields.keys() ?? [])]);
-sourceNames.delete("name");
+const csiSecrets = ["controllerPublish", "controllerExpand", "nodePublish", "nodeExpand"].map((use) =>
+  inside(`${use}SecretRef`, namedRequired("name", dns1123Subdomain), namedRequired("namespace", dns1123Label)),
+);
 
-const volume: Check = (value, at) => {
-  const given = [...sourceNames].filter((name) => isJsonObject(valueAt(value, name)));
-  const errors = given.flatMap((name, index): readonly FieldError[] => {
-    const field = `${at}.${name}`;
-    if (index > 0) return [forbidden(field, "may not specify more than 1 volume type")];
-    return volumeSources[name]?.(objectAt(value, name), field) ?? [];
-  });
-  const name = textAt(value, "name");
-  return [
-    ...errors,
-    ...(given.length === 0 ? [missing(at, "must specify a volume type")] : []),
-    ...(name === ""
-      ? [missing(`${at}.name`)]
-      : dns1123Label(name).map((detail) => refused(`${at}.name`, name, detail))),
-  ];
+const persistentSources: Readonly<Record<string, Check>> = {
+  ...legacySources,
+  ...legacyPersistentSources,
+  csi: all(csiDriver, required("volumeHandle"), ...csiSecrets),
+  hostPath,
+  local: all(required("path"), (value, at) => backstepErrors(textAt(value, "path"), `${at}.path`)),
+  nfs,
 };
+
+/** In the order of validation, which decides which of two sources is reported as the extra one. */
+const podSourceNames = (
+  "emptyDir hostPath gitRepo gcePersistentDisk awsElasticBlockStore secret nfs iscsi glusterfs flocker " +
+  "persistentVolumeClaim rbd cinder cephfs quobyte downwardAPI fc flexVolume configMap azureFile vsphereVolume " +
+  "photonPersistentDisk portworxVolume azureDisk storageos projected scaleIO csi ephemeral image"
+).split(" ");
+export const persistentSourceNames: readonly string[] = (
+  "hostPath gcePersistentDisk awsElasticBlockStore glusterfs flocker nfs rbd quobyte cephfs iscsi cinder fc " +
+  "flexVolume azureFile vsphereVolume photonPersistentDisk portworxVolume azureDisk scaleIO local storageos csi"
+).split(" ");
+
+/** How Kubernetes spells these sources when it reports them as extra. */
+const extraSourceNames: Readonly<Record<string, string>> = { cephfs: "cephFS", downwardAPI: "downwarAPI" };
+
+/**
+ * Requires exactly one source, and validates it.
+ *
+ * @param tolerated a source that Kubernetes accepts even after another one
+ */
+function oneSource(names: readonly string[], checks: Readonly<Record<string, Check>>, tolerated?: string): Check {
+  return (value, at) => {
+    const given = names.filter((name) => isJsonObject(valueAt(value, name)));
+    if (given.length === 0) return [missing(at, "must specify a volume type")];
+    return given.flatMap((name, index) => {
+      if (index > 0 && name !== tolerated) {
+        return [forbidden(`${at}.${extraSourceNames[name] ?? name}`, "may not specify more than 1 volume type")];
+      }
+      return (
+        checks[name]?.(objectAt(value, name), `${at}.${name === "gcePersistentDisk" ? "persistentDisk" : name}`) ?? []
+      );
+    });
+  };
+}
+
+export const persistentSource: Check = oneSource(persistentSourceNames, persistentSources, "flexVolume");
+
+const volume: Check = all(oneSource(podSourceNames, podSources), namedRequired("name", dns1123Label));
 
 export interface Volumes {
   readonly errors: readonly FieldError[];

@@ -393,7 +393,7 @@ const controllerRevision: KindRules = {
     const isObject = typeof data === "object" && !Array.isArray(data);
     return isObject ? errors : [...errors, missing("data", "data must be a valid JSON object")];
   },
-  checkUpdate: (object, old) => fixed(object, old, "data"),
+  checkUpdate: (object, old) => [...notNegative("revision")(object, ""), ...fixed(object, old, "data")],
 };
 
 export const workloadRules: Readonly<Record<string, KindRules>> = {

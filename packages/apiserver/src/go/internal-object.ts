@@ -6,6 +6,7 @@ import {
   type JsonValue,
   type MutableJsonObject,
   setMember,
+  sortMembers,
 } from "@slipway/objects";
 import { packedInternalTypes } from "./internal-types.ts";
 
@@ -61,6 +62,7 @@ function goValue(value: JsonValue | undefined, type: string): JsonValue {
     if (mark !== "") return null;
     return isStruct ? goObject({}, inner) : (JSON.parse(inner) as JsonValue);
   }
+  if (mark === "{}" && isJsonObject(value)) return sortMembers(value);
   if (!isStruct) return value;
   if (isJsonArray(value)) return value.map((item) => (isJsonObject(item) ? goObject(item, inner) : item));
   return isJsonObject(value) ? goObject(value, inner) : value;

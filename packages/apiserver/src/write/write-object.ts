@@ -146,7 +146,6 @@ async function createObject(
   };
   const admitted = inNamespace(await mutate(admission, caller, reviewOf(managed)), namespace, kind);
   const { name = "", generateName = "" } = admitted.metadata;
-  const isGenerated = name === "" && generateName !== "";
   for (let attempt = 1; ; attempt++) {
     const object = kind.lifecycle.begin(caller, admitted);
     await validate(admission, caller, reviewOf(object));
@@ -158,8 +157,8 @@ async function createObject(
         caller.signal.throwIfAborted();
         return createObject(caller, { kind, admission }, store, { namespace, name }, sent, how);
       }
-      if (!isGenerated || !isTaken(error, kind)) throw error;
-      if (attempt === nameAttempts) throw noNameLeft(kind, object.metadata.name ?? "", error);
+      if (generateName === "" || !isTaken(error, kind)) throw error;
+      if (name !== "" || attempt === nameAttempts) throw noNameLeft(kind, object.metadata.name ?? "", error);
     }
   }
 }

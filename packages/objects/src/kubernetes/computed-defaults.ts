@@ -152,14 +152,16 @@ function replicationController(draft: Draft): void {
 
 /** Matches a Docker image reference, with optional tag and digest. */
 const imageName =
-  /^(?:(?:localhost|[a-zA-Z0-9.-]*[.A-Z][a-zA-Z0-9.-]*|[a-zA-Z0-9.-]+(?=:)|\[[a-fA-F0-9:]+\])(?::\d+)?\/)?[a-z0-9]+(?:(?:\.|__?|-+|\/)[a-z0-9]+)*(?::([\w][\w.-]{0,127}))?(@[A-Za-z][\w+.-]*:[0-9a-fA-F]{32,})?$/;
+  /^((?:localhost|[a-zA-Z0-9.-]*[.A-Z][a-zA-Z0-9.-]*|[a-zA-Z0-9.-]+(?=:)|\[[a-fA-F0-9:]+\])(?::\d+)?\/)?([a-z0-9]+(?:(?:\.|__?|-+|\/)[a-z0-9]+)*)(?::([\w][\w.-]{0,127}))?(@[A-Za-z][\w+.-]*:[0-9a-fA-F]{32,})?$/;
 
 function pullPolicy(draft: Draft, name: string, image: JsonValue | undefined): void {
   if (!isUnset(draft[name])) return;
   // 64 hex digits are an image ID, not a name.
   const match = typeof image === "string" && !/^[a-f0-9]{64}$/.test(image) ? imageName.exec(image) : null;
-  const [, tag, digest] = match ?? [];
-  const isLatest = match !== null && (tag === "latest" || (tag === undefined && digest === undefined));
+  const [, registry = "docker.io/", path = "", tag, digest] = match ?? [];
+  const repository = registry === "docker.io/" && !path.includes("/") ? `library/${path}` : path;
+  const isValid = match !== null && repository.length <= 255;
+  const isLatest = isValid && (tag === "latest" || (tag === undefined && digest === undefined));
   draft[name] = isLatest ? "Always" : "IfNotPresent";
 }
 
@@ -246,7 +248,7 @@ function service(draft: Draft): void {
   const isBalanced = type === "LoadBalancer";
   const isReachable = isBalanced || type === "NodePort" || (isClusterIP && length(spec.externalIPs) > 0);
   if (isReachable && isUnset(spec.externalTrafficPolicy)) spec.externalTrafficPolicy = "Cluster";
-  if (isUnset(spec.internalTrafficPolicy) && (isClusterIP || isBalanced || type === "NodePort")) {
+  if ((spec.internalTrafficPolicy ?? null) === null && (isClusterIP || isBalanced || type === "NodePort")) {
     spec.internalTrafficPolicy = "Cluster";
   }
   if (isBalanced && isUnset(spec.allocateLoadBalancerNodePorts)) spec.allocateLoadBalancerNodePorts = true;
