@@ -44,6 +44,13 @@ export async function serveDefinitions(options: LiveDefinitionsOptions): Promise
   const definitions = new ServedDefinitions(options, stop.signal);
   const tenants = tenantKinds(options);
   options.server.catalog.offer("tenants", tenants.kinds);
+  // A replica should be ready only with a filled cache. A failure is logged, and must not keep discovery from being served.
+  const filling = definitions.releases.isRemote ? definitions.releases.present().catch(() => {}) : undefined;
+  const end = (): void => {
+    stop.abort();
+    definitions.releases[Symbol.dispose]();
+    tenants[Symbol.dispose]();
+  };
   await definitions.restore();
   let following: Promise<void> | undefined;
   await new Promise<void>((resolve, reject) => {
@@ -61,13 +68,12 @@ export async function serveDefinitions(options: LiveDefinitionsOptions): Promise
       signal: stop.signal,
       onError(error) {
         if (hasBegun) return options.host.logError("watch of ApplicationDefinitions", error);
-        stop.abort();
+        end();
         reject(error);
       },
     });
   });
-  // A replica should be ready only with a filled cache. A failure is logged, and must not keep discovery from being served.
-  if (definitions.releases.isRemote) await definitions.releases.present().catch(() => {});
+  await filling;
   return {
     get kinds() {
       return definitions.kinds();
@@ -76,9 +82,7 @@ export async function serveDefinitions(options: LiveDefinitionsOptions): Promise
       return definitions.refused();
     },
     async [Symbol.asyncDispose]() {
-      stop.abort();
-      definitions.releases[Symbol.dispose]();
-      tenants[Symbol.dispose]();
+      end();
       await following;
     },
   };
@@ -105,6 +109,7 @@ class ServedDefinitions {
   readonly #saved: SavedDefinitions;
   #restored: readonly KubernetesObject[] = [];
   #hasBegun = false;
+  #lastReport: Promise<void> = Promise.resolve();
 
   constructor(options: LiveDefinitionsOptions, signal: AbortSignal) {
     this.releases = new Releases(options);
@@ -263,7 +268,10 @@ class ServedDefinitions {
     if (found.length > 0 && before !== undefined) this.#saved.keep(before.source);
     const served = found.length === 0 && definition !== undefined ? { ...definition, source: object } : before;
     this.#known.set(name, { object, served, problems: found });
-    void reportStatus(object, { problems: found, warnings }, { ...this.#options, signal: this.#signal });
+    const report = () =>
+      reportStatus(object, { problems: found, warnings }, { ...this.#options, signal: this.#signal });
+    // Concurrent requests would open one connection for each definition, and could overtake each other.
+    this.#lastReport = this.releases.isRemote ? this.#lastReport.then(report) : report();
     const hasOtherNames = before !== undefined && (before.kind !== served?.kind || before.plural !== served.plural);
     if (hasOtherNames) this.#lookAgain();
   }

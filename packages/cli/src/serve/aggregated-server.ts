@@ -105,12 +105,14 @@ async function start(options: AggregatedServerOptions, started: CleanUp): Promis
     listener?.identify(identity);
     listener?.trust(access.trust());
   };
-  await options.certificate((pair) => {
-    identity = pair;
-    rotate();
-  }, facts);
-  const access = await delegateAccess(options.access ?? {}, facts, rotate);
-  const findNamespace = await followNamespaces(facts);
+  const [access, findNamespace] = await Promise.all([
+    delegateAccess(options.access ?? {}, facts, rotate),
+    followNamespaces(facts),
+    options.certificate((pair) => {
+      identity = pair;
+      rotate();
+    }, facts),
+  ]);
   const server = await createServer({ ...options, ...facts, disabledPlugins, findNamespace }, access, started);
   const live = started.use(await serveDefinitions({ client, server, flags, host }));
   listener = await listen(unblockNamespaceDeletion(server.handle, access.authenticate, findNamespace), {

@@ -1,6 +1,6 @@
 import { X509Certificate } from "node:crypto";
 import { readFile } from "node:fs/promises";
-import { createSecureContext } from "node:tls";
+import { createSecureContext, type SecureContext } from "node:tls";
 import { SlipwayError } from "@slipway/objects";
 import { type Dispatcher, Pool, ProxyAgent } from "undici";
 import type { ConnectionSettings, TlsSettings } from "../client/kubeconfig.ts";
@@ -205,9 +205,8 @@ async function readTokenFile(path: string): Promise<string> {
 }
 
 interface TlsOptions {
-  readonly ca?: string;
-  readonly cert?: string;
-  readonly key?: string;
+  /** Shared by all connections, which would otherwise each parse the certificates and the key. */
+  readonly secureContext: SecureContext;
   readonly servername?: string;
   readonly rejectUnauthorized: boolean;
 }
@@ -223,20 +222,21 @@ function tlsOptions(
   }
   const identity =
     clientCertificate === undefined || clientKey === undefined ? {} : { cert: clientCertificate, key: clientKey };
-  usable(server, "the client certificate and its key do not fit, or are no PEM. Correct the user.", () => {
-    createSecureContext(identity);
-  });
+  const secureContext = usable(
+    server,
+    "the client certificate and its key do not fit, or are no PEM. Correct the user.",
+    () => createSecureContext({ ...identity, ca }),
+  );
   return {
-    ...identity,
-    ...(ca === undefined ? {} : { ca }),
+    secureContext,
     ...(serverName === undefined ? {} : { servername: serverName }),
     rejectUnauthorized: !insecureSkipVerify,
   };
 }
 
-function usable(server: string, problem: string, check: () => void): void {
+function usable<T>(server: string, problem: string, check: () => T): T {
   try {
-    check();
+    return check();
   } catch (cause) {
     throw new SlipwayError(`${server}: ${problem}`, { code: "USAGE", cause });
   }
