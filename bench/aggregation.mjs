@@ -32,6 +32,8 @@ export async function run(options) {
       "create -f packages/applications/crds",
       "wait --for=condition=Established crd --all",
       "create -f examples/platform/definitions",
+      // kube-apiserver answers the first list of a kind with 429 and "Retry-After: 1". Normally its controllers come first.
+      "get helmreleases,workloadmonitors --selector=none",
       "create service externalname cozystack-api --external-name=localhost",
     ]) {
       await cluster.run(line.split(" "), { cwd: root });
@@ -53,7 +55,7 @@ async function compare({ cluster, client, ours }, { size, turns, log }) {
   const peerPid = cluster.programs.find(({ name }) => name === "kube-apiserver").pid;
   const memory = (name) => single(name, "MB", memoryMb(ours.child.pid), memoryMb(peerPid));
   await seed(aggregator, monitors, 250); // more than the server is willing to list for each change
-  await seed(direct, applications, size);
+  await seed(aggregator, applications, size); // also warms up the HTTP/2 path
   const stored = await client.get({
     group: "helm.toolkit.fluxcd.io",
     version: "v2",

@@ -118,6 +118,13 @@ const tasks = {
   },
   /** Opens watches from the list's version, then makes changes one by one; each counts until the last watcher has it. */
   async watch({ watchers, changes, name }) {
+    const annotate = (change) => {
+      const patch = { metadata: { annotations: { change: String(change) } } };
+      const type = { "content-type": "application/merge-patch+json" };
+      return expectStatus(send("PATCH", `${task.collection}/${name}`, patch, type), 200);
+    };
+    // The list waits for this write. From a lagging cache, the watches would replay earlier changes, which would count as ours.
+    await annotate(0);
     const { metadata } = await read(`${task.collection}?limit=1`);
     let received = 0;
     let arrived = () => {};
@@ -137,9 +144,7 @@ const tasks = {
     for (let change = 1; change <= changes; change++) {
       latencies.push(
         await timed(async () => {
-          const patch = { metadata: { annotations: { change: String(change) } } };
-          const type = { "content-type": "application/merge-patch+json" };
-          await expectStatus(send("PATCH", `${task.collection}/${name}`, patch, type), 200);
+          await annotate(change);
           while (received < change * watchers) {
             await new Promise((resolve) => {
               arrived = resolve;
@@ -148,6 +153,7 @@ const tasks = {
         }),
       );
     }
+    if (received !== changes * watchers) throw new Error(`expected ${changes * watchers} events, got ${received}`);
     for (const stream of streams) stream.destroy();
     return { p50: median(latencies), received };
   },
