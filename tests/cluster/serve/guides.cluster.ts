@@ -5,9 +5,11 @@ import { beforeAll, describe, expect, test } from "vitest";
 import { parseAllDocuments } from "yaml";
 import { createAuthority, runProgram } from "../../../testbed/src/index.ts";
 import { blocksOf, isPrinted } from "../../support/guide-blocks.ts";
+import { runCertManager } from "./cert-manager.ts";
 import {
   apiVersion,
   applyCrds,
+  client,
   cluster,
   definition,
   discovered,
@@ -66,6 +68,9 @@ function followGuide(name: string, after: Readonly<Record<string, () => void>>):
 }
 
 const image = "--image=registry.example.com/slipway:0.1.0";
+const certManagerCrds = ["certificates", "issuers"]
+  .map((name) => `testbed/crds/public/cert-manager.io_${name}.yaml`)
+  .join(",");
 const objectsOf = (text: string) =>
   parseAllDocuments(text)
     .map((document) => document.toJS())
@@ -106,9 +111,7 @@ describe("Run it in your cluster", () => {
       test.for([false, true])(
         "with certManager=%s the chart equals the manifests, which the cluster accepts",
         async (certManager) => {
-          await applyCrds(
-            "testbed/crds/public/cert-manager.io_certificates.yaml,testbed/crds/public/cert-manager.io_issuers.yaml",
-          );
+          await applyCrds(certManagerCrds);
           const objects = objectsOf(await slipway(`install ${image} --export${certManager ? " --cert-manager" : ""}`));
           const chart = `charts/slipway -n cozy-system --set certManager=${certManager}`;
           await shell(`helm lint --strict ${chart}`);
@@ -126,6 +129,23 @@ describe("Run it in your cluster", () => {
         expect(await kubectl("get helmreleases -A -o name")).toContain("postgres-db");
       }),
   });
+});
+
+test("with --cert-manager the server becomes available, and uninstalling removes the certificates", async () => {
+  await eventually(() => expect(pods.running.size).toBe(0));
+  await pods.killAll();
+  await applyCrds(certManagerCrds);
+  await kubectl("delete secret -n cozy-system cozystack-api-cert --ignore-not-found");
+  const stop = new AbortController();
+  await Promise.all([
+    runCertManager(client, stop.signal),
+    slipway(`install ${image} --cert-manager --replicas=1 --yes --timeout=200`).finally(() => stop.abort()),
+  ]);
+  await discovered();
+  await slipway("doctor");
+  expect([...pods.running.values()].map((replica) => replica.log())).toEqual([""]);
+  await slipway("uninstall --yes");
+  expect(await kubectl("get issuers,certificates -A -o name")).toBe("");
 });
 
 describe("Coming from cozystack-api", () => {

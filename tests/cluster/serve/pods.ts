@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { objectsAt, textAt, textMapAt, textsAt, valueAt } from "@slipway/apiserver";
 import type { JsonObject, KubeClient, KubernetesObject } from "@slipway/objects";
 import { followObjects } from "@slipway/objects/cluster";
+import { vi } from "vitest";
 import type { RealCluster } from "../../../testbed/src/index.ts";
 import type { Balancer } from "../../support/balancer.ts";
 import { type Replica, startReplica } from "./replica.ts";
@@ -109,7 +110,8 @@ export class Pods implements AsyncDisposable {
         "secretName",
       );
       if (name === "") continue;
-      const secret = await this.#around.client.get({ ...core("Secret"), namespace, name });
+      const read = () => this.#around.client.get({ ...core("Secret"), namespace, name });
+      const secret = await vi.waitUntil(read, { timeout: 150_000, interval: 250 });
       for (const [file, data] of Object.entries(textMapAt(secret, "data")))
         await writeFile(join(folder, file), atob(data));
       args = args.map((arg) => arg.replace(textAt(mount, "mountPath"), folder));
