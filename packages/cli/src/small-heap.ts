@@ -17,4 +17,6 @@ export function keepHeapSmall(): void {
   // still grow later under load, which saves a lot of work with thousands of watchers.
   setFlagsFromString("--semi-space-growth-factor=1");
   setTimeout(() => setFlagsFromString("--semi-space-growth-factor=2"), startMs).unref();
+  // Optimizing undici's WebAssembly HTTP parser takes 10 MB and 0.2 s of CPU. Put it off until after some thousand requests.
+  setFlagsFromString("--wasm-tiering-budget=2000000000");
 }
