@@ -123,13 +123,14 @@ function eventFrames(
         encodeWatchFrame(type, representObject(object, kind, { ...representation, transform }, host.now())),
       );
   }
+  if (as === "Object")
+    return (type, object, change) => texts.frame(change, type, 0, () => frame(type, texts.of(object)));
   let isFirst = true;
   return (type, object, change) => {
     const now = host.now();
     const names = as === "Table" && isFirst;
     isFirst = false;
     const text = (): string | LongText => {
-      if (as === "Object") return texts.of(object);
       const shown = representObject(object, kind, { ...representation, transform }, now);
       return wireText(as !== "Table" || names ? shown : { ...shown, columnDefinitions: null });
     };

@@ -217,7 +217,7 @@ export class Exchange {
     this.#sentBytes += chunk.byteLength;
     if (out.writableLength + chunk.byteLength >= MAX_UNSENT_BYTES)
       return this.#untilTaken((taken) => out.write(chunk, taken));
-    out.write(chunk);
+    this.#wire.write(chunk);
     return undefined;
   }
 

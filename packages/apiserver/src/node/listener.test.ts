@@ -308,6 +308,16 @@ describe.for(versions)("%s", (version) => {
     expect((encoding === "gzip" ? gunzipSync(body) : body).toString()).toBe(text);
   });
 
+  test("a stream keeps the order of small, large, empty and shared chunks", async () => {
+    const shared = Buffer.from("é".repeat(20));
+    const chunks = [shared, shared, "x".repeat(50_000), "", "a", shared, "y".repeat(16_000), "z".repeat(16_000), "b"];
+    async function* body(): AsyncGenerator<string | Uint8Array> {
+      yield* chunks;
+    }
+    const client = connect(version, await start(async () => ok(body())));
+    for (const path of ["/first", "/second"]) expect(await (await client.send(path)).text()).toBe(chunks.join(""));
+  });
+
   test("a HEAD, and a stream, are never compressed", async () => {
     const text = "x".repeat(200_000);
     const listener = await start(async ({ method }) =>

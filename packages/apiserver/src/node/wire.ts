@@ -20,6 +20,8 @@ export interface Wire {
   start(status: number, headers: WireHeaders, ends: boolean): void;
   /** Sends the headers without waiting for the body. */
   flush(): void;
+  /** Writes a small, non-empty part of the body. A body without a content length needs `flush` first. */
+  write(chunk: Uint8Array): void;
   /** HTTP/1.1: the connection is not used again after this answer. HTTP/2 says so per session. */
   makeLast(): void;
   /** Aborts the exchange so that the client cannot mistake a partial response for a complete one. */
@@ -43,6 +45,12 @@ export function http1Wire(request: IncomingMessage, response: ServerResponse): W
       response.writeHead(status, headers);
     },
     flush: () => response.flushHeaders(),
+    // `response.write` queues four writes per chunk and joins them again, which is slow with thousands of watchers.
+    write: (chunk) => {
+      const { chunkedEncoding, socket } = response;
+      if (chunkedEncoding && socket?.writable === true) socket.write(framed(chunk));
+      else response.write(chunk);
+    },
     makeLast: () => {
       response.shouldKeepAlive = false;
     },
@@ -59,6 +67,18 @@ export function http1Wire(request: IncomingMessage, response: ServerResponse): W
   };
 }
 
+const CRLF = Buffer.from("\r\n");
+/** All watchers of a change send the same bytes, one after the other. */
+let lastFramed: { readonly chunk: Uint8Array; readonly bytes: Buffer } | undefined;
+
+/** Applies the chunked transfer coding. @see RFC 9112, section 7.1 */
+function framed(chunk: Uint8Array): Buffer {
+  if (lastFramed?.chunk !== chunk) {
+    lastFramed = { chunk, bytes: Buffer.concat([Buffer.from(chunk.byteLength.toString(16)), CRLF, chunk, CRLF]) };
+  }
+  return lastFramed.bytes;
+}
+
 export function http2Wire(
   request: { readonly method: string; readonly url: string; readonly rawHeaders: readonly string[] },
   stream: ServerHttp2Stream,
@@ -73,6 +93,9 @@ export function http2Wire(
     isReceived,
     start: (status, headers, ends) => stream.respond({ ...headers, ":status": status }, { endStream: ends }),
     flush: () => {}, // headers leave with `respond`
+    write: (chunk) => {
+      stream.write(chunk);
+    },
     makeLast: () => {},
     // `close()` would end the body normally first, so the client could think it was complete.
     fail: () => {

@@ -56,6 +56,8 @@ const bytesPerStep = 16;
 
 type Matcher = (object: KubernetesObject) => boolean;
 
+const matchesAll: Matcher = () => true;
+
 /**
  * Serves lists and watches for one kind. The current state comes from the cache. History (pages of an older list,
  * watches that start before the cached window) comes from the source.
@@ -301,6 +303,7 @@ export class ResourceReader<Value = Uint8Array> implements ObjectReader {
   }
 
   #matcher({ labels, fields }: Pick<ListRequest, "labels" | "fields">): Matcher {
+    if (labels.empty && fields.length === 0) return matchesAll;
     const tests = [...fieldTests(fields)].map(([field, test]) => {
       const read = this.#fieldReader(field);
       return (object: KubernetesObject): boolean => test(read(object));
