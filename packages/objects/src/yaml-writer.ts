@@ -33,7 +33,7 @@ export function formatYamlDocument(value: JsonValue | undefined, options: YamlWr
 }
 
 /**
- * {@link formatYamlDocument} for many documents: faster, since it remembers keys from one to the next.
+ * {@link formatYamlDocument} for many documents: faster, since it reuses the text that they have in common.
  * @throws {SlipwayError} as {@link formatYamlDocument}.
  */
 export function createYamlFormatter(options: YamlWriteOptions = {}): (value: JsonValue | undefined) => string {
@@ -112,154 +112,139 @@ const MAX_DEPTH = 512;
 /** Longer keys use the explicit `?` syntax. */
 const MAX_KEY_LENGTH = 1024;
 
-/** A preformatted key for one depth. `first` continues a line that has been started; `other` starts a new one. */
-interface KeyLine {
-  readonly name: string;
-  readonly first: LineStart;
-  readonly other: LineStart;
-  readonly hasLoneSurrogate: boolean;
-}
+/** Limits on what a writer remembers: keys per depth, layouts per slot, and slots in total. */
+const MAX_KEYS = 1000;
+const MAX_LAYOUTS = 16;
+const MAX_SLOTS = 20_000;
 
-/** A key with its surrounding indentation and punctuation. */
-class LineStart {
+/** In UTF-16 code units. Longer texts are not compacted, because every level of nesting would copy them again. */
+const MAX_COMPACTED = 1024;
+
+/** The text before a value: a key with its colon, or the dash of a list item. */
+interface Prefix {
+  /** The unformatted key, if there is one. */
+  readonly name: string;
+  readonly hasLoneSurrogate: boolean;
+  /** Separates the entry from the previous one. */
+  readonly lineBreak: string;
   /** Before a scalar, or an empty list or mapping. */
   readonly scalar: string;
   /** Before a block collection. */
   readonly block: string;
-  /** With an explicit `?` key, the block starts on the same line as the colon. */
-  readonly isExplicit: boolean;
-  /** Caches the last value and its formatted line, because objects of a kind often repeat values. */
-  #text: string | undefined;
-  #formatted = "";
-  #line: string | undefined;
-
-  constructor(scalar: string, block: string, isExplicit: boolean) {
-    this.scalar = scalar;
-    this.block = block;
-    this.isExplicit = isExplicit;
-  }
-
-  /** Returns the cached line if `text` equals the last value. */
-  lineOf(text: string): string | undefined {
-    if (text !== this.#text) return undefined;
-    this.#line ??= flat(this.scalar, this.#formatted);
-    return this.#line;
-  }
-
-  remember(text: string, formatted: string): void {
-    if (text.length > MAX_REMEMBERED) return;
-    this.#text = text;
-    this.#formatted = formatted;
-    this.#line = undefined;
-  }
 }
 
-/** Longer strings (in UTF-16 code units) rarely repeat and are not cached. */
-const MAX_REMEMBERED = 256;
+const noPrefix: Prefix = { name: "", hasLoneSurrogate: false, lineBreak: "", scalar: "", block: "" };
 
-/** A mapping's property names in their original order, and its formatted keys in output order. */
-interface Shape {
-  readonly names: readonly string[];
-  readonly keys: readonly KeyLine[];
-  /** The shape that came next last time. Documents of one kind repeat the same sequence. */
-  next: Shape | undefined;
-}
-
-/** Formatting caches for one depth. Most keys, and most combinations of keys, recur. */
+/** The indentation and prefixes for one depth. */
 class Level {
   readonly indent: string;
-  readonly lineBreak: string;
-  readonly item: string;
-  readonly #sortKeys: boolean;
-  readonly #keys: Map<string, KeyLine> = new Map();
-  /** By the first name. */
-  readonly #shapes: Map<string, Shape[]> = new Map();
-  #shapeCount = 0;
-  #last: Shape | undefined;
+  readonly item: Prefix;
+  readonly #keys: Map<string, Prefix> = new Map();
 
-  constructor(depth: number, sortKeys: boolean) {
-    this.#sortKeys = sortKeys;
+  constructor(depth: number) {
     this.indent = "  ".repeat(depth);
-    this.lineBreak = `\n${this.indent}`;
-    this.item = flat(this.lineBreak, "- ");
+    this.item = { name: "", hasLoneSurrogate: false, lineBreak: flat("\n", this.indent), scalar: "- ", block: "- " };
   }
 
-  /** Returns the object's formatted keys in output order. */
-  keysOf(object: JsonObject): readonly KeyLine[] {
-    const names = Object.keys(object);
-    const expected = this.#last?.next;
-    const shape = expected !== undefined && areAlike(expected.names, names) ? expected : this.#shapeOf(names);
-    if (this.#last !== undefined) this.#last.next = shape;
-    this.#last = names.length <= MAX_SHAPE_LENGTH ? shape : undefined;
-    return shape.keys;
-  }
-
-  #shapeOf(names: readonly string[]): Shape {
-    const [first = ""] = names;
-    for (const shape of this.#shapes.get(first) ?? []) if (areAlike(shape.names, names)) return shape;
-    const sorted = this.#sortKeys ? names.toSorted(byCodeUnit) : names;
-    const shape = { names, keys: sorted.map((name) => this.#key(name)), next: undefined };
-    if (names.length <= MAX_SHAPE_LENGTH) this.#addShape(first, shape);
-    return shape;
-  }
-
-  #addShape(first: string, shape: Shape): void {
-    if (this.#shapeCount >= MAX_SHAPES) {
-      this.#shapes.clear();
-      this.#shapeCount = 0;
-    }
-    this.#shapeCount += 1;
-    const alike = this.#shapes.get(first);
-    if (alike === undefined || alike.length >= MAX_ALIKE) this.#shapes.set(first, [shape]);
-    else alike.push(shape);
-  }
-
-  #key(name: string): KeyLine {
+  key(name: string): Prefix {
     const known = this.#keys.get(name);
     if (known !== undefined) return known;
+    const { lineBreak } = this.item;
     const text = formatYamlKey(name, this.indent);
     const isExplicit = text.length > MAX_KEY_LENGTH;
-    const scalar = isExplicit ? `? ${text}${this.lineBreak}: ` : `${text}: `;
-    const block = isExplicit ? scalar : `${text}:`;
-    const key = {
-      name,
-      first: new LineStart(scalar, block, isExplicit),
-      other: new LineStart(flat(this.lineBreak, scalar), flat(this.lineBreak, block), isExplicit),
-      hasLoneSurrogate: loneSurrogate.test(name),
-    };
+    const scalar = isExplicit ? `? ${text}${lineBreak}: ` : flat(text, ": ");
+    const block = isExplicit ? scalar : flat(text, `:${lineBreak}  `);
+    const key = { name, hasLoneSurrogate: loneSurrogate.test(name), lineBreak, scalar, block };
     if (this.#keys.size >= MAX_KEYS) this.#keys.clear();
     this.#keys.set(name, key);
     return key;
   }
 }
 
-/** Beyond this many distinct keys, they are user data and not worth caching. */
-const MAX_KEYS = 1000;
+/** A mapping's property names in their original order, and their slots in output order. */
+interface Layout {
+  readonly names: readonly string[];
+  readonly slots: readonly Slot[];
+}
 
-/** Mappings that are larger or more varied than this are also treated as user data. */
-const MAX_SHAPE_LENGTH = 32;
-const MAX_SHAPES = 500;
+const UNWRITTEN: unique symbol = Symbol("unwritten");
+const OMITTED: unique symbol = Symbol("omitted");
 
-/** Maximum cached shapes with the same first key. They are searched linearly. */
-const MAX_ALIKE = 8;
+/** A position in a document, such as `spec.ports[0].name`, with the text that was last written there. */
+class Slot {
+  readonly prefix: Prefix;
+  /** What the text was made from: a scalar, or the slots of a collection. */
+  content: unknown = UNWRITTEN;
+  /** The prefix and the value. Empty for an omitted member. */
+  text = "";
+  /** The mappings that have been here. */
+  layouts: Layout[] | undefined;
+  /** The items of the last list that was here. */
+  items: readonly Slot[] | undefined;
+  #line: string | undefined;
+  #isCompact = false;
+
+  constructor(prefix: Prefix) {
+    this.prefix = prefix;
+  }
+
+  set(content: unknown, text: string): void {
+    this.content = content;
+    this.text = text;
+    this.#line = undefined;
+    this.#isCompact = false;
+  }
+
+  /** Returns the text after a line break. It is compacted when it is used for the second time. */
+  line(): string {
+    if (this.#line === undefined) this.#line = this.prefix.lineBreak + this.text;
+    else if (!this.#isCompact && this.text.length <= MAX_COMPACTED) {
+      this.#line = flat(this.prefix.lineBreak, this.text);
+      this.#isCompact = true;
+    }
+    return this.#line;
+  }
+}
+
+function joinSlots(slots: readonly Slot[]): string {
+  let text = "";
+  for (let index = 0; index < slots.length; index += 1) {
+    const slot = slots[index] as Slot;
+    if (slot.content !== OMITTED) text = text.length === 0 ? slot.text : text + slot.line();
+  }
+  return text;
+}
 
 /** Joins into one contiguous string. V8 keeps the result of `+` as a tree, which it walks again wherever it is written. */
 function flat(start: string, end: string): string {
   return [start, end].join("");
 }
 
-function areAlike(names: readonly string[], others: readonly string[]): boolean {
-  if (names.length !== others.length) return false;
-  for (let index = 0; index < names.length; index += 1) if (names[index] !== others[index]) return false;
-  return true;
+/** Whether the object has exactly these properties, in this order. Unlike `Object.keys`, this allocates nothing. */
+function hasNames(object: JsonObject, names: readonly string[]): boolean {
+  let count = 0;
+  for (const name in object) {
+    // biome-ignore lint/suspicious/noPrototypeBuiltins: V8 optimizes only this form away in a for-in loop
+    if (!Object.prototype.hasOwnProperty.call(object, name)) continue;
+    if (count === names.length || name !== names[count]) return false;
+    count += 1;
+  }
+  return count === names.length;
 }
 
+/**
+ * Objects of one kind have most of their values in common. The writer compares each document with a tree of slots left
+ * by the previous ones, and formats only what differs. It reads every value, so documents may be changed between calls.
+ */
 class YamlWriter {
   readonly #lenient: boolean;
   readonly #onDoubt: (() => void) | undefined;
   readonly #tidy: TidyYamlOptions | undefined;
   readonly #levels: Level[] = [];
   #document: JsonValue | undefined;
+  /** Dropped after an error or a doubt, which the next document with the same value must raise again. */
+  #root: Slot | undefined;
+  #slotCount = 0;
 
   constructor(options: YamlWriteOptions, tidy?: TidyYamlOptions) {
     this.#lenient = options.lenient ?? defaults.lenient;
@@ -270,70 +255,110 @@ class YamlWriter {
   format(document: JsonValue | undefined): string {
     if (document === undefined && this.#lenient) return "\n";
     this.#document = document;
-    const text = this.#block(document, 0, true) || this.#scalar(document, 0);
-    this.#document = undefined;
-    return `${text}\n`;
+    if (this.#root === undefined || this.#slotCount > MAX_SLOTS) {
+      this.#root = new Slot(noPrefix);
+      this.#slotCount = 0;
+    }
+    const root = this.#root;
+    try {
+      this.#update(root, document, 0);
+      return `${root.text}\n`;
+    } catch (error) {
+      this.#root = undefined;
+      throw error;
+    } finally {
+      this.#document = undefined;
+    }
   }
 
-  /** Returns `""` for a scalar or an empty collection. `goesOn`: the first line has already been started. */
-  #block(container: JsonValue | undefined, depth: number, goesOn: boolean): string {
-    if (typeof container !== "object" || container === null) return "";
-    if (this.#tidy?.accept(container) === false) throw NOT_ACCEPTED;
-    if (depth >= MAX_DEPTH && Object.keys(container).length > 0) throw this.#refusal();
-    const level = this.#level(depth);
-    return isJsonArray(container)
-      ? this.#list(container, level, depth, goesOn)
-      : this.#mapping(container, level, depth, goesOn);
+  /** Writes `value` into `slot`. Returns whether its text may have changed. */
+  #update(slot: Slot, value: JsonValue | undefined, depth: number): boolean {
+    if (slot.prefix.hasLoneSurrogate) this.#doubt();
+    if (typeof value === "object" && value !== null) return this.#updateCollection(slot, value, depth);
+    if (Object.is(slot.content, value)) return false;
+    slot.set(value, slot.prefix.scalar + this.#scalar(value, depth));
+    return true;
   }
 
-  #mapping(object: JsonObject, level: Level, depth: number, goesOn: boolean): string {
-    let text = "";
-    let isBegun = goesOn;
-    for (const key of level.keysOf(object)) {
-      const member = object[key.name];
-      if (this.#isAbsent(member)) continue;
-      if (key.hasLoneSurrogate) this.#doubt();
-      const start = isBegun ? key.first : key.other;
-      isBegun = false;
-      if (typeof member === "string") text += start.lineOf(member) ?? this.#textLine(start, member, depth + 1);
-      else {
-        const block = this.#block(member, depth + 1, start.isExplicit);
-        text += block === "" ? start.scalar + this.#scalar(member, depth + 1) : start.block + block;
+  #updateCollection(slot: Slot, value: JsonArray | JsonObject, depth: number): boolean {
+    if (this.#tidy?.accept(value) === false) throw NOT_ACCEPTED;
+    const isList = isJsonArray(value);
+    const slots = isList ? this.#itemSlots(slot, value.length, depth) : this.#memberSlots(slot, value, depth);
+    if (depth >= MAX_DEPTH && slots.length > 0) throw this.#refusal();
+    if (!isList && slots.length === 0 && isOpaque(value)) throw this.#refusal();
+    const hasChanged = isList ? this.#updateItems(slots, value, depth) : this.#updateMembers(slots, value, depth);
+    if (!hasChanged && slot.content === slots) return false;
+    const block = joinSlots(slots);
+    slot.set(slots, block.length > 0 ? slot.prefix.block + block : slot.prefix.scalar + (isList ? "[]" : "{}"));
+    return true;
+  }
+
+  #updateItems(slots: readonly Slot[], list: JsonArray, depth: number): boolean {
+    let hasChanged = false;
+    for (let index = 0; index < slots.length; index += 1) {
+      const item = list[index];
+      if (item === undefined) this.#doubt();
+      if (this.#update(slots[index] as Slot, item, depth + 1)) hasChanged = true;
+    }
+    return hasChanged;
+  }
+
+  #updateMembers(slots: readonly Slot[], object: JsonObject, depth: number): boolean {
+    let hasChanged = false;
+    for (let index = 0; index < slots.length; index += 1) {
+      const slot = slots[index] as Slot;
+      const member = object[slot.prefix.name];
+      if (typeof member === "string" && member === slot.content) continue;
+      if (!this.#isOmitted(member)) {
+        if (this.#update(slot, member, depth + 1)) hasChanged = true;
+      } else if (slot.content !== OMITTED) {
+        slot.set(OMITTED, "");
+        hasChanged = true;
       }
     }
-    return text;
+    return hasChanged;
   }
 
-  /** Whether a mapping member is omitted. */
-  #isAbsent(member: JsonValue | undefined): boolean {
+  #isOmitted(member: JsonValue | undefined): boolean {
     if (member === undefined) return !this.#lenient || this.#tidy !== undefined;
     return member === null && this.#tidy !== undefined;
   }
 
-  #textLine(start: LineStart, text: string, depth: number): string {
-    const formatted = this.#string(text, this.#level(depth).indent);
-    if (formatted === text || !loneSurrogate.test(text)) start.remember(text, formatted);
-    return start.scalar + formatted;
+  #itemSlots(slot: Slot, length: number, depth: number): readonly Slot[] {
+    if (slot.items?.length === length) return slot.items;
+    const items = slot.items?.slice(0, length) ?? [];
+    while (items.length < length) items.push(this.#newSlot(this.#level(depth).item));
+    slot.items = items;
+    return items;
   }
 
-  #list(list: JsonArray, level: Level, depth: number, goesOn: boolean): string {
-    let text = "";
-    let isBegun = goesOn;
-    for (const item of list) {
-      if (item === undefined) this.#doubt();
-      text += isBegun ? "- " : level.item;
-      isBegun = false;
-      text += this.#block(item, depth + 1, true) || this.#scalar(item, depth + 1);
+  #memberSlots(slot: Slot, object: JsonObject, depth: number): readonly Slot[] {
+    const { layouts = [] } = slot;
+    for (let index = 0; index < layouts.length; index += 1) {
+      const layout = layouts[index] as Layout;
+      if (hasNames(object, layout.names)) return layout.slots;
     }
-    return text;
+    const names = Object.keys(object);
+    const slots = this.#newMemberSlots(names, depth);
+    slot.layouts = [{ names, slots }, ...layouts.slice(0, MAX_LAYOUTS - 1)];
+    return slots;
   }
 
-  /** Also an empty list or mapping. */
+  #newMemberSlots(names: readonly string[], depth: number): Slot[] {
+    const level = this.#level(depth);
+    const ordered = depth > 0 && this.#tidy?.sortKeys === true ? names.toSorted(byCodeUnit) : names;
+    return ordered.map((name) => this.#newSlot(level.key(name)));
+  }
+
+  #newSlot(prefix: Prefix): Slot {
+    this.#slotCount += 1;
+    return new Slot(prefix);
+  }
+
   #scalar(value: JsonValue | undefined, depth: number): string {
     if (typeof value === "string") return this.#string(value, this.#level(depth).indent);
     if (typeof value === "number") return this.#number(value);
     if (value === null || typeof value === "boolean" || typeof value === "bigint") return String(value);
-    if (typeof value === "object") return this.#empty(value);
     if (value === undefined && this.#lenient) return "null";
     throw this.#refusal();
   }
@@ -347,7 +372,7 @@ class YamlWriter {
   #number(number: number): string {
     if (Number.isSafeInteger(number)) return Object.is(number, -0) ? "-0" : String(number);
     if (Number.isFinite(number)) {
-      if (Number.isInteger(number)) this.#onDoubt?.();
+      if (Number.isInteger(number)) this.#reportDoubt();
       return String(number);
     }
     this.#doubt();
@@ -356,19 +381,18 @@ class YamlWriter {
 
   #doubt(): void {
     if (!this.#lenient) throw this.#refusal();
-    this.#onDoubt?.();
+    this.#reportDoubt();
   }
 
-  #empty(container: JsonArray | JsonObject): string {
-    if (isJsonArray(container)) return "[]";
-    if (isOpaque(container)) throw this.#refusal();
-    return "{}";
+  #reportDoubt(): void {
+    this.#root = undefined;
+    this.#onDoubt?.();
   }
 
   #level(depth: number): Level {
     let level = this.#levels[depth];
     if (level === undefined) {
-      level = new Level(depth, depth > 0 && this.#tidy?.sortKeys === true);
+      level = new Level(depth);
       this.#levels[depth] = level;
     }
     return level;
