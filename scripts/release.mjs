@@ -1,7 +1,8 @@
 /**
- * `npm run release`: what would be published, without publishing it. `npm run release -- --publish` does it, from a clean tree
- * after `npx changeset version`: packages that the registry does not have yet, in the order in which they need each other, with
- * provenance. That is signed by the CI of the repository which package.json names, so it is where this runs.
+ * `npm run release` shows what would be published. `npm run release -- --publish` publishes the packages that the registry does
+ * not have yet, with provenance. It needs a clean tree after `npx changeset version`.
+ *
+ * Provenance requires a `repository` URL in every package.json, and publishing from the CI of that repository.
  */
 import { execFileSync } from "node:child_process";
 import { readdir, readFile } from "node:fs/promises";
@@ -16,7 +17,7 @@ await runScript(async () => {
   await ensureBuilt();
   const isDryRun = !process.argv.includes("--publish");
   const packages = await Promise.all((await builtFolders()).map(readPackage));
-  const obstacles = [...(await findUnversioned()), ...packages.flatMap(findObstacles), ...findUncommitted()];
+  const obstacles = [...(await findUnversioned()), ...findMissingRepository(packages), ...findUncommitted()];
   if (!isDryRun) {
     if (obstacles.length > 0) throw new SetupError(`Nothing is published:\n  ${obstacles.join("\n  ")}`);
     const env = { ...process.env, npm_config_provenance: "true" };
@@ -31,7 +32,7 @@ await runScript(async () => {
     if (code !== 0) return code;
   }
   process.stdout.write(
-    `\nNothing was published.${obstacles.map((each) => `\n  Before it can be: ${each}`).join("")}\n`,
+    `\nNothing was published.${obstacles.map((each) => `\n  Before you publish: ${each}`).join("")}\n`,
   );
   return 0;
 });
@@ -46,10 +47,15 @@ async function findUnversioned() {
   return changes.length === 0 ? [] : [`${changes.length} changes have no version yet: npx changeset version`];
 }
 
-function findObstacles({ folder, manifest }) {
-  return manifest.repository === undefined
-    ? [`${relative(root, folder)}/package.json names no repository, which provenance refers to`]
-    : [];
+function findMissingRepository(packages) {
+  const files = packages
+    .filter(({ manifest: { repository } }) => !(typeof repository === "string" ? repository : repository?.url))
+    .map(({ folder }) => `\n    ${relative(root, folder)}/package.json`);
+  if (files.length === 0) return [];
+  return [
+    'npm provenance needs a "repository" URL: that of the public repository whose CI publishes the packages. ' +
+      `Add it to:${files.join("")}`,
+  ];
 }
 
 function findUncommitted() {
