@@ -1,4 +1,7 @@
-/** What the command `slipway synth` adds to a program, and how long `--watch` takes from a save to the files. Build first. */
+/**
+ * A large program against cdk8s and the floor, what `slipway synth` adds to it, and how long `--watch` takes from a save
+ * to the files. Build first.
+ */
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import { appendFileSync, copyFileSync, mkdtempSync, rmSync, symlinkSync } from "node:fs";
@@ -6,6 +9,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
+import { compareWholeProcess } from "./core/core.mjs";
 import { row } from "./lib/statistics.mjs";
 
 const pathOf = (name) => fileURLToPath(new URL(name, import.meta.url));
@@ -13,11 +17,17 @@ const synth = [pathOf("../packages/cli/dist/bin.js"), "synth"];
 
 export const sizes = [1, 16_000];
 
-/** @param {{ size: number, turns: number }} options */
-export async function run({ size, turns }) {
+/** @param {{ size: number, turns: number, log: (text: string) => void }} options */
+export async function run({ size, turns, log }) {
   const work = mkdtempSync(join(tmpdir(), "slipway-bench-"));
   try {
-    return [row({ size, unit: "ms", ...(size === 1 ? await watch(turns, work) : check(size, turns, work)) })];
+    if (size === 1) return [row({ size, unit: "ms", ...(await watch(turns, work)) })];
+    return [
+      ...compareWholeProcess({ size, turns, log, work }),
+      // A small difference between short runs needs more turns.
+      check("slipway synth with all checks", "deployments", { size, turns: turns * 3, work }),
+      check("slipway synth with all checks, no two objects alike", "distinct deployments", { size, turns, work }),
+    ];
   } finally {
     rmSync(work, { recursive: true });
   }
@@ -30,14 +40,14 @@ function time(args, work) {
   return performance.now() - start;
 }
 
-function check(size, turns, work) {
+function check(name, variant, { size, turns, work }) {
   const program = pathOf("core/large-app.mjs");
   const [ours, peer] = [[], []];
   for (let turn = 0; turn < turns; turn += 1) {
-    ours.push(time([...synth, program, "--", `${size}`], work));
-    peer.push(time([program, `${size}`], work));
+    ours.push(time([...synth, program, "--", variant, `${size}`], work));
+    peer.push(time([program, variant, `${size}`], work));
   }
-  return { name: "slipway synth with all checks", peerName: "the same program run by node", ours, peer };
+  return row({ name, size, unit: "ms", peerName: "the same program run by node", ours, peer });
 }
 
 async function watch(turns, work) {

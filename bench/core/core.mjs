@@ -28,6 +28,7 @@ const comparisons = [
     sizes: [1000, 4000, 16_000],
     ours: [core, dropIn],
     charts: 40,
+    measuresHeap: true,
   },
   {
     name: "Deployments in 40 charts, with their lines",
@@ -80,9 +81,14 @@ export async function run({ size, turns, log }) {
   }
 }
 
-function compare({ name, program, ours, peer, charts }, { size, turns, log, work }) {
+/** Only the time of the whole process for Deployments, against cdk8s and the floor. */
+export function compareWholeProcess(options) {
+  const rows = compare({ ...comparisons[0], ours: [core], measuresHeap: false }, options);
+  return rows.filter(({ name }) => name.endsWith("whole process"));
+}
+
+function compare({ name, program, ours, peer, charts, measuresHeap }, { size, turns, log, work }) {
   const peerName = peer?.name ?? "cdk8s";
-  const measuresHeap = charts !== undefined;
   const taken = {};
   const runs = {
     ...Object.fromEntries(

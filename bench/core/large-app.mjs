@@ -1,5 +1,6 @@
-/** A program for `slipway synth`: as many Deployments as its first argument says. */
+/** A program for `slipway synth`: its arguments are the name of a program and the number of objects. */
 import * as core from "@slipway/core";
 import { programs } from "./programs.mjs";
 
-programs.deployments(core, { size: Number(process.argv[2]) }).synth();
+const [name, size] = process.argv.slice(2);
+programs[name](core, { size: Number(size) }).synth();

@@ -7,8 +7,8 @@ import { createRequire } from "node:module";
 const require = createRequire(import.meta.url);
 
 /** A Deployment without a name of its own: 1 kB of YAML. */
-function deployment(index) {
-  const labels = { "app.kubernetes.io/name": `web-${index % 100}`, tier: "frontend" };
+function deployment(index, variants = 100) {
+  const labels = { "app.kubernetes.io/name": `web-${index % variants}`, tier: "frontend" };
   return {
     apiVersion: "apps/v1",
     kind: "Deployment",
@@ -22,7 +22,7 @@ function deployment(index) {
           containers: [
             {
               name: "web",
-              image: `registry.example.com/web:1.${index % 100}.0`,
+              image: `registry.example.com/web:1.${index % variants}.0`,
               args: ["--log-level", "info"],
               ports: [{ name: "http", containerPort: 8080 }],
               env: [{ name: "MODE", value: "production" }],
@@ -60,6 +60,12 @@ export const programs = {
   /** Deployments in 40 charts, a namespace for each. */
   deployments(library, options) {
     return chartsOf(library, { ...options, count: 40, make: deployment, namespace: true }).app;
+  },
+
+  /** The same with other labels and another image in each, so that `slipway synth` has to validate them all. */
+  "distinct deployments"(library, options) {
+    const make = (index) => deployment(index, options.size);
+    return chartsOf(library, { ...options, count: 40, make, namespace: true }).app;
   },
 
   /** The same with the line of the program that makes each object. cdk8s does not know the option. */
