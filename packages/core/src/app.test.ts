@@ -220,6 +220,14 @@ describe("with a host that runs the program", () => {
     expect(runs[0]?.compile().map(({ component }) => component)).toEqual(["o"]);
   });
 
+  test("a value that was typed into the key of a Secret is not reported", () => {
+    const app = oneObject({});
+    new ApiObject(new Chart(app, "d"), "o", { apiVersion: "v1", kind: "Secret", stringData: { "pin:hunter2": "" } });
+    app.synth();
+    expect(runs[0]?.problems).toMatchObject([{ code: "INVALID_DATA_KEY", field: 'stringData["pin:***"]' }]);
+    expect(JSON.stringify(runs[0]?.problems)).not.toContain("hunter2");
+  });
+
   test("problems are handed over, not thrown", () => {
     const app = oneObject({ "a/b": "c" });
     new ApiObject(new Chart(app, "d"), "o", { ...configMap, metadata: { name: "x" }, data: { run: () => 1 } });

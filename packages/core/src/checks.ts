@@ -9,6 +9,7 @@ import {
   type JsonObject,
   type JsonValue,
   labelValue,
+  maskSecretKey,
   parseApiVersion,
   qualifiedName,
 } from "@slipway/objects";
@@ -229,7 +230,7 @@ export class ProblemSearch {
       if (!isJsonObject(map)) continue;
       for (const [key, value] of Object.entries(map)) {
         if (value === undefined || value === null) continue; // an object may come as the program gave it
-        const field = `${member}[${JSON.stringify(key)}]`;
+        const field = dataField(parts, member, key);
         const problem = dataKeyProblem(key);
         if (problem !== undefined) this.#addAt("INVALID_DATA_KEY", parts, field, problem);
         if (typeof value !== "string") {
@@ -263,6 +264,10 @@ function isList({ kind, object }: ObjectParts): boolean {
 
 function memberField(member: string, key: string): string {
   return `metadata.${member}[${JSON.stringify(key)}]`;
+}
+
+function dataField({ kind }: Identity, member: string, key: string): string {
+  return `${member}[${JSON.stringify(kind === "Secret" ? maskSecretKey(key) : key)}]`;
 }
 
 function textOf(value: unknown): string {

@@ -98,6 +98,11 @@ test("everything that is wrong is told at once, with its line", () => {
   );
 });
 
+test.for(["data", "stringData"])("a Secret value that was typed into a key of %s is refused and hidden", (member) => {
+  const secret = { apiVersion: "v1", kind: "Secret", metadata: { name: "s" }, [member]: { "password:x": null } };
+  expect(() => run(secret)).toThrow(`Secret/s: ${member}["password:***"]: a key may contain only letters`);
+});
+
 test("lists are opened, hooks of Helm are left out, equal copies become one", () => {
   const hook = { ...configMap, metadata: { name: "h", annotations: { "helm.sh/hook": "pre-install" } } };
   const { targets, notes } = run({ apiVersion: "v1", kind: "List", items: [configMap, hook] }, configMap);

@@ -21,6 +21,7 @@ import {
   jsonEquals,
   type KubernetesObject,
   lastAppliedAnnotation,
+  maskSecretKey,
   memberAt,
   normalizeSecret,
   openList,
@@ -151,6 +152,7 @@ function prepareObject({ compiled, object }: Source, context: Context): Kubernet
   const placed = withNamespace(identified, compiled, context);
   checkVersion(placed, context);
   const cleaned = withLabels(dropPlaceholderBundle(dropServerFields(placed, context), context), context);
+  if (isSecret(cleaned)) checkSecretKeys(cleaned);
   const body = withOwnField(normalizeSecret(dropAggregatedRules(cleaned)) as KubernetesObject); // only `data` changes
   checkSize(body);
   return body;
@@ -292,6 +294,19 @@ function withOwnField(object: KubernetesObject): KubernetesObject {
   const { name: _n, namespace: _s, ...own } = metadata;
   if (Object.keys(rest).length > 0 || Object.keys(own).length > 0) return object;
   return { ...object, metadata: { ...metadata, annotations: {} } };
+}
+
+/** The server would quote an invalid key in its refusal, and the key may contain the value. */
+function checkSecretKeys(secret: JsonObject): void {
+  for (const member of ["data", "stringData"]) {
+    const data = secret[member];
+    const invalid = isJsonObject(data) ? Object.keys(data).find((key) => maskSecretKey(key) !== key) : undefined;
+    if (invalid === undefined) continue;
+    throw new InputProblem(
+      `${member}["${maskSecretKey(invalid)}"]: a key may contain only letters, digits, '-', '_' and '.'. ` +
+        "In YAML, put a colon and a space between a key and its value.",
+    );
+  }
 }
 
 /** In bytes, as Kubernetes and etcd bound them. */

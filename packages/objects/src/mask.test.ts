@@ -13,6 +13,11 @@ test.for<{ rule: string; value: JsonValue; masked: JsonValue }>([
     masked: secret({ type: "Opaque", data: { a: "***", b: "***" }, stringData: { c: "***" } }),
   },
   {
+    rule: "a value that was typed into its key is hidden",
+    value: secret({ data: { "aHVudGVyMg==": null }, stringData: { "password:hunter2": null, "TOKEN=hunter2": "" } }),
+    masked: secret({ data: { "***": "***" }, stringData: { "password:***": "***", "TOKEN=***": "***" } }),
+  },
+  {
     rule: "the copy that kubectl keeps is hidden, other annotations are not",
     value: secret({ metadata: { name: "s", annotations: { [lastApplied]: '{"data":1}', b: "c" } } }),
     masked: secret({ metadata: { name: "s", annotations: { [lastApplied]: "***", b: "c" } } }),

@@ -16,10 +16,19 @@ export const MASK = "***";
 const BEFORE: string = `${MASK} (before)`;
 const AFTER: string = `${MASK} (after)`;
 
+/**
+ * Returns a key of a Secret in a form that is safe to print. A key with invalid characters may contain the value: YAML
+ * reads `{password:x}` as the key `password:x`, which becomes `password:***`.
+ */
+export function maskSecretKey(key: string): string {
+  if (/^[-.\w]*$/.test(key)) return key;
+  return `${/^[-.\w]+[:=](?=[^=])/.exec(key)?.[0] ?? ""}${MASK}`;
+}
+
 /** `kubectl apply` stores a full copy of the object here, including a Secret's data. */
 export const lastAppliedAnnotation = "kubectl.kubernetes.io/last-applied-configuration";
 
-/** `value` with all values of Secrets hidden, also of those in a List. Names of keys stay. The input is not changed. */
+/** `value` with all values of Secrets hidden, also of those in a List. Valid keys stay. The input is not changed. */
 export function maskSecrets(value: JsonValue): JsonValue {
   if (!isJsonObject(value)) return value;
   if (isSecret(value)) return maskPair(value, undefined)[0];
@@ -48,6 +57,7 @@ function maskPair(before: JsonObject, after: JsonObject | undefined): readonly [
   const right: MutableJsonObject = { ...after };
   for (const member of ["data", "stringData"]) {
     maskMembers(left, right, member, () => true);
+    for (const side of [left, right]) maskKeys(side, member);
   }
   const metadata: MutableJsonObject[] = [left, right].map((side) => {
     const present = getMember(side, "metadata");
@@ -58,6 +68,12 @@ function maskPair(before: JsonObject, after: JsonObject | undefined): readonly [
   if (isJsonObject(left.metadata)) left.metadata = leftMetadata;
   if (isJsonObject(right.metadata)) right.metadata = rightMetadata;
   return [left, right];
+}
+
+function maskKeys(secret: MutableJsonObject, member: string): void {
+  const data = getMember(secret, member);
+  if (!isJsonObject(data)) return;
+  secret[member] = Object.fromEntries(Object.entries(data).map(([key, value]) => [maskSecretKey(key), value]));
 }
 
 /** Masks the values inside `member` on both sides, or the whole member if it is not an object. */

@@ -2,6 +2,7 @@ import { type FieldError, formatFieldErrorBody } from "../field-error.ts";
 import { formatApiVersion, parseApiVersion } from "../gvk.ts";
 import { getMember, isJsonArray, isJsonObject, type JsonObject, type JsonValue } from "../json.ts";
 import { parseJson } from "../json-reader.ts";
+import { maskSecretKey } from "../mask.ts";
 import { memberAt } from "../member-at.ts";
 import type { FieldProblemOptions } from "./field-problems.ts";
 import type { FieldProblem } from "./object-problem.ts";
@@ -110,7 +111,8 @@ export function problemOf(
   error: FieldError,
   { hidesValues }: FieldProblemOptions = { hidesValues: false },
 ): FieldProblem {
-  const field = error.field === "<nil>" ? "" : error.field;
+  const path = error.field === "<nil>" ? "" : error.field;
+  const field = hidesValues ? path.replace(/(?<=^data\[).*(?=\]$)/s, maskSecretKey) : path;
   if (error.type === "FieldValueRequired") {
     const detail = error.detail === undefined || error.detail === "" ? "" : `: ${error.detail}`;
     return { code: "MISSING_FIELD", field, fact: `it is required${detail}.` };

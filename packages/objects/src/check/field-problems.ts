@@ -1,5 +1,6 @@
 import { itemPath, memberPath } from "../field-path.ts";
 import { isJsonArray, isJsonObject, type JsonObject, type JsonValue } from "../json.ts";
+import { maskSecretKey } from "../mask.ts";
 import { parseQuantity } from "../quantity.ts";
 import { shorten } from "../shorten.ts";
 import type { FieldProblem } from "./object-problem.ts";
@@ -16,6 +17,8 @@ export function fieldProblems(object: JsonObject, root: Struct, { hidesValues }:
   const problems: FieldProblem[] = [];
   const add = (code: FieldProblem["code"], field: string, fact: string): void =>
     void problems.push({ code, field, fact });
+  const shown = (path: string, key: string): string =>
+    hidesValues && !path.startsWith("metadata") ? maskSecretKey(key) : key;
 
   function check(value: JsonValue, shape: Shape, path: string): void {
     if (value === null || fits(value, shape)) return;
@@ -25,7 +28,7 @@ export function fieldProblems(object: JsonObject, root: Struct, { hidesValues }:
       for (const [index, item] of value.entries()) check(item, shape.items, itemPath(path, index));
     } else if (shape.type === "map" && shape.items !== undefined && isJsonObject(value)) {
       for (const [name, member] of Object.entries(value)) {
-        if (member !== undefined) check(member, shape.items, `${path}[${JSON.stringify(name)}]`);
+        if (member !== undefined) check(member, shape.items, `${path}[${JSON.stringify(shown(path, name))}]`);
       }
     } else {
       const fact = scalarProblem(value, shape, hidesValues);
@@ -45,7 +48,7 @@ export function fieldProblems(object: JsonObject, root: Struct, { hidesValues }:
       const meant = findMeant(name, member, struct, root);
       if (meant !== undefined) misspelled.add(meant);
       const remedy = meant === undefined ? "" : ` Did you mean ${meant}?`;
-      add("UNKNOWN_FIELD", memberPath(path, name), `there is no such field.${remedy}`);
+      add("UNKNOWN_FIELD", memberPath(path, shown(path, name)), `there is no such field.${remedy}`);
     }
     for (const name of struct.required) {
       if ((value[name] ?? null) !== null || misspelled.has(name)) continue;
