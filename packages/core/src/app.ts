@@ -229,9 +229,7 @@ export class App extends Construct {
 
   #runFor(options: OutputOptions): SynthRun {
     const writer = new CheckedWriter(this.checks);
-    const outputs = Array.from(planOutputs(this.yamlOutputType, options), (output): SynthOutput => {
-      return { name: output.name, documents: writer.handOver(output), text: output.text };
-    });
+    const outputs = Array.from(planOutputs(this.yamlOutputType, options), (output) => writer.handOver(output));
     return {
       version: 1,
       instance: INSTANCE,

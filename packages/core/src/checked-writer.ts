@@ -4,7 +4,7 @@ import { ProblemSearch } from "./checks.ts";
 import { createDocumentFormatter, joinDocuments } from "./format-documents.ts";
 import { isSortDisabled } from "./node/environment.ts";
 import type { OutputFile } from "./node/output.ts";
-import type { PlannedOutput, SynthDocument, WrittenDocument } from "./outputs.ts";
+import type { PlannedOutput, SynthDocument, SynthOutput, WrittenDocument } from "./outputs.ts";
 import type { Checks, SynthProblem } from "./problem.ts";
 import { isPlain, ObjectDocument } from "./render.ts";
 
@@ -48,10 +48,10 @@ export class CheckedWriter {
   /**
    * Returns the formatted documents for a host that writes them itself. Formatting failures are recorded as problems.
    */
-  handOver({ name, documents, isOfObjects }: PlannedOutput): WrittenDocument[] {
+  handOver({ name, documents, isOfObjects, text }: PlannedOutput): SynthOutput {
     this.#search.addOutput(name);
     const formatValue = isOfObjects ? this.#formatTree : this.#formatAny;
-    return Array.from(documents, (document) => {
+    const handed = Array.from(documents, (document) => {
       try {
         return new HandedDocument(document, this.#write(document, formatValue));
       } catch (error) {
@@ -60,6 +60,7 @@ export class CheckedWriter {
         return new HandedDocument(document, {});
       }
     });
+    return { name, documents: handed, yaml: joinTexts(handed), text };
   }
 
   *#texts(documents: Iterable<SynthDocument>, formatValue: (value: unknown) => string): Generator<string> {
@@ -86,13 +87,32 @@ export class CheckedWriter {
   }
 }
 
+const SEPARATOR = "---\n";
+
+/**
+ * Joins the texts, and replaces each with its slice of the result. A freshly formatted text is a tree of many small
+ * strings, which the garbage collector would copy for as long as the host keeps it.
+ */
+function joinTexts(documents: readonly HandedDocument[]): string | undefined {
+  const texts = documents.map(({ text }) => text);
+  if (texts.includes(undefined)) return undefined;
+  const yaml = texts.join(SEPARATOR);
+  let start = 0;
+  for (const document of documents) {
+    const end = start + (document.text?.length ?? 0);
+    document.text = yaml.slice(start, end);
+    start = end + SEPARATOR.length;
+  }
+  return yaml;
+}
+
 type Written = Pick<WrittenDocument, "source" | "text">;
 
 /** Renders the object only when its value is asked for. */
 class HandedDocument implements WrittenDocument {
   readonly path: string;
   readonly construct: IConstruct;
-  readonly text: string | undefined;
+  text: string | undefined;
   readonly source: Record<string, unknown> | undefined;
   readonly #document: SynthDocument;
 

@@ -28,6 +28,8 @@ export interface SynthOutput {
   readonly name: string;
   /** The file's documents, to be separated by `---`. Empty for an empty file. */
   readonly documents: readonly WrittenDocument[];
+  /** The texts of all documents as one stream. Absent if one of them could not be formatted. */
+  readonly yaml?: string | undefined;
   /** Literal contents to write instead of `documents`. */
   readonly text?: string | undefined;
 }

@@ -152,6 +152,52 @@ test("the path from an object to its bytes loads no YAML library", () => {
   expect([...imports.values()].flat().filter((name) => !name.startsWith("."))).toEqual([]);
 });
 
+test("earlier documents affect neither the text, the doubts nor the errors of the next", () => {
+  const scalars = [0, -0, "0", "a\nb", "\ud800", null, undefined, Number.NaN, 2 ** 60, new Date(0)];
+  const { value } = fc.letrec((tie) => ({
+    value: fc.oneof(
+      { maxDepth: 3 },
+      fc.constantFrom<unknown>(...scalars),
+      fc.array(tie("value"), { maxLength: 2 }),
+      fc.dictionary(fc.constantFrom("a", "b", "\ud800"), tie("value"), { maxKeys: 2 }),
+    ),
+  }));
+  const formatters = [
+    () => createYamlFormatter(),
+    (onDoubt: () => void) => createYamlFormatter({ lenient: true, onDoubt }),
+    (onDoubt: () => void) => createTidyYamlFormatter({ sortKeys: true, accept: () => true, onDoubt }),
+  ];
+  const documents = fc.sample(value, { numRuns: 1000, seed: 1 }).map((a) => ({ a }) as JsonObject);
+  let doubts = 0;
+  const onDoubt = (): void => {
+    doubts += 1;
+  };
+  const outcome = (format: (value: JsonObject) => unknown, document: JsonObject): string => {
+    doubts = 0;
+    try {
+      return `${format(document)} ${doubts}`;
+    } catch (error) {
+      return String(error);
+    }
+  };
+  for (const create of formatters) {
+    const used = create(onDoubt);
+    for (const document of documents) {
+      const fresh = outcome(create(onDoubt), document);
+      expect([outcome(used, document), outcome(used, document)]).toEqual([fresh, fresh]);
+    }
+  }
+});
+
+test("a formatter sees changes to a document that it has written before", () => {
+  const format = createYamlFormatter();
+  const port = { port: 1 };
+  const document = { ports: [port] };
+  format(document);
+  port.port = 2;
+  expect(format(document)).toBe("ports:\n  - port: 2\n");
+});
+
 describe("a formatter that has seen many mappings", () => {
   const names = Array.from({ length: 40 }, (_, index) => `k${index}`);
   const pick = (...indexes: readonly number[]): JsonObject =>

@@ -2,6 +2,7 @@ import { Module } from "node:module";
 import { pathToFileURL } from "node:url";
 import { SlipwayError } from "@slipway/objects";
 import { findFile, formatOf, hasModuleSyntax, isTypeScript } from "./find-file.ts";
+import { mapStacks } from "./stack.ts";
 
 /** How a program ended. */
 export type ProgramEnd =
@@ -87,7 +88,6 @@ function loadCommonJs(file: string): unknown {
 }
 
 async function loadTransformed(file: string): Promise<unknown> {
-  const { mapStacks } = await import("./stack.ts");
   const { ModuleRunner } = await import("./module-runner.ts").catch(refuseTypeScript);
   const runner = new ModuleRunner();
   mapStacks((path, line, column) => runner.locate(path, line, column));

@@ -42,12 +42,12 @@ export function appOf(run: SynthRun): object {
   return run;
 }
 
-function fileOf({ name, documents, text }: SynthOutput): OutputFile {
+function fileOf({ name, documents, yaml, text }: SynthOutput): OutputFile {
   return {
     name,
     documents: text === undefined ? documents : undefined,
     originOf: (index) => originOf(documents[index], name),
-    text: () => text ?? documents.map(textOf).join("---\n"),
+    text: () => text ?? yaml ?? documents.map(textOf).join("---\n"),
   };
 }
 

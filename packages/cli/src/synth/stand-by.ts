@@ -12,7 +12,7 @@ export async function standBy(): Promise<void> {
   loadCore();
   loadBuiltInValidation();
   findKind("apps", "v1", "Deployment");
-  await Promise.all([import("../program/module-runner.ts"), import("../program/stack.ts")]);
+  await import("../program/module-runner.ts");
   const end = (): never => process.exit();
   process.once("disconnect", end); // nobody is left who could say so
   await once(process, "message");

@@ -1,4 +1,4 @@
-import { mkdirSync, readlinkSync, realpathSync, statSync } from "node:fs";
+import { lstatSync, mkdirSync, readlinkSync, realpathSync, statSync } from "node:fs";
 import { basename, dirname, join, sep, resolve as toAbsolute } from "node:path";
 import { SlipwayError } from "@slipway/objects";
 
@@ -24,7 +24,8 @@ function isBelow(path: string, folder: string): boolean {
 /** Like `realpathSync`, but also handles missing paths and dangling links. */
 function realPath(path: string): string {
   try {
-    return realpathSync(path);
+    // Output files are often new, and an exception for each would cost more than writing it.
+    if (statSync(path, { throwIfNoEntry: false }) !== undefined) return realpathSync.native(path);
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
     if ((code !== "ENOENT" && code !== "ENOTDIR") || dirname(path) === path) {
@@ -41,9 +42,9 @@ function realPath(path: string): string {
 
 function linkTarget(path: string): string | undefined {
   try {
-    return readlinkSync(path);
+    return lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink() === true ? readlinkSync(path) : undefined;
   } catch {
-    return undefined; // no link, or nothing
+    return undefined; // a parent is not a folder
   }
 }
 

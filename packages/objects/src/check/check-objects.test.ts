@@ -229,3 +229,27 @@ test("what differs from a sound object in its name alone is not looked at again"
   expect(checker.finish()).toEqual([]);
   expect(looked).toEqual([{ name: "one" }, { name: "Upper" }, { name: "longer" }, { name: "ten" }]);
 });
+
+test("a Service finds the pods of a workload that was not validated again", () => {
+  const checker = new ObjectChecker();
+  const workloads = ["one", "two"].map((name) => {
+    const labels = { app: name };
+    return deployment(
+      { selector: { matchLabels: labels }, template: { ...pod, metadata: { labels } } },
+      { metadata: { name } },
+    );
+  });
+  const services = ["two", "ten"].map((app) => object("v1", "Service", { spec: { selector: { app } } }));
+  for (const value of [...workloads, ...services]) checker.addWritten({ value, text: formatYamlDocument(value) });
+  expect(checker.finish()).toMatchObject([{ code: "UNMATCHED_SELECTOR", index: 3 }]);
+});
+
+test("a value that was typed into a key of a Secret is not reported", () => {
+  const secrets = [{ "pin:hunter2": null }, { stringData: { "pin:hunter2": 1 } }, { data: { "pin:hunter2": null } }];
+  const problems = checkObjects(
+    secrets.map((members) => object("v1", "Secret", members)),
+    { findErrors: () => [{ type: "FieldValueInvalid", field: "data[pin:hunter2]", value: "pin:hunter2" }] },
+  );
+  expect(problems.map(({ field }) => field)).toEqual(secrets.map(() => expect.stringContaining("pin:***")));
+  expect(JSON.stringify(problems)).not.toContain("hunter2");
+});

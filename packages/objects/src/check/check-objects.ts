@@ -9,7 +9,7 @@ import { findKind, type KindFinding } from "./find-kind.ts";
 import type { FieldProblem, ObjectProblem } from "./object-problem.ts";
 import { PodSelectors } from "./pod-selectors.ts";
 import { fits, type Shape, structOf } from "./shape.ts";
-import { SoundObjects } from "./sound-objects.ts";
+import { type SoundKey, SoundObjects } from "./sound-objects.ts";
 
 export type FindErrors = (object: JsonObject, kind: KubernetesKind) => readonly FieldError[];
 
@@ -80,18 +80,18 @@ export class ObjectChecker {
   addWritten(written: WrittenObject): void {
     const object = written.source ?? written.value;
     const key = isJsonObject(object) ? this.#sound.keyOf(object, written.text) : undefined;
-    if (this.#sound.has(key)) {
-      this.#selectors.add({ object: object as JsonObject, index: this.#count });
+    if (key !== undefined && this.#sound.has(key)) {
+      this.#selectors.addPods(object as JsonObject);
       this.#count += 1;
     } else this.#addNext(written.value, key);
   }
 
-  #addNext(object: unknown, key: string | undefined): void {
+  #addNext(object: unknown, key: SoundKey | undefined): void {
     if (isJsonObject(object)) this.#add({ object, index: this.#count }, key);
     this.#count += 1;
   }
 
-  #add(subject: Subject, key: string | undefined): void {
+  #add(subject: Subject, key: SoundKey | undefined): void {
     const { object, index } = subject;
     if (isList(object)) {
       for (const item of object.items) if (isJsonObject(item)) this.#add({ object: item, index }, undefined);
@@ -105,11 +105,12 @@ export class ObjectChecker {
       this.#selectors.addUnknown(object);
     }
     if (finding.is !== "of Kubernetes" || shape === undefined) return;
-    if (this.#isSound(subject, finding.kind, shape)) this.#sound.add(key);
+    const isSound = this.#isSound(subject, finding.kind, shape);
     if (!finding.kind.namespaced) this.#checkNamespace(subject);
     if (finding.kind.kind === "CustomResourceDefinition") this.#customKinds.define(object);
     const mismatch = this.#selectors.add(subject);
     if (mismatch !== undefined) this.#report(subject, { code: "UNMATCHED_SELECTOR", ...mismatch });
+    else if (isSound && key !== undefined) this.#sound.add(key);
   }
 
   /** Returns the facts shared by all objects of a kind. */

@@ -57,6 +57,8 @@ interface Selecting<Subject> {
 /** Checks the selectors in a set of built-in objects against the pods that the set creates. */
 export class PodSelectors<Subject extends { readonly object: JsonObject }> {
   readonly #pods = new PodLabels();
+  /** Objects that create pods. Their labels are indexed only if another object selects pods. */
+  readonly #owners: JsonObject[] = [];
   readonly #selecting: Selecting<Subject>[] = [];
 
   /** @returns A problem if the object does not select its own pods, which a cluster would reject. */
@@ -65,11 +67,9 @@ export class PodSelectors<Subject extends { readonly object: JsonObject }> {
     const other = otherSelectors.get(object.kind);
     const found = other && selectorAt(object, other);
     if (found !== undefined) this.#selecting.push({ subject, namespace: namespaceOf(object), ...found });
-    const path = makers.get(object.kind);
-    if (path === undefined) return undefined;
-    const labels = memberAt(object, path);
-    const pod = isJsonObject(labels) ? labels : {};
-    this.#pods.add(namespaceOf(object), object, pod);
+    if (!makers.has(object.kind)) return undefined;
+    this.addPods(object);
+    const pod = podLabelsOf(object);
     const own = ownSelectors.get(object.kind);
     const selected = own && selectorAt(object, own);
     if (selected === undefined || selectorMatches(selected.selector, pod)) return undefined;
@@ -79,6 +79,11 @@ export class PodSelectors<Subject extends { readonly object: JsonObject }> {
     return { subject, field: selected.field, fact };
   }
 
+  /** Records the pods of a workload without checking its own selector. */
+  addPods(owner: JsonObject): void {
+    this.#owners.push(owner);
+  }
+
   /** Records that an unknown controller may create pods for `object`. */
   addUnknown(object: JsonObject): void {
     this.#pods.expectOthers(namespaceOf(object));
@@ -86,6 +91,8 @@ export class PodSelectors<Subject extends { readonly object: JsonObject }> {
 
   /** Yields the selectors that match no pod. A cluster accepts these. */
   *findUnmatched(): Generator<SelectorProblem<Subject>> {
+    if (this.#selecting.length === 0) return;
+    for (const owner of this.#owners.splice(0)) this.#pods.add(namespaceOf(owner), owner, podLabelsOf(owner));
     for (const { subject, namespace, selector: wanted, field } of this.#selecting) {
       const missed = this.#pods.findMissed(namespace, wanted);
       if (missed === undefined) continue;
@@ -97,6 +104,11 @@ export class PodSelectors<Subject extends { readonly object: JsonObject }> {
       yield { subject, field, fact: `${formatSelector(wanted)} selects none of the pods here.${hint}` };
     }
   }
+}
+
+function podLabelsOf(owner: JsonObject): JsonObject {
+  const labels = memberAt(owner, makers.get(owner.kind) ?? []);
+  return isJsonObject(labels) ? labels : {};
 }
 
 /** `undefined` for an empty one, which selects everything or nothing. */
