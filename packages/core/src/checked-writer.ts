@@ -1,4 +1,4 @@
-import { createTidyYamlFormatter, type JsonObject, SlipwayError } from "@slipway/objects";
+import { createTidyYamlFormatter, type JsonObject, SlipwayError } from "@slipway/objects/compose";
 import type { IConstruct } from "constructs";
 import { ProblemSearch } from "./checks.ts";
 import { createDocumentFormatter, joinDocuments } from "./format-documents.ts";

@@ -12,7 +12,7 @@ import {
   maskSecretKey,
   parseApiVersion,
   qualifiedName,
-} from "@slipway/objects";
+} from "@slipway/objects/compose";
 import { hooksOf } from "./helm-hooks.ts";
 import { describeMaker, type Maker } from "./maker.ts";
 import type { SynthDocument } from "./outputs.ts";

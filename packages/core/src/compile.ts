@@ -1,4 +1,4 @@
-import { type Compiled, createValue, type JsonValue, parseApiVersion, sort } from "@slipway/objects";
+import { type Compiled, createValue, type JsonValue, parseApiVersion, sort } from "@slipway/objects/compose";
 import { hooksOf } from "./helm-hooks.ts";
 import { locationOf } from "./origin.ts";
 import type { SynthDocument } from "./outputs.ts";

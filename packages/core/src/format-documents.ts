@@ -7,7 +7,7 @@ import {
   type JsonValue,
   referenceOf,
   SlipwayError,
-} from "@slipway/objects";
+} from "@slipway/objects/compose";
 import type { Tags } from "yaml";
 import { yamlLibrary } from "./node/yaml-library.ts";
 import { surveyForYaml } from "./yaml-survey.ts";

@@ -1,4 +1,4 @@
-import { getMember, isJsonObject } from "@slipway/objects";
+import { getMember, isJsonObject } from "@slipway/objects/compose";
 
 /** @see Helm, pkg/release: what makes an object a hook */
 const HOOK_ANNOTATION = "helm.sh/hook";

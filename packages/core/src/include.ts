@@ -1,4 +1,4 @@
-import { type JsonObject, SlipwayError } from "@slipway/objects";
+import { type JsonObject, SlipwayError } from "@slipway/objects/compose";
 import { createYamlReader, type Manifest } from "@slipway/objects/yaml-reader";
 import { Construct } from "constructs";
 import { ApiObject, type ApiObjectProps } from "./api-object.ts";

@@ -1,4 +1,4 @@
-import { SlipwayError } from "@slipway/objects";
+import { SlipwayError } from "@slipway/objects/compose";
 import type { IConstruct } from "constructs";
 import { API_OBJECT, CHART, isMarked } from "./marker.ts";
 import { chartOf, findAll, isIndexLike } from "./tree.ts";

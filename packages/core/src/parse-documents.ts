@@ -1,4 +1,4 @@
-import { SlipwayError } from "@slipway/objects";
+import { SlipwayError } from "@slipway/objects/compose";
 import { createYamlReader, nestsFarBeyond } from "@slipway/objects/yaml-reader";
 import { yamlLibrary } from "./node/yaml-library.ts";
 

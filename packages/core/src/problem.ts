@@ -1,4 +1,4 @@
-import { SlipwayError } from "@slipway/objects";
+import { SlipwayError } from "@slipway/objects/compose";
 
 /** The checks that run during synthesis. */
 export type CheckCode =

@@ -1,4 +1,4 @@
-import { byCodeUnit } from "@slipway/objects";
+import { byCodeUnit } from "@slipway/objects/compose";
 
 export interface SanitizeOptions {
   /**

@@ -92,8 +92,8 @@ export type {
   WriteOptions,
 } from "./kube-client.ts";
 export { openList } from "./list.ts";
-export { isEmptySelector, selectorMatches } from "./match-labels.ts";
 export { lastAppliedAnnotation, MASK, maskSecretKey, maskSecretPair, maskSecrets } from "./mask.ts";
+export { isEmptySelector, selectorMatches } from "./match-labels.ts";
 export { memberAt } from "./member-at.ts";
 export type { MergePatchOptions } from "./merge-patch.ts";
 export { mergePatch } from "./merge-patch.ts";

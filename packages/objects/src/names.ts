@@ -60,6 +60,11 @@ function tooLong(value: string, maxBytes: number, unit: "bytes" | "characters"):
   return utf8Length(value) > maxBytes ? [`must be no more than ${maxBytes} ${unit}`] : [];
 }
 
+/** A shortcut for valid names. All patterns match only ASCII, so characters count as bytes. */
+function passes(value: string, maxBytes: number, { pattern }: Syntax): boolean {
+  return value.length <= maxBytes && pattern.test(value);
+}
+
 function mismatches(value: string, { pattern, mismatch }: Syntax): string[] {
   return pattern.test(value) ? [] : [mismatch];
 }
@@ -74,6 +79,7 @@ export function dns1123Label(value: string): string[] {
 
 /** Like {@link dns1123Label}, for dot-separated labels. Used for the names of most kinds and all custom resources. */
 export function dns1123Subdomain(value: string): string[] {
+  if (passes(value, 253, syntaxes.dns1123Subdomain)) return [];
   return [...tooLong(value, 253, "characters"), ...mismatches(value, syntaxes.dns1123Subdomain)];
 }
 
@@ -84,6 +90,7 @@ export function dns1035Label(value: string): string[] {
 
 /** Validates a label key: `name` or `prefix/name`, where the prefix is a DNS subdomain. */
 export function qualifiedName(value: string): string[] {
+  if (passes(value, 63, syntaxes.labelKey)) return [];
   const parts = value.split("/");
   if (parts.length > 2) {
     const prefix = "with an optional DNS subdomain prefix and '/' (e.g. 'example.com/MyName')";
@@ -107,6 +114,7 @@ function prefixProblems(prefix: string): string[] {
 
 /** Validates a label value. The empty string is valid. */
 export function labelValue(value: string): string[] {
+  if (passes(value, 63, syntaxes.labelValue)) return [];
   return [...tooLong(value, 63, "bytes"), ...mismatches(value, syntaxes.labelValue)];
 }
 

@@ -1,3 +1,4 @@
+import { BoundedCache } from "./bounded-cache.ts";
 import { endOfText } from "./end-of-text.ts";
 import { SlipwayError } from "./errors.ts";
 
@@ -51,11 +52,25 @@ const NANO = -9;
 /** The cap for quantities with a binary suffix. */
 const MAX_INT64 = 2n ** 63n - 1n;
 
+/** Decoding, defaulting and validation parse the same few amounts many times for each pod. */
+const parsed = new BoundedCache<Quantity>(65_536);
+/** V8 may store a longer text as a slice, which would keep a whole request body in memory. */
+const MAX_CACHED_LENGTH = 12;
+
 /**
  * A quantity as Kubernetes reads it: `100m`, `1.5Gi`, `12e6`.
  * @throws {SlipwayError} `INVALID_QUANTITY`, in Kubernetes' words.
  */
 export function parseQuantity(text: string): Quantity {
+  let quantity = parsed.get(text);
+  if (quantity === undefined) {
+    quantity = readQuantity(text);
+    if (text.length <= MAX_CACHED_LENGTH) parsed.set(text, quantity);
+  }
+  return quantity;
+}
+
+function readQuantity(text: string): Quantity {
   const [, sign, whole, fraction = "", suffix] = text === "" ? [] : (syntax.exec(text) ?? []);
   if (sign === undefined || whole === undefined || suffix === undefined) throw invalidQuantity(WRONG_FORMAT);
   if (whole.length + fraction.length > MAX_DIGITS) throw invalidQuantity(WRONG_NUMBER);

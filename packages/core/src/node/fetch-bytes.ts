@@ -1,5 +1,5 @@
 import type { MessagePort } from "node:worker_threads";
-import { SlipwayError } from "@slipway/objects";
+import { SlipwayError } from "@slipway/objects/compose";
 
 export interface FetchOptions {
   /** Names the URL in errors. */

@@ -1,6 +1,6 @@
 import { isUtf8 } from "node:buffer";
 import type { SpawnSyncReturns } from "node:child_process";
-import { SlipwayError } from "@slipway/objects";
+import { SlipwayError } from "@slipway/objects/compose";
 import { formatDocuments } from "../format-documents.ts";
 import { _child_process } from "./child-process.ts";
 import { withTemporaryFolder } from "./temporary-folder.ts";

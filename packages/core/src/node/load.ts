@@ -1,6 +1,6 @@
 import { isUtf8 } from "node:buffer";
 import { readFileSync, type Stats, statSync } from "node:fs";
-import { SlipwayError } from "@slipway/objects";
+import { SlipwayError } from "@slipway/objects/compose";
 import { fetchBytes } from "./fetch-bytes.ts";
 
 export interface LoadOptions {

@@ -1,6 +1,6 @@
 import { lstatSync, mkdirSync, readlinkSync, realpathSync, statSync } from "node:fs";
 import { basename, dirname, join, sep, resolve as toAbsolute } from "node:path";
-import { SlipwayError } from "@slipway/objects";
+import { SlipwayError } from "@slipway/objects/compose";
 
 /**
  * Resolves `name` within the output folder, following symbolic links.
