@@ -10,6 +10,7 @@ const [name, ...args] = process.argv.slice(2);
 process.exitCode = name === "synth" ? await runSynth() : await runMain();
 
 async function runSynth(): Promise<number> {
+  quietly(() => createRequire(import.meta.url)("./synth/synth-alone.js")); // loads its modules faster than `import`
   const { synthAlone } = await import("./synth/synth-alone.ts");
   return synthAlone(args);
 }
