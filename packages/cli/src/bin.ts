@@ -10,7 +10,7 @@ const [name, ...args] = process.argv.slice(2);
 process.exitCode = name === "synth" ? await runSynth() : await runMain();
 
 async function runSynth(): Promise<number> {
-  quietly(() => createRequire(import.meta.url)("./synth/synth-alone.js")); // loads its modules faster than `import`
+  preload("./synth/synth-alone.js");
   const { synthAlone } = await import("./synth/synth-alone.ts");
   return synthAlone(args);
 }
@@ -18,9 +18,13 @@ async function runSynth(): Promise<number> {
 async function runMain(): Promise<number> {
   if (name === "dev" || name === "serve") {
     keepHeapSmall();
-    // A server has hundreds of modules. `require` reads them without the thread pool round trips that `import` makes for each.
-    quietly(() => createRequire(import.meta.url)(`./commands/${name}.js`));
+    preload(`./commands/${name}.js`);
   }
   const [{ processHost }, { main }] = await Promise.all([import("./host.ts"), import("./main.ts")]);
   return main(process.argv.slice(2), processHost());
+}
+
+/** A command has hundreds of modules. `require` reads them without the thread pool round trips that `import` makes for each. */
+function preload(module: string): void {
+  quietly(() => createRequire(import.meta.url)(module));
 }
