@@ -58,6 +58,18 @@ test.for(["embedded", "remote"] as const)(
   },
 );
 
+test("the watches of a namespace share their Options, also after one of them has ended", async () => {
+  const { platform, watch } = await start("embedded");
+  const query = "fieldSelector=metadata.name%3Dvmdisk";
+  const first = platform.stream(`${options}?watch=true&${query}`)[Symbol.asyncIterator]();
+  const added = await first.next();
+  const next = watch(query);
+  expect(await next()).toEqual(added.value); // computing it again would give another resourceVersion
+  await first.return?.(undefined);
+  await platform.request("POST", applicationPath("vmdisks", "tenant-a"), { body: { metadata: { name: "a" } } });
+  expect(await next()).toHaveProperty("type", "MODIFIED");
+});
+
 test("only the first read reaches the cluster, whichever tenant reads next", async () => {
   const { platform, list, watch } = await start("remote");
   await platform.request("GET", options);

@@ -15,20 +15,23 @@ interface Reporter {
   readonly client: KubeClient;
   readonly host: ServerHost;
   readonly signal: AbortSignal;
+  /** The last message sent for each definition, which the object being reported may not show yet. */
+  readonly sent: Map<string, string>;
 }
 
 /** Writes the status, and records an Event if there is anything new to report. */
 export async function reportStatus(
   object: KubernetesObject,
   { problems, warnings }: ReadDefinition,
-  { client, host, signal }: Reporter,
+  { client, host, signal, sent }: Reporter,
 ): Promise<void> {
   const { name = "" } = object.metadata;
   const before = conditionOf(object);
   const isRight = problems.length === 0;
   const status = isRight ? "True" : "False";
   const message = isRight ? ["the kind is served", ...warnings].join("; ") : problems.join("; ");
-  if (before?.status === status && before.message === message) return;
+  if (before?.status === status && before.message === message && (sent.get(name) ?? message) === message) return;
+  sent.set(name, message);
   const now = formatTime(host.now());
   const lastTransitionTime = before?.status === status ? before.lastTransitionTime : now;
   const reason = isRight ? "Served" : "Refused";

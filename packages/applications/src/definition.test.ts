@@ -95,6 +95,10 @@ function withSchema(root: JsonObject, a: JsonObject = {}) {
 
 test.for<readonly [flaw: string, root: JsonObject, property: JsonObject, valid: JsonValue]>([
   ["$schema", { $schema: "x", required: ["setByTheChart"] }, {}, 1],
+  ["an invalid default", { $schema: "x" }, { properties: { b: { type: "integer", default: "2" } } }, {}],
+  ["a lookahead", { $schema: "x" }, { type: "string", pattern: "^(?!x)" }, "a"],
+  ["a format of JSON Schema", { $schema: "x" }, { type: "string", format: "duration" }, "P1Y"],
+  ["prefixItems", { $schema: "x" }, { type: "array", prefixItems: [{}], items: { type: "integer" } }, ["a", 1]],
   ["$ref", {}, ref, { b: 1 }],
   ["$ref in not", {}, { not: ref }, 1],
   ["$ref in oneOf", {}, { oneOf: [ref, ref] }, 1],

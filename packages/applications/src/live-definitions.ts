@@ -107,6 +107,7 @@ class ServedDefinitions {
   /** Deleted definitions that still have applications, by name. */
   readonly #retired = new Map<string, ServedDefinition>();
   readonly #saved: SavedDefinitions;
+  readonly #sentMessages = new Map<string, string>();
   #restored: readonly KubernetesObject[] = [];
   #hasBegun = false;
   #lastReport: Promise<void> = Promise.resolve();
@@ -171,6 +172,7 @@ class ServedDefinitions {
   deleted({ metadata: { name = "" } }: KubernetesObject): void {
     const served = this.#known.get(name)?.served ?? this.#retired.get(name);
     this.#known.delete(name);
+    this.#sentMessages.delete(name);
     if (served === undefined) this.#drop(name);
     else void this.#retire(served);
   }
@@ -269,7 +271,11 @@ class ServedDefinitions {
     const served = found.length === 0 && definition !== undefined ? { ...definition, source: object } : before;
     this.#known.set(name, { object, served, problems: found });
     const report = () =>
-      reportStatus(object, { problems: found, warnings }, { ...this.#options, signal: this.#signal });
+      reportStatus(
+        object,
+        { problems: found, warnings },
+        { ...this.#options, signal: this.#signal, sent: this.#sentMessages },
+      );
     // Concurrent requests would open one connection for each definition, and could overtake each other.
     this.#lastReport = this.releases.isRemote ? this.#lastReport.then(report) : report();
     const hasOtherNames = before !== undefined && (before.kind !== served?.kind || before.plural !== served.plural);

@@ -88,6 +88,8 @@ function sanitize(schema: JsonObject): JsonObject {
     if (published !== undefined) setMember(result, keyword, published);
     if (keyword === "type") Object.assign(result, oneType(isJsonArray(value) ? value : [value]));
   }
+  // Next to `prefixItems`, `items` describes only the items that follow.
+  if (schema.prefixItems !== undefined) result.items = { "x-kubernetes-preserve-unknown-fields": true };
   const allowsAny = schema.additionalProperties === true;
   if (allowsAny || isJsonArray(schema.items) || openingKeywords.some((keyword) => schema[keyword] !== undefined)) {
     result["x-kubernetes-preserve-unknown-fields"] = true;

@@ -148,8 +148,8 @@ export function goType(value: JsonValue): string {
   return typeof value === "string" ? "string" : "number";
 }
 
-function specErrors({ schema }: Definition, spec: JsonValue | undefined): FieldError[] {
-  const errors = schema === undefined ? [] : validate(withDefaults(spec, schema), schema, "spec");
+function specErrors({ enforced }: Definition, spec: JsonValue | undefined): FieldError[] {
+  const errors = enforced === undefined ? [] : validate(withDefaults(spec, enforced), enforced, "spec");
   collectPlatformKeys(spec, "spec", errors);
   return errors;
 }

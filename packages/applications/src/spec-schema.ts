@@ -22,8 +22,10 @@ export const schemaField = "spec.application.openAPISchema";
 export interface SpecSchema {
   /** The schema as written, for publishing. Absent if the kind has none. */
   readonly rawSchema?: JsonObject | undefined;
-  /** What specs are validated against. Absent if there is no usable schema. */
+  /** Absent if there is no usable schema. */
   readonly schema?: StructuralSchema | undefined;
+  /** What specs are validated against: `schema`, or as much of a partial one as is safe to enforce. */
+  readonly enforced?: StructuralSchema | undefined;
   /**
    * Whether unsupported keywords, such as `$ref`, were left out of `schema`. A partial schema only validates the values
    * that are present: its defaults are not shown, as in Cozystack, and no field is required or unknown.
@@ -79,18 +81,22 @@ function compile(rawSchema: JsonObject): ReadSchema {
       ),
     };
   }
-  const schema = isPartial ? loosen(usable.schema) : usable.schema;
+  const { schema } = usable;
+  const enforced = isPartial ? loosen(schema) : schema;
   // Chart schemas rarely set the limits that a cost estimate needs, so cost is enforced during evaluation only.
   const wrongRules = findRuleProblems(schema, schemaField, false).filter((each) => each.type !== "FieldValueForbidden");
   const findings = [...whole.errors.map(unsupportedKeyword), ...wrongRules.map(wrongRule)];
-  return { rawSchema, schema, isPartial, rules: readRules(schema, "spec", "skip"), findings };
+  return { rawSchema, schema, enforced, isPartial, rules: readRules(schema, "spec", "skip"), findings };
 }
 
-/** Removes the constraints that could refuse a valid value once other keywords are missing. */
+/** Removes the constraints that could refuse a valid value once other keywords are missing, or that differ in JSON Schema. */
 function loosen(schema: StructuralSchema): StructuralSchema {
   const { properties, items, additionalProperties: others, preserveUnknownFields, allOf, anyOf, oneOf } = schema;
   return {
     ...schema,
+    default: undefined,
+    format: undefined,
+    pattern: schema.pattern?.problem === undefined ? schema.pattern : undefined,
     required: [],
     properties: new Map(Array.from(properties, ([name, property]) => [name, loosen(property)])),
     additionalProperties: typeof others === "object" && !preserveUnknownFields ? loosen(others) : undefined,

@@ -7,12 +7,13 @@ import {
   type KubernetesObject,
   memberAt,
   notFound,
+  parseQuantity,
 } from "@slipway/objects";
 import { isKindAbsent } from "@slipway/objects/cluster";
 import { type Definition, definitionKind, examineDefinition } from "../definition.ts";
-import { applicationGroup, applicationName } from "../derived-names.ts";
+import { applicationGroup, applicationLabels, applicationName } from "../derived-names.ts";
 import { defaultReleaseFlags } from "../release-flags.ts";
-import { belongsTo, releaseKind, storedValues } from "../releases/release.ts";
+import { releaseKind, storedValues } from "../releases/release.ts";
 import { shownSpec } from "../values.ts";
 
 /** One choice that a form offers. */
@@ -69,13 +70,7 @@ const sources: Readonly<Record<string, (inputs: OptionInputs) => Promise<readonl
       return isDefault ? { value, label: `${value} (default)`, default: true } : { value };
     });
   },
-  async storagepool({ listHere }) {
-    const volumes = (await listHere(releaseKind)).map((release) => memberAt(storedValues(release), "volume"));
-    const zones = volumes.flatMap((volume) => Object.values(objectAt(volume, "zones")));
-    return [...volumes, ...zones].flatMap((holder) =>
-      Object.keys(objectAt(holder, "pools")).map((value) => ({ value })),
-    );
-  },
+  storagepool: async ({ listHere }) => (await listHere(releaseKind)).flatMap(poolsOf),
   vmdisk: disks,
 };
 
@@ -88,29 +83,55 @@ export async function optionItems(source: string, inputs: OptionInputs): Promise
   return [...new Map(found.map((item) => [item.value, item])).values()].sort((a, b) => byCodeUnit(a.value, b.value));
 }
 
+/** Tenants write these values, and every change in their namespace reads them again. */
+const maxPoolsPerRelease = 100;
+const knownPools = new WeakMap<KubernetesObject, readonly Item[]>();
+
+function poolsOf(release: KubernetesObject): readonly Item[] {
+  const known = knownPools.get(release);
+  if (known !== undefined) return known;
+  const volume = memberAt(storedValues(release), "volume");
+  const holders = [volume, ...Object.values(objectAt(volume, "zones"))];
+  const all = new Set(holders.flatMap((holder) => Object.keys(objectAt(holder, "pools"))));
+  const pools = [...all].slice(0, maxPoolsPerRelease).map((value) => ({ value }));
+  knownPools.set(release, pools);
+  return pools;
+}
+
 const parsedDefinitions = new WeakMap<KubernetesObject, Definition>();
+
+function definitionOf(source: KubernetesObject): Definition {
+  const definition = parsedDefinitions.get(source) ?? examineDefinition(source, defaultReleaseFlags).draft;
+  parsedDefinitions.set(source, definition);
+  return definition;
+}
 
 /** Reads VMDisks from their releases, so that the server does not have to watch itself through the cluster. */
 async function disks({ list, listHere }: OptionInputs): Promise<readonly Item[]> {
   const source = (await list(definitionKind)).find((each) => textAt(each, "spec", "application", "kind") === "VMDisk");
-  if (source === undefined) throw notFound({ group: applicationGroup, resource: "vmdisks" }, "");
-  const definition = parsedDefinitions.get(source) ?? examineDefinition(source, defaultReleaseFlags).draft;
-  parsedDefinitions.set(source, definition);
-  const { prefix } = definition.release;
-  return (await listHere(releaseKind))
-    .filter((release) => belongsTo(definition, release) && nameOf(release).startsWith(prefix))
-    .map((release) => {
-      const value = applicationName(prefix, nameOf(release));
-      const size = textAt(shownSpec(definition, storedValues(release)), "storage");
-      return size === "" ? { value } : { value, label: `${value} (${size})` };
-    });
+  const definition = source && definitionOf(source);
+  // The labels stay valid when a definition is deleted or waits for a new prefix, and its disks are still served.
+  const releases = (await listHere(releaseKind)).filter(
+    ({ metadata: { labels = {} } }) =>
+      labels[applicationLabels.kind] === "VMDisk" && labels[applicationLabels.group] === applicationGroup,
+  );
+  if (definition === undefined && releases.length === 0)
+    throw notFound({ group: applicationGroup, resource: "vmdisks" }, "");
+  return releases.map((release) => {
+    const labelled = release.metadata.labels?.[applicationLabels.name];
+    const value = labelled ?? applicationName(definition?.release.prefix ?? "", nameOf(release));
+    const values = storedValues(release);
+    const size = textAt(definition === undefined ? values : shownSpec(definition, values), "storage");
+    return size === "" ? { value } : { value, label: `${value} (${size})` };
+  });
 }
 
 /** The devices that virtual machines may use, and how many there are on which nodes. */
 async function gpus({ list }: OptionInputs): Promise<readonly Item[]> {
-  const [kubevirt] = await list(kindOf("kubevirt.io", "v1", "KubeVirt"), "cozy-kubevirt").catch((cause: unknown) => {
+  const kubevirts = await list(kindOf("kubevirt.io", "v1", "KubeVirt"), "cozy-kubevirt").catch((cause: unknown) => {
     throw new Error(`list kubevirts: ${reasonOf(cause)}`, { cause });
   });
+  const [kubevirt] = kubevirts.toSorted((a, b) => byCodeUnit(nameOf(a), nameOf(b)));
   const permitted = memberAt(kubevirt, "spec", "configuration", "permittedHostDevices");
   const devices = ["pciHostDevices", "mediatedDevices"].flatMap((name) => {
     const listed = memberAt(permitted, name);
@@ -120,7 +141,7 @@ async function gpus({ list }: OptionInputs): Promise<readonly Item[]> {
   return devices.flatMap((value) => {
     if (typeof value !== "string") return [];
     const counts = nodes
-      .map((node) => ({ node: nameOf(node), count: Number(memberAt(node, "status", "allocatable", value) ?? 0) }))
+      .map((node) => ({ node: nameOf(node), count: allocatable(node, value) }))
       .filter(({ count }) => count > 0)
       .sort((a, b) => byCodeUnit(a.node, b.node));
     const total = counts.reduce((sum, { count }) => sum + count, 0);
@@ -130,6 +151,11 @@ async function gpus({ list }: OptionInputs): Promise<readonly Item[]> {
         : `${total} available on ${counts.map(({ node }) => node).join(", ")}`;
     return { value, description };
   });
+}
+
+function allocatable(node: KubernetesObject, device: string): number {
+  const { unscaled, exponent } = parseQuantity(textAt(node, "status", "allocatable", device) || "0");
+  return Number(unscaled) * 10 ** exponent;
 }
 
 /** Whether a source failed only because the cluster does not have one of its kinds. */

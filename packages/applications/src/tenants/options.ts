@@ -9,14 +9,18 @@ import {
   type WatchRequest,
 } from "@slipway/apiserver";
 import { expired, type GroupVersionKind, internalError, jsonEquals, type KubernetesObject } from "@slipway/objects";
-import { abortScope, pause, untilAborted } from "@slipway/objects/cluster";
+import { type AbortScope, abortScope, pause, untilAborted } from "@slipway/objects/cluster";
 import { KindCache, type KindCacheOptions, retryMs } from "./kind-cache.ts";
 import { apiVersion, group } from "./names.ts";
 import { isNotInstalled, type OptionInputs, optionItems, optionSources, reasonOf } from "./option-sources.ts";
 
-interface Watcher {
-  readonly namespace: string;
-  /** Makes the watch recompute its Options. */
+/** The current Options of a namespace, shared by all its watches. */
+interface Feed {
+  readonly mirror: MirroredObjects;
+  readonly filled: Promise<void>;
+  readonly life: AbortScope;
+  watches: number;
+  /** Recomputes the Options. */
   wake(): void;
 }
 
@@ -29,7 +33,7 @@ interface Watcher {
 export class Options implements ObjectReader, Disposable {
   readonly #options: KindCacheOptions;
   readonly #caches = new Map<string, KindCache>();
-  readonly #watchers = new Set<Watcher>();
+  readonly #feeds = new Map<string, Feed>();
   readonly #life = abortScope();
   #version = 0;
 
@@ -60,14 +64,27 @@ export class Options implements ObjectReader, Disposable {
       throw expired("a watch of Options cannot be resumed; list again and watch from there");
     }
     const { signal, end } = abortScope([caller.signal, this.#life.signal]);
-    const mirror = newMirror(() => this.#version);
+    const feed = this.#feeds.get(request.namespace) ?? this.#openFeed(request.namespace);
+    feed.watches++;
     try {
-      await untilAborted(this.#refresh(mirror, request.namespace), signal);
-      void this.#keepFresh(mirror, request.namespace, signal);
-      yield* mirror.reader.watch({ ...caller, signal }, request);
+      await untilAborted(feed.filled, signal);
+      yield* feed.mirror.reader.watch({ ...caller, signal }, request);
     } finally {
       end();
+      if (--feed.watches === 0) {
+        feed.life.end();
+        this.#feeds.delete(request.namespace);
+      }
     }
+  }
+
+  #openFeed(namespace: string): Feed {
+    const mirror = newMirror(() => this.#version);
+    const filled = this.#refresh(mirror, namespace);
+    const feed: Feed = { mirror, filled, life: abortScope(this.#life.signal), watches: 0, wake: () => {} };
+    this.#feeds.set(namespace, feed);
+    void filled.then(() => this.#keepFresh(feed, namespace));
+    return feed;
   }
 
   [Symbol.dispose](): void {
@@ -76,15 +93,14 @@ export class Options implements ObjectReader, Disposable {
   }
 
   /** Refreshes after each change, and periodically to retry unavailable sources. Changes during a refresh are coalesced. */
-  async #keepFresh(mirror: MirroredObjects, namespace: string, signal: AbortSignal): Promise<void> {
+  async #keepFresh(feed: Feed, namespace: string): Promise<void> {
+    const { signal } = feed.life;
     while (!signal.aborted) {
       const unchanged = abortScope(signal);
-      const watcher = { namespace, wake: unchanged.end };
-      this.#watchers.add(watcher);
-      await this.#refresh(mirror, namespace);
+      feed.wake = unchanged.end;
+      await this.#refresh(feed.mirror, namespace);
       await pause(retryMs, unchanged.signal);
       unchanged.end();
-      this.#watchers.delete(watcher);
     }
   }
 
@@ -135,7 +151,7 @@ export class Options implements ObjectReader, Disposable {
     if (known !== undefined) return known;
     const fieldSelector = shared ? `metadata.namespace=${shared}` : undefined;
     const cache = new KindCache({ kind, fieldSelector }, this.#options, (changed) => {
-      for (const { namespace, wake } of this.#watchers)
+      for (const [namespace, { wake }] of this.#feeds)
         if (changed === undefined || changed === (shared ?? namespace)) wake();
     });
     this.#caches.set(key, cache);
