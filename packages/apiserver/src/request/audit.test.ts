@@ -134,3 +134,13 @@ test.for<[string, JsonValue, string]>([
   const open = () => auditLog({ policy: wrong, now: () => new Date(), write: () => {} });
   expect(open).toThrow(`the audit policy cannot be used: ${why}`);
 });
+
+test("a client cannot make the metadata of an event large", async () => {
+  const [path, name] = ["/api/v1/namespaces/default/configmaps", "x".repeat(50_000)];
+  const events = await eventsOf(
+    [{ level: "Metadata" }],
+    ["POST", path, { body: { metadata: { name } } }],
+    ["GET", `${path}/${name}`, { headers: { "user-agent": name, "audit-id": name } }],
+  );
+  expect(events.map((event) => JSON.stringify(event).length < 12_000)).toEqual([true, true]);
+});

@@ -4,6 +4,7 @@ import {
   isJsonObject,
   type JsonObject,
   type JsonValue,
+  shorten,
   type UserInfo,
 } from "@slipway/objects";
 import { type AuditRule, readAuditRules, ruleMatches } from "./audit-policy.ts";
@@ -27,6 +28,11 @@ const stage = "ResponseComplete";
 
 /** In characters. A longer event is written without its bodies. */
 const maxEventLength = 8 * 1024 * 1024;
+/** Limits what a client can put into the metadata of an event, so that a few requests cannot push other events out of a log. */
+const maxTextLength = 2_048;
+
+const brief = (text: JsonValue | undefined): string | undefined =>
+  typeof text === "string" && text !== "" ? shorten(text, maxTextLength) : undefined;
 
 /**
  * A request log that writes one audit event for each request that the policy selects. Requests for Secrets and tokens are never
@@ -57,14 +63,14 @@ function describeRequest(entry: RequestLogEntry, info: RequestInfo, now: Date): 
   const { user, sender, sourceAddress, userAgent } = entry;
   const isImpersonated = sender !== undefined && user !== undefined && sender !== user;
   return {
-    auditID: entry.auditId,
+    auditID: brief(entry.auditId),
     stage,
-    requestURI: entry.uri,
-    verb: info.verb,
+    requestURI: brief(entry.uri),
+    verb: brief(info.verb),
     user: describeUser(sender),
     impersonatedUser: isImpersonated ? describeUser(user) : undefined,
     sourceIPs: sourceAddress === "" ? undefined : [sourceAddress.replace(/:\d+$/, "").replace(/^\[|\]$/g, "")],
-    userAgent: userAgent || undefined,
+    userAgent: brief(userAgent),
     objectRef: info.isResource ? describeObject(entry, info) : undefined,
     responseStatus: describeStatus(entry, info),
     requestReceivedTimestamp: microTime(new Date(now.getTime() - entry.latencyMs)),
@@ -83,7 +89,7 @@ function describeObject(entry: RequestLogEntry, info: ResourceRequestInfo): Json
   // The URL of a create has no name.
   const name = info.name || (info.verb === "create" && (nameIn(entry.responseObject) || nameIn(entry.requestObject)));
   const described = { resource, namespace, name, apiGroup, apiVersion, subresource };
-  return Object.fromEntries(Object.entries(described).filter(([, value]) => value));
+  return Object.fromEntries(Object.entries(described).map(([field, value]) => [field, brief(value)]));
 }
 
 function nameIn(body: RequestLogEntry["requestObject"]): JsonValue | undefined {
@@ -95,8 +101,10 @@ function describeStatus({ status: code, responseObject }: RequestLogEntry, info:
   const failure = code >= 400 ? responseObject?.() : undefined;
   if (!isJsonObject(failure)) return { metadata: {}, code };
   const { status, message, reason, details } = failure;
+  const isShort = formatJson(details ?? null).length <= maxTextLength;
+  const explanation = { message: brief(message), details: isShort ? details : undefined };
   // Error messages quote values.
-  return { metadata: {}, status, reason, ...(isSensitive(info) ? {} : { message, details }), code };
+  return { metadata: {}, status, reason, ...(isSensitive(info) ? {} : explanation), code };
 }
 
 function annotationsOf(entry: RequestLogEntry, info: RequestInfo, serverUser: string): JsonObject {
@@ -107,7 +115,7 @@ function annotationsOf(entry: RequestLogEntry, info: RequestInfo, serverUser: st
     ...(isSensitive(info) ? {} : annotations),
     ...(decision && {
       "authorization.k8s.io/decision": decision.allowed ? "allow" : "forbid",
-      "authorization.k8s.io/reason": decision.reason ?? "",
+      "authorization.k8s.io/reason": brief(decision.reason) ?? "",
     }),
     ...(backendObject && { [backendObjectAnnotation]: backendObject, "slipway/backend-user": serverUser }),
   };

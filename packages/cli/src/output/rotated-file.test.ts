@@ -30,3 +30,15 @@ test.for([
   }
   expect(found).toEqual({ "audit.log": "dd", "audit-0.log": "xx", ...backups });
 });
+
+test("a deleted log returns at the next rotation", async () => {
+  const folder = await mkdtemp(join(tmpdir(), "slipway-rotation-"));
+  onTestFinished(() => rm(folder, { recursive: true }));
+  const path = join(folder, "audit.log");
+  const rotation = { maxBytes: 3, maxBackups: 0, maxAgeMs: 0, compress: false };
+  const file = await openRotatedFile(path, { rotation, now: () => new Date(), onError: () => {} });
+  await rm(path);
+  for (const text of ["aa", "bb"]) await new Promise((done) => file.write(text, done));
+  await new Promise((done) => file.end(done));
+  expect(await readFile(path, "utf8")).toBe("bb");
+});

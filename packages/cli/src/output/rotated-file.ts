@@ -38,10 +38,14 @@ export async function openRotatedFile(path: string, { rotation, now, onError }: 
     size = 0; // a failed rotation is not retried for every write
     rotatedAt = Math.max(now().getTime(), rotatedAt + 1);
     const backup = backupPath(path, rotatedAt);
-    await rename(path, backup);
-    const full = file;
-    file = await openFile();
-    await full.close();
+    try {
+      await rename(path, backup);
+    } finally {
+      // If the file was deleted, this creates it again.
+      const full = file;
+      file = await openFile();
+      await full.close();
+    }
     if (how.compress) await compress(backup);
     await removeOldBackups(path, how, rotatedAt);
   }

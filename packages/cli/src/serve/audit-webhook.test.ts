@@ -59,3 +59,12 @@ test("a silent webhook holds up neither memory nor shutdown, and every lost even
     "Audit webhook: lost 2 events: the webhook did not answer in time",
   ]);
 });
+
+test("a huge event is sent alone", async () => {
+  const { batches, write, posted } = start();
+  write("a");
+  batches.write(`"${"x".repeat(2_000_000)}"\n`);
+  write("b");
+  await vi.runAllTimersAsync();
+  expect(posted.map((batch) => String(batch).length)).toEqual([1, 2_000_000, 1]);
+});

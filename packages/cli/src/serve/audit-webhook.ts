@@ -29,6 +29,8 @@ const requestTimeoutMs = 30_000;
 const flushTimeoutMs = 10_000;
 /** In characters. Events can hold whole objects, so their number does not bound their memory. */
 const maxBufferLength = 64 * 1024 * 1024;
+/** In characters. A longer event is sent alone, so that a receiver that refuses it does not refuse others with it. */
+const maxBatchLength = 1_000_000;
 
 /** The backend of `--audit-webhook-config-file`. Disposing it sends the remaining events. */
 export async function openAuditWebhook(
@@ -99,7 +101,7 @@ export class AuditBatches implements AuditSink {
 
   #isDue(): boolean {
     const { maxSize, bufferSize } = this.#options;
-    return this.#buffer.length >= Math.min(maxSize, bufferSize) || this.#bufferLength >= maxBufferLength / 8;
+    return this.#buffer.length >= Math.min(maxSize, bufferSize) || this.#bufferLength >= maxBatchLength;
   }
 
   async #sendAll(): Promise<void> {
@@ -108,14 +110,24 @@ export class AuditBatches implements AuditSink {
       this.#wake = end;
       if (!this.#isDue()) await pause(this.#options.maxWaitMs, signal);
       end();
-      const events = this.#buffer.splice(0, this.#options.maxSize);
-      for (const { length } of events) this.#bufferLength -= length;
+      const events = this.#takeBatch();
       const failure = await this.#send(events);
       if (failure !== undefined) this.#tell(`Audit webhook: lost ${events.length} events: ${failure}`);
       if (this.#dropped > 0) this.#tell(`Audit webhook: lost ${this.#dropped} events: the buffer is full`);
       this.#dropped = 0;
     }
     this.#sending = undefined;
+  }
+
+  #takeBatch(): string[] {
+    let [count, length] = [0, 0];
+    for (const event of this.#buffer) {
+      if (count > 0 && (count >= this.#options.maxSize || length + event.length > maxBatchLength)) break;
+      count++;
+      length += event.length;
+    }
+    this.#bufferLength -= length;
+    return this.#buffer.splice(0, count);
   }
 
   /** Returns why the events could not be delivered, or `undefined` on success. */
