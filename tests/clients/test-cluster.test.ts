@@ -49,6 +49,8 @@ test("requests fail as the test asks, once or until it is enough", async () => {
   const list = () => core.listNamespacedConfigMap({ namespace: "default" });
   cluster.disturb({ fault: "too many requests", times: 1 });
   await expect(list()).rejects.toMatchObject({ code: 429 });
+  cluster.disturb({ fault: "unavailable", times: 1 });
+  await expect(list()).rejects.toMatchObject({ code: 503 });
   const reset = cluster.disturb({ fault: "reset", method: "GET", url: "/configmaps" });
   await expect(list()).rejects.toThrow();
   await expect(list()).rejects.toThrow();

@@ -1,4 +1,4 @@
-import { readFile } from "node:fs/promises";
+import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, expect, onTestFinished, test } from "vitest";
 import { ensurePrograms, runProgram } from "../../testbed/src/index.ts";
@@ -12,6 +12,21 @@ const home = join(server.data, "..");
 const env = { KUBECONFIG: server.kubeconfig, KUBECACHEDIR: home, HELM_CACHE_HOME: home, HELM_CONFIG_HOME: home };
 const get = async (path: string) => (await server.client.send("GET", path)).body;
 const patiently = { timeout: 120_000, interval: 200 };
+
+test("kubectl applies the README's program, and its Deployment rolls out", async () => {
+  // Inside the repository, where the program finds its imports.
+  const project = await mkdtemp(join(import.meta.dirname, ".shop-"));
+  onTestFinished(() => rm(project, { recursive: true }));
+  const slipway = (...args: string[]) => runProgram(process.execPath, ["packages/cli/dist/bin.js", ...args]);
+  await slipway("init", project);
+  const input = await slipway("synth", join(project, "main.ts"), "--stdout", "--order", "apply");
+  await server.run(["apply", "--server-side", "-f", "-"], { input });
+  const kubectl = (line: string) => server.run([...line.split(" "), "-n", "shop"]);
+  expect(await kubectl("rollout status deployment/web --timeout=120s")).toContain("successfully rolled out");
+  expect(await kubectl("get all")).toMatch(
+    /(pod\/web-\S+ +1\/1 +Running.*){2}service\/web +ClusterIP.*deployment.apps\/web +2\/2.*replicaset.apps\/web-\S+ +2 +2 +2 /s,
+  );
+});
 
 test("helm installs, upgrades, rolls back and uninstalls its sample chart", async () => {
   const helm = (line: string) => runProgram(programs.helm, line.split(" "), { env, cwd: home });
