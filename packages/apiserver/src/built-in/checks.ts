@@ -186,3 +186,8 @@ export function namedIfSet(name: string, rule: (text: string) => readonly string
     return typeof text === "string" ? rule(text).map((detail) => refused(below(at, name), text, detail)) : [];
   };
 }
+
+/** Use this instead of `push(...more)` where the client decides the number of errors, which can exceed the argument limit. */
+export function append(errors: FieldError[], ...lists: readonly (readonly FieldError[])[]): void {
+  for (const list of lists) for (const error of list) errors.push(error);
+}

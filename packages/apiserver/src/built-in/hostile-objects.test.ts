@@ -45,6 +45,11 @@ test.for<[about: string, spec: JsonObject, says: string]>([
     { containers: times(3, (index) => container(`c${index}`, { volumeMounts: times(700, () => ({})) })) },
     "has 2100 volumeMounts, and the limit is 2000",
   ],
+  [
+    "more errors than a call can have arguments",
+    { containers: [container("a")], dnsConfig: { nameservers: times(140_000, () => "") } },
+    "must be a valid IP address",
+  ],
 ])("a pod is refused for %s", async ([, spec, says]) => {
   await using cluster = await startTestCluster();
   expect((await cluster.request("POST", pods, { body: { metadata, spec } })).text).toContain(says);

@@ -13,8 +13,10 @@ import {
 } from "@slipway/objects";
 import { quotedList } from "../access/policy-rule.ts";
 import { goObject } from "../go/internal-object.ts";
+import { semanticEquals } from "../go/semantic-equals.ts";
 import {
   all,
+  append,
   type Check,
   each,
   fixed,
@@ -170,9 +172,9 @@ function jobSpecErrors(spec: JsonObject, at: string): FieldError[] {
     const detail = "at least one rules must be specified when the successPolicy is specified";
     errors.push(...inside("successPolicy", required("rules", detail))(spec, at));
   }
-  errors.push(...each("rules", failureRule(spec))(objectAt(spec, "podFailurePolicy"), `${at}.podFailurePolicy`));
+  append(errors, each("rules", failureRule(spec))(objectAt(spec, "podFailurePolicy"), `${at}.podFailurePolicy`));
   errors.push(...oneOf("podReplacementPolicy", hasPolicy ? ["Failed"] : ["Failed", "TerminatingOrFailed"])(spec, at));
-  errors.push(...templateErrors(objectAt(spec, "template"), `${at}.template`));
+  append(errors, templateErrors(objectAt(spec, "template"), `${at}.template`));
   if (policy === "Always" || policy === "") errors.push(missing(field, 'valid values: "OnFailure", "Never"'));
   else if (policy !== "OnFailure" && policy !== "Never") errors.push(unsupported(field, policy, restarts));
   else if (hasPolicy && policy !== "Never") {
@@ -240,7 +242,7 @@ function templateChangeErrors(job: KubernetesObject, old: KubernetesObject): Fie
   const template = objectAt(job, "spec", "template");
   const before = objectAt(old, "spec", "template");
   if (!isWaiting(old)) {
-    if (jsonEquals(template, before)) return [];
+    if (semanticEquals(template, before, "core.v1.PodTemplateSpec")) return [];
     return [refused("spec.template", goObject(template, "core.PodTemplateSpec"), "field is immutable")];
   }
   let allowed = before;
@@ -261,7 +263,7 @@ function templateChangeErrors(job: KubernetesObject, old: KubernetesObject): Fie
     );
     allowed = withValueAt(allowed, ["spec", list], tuned as JsonValue);
   }
-  if (jsonEquals(spec, objectAt(allowed, "spec"))) return [];
+  if (semanticEquals(spec, objectAt(allowed, "spec"), "core.v1.PodSpec")) return [];
   return [refused("spec.template.spec", goObject(spec, "core.PodSpec"), "field is immutable")];
 }
 

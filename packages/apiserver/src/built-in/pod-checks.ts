@@ -9,6 +9,7 @@ import {
 import { goObject } from "../go/internal-object.ts";
 import {
   all,
+  append,
   below,
   between,
   type Check,
@@ -161,7 +162,10 @@ const dnsConfig: Check = (spec, at) => {
   const errors: FieldError[] = [];
   if (servers.length > 3)
     errors.push(refused(`${field}.nameservers`, servers, "must not have more than 3 nameservers"));
-  errors.push(...servers.flatMap((server, index) => addressErrors(server, `${field}.nameservers[${index}]`)));
+  append(
+    errors,
+    servers.flatMap((server, index) => addressErrors(server, `${field}.nameservers[${index}]`)),
+  );
   if (searches.length > 32)
     errors.push(refused(`${field}.searches`, searches, "must not have more than 32 search paths"));
   if (searches.join(" ").length > 2048) {

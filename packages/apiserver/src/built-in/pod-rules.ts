@@ -1,7 +1,8 @@
 import { type FieldError, type JsonObject, jsonEquals, type KubernetesObject } from "@slipway/objects";
 import { goObject } from "../go/internal-object.ts";
+import { semanticEquals } from "../go/semantic-equals.ts";
 import { unifiedDiff } from "../go/unified-diff.ts";
-import { between, forbidden, missing, refused } from "./checks.ts";
+import { append, between, forbidden, missing, refused } from "./checks.ts";
 import { numberAt, objectAt, objectsAt, textAt, valueAt, withValueAt } from "./fields.ts";
 import type { KindRules } from "./kind-rules.ts";
 import { withLabelKeysMerged } from "./label-keys.ts";
@@ -202,10 +203,10 @@ function podChangeErrors(pod: KubernetesObject, oldPod: KubernetesObject): Field
   }
   const deadline = deadlineErrors(spec, old);
   if (deadline.length > 0) return [...errors, ...deadline];
-  errors.push(...tolerationErrors(spec, old), ...gateErrors(spec, old));
+  append(errors, tolerationErrors(spec, old), gateErrors(spec, old));
   if (hasGates(old)) errors = errors.concat(nodeSelectorChangeErrors(spec, old), nodeAffinityChangeErrors(spec, old));
   const rest = withOldParts(spec, old);
-  if (jsonEquals(rest, old)) return errors;
+  if (semanticEquals(rest, old, "core.v1.PodSpec")) return errors;
   const diff = unifiedDiff(goObject(old, "core.PodSpec"), goObject(rest, "core.PodSpec"));
   return [...errors, forbidden("spec", `pod updates may not change fields other than ${changeable}\n${diff}`)];
 }

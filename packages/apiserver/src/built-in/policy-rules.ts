@@ -15,6 +15,7 @@ import { goObject } from "../go/internal-object.ts";
 import { pathSegmentProblems } from "../write/metadata.ts";
 import {
   all,
+  append,
   type Check,
   each,
   fixed,
@@ -178,8 +179,8 @@ function autoscalerErrors({ spec }: KubernetesObject): FieldError[] {
   if (least !== undefined && most < least) {
     errors.push(refused("spec.maxReplicas", most, "must be greater than or equal to `minReplicas`"));
   }
-  errors.push(...scaleTargetErrors(own), ...each("metrics", metric)(own, "spec"));
-  errors.push(...inside("behavior", inside("scaleUp", scalingRules), inside("scaleDown", scalingRules))(own, "spec"));
+  append(errors, scaleTargetErrors(own), each("metrics", metric)(own, "spec"));
+  append(errors, inside("behavior", inside("scaleUp", scalingRules), inside("scaleDown", scalingRules))(own, "spec"));
   const scalesToZero = objectsAt(own, "metrics").some(({ type }) => type === "Object" || type === "External");
   const detail = "must specify at least one Object or External metric to support scaling to zero replicas";
   return least === 0 && !scalesToZero ? [...errors, forbidden("spec.metrics", detail)] : errors;
@@ -379,7 +380,10 @@ const rangeItem: Check = (item, at) => {
     : ["max", "min", "default", "defaultRequest", "maxLimitRequestRatio"]) {
     const names = Object.keys(objectAt(item, name));
     const nameErrors = type === "Container" || type === "Pod" ? containerResourceNameErrors : resourceNameErrors;
-    errors.push(...names.flatMap((resource) => nameErrors(resource, `${at}.${name}[${resource}]`)));
+    append(
+      errors,
+      names.flatMap((resource) => nameErrors(resource, `${at}.${name}[${resource}]`)),
+    );
   }
   const amounts = new Set(
     ["max", "min", "default", "defaultRequest"].flatMap((name) => Object.keys(objectAt(item, name))),

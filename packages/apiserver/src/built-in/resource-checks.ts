@@ -12,7 +12,7 @@ import {
   tellFirst,
 } from "@slipway/objects";
 import { podResources } from "@slipway/objects/kubernetes";
-import { below, forbidden, missing, notFound, refused, unsupported } from "./checks.ts";
+import { append, below, forbidden, missing, notFound, refused, unsupported } from "./checks.ts";
 import { objectAt, objectsAt, textAt, valueAt } from "./fields.ts";
 
 /** Validates names and amounts of resources. */
@@ -137,7 +137,7 @@ export function requirementErrors(
   if (names.some(isHugePages) && !names.includes("cpu") && !names.includes("memory")) {
     errors.push(forbidden(at, "HugePages require cpu or memory"));
   }
-  errors.push(...claimErrors(requirements, `${at}.claims`, claims));
+  append(errors, claimErrors(requirements, `${at}.claims`, claims));
   return errors;
 }
 

@@ -9,6 +9,7 @@ import {
 } from "@slipway/objects";
 import {
   all,
+  append,
   below,
   type Check,
   each,
@@ -205,7 +206,7 @@ const spreadConstraint: Check = (constraint, at) => {
     if (typeof policy !== "string" || policy === "Honor" || policy === "Ignore") continue;
     errors.push(unsupported(below(at, name), policy, ["Honor", "Ignore"]));
   }
-  errors.push(...labelKeysErrors(constraint, at, ["matchLabelKeys"]));
+  append(errors, labelKeysErrors(constraint, at, ["matchLabelKeys"]));
   return [...errors, ...labelSelector(objectAt(constraint, "labelSelector"), `${at}.labelSelector`)];
 };
 

@@ -2,7 +2,7 @@ import { type FieldError, invalid, type JsonObject, type JsonValue, type Kuberne
 import { withKubernetesDefaults } from "@slipway/objects/kubernetes";
 import type { AdmissionStep } from "../admission/chain.ts";
 import { formatIpAddress, prefixContains } from "../go/ip-address.ts";
-import { refused } from "./checks.ts";
+import { append, refused } from "./checks.ts";
 import { numberAt, objectAt, objectsAt, textAt, textsAt, valueAt } from "./fields.ts";
 import { parseAddress, parseNetwork } from "./networks.ts";
 import { addressFieldErrors, isHeadless, isReachable } from "./service-rules.ts";
@@ -47,7 +47,7 @@ export function serviceAddresses(
       const errors = settleFamilies(spec, old);
       if (errors.length === 0 && needsAny(spec, old)) {
         const taken = takenBy(await services(), service);
-        errors.push(...giveAddress(spec, old, taken, random), ...givePorts(spec, old, taken, random));
+        append(errors, giveAddress(spec, old, taken, random), givePorts(spec, old, taken, random));
       }
       if (errors.length > 0) throw invalid({ group: "", kind: "Service" }, service.metadata.name ?? "", errors);
       return { ...service, spec };

@@ -9,6 +9,7 @@ import {
 } from "@slipway/objects";
 import { goObject } from "../go/internal-object.ts";
 import {
+  append,
   type Check,
   duplicates,
   each,
@@ -126,7 +127,7 @@ export function addressFieldErrors(spec: JsonObject): FieldError[] {
   const addresses = all.flatMap((address, index) =>
     address === "None" ? [] : addressErrors(address, `spec.clusterIPs[${index}]`),
   );
-  errors.push(...addresses);
+  append(errors, addresses);
   if (errors.length > 0) return errors;
   // A headless service without a selector may have any family.
   if (isHeadless(spec) && Object.keys(objectAt(spec, "selector")).length === 0) return [];
@@ -322,7 +323,6 @@ function sliceErrors(slice: KubernetesObject): FieldError[] {
   return errors.length > 0
     ? errors
     : [
-        ...errors,
         ...each("endpoints", endpoint)(slice, ""),
         ...each("ports", ports)(slice, ""),
         ...duplicates(portNames, (index) => `ports[${index}].name`),

@@ -4,11 +4,13 @@ import {
   type FieldError,
   isJsonObject,
   type JsonObject,
+  type JsonValue,
   jsonEquals,
   type KubernetesObject,
   qualifiedName,
 } from "@slipway/objects";
 import { goObject } from "../go/internal-object.ts";
+import { semanticEquals } from "../go/semantic-equals.ts";
 import { unifiedDiff } from "../go/unified-diff.ts";
 import {
   all,
@@ -72,7 +74,7 @@ function claimChangeErrors(claim: KubernetesObject, old: KubernetesObject): Fiel
   let spec = objectAt(claim, "spec");
   for (const path of mutableClaimFields(claim, old)) spec = withValueAt(spec, path, valueAt(oldSpec, ...path));
   const errors = [...shrinkErrors(claim, old), ...fixedVolumeMode(claim, old)];
-  if (jsonEquals(spec, oldSpec)) return errors;
+  if (semanticEquals(spec, oldSpec, "core.v1.PersistentVolumeClaimSpec")) return errors;
   const diff = unifiedDiff(goObject(oldSpec, claimType), goObject(spec, claimType));
   return [forbidden("spec", `${onlyBound}\n${diff}`), ...errors];
 }
@@ -153,6 +155,22 @@ function volumeErrors(volume: KubernetesObject): FieldError[] {
   ];
 }
 
+const gaLabels: ReadonlyMap<unknown, string> = new Map([
+  ["beta.kubernetes.io/arch", "kubernetes.io/arch"],
+  ["beta.kubernetes.io/instance-type", "node.kubernetes.io/instance-type"],
+  ["beta.kubernetes.io/os", "kubernetes.io/os"],
+  ["failure-domain.beta.kubernetes.io/region", "topology.kubernetes.io/region"],
+  ["failure-domain.beta.kubernetes.io/zone", "topology.kubernetes.io/zone"],
+]);
+
+/** Whether two node affinities are equal, except for keys that changed from a beta label to its GA name. */
+function isSameAffinity(next: JsonValue | undefined, old: JsonValue | undefined, field = ""): boolean {
+  if (typeof next !== "object" || typeof old !== "object")
+    return next === old || (field === "key" && next === (gaLabels.get(old) ?? old));
+  const [now, before] = [new Map(Object.entries(next ?? {})), Object.entries(old ?? {})];
+  return now.size === before.length && before.every(([name, value]) => isSameAffinity(now.get(name), value, name));
+}
+
 function volumeChangeErrors(volume: KubernetesObject, old: KubernetesObject): FieldError[] {
   const sourceOf = (object: KubernetesObject): JsonObject =>
     Object.fromEntries(
@@ -170,8 +188,9 @@ function volumeChangeErrors(volume: KubernetesObject, old: KubernetesObject): Fi
     const detail = `spec.persistentvolumesource is immutable after creation\n${diff}`;
     errors.push(forbidden("spec.persistentvolumesource", detail));
   }
-  const hadAffinity = valueAt(old, "spec", "nodeAffinity") !== undefined;
-  const moved = hadAffinity ? fixedStruct("core.VolumeNodeAffinity", volume, old, "spec", "nodeAffinity") : [];
+  const [affinity, oldAffinity] = [volume, old].map((each) => valueAt(each, "spec", "nodeAffinity"));
+  const hasMoved = oldAffinity !== undefined && !isSameAffinity(affinity, oldAffinity);
+  const moved = hasMoved ? fixedStruct("core.VolumeNodeAffinity", volume, old, "spec", "nodeAffinity") : [];
   const detail = "field is immutable, except for updating from beta label to GA";
   return [
     ...errors,

@@ -11,6 +11,7 @@ import {
   validateLabels,
 } from "@slipway/objects";
 import { goObject } from "../go/internal-object.ts";
+import { semanticEquals } from "../go/semantic-equals.ts";
 import {
   all,
   below,
@@ -267,7 +268,7 @@ const changeable: readonly string[] = [
 function statefulSetChangeErrors(object: KubernetesObject, old: KubernetesObject): FieldError[] {
   const rest = (spec: JsonObject): JsonObject =>
     Object.fromEntries(Object.entries(spec).filter(([name]) => !changeable.includes(name)));
-  if (jsonEquals(rest(objectAt(object.spec)), rest(objectAt(old.spec)))) return [];
+  if (semanticEquals(rest(objectAt(object.spec)), rest(objectAt(old.spec)), "apps.v1.StatefulSetSpec")) return [];
   const detail =
     "updates to statefulset spec for fields other than 'replicas', 'ordinals', 'template', 'updateStrategy', " +
     "'revisionHistoryLimit', 'persistentVolumeClaimRetentionPolicy' and 'minReadySeconds' are forbidden";
