@@ -196,6 +196,7 @@ describe("npm run testbed -- start", () => {
   test("prints a kubeconfig that works; an interrupt ends it in order", async () => {
     const child = spawn("npm", ["run", "--silent", "testbed", "--", "start"], {
       cwd: repository,
+      env: { ...process.env, NODE_DISABLE_COMPILE_CACHE: "1" }, // since Node 22, npm would leave one in TMPDIR
       stdio: ["ignore", "pipe", "inherit"],
     });
     const ended = once(child, "exit");
