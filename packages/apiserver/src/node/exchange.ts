@@ -167,15 +167,23 @@ export class Exchange {
       if (bytes.byteLength > 0) this.#wire.out.write(bytes);
       return this.#end();
     }
-    const release = this.#peer.memory.holdBody(body);
     const tooSlow = setTimeout(() => this.cut(), this.#options.answerTimeoutMs);
-    for (const part of partsOf(body)) {
-      await this.#write(part);
-      if (this.#isCut) break;
-    }
+    await this.#writeInParts(body);
     await this.#end();
     clearTimeout(tooSlow);
-    release();
+  }
+
+  /** Counts `data` against the client's memory until the client has read it. */
+  async #writeInParts(data: Chunk): Promise<void> {
+    const release = this.#peer.memory.holdBody(data);
+    try {
+      for (const part of partsOf(data)) {
+        await this.#write(part);
+        if (this.#isCut) break;
+      }
+    } finally {
+      release();
+    }
   }
 
   async #sendStream(status: number, headers: WireHeaders, body: AsyncIterable<Chunk>): Promise<void> {
@@ -200,7 +208,8 @@ export class Exchange {
       while (!this.#isCut) {
         const { done, value } = await chunks.next();
         if (done === true) return true;
-        const backpressure = this.#write(typeof value === "string" ? Buffer.from(value, "utf8") : value);
+        const bytes = typeof value === "string" ? Buffer.from(value, "utf8") : value;
+        const backpressure = bytes.byteLength < MAX_UNSENT_BYTES ? this.#write(bytes) : this.#writeInParts(bytes);
         if (backpressure !== undefined) await backpressure;
       }
       return false;

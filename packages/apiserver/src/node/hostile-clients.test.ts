@@ -1,3 +1,5 @@
+import { subscribe, unsubscribe } from "node:diagnostics_channel";
+import { once } from "node:events";
 import { mkdtemp, rm } from "node:fs/promises";
 import { type ClientHttp2Session, connect as connectHttp2 } from "node:http2";
 import { tmpdir } from "node:os";
@@ -146,6 +148,39 @@ test("a body that comes while an earlier answer is not sent yet arrives whole", 
 
 const limit = 4 * 1024 * 1024;
 const longHeader = { "x-long": "x".repeat(60_000) };
+
+test("unread events of a stream count against the limit", async () => {
+  async function* events() {
+    yield new Uint8Array(limit / 4);
+  }
+  const errors: unknown[] = [];
+  const listener = await start(async () => ({ status: 200, headers: {}, body: events() }), {
+    maxAnonymousBytes: limit,
+    onError: (error) => errors.push(error),
+  });
+  const session = http2Client(listener, { initialWindowSize: 0 });
+  for (let count = 0; count < 5; count++) get(session, "/").catch(() => {});
+  await expect.poll(() => String(errors[0])).toContain("anonymous clients held more than");
+});
+
+test("requests that are answered before their body arrives leave nothing on the connection", async () => {
+  const listener = await start(async () => ({ status: 403, headers: {} }));
+  const listeners: number[] = [];
+  const count = (message: unknown): void => {
+    const { socket } = message as { socket: TLSSocket };
+    if (socket.localPort === listener.port) listeners.push(socket.listenerCount("close"));
+  };
+  subscribe("http.server.request.start", count);
+  toClose.push(() => unsubscribe("http.server.request.start", count));
+  const socket = await silentClient(listener);
+  for (let request = 0; request < 20; request++) {
+    socket.write("POST / HTTP/1.1\r\nHost: x\r\nContent-Length: 1\r\n\r\n");
+    await once(socket, "data");
+    socket.write("x");
+  }
+  expect(listeners).toHaveLength(20);
+  expect(Math.max(...listeners) - Math.min(...listeners)).toBeLessThan(5);
+});
 
 /** Each attacks until its connection is closed. */
 const attacks: Readonly<Record<string, (listener: Listener) => Promise<void>>> = {

@@ -60,9 +60,14 @@ export function http1Wire(request: IncomingMessage, response: ServerResponse): W
     release: () => {
       if (request.complete || request.socket.destroyed) return;
       request.resume();
-      const linger = setTimeout(() => request.socket.destroy(), LINGER_MS);
-      request.once("end", () => clearTimeout(linger));
-      request.socket.once("close", () => clearTimeout(linger));
+      const { socket } = request;
+      const linger = setTimeout(() => socket.destroy(), LINGER_MS);
+      const stopLingering = (): void => {
+        clearTimeout(linger);
+        socket.off("close", stopLingering); // it would keep this request alive as long as the connection
+      };
+      request.once("end", stopLingering);
+      socket.once("close", stopLingering);
     },
   };
 }

@@ -123,6 +123,7 @@ async function start(options: AggregatedServerOptions, started: CleanUp): Promis
     ...identity,
     ...access.trust(),
     drainTimeoutMs,
+    maxAuthenticatedBytes: 384 * 1024 * 1024, // must fit beside the caches into the installed limit of 1 GiB
     onError: (error) => host.logError("connection", error),
   });
   started.use({ [Symbol.asyncDispose]: listener.close });
