@@ -10,6 +10,7 @@ import {
   type KubernetesObject,
 } from "@slipway/objects";
 import { goObject } from "../go/internal-object.ts";
+import { semanticEquals } from "../go/semantic-equals.ts";
 import { numberAt, objectAt, objectsAt, textAt, valueAt } from "./fields.ts";
 
 /**
@@ -151,6 +152,7 @@ export function fixedStruct(
   old: KubernetesObject,
   ...path: readonly string[]
 ): FieldError[] {
+  if (semanticEquals(valueAt(object, ...path), valueAt(old, ...path), type.replace(".", ".v1."))) return [];
   return fixed(object, old, ...path).map((found) =>
     isJsonObject(found.value) ? { ...found, value: goObject(found.value, type) } : found,
   );

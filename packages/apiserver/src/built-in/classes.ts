@@ -7,6 +7,7 @@ import {
   type KubernetesObject,
 } from "@slipway/objects";
 import { type AdmissionStep, type Review, refusal } from "../admission/chain.ts";
+import { semanticEquals } from "../go/semantic-equals.ts";
 import { storageClassOf } from "./claim-checks.ts";
 import { numberAt, objectAt, objectsAt, textAt, textMapAt, valueAt, withValueAt } from "./fields.ts";
 import { withTolerations } from "./pod-rules.ts";
@@ -123,7 +124,7 @@ async function withRuntime(pod: KubernetesObject, review: Review, classes: Class
   const runtime = await find(classes, "RuntimeClass", name);
   if (runtime === undefined) throw refusal(review, `pod rejected: RuntimeClass ${goQuote(name)} not found`);
   const fixed = valueAt(runtime, "overhead", "podFixed");
-  if (overhead !== undefined && !jsonEquals(overhead, fixed ?? null)) {
+  if (overhead !== undefined && !semanticEquals(overhead, fixed, "Quantity")) {
     throw refusal(review, "pod rejected: Pod's Overhead doesn't match RuntimeClass's defined Overhead");
   }
   const own = textMapAt(pod, "spec", "nodeSelector");

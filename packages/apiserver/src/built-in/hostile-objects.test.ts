@@ -31,6 +31,11 @@ test.for<[about: string, spec: JsonObject, says: string]>([
     "must be less than or equal to cpu limit",
   ],
   [
+    "a quantity whose canonical exponent overflows",
+    { containers: [container("a", limited({ memory: "10000e2147483647" }))] },
+    "unable to parse quantity's suffix",
+  ],
+  [
     "very many huge pages",
     { containers: [container("a", limited({ "hugepages-3": "1e300000000" }))] },
     "not positive integer multiple",

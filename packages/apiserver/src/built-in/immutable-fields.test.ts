@@ -18,6 +18,9 @@ const volume = (key: string) => ({
   hostPath: { path: "/a" },
   nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions: [{ key, operator: "Exists" }] }] } },
 });
+const deviceClaim = (memory: string) => ({
+  devices: { requests: [{ name: "a", exactly: { deviceClassName: "a", capacity: { requests: { memory } } } }] },
+});
 const sizes = ["1Gi", "1073741824", "1G"] as const;
 const betaZone = "failure-domain.beta.kubernetes.io/zone";
 
@@ -25,6 +28,7 @@ test.for<readonly [path: string, spec: (value: string) => JsonObject, first: str
   ["/api/v1/namespaces/default/persistentvolumeclaims", claim, ...sizes],
   ["/apis/apps/v1/namespaces/default/statefulsets", statefulSet, ...sizes],
   ["/apis/batch/v1/namespaces/default/jobs", job, ...sizes],
+  ["/apis/resource.k8s.io/v1/namespaces/default/resourceclaims", deviceClaim, ...sizes],
   ["/api/v1/persistentvolumes", volume, betaZone, "topology.kubernetes.io/zone", betaZone],
 ])("%s: an immutable field may be respelled, but not changed", async ([path, spec, first, same, other]) => {
   await using cluster = await startTestCluster();

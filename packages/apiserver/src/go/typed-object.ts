@@ -330,9 +330,10 @@ function mapTypeName(field: TypeField): string {
 /** Parses a quantity from a string or number, and returns its canonical form. */
 function readQuantity(value: JsonValue): string {
   try {
-    return formatQuantity(
-      parseQuantity(typeof value === "string" ? value.trim() : JSON.stringify(value, bigintAsText)),
-    );
+    const text = typeof value === "string" ? value.trim() : JSON.stringify(value, bigintAsText);
+    const canonical = formatQuantity(parseQuantity(text));
+    if (canonical !== text) parseQuantity(canonical); // it may have more digits or a larger exponent than can be read again
+    return canonical;
   } catch (error) {
     if (!SlipwayError.isSlipwayError(error)) throw error;
     throw new TypedObjectError(error.message, { cause: error });

@@ -117,11 +117,11 @@ async function disks({ list, listHere }: OptionInputs): Promise<readonly Item[]>
   );
   if (definition === undefined && releases.length === 0)
     throw notFound({ group: applicationGroup, resource: "vmdisks" }, "");
+  const defaultSize = textAt(definition && shownSpec(definition, {}), "storage");
   return releases.map((release) => {
     const labelled = release.metadata.labels?.[applicationLabels.name];
     const value = labelled ?? applicationName(definition?.release.prefix ?? "", nameOf(release));
-    const values = storedValues(release);
-    const size = textAt(definition === undefined ? values : shownSpec(definition, values), "storage");
+    const size = textAt(storedValues(release), "storage") || defaultSize;
     return size === "" ? { value } : { value, label: `${value} (${size})` };
   });
 }
