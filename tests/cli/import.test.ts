@@ -1,5 +1,5 @@
 import { spawnSync } from "node:child_process";
-import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
+import { mkdir, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { main } from "@slipway/cli";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -64,5 +64,18 @@ test("types of all kinds compile, and refuse what a cluster would refuse", { tim
 test("types of the kinds that a cluster has", async () => {
   await using _dev = await startDev(folder, ["--definitions", join(repository, "examples/platform/definitions")]);
   const kubeconfig = join(folder, ".slipway/kubeconfig");
-  expect(await run("--kubeconfig", kubeconfig, "-o", "cluster")).toBe("apps-cozystack-io-v1alpha1.ts\n");
+  expect(await run("--kubeconfig", kubeconfig, "-o", "cluster")).toContain("apps-cozystack-io-v1alpha1.ts\n");
+  expect(await readFile(join(folder, "cluster/helm-toolkit-fluxcd-io-v2.ts"), "utf8")).toContain("class HelmRelease ");
+});
+
+test("importing kinds one by one, or twice, gives the same file as importing them together", async () => {
+  const paths = ["applicationdefinitions", "workloadmonitors", "applicationdefinitions"].map((name) =>
+    join(repository, `packages/applications/crds/cozystack.io_${name}.yaml`),
+  );
+  await run(...paths, "-o", "together");
+  for (const path of paths) await run(path, "-o", "separately");
+  const read = (name: string) => readFile(join(folder, name, "cozystack-io-v1alpha1.ts"), "utf8");
+  const text = await read("separately");
+  expect(text.match(/(?<=^export class )\w+/gm)).toEqual(["ApplicationDefinition", "WorkloadMonitor"]);
+  expect(text).toBe(await read("together"));
 });

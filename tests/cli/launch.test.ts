@@ -121,3 +121,30 @@ test.for<[string, string, Partial<CliHost>, number]>([
   expect((await slipway(`apply ${input} --allow-empty`, [configMap("b")], host)).code).toBe(code);
   expect(await shop.get("v1", "ConfigMap", "slipway-shop")).toEqual(record);
 });
+
+test.for([
+  ["delete mon.ts --yes", 2, "mon.ts does not match set shop", true],
+  ["status mon.ts", 2, "mon.ts does not match set shop", true],
+  ["delete mian.ts --yes", 1, "pass --set shop", true],
+  ["status mian.ts", 1, "cannot check that mian.ts matches set shop", true],
+  ["delete shop.yaml --yes", 1, "shop.yaml: no such file", true],
+  ["status main.ts", 0, "/main  ready", true],
+  ["delete main.ts --yes", 0, "Plan to delete set shop in namespace", false],
+  ["delete mon.ts --yes --set shop", 0, "Plan to delete set shop in namespace", false],
+] as const)("%s, after main.ts was applied", async ([line, code, text, isKept]) => {
+  await shop.apply([configMap("main")]);
+  const { host, stdout, stderr } = streams(join(folder, "shop"));
+  const runSelf: CliHost["runSelf"] = async ([, file = ""]) => ({
+    exitCode: file === "mian.ts" ? 2 : 0,
+    stdout: JSON.stringify({
+      object: configMap(file.replace(".ts", "")),
+      instance: "a",
+      component: "b",
+      transformer: "c",
+    }),
+  });
+  const args = [...line.split(" "), "--kubeconfig", server.kubeconfig, "-n", shop.namespace];
+  expect(await main(args, { ...host, runSelf })).toBe(code);
+  expect(stdout() + stderr()).toContain(text);
+  expect((await shop.get("v1", "ConfigMap", "main")) !== undefined).toBe(isKept);
+});

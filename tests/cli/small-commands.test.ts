@@ -35,6 +35,18 @@ test("init writes a project and keeps what is there", async () => {
   expect(await readFile(join(folder, "main.ts"), "utf8")).toBe("mine");
 });
 
+test.for([
+  [undefined, "node --test"],
+  [{ test: 'echo "Error: no test specified" && exit 1', build: "tsc" }, "node --test"],
+  [{ test: "jest" }, "jest"],
+] as const)("init with the scripts %j tests with %s", async ([scripts, test]) => {
+  const path = join(folder, "package.json");
+  await writeFile(path, JSON.stringify({ name: "mine", scripts }));
+  expect((await run("init")).includes("added a test script")).toBe(test !== "jest");
+  expect(JSON.parse(await readFile(path, "utf8"))).toEqual({ name: "mine", scripts: { ...scripts, test } });
+  expect(await readFile(join(folder, "main.test.mjs"), "utf8")).not.toContain("npx");
+});
+
 describe("completion", () => {
   test.for([
     [["sy"], "synth"],

@@ -236,7 +236,7 @@ describe("a later run", () => {
     await change(project, after);
     const { stdout, stderr } = await project.synth(["main.ts"]);
     expect(stdout).toBe("dist/b.k8s.yaml\ndist/c.k8s.yaml removed\ndist/d.k8s.yaml\n");
-    expect(stderr).toBe("dist: 3 files, 1 new, 1 changed, 1 removed\n");
+    expect(stderr).toBe("dist: 3 files, 1 new, 1 changed; 1 obsolete file removed\n");
     expect(await project.files("dist")).toEqual([
       ".slipway-synth",
       "a.k8s.yaml",
@@ -351,7 +351,7 @@ describe("--check", () => {
     const { code, stdout, stderr } = await project.synth(["main.ts", "--check"]);
     expect(code).toBe(1);
     expect(stderr).toBe(
-      "error: dist is out of date: 3 files, 1 new, 2 changed, 1 removed. Run slipway synth without --check.\n",
+      "error: dist is out of date: 3 files, 1 new, 2 changed; 1 obsolete file to remove. Run slipway synth without --check.\n",
     );
     await expect(stdout).toMatchFileSnapshot("golden/synth-check.diff");
     expect(await project.files("dist")).toEqual([".slipway-synth", "a.k8s.yaml", "b.k8s.yaml", "c.k8s.yaml"]);

@@ -162,3 +162,36 @@ test.concurrent("a wrong named import fails at the import, and a re-exported typ
   expect(stderr).toContain('"@slipway/core" has no export named Chrat. Did you mean Chart?');
   expect(stderr).toContain("main.ts:2:");
 });
+
+test.concurrent("nested definitions are found, and errors do not hide warnings", async ({ expect }) => {
+  const definition = (kind: string) => ({
+    apiVersion: "apiextensions.k8s.io/v1",
+    kind: "CustomResourceDefinition",
+    metadata: { name: kind },
+    spec: { group: "example.com", names: { kind }, versions: [{ name: "v1", served: true }] },
+  });
+  const broken = "kind: CustomResourceDefinition\nspec: [";
+  const project = await folder.project({
+    "crds/broken.yaml": broken,
+    "crds/nested/widget.yaml": JSON.stringify(definition("Widget")),
+    "vendor/nested/broken.yaml": broken,
+    "vendor/nested/list.json": JSON.stringify({ apiVersion: "v1", kind: "List", items: [definition("Zone")] }),
+    "empty/values.yaml": "a: b",
+    "main.ts": `import { ApiObject, App, Chart } from "@slipway/core";
+export const app = new App();
+const chart = new Chart(app, "shop");
+for (const kind of ["Widget", "Zone"]) new ApiObject(chart, kind, { apiVersion: "example.com/v2", kind });
+new ApiObject(chart, "n", { apiVersion: "v1", kind: "Namespace", metadata: { namespace: "a" } });`,
+  });
+  const { stderr } = await project.synth(["--schemas", "vendor", "--schemas", "empty", "-o", "json"]);
+  expect(stderr.match(/^\w+: .*/gm)).toEqual(
+    [
+      /^warning: -o sets the output folder.*--format json/,
+      /^warning: skipped the definitions in .*vendor.nested.broken.yaml:2/,
+      /^warning: .*empty: no CustomResourceDefinition/,
+      /^warning: skipped the definitions in .*crds.broken.yaml:2/,
+      /^error: 2 problems/,
+      /^warning: 1 likely mistake/,
+    ].map((line) => expect.stringMatching(line)),
+  );
+});

@@ -290,7 +290,9 @@ describe("who asks and whom:", () => {
       const client = await open({ kubeconfig: await server.kubeconfigWith(cluster, "{token: the-token}") });
       await expect(client.list(namespaces)).rejects.toMatchObject({
         code: "READ_FAILED",
-        message: expect.stringContaining("signed by nobody that is trusted. Correct certificate-authority."),
+        message: expect.stringContaining(
+          "signed by an unknown authority. Check certificate-authority in the kubeconfig.",
+        ),
       });
     }
     expect(server.seen()).toBeUndefined();
@@ -305,7 +307,7 @@ describe("who asks and whom:", () => {
     const wrong = await server.kubeconfigWith(`${ca}, tls-server-name: elsewhere.example`, "{token: the-token}");
     await expect((await open({ kubeconfig: wrong })).list(namespaces)).rejects.toMatchObject({
       code: "READ_FAILED",
-      message: expect.stringContaining("is for another name. Correct the address, or set tls-server-name."),
+      message: expect.stringContaining("does not match its host name. Check the address, or set tls-server-name."),
     });
     const right = await server.kubeconfigWith(`${ca}, tls-server-name: kubernetes.default.svc`, "{token: the-token}");
     await (await open({ kubeconfig: right })).list(namespaces);

@@ -81,5 +81,5 @@ test("the Dockerfile installs the same packages, and an ordinary user can run th
   expect(spawnSync("sh", ["-ec", script], { env, encoding: "utf8" })).toMatchObject({ status: 0 });
   const [, command = "", ...args] = JSON.parse(/^ENTRYPOINT (.*)$/m.exec(dockerfile)?.[1] ?? "[]");
   const ran = spawnSync(process.execPath, [inHere(command), ...args, "--help"], { encoding: "utf8" });
-  expect(ran.stdout).toContain("behind its aggregation layer");
+  expect(ran.stdout).toContain("aggregated API server");
 });

@@ -5,7 +5,7 @@ export { deleteSet, deploy } from "./deploy.ts";
 export type { AppliedAction, DeployEvent, Summary } from "./events.ts";
 export type { HelmRelease } from "./helm-releases.ts";
 export type { Plan, PlanOptions } from "./plan.ts";
-export { changesOf, createPlan, isEmptyPlan, obstaclesOf } from "./plan.ts";
+export { changesOf, createPlan, findUnrelatedMember, isEmptyPlan, obstaclesOf } from "./plan.ts";
 export type { Note } from "./prepare.ts";
 export type { Readiness, ReadinessContext, ReadinessRule, ReadinessRules, ReadinessState } from "./readiness.ts";
 export { readinessOf } from "./readiness.ts";

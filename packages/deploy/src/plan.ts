@@ -171,15 +171,36 @@ function noteAbsence({ ref }: Target): Note {
   return { object: formatReference(ref), text: "not found in the cluster, so there is nothing to adopt" };
 }
 
-function refuseNamesake(targets: readonly Target[], { record }: StoredRecord, set: DeploySet): void {
-  const other = [...record.values()].find(({ ref, uid }) => !isNamespace(ref) && uid !== "");
-  const own = targets.filter(({ ref }) => !isNamespace(ref));
-  if (other === undefined || own.length === 0 || own.some(({ key }) => record.has(key))) return;
+function refuseNamesake(targets: readonly Target[], stored: StoredRecord, set: DeploySet): void {
+  const other = unrelatedMember(targets, stored);
+  if (other === undefined || targets.every(({ ref }) => isNamespace(ref))) return;
   throw new SlipwayError(
     `set ${set.name} already exists in namespace ${set.namespace} with entirely different objects, such as ` +
-      `${formatReference(other.ref)}. Choose another name with --set, or pass --set ${set.name} to replace them.`,
+      `${formatReference(other)}. To keep them, give this input its own set with --set <new-name>. ` +
+      `To replace them with this input, pass --set ${set.name}.`,
     { code: "USAGE" },
   );
+}
+
+/**
+ * Returns a member of the set if the set and the input share no objects other than namespaces. Such a set probably
+ * belongs to another project.
+ *
+ * @throws {SlipwayError} `INVALID_OBJECT` for invalid input.
+ */
+export async function findUnrelatedMember(
+  compiled: readonly Compiled[],
+  cluster: KubeClient,
+  { set, signal, host = deployHost }: Pick<PlanOptions, "set" | "signal" | "host">,
+): Promise<ObjectRef | undefined> {
+  const client = patient(cluster, { host });
+  const { targets } = await prepareInput(compiled, client, await client.kinds({ signal }), { set, signal });
+  return unrelatedMember(targets, await readRecord(client, set, { signal }));
+}
+
+function unrelatedMember(targets: readonly Target[], { record }: StoredRecord): ObjectRef | undefined {
+  if (targets.some(({ ref, key }) => !isNamespace(ref) && record.has(key))) return undefined;
+  return [...record.values()].find(({ ref, uid }) => !isNamespace(ref) && uid !== "")?.ref;
 }
 
 async function prepareInput(

@@ -25,7 +25,7 @@ export const definitionsCommand: CliCommand = {
       )
       .argument("<file...>", "files, folders, or - for standard input; they are also checked against each other")
       .option("--strict", "exit with 1 on warnings too")
-      .addOption(new Option("-o, --output <format>", "how to print").choices(["text", "json", "yaml"]).default("text"))
+      .addOption(new Option("-o, --output <format>", "output format").choices(["text", "json", "yaml"]).default("text"))
       .action((paths: readonly string[], flags: LintFlags) => run(() => lint(paths, flags, host)));
   },
 };

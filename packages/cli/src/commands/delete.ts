@@ -7,6 +7,7 @@ import { addSetFlags, describeMissingSet, openCluster, type SetFlags } from "../
 import { printRemovals } from "../launch/format-plan.ts";
 import { formatSummary, Progress } from "../launch/progress.ts";
 import { parseSeconds } from "../launch/seconds.ts";
+import { verifySet } from "../launch/verify-set.ts";
 
 export interface RemovalFlags extends SetFlags {
   readonly timeout: number;
@@ -17,7 +18,12 @@ export const deleteCommand: CliCommand = {
   register(program, host, run) {
     addSetFlags(program.command("delete"))
       .description("Delete all objects of a set, in reverse order.")
-      .option("--timeout <duration>", "time limit for the whole run, in seconds or like 5m", parseSeconds, 600)
+      .option(
+        "--timeout <duration>",
+        "time limit for the whole run, in seconds or with a unit, such as 5m",
+        parseSeconds,
+        600,
+      )
       .option("-y, --yes", "do not ask for confirmation")
       .action((input: string | undefined, flags: RemovalFlags) =>
         run(() => removeSet((flags.filename ?? []).concat(input ?? []), flags, host)),
@@ -28,6 +34,7 @@ export const deleteCommand: CliCommand = {
 /** @param paths the input that names the set when no flag does */
 export async function removeSet(paths: readonly string[], flags: RemovalFlags, host: CliHost): Promise<ExitCode> {
   await using cluster = await openCluster(flags, paths, host);
+  if (flags.set === undefined) await verifySet(paths, cluster, host);
   const progress = new Progress(host, 0);
   let exitCode: ExitCode = exitCodes.interrupted;
   const events = deleteSet(cluster.client, {
@@ -37,7 +44,7 @@ export async function removeSet(paths: readonly string[], flags: RemovalFlags, h
     timeoutMs: flags.timeout * 1000,
     stop: host.interrupted,
     async confirm(removals) {
-      host.stdout.write(printRemovals(removals, flags.output ?? "text"));
+      host.stdout.write(printRemovals(cluster.set, removals, flags.output ?? "text"));
       if (removals.length === 0) host.stderr.write(`warning: ${describeMissingSet(cluster.set)}\n`);
       return confirmed(`Delete set ${cluster.set.name}?`, flags.yes === true || removals.length === 0, host);
     },

@@ -40,14 +40,14 @@ export const devCommand: CliCommand = {
       .option("--no-definitions", "do not load the example platform")
       .addOption(
         new Option(
-          "--workloads <what>",
-          "simulated: pods become ready without containers; external: left to a kube-controller-manager",
+          "--workloads <mode>",
+          "simulated: pods become ready without containers; none: no pods are created; external: you run kube-controller-manager",
         )
           .choices(["simulated", "none", "external"])
           .default("simulated"),
       )
       .addOption(
-        new Option("--releases <what>", "external: HelmReleases are left to Flux")
+        new Option("--releases <mode>", "simulated: HelmReleases become ready without Helm; external: you run Flux")
           .choices(["simulated", "external"])
           .default("simulated"),
       )

@@ -3,9 +3,9 @@ import type { CliCommand } from "../command.ts";
 import { type ExitCode, exitCodes } from "../exit-codes.ts";
 import type { CliHost } from "../host.ts";
 import { examineInstallation, type Finding } from "../install/examine-installation.ts";
-import { addClusterFlags, type ClusterFlags, openCluster } from "../launch/flags.ts";
+import { type ClusterFlags, openCluster } from "../launch/flags.ts";
 import { formatData } from "../output/data.ts";
-import { inUsualPlace } from "./install.ts";
+import { addInstallationFlags, inUsualPlace } from "./install.ts";
 
 interface DoctorFlags extends ClusterFlags {
   readonly output: "text" | "json" | "yaml";
@@ -13,8 +13,8 @@ interface DoctorFlags extends ClusterFlags {
 
 export const doctorCommand: CliCommand = {
   register(program, host, run) {
-    addClusterFlags(program.command("doctor"))
-      .description("Say what is wrong with the slipway serve of a cluster, and what to do. Exits with 1 on errors.")
+    addInstallationFlags(program.command("doctor"))
+      .description("Diagnose a cluster's Slipway installation and suggest fixes. Exits with 1 on errors.")
       .addOption(new Option("-o, --output <format>", "output format").choices(["text", "json", "yaml"]).default("text"))
       .action((flags: DoctorFlags) => run(() => doctor(flags, host)));
   },

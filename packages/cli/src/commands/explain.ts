@@ -45,8 +45,8 @@ export const explainCommand: CliCommand = {
     addConnectionFlags(program.command("explain"))
       .description("Show an application or any other object with all its children, and why it is not ready.")
       .argument("<kind/name...>", "the object: postgres/orders, or postgres orders")
-      .option("-n, --namespace <name>", "the namespace of the object (default: that of the context)")
-      .option("-f, --filename <path>", "instead, show which construct, file and line of a program or folder defines it")
+      .option("-n, --namespace <name>", "the namespace of the object (default: the context's namespace)")
+      .option("-f, --filename <path>", "show where this program or folder defines the object, without a cluster")
       .addOption(outputOption())
       .action((words: readonly string[], flags: ExplainFlags) =>
         run(() => explain(parseTarget(words.join("/"), flags.namespace), flags, host)),

@@ -1,13 +1,15 @@
-import { existsSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { resolve } from "node:path";
+import { readCustomResourceDefinitions } from "@slipway/applications/node";
 import { connect } from "@slipway/deploy/node";
-import { type JsonObject, SlipwayError } from "@slipway/objects";
+import { formatGroupKind, type JsonObject, SlipwayError } from "@slipway/objects";
+import { readKindDefinition } from "@slipway/objects/check";
 import { loadDescriptions } from "@slipway/objects/kubernetes";
 import { readManifests } from "@slipway/objects/yaml";
 import type { CliCommand } from "../command.ts";
 import { exitCodes } from "../exit-codes.ts";
 import type { CliHost } from "../host.ts";
-import { customTypeFiles } from "../import/custom-types.ts";
+import { customTypes, mergeTypeFile } from "../import/custom-types.ts";
 import { kubernetesTypeFiles } from "../import/kubernetes-types.ts";
 import { writeTypes } from "../import/write-types.ts";
 import { addConnectionFlags, type ConnectionFlags, connectOptions } from "../launch/flags.ts";
@@ -40,23 +42,32 @@ async function importTypes(given: readonly string[], flags: Flags, host: CliHost
   // `cdk8s import k8s` is how users of cdk8s ask for the built-in kinds.
   const paths = given.join() === "k8s" && !existsSync(resolve(host.cwd, "k8s")) ? [] : given;
   const isOfCluster = flags.cluster === true || flags.context !== undefined || flags.kubeconfig !== undefined;
-  const named = paths.map((path) => resolve(host.cwd, path));
   const files =
     isOfCluster || paths.length > 0
-      ? customTypeFiles([
-          ...findDefinitions({ named, likely: [] }, readManifests),
-          ...(isOfCluster ? await definitionsOfCluster(flags, host) : []),
-        ])
+      ? await customTypeFiles(paths, { ...flags, cluster: isOfCluster }, host)
       : kubernetesTypeFiles(await loadDescriptions());
-  if (files.size === 0) {
-    const place = paths.length === 0 ? "the cluster" : paths.join(", ");
-    throw new SlipwayError(`${place}: no CustomResourceDefinition or ApplicationDefinition found.`, {
-      code: "USAGE",
-    });
-  }
   await writeTypes(resolve(host.cwd, flags.output), files);
   for (const name of files.keys()) host.stdout.write(`${name}\n`);
   return exitCodes.success;
+}
+
+async function customTypeFiles(paths: readonly string[], flags: Flags, host: CliHost): Promise<Map<string, string>> {
+  const named = paths.map((path) => resolve(host.cwd, path));
+  const warn = (message: string): void => void host.stderr.write(`warning: ${message}\n`);
+  const types = customTypes([
+    ...findDefinitions({ named }, { readManifests, warn }),
+    ...(flags.cluster === true ? await definitionsOfCluster(flags, host) : []),
+  ]);
+  if (types.size === 0) {
+    const place = paths.length === 0 ? "the cluster" : paths.join(", ");
+    throw new SlipwayError(`there are no custom kinds to import from ${place}.`, { code: "USAGE" });
+  }
+  const files = new Map<string, string>();
+  for (const [name, kinds] of types) {
+    const path = resolve(host.cwd, flags.output, name);
+    files.set(name, mergeTypeFile(existsSync(path) ? readFileSync(path, "utf8") : "", kinds));
+  }
+  return files;
 }
 
 const definingKinds = ["CustomResourceDefinition", "ApplicationDefinition"];
@@ -67,5 +78,15 @@ async function definitionsOfCluster(flags: Flags, host: CliHost): Promise<JsonOb
   const lists = served
     .filter(({ kind, verbs }) => definingKinds.includes(kind) && verbs.includes("list"))
     .map((kind) => client.list(kind, { signal: host.interrupted }));
-  return (await Promise.all(lists)).flatMap(({ items }) => items);
+  const listed = (await Promise.all(lists)).flatMap(({ items }) => items);
+  // slipway dev serves some kinds, such as HelmRelease, from bundled definitions that it does not list.
+  const unlisted = new Set(served.map(formatGroupKind));
+  for (const definition of listed) unlisted.delete(definedKind(definition));
+  const bundled = await readCustomResourceDefinitions();
+  return [...listed, ...bundled.filter((definition) => unlisted.has(definedKind(definition)))];
+}
+
+function definedKind(definition: JsonObject): string {
+  const defined = readKindDefinition(definition);
+  return defined === undefined ? "" : formatGroupKind(defined);
 }

@@ -1,5 +1,6 @@
 import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { basename, join, resolve } from "node:path";
+import { isJsonObject, type JsonValue } from "@slipway/objects";
 import { loadDescriptions } from "@slipway/objects/kubernetes";
 import type { CliCommand } from "../command.ts";
 import { exitCodes } from "../exit-codes.ts";
@@ -25,20 +26,35 @@ async function init(folder: string, { stdout }: CliHost): Promise<0> {
     .replace(/[^a-z0-9-]+/g, "-");
   for (const [file, text] of projectFiles(name)) {
     const isNew = await writeNew(join(folder, file), text);
-    stdout.write(`${file}${isNew ? "" : " exists and is kept"}\n`);
+    if (isNew) stdout.write(`${file}\n`);
+    else if (file === "package.json" && (await addTestScript(join(folder, file))))
+      stdout.write(`${file} exists; added a test script\n`);
+    else stdout.write(`${file} exists and is kept\n`);
   }
-  await replacePlaceholderTest(join(folder, "package.json"));
   await writeTypes(join(folder, "imports"), kubernetesTypeFiles(await loadDescriptions()));
   stdout.write("imports/ (types for all built-in kinds)\n");
   stdout.write("\nNext, in the project folder, install the dependencies and run: npx slipway synth main.ts\n");
   return exitCodes.success;
 }
 
-/** `npm init` writes a test script that always fails. */
-async function replacePlaceholderTest(path: string): Promise<void> {
-  const placeholder = JSON.stringify('echo "Error: no test specified" && exit 1');
+/** The test script that `npm init` writes. */
+const placeholder = 'echo "Error: no test specified" && exit 1';
+
+/** Returns false, changing nothing, if the package already has a real test script or is not valid JSON. */
+async function addTestScript(path: string): Promise<boolean> {
   const text = await readFile(path, "utf8");
-  if (text.includes(placeholder)) await writeFile(path, text.replace(placeholder, '"node --test"'));
+  let manifest: JsonValue;
+  try {
+    manifest = JSON.parse(text);
+  } catch {
+    return false;
+  }
+  if (!isJsonObject(manifest)) return false;
+  const { scripts = {} } = manifest;
+  if (!isJsonObject(scripts) || (scripts.test ?? placeholder) !== placeholder) return false;
+  const updated = { ...manifest, scripts: { ...scripts, test: "node --test" } };
+  await writeFile(path, `${JSON.stringify(updated, undefined, /^[ \t]+/m.exec(text)?.[0] ?? 2)}\n`);
+  return true;
 }
 
 async function writeNew(path: string, text: string): Promise<boolean> {

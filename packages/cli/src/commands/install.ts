@@ -1,12 +1,12 @@
 import { resolve } from "node:path";
 import { App } from "@slipway/core";
-import { InvalidArgumentError } from "commander";
+import { type Command, InvalidArgumentError } from "commander";
 import type { CliCommand } from "../command.ts";
 import { type ExitCode, exitCodes } from "../exit-codes.ts";
 import type { CliHost } from "../host.ts";
 import { writeHelmChart } from "../install/helm-chart.ts";
 import { ServerChart } from "../install/server-chart.ts";
-import { addClusterFlags, type ClusterFlags, openCluster } from "../launch/flags.ts";
+import { addConnectionFlags, type ClusterFlags, openCluster } from "../launch/flags.ts";
 import { addRunFlags, launch, type RunFlags } from "../launch/launch.ts";
 import { type RemovalFlags, removeSet } from "./delete.ts";
 
@@ -25,14 +25,14 @@ const setName = "slipway";
 
 export const installCommand: CliCommand = {
   register(program, host, run) {
-    addRunFlags(addClusterFlags(program.command("install")))
-      .description("Install slipway serve into a cluster, so that it serves the kinds that the cluster declares.")
-      .requiredOption("--image <name>", "the image with slipway in it; the Dockerfile of the project makes one")
+    addRunFlags(addInstallationFlags(program.command("install")))
+      .description("Install the Slipway API server (slipway serve) in a cluster.")
+      .requiredOption("--image <name>", "the server's container image; build it with Slipway's Dockerfile")
       .option("--replicas <number>", "number of replicas", parseReplicas, 2)
       .option("--cert-manager", "let cert-manager issue the serving certificate, instead of the server itself", false)
       .option("--adopt", "take over an installation that helm, Flux or another tool manages")
       .option("--export", "print the manifests instead of applying them")
-      .option("--chart <folder>", "write a Helm chart that installs the same, instead of applying anything")
+      .option("--chart <folder>", "write an equivalent Helm chart to this folder instead of installing")
       .addHelpText("after", "\nExample:\n  slipway install --image registry.example.com/slipway:0.1.0\n")
       .action((flags: InstallFlags) => run(() => install(flags, host)));
   },
@@ -40,14 +40,20 @@ export const installCommand: CliCommand = {
 
 export const uninstallCommand: CliCommand = {
   register(program, host, run) {
-    addClusterFlags(program.command("uninstall"))
-      .description("Remove what slipway install has put into a cluster. Applications and their releases stay.")
-      .option("-y, --yes", "do not ask")
+    addInstallationFlags(program.command("uninstall"))
+      .description("Remove the Slipway API server from a cluster. Applications and their releases are kept.")
+      .option("-y, --yes", "do not ask for confirmation")
       .action((flags: Omit<RemovalFlags, "timeout">) =>
         run(() => removeSet([], { ...inUsualPlace(flags), timeout: 600 }, host)),
       );
   },
 };
+
+export function addInstallationFlags(command: Command): Command {
+  return addConnectionFlags(command)
+    .option("-n, --namespace <name>", `the namespace of the installation (default: ${usualNamespace})`)
+    .option("--set <name>", `the name under which the installed objects are tracked (default: ${setName})`);
+}
 
 function parseReplicas(text: string): number {
   if (!/^[1-9]\d{0,2}$/.test(text)) throw new InvalidArgumentError("Expected a number from 1 to 999.");

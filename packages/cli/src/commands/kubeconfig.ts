@@ -20,7 +20,7 @@ export const kubeconfigCommand: CliCommand = {
       .command("kubeconfig")
       .description("Print a kubeconfig for another user of the control plane that slipway dev runs.")
       .requiredOption("--user <name>", "the user name")
-      .option("--group <name>", "a group of the user; may be repeated", collect, [])
+      .option("--group <name>", "a group that the user belongs to; may be repeated", collect, [])
       .option("-n, --namespace <name>", "the default namespace", "default")
       .option("--data <folder>", "the data folder of the control plane", ".slipway")
       .option("--out <file>", "write to this file (mode 0600) instead of stdout")

@@ -13,7 +13,7 @@ interface NodeFlags extends Pick<ClusterFlags, "kubeconfig" | "context"> {
 export const nodeCommand: CliCommand = {
   register(program, host, run) {
     addConnectionFlags(program.command("node"))
-      .description("Add a simulated node to a cluster that has none: its pods become ready, and no container runs.")
+      .description("Add a simulated node to a cluster without nodes. Its pods become ready without running containers.")
       .option("--name <name>", "the name of the node", "simulated")
       .addHelpText(
         "after",

@@ -38,7 +38,7 @@ export const diffCommand: CliCommand = {
       .description("Show every field that apply would change. Secret values are masked.")
       .addHelpText(
         "after",
-        "\nExit codes: 0 no differences, 1 differences, 2 wrong usage, 3 an error or a blocked object.",
+        "\nExit codes: 0 no differences, 1 differences, 2 invalid usage, 3 an error or a blocked object.",
       )
       .addOption(outputOption())
       .action((input: string[], flags: Flags) => run(() => plan(input, { ...flags, exitCode: true }, host, true)));

@@ -16,7 +16,7 @@ import { aborted, unlessInterrupted } from "./server-flags.ts";
 export const serveCommand: CliCommand = {
   register(program, host, run) {
     addServeFlags(program.command("serve"))
-      .description("Serve the kinds that a cluster declares, behind its aggregation layer. Keeps nothing itself.")
+      .description("Run a stateless, aggregated API server for a cluster's ApplicationDefinitions.")
       .addHelpText(
         "after",
         "\nExamples:\n  slipway serve --tls-cert-file tls.crt --tls-private-key-file tls.key\n" +

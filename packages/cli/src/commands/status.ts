@@ -6,6 +6,7 @@ import type { CliHost } from "../host.ts";
 import { addSetFlags, describeMissingSet, openCluster, type SetFlags } from "../launch/flags.ts";
 import { alignColumns, print } from "../launch/print.ts";
 import { readinessOption, readReadinessRules } from "../launch/readiness-rules.ts";
+import { verifySet } from "../launch/verify-set.ts";
 
 interface Flags extends SetFlags {
   readonly readiness?: string;
@@ -23,7 +24,9 @@ export const statusCommand: CliCommand = {
 
 async function status(input: string | undefined, flags: Flags, host: CliHost): Promise<ExitCode> {
   const readinessRules = await readReadinessRules(flags.readiness, host.cwd);
-  await using cluster = await openCluster(flags, (flags.filename ?? []).concat(input ?? []), host);
+  const paths = (flags.filename ?? []).concat(input ?? []);
+  await using cluster = await openCluster(flags, paths, host);
+  if (flags.set === undefined) await verifySet(paths, cluster, host);
   const members = await readStatus(cluster.client, cluster.set, { signal: host.interrupted, readinessRules });
   if (members.length === 0) {
     host.stderr.write(`error: ${describeMissingSet(cluster.set)}\n`);

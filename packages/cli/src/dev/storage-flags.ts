@@ -22,10 +22,10 @@ export function addStorageFlags(command: Command): Command {
       parseStorage,
       "sqlite",
     )
-    .option("--etcd-cafile <file>", "connect to etcd over TLS and trust this authority")
+    .option("--etcd-cafile <file>", "connect to etcd over TLS and trust this CA")
     .option("--etcd-certfile <file>", "client certificate for etcd")
     .option("--etcd-keyfile <file>", "private key of that certificate")
-    .option("--encryption-provider-config <file>", "what to encrypt at rest: an EncryptionConfiguration")
+    .option("--encryption-provider-config <file>", "an EncryptionConfiguration for encryption at rest")
     .hook("preAction", () => {
       const { storage, etcdCafile, etcdCertfile, etcdKeyfile } = command.opts<StorageFlags>();
       if ((etcdCertfile === undefined) !== (etcdKeyfile === undefined)) {

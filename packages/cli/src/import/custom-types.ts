@@ -9,18 +9,32 @@ import {
 import { type DefinedKind, readKindDefinition } from "@slipway/objects/check";
 import { classImports, docComment, kindClass, memberName } from "./type-text.ts";
 
-/** TypeScript for the kinds that `definitions` define: a file for each group and version, by name. */
-export function customTypeFiles(definitions: Iterable<JsonObject>): ReadonlyMap<string, string> {
-  const files = new Map<string, string>();
+/** The TypeScript for each kind in a file. */
+type KindTexts = ReadonlyMap<string, string>;
+
+/** Generates types by file name, with a file for each group and version. The first definition of a kind wins. */
+export function customTypes(definitions: Iterable<JsonObject>): ReadonlyMap<string, KindTexts> {
+  const files = new Map<string, Map<string, string>>();
   for (const definition of definitions) {
     const defined = readKindDefinition(definition);
     if (defined === undefined) continue;
     for (const [version, schema] of defined.versions) {
       const name = `${defined.group.replaceAll(".", "-")}-${version}.ts`;
-      files.set(name, `${files.get(name) ?? classImports}\n${textOf(defined, version, schema)}`);
+      const kinds = files.get(name) ?? new Map<string, string>();
+      if (!kinds.has(defined.kind)) files.set(name, kinds.set(defined.kind, textOf(defined, version, schema)));
     }
   }
   return files;
+}
+
+/** Matches the output of {@link textOf}: a doc comment, a class and its props. */
+const kindText = /^(?:\/\*\*.*?\*\/\n)?export class (\S+) extends ApiObject .*?^export interface .*?^\}\n/gms;
+
+/** Returns a file with `kinds`, plus any other kinds in the file's `existing` text. */
+export function mergeTypeFile(existing: string, kinds: KindTexts): string {
+  const matches = existing.replaceAll("\r\n", "\n").matchAll(kindText);
+  const earlier = Array.from(matches, ([text, kind = ""]) => [kind, text] as const);
+  return [classImports, ...new Map([...earlier, ...kinds]).values()].join("\n");
 }
 
 function textOf({ group, kind }: DefinedKind, version: string, schema: JsonValue | undefined): string {

@@ -33,10 +33,13 @@ app.synth();
 const test = `import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { test } from "node:test";
+import { fileURLToPath } from "node:url";
+
+const slipway = fileURLToPath(new URL("dist/bin.js", import.meta.resolve("@slipway/cli/package.json")));
 
 test("the shop runs on more than one pod", () => {
-  const args = ["slipway", "synth", "main.ts", "--stdout", "--format", "json"];
-  const { items } = JSON.parse(execFileSync("npx", args, { encoding: "utf8" }));
+  const args = [slipway, "synth", "main.ts", "--stdout", "--format", "json"];
+  const { items } = JSON.parse(execFileSync(process.execPath, args, { encoding: "utf8" }));
   const deployment = items.find(({ kind }) => kind === "Deployment");
   assert.ok(deployment.spec.replicas > 1);
 });

@@ -1,4 +1,5 @@
 import { hostname } from "node:os";
+import { join } from "node:path";
 import type { DeploySet } from "@slipway/deploy";
 import { selectConnection } from "@slipway/deploy/client";
 import { type ConnectOptions, connect, readKubeconfig, readKubeconfigFile } from "@slipway/deploy/node";
@@ -26,6 +27,7 @@ export function connectOptions({ kubeconfig, context }: ConnectionFlags, host: C
     env: host.env,
     ...(kubeconfig === undefined ? {} : { kubeconfig }),
     context,
+    suggestedKubeconfig: join(host.cwd, ".slipway/kubeconfig"),
     userAgent: `slipway/${slipwayVersion}`,
     onWarning: (text) => host.stderr.write(`warning: ${text}\n`),
   };
@@ -47,10 +49,11 @@ export interface ClusterFlags extends ConnectionFlags {
   readonly set?: string;
 }
 
-export function addClusterFlags(command: Command): Command {
+function addClusterFlags(command: Command): Command {
   return addConnectionFlags(command)
-    .option("-n, --namespace <name>", "namespace for the set's record and for objects that have none")
-    .option("--set <name>", "the name of the set (default: the name of the input folder or manifest)");
+    .option("-n, --namespace <name>", "the namespace of the set, and the default for its objects")
+    .option("--set <name>", "the name of the set (default: the name of the input folder or manifest)")
+    .addHelpText("after", "\nA set is a named group of objects that are applied, pruned and deleted together.");
 }
 
 export type OutputFormat = "text" | "json" | "yaml" | "name";
@@ -59,7 +62,7 @@ export function outputOption(): Option {
   return new Option("-o, --output <format>", "output format").choices(["text", "json", "yaml", "name"]).default("text");
 }
 
-/** The flags of commands that only need the record of a set, and not its input. */
+/** The flags of commands that work on an existing set. */
 export interface SetFlags extends ClusterFlags {
   readonly filename?: readonly string[];
   readonly output?: OutputFormat;
@@ -67,7 +70,7 @@ export interface SetFlags extends ClusterFlags {
 
 export function addSetFlags(command: Command): Command {
   return addClusterFlags(command)
-    .argument("[input]", "the program, manifest or folder that the set is named after; it is not read")
+    .argument("[input]", "the program, manifest or folder that the set was applied from; not needed with --set")
     .option("-f, --filename <path>", "the input, as in kubectl", collect)
     .addOption(outputOption());
 }
@@ -103,7 +106,7 @@ export function addInputFlags(command: Command): Command {
     .option("--recreate <kind/name>", "allow deleting and recreating this object to change an immutable field", collect)
     .option(
       "--on-conflict <rule>",
-      "fail, take, share or give-up for fields that others own; narrow it like Deployment.spec.replicas=give-up",
+      "what to do when another manager owns a field: fail, take, share or give-up; for a single field, write Deployment.spec.replicas=give-up",
       collectConflictRule,
     )
     .option("--force-conflicts", "the same as --on-conflict take")

@@ -252,14 +252,15 @@ export function printPlan(plan: Plan, format: OutputFormat, options: Parameters<
 }
 
 /** Prints what deleting a set will do. Only the objects that stay need a reason. */
-export function printRemovals(removals: readonly Removal[], format: OutputFormat): string {
+export function printRemovals(set: Plan["set"], removals: readonly Removal[], format: OutputFormat): string {
+  const heading = removals.length === 0 ? [] : [`Plan to delete set ${set.name} in namespace ${set.namespace}`];
   const rows = removals.map((removal) => ({
     ...describeRemoval(removal),
     ...(removal.action === "delete" && { facts: [] }),
   }));
   return print(format, {
-    text: () => [...formatRows(rows), ""].join("\n"),
-    value: () => ({ removals: removals.map(removalToJson) }),
+    text: () => [...heading, ...formatRows(rows), ""].join("\n"),
+    value: () => ({ set: { ...set }, removals: removals.map(removalToJson) }),
     refs: deletedRefs(removals),
   });
 }

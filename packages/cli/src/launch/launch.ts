@@ -24,7 +24,12 @@ export function addRunFlags(command: Command): Command {
   return command
     .addOption(outputOption())
     .option("--no-wait", "do not wait until the objects are ready")
-    .option("--timeout <duration>", "time limit for the whole run, in seconds or like 5m", parseSeconds, 600)
+    .option(
+      "--timeout <duration>",
+      "time limit for the whole run, in seconds or with a unit, such as 5m",
+      parseSeconds,
+      600,
+    )
     .option("-y, --yes", "do not ask for confirmation");
 }
 

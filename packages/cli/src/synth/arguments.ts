@@ -40,7 +40,7 @@ export function addSynthFlags(command: Command): Command {
     .addOption(new Option("--format <format>", "the output format").choices(formats).default("yaml"))
     .addOption(new Option("--order <order>", "the order of files and objects").choices(orders).default("cdk8s"))
     .option("--check", "write nothing and show what would change; values of Secrets are hidden", false)
-    .option("-w, --watch", "run again whenever a file in the folder of the program changes", false)
+    .option("-w, --watch", "run again whenever a file in the program's folder changes", false)
     .option("--schemas <path>", "file or folder with definitions of custom kinds; may be repeated", collect, [])
     .option("--allow <code>", "accept problems with this code; may be repeated", collectAllowable, [])
     .addHelpText("after", helpDetails);

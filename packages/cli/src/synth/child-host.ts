@@ -24,7 +24,7 @@ if (path !== undefined) {
   let folder: import("./run-folder.ts").RunFolder | undefined;
   receiveRuns((run) => {
     folder ??= new (loadRunFolder())(path);
-    const places: DefinitionPlaces = JSON.parse(process.env[DEFINITIONS_VARIABLE] ?? '{"named":[],"likely":[]}');
+    const places: DefinitionPlaces = JSON.parse(process.env[DEFINITIONS_VARIABLE] ?? '{"named":[]}');
     folder.leave(run, places);
   });
 }

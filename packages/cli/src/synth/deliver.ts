@@ -31,10 +31,11 @@ export function deliver(syntheses: readonly Synthesis[], options: DeliveryOption
   const folderOf = ({ outdir = options.defaultOutdir }: Synthesis): string =>
     output === undefined ? outdir : resolve(host.cwd, output);
   const isOneStream = stdout || order === "apply";
-  const ofObjects = findObjectProblems(syntheses, options.definitions);
+  const ofObjects = findObjectProblems(syntheses, options.definitions, host.stderr);
   const { errors, allowed, doubts } = sortProblems(syntheses, { ofObjects, allow, isOneStream, folderOf });
   const report =
-    errors.length > 0 ? formatErrors(errors, host.cwd) : doubts.length > 0 ? formatDoubts(doubts, host.cwd) : "";
+    (errors.length > 0 ? formatErrors(errors, host.cwd) : "") +
+    (doubts.length > 0 ? formatDoubts(doubts, host.cwd) : "");
   if (options.tracing?.isRerun === true) {
     host.stdout.write(report);
     return exitCodes.success;
@@ -92,7 +93,7 @@ function write(results: readonly FolderResult[], host: SynthHost): ExitCode {
     const short = shortPath(folder, host.cwd);
     for (const { action, name } of plan.changes)
       host.stdout.write(`${short}/${name}${action === "remove" ? " removed" : ""}\n`);
-    host.stderr.write(`${short}: ${summarize(files.length, plan.changes)}\n`);
+    host.stderr.write(`${short}: ${summarize(files.length, plan.changes, "removed")}\n`);
   }
   return exitCodes.success;
 }
@@ -111,21 +112,24 @@ function check(results: readonly FolderResult[], host: SynthHost): ExitCode {
     }
     isCurrent = false;
     host.stderr.write(
-      `error: ${short} is out of date: ${summarize(files.length, plan.changes)}. Run slipway synth without --check.\n`,
+      `error: ${short} is out of date: ${summarize(files.length, plan.changes, "to remove")}. Run slipway synth without --check.\n`,
     );
   }
   return isCurrent ? exitCodes.success : exitCodes.failure;
 }
 
-/** `5 files, 1 new, 2 changed, 1 removed`. */
-function summarize(files: number, changes: readonly FolderChange[]): string {
-  const words = { create: "new", update: "changed", remove: "removed" } as const;
-  const parts = Object.entries(words).map(([action, word]) => {
-    const number = changes.filter((change) => change.action === action).length;
-    return number === 0 ? undefined : `${number} ${word}`;
-  });
-  const known = parts.filter((part) => part !== undefined);
-  return [count(files, "file"), ...(known.length === 0 ? ["nothing changed"] : known)].join(", ");
+/** `5 files, 1 new, 2 changed; 1 obsolete file removed`. */
+function summarize(files: number, changes: readonly FolderChange[], removal: string): string {
+  const [created = 0, updated = 0, removed = 0] = ["create", "update", "remove"].map(
+    (action) => changes.filter((change) => change.action === action).length,
+  );
+  return [
+    count(files, "file"),
+    changes.length === 0 ? ", nothing changed" : "",
+    created > 0 ? `, ${created} new` : "",
+    updated > 0 ? `, ${updated} changed` : "",
+    removed > 0 ? `; ${count(removed, "obsolete file")} ${removal}` : "",
+  ].join("");
 }
 
 function count(number: number, noun: string): string {

@@ -1,45 +1,70 @@
-import { readdirSync, readFileSync, statSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { byCodeUnit, type JsonObject, SlipwayError } from "@slipway/objects";
+import { readKindDefinition } from "@slipway/objects/check";
 import type { DefinitionPlaces } from "./find-object-problems.ts";
 
-type ReadManifests = typeof import("@slipway/objects/yaml").readManifests;
+interface Reader {
+  readonly readManifests: typeof import("@slipway/objects/yaml").readManifests;
+  warn(message: string): void;
+}
 
 /**
- * The definitions of custom kinds in files.
- * @throws {SlipwayError} `READ_FAILED` or `INVALID_YAML` when a named file cannot be read.
+ * The definitions of custom kinds in files, in order of precedence.
+ *
+ * @throws {SlipwayError} `READ_FAILED` or `INVALID_YAML` for a named file or a file directly in a named folder. Other
+ * files may be unrelated, such as Helm templates, so they only cause warnings.
  */
-export function* findDefinitions(
-  { named, likely }: DefinitionPlaces,
-  readManifests: ReadManifests,
-): Generator<JsonObject> {
+export function* findDefinitions({ named, programFolder }: DefinitionPlaces, reader: Reader): Generator<JsonObject> {
+  const read = (file: string): JsonObject[] => readDefinitions(file, reader);
+  const search = (path: string, isRecursive = true): JsonObject[] =>
+    orWarn(reader, () => {
+      const { files, folders } = list(path);
+      const found = files.flatMap((file) => orWarn(reader, () => read(file)));
+      return isRecursive ? [...found, ...folders.flatMap((folder) => search(folder))] : found;
+    });
   for (const path of named) {
-    for (const file of filesAt(path)) yield* readDefinitions(file, readManifests);
+    const { files, folders } = list(path);
+    const found = [...files.flatMap(read), ...folders.flatMap((folder) => search(folder))];
+    if (found.length === 0) reader.warn(`${path}: no CustomResourceDefinition or ApplicationDefinition found.`);
+    yield* found;
   }
-  for (const path of likely) {
-    try {
-      for (const file of filesAt(path)) yield* readDefinitions(file, readManifests);
-    } catch (error) {
-      if (!SlipwayError.isSlipwayError(error)) throw error; // somebody else's file, which nobody has named
-    }
+  if (programFolder === undefined) return;
+  yield* search(programFolder, false);
+  const crds = join(programFolder, "crds");
+  if (existsSync(crds) && !named.includes(crds)) yield* search(crds);
+}
+
+function orWarn({ warn }: Reader, read: () => JsonObject[]): JsonObject[] {
+  try {
+    return read();
+  } catch (error) {
+    if (!SlipwayError.isSlipwayError(error)) throw error;
+    warn(`skipped the definitions in ${error.message}`);
+    return [];
   }
 }
 
-function filesAt(path: string): string[] {
+/** Omits hidden folders, node_modules and links to folders, which may form cycles. */
+function list(path: string): { readonly files: readonly string[]; readonly folders: readonly string[] } {
   try {
-    if (!statSync(path).isDirectory()) return [path];
-    const names = readdirSync(path).filter((name) => /\.(?:ya?ml|json)$/.test(name));
-    return names.sort(byCodeUnit).map((name) => join(path, name));
+    if (!statSync(path).isDirectory()) return { files: [path], folders: [] };
+    const entries = readdirSync(path, { withFileTypes: true }).sort((a, b) => byCodeUnit(a.name, b.name));
+    const files = entries.filter((entry) => !entry.isDirectory() && /\.(?:ya?ml|json)$/.test(entry.name));
+    const folders = entries.filter((entry) => entry.isDirectory() && !/^(?:\.|node_modules$)/.test(entry.name));
+    return { files: files.map(({ name }) => join(path, name)), folders: folders.map(({ name }) => join(path, name)) };
   } catch (cause) {
     throw unreadable(path, cause);
   }
 }
 
-function readDefinitions(file: string, readManifests: ReadManifests): readonly JsonObject[] {
+function readDefinitions(file: string, { readManifests }: Reader): JsonObject[] {
   const text = readText(file);
   // Most nearby files contain no definitions, and parsing them as YAML is slow.
   if (!/\b(?:CustomResource|Application)Definition\b/.test(text)) return [];
-  return readManifests(text, { source: file, skipEmpty: true }).map(({ object }) => object);
+  return readManifests(text, { source: file, skipEmpty: true })
+    .map(({ object }) => object)
+    .filter((object) => readKindDefinition(object) !== undefined);
 }
 
 function readText(file: string): string {

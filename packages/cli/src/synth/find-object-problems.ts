@@ -1,17 +1,23 @@
 import { ObjectChecker, type ObjectProblem } from "@slipway/objects/check";
 import { findDefinitions } from "./find-definitions.ts";
 import { loadBuiltInValidation, loadValidation, loadYaml } from "./load-now.ts";
+import type { SynthHost } from "./synth-host.ts";
 import type { Origin, OutputFile, Problem, Synthesis } from "./synthesis.ts";
 
 export interface DefinitionPlaces {
   /** Files and folders that have to be readable. */
   readonly named: readonly string[];
-  /** Folders in which there may be definitions. */
-  readonly likely: readonly string[];
+  /** There may be definitions in this folder and under its `crds` subfolder. */
+  readonly programFolder?: string;
 }
 
 /** Validates the objects of all Apps together, skipping those that were already checked. */
-export function findObjectProblems(syntheses: readonly Synthesis[], places: DefinitionPlaces): Problem[] {
+export function findObjectProblems(
+  syntheses: readonly Synthesis[],
+  places: DefinitionPlaces,
+  stderr: SynthHost["stderr"],
+): Problem[] {
+  const warn = (message: string): void => void stderr.write(`warning: ${message}\n`);
   const checker = new ObjectChecker({
     readSchema: (schema) => loadValidation().readCustomSchema(schema),
     findErrors: (object, kind) => {
@@ -20,7 +26,7 @@ export function findObjectProblems(syntheses: readonly Synthesis[], places: Defi
       const errors = find(object, kind);
       return errors.filter(({ field }) => !foundByApp.test(field));
     },
-    findDefinitions: () => findDefinitions(places, loadYaml().readManifests),
+    findDefinitions: () => findDefinitions(places, { readManifests: loadYaml().readManifests, warn }),
   });
   const starts: { readonly file: OutputFile; readonly first: number }[] = [];
   let count = 0;

@@ -19,18 +19,21 @@ Orders:
   cdk8s     the same files and order as cdk8s
   apply     a single file, app.k8s.yaml, in the order in which the objects must be applied
 
-The objects are validated as a cluster would validate them. Custom kinds are checked against the definitions in the
-program, next to it, in crds/, or in --schemas. If there are problems, all of them are reported with their lines and
-nothing is written. These are the codes for --allow:
+The objects are validated as a cluster would validate them. A custom resource is validated only if its definition is
+found. Slipway searches the program's output, the --schemas paths, the program's folder and its crds/ subfolder.
+
+If there are problems, they are reported with their line numbers and nothing is written. Fixing a field's name or type
+can reveal more problems in the same object. These are the codes for --allow:
 ${codes}
 
 Files are replaced atomically and listed in ${LIST_FILE}, which you should commit with them. The next run removes
-the listed files that the program no longer generates. It never removes any other file.
+the listed files that the program no longer generates, and those of programs that no longer exist. It never removes
+any other file.
 
 Exit codes:
   0  success; with --check, the files are up to date
   1  the program failed or has problems; with --check, the files are out of date
-  2  wrong usage
+  2  invalid usage
 
 Examples:
   slipway synth main.ts

@@ -31,7 +31,7 @@ export class RunFolder {
     const outdir = run.outdir === process.env.CDK8S_OUTDIR ? undefined : resolve(run.outdir);
     const synthesis = synthesisOf(run, outdir, { order: false, values: false });
     const { folders, files } = synthesis;
-    const problems = [...synthesis.problems, ...findObjectProblems([synthesis], places)];
+    const problems = [...synthesis.problems, ...findObjectProblems([synthesis], places, process.stderr)];
     const texts = files.map((file) => ({ name: file.name, text: file.text() }));
     const left: LeftRun = { outdir, folders, problems, files: texts };
     mkdirSync(this.#path, { recursive: true });

@@ -40,6 +40,12 @@ function fail(error: unknown, host: SynthHost): ExitCode {
 }
 
 function run(args: SynthArguments, host: SynthHost): Promise<ExitCode> {
+  const { output } = args;
+  if (output === "json" || output === "yaml") {
+    host.stderr.write(
+      `warning: -o sets the output folder, not the format. Use --format ${output} for the format, or -o ./${output} for the folder.\n`,
+    );
+  }
   const path = resolve(host.cwd, args.program ?? ".");
   const cdk8sFile = findCdk8sFile(path);
   return cdk8sFile === undefined ? runFile(findProgram(path, args.program), args, host) : runApp(cdk8sFile, args, host);
@@ -86,7 +92,7 @@ async function runFile(file: string, args: SynthArguments, host: SynthHost): Pro
 }
 
 function placesOfDefinitions(folder: string, { schemas }: SynthArguments, { cwd }: SynthHost): DefinitionPlaces {
-  return { named: schemas.map((path) => resolve(cwd, path)), likely: [folder, join(folder, "crds")] };
+  return { named: schemas.map((path) => resolve(cwd, path)), programFolder: folder };
 }
 
 /** @throws {SynthFailure} when the program failed, or made nothing. */

@@ -67,12 +67,8 @@ test("without KUBECONFIG the file in the home folder", async () => {
 });
 
 test.for([
-  ["nothing in the home folder", { HOME: "FOLDER" }, "FOLDER/.kube/config: no kubeconfig is there"],
-  [
-    "nothing of KUBECONFIG",
-    { KUBECONFIG: "FOLDER/a:FOLDER/b", HOME: "/" },
-    "FOLDER/a, FOLDER/b: no kubeconfig is there",
-  ],
+  ["nothing in the home folder", { HOME: "FOLDER" }, "FOLDER/.kube/config: kubeconfig not found"],
+  ["nothing of KUBECONFIG", { KUBECONFIG: "FOLDER/a:FOLDER/b", HOME: "/" }, "FOLDER/a, FOLDER/b: kubeconfig not found"],
   ["a folder", { KUBECONFIG: "FOLDER" }, "FOLDER: cannot be read (EISDIR)"],
 ] as const)("%s is an error that says where was looked", async ([, env, message]) => {
   const here = Object.fromEntries(Object.entries(env).map(([name, text]) => [name, text.replaceAll("FOLDER", folder)]));
@@ -95,4 +91,11 @@ test("in a pod its service account counts, for servers before the home folder, f
     tokenFile: join(podFolder, "token"),
   });
   expect((await readKubeconfig({ env: { ...env, HOME: folder }, podFolder })).currentContext).toBe("pod");
+});
+
+test("a kubeconfig is suggested only if it exists", async () => {
+  const options = { env: { HOME: folder }, suggestedKubeconfig: join(folder, "local") };
+  await expect(readKubeconfig(options)).rejects.toThrow(/set KUBECONFIG\.$/);
+  const path = await write("local", "");
+  await expect(readKubeconfig(options)).rejects.toThrow(`Did you mean --kubeconfig ${path}?`);
 });

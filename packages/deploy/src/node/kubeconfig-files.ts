@@ -1,3 +1,4 @@
+import { existsSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { homedir } from "node:os";
 import { delimiter, join, resolve } from "node:path";
@@ -12,6 +13,8 @@ export interface KubeconfigFilesOptions {
    * ~/.kube/config
    */
   readonly kubeconfig?: string | undefined;
+  /** A file to suggest, if it exists, when no kubeconfig is found. It is never loaded. @default none */
+  readonly suggestedKubeconfig?: string | undefined;
   /** @default process.env */
   readonly env?: Environment | undefined;
   /**
@@ -46,7 +49,9 @@ export async function readKubeconfig(options: KubeconfigFilesOptions = {}): Prom
   });
   if (files.length > 0) return mergeKubeconfigs(files);
   if (pod !== undefined) return pod;
-  throw new SlipwayError(`${paths.join(", ")}: no kubeconfig is there. Name one with --kubeconfig or in KUBECONFIG.`, {
+  const { suggestedKubeconfig: suggested } = options;
+  const hint = suggested !== undefined && existsSync(suggested) ? ` Did you mean --kubeconfig ${suggested}?` : "";
+  throw new SlipwayError(`${paths.join(", ")}: kubeconfig not found. Pass --kubeconfig or set KUBECONFIG.${hint}`, {
     code: "READ_FAILED",
   });
 }

@@ -141,7 +141,7 @@ describe("time:", () => {
     const { url } = await listen(() => {});
     await expect(open({ server: url }, { answerTimeoutMs: 100 }).send(get)).rejects.toMatchObject({
       code: "READ_FAILED",
-      message: `GET ${url}/a: the server does not answer in time. Look at its load, and try again. (UND_ERR_HEADERS_TIMEOUT)`,
+      message: `GET ${url}/a: the server did not respond in time. Check its load and try again. (UND_ERR_HEADERS_TIMEOUT)`,
     });
   });
 
@@ -154,7 +154,7 @@ describe("time:", () => {
     const transport = open({ server: url }, { answerTimeoutMs: 100 }); // undici counts pauses in seconds
     await expect(readText(await transport.send(get))).rejects.toMatchObject({
       code: "READ_FAILED",
-      message: expect.stringContaining("stopped in the middle"),
+      message: expect.stringContaining("timed out while reading"),
     });
     expect(await readText(await transport.send({ ...get, isOpenEnded: true }))).toBe("ab");
   });
@@ -212,13 +212,13 @@ describe("the end:", () => {
     const { url } = await listen((request) => request.socket.destroy());
     await expect(open({ server: url }).send(get)).rejects.toMatchObject({
       code: "READ_FAILED",
-      message: expect.stringMatching(/^GET http:.*\/a: the connection was cut\. Try again\. \(.*\)$/),
+      message: expect.stringMatching(/^GET http:.*\/a: the connection was lost\. Try again\. \(.*\)$/),
     });
     const { url: other, server } = await endless();
     const response = await open({ server: other }).send({ ...get, isOpenEnded: true });
     const text = readText(response);
     server.closeAllConnections();
-    await expect(text).rejects.toMatchObject({ code: "READ_FAILED", message: expect.stringContaining("was cut") });
+    await expect(text).rejects.toMatchObject({ code: "READ_FAILED", message: expect.stringContaining("was lost") });
   });
 
   test("disposing ends what is open, and refuses what comes", async () => {
@@ -301,7 +301,7 @@ describe("no server:", () => {
     await new Promise((resolve) => server.close(resolve));
     await expect(open({ server: url }).send(get)).rejects.toMatchObject({
       code: "READ_FAILED",
-      message: `GET ${url}/a: nothing listens there. Check that the server runs, and its address. (ECONNREFUSED)`,
+      message: `GET ${url}/a: connection refused. Check that the server is running and that the address is correct. (ECONNREFUSED)`,
     });
   });
 

@@ -250,21 +250,21 @@ function failureOf(cause: unknown, { method, path, signal }: TransportRequest, {
 }
 
 const remedies: Readonly<Record<string, string>> = {
-  ECONNREFUSED: "nothing listens there. Check that the server runs, and its address.",
-  ENOTFOUND: "there is no such host. Check the server's address.",
-  EAI_AGAIN: "the host's name cannot be resolved now. Check the network.",
-  ECONNRESET: "the connection was cut. Try again.",
-  EPIPE: "the connection was cut. Try again.",
-  UND_ERR_SOCKET: "the connection was cut. Try again.",
-  UND_ERR_CONNECT_TIMEOUT: "the server does not accept the connection in time. Check the address and the network.",
-  UND_ERR_HEADERS_TIMEOUT: "the server does not answer in time. Look at its load, and try again.",
-  UND_ERR_BODY_TIMEOUT: "the server stopped in the middle of its answer. Try again.",
-  UND_ERR_ABORTED: "the proxy does not let the connection through. Check HTTPS_PROXY, or proxy-url in the kubeconfig.",
-  UND_ERR_DESTROYED: "the client was closed meanwhile.",
-  UND_ERR_CLOSED: "the client was closed before.",
+  ECONNREFUSED: "connection refused. Check that the server is running and that the address is correct.",
+  ENOTFOUND: "host not found. Check the server's address.",
+  EAI_AGAIN: "the DNS lookup failed. Check the network.",
+  ECONNRESET: "the connection was lost. Try again.",
+  EPIPE: "the connection was lost. Try again.",
+  UND_ERR_SOCKET: "the connection was lost. Try again.",
+  UND_ERR_CONNECT_TIMEOUT: "the connection timed out. Check the address and the network.",
+  UND_ERR_HEADERS_TIMEOUT: "the server did not respond in time. Check its load and try again.",
+  UND_ERR_BODY_TIMEOUT: "timed out while reading the response. Try again.",
+  UND_ERR_ABORTED: "the proxy refused the connection. Check HTTPS_PROXY, or proxy-url in the kubeconfig.",
+  UND_ERR_DESTROYED: "the client was closed during the request.",
+  UND_ERR_CLOSED: "the client was closed before the request was sent.",
   ERR_TLS_CERT_ALTNAME_INVALID:
-    "the server's certificate is for another name. Correct the address, or set tls-server-name.",
-  CERT_HAS_EXPIRED: "the server's certificate has expired. Have it renewed.",
+    "the server's certificate does not match its host name. Check the address, or set tls-server-name.",
+  CERT_HAS_EXPIRED: "the server's certificate has expired. Ask the cluster administrator to renew it.",
 };
 
 /** OpenSSL's error codes for an untrusted certificate. */
@@ -281,10 +281,10 @@ function describe(cause: unknown): string {
   const code = codeOf(cause);
   const remedy =
     code !== undefined && untrusted.has(code)
-      ? "the server's certificate is signed by nobody that is trusted. Correct certificate-authority."
+      ? "the server's certificate is signed by an unknown authority. Check certificate-authority in the kubeconfig."
       : remedies[code ?? ""];
   const reason = code ?? (cause instanceof Error ? cause.message : String(cause));
-  return remedy === undefined ? `no answer (${reason}).` : `${remedy} (${reason})`;
+  return remedy === undefined ? `the request failed (${reason}).` : `${remedy} (${reason})`;
 }
 
 /** Returns the error's code, or the first attempt's if several addresses were tried. */

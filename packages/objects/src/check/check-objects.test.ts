@@ -48,13 +48,13 @@ test.for<[rule: string, given: JsonObject, problems: string[]]>([
   [
     "a number without quotes, as YAML reads it",
     withContainer({ args: ["echo", 8] }),
-    [`error INVALID_FIELD ${container}.args[1]: must be a string, not the number 8. Write "8".`],
+    [`error INVALID_FIELD ${container}.args[1]: must be a string, not the number 8. Write the value in quotes.`],
   ],
   [
     "a quantity with an unknown unit",
     withContainer({ resources: { limits: { memory: "128MB" } } }),
     [
-      `error INVALID_FIELD ${container}.resources.limits["memory"]: must be a quantity such as 500m or 128Mi, not the string "128MB". Write 128Mi.`,
+      `error INVALID_FIELD ${container}.resources.limits["memory"]: must be a quantity such as 500m or 128Mi, not the string "128MB". Write 128M (decimal) or 128Mi (binary, slightly larger).`,
     ],
   ],
   [
@@ -181,7 +181,7 @@ describe("a custom kind", () => {
     [
       "example.com/v1",
       "Wigdet",
-      ["Wigdet/a: kind: no definition here has Wigdet in example.com. Did you mean Widget?"],
+      ["Wigdet/a: kind: no definition was found for Wigdet in example.com. Did you mean Widget?"],
     ],
   ] as const)("%s %s is compared with its definition, wherever that stands", ([apiVersion, kind, problems]) => {
     const widget = object(apiVersion, kind);
@@ -250,6 +250,6 @@ test("a value that was typed into a key of a Secret is not reported", () => {
     secrets.map((members) => object("v1", "Secret", members)),
     { findErrors: () => [{ type: "FieldValueInvalid", field: "data[pin:hunter2]", value: "pin:hunter2" }] },
   );
-  expect(problems.map(({ field }) => field)).toEqual(secrets.map(() => expect.stringContaining("pin:***")));
+  expect(problems.map(({ field }) => field)).toEqual(Array(4).fill(expect.stringContaining("pin:***")));
   expect(JSON.stringify(problems)).not.toContain("hunter2");
 });

@@ -5,7 +5,7 @@ import { formatReference, referenceOf } from "../reference.ts";
 import { isSecret } from "../secret.ts";
 import { CustomKinds, problemOf, type ReadCustomSchema } from "./custom-kinds.ts";
 import { fieldProblems } from "./field-problems.ts";
-import { findKind, type KindFinding } from "./find-kind.ts";
+import { findKind, findMisspelledGroup, type KindFinding } from "./find-kind.ts";
 import type { FieldProblem, ObjectProblem } from "./object-problem.ts";
 import { PodSelectors } from "./pod-selectors.ts";
 import { fits, type Shape, structOf } from "./shape.ts";
@@ -20,7 +20,7 @@ export interface CheckOptions {
    */
   readonly readSchema?: ReadCustomSchema | undefined;
   /**
-   * Validates the values of built-in objects whose structure is correct. `findBuiltInErrors` from
+   * Validates the values of built-in objects whose fields have the right types. `findBuiltInErrors` from
    * `@slipway/apiserver/validation/built-in` implements a cluster's rules. @default only field names and types are
    * checked
    */
@@ -105,12 +105,15 @@ export class ObjectChecker {
       this.#selectors.addUnknown(object);
     }
     if (finding.is !== "of Kubernetes" || shape === undefined) return;
-    const isSound = this.#isSound(subject, finding.kind, shape);
+    const mismatch = this.#selectors.add(subject);
+    const problems = this.#builtInProblems(object, finding.kind, shape);
+    for (const problem of problems) {
+      if (mismatch === undefined || !problem.fact.includes(selectorMismatch)) this.#report(subject, problem);
+    }
     if (!finding.kind.namespaced) this.#checkNamespace(subject);
     if (finding.kind.kind === "CustomResourceDefinition") this.#customKinds.define(object);
-    const mismatch = this.#selectors.add(subject);
     if (mismatch !== undefined) this.#report(subject, { code: "UNMATCHED_SELECTOR", ...mismatch });
-    else if (isSound && key !== undefined) this.#sound.add(key);
+    else if (problems.length === 0 && key !== undefined) this.#sound.add(key);
   }
 
   /** Returns the facts shared by all objects of a kind. */
@@ -138,22 +141,14 @@ export class ObjectChecker {
     this.#problems.push({ code, severity, index, object: describe(object), field, fact });
   }
 
-  /** Checks a built-in object's structure and, if that is correct, its values. */
-  #isSound(subject: Subject, kind: KubernetesKind, shape: Shape): boolean {
-    const { object } = subject;
-    const count = this.#problems.length;
-    if (!fits(object, shape)) this.#checkFields(subject, object, shape);
-    if (this.#problems.length > count) return false;
-    const errors = this.#options.findErrors?.(object, kind) ?? [];
+  /** Checks a built-in object's structure and, unless fields are missing or of the wrong type, its values. */
+  #builtInProblems(object: JsonObject, kind: KubernetesKind, shape: Shape): FieldProblem[] {
     const hidesValues = isSecret(object);
-    for (const error of errors) this.#report(subject, problemOf(error, { hidesValues }));
-    return errors.length === 0;
-  }
-
-  #checkFields(subject: Subject, part: JsonObject, { struct }: Shape): void {
-    if (struct === undefined) return;
-    const hidesValues = isSecret(subject.object);
-    for (const problem of fieldProblems(part, struct, { hidesValues })) this.#report(subject, problem);
+    const problems = structureProblems(object, shape, hidesValues);
+    if (problems.some(({ code }) => code !== "UNKNOWN_FIELD")) return problems;
+    const errors = this.#options.findErrors?.(object, kind) ?? [];
+    const independent = problems.length === 0 ? errors : errors.filter(rejectsScalar);
+    return [...problems, ...independent.map((error) => problemOf(error, { hidesValues }))];
   }
 
   #checkNamespace(subject: Subject): void {
@@ -184,10 +179,31 @@ export class ObjectChecker {
   #checkCustomObject(subject: Subject): void {
     const { object } = subject;
     const { metadata } = object;
-    if (metadata !== undefined) this.#checkFields(subject, { metadata }, anyObject);
-    if (this.#customKinds.find(object)?.isNamespaced === false) this.#checkNamespace(subject);
+    if (metadata !== undefined) {
+      for (const problem of structureProblems({ metadata }, anyObject, isSecret(object)))
+        this.#report(subject, problem);
+    }
+    const defined = this.#customKinds.find(object);
+    const typo =
+      defined === undefined ? findMisspelledGroup(String(object.apiVersion), String(object.kind)) : undefined;
+    if (typo !== undefined) this.#report(subject, typo, typo.severity);
+    if (defined?.isNamespaced === false) this.#checkNamespace(subject);
     for (const problem of this.#customKinds.check(object)) this.#report(subject, problem);
   }
+}
+
+/** How kube-apiserver words the problem that is reported as `UNMATCHED_SELECTOR`. */
+const selectorMismatch = "`selector` does not match template `labels`";
+
+function structureProblems(object: JsonObject, shape: Shape, hidesValues: boolean): FieldProblem[] {
+  return shape.struct === undefined || fits(object, shape) ? [] : fieldProblems(object, shape.struct, { hidesValues });
+}
+
+/** Whether an error rejects a non-empty scalar. Other errors may only be side effects of a misspelled field. */
+function rejectsScalar({ type, value }: FieldError): boolean {
+  return (
+    (type === "FieldValueInvalid" || type === "FieldValueNotSupported") && Boolean(value) && typeof value !== "object"
+  );
 }
 
 /** The shape common to all kinds. ConfigMap serves for this because it has no other required fields. */

@@ -64,7 +64,7 @@ export class CustomKinds {
     if (known === undefined) {
       const meant = suggest(String(kind), this.#kindsBeside(object)?.keys() ?? []);
       if (meant === undefined) return [];
-      const fact = `no definition here has ${kind} in ${group}. Did you mean ${meant}?`;
+      const fact = `no definition was found for ${kind} in ${group}. Did you mean ${meant}?`;
       return [{ code: "UNKNOWN_KIND", field: "kind", fact }];
     }
     const { versions } = known;
@@ -75,10 +75,10 @@ export class CustomKinds {
       return [{ code: "UNKNOWN_KIND", field: "apiVersion", fact }];
     }
     const { unknown, errors } = this.#checkOf(`${apiVersion} ${kind}`, versions.get(version))(object);
-    return [
-      ...unknown.map((field) => unknownField(field, versions.get(version))),
-      ...errors.map((error) => problemOf(error)),
-    ];
+    const typos = unknown.map((field) => unknownField(field, versions.get(version)));
+    const intended = new Set(typos.map((typo) => typo.intended));
+    const others = errors.filter(({ type, field }) => type !== "FieldValueRequired" || !intended.has(field));
+    return [...typos, ...others.map((error) => problemOf(error))];
   }
 
   #checkOf(name: string, schema: JsonValue | undefined): CustomCheck {
@@ -91,8 +91,11 @@ export class CustomKinds {
   }
 }
 
-/** Suggests a declared sibling with a similar name. */
-function unknownField(field: string, schema: JsonValue | undefined): FieldProblem {
+/** Suggests a declared sibling with a similar name, whose path is `intended`. */
+function unknownField(
+  field: string,
+  schema: JsonValue | undefined,
+): FieldProblem & { readonly intended: string | undefined } {
   const steps = field.split(/\.|(?=\[)/);
   const name = steps.pop() ?? "";
   let parent = schema;
@@ -103,7 +106,8 @@ function unknownField(field: string, schema: JsonValue | undefined): FieldProble
   const siblings = memberAt(parent, "properties");
   const meant = suggest(name, isJsonObject(siblings) ? Object.keys(siblings) : []);
   const remedy = meant === undefined ? "" : ` Did you mean ${meant}?`;
-  return { code: "UNKNOWN_FIELD", field, fact: `there is no such field.${remedy}` };
+  const intended = meant && field.slice(0, field.length - name.length) + meant;
+  return { code: "UNKNOWN_FIELD", field, intended, fact: `there is no such field.${remedy}` };
 }
 
 /** @param options set `hidesValues` for objects whose values must not be logged */
@@ -113,16 +117,18 @@ export function problemOf(
 ): FieldProblem {
   const path = error.field === "<nil>" ? "" : error.field;
   const field = hidesValues ? path.replace(/(?<=^data\[).*(?=\]$)/s, maskSecretKey) : path;
-  if (error.type === "FieldValueRequired") {
-    const detail = error.detail === undefined || error.detail === "" ? "" : `: ${error.detail}`;
-    return { code: "MISSING_FIELD", field, fact: `it is required${detail}.` };
-  }
+  if (error.type === "FieldValueRequired") return { code: "MISSING_FIELD", field, fact: describeMissing(error.detail) };
   const [, wanted, actual] = /must be of type ([\w,]+): "(.*)"$/.exec(error.detail ?? "") ?? [];
   if (error.type === "FieldValueTypeInvalid" && wanted !== undefined) {
     return { code: "INVALID_FIELD", field, fact: `must be of type ${wanted.replace(",", " or ")}, not ${actual}.` };
   }
   const body = formatFieldErrorBody({ ...error, hidesValue: hidesValues || error.hidesValue });
   return { code: "INVALID_FIELD", field, fact: `${body.replace(`${field} in body `, "")}.` };
+}
+
+function describeMissing(detail = ""): string {
+  if (detail === "") return "it is required.";
+  return /\b(?:required|must)\b/.test(detail) ? `${detail}.` : `it is required (${detail}).`;
 }
 
 /** The kind that a CustomResourceDefinition or an ApplicationDefinition defines; `undefined` for any other object. */

@@ -117,7 +117,7 @@ function scalarProblem(value: JsonValue, { type }: Shape, hidesValue: boolean): 
   if (type === "int64" && typeof value === "bigint" && BigInt.asIntN(64, value) === value) return undefined;
   if (type === "quantity" && isQuantity(value)) return undefined;
   const isTooLarge = type === "int32" && Number.isInteger(value);
-  const wanted = isTooLarge ? "an integer of 32 bits" : wantedWords[type];
+  const wanted = isTooLarge ? "a 32-bit integer" : wantedWords[type];
   const fact = `must be ${wanted}, not ${hidesValue ? describeType(value) : describeValue(value)}.`;
   const right = hidesValue ? undefined : corrected(value, type);
   return right === undefined ? fact : `${fact} Write ${right}.`;
@@ -134,15 +134,20 @@ function isQuantity(value: JsonValue): boolean {
   }
 }
 
-/** Suggests the corrected value if only its quoting is wrong. */
+/** Suggests the corrected value if only its quoting or unit is wrong. */
 function corrected(value: JsonValue, type: Shape["type"]): string | undefined {
-  if (type === "string" && (typeof value === "number" || typeof value === "boolean"))
-    return JSON.stringify(String(value));
+  // The original spelling is unknown: YAML reads 08 as 8, 1.10 as 1.1 and yes as true.
+  if (type === "string" && (typeof value === "number" || typeof value === "boolean")) return "the value in quotes";
   if (typeof value !== "string") return undefined;
   if (type === "boolean" && /^(?:true|false)$/.test(value)) return value;
   if (/^(?:int32|int64|number)$/.test(type) && /^-?\d{1,15}$/.test(value)) return `${Number(value)} without quotes`;
-  const [, amount, unit] = /^(\d+(?:\.\d+)?) ?([KMGTP])i?[Bb]?$/i.exec(type === "quantity" ? value : "") ?? [];
-  return unit === undefined ? undefined : `${amount}${unit.toUpperCase()}i`;
+  const [, amount, unit, binary] =
+    /^(\d+(?:\.\d+)?) ?([KMGTP])(i)?[Bb]?$/i.exec(type === "quantity" ? value : "") ?? [];
+  if (unit === undefined) return undefined;
+  const size = `${amount}${unit.toUpperCase()}`;
+  return binary === undefined
+    ? `${size.replace("K", "k")} (decimal) or ${size}i (binary, slightly larger)`
+    : `${size}i`;
 }
 
 function describeValue(value: JsonValue): string {

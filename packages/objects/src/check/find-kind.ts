@@ -1,7 +1,7 @@
 import { formatApiVersion, parseApiVersion } from "../gvk.ts";
 import { type KubernetesKind, kubernetesKinds } from "../kubernetes/kinds.ts";
 import { builtInScope } from "../scope.ts";
-import type { FieldProblem } from "./object-problem.ts";
+import type { FieldProblem, ObjectProblem } from "./object-problem.ts";
 import { removedIn } from "./removed-versions.ts";
 import { suggest } from "./suggest.ts";
 
@@ -48,6 +48,31 @@ export function findKind(apiVersion: unknown, name: unknown): KindFinding {
   const where = apiVersionOf(near) === apiVersion ? "" : ` of ${apiVersionOf(near)}`;
   return wrong("UNKNOWN_KIND", "kind", `${fact} Did you mean ${near.kind}${where}?`);
 }
+
+/**
+ * Detects a built-in kind in a group that resembles its own. Only a misspelling within k8s.io is an error: Kubernetes
+ * reserves that domain, whereas any other group may really exist.
+ */
+export function findMisspelledGroup(
+  apiVersion: string,
+  name: string,
+): (FieldProblem & Pick<ObjectProblem, "severity">) | undefined {
+  const { group } = parseApiVersion(apiVersion);
+  const namesakes = kubernetesKinds().filter(({ kind }) => kind === name);
+  const isReserved = reservedDomain.test(group);
+  const stem = (text: string): string => (isReserved ? text.replace(reservedDomain, "") : text);
+  const near = namesakes.find((each) => suggest(stem(each.group), [stem(group)]) !== undefined);
+  const meant = near ?? (isReserved ? namesakes[0] : undefined);
+  if (meant === undefined) return undefined;
+  return {
+    code: "UNKNOWN_KIND",
+    severity: isReserved && near !== undefined ? "error" : "warning",
+    field: "apiVersion",
+    fact: `Kubernetes has no ${name} in ${apiVersion}. Did you mean ${apiVersionOf(meant)}?`,
+  };
+}
+
+const reservedDomain = /\.k8s\.io$/;
 
 function apiVersionOf({ group, version }: KubernetesKind): string {
   return formatApiVersion(group, version);
