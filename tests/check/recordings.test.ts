@@ -67,6 +67,7 @@ const beyondTheObject: readonly (readonly [reason: string, message: RegExp])[] =
   ["the request is of another namespace, or of none", /namespace (?:of the provided object|on request)/],
   ["the request asks for something else than the object says", /without impersonating a user name|unknown conversion/],
   ["addresses and ports are given out by the cluster", /^Service .*spec\.(?:clusterIPs|ports\[0\]\.nodePort)/],
+  ["admin access depends on a label of the namespace", /^ResourceClaim.*label on the containing namespace$/],
   ["components write Events, not people", /^Event /],
   ["expressions of policies are compiled by the cluster", /[eE]xpression: Invalid value/],
   ["the size counts as it is sent", /^ConfigMap .*Too long/],
