@@ -381,10 +381,15 @@ describe("schemas are untrusted", () => {
     ]);
   });
 
-  test("patterns share a bound on what they compile to", () => {
+  test("patterns share a bound on what they compile to, and a repeated one counts once", () => {
     const large = { type: "string", pattern: "[a-z]{1000}".repeat(300) };
     const problems = parseStructuralSchema(
-      object({ a: large, b: large, c: { ...large, pattern: "x".repeat(10_001) } }),
+      object({
+        a: large,
+        again: large,
+        b: { ...large, pattern: `${large.pattern}b` },
+        c: { ...large, pattern: "x".repeat(10_001) },
+      }),
     ).problems;
     expect(problems).toHaveLength(2);
     expect(problems.every((problem) => problem.endsWith("error parsing regexp: expression too large"))).toBe(true);
