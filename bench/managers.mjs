@@ -8,7 +8,7 @@ import { startTestCluster } from "../packages/apiserver/dist/testing.js";
 import { mainThreadMs } from "./lib/main-thread.mjs";
 import { row } from "./lib/statistics.mjs";
 
-export const sizes = [2_000];
+export const sizes = [10_000];
 
 const address = "/apis/apps/v1/namespaces/default/deployments";
 const peerName = "the same without managedFields";

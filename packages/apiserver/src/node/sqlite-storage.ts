@@ -16,6 +16,7 @@ import {
   type StorageWatchOptions,
   type StoredValue,
 } from "../storage/storage.ts";
+import { compactRegularly } from "./compaction.ts";
 import { DiskReserve, isFull } from "./disk-reserve.ts";
 import { RevisionRecord } from "./revision-record.ts";
 import { SqliteFile } from "./sqlite-file.ts";
@@ -25,6 +26,8 @@ export interface SqliteStorageOptions extends EventHubOptions {
   readonly path: string;
   /** Number of recent revisions retained for reads and watches. @default 10_000 */
   readonly historySize?: number | undefined;
+  /** How often history is compacted, in milliseconds; the last interval is kept. 0 turns this off. @default 270_000 */
+  readonly compactionIntervalMs?: number | undefined;
   /**
    * Maximum size of the database file, excluding its log. At the limit, history is discarded first, and then writes
    * fail with `DISK_FULL`. Deletions may exceed it by one megabyte. @default unlimited
@@ -181,6 +184,7 @@ class SqliteStorage implements ObjectStorage {
   readonly #sql: ReturnType<typeof prepareStatements>;
   readonly #hub: EventHub;
   readonly #historySize: number;
+  readonly #stopCompacting: () => void;
   readonly #pending: PendingWrite[] = [];
   #isCommitPlanned = false;
   #isCleaning = false;
@@ -203,7 +207,11 @@ class SqliteStorage implements ObjectStorage {
       file.assertOpen();
       return this.#newest;
     };
-    this.#hub = new EventHub({ newest, read: (...args) => this.#readHistory(...args) }, options);
+    this.#hub = new EventHub(
+      { newest, oldest: () => this.#oldest, read: (...args) => this.#readHistory(...args) },
+      options,
+    );
+    this.#stopCompacting = compactRegularly(this, () => this.#newest, options.compactionIntervalMs);
   }
 
   async revision(): Promise<number> {
@@ -275,6 +283,7 @@ class SqliteStorage implements ObjectStorage {
 
   async [Symbol.asyncDispose](): Promise<void> {
     while (this.#pending.length > 0) this.#commit();
+    this.#stopCompacting();
     this.#hub.close();
     this.#record?.close();
     this.#file.close((work) => (this.#reserve === undefined ? work() : this.#reserve.lend(work)));

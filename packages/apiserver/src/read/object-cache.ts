@@ -78,6 +78,10 @@ export class ResourceCache<Value> {
     return this.#following === undefined ? undefined : this.#objects.size;
   }
 
+  isCompacted(revision: number): boolean {
+    return revision < (this.#following?.oldest ?? 0);
+  }
+
   /** Whether nothing of the kind has changed after `revision`. */
   isUnchangedSince(revision: number): boolean {
     return this.#changed <= revision;

@@ -135,6 +135,7 @@ export class ResourceReader<Value = Uint8Array> implements ObjectReader {
       // The token is from a future revision, perhaps because the storage was restored to an earlier state.
       if (token.revision > this.#cache.revision) throw expiredContinue(token.after);
       if (token.revision < 0) return this.#listPresent(caller, { ...page, after }, this.#cache.revision);
+      if (this.#cache.isCompacted(token.revision)) throw expiredContinue(token.after);
       // If nothing has changed since the first page, the cache still matches its snapshot.
       if (this.#cache.isUnchangedSince(token.revision))
         return this.#listPresent(caller, { ...page, after }, token.revision);

@@ -1,10 +1,12 @@
 import { future, slow } from "./refusals.ts";
 import { type Following, StorageError, type StorageEvent, type StorageWatchOptions } from "./storage.ts";
 
-/** Past events for new watches. Both methods are synchronous, so no write can happen between calls. */
+/** Past events for new watches. All methods are synchronous, so no write can happen between calls. */
 export interface EventHistory {
   /** The newest revision. Throws when the storage is closed. */
   newest(): number;
+  /** The oldest revision that has not been compacted. */
+  oldest(): number;
   /**
    * The first `limit` changes below `prefix` after a revision.
    *
@@ -76,6 +78,9 @@ export class EventHub {
     return {
       get revision() {
         return history.newest();
+      },
+      get oldest() {
+        return history.oldest();
       },
       end: receiver.end,
     };

@@ -94,6 +94,8 @@ export class StorageError extends Error {
 export interface Following {
   /** The newest revision of the storage, now. The listener has been called for every change up to it. */
   readonly revision: number;
+  /** The oldest revision that has not been compacted, now. @default unknown */
+  readonly oldest?: number | undefined;
   /** Unsubscribes the listener. */
   end(): void;
 }

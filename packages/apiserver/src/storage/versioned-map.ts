@@ -40,7 +40,10 @@ export class VersionedMap {
 
   constructor(options: VersionedMapOptions) {
     this.#historySize = options.historySize ?? defaultHistorySize;
-    this.events = new EventHub({ newest: () => this.newest(), read: (...args) => this.#readHistory(...args) }, options);
+    this.events = new EventHub(
+      { newest: () => this.newest(), oldest: () => this.#oldest, read: (...args) => this.#readHistory(...args) },
+      options,
+    );
   }
 
   /** Fills an empty map with the state at a revision. `items` must be sorted by key. */

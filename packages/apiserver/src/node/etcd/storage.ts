@@ -2,6 +2,7 @@ import { SlipwayError, unclassified } from "@slipway/objects";
 import { assertStorableKey, isStorableKey } from "../../storage/keys.ts";
 import { refusalOf, type Write } from "../../storage/refusals.ts";
 import type { ObjectStorage } from "../../storage/storage.ts";
+import { compactRegularly } from "../compaction.ts";
 import { type EtcdConnection, EtcdGateway, isEtcdError, toBase64 } from "./gateway.ts";
 import { EtcdReplica } from "./replica.ts";
 
@@ -10,7 +11,7 @@ export interface EtcdStorageOptions extends EtcdConnection {
   readonly prefix?: string | undefined;
   /**
    * How often etcd's history is compacted, in milliseconds; the last interval is kept. 0 leaves compaction to others.
-   * @default 300_000
+   * @default 270_000
    */
   readonly compactionIntervalMs?: number | undefined;
 }
@@ -30,7 +31,7 @@ export interface EtcdStorage extends ObjectStorage {
  * @throws {SlipwayError} `STORAGE_UNAVAILABLE` when no member answers, `STORAGE_FAILED` when etcd rejects the client.
  */
 export async function openEtcdStorage(options: EtcdStorageOptions): Promise<EtcdStorage> {
-  const { prefix = "/slipway", compactionIntervalMs = 300_000 } = options;
+  const { prefix = "/slipway", compactionIntervalMs } = options;
   const gateway = new EtcdGateway(options);
   const replica = new EtcdReplica(gateway, prefix);
   const { map, closed } = replica;
@@ -68,17 +69,9 @@ export async function openEtcdStorage(options: EtcdStorageOptions): Promise<Etcd
       replica.close(new SlipwayError(`${gateway.name}: closed. Open it again.`, { code: "STORAGE_FAILED" }));
     },
   };
-  if (compactionIntervalMs > 0) compactRegularly(storage, replica, compactionIntervalMs);
+  const stopCompacting = compactRegularly(storage, () => replica.map.newest(), compactionIntervalMs);
+  replica.closed.addEventListener("abort", stopCompacting);
   return storage;
-}
-
-function compactRegularly(storage: ObjectStorage, { map, closed }: EtcdReplica, intervalMs: number): void {
-  let revision = map.newest();
-  const timer = setInterval(() => {
-    storage.compact(revision).catch(() => {}); // the next round makes up for it
-    revision = map.newest();
-  }, intervalMs);
-  closed.addEventListener("abort", () => clearInterval(timer));
 }
 
 /** Sends each write as a compare-and-swap transaction: those of one key in order, those of different keys concurrently. */
