@@ -4,7 +4,7 @@ import { formatNumber } from "./numbers.mjs";
 const headlines = [
   {
     title: "Write 16,000 Deployments",
-    row: ["core", "Deployments in 40 charts, whole process", 16_000],
+    row: ["synth", "Deployments in 40 charts, whole process", 16_000],
     peer: "cdk8s",
   },
   {
