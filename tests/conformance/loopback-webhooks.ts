@@ -71,8 +71,13 @@ async function serve(program: string, client: KubeClient, service: JsonObject): 
       "exit",
     ),
   ]);
-  await client.patch({ ...core("Service"), namespace, name: textAt(service, "name") }, [
-    { op: "replace", path: "/spec", value: { type: "ExternalName", externalName } },
-  ]);
+  try {
+    await client.patch({ ...core("Service"), namespace, name: textAt(service, "name") }, [
+      { op: "replace", path: "/spec", value: { type: "ExternalName", externalName } },
+    ]);
+  } catch (error) {
+    server.kill(); // the spec may be over already, and a forgotten server would keep this process alive
+    throw error;
+  }
   return server;
 }
