@@ -5,7 +5,7 @@ import { reportStatus } from "./definition-status.ts";
 
 test("a definition that is fixed before it shows the refusal becomes accepted again", async () => {
   const patch = vi.fn();
-  const client = { patch, create: vi.fn() } as unknown as KubeClient;
+  const client = { patch, create: vi.fn() } as unknown as KubeClient; // reporting calls no other method
   const reporter = { client, host: systemHost(() => {}), signal: new AbortController().signal, sent: new Map() };
   const conditions = [{ type: "Accepted", status: "True", message: "the kind is served" }];
   const stale = { apiVersion: "v1", kind: "ApplicationDefinition", metadata: { name: "a" }, status: { conditions } };
