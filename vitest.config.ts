@@ -8,9 +8,10 @@ const all = ["packages/*/src/**/*.test.ts", "testbed/src/**/*.test.ts", "tests/*
  */
 const isolated = [
   "packages/apiserver/src/hostile-costs.test.ts",
-  "packages/apiserver/src/node/{bad-input,hostile-requests,listener,many-watchers}.test.ts",
-  "packages/apiserver/src/read/change-log.test.ts",
-  "packages/cli/src/serve/{audit-webhook,await-definitions}.test.ts",
+  "packages/apiserver/src/node/http/{bad-input,hostile-requests,listener,many-watchers}.test.ts",
+  "packages/apiserver/src/generic/cacher/watch-cache.test.ts",
+  "packages/applications/src/node/await-definitions.test.ts",
+  "packages/cli/src/serve/audit-webhook.test.ts",
   "packages/apiserver/src/testing/disturbances.test.ts",
   "packages/core/src/node/yaml-library.test.ts",
   "packages/objects/src/cluster/follow-together.test.ts",

@@ -2,7 +2,7 @@
  * What a decision costs: SubjectAccessReviews about a user with one binding, in a namespace where `size` others have theirs.
  * `npm start` and kube-apiserver take turns.
  */
-import { startTestCluster } from "../packages/apiserver/dist/testing.js";
+import { startTestCluster } from "../packages/apiserver/dist/testing/testing.js";
 import { mainThreadMs } from "./lib/main-thread.mjs";
 import { cpuMs } from "./lib/process-figures.mjs";
 import { load, startOurs, startPeer } from "./lib/servers.mjs";

@@ -4,7 +4,7 @@
  */
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
-import { startTestCluster } from "../packages/apiserver/dist/testing.js";
+import { startTestCluster } from "../packages/apiserver/dist/testing/testing.js";
 import { mainThreadMs } from "./lib/main-thread.mjs";
 import { row } from "./lib/statistics.mjs";
 

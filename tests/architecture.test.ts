@@ -22,17 +22,19 @@ interface Tier {
 /** The arrows of docs/ARCHITECTURE.md. A tier may import the tiers listed, and nothing else of ours. */
 const tiers: Readonly<Record<string, Tier>> = {
   apiserver: {
-    ours: ["objects"],
-    others: ["@bufbuild/protobuf", "libsql", "prom-client", "re2js"],
+    ours: ["cel", "controller", "objects"],
+    others: ["@bufbuild/protobuf", "libsql", "prom-client"],
     onlyUnderNode: ["libsql", "prom-client"],
   },
-  applications: { ours: ["apiserver", "objects"], others: [] },
+  applications: { ours: ["apiserver", "cel", "deploy", "objects"], others: [] },
   cdk8s: { ours: [], bundles: ["core"], others: [], peers: ["constructs"] },
+  cel: { ours: ["objects"], others: ["re2js"] },
   cli: {
     ours: ["apiserver", "applications", "core", "deploy", "objects"],
     others: ["@oxc-project/runtime", "commander", "diff", "get-tsconfig", "oxc-transform"],
     isWiring: true,
   },
+  controller: { ours: ["objects"], others: [] },
   core: { ours: ["objects"], others: ["yaml"], peers: ["constructs"], callsNode: true },
   deploy: { ours: ["objects"], others: ["undici"], onlyUnderNode: ["undici"] },
   objects: { ours: [], others: ["re2js", "yaml"] },

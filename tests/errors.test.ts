@@ -5,7 +5,7 @@ import { expect, test } from "vitest";
 const root = resolve(import.meta.dirname, "..");
 const read = (path: string): string => readFileSync(join(root, path), "utf8");
 
-const definition = "packages/objects/src/errors.ts";
+const definition = "packages/objects/src/meta/errors.ts";
 const union = /export type SlipwayErrorCode =([^;]*);/;
 
 const codes = [...(union.exec(read(definition))?.[1] ?? "").matchAll(/"([A-Z_]+)"/g)].map(([, code]) => code);

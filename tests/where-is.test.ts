@@ -5,7 +5,7 @@ import { expect, test } from "vitest";
 const repository = resolve(import.meta.dirname, "..");
 const page = readFileSync(join(repository, "docs/ARCHITECTURE.md"), "utf8");
 
-/** On the page, `apiserver/catalog.ts` stands for `packages/apiserver/src/catalog.ts`. */
+/** On the page, `apiserver/catalog.ts` stands for `packages/apiserver/src/generic/catalog.ts`. */
 function locate(path: string): string {
   return join(repository, path.startsWith("tests/") ? path : `packages/${path.replace("/", "/src/")}`);
 }

@@ -86,16 +86,16 @@ write(
   "internal-types.ts",
   `/** A type a line: see internal-object.ts. */
 ${constant("packedInternalTypes", packInternalTypes(source, types))}`,
-  "apiserver/src/go",
+  "apiserver/src/generic/go",
 );
 write(
   "default-roles-data.ts",
   `/** An object a line: see default-roles.ts. */
 ${constant("packedRoles", packRoles(folders["k8s.io/kubernetes"]))}`,
-  "apiserver/src/access",
+  "apiserver/src/kubernetes/rbac",
 );
 writeFileSync(
-  fileURLToPath(new URL("../packages/apiserver/src/go/testdata/kubernetes-objects.json.gz", import.meta.url)),
+  fileURLToPath(new URL("../packages/apiserver/src/generic/go/testdata/kubernetes-objects.json.gz", import.meta.url)),
   gzipSync(JSON.stringify(readExamples(folders["k8s.io/api"]))),
 );
 

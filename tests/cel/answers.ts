@@ -10,24 +10,19 @@ import {
   parseJson,
 } from "@slipway/objects";
 import { parseStructuralSchema, type StructuralSchema } from "@slipway/objects/schema";
-import { CompileError, compile, type Program } from "../../packages/apiserver/src/cel/compile.ts";
-import {
-  asResource,
-  type DeclaredType,
-  declareType,
-  structsIn,
-} from "../../packages/apiserver/src/cel/declared-type.ts";
-import type { Environment } from "../../packages/apiserver/src/cel/environment.ts";
-import { Cidr, formatCidr, Ip } from "../../packages/apiserver/src/cel/functions/addresses.ts";
-import { QuantityValue } from "../../packages/apiserver/src/cel/functions/quantities.ts";
-import { UrlValue } from "../../packages/apiserver/src/cel/functions/urls.ts";
-import { Semver } from "../../packages/apiserver/src/cel/functions/versions.ts";
-import { jsonValue } from "../../packages/apiserver/src/cel/json-value.ts";
-import { kubernetesEnvironment } from "../../packages/apiserver/src/cel/kubernetes.ts";
-import { mutationEnvironment, StructValue } from "../../packages/apiserver/src/cel/mutation.ts";
-import { formatTimestamp, parseDuration } from "../../packages/apiserver/src/cel/time.ts";
-import { Type, types } from "../../packages/apiserver/src/cel/type.ts";
-import { typedValue } from "../../packages/apiserver/src/cel/typed-value.ts";
+import { CompileError, compile, type Program } from "../../packages/cel/src/compile.ts";
+import { asResource, type DeclaredType, declareType, structsIn } from "../../packages/cel/src/declared-type.ts";
+import type { Environment } from "../../packages/cel/src/environment.ts";
+import { Cidr, formatCidr, Ip } from "../../packages/cel/src/functions/addresses.ts";
+import { QuantityValue } from "../../packages/cel/src/functions/quantities.ts";
+import { UrlValue } from "../../packages/cel/src/functions/urls.ts";
+import { Semver } from "../../packages/cel/src/functions/versions.ts";
+import { jsonValue } from "../../packages/cel/src/json-value.ts";
+import { kubernetesEnvironment } from "../../packages/cel/src/kubernetes.ts";
+import { mutationEnvironment, StructValue } from "../../packages/cel/src/mutation.ts";
+import { formatTimestamp, parseDuration } from "../../packages/cel/src/time.ts";
+import { Type, types } from "../../packages/cel/src/type.ts";
+import { typedValue } from "../../packages/cel/src/typed-value.ts";
 import {
   Duration,
   isError,
@@ -38,8 +33,8 @@ import {
   type Result,
   Timestamp,
   Unsigned,
-} from "../../packages/apiserver/src/cel/value.ts";
-import { formatIpAddress } from "../../packages/apiserver/src/go/ip-address.ts";
+} from "../../packages/cel/src/value.ts";
+import { formatIpAddress } from "../../packages/objects/src/go/ip-address.ts";
 
 /** An expression with its answer, see packages/apiserver/recordings/README.md. */
 export interface Recorded {
@@ -57,7 +52,7 @@ export interface Recorded {
 }
 
 export function readRecorded(file: string): readonly Recorded[] {
-  const path = resolve(import.meta.dirname, "../../packages/apiserver/recordings/cel", file);
+  const path = resolve(import.meta.dirname, "../../packages/cel/recordings", file);
   const lines = readFileSync(path, "utf8").split("\n").slice(0, -1);
   return lines.map((line) => parseJson(line) as unknown as Recorded);
 }

@@ -3,7 +3,7 @@ import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 import { createServer as createTlsServer, type TlsOptions } from "node:tls";
 import { type EtcdStorageOptions, openEtcdStorage } from "@slipway/apiserver/node";
 import { afterAll, expect, test, vi } from "vitest";
-import { storageContract } from "../../packages/apiserver/src/storage/storage-contract.ts";
+import { storageContract } from "../../packages/apiserver/src/generic/storage/storage-contract.ts";
 import { createAuthority, startEtcd } from "../../testbed/src/index.ts";
 
 const etcd = await startEtcd();

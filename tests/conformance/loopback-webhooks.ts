@@ -6,8 +6,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { connect } from "@slipway/deploy/node";
 import type { JsonObject, KubeClient, KubernetesObject } from "@slipway/objects";
+import { objectAt, objectsAt, textAt, textsAt } from "@slipway/objects";
 import { followObjects } from "@slipway/objects/cluster";
-import { objectAt, objectsAt, textAt, textsAt } from "../../packages/apiserver/src/built-in/fields.ts";
 
 const core = (kind: string) => ({ group: "", version: "v1", kind });
 const callers = [

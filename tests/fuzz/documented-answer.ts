@@ -1,6 +1,6 @@
 import { statusCodes } from "@slipway/objects";
-import { decodeMessage } from "../../packages/apiserver/src/go/protobuf/decode-message.ts";
-import { openEnvelope } from "../../packages/apiserver/src/go/protobuf/envelope.ts";
+import { decodeMessage } from "../../packages/apiserver/src/generic/go/protobuf/decode-message.ts";
+import { openEnvelope } from "../../packages/apiserver/src/generic/go/protobuf/envelope.ts";
 
 /** An answer, wherever it came from. */
 export interface Answer {

@@ -1,5 +1,5 @@
 import { byCodeUnit, isJsonArray, isJsonObject, type JsonObject, type JsonValue, sortMembers } from "@slipway/objects";
-import { objectsAt, textAt } from "../../packages/apiserver/src/built-in/fields.ts";
+import { objectsAt, textAt } from "../../packages/objects/src/json/fields.ts";
 import { type Difference, shown } from "./difference.ts";
 
 /** Compares what controllers have written, leaving out what `recordings/built-in/README.md` says varies between runs. */

@@ -1,6 +1,6 @@
 /**
  * The types that Kubernetes' code works with, which are not those of its API: some refusals print them, with the names of
- * their Go fields. The format is described in packages/apiserver/src/go/internal-object.ts, which reads it.
+ * their Go fields. The format is described in packages/apiserver/src/generic/go/internal-object.ts, which reads it.
  */
 
 const base = "k8s.io/kubernetes/pkg/apis";

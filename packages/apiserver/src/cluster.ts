@@ -7,51 +7,59 @@ import {
   type UserInfo,
 } from "@slipway/objects";
 import { abortScope } from "@slipway/objects/cluster";
-import { type Authenticator, firstOf, orAnonymous, serviceAccountAuthenticator } from "./access/authentication.ts";
-import type { Authorizer } from "./access/authorization.ts";
-import { type FindBound, ServiceAccountTokens } from "./access/service-account-tokens.ts";
-import type { SigningKey } from "./access/signing-key.ts";
-import { storedRoles } from "./access/stored-roles.ts";
-import type { AdmissionStep } from "./admission/chain.ts";
-import { refuseWhilePoliciesAreDamaged } from "./admission/damaged-policies.ts";
-import { noEscalation } from "./admission/escalation.ts";
-import { namespaceLifecycle, namespaceStillExists } from "./admission/namespaces.ts";
-import { builtInKinds } from "./built-in/built-in-kinds.ts";
-import { certificateAdmission } from "./built-in/certificate-admission.ts";
-import { classDefaults } from "./built-in/classes.ts";
-import { withoutNamespaceFinalizer } from "./built-in/config-rules.ts";
-import { deviceAdminAccess } from "./built-in/device-admission.ts";
-import { limitRanges } from "./built-in/limit-ranges.ts";
-import { podAccounts } from "./built-in/pod-accounts.ts";
-import { podSecurity } from "./built-in/pod-security.ts";
-import { resourceQuotas } from "./built-in/quotas.ts";
-import { reviewKinds } from "./built-in/reviews.ts";
-import { serviceAddresses } from "./built-in/service-addresses.ts";
-import { storageProtection } from "./built-in/storage-protection.ts";
-import { type TokenRequestOptions, tokenSubresource } from "./built-in/token-requests.ts";
-import { withUniqueAddresses } from "./built-in/unique-addresses.ts";
-import { type ClusterRoleControllerOptions, runClusterRoleController } from "./controllers/cluster-roles.ts";
-import { reconcileDefaultRoles } from "./controllers/default-roles.ts";
-import { runDefinitionController } from "./controllers/definitions.ts";
-import { runNamespaceController } from "./controllers/namespaces.ts";
-import { customKinds } from "./custom/custom-kinds.ts";
-import { definitionStillExists, keepGivenKinds } from "./custom/definition-admission.ts";
-import type { ServerHost } from "./host.ts";
-import type { ServedKind } from "./kinds/kind.ts";
-import type { Caller } from "./kinds/objects.ts";
-import { createLocalClient } from "./local-client.ts";
-import { declaredAdmission } from "./policies/declared-admission.ts";
-import type { PolicySurroundings } from "./policies/invocations.ts";
-import type { HealthCheck } from "./request/health.ts";
-import type { OperationOptions } from "./request/scope.ts";
-import { type ApiServer, type ApiServerOptions, createApiServer } from "./server.ts";
-import { internalPrefix } from "./storage/keys.ts";
-import { createLock } from "./storage/lock.ts";
-import type { ObjectStorage } from "./storage/storage.ts";
-import { type HttpsClient, HttpsError } from "./webhooks/https-client.ts";
-import { createWebhooks } from "./webhooks/webhooks.ts";
-import { jsonResponse } from "./wire/answer.ts";
-import { writeObject } from "./write/write-object.ts";
+import type { AdmissionStep } from "./generic/admission/chain.ts";
+import { refuseWhilePoliciesAreDamaged } from "./generic/admission/damaged-policies.ts";
+import { namespaceLifecycle, namespaceStillExists } from "./generic/admission/namespace-lifecycle.ts";
+import { declaredAdmission } from "./generic/admission/policies/declared-admission.ts";
+import type { PolicySurroundings } from "./generic/admission/policies/invocations.ts";
+import { createWebhooks } from "./generic/admission/webhooks/call-webhook.ts";
+import { type HttpsClient, HttpsError } from "./generic/admission/webhooks/https-client.ts";
+import {
+  type Authenticator,
+  firstOf,
+  orAnonymous,
+  serviceAccountAuthenticator,
+} from "./generic/auth/authentication.ts";
+import type { Authorizer } from "./generic/auth/authorization.ts";
+import { type FindBound, ServiceAccountTokens } from "./generic/auth/service-account-tokens.ts";
+import type { SigningKey } from "./generic/auth/signing-key.ts";
+import type { ServerHost } from "./generic/host.ts";
+import type { ServedKind } from "./generic/kinds/kind.ts";
+import type { Caller } from "./generic/kinds/objects.ts";
+import { createLocalClient } from "./generic/local-client.ts";
+import { writeObject } from "./generic/registry/write-object.ts";
+import type { HealthCheck } from "./generic/request/health.ts";
+import type { OperationOptions } from "./generic/request/scope.ts";
+import { jsonResponse } from "./generic/serializer/answer.ts";
+import { type ApiServer, type ApiServerOptions, createApiServer } from "./generic/server.ts";
+import { internalPrefix } from "./generic/storage/keys.ts";
+import { createLock } from "./generic/storage/lock.ts";
+import type { ObjectStorage } from "./generic/storage/storage.ts";
+import { certificateAdmission } from "./kubernetes/admission/certificates.ts";
+import { classDefaults } from "./kubernetes/admission/default-classes.ts";
+import { deviceAdminAccess } from "./kubernetes/admission/device-admin-access.ts";
+import { limitRanges } from "./kubernetes/admission/limit-ranger.ts";
+import { podSecurity } from "./kubernetes/admission/pod-security.ts";
+import { resourceQuotas } from "./kubernetes/admission/resource-quota.ts";
+import { podAccounts } from "./kubernetes/admission/service-account.ts";
+import { serviceAddresses } from "./kubernetes/admission/service-allocator.ts";
+import { withUniqueAddresses } from "./kubernetes/admission/service-allocator-lock.ts";
+import { storageProtection } from "./kubernetes/admission/storage-protection.ts";
+import {
+  type ClusterRoleControllerOptions,
+  runClusterRoleController,
+} from "./kubernetes/bootstrap/cluster-role-aggregation.ts";
+import { runDefinitionController } from "./kubernetes/bootstrap/crd-controller.ts";
+import { reconcileDefaultRoles } from "./kubernetes/bootstrap/default-roles.ts";
+import { runNamespaceController } from "./kubernetes/bootstrap/namespace-controller.ts";
+import { definitionStillExists, keepGivenKinds } from "./kubernetes/crd/crd-admission.ts";
+import { customKinds } from "./kubernetes/crd/custom-kinds.ts";
+import { noEscalation } from "./kubernetes/rbac/escalation.ts";
+import { storedRoles } from "./kubernetes/rbac/stored-roles.ts";
+import { builtInKinds } from "./kubernetes/registry/built-in-kinds.ts";
+import { reviewKinds } from "./kubernetes/registry/reviews.ts";
+import { type TokenRequestOptions, tokenSubresource } from "./kubernetes/registry/token-requests.ts";
+import { withoutNamespaceFinalizer } from "./kubernetes/validation/config-rules.ts";
 
 export interface ClusterOptions {
   readonly storage: ObjectStorage;

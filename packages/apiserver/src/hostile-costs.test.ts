@@ -1,3 +1,4 @@
+import { findRuleProblems, readRules } from "@slipway/cel";
 import {
   applyJsonPatch,
   Budget,
@@ -30,18 +31,16 @@ import {
 } from "@slipway/objects/schema";
 import { readYaml } from "@slipway/objects/yaml";
 import { expect, test } from "vitest";
-import { KindFieldManager } from "./apply/field-manager.ts";
-import { limitUpdateManagers } from "./apply/managed-fields.ts";
-import { findRuleProblems } from "./cel/rule-problems.ts";
-import { readRules } from "./cel/rules.ts";
-import { strategicMergePatch } from "./dialects/strategic-merge-patch.ts";
-import { decodeMessage } from "./go/protobuf/decode-message.ts";
-import { readTypedObject } from "./go/typed-object.ts";
-import { parseJsonPath } from "./kinds/json-path.ts";
-import { mediaType } from "./wire/body.ts";
-import { parseAccept } from "./wire/negotiate.ts";
-import { warningHeaders } from "./wire/warnings.ts";
-import { dedupeOwnerReferences, validateMetadata } from "./write/metadata.ts";
+import { decodeMessage } from "./generic/go/protobuf/decode-message.ts";
+import { readTypedObject } from "./generic/go/typed-object.ts";
+import { parseJsonPath } from "./generic/kinds/json-path.ts";
+import { KindFieldManager } from "./generic/managed-fields/field-manager.ts";
+import { limitUpdateManagers } from "./generic/managed-fields/managed-fields.ts";
+import { dedupeOwnerReferences, validateMetadata } from "./generic/registry/metadata.ts";
+import { mediaType } from "./generic/serializer/body.ts";
+import { parseAccept } from "./generic/serializer/negotiate.ts";
+import { strategicMergePatch } from "./generic/serializer/strategic-merge-patch.ts";
+import { warningHeaders } from "./generic/serializer/warnings.ts";
 
 /**
  * Whatever reads, checks, changes or writes what a client sends has a row here, with the input that is worst for it. Eight

@@ -1,6 +1,6 @@
 import type { JsonObject, JsonValue, KubernetesObject } from "@slipway/objects";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { startTestCluster, type TestCluster, type TestResponse } from "./testing.ts";
+import { startTestCluster, type TestCluster, type TestResponse } from "./testing/testing.ts";
 
 /** What somebody with credentials may send: each of these once took the server minutes, gigabytes, or its life. */
 

@@ -1,6 +1,13 @@
-import { objectsAt, textAt, valueAt } from "@slipway/apiserver";
 import { startTestCluster, type TestCluster } from "@slipway/apiserver/testing";
-import { formatJson, type JsonObject, type JsonValue, type KubernetesObject } from "@slipway/objects";
+import {
+  formatJson,
+  type JsonObject,
+  type JsonValue,
+  type KubernetesObject,
+  objectsAt,
+  textAt,
+  valueAt,
+} from "@slipway/objects";
 // biome-ignore lint/correctness/noUndeclaredDependencies: the test that runs the contract provides it
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { ApplicationBackend } from "./backend.ts";

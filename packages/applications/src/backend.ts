@@ -1,4 +1,4 @@
-import type { MirroredObjects, ObjectStore } from "@slipway/apiserver";
+import type { MirroredObjects, ObjectStore } from "@slipway/apiserver/generic";
 import type { JsonValue, KubernetesObject } from "@slipway/objects";
 import type { FollowedTogether } from "@slipway/objects/cluster";
 import type { Definition } from "./definition.ts";

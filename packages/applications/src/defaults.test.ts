@@ -1,5 +1,5 @@
-import { parseStructuralSchema, type StructuralSchema } from "@slipway/apiserver";
 import type { JsonObject, JsonValue } from "@slipway/objects";
+import { parseStructuralSchema, type StructuralSchema } from "@slipway/objects/schema";
 import { expect, test } from "vitest";
 import { showDefaults } from "./defaults.ts";
 

@@ -1,4 +1,3 @@
-import type { StructuralSchema } from "@slipway/apiserver";
 import {
   getMember,
   isJsonArray,
@@ -8,6 +7,7 @@ import {
   type MutableJsonObject,
   setMember,
 } from "@slipway/objects";
+import type { StructuralSchema } from "@slipway/objects/schema";
 
 /**
  * Returns `values` with schema defaults applied, the way Cozystack does it and its charts expect.

@@ -1,5 +1,5 @@
-import { type AdmissionStep, type Catalog, textAt } from "@slipway/apiserver";
-import { formatFieldError, invalid, type KubernetesObject } from "@slipway/objects";
+import type { AdmissionStep, Catalog } from "@slipway/apiserver/generic";
+import { formatFieldError, invalid, type KubernetesObject, textAt } from "@slipway/objects";
 import { type Definition, definitionKind, readDefinition } from "./definition.ts";
 import { applicationGroup } from "./derived-names.ts";
 import { isApplicationKind } from "./kind.ts";

@@ -1,6 +1,7 @@
-import { formatTime, type ServerHost } from "@slipway/apiserver";
+import type { ServerHost } from "@slipway/apiserver/generic";
 import {
   ApiStatusError,
+  formatTime,
   getMember,
   isJsonArray,
   isJsonObject,

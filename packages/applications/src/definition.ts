@@ -1,4 +1,3 @@
-import { formatGoDuration, type Nanoseconds, parseGoDuration } from "@slipway/apiserver";
 import {
   dns1035Label,
   type FieldError,
@@ -13,6 +12,7 @@ import {
   tellFirst,
   validateLabels,
 } from "@slipway/objects";
+import { formatGoDuration, type Nanoseconds, parseGoDuration } from "@slipway/objects/go";
 import { maxNameLength } from "./derived-names.ts";
 import { type Finding, findingOf } from "./finding.ts";
 import type { ReleaseFlags } from "./release-flags.ts";

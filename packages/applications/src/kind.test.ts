@@ -1,5 +1,5 @@
-import { prune } from "@slipway/apiserver";
 import { isJsonArray, isJsonObject, type JsonObject, type JsonValue, type KubeClient } from "@slipway/objects";
+import { prune } from "@slipway/objects/schema";
 import { expect, test } from "vitest";
 import type { Definition } from "./definition.ts";
 import { applicationKind } from "./kind.ts";

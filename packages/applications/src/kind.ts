@@ -5,10 +5,10 @@ import {
   type ObjectReader,
   type ObjectStore,
   type ServedKind,
-  type StructuralSchema,
   singleField,
-} from "@slipway/apiserver";
+} from "@slipway/apiserver/generic";
 import { formatApiVersion, type JsonObject } from "@slipway/objects";
+import type { StructuralSchema } from "@slipway/objects/schema";
 import type { ApplicationBackend, KindBackend } from "./backend.ts";
 import type { Definition } from "./definition.ts";
 import { applicationGroup, applicationVersion } from "./derived-names.ts";

@@ -1,4 +1,4 @@
-import type { Lifecycle, ServerHost } from "@slipway/apiserver";
+import type { Lifecycle, ServerHost } from "@slipway/apiserver/generic";
 import { badRequest, forbidden } from "@slipway/objects";
 import type { KindBackend } from "./backend.ts";
 import type { Definition } from "./definition.ts";

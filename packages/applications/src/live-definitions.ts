@@ -1,4 +1,4 @@
-import type { ApiServer, ServerHost } from "@slipway/apiserver";
+import type { ApiServer, ServerHost } from "@slipway/apiserver/generic";
 import { byCodeUnit, jsonEquals, type KubeClient, type KubernetesObject } from "@slipway/objects";
 import { followObjects } from "@slipway/objects/cluster";
 import { type Definition, definitionKind, readDefinition } from "./definition.ts";

@@ -1,12 +1,13 @@
+import type { LiveObject, ObjectStore, ServerHost, WriteHow } from "@slipway/apiserver/generic";
 import {
+  alreadyExists,
+  formatApiVersion,
   formatTime,
-  type LiveObject,
-  type ObjectKey,
-  type ObjectStore,
-  type ServerHost,
-  type WriteHow,
-} from "@slipway/apiserver";
-import { alreadyExists, formatApiVersion, jsonEquals, type KubernetesObject, type ObjectMeta } from "@slipway/objects";
+  jsonEquals,
+  type KubernetesObject,
+  type NamespacedName,
+  type ObjectMeta,
+} from "@slipway/objects";
 import type { ApplicationBackend, ChangeSink, ChangeSource, KindBackend } from "./backend.ts";
 import type { Definition } from "./definition.ts";
 import { applicationGroup, applicationVersion } from "./derived-names.ts";
@@ -67,7 +68,7 @@ class MemoryStore implements ObjectStore, ChangeSource {
     return this.#commit({ metadata: { ...identity, ...editable(metadata) }, spec }, how);
   }
 
-  async read(_caller: unknown, key: ObjectKey): Promise<LiveObject | undefined> {
+  async read(_caller: unknown, key: NamespacedName): Promise<LiveObject | undefined> {
     await this.start();
     const row = this.#table.rows.get(idOf(key));
     if (row === undefined) return undefined;

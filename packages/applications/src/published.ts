@@ -1,5 +1,6 @@
-import { aggregatedDialect, type Dialect, parseStructuralSchema, type StructuralSchema } from "@slipway/apiserver";
+import { aggregatedDialect, type Dialect } from "@slipway/apiserver/generic";
 import { getMember, isJsonArray, isJsonObject, type JsonObject, type JsonValue } from "@slipway/objects";
+import { parseStructuralSchema, type StructuralSchema } from "@slipway/objects/schema";
 
 export const conditionName = "io.k8s.apimachinery.pkg.apis.meta.v1.Condition";
 

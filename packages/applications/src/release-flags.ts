@@ -1,4 +1,4 @@
-import type { Nanoseconds } from "@slipway/apiserver";
+import type { Nanoseconds } from "@slipway/objects/go";
 
 /** Settings for all releases. A definition's annotations can override some of them. */
 export interface ReleaseFlags {

@@ -1,4 +1,3 @@
-import { applyDefaults, dropNulls, type StructuralSchema, validate } from "@slipway/apiserver";
 import {
   badRequest,
   byCodeUnit,
@@ -18,6 +17,7 @@ import {
   validateFinalizers,
   validateLabels,
 } from "@slipway/objects";
+import { applyDefaults, dropNulls, type StructuralSchema, validate } from "@slipway/objects/schema";
 import type { Definition } from "./definition.ts";
 import {
   applicationGroup,

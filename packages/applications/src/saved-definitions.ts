@@ -1,5 +1,5 @@
-import { objectAt, type ServerHost, textAt } from "@slipway/apiserver";
-import { formatJson, type KubeClient, type KubernetesObject, parseJson } from "@slipway/objects";
+import type { ServerHost } from "@slipway/apiserver/generic";
+import { formatJson, type KubeClient, type KubernetesObject, objectAt, parseJson, textAt } from "@slipway/objects";
 import { isRefusal } from "./releases/backend-errors.ts";
 
 const secrets = { group: "", version: "v1", kind: "Secret" } as const;

@@ -1,10 +1,4 @@
-import {
-  findRuleProblems,
-  parseStructuralSchema,
-  readRules,
-  type SchemaRules,
-  type StructuralSchema,
-} from "@slipway/apiserver";
+import { findRuleProblems, readRules, type SchemaRules } from "@slipway/cel";
 import {
   type FieldError,
   formatFieldErrorBody,
@@ -13,6 +7,7 @@ import {
   JsonSyntaxError,
   parseJson,
 } from "@slipway/objects";
+import { parseStructuralSchema, type StructuralSchema } from "@slipway/objects/schema";
 import { errorAt, type Finding, findingOf, warningAt } from "./finding.ts";
 import { publishedSpec } from "./published-spec.ts";
 

@@ -1,4 +1,4 @@
-import { ageOf, type TableColumn, type TableColumns } from "@slipway/apiserver";
+import { ageOf, type TableColumn, type TableColumns } from "@slipway/apiserver/generic";
 import { getMember, isJsonArray, isJsonObject, type KubernetesObject } from "@slipway/objects";
 
 export const column = (name: string, description: string): TableColumn => ({

@@ -1,5 +1,5 @@
-import { parseStructuralSchema } from "@slipway/apiserver";
 import type { JsonObject, JsonValue } from "@slipway/objects";
+import { parseStructuralSchema } from "@slipway/objects/schema";
 import { expect, test } from "vitest";
 import { unknownFields } from "./unknown-fields.ts";
 

@@ -1,5 +1,5 @@
-import type { StructuralSchema } from "@slipway/apiserver";
 import { isJsonArray, isJsonObject, type JsonValue } from "@slipway/objects";
+import type { StructuralSchema } from "@slipway/objects/schema";
 
 /** Maximum number of paths to report. Each one can be very long. */
 const maxTold = 100;

@@ -1,4 +1,4 @@
-import type { WriteHow } from "@slipway/apiserver";
+import type { WriteHow } from "@slipway/apiserver/generic";
 import { isJsonObject, type JsonObject, type JsonValue, type KubernetesObject, sortMembers } from "@slipway/objects";
 import { carryOverShown, setMembersOfSpec } from "./carry-over.ts";
 import { showDefaults } from "./defaults.ts";

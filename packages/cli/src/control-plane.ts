@@ -36,7 +36,7 @@ import {
   parseJson,
   SlipwayError,
 } from "@slipway/objects";
-import { CleanUp, giveUpAfterAbort } from "./clean-up.ts";
+import { CleanUp, giveUpAfterAbort } from "@slipway/objects/cluster";
 import {
   type DefinitionFile,
   type FileProblem,

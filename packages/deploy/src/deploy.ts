@@ -1,38 +1,11 @@
 import type { Compiled, KubeClient } from "@slipway/objects";
 import { abortScope } from "@slipway/objects/cluster";
-import { applySet } from "./apply-set.ts";
-import type { Removal } from "./change.ts";
-import { type DeployEvent, EventQueue } from "./events.ts";
-import type { Plan, PlanOptions } from "./plan.ts";
-import type { ReadinessRules } from "./readiness.ts";
-import { removeSet } from "./remove-set.ts";
-import { Run } from "./run.ts";
-import { checkSet } from "./set.ts";
-
-export interface DeployOptions extends Omit<PlanOptions, "checksCreations" | "onWarning"> {
-  /**
-   * Called with the plan before anything is changed; `false` ends the run there.
-   * @default goes on
-   */
-  readonly confirm?: ((plan: Plan) => Promise<boolean>) | undefined;
-  /** Replace the built-in readiness rules for some kinds. @default none */
-  readonly readinessRules?: ReadinessRules | undefined;
-  /** Wait until everything is ready before pruning. Definitions and declared dependencies are always awaited. @default true */
-  readonly waits?: boolean | undefined;
-  /** The time limit for the whole run, in milliseconds. @default 600_000 */
-  readonly timeoutMs?: number | undefined;
-  /** Give up on an object that makes no progress for this long, in milliseconds. @default 300_000 */
-  readonly idleMs?: number | undefined;
-  /** Names this run to others that find the set locked: `<user>@<host>/<pid>`. @default "slipway" */
-  readonly holder?: string | undefined;
-  /** The version of slipway, which is stored in the record. @default "0.0.0" */
-  readonly version?: string | undefined;
-  /**
-   * Stops gracefully: starts no new work, finishes pending work and writes the record. By contrast, `signal` aborts
-   * immediately and leaves the next run to resume.
-   */
-  readonly stop?: AbortSignal | undefined;
-}
+import { applySet } from "./apply/apply-set.ts";
+import { type DeployEvent, EventQueue } from "./apply/events.ts";
+import type { DeleteOptions, DeployOptions } from "./apply/options.ts";
+import { removeSet } from "./apply/remove-set.ts";
+import { Run } from "./apply/run.ts";
+import { checkSet } from "./model/set.ts";
 
 /**
  * Applies the objects in stages, waits until they are ready, and prunes objects from earlier runs that are no longer in
@@ -49,15 +22,6 @@ export function deploy(
   options: DeployOptions,
 ): AsyncGenerator<DeployEvent> {
   return eventsOf(options, (run) => applySet(compiled, run), client);
-}
-
-export interface DeleteOptions
-  extends Pick<
-    DeployOptions,
-    "set" | "timeoutMs" | "holder" | "version" | "host" | "signal" | "stop" | "mayDelete" | "concurrency"
-  > {
-  /** As for {@link DeployOptions.confirm}. */
-  readonly confirm?: ((removals: readonly Removal[]) => Promise<boolean>) | undefined;
 }
 
 /** Deletes everything that a set has put into the cluster, in reverse order, and its record at the end. */

@@ -1,17 +1,23 @@
-export type { Change, Removal } from "./change.ts";
-export type { Conflict, ConflictPolicy } from "./conflicts.ts";
-export type { DeleteOptions, DeployOptions } from "./deploy.ts";
+export type { AppliedAction, DeployEvent, Summary } from "./apply/events.ts";
+export type { DeleteOptions, DeployOptions } from "./apply/options.ts";
 export { deleteSet, deploy } from "./deploy.ts";
-export type { AppliedAction, DeployEvent, Summary } from "./events.ts";
-export type { HelmRelease } from "./helm-releases.ts";
-export type { Plan, PlanOptions } from "./plan.ts";
-export { changesOf, createPlan, findUnrelatedMember, isEmptyPlan, obstaclesOf } from "./plan.ts";
-export type { Note } from "./prepare.ts";
-export type { Readiness, ReadinessContext, ReadinessRule, ReadinessRules, ReadinessState } from "./readiness.ts";
-export { readinessOf } from "./readiness.ts";
-export { findReason } from "./reasons.ts";
-export type { DeploySet } from "./set.ts";
+export type { DeployHost } from "./live/timing.ts";
+export type { Change, Removal } from "./model/change.ts";
+export type { Conflict, ConflictPolicy } from "./model/conflicts.ts";
+export type { DeploySet } from "./model/set.ts";
+export { formatOrigin, type Target } from "./model/target.ts";
+export type { HelmRelease } from "./plan/helm-releases.ts";
+export type { Plan, PlanOptions } from "./plan/plan.ts";
+export { changesOf, createPlan, findUnrelatedMember, isEmptyPlan, obstaclesOf } from "./plan/plan.ts";
+export type { Note } from "./plan/prepare.ts";
+export type {
+  Readiness,
+  ReadinessContext,
+  ReadinessRule,
+  ReadinessRules,
+  ReadinessState,
+} from "./readiness/readiness.ts";
+export { readinessOf } from "./readiness/readiness.ts";
+export { findReason } from "./readiness/reasons.ts";
 export type { MemberStatus } from "./status.ts";
 export { readStatus } from "./status.ts";
-export { formatOrigin, type Target } from "./target.ts";
-export type { DeployHost } from "./timing.ts";

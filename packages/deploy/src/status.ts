@@ -1,12 +1,12 @@
 import { formatGroupKind, type KubeClient, type ObjectRef } from "@slipway/objects";
-import type { DeployOptions } from "./deploy.ts";
-import { hasReadiness, type ReadinessState, readinessOf } from "./readiness.ts";
-import { diagnose, readingOnce } from "./reasons.ts";
-import { readRecord } from "./record-store.ts";
-import { patient } from "./retrying-client.ts";
-import type { DeploySet } from "./set.ts";
-import { survey } from "./survey.ts";
-import { CONCURRENCY, deployHost, mapBounded } from "./timing.ts";
+import type { DeployOptions } from "./apply/options.ts";
+import { readRecord } from "./inventory/record-store.ts";
+import { patient } from "./live/retrying-client.ts";
+import { survey } from "./live/survey.ts";
+import { CONCURRENCY, deployHost, mapBounded } from "./live/timing.ts";
+import type { DeploySet } from "./model/set.ts";
+import { hasReadiness, type ReadinessState, readinessOf } from "./readiness/readiness.ts";
+import { diagnose, readingOnce } from "./readiness/reasons.ts";
 
 export interface MemberStatus {
   readonly ref: ObjectRef;

@@ -1,15 +1,15 @@
 /** The part of the main entry point that `@slipway/core` needs. It loads half as many modules, so programs start sooner. */
 
-export { type Compiled, createValue } from "./compiled.ts";
-export { SlipwayError } from "./errors.ts";
-export { parseApiVersion } from "./gvk.ts";
-export { getMember, isJsonObject, type JsonObject, type JsonValue } from "./json.ts";
-export { findJsonProblem } from "./json-problem.ts";
-export { maskSecretKey } from "./mask.ts";
-export { dns1035Label, dns1123Label, dns1123Subdomain, labelValue, qualifiedName } from "./names.ts";
-export { byCodeUnit } from "./order.ts";
-export { formatReference, referenceOf } from "./reference.ts";
-export { builtInScope } from "./scope.ts";
-export { sort } from "./weights.ts";
-export { formatYamlKey, formatYamlString } from "./yaml-string.ts";
-export { createTidyYamlFormatter, createYamlFormatter } from "./yaml-writer.ts";
+export { getMember, isJsonObject, type JsonObject, type JsonValue } from "./json/json.ts";
+export { findJsonProblem } from "./json/json-problem.ts";
+export { type Compiled, createValue } from "./manifests/compiled.ts";
+export { maskSecretKey } from "./manifests/mask.ts";
+export { formatReference, referenceOf } from "./manifests/reference.ts";
+export { sort } from "./manifests/weights.ts";
+export { SlipwayError } from "./meta/errors.ts";
+export { parseApiVersion } from "./meta/gvk.ts";
+export { dns1035Label, dns1123Label, dns1123Subdomain, labelValue, qualifiedName } from "./meta/names.ts";
+export { builtInScope } from "./meta/scope.ts";
+export { byCodeUnit } from "./util/order.ts";
+export { formatYamlKey, formatYamlString } from "./yaml/yaml-string.ts";
+export { createTidyYamlFormatter, createYamlFormatter } from "./yaml/yaml-writer.ts";

@@ -1,12 +1,12 @@
 /** YAML reading is a separate entry point, because only it needs a YAML library. */
 import * as library from "yaml";
-import { type CompileManifestsOptions, compileManifests as compile } from "./compile-manifests.ts";
-import type { Compiled } from "./compiled.ts";
-import { createYamlReader, type YamlReader } from "./yaml-reader.ts";
+import { type CompileManifestsOptions, compileManifests as compile } from "./manifests/compile-manifests.ts";
+import type { Compiled } from "./manifests/compiled.ts";
+import { createYamlReader, type YamlReader } from "./yaml/yaml-reader.ts";
 
-export type { CompileManifestsOptions } from "./compile-manifests.ts";
-export { createFieldLocator, type FieldAddress } from "./yaml-locate.ts";
-export type { Manifest, ManifestReadOptions, YamlDocument, YamlReader, YamlReadOptions } from "./yaml-reader.ts";
+export type { CompileManifestsOptions } from "./manifests/compile-manifests.ts";
+export { createFieldLocator, type FieldAddress } from "./yaml/yaml-locate.ts";
+export type { Manifest, ManifestReadOptions, YamlDocument, YamlReader, YamlReadOptions } from "./yaml/yaml-reader.ts";
 
 const reader: YamlReader = createYamlReader(() => library);
 

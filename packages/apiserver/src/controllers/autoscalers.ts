@@ -1,10 +1,16 @@
-import { type JsonObject, type KubernetesObject, parseApiVersion } from "@slipway/objects";
-import { numberAt, objectAt, objectsAt, textAt } from "../built-in/fields.ts";
-import { formatTime } from "../host.ts";
-import { type Condition, conditionOf, withCondition } from "./frame/conditions.ts";
-import { autoscalers } from "./frame/kinds.ts";
-import type { ObservedCluster } from "./frame/observed-cluster.ts";
-import type { Controller } from "./frame/run-controller.ts";
+import type { CachedClient, Controller } from "@slipway/controller";
+import { type Condition, conditionOf, withCondition } from "@slipway/controller";
+import { autoscalers } from "@slipway/controller/kinds";
+import {
+  formatTime,
+  type JsonObject,
+  type KubernetesObject,
+  numberAt,
+  objectAt,
+  objectsAt,
+  parseApiVersion,
+  textAt,
+} from "@slipway/objects";
 
 const component = "horizontal-pod-autoscaler";
 const periodMs = 15_000;
@@ -38,13 +44,13 @@ export const autoscalerController: Controller = {
     const last = found.at(-1);
     if (last !== undefined && conditionOf(autoscaler, last.type)?.reason !== last.reason) {
       for (const [reason, message] of Object.entries(warnings))
-        await cluster.tell(autoscaler, { type: "Warning", reason, message, component });
+        await cluster.recordEvent(autoscaler, { type: "Warning", reason, message, component });
     }
     return periodMs;
   },
 };
 
-async function scale(cluster: ObservedCluster, autoscaler: KubernetesObject): Promise<Finding> {
+async function scale(cluster: CachedClient, autoscaler: KubernetesObject): Promise<Finding> {
   const { client, signal } = cluster;
   const {
     spec,
@@ -76,7 +82,7 @@ async function scale(cluster: ObservedCluster, autoscaler: KubernetesObject): Pr
     signal,
   });
   const bound = desired > current ? "below Spec.MinReplicas" : "above Spec.MaxReplicas";
-  await cluster.tell(autoscaler, {
+  await cluster.recordEvent(autoscaler, {
     reason: "SuccessfulRescale",
     message: `New size: ${desired}; reason: Current number of replicas ${bound}`,
     component,

@@ -1,9 +1,8 @@
+import type { Controller } from "@slipway/controller";
+import { isTrue, withCondition } from "@slipway/controller";
+import { certificateRequests } from "@slipway/controller/kinds";
 import type { JsonObject, KubernetesObject } from "@slipway/objects";
-import { numberAt, objectAt, objectsAt, textAt, textsAt } from "../built-in/fields.ts";
-import { formatTime } from "../host.ts";
-import { isTrue, withCondition } from "./frame/conditions.ts";
-import { certificateRequests } from "./frame/kinds.ts";
-import type { Controller } from "./frame/run-controller.ts";
+import { formatTime, numberAt, objectAt, objectsAt, textAt, textsAt } from "@slipway/objects";
 
 /** Returns a client certificate for a PKCS #10 request, both as PEM. Throws with the reason if the request is unacceptable. */
 export type SignRequest = (request: string, validity: { readonly notBefore: Date; readonly notAfter: Date }) => string;

@@ -1,14 +1,11 @@
+import type { Controller } from "@slipway/controller";
+import { type CachedClient, controlledBy, hasReason, isControlledBy, isTrue, owns } from "@slipway/controller";
+import { cronJobs, jobs } from "@slipway/controller/kinds";
 import type { JsonObject, KubernetesObject } from "@slipway/objects";
-import { numberAt, objectAt, objectsAt, textAt, valueAt } from "../built-in/fields.ts";
-import { formatTime } from "../host.ts";
+import { formatTime, numberAt, objectAt, objectsAt, textAt, valueAt } from "@slipway/objects";
 import { isDue, minuteMs } from "./cron-times.ts";
-import { isTrue } from "./frame/conditions.ts";
-import { cronJobs, jobs } from "./frame/kinds.ts";
-import { hasReason, type ObservedCluster } from "./frame/observed-cluster.ts";
-import { controlledBy, isControlledBy, managedBy } from "./frame/owners.ts";
-import { createdAt } from "./frame/pods.ts";
-import type { Controller } from "./frame/run-controller.ts";
 import { isFinished } from "./jobs.ts";
+import { createdAt } from "./pods.ts";
 
 const component = "cronjob-controller";
 
@@ -19,7 +16,7 @@ const mostMissed = 100;
 export const cronJobController: Controller = {
   name: component,
   // The selector matches nothing, because a CronJob never adopts Jobs.
-  watches: [{ kind: cronJobs }, managedBy(jobs, cronJobs, () => ({ matchLabels: { "": "" } }))],
+  watches: [{ kind: cronJobs }, owns(jobs, cronJobs, () => ({ matchLabels: { "": "" } }))],
   async reconcile({ namespace, name }, cluster) {
     const cronJob = cluster.objects(cronJobs).get(namespace, name);
     if (cronJob === undefined || cronJob.metadata.deletionTimestamp !== undefined) return undefined;
@@ -58,12 +55,12 @@ const scheduledFor = "batch.kubernetes.io/cronjob-scheduled-timestamp";
  * as active or block other runs.
  */
 async function tellOfUnexpected(
-  cluster: ObservedCluster,
+  cluster: CachedClient,
   cronJob: KubernetesObject,
   job: KubernetesObject,
 ): Promise<void> {
   const message = `Saw a job that the controller did not create or forgot: ${job.metadata.name}`;
-  await cluster.tell(cronJob, { type: "Warning", reason: "UnexpectedJob", message, component });
+  await cluster.recordEvent(cronJob, { type: "Warning", reason: "UnexpectedJob", message, component });
 }
 
 /** Returns the most recent scheduled time that has not been handled yet. */
@@ -87,7 +84,7 @@ interface Started {
 }
 
 async function start(
-  cluster: ObservedCluster,
+  cluster: CachedClient,
   cronJob: KubernetesObject,
   running: readonly KubernetesObject[],
   due: Date,
@@ -95,7 +92,7 @@ async function start(
   const policy = textAt(cronJob, "spec", "concurrencyPolicy");
   if (policy === "Forbid" && running.length > 0) {
     const message = "Not starting job because prior execution is running and concurrency policy is Forbid";
-    await cluster.tell(cronJob, { reason: "JobAlreadyActive", message, component });
+    await cluster.recordEvent(cronJob, { reason: "JobAlreadyActive", message, component });
     return undefined;
   }
   if (policy === "Replace") for (const job of running) await remove(cluster, cronJob, job);
@@ -118,7 +115,11 @@ async function start(
   };
   try {
     const created = await cluster.create(job);
-    await cluster.tell(cronJob, { reason: "SuccessfulCreate", message: `Created job ${job.metadata.name}`, component });
+    await cluster.recordEvent(cronJob, {
+      reason: "SuccessfulCreate",
+      message: `Created job ${job.metadata.name}`,
+      component,
+    });
     return { time, running: policy === "Replace" ? [created] : [...running, created] };
   } catch (error) {
     if (hasReason(error, "AlreadyExists")) return { time, running };
@@ -126,14 +127,18 @@ async function start(
   }
 }
 
-async function remove(cluster: ObservedCluster, cronJob: KubernetesObject, job: KubernetesObject): Promise<void> {
+async function remove(cluster: CachedClient, cronJob: KubernetesObject, job: KubernetesObject): Promise<void> {
   await cluster.delete(job, { propagationPolicy: "Background" });
-  await cluster.tell(cronJob, { reason: "SuccessfulDelete", message: `Deleted job ${job.metadata.name}`, component });
+  await cluster.recordEvent(cronJob, {
+    reason: "SuccessfulDelete",
+    message: `Deleted job ${job.metadata.name}`,
+    component,
+  });
 }
 
 /** Records Events for Jobs that have finished since the last reconcile. */
 async function noteFinished(
-  cluster: ObservedCluster,
+  cluster: CachedClient,
   cronJob: KubernetesObject,
   own: readonly KubernetesObject[],
 ): Promise<{ readonly lastSuccessfulTime: string | undefined }> {
@@ -145,13 +150,13 @@ async function noteFinished(
     if (!known.includes(job.metadata.uid)) continue;
     const condition = isTrue(job, "Complete") ? "Complete" : "Failed";
     const message = `Saw completed job: ${job.metadata.name}, condition: ${condition}`;
-    await cluster.tell(cronJob, { reason: "SawCompletedJob", message, component });
+    await cluster.recordEvent(cronJob, { reason: "SawCompletedJob", message, component });
   }
   return { lastSuccessfulTime };
 }
 
 async function forgetOld(
-  cluster: ObservedCluster,
+  cluster: CachedClient,
   cronJob: KubernetesObject,
   own: readonly KubernetesObject[],
 ): Promise<void> {

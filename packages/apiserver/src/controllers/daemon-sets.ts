@@ -1,15 +1,13 @@
+import type { CachedClient } from "@slipway/controller";
+import { type Controller, claimObjects, keyOf, owns } from "@slipway/controller";
+import { controllerRevisions, daemonSets, nodes, pods } from "@slipway/controller/kinds";
 import type { JsonObject, KubernetesObject } from "@slipway/objects";
-import { numberAt, objectAt, objectsAt, textAt, valueAt } from "../built-in/fields.ts";
-import { controllerRevisions, daemonSets, nodes, pods } from "./frame/kinds.ts";
-import type { ObservedCluster } from "./frame/observed-cluster.ts";
-import { claimObjects, managedBy } from "./frame/owners.ts";
-import { countAvailable, createPod, isOver, isReady, podFromTemplate, untilAvailable } from "./frame/pods.ts";
-import { type Controller, keyOf } from "./frame/run-controller.ts";
+import { numberAt, objectAt, objectsAt, textAt, valueAt } from "@slipway/objects";
+import { findNodeMismatch } from "./node-matching.ts";
+import { countAvailable, createPod, isOver, isReady, podFromTemplate, untilAvailable } from "./pods.ts";
 import { positive } from "./replica-sets.ts";
 import { forgetRevisions, syncRevisions } from "./revisions.ts";
 import { shareOf } from "./rollout.ts";
-import { whyUnschedulable } from "./simulated-pod.ts";
-import { toleratesTaints } from "./taints.ts";
 
 const component = "daemonset-controller";
 const hashLabel = "controller-revision-hash";
@@ -36,9 +34,9 @@ export const daemonSetController: Controller = {
   name: component,
   watches: [
     { kind: daemonSets },
-    managedBy(pods, daemonSets, (owner) => objectAt(owner, "spec", "selector")),
-    { kind: nodes, concerns: (_node, cluster) => cluster.objects(daemonSets).all().map(keyOf) },
-    { kind: controllerRevisions, concerns: () => [] },
+    owns(pods, daemonSets, (owner) => objectAt(owner, "spec", "selector")),
+    { kind: nodes, mapToKeys: (_node, cluster) => cluster.objects(daemonSets).all().map(keyOf) },
+    { kind: controllerRevisions, mapToKeys: () => [] },
   ],
   async reconcile({ namespace, name }, cluster) {
     const set = cluster.objects(daemonSets).get(namespace, name);
@@ -112,22 +110,22 @@ function podFor(set: KubernetesObject, node: string, hash: string): KubernetesOb
 function fits(set: KubernetesObject, node: KubernetesObject): boolean {
   const pod = podFromTemplate(set, objectAt(set, "spec", "template"));
   const tolerations = [...objectsAt(pod, "spec", "tolerations"), ...ownTolerations];
-  const { annotations: _, ...metadata } = pod.metadata; // a simulated failure must not exclude the node
-  const tolerant = { ...pod, metadata, spec: { ...objectAt(pod, "spec"), tolerations } };
-  return (
-    toleratesTaints(tolerations, objectsAt(node, "spec", "taints")) && whyUnschedulable(tolerant, node) === undefined
-  );
+  return findNodeMismatch({ ...pod, spec: { ...objectAt(pod, "spec"), tolerations } }, node) === undefined;
 }
 
-async function remove(cluster: ObservedCluster, set: KubernetesObject, pod: KubernetesObject): Promise<void> {
+async function remove(cluster: CachedClient, set: KubernetesObject, pod: KubernetesObject): Promise<void> {
   if (pod.metadata.deletionTimestamp !== undefined) return;
   await cluster.delete(pod);
-  await cluster.tell(set, { reason: "SuccessfulDelete", message: `Deleted pod: ${pod.metadata.name}`, component });
+  await cluster.recordEvent(set, {
+    reason: "SuccessfulDelete",
+    message: `Deleted pod: ${pod.metadata.name}`,
+    component,
+  });
 }
 
 /** Deletes outdated pods, within the limit of `maxUnavailable`. */
 async function update(
-  cluster: ObservedCluster,
+  cluster: CachedClient,
   set: KubernetesObject,
   own: readonly KubernetesObject[],
   hash: string,
@@ -142,12 +140,7 @@ async function update(
   }
 }
 
-function statusOf(
-  cluster: ObservedCluster,
-  set: KubernetesObject,
-  names: ReadonlySet<string>,
-  hash: string,
-): JsonObject {
+function statusOf(cluster: CachedClient, set: KubernetesObject, names: ReadonlySet<string>, hash: string): JsonObject {
   const own = cluster
     .objects(pods)
     .in(set.metadata.namespace ?? "")

@@ -1,8 +1,8 @@
+import { deployments, pods, replicaSets } from "@slipway/controller/kinds";
 import type { JsonValue, KubernetesObject } from "@slipway/objects";
+import { numberAt, objectsAt, textAt } from "@slipway/objects";
 import { expect, test } from "vitest";
-import { numberAt, objectsAt, textAt } from "../built-in/fields.ts";
-import { startTestCluster } from "../testing.ts";
-import { deployments, pods, replicaSets } from "./frame/kinds.ts";
+import { startTestCluster } from "../testing/testing.ts";
 
 function deployment(image: string, replicas = 2, spec: Record<string, JsonValue> = {}): KubernetesObject {
   const labels = { app: "shop" };

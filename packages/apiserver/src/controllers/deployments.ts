@@ -1,19 +1,31 @@
 import {
+  type CachedClient,
+  type Controller,
+  claimObjects,
+  conditionOf,
+  controlledBy,
+  controllerOf,
+  hasReason,
+  keyOf,
+  owns,
+} from "@slipway/controller";
+import { deployments, pods, replicaSets } from "@slipway/controller/kinds";
+import {
+  formatTime,
   isJsonObject,
   type JsonObject,
   jsonEquals,
   type KubernetesObject,
   lastAppliedAnnotation,
+  numberAt,
+  objectAt,
+  objectsAt,
+  textAt,
+  valueAt,
+  withValueAt,
 } from "@slipway/objects";
-import { numberAt, objectAt, objectsAt, textAt, valueAt, withValueAt } from "../built-in/fields.ts";
-import { formatTime } from "../host.ts";
-import { conditionOf } from "./frame/conditions.ts";
-import { nameHash } from "./frame/hash.ts";
-import { deployments, pods, replicaSets } from "./frame/kinds.ts";
-import { hasReason, type ObservedCluster } from "./frame/observed-cluster.ts";
-import { claimObjects, controlledBy, controllerOf, managedBy } from "./frame/owners.ts";
-import { createdAt, isOver } from "./frame/pods.ts";
-import { type Controller, keyOf } from "./frame/run-controller.ts";
+import { nameHash } from "./hash.ts";
+import { createdAt, isOver } from "./pods.ts";
 import {
   desiredReplicasNote,
   historyNote,
@@ -39,11 +51,11 @@ export const deploymentController: Controller = {
   name: component,
   watches: [
     { kind: deployments },
-    managedBy(replicaSets, deployments, (owner) => objectAt(owner, "spec", "selector")),
+    owns(replicaSets, deployments, (owner) => objectAt(owner, "spec", "selector")),
     {
       // Recreate waits until the last old pod is gone.
       kind: pods,
-      concerns: (pod, cluster) => {
+      mapToKeys: (pod, cluster) => {
         const { namespace = "" } = pod.metadata;
         const set = cluster.objects(replicaSets).get(namespace, controllerOf(pod)?.name ?? "");
         const deployment = set && controllerOf(set);
@@ -60,11 +72,11 @@ export const deploymentController: Controller = {
 };
 
 class Rollout {
-  readonly #cluster: ObservedCluster;
+  readonly #cluster: CachedClient;
   #deployment: KubernetesObject;
   readonly #sets: readonly KubernetesObject[];
 
-  constructor(cluster: ObservedCluster, deployment: KubernetesObject, sets: readonly KubernetesObject[]) {
+  constructor(cluster: CachedClient, deployment: KubernetesObject, sets: readonly KubernetesObject[]) {
     this.#cluster = cluster;
     this.#deployment = deployment;
     this.#sets = sets.toSorted((a, b) => createdAt(a) - createdAt(b));
@@ -267,7 +279,7 @@ class Rollout {
 
   async #tellScaled(set: KubernetesObject, from: number, to: number): Promise<void> {
     const message = `Scaled ${to > from ? "up" : "down"} replica set ${set.metadata.name} from ${from} to ${to}`;
-    await this.#cluster.tell(this.#deployment, { reason: "ScalingReplicaSet", message, component });
+    await this.#cluster.recordEvent(this.#deployment, { reason: "ScalingReplicaSet", message, component });
   }
 
   /** Deletes scaled-down ReplicaSets beyond `revisionHistoryLimit`. */

@@ -1,7 +1,5 @@
-import { type GroupVersionKind, type KubernetesObject, selectorMatches } from "@slipway/objects";
-import { numberAt, objectAt, objectsAt, textAt, textMapAt, valueAt } from "../built-in/fields.ts";
-import { formatTime } from "../host.ts";
-import { withCondition } from "./frame/conditions.ts";
+import type { CachedClient } from "@slipway/controller";
+import { type Controller, controllerOf, keyOf, withCondition } from "@slipway/controller";
 import {
   deployments,
   disruptionBudgets,
@@ -9,11 +7,20 @@ import {
   replicaSets,
   replicationControllers,
   statefulSets,
-} from "./frame/kinds.ts";
-import type { ObservedCluster } from "./frame/observed-cluster.ts";
-import { controllerOf } from "./frame/owners.ts";
-import { isOver, isReady } from "./frame/pods.ts";
-import { type Controller, keyOf } from "./frame/run-controller.ts";
+} from "@slipway/controller/kinds";
+import {
+  formatTime,
+  type GroupVersionKind,
+  type KubernetesObject,
+  numberAt,
+  objectAt,
+  objectsAt,
+  selectorMatches,
+  textAt,
+  textMapAt,
+  valueAt,
+} from "@slipway/objects";
+import { isOver, isReady } from "./pods.ts";
 import { replicasOf, shareOf } from "./rollout.ts";
 
 /** An eviction is considered abandoned if the pod has not been deleted within this time. */
@@ -26,7 +33,7 @@ export const disruptionController: Controller = {
     { kind: disruptionBudgets },
     {
       kind: pods,
-      concerns: ({ metadata }, cluster) =>
+      mapToKeys: ({ metadata }, cluster) =>
         cluster
           .objects(disruptionBudgets)
           .in(metadata.namespace ?? "")
@@ -89,7 +96,7 @@ const scalable: Readonly<Record<string, GroupVersionKind>> = {
 
 /** Percentages and `maxUnavailable` refer to the workloads' desired replicas, not to the number of existing pods. */
 function wantedPods(
-  cluster: ObservedCluster,
+  cluster: CachedClient,
   budget: KubernetesObject,
   covered: readonly KubernetesObject[],
 ): { readonly expected: number; readonly desired: number } {
@@ -110,7 +117,7 @@ function wantedPods(
 }
 
 /** Follows controller references up to the topmost scalable workload. */
-function workloadOf(cluster: ObservedCluster, object: KubernetesObject): KubernetesObject | undefined {
+function workloadOf(cluster: CachedClient, object: KubernetesObject): KubernetesObject | undefined {
   const owner = controllerOf(object);
   const kind = scalable[owner?.kind ?? ""];
   if (owner === undefined || kind === undefined) return undefined;

@@ -1,9 +1,8 @@
-import { type JsonObject, jsonEquals, type KubernetesObject } from "@slipway/objects";
-import { objectsAt, textAt, valueAt } from "../built-in/fields.ts";
+import type { Controller } from "@slipway/controller";
+import { controlledBy } from "@slipway/controller";
+import { endpoints, services } from "@slipway/controller/kinds";
+import { type JsonObject, jsonEquals, type KubernetesObject, objectsAt, textAt, valueAt } from "@slipway/objects";
 import { slicesOf, slicesOfServices } from "./endpoint-slices.ts";
-import { endpoints, services } from "./frame/kinds.ts";
-import { controlledBy } from "./frame/owners.ts";
-import type { Controller } from "./frame/run-controller.ts";
 
 /** Mirrors the Endpoints of a Service without a selector into EndpointSlices. @see Kubernetes, pkg/controller/endpointslicemirroring */
 export const endpointMirroringController: Controller = {

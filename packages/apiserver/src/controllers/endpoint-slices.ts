@@ -1,17 +1,27 @@
-import { type JsonObject, jsonEquals, type KubernetesObject, selectorMatches } from "@slipway/objects";
-import { numberAt, objectAt, objectsAt, textAt, textMapAt, textsAt, valueAt } from "../built-in/fields.ts";
-import { endpointSlices, endpoints, pods, services } from "./frame/kinds.ts";
-import type { ObservedCluster } from "./frame/observed-cluster.ts";
-import { controlledBy, isControlledBy } from "./frame/owners.ts";
-import { isOver, isReady } from "./frame/pods.ts";
-import { type Controller, keyOf, type WatchedKind } from "./frame/run-controller.ts";
+import type { CachedClient } from "@slipway/controller";
+import { type Controller, controlledBy, isControlledBy, keyOf, type WatchedKind } from "@slipway/controller";
+import { endpointSlices, endpoints, pods, services } from "@slipway/controller/kinds";
+import {
+  type JsonObject,
+  jsonEquals,
+  type KubernetesObject,
+  numberAt,
+  objectAt,
+  objectsAt,
+  selectorMatches,
+  textAt,
+  textMapAt,
+  textsAt,
+  valueAt,
+} from "@slipway/objects";
+import { isOver, isReady } from "./pods.ts";
 
 import { TriggerTimes } from "./trigger-times.ts";
 
 /** A pod change queues the Services that select the pod or still list it as an endpoint. */
 const selected: WatchedKind = {
   kind: pods,
-  concerns: (pod, cluster) => {
+  mapToKeys: (pod, cluster) => {
     const { namespace = "", name, labels = {} } = pod.metadata;
     const knows = (service: KubernetesObject): boolean =>
       slicesOf(cluster, service).some((slice) =>
@@ -24,7 +34,7 @@ const selected: WatchedKind = {
 
 export const slicesOfServices: WatchedKind = {
   kind: endpointSlices,
-  concerns: ({ metadata }) => {
+  mapToKeys: ({ metadata }) => {
     const service = metadata.labels?.["kubernetes.io/service-name"];
     return service === undefined ? [] : [{ namespace: metadata.namespace ?? "", name: service }];
   },
@@ -39,13 +49,13 @@ function selects(service: KubernetesObject, labels: Readonly<Record<string, stri
   return selectorMatches({ matchLabels: textMapAt(service, "spec", "selector") }, labels);
 }
 
-export function slicesOf(cluster: ObservedCluster, service: KubernetesObject): readonly KubernetesObject[] {
+export function slicesOf(cluster: CachedClient, service: KubernetesObject): readonly KubernetesObject[] {
   const inNamespace = cluster.objects(endpointSlices).in(service.metadata.namespace ?? "");
   return inNamespace.filter((slice) => isControlledBy(slice, service));
 }
 
 /** Returns the selected pods that have an IP address and have not terminated. */
-function podsOf(cluster: ObservedCluster, service: KubernetesObject): readonly KubernetesObject[] {
+function podsOf(cluster: CachedClient, service: KubernetesObject): readonly KubernetesObject[] {
   return cluster
     .objects(pods)
     .in(service.metadata.namespace ?? "")
@@ -71,7 +81,7 @@ interface Target {
   readonly ports: readonly JsonObject[];
 }
 
-function targetsOf(cluster: ObservedCluster, service: KubernetesObject): readonly Target[] {
+function targetsOf(cluster: CachedClient, service: KubernetesObject): readonly Target[] {
   return podsOf(cluster, service).map((pod) => {
     const ports = objectsAt(service, "spec", "ports").flatMap((port) => {
       const number = targetPort(port, pod);

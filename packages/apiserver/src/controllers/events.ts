@@ -1,6 +1,6 @@
-import { textAt } from "../built-in/fields.ts";
-import { events } from "./frame/kinds.ts";
-import type { Controller } from "./frame/run-controller.ts";
+import type { Controller } from "@slipway/controller";
+import { events } from "@slipway/controller/kinds";
+import { textAt } from "@slipway/objects";
 
 const timeToLiveMs = 3_600_000;
 

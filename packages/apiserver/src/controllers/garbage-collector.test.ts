@@ -1,7 +1,7 @@
+import { configMaps } from "@slipway/controller/kinds";
 import type { KubernetesObject, OwnerReference, PropagationPolicy } from "@slipway/objects";
 import { describe, expect, test } from "vitest";
-import { startTestCluster, type TestCluster } from "../testing.ts";
-import { configMaps } from "./frame/kinds.ts";
+import { startTestCluster, type TestCluster } from "../testing/testing.ts";
 
 const ref = (name: string) => ({ ...configMaps, namespace: "default", name });
 

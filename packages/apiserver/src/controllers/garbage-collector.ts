@@ -1,3 +1,5 @@
+import { type CachedClient, hasReason, isNotServed, refOf, WorkQueue, without } from "@slipway/controller";
+import { definitions } from "@slipway/controller/kinds";
 import {
   type ApiResource,
   formatApiVersion,
@@ -8,10 +10,6 @@ import {
   parseApiVersion,
 } from "@slipway/objects";
 import { type AbortScope, abortScope, followObjects } from "@slipway/objects/cluster";
-import { definitions } from "./frame/kinds.ts";
-import { hasReason, isNotServed, type ObservedCluster, refOf } from "./frame/observed-cluster.ts";
-import { without } from "./frame/owners.ts";
-import { WorkQueue } from "./frame/work-queue.ts";
 
 const orphan = "orphan";
 const foreground = "foregroundDeletion";
@@ -35,7 +33,7 @@ interface Claim {
  * @see Kubernetes, pkg/controller/garbagecollector
  */
 export class GarbageCollector {
-  readonly #cluster: ObservedCluster;
+  readonly #cluster: CachedClient;
   readonly #queue: WorkQueue;
   readonly #following = new Map<string, FollowedKind>();
   readonly #watches: Promise<void>[] = [];
@@ -45,7 +43,7 @@ export class GarbageCollector {
   /** The keys of dependents, by the uid of their owner. */
   readonly #dependents = new Map<string, Set<string>>();
 
-  constructor(cluster: ObservedCluster) {
+  constructor(cluster: CachedClient) {
     this.#cluster = cluster;
     this.#queue = new WorkQueue({
       host: cluster.host,

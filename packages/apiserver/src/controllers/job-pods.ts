@@ -1,7 +1,7 @@
 import type { KubernetesObject } from "@slipway/objects";
-import { numberAt, objectAt, objectsAt, textAt } from "../built-in/fields.ts";
-import { createdAt, isOver, podFromTemplate } from "./frame/pods.ts";
+import { numberAt, objectAt, objectsAt, textAt } from "@slipway/objects";
 import { failureAction } from "./job-policies.ts";
+import { createdAt, isOver, podFromTemplate } from "./pods.ts";
 
 /** Keeps a terminated pod until its Job has counted it. */
 export const trackingFinalizer = "batch.kubernetes.io/job-tracking";

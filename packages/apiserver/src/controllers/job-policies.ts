@@ -1,8 +1,8 @@
+import { conditionOf } from "@slipway/controller";
 import type { JsonObject, KubernetesObject } from "@slipway/objects";
-import { listAt, numberAt, objectsAt, textAt } from "../built-in/fields.ts";
-import { conditionOf } from "./frame/conditions.ts";
-import { isActive } from "./frame/pods.ts";
+import { listAt, numberAt, objectsAt, textAt } from "@slipway/objects";
 import { IndexSet } from "./indexes.ts";
+import { isActive } from "./pods.ts";
 
 /** Pure functions that decide when a Job succeeds or fails. */
 

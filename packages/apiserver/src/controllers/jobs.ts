@@ -1,12 +1,8 @@
+import type { CachedClient, Controller } from "@slipway/controller";
+import { claimObjects, controllerOf, isControlledBy, isTrue, withCondition } from "@slipway/controller";
+import { jobs, pods } from "@slipway/controller/kinds";
 import type { JsonObject, KubernetesObject } from "@slipway/objects";
-import { numberAt, objectAt, objectsAt, textAt, textsAt, valueAt } from "../built-in/fields.ts";
-import { formatTime } from "../host.ts";
-import { isTrue, withCondition } from "./frame/conditions.ts";
-import { jobs, pods } from "./frame/kinds.ts";
-import type { ObservedCluster } from "./frame/observed-cluster.ts";
-import { claimObjects, controllerOf, isControlledBy } from "./frame/owners.ts";
-import { byUse, createPod, isActive, isOver, isReady, podsPerRound } from "./frame/pods.ts";
-import type { Controller } from "./frame/run-controller.ts";
+import { formatTime, numberAt, objectAt, objectsAt, textAt, textsAt, valueAt } from "@slipway/objects";
 import { IndexSet } from "./indexes.ts";
 import {
   backOffEnd,
@@ -21,6 +17,7 @@ import {
   trackingFinalizer,
 } from "./job-pods.ts";
 import { failureAction, type JobCondition, type JobCounts, outcomeOf, untilDeadline } from "./job-policies.ts";
+import { byUse, createPod, isActive, isOver, isReady, podsPerRound } from "./pods.ts";
 import { positive } from "./replica-sets.ts";
 
 const component = "job-controller";
@@ -33,7 +30,7 @@ export const jobController: Controller = {
     { kind: jobs },
     {
       kind: pods,
-      concerns: (pod) => {
+      mapToKeys: (pod) => {
         const { namespace = "", labels = {} } = pod.metadata;
         const controller = controllerOf(pod);
         const name = controller?.kind === "Job" ? controller.name : isTracked(pod) ? labels[jobNameLabel] : undefined;
@@ -76,14 +73,14 @@ export function isFinished(job: KubernetesObject): boolean {
   return isTrue(job, "Complete") || isTrue(job, "Failed");
 }
 
-async function release(cluster: ObservedCluster, pod: KubernetesObject): Promise<void> {
+async function release(cluster: CachedClient, pod: KubernetesObject): Promise<void> {
   if (!isTracked(pod)) return;
   const value = (pod.metadata.finalizers ?? []).filter((finalizer) => finalizer !== trackingFinalizer);
   await cluster.patch(pod, [{ op: "replace", path: "/metadata/finalizers", value }]);
 }
 
 /** Deletes a finished Job after `ttlSecondsAfterFinished`. */
-async function expire(cluster: ObservedCluster, job: KubernetesObject): Promise<number | undefined> {
+async function expire(cluster: CachedClient, job: KubernetesObject): Promise<number | undefined> {
   const seconds = numberAt(job, "spec", "ttlSecondsAfterFinished");
   if (seconds === undefined) return undefined;
   const end = objectsAt(job, "status", "conditions").find(({ type }) => type === "Complete" || type === "Failed");
@@ -94,7 +91,7 @@ async function expire(cluster: ObservedCluster, job: KubernetesObject): Promise<
 }
 
 class JobRound {
-  readonly #cluster: ObservedCluster;
+  readonly #cluster: CachedClient;
   readonly #job: KubernetesObject;
   readonly #pods: readonly KubernetesObject[];
   readonly #failedPods: readonly KubernetesObject[];
@@ -106,7 +103,7 @@ class JobRound {
   /** The requeue delay. */
   #waitMs: number;
 
-  constructor(cluster: ObservedCluster, job: KubernetesObject, own: readonly KubernetesObject[]) {
+  constructor(cluster: CachedClient, job: KubernetesObject, own: readonly KubernetesObject[]) {
     this.#cluster = cluster;
     this.#job = job;
     // Pods that the controller deleted itself, for example on suspension, are not failures.
@@ -225,15 +222,15 @@ class JobRound {
     if (!this.#pods.every(isOver)) return;
     this.#setCondition({ ...outcome, type: isSuccess ? "Complete" : "Failed" }, "True");
     await (isSuccess
-      ? this.#tell("Completed", "Job completed")
-      : this.#tell(outcome.reason, outcome.message, "Warning"));
+      ? this.#recordEvent("Completed", "Job completed")
+      : this.#recordEvent(outcome.reason, outcome.message, "Warning"));
   }
 
   async #noteSuspension(isSuspended: boolean): Promise<void> {
     if (isTrue(this.#job, "Suspended") === isSuspended) return;
     const reason = isSuspended ? "Suspended" : "Resumed";
     const message = `Job ${reason.toLowerCase()}`;
-    await this.#tell(reason, message);
+    await this.#recordEvent(reason, message);
     this.#setCondition({ type: "Suspended", reason: `Job${reason}`, message }, isSuspended ? "True" : "False");
   }
 
@@ -288,7 +285,7 @@ class JobRound {
     for (const pod of unwanted) {
       await this.#cluster.delete(pod);
       this.#active = this.#active.filter((other) => other !== pod);
-      await this.#tell("SuccessfulDelete", `Deleted pod: ${pod.metadata.name}`);
+      await this.#recordEvent("SuccessfulDelete", `Deleted pod: ${pod.metadata.name}`);
     }
   }
 
@@ -298,8 +295,8 @@ class JobRound {
     this.#conditions = withCondition(this.#conditions, { ...condition, status, lastProbeTime: time }, time);
   }
 
-  #tell(reason: string, message: string, type: "Normal" | "Warning" = "Normal"): Promise<void> {
-    return this.#cluster.tell(this.#job, { reason, message, type, component });
+  #recordEvent(reason: string, message: string, type: "Normal" | "Warning" = "Normal"): Promise<void> {
+    return this.#cluster.recordEvent(this.#job, { reason, message, type, component });
   }
 }
 

@@ -1,10 +1,10 @@
+import { conditionOf, isTrue } from "@slipway/controller";
+import { nodes, pods } from "@slipway/controller/kinds";
 import type { JsonObject, KubernetesObject, ObjectRef } from "@slipway/objects";
+import { objectsAt } from "@slipway/objects";
 import { expect, test } from "vitest";
-import { objectsAt } from "../built-in/fields.ts";
-import { startTestCluster } from "../testing.ts";
-import { conditionOf, isTrue } from "./frame/conditions.ts";
-import { nodes, pods } from "./frame/kinds.ts";
-import { failureAnnotation } from "./simulated-pod.ts";
+import { failureAnnotation } from "../simulator/pod.ts";
+import { startTestCluster } from "../testing/testing.ts";
 
 const nodeAt = (name: string): ObjectRef => ({ ...nodes, namespace: "", name });
 const podAt = (name: string): ObjectRef => ({ ...pods, namespace: "default", name });

@@ -1,12 +1,9 @@
+import type { CachedClient } from "@slipway/controller";
+import { type Controller, conditionOf, isTrue, keyOf, withCondition } from "@slipway/controller";
+import { leases, nodes, pods } from "@slipway/controller/kinds";
 import type { JsonObject, JsonPatchOperation, KubernetesObject } from "@slipway/objects";
-import { jsonEquals } from "@slipway/objects";
-import { numberAt, objectAt, objectsAt, textAt, valueAt } from "../built-in/fields.ts";
-import { formatTime } from "../host.ts";
-import { conditionOf, isTrue, withCondition } from "./frame/conditions.ts";
-import { leases, nodes, pods } from "./frame/kinds.ts";
-import type { ObservedCluster } from "./frame/observed-cluster.ts";
-import { isOver } from "./frame/pods.ts";
-import { type Controller, keyOf } from "./frame/run-controller.ts";
+import { formatTime, jsonEquals, numberAt, objectAt, objectsAt, textAt, valueAt } from "@slipway/objects";
+import { isOver } from "./pods.ts";
 import { tolerationOf } from "./taints.ts";
 
 export const leaseNamespace = "kube-node-lease";
@@ -41,8 +38,8 @@ export function nodeLifecycleController(ownNode?: string): Controller {
     name: "node-controller",
     watches: [
       // Queue every node, because `NoExecute` taints depend on whether any node is ready.
-      { kind: nodes, concerns: (_node, cluster) => cluster.objects(nodes).all().map(keyOf) },
-      { kind: leases, concerns: ({ metadata }) => [{ namespace: "", name: metadata.name ?? "" }] },
+      { kind: nodes, mapToKeys: (_node, cluster) => cluster.objects(nodes).all().map(keyOf) },
+      { kind: leases, mapToKeys: ({ metadata }) => [{ namespace: "", name: metadata.name ?? "" }] },
     ],
     async reconcile({ name }, cluster) {
       const node = cluster.objects(nodes).get("", name);
@@ -52,7 +49,7 @@ export function nodeLifecycleController(ownNode?: string): Controller {
       }
       if (!heard.has(name)) {
         const message = `Node ${name} event: Registered Node ${name} in Controller`;
-        await cluster.tell(node, { reason: "RegisteredNode", message, component: "node-controller" });
+        await cluster.recordEvent(node, { reason: "RegisteredNode", message, component: "node-controller" });
       }
       const now = cluster.host.now();
       const lease = cluster.objects(leases).get(leaseNamespace, name);
@@ -71,7 +68,7 @@ export function nodeLifecycleController(ownNode?: string): Controller {
   };
 }
 
-async function declareLost(cluster: ObservedCluster, node: KubernetesObject): Promise<KubernetesObject> {
+async function declareLost(cluster: CachedClient, node: KubernetesObject): Promise<KubernetesObject> {
   const now = formatTime(cluster.host.now());
   let conditions = objectsAt(node, "status", "conditions");
   for (const type of ["Ready", "MemoryPressure", "DiskPressure", "PIDPressure"]) {
@@ -84,12 +81,12 @@ async function declareLost(cluster: ObservedCluster, node: KubernetesObject): Pr
   }
   const { name } = node.metadata;
   const message = `Node ${name} status is now: NodeNotReady`;
-  await cluster.tell(node, { reason: "NodeNotReady", message, component: "node-controller" });
+  await cluster.recordEvent(node, { reason: "NodeNotReady", message, component: "node-controller" });
   return cluster.writeStatus(node, { ...objectAt(node, "status"), conditions });
 }
 
 /** Updates a node's condition taints and standard metadata. */
-async function settle(cluster: ObservedCluster, node: KubernetesObject): Promise<KubernetesObject> {
+async function settle(cluster: CachedClient, node: KubernetesObject): Promise<KubernetesObject> {
   const before = objectsAt(node, "spec", "taints");
   const time = formatTime(cluster.host.now());
   const wanted = taintsOf(node, cluster.objects(nodes).all()).map(
@@ -138,14 +135,14 @@ function taintsOf(node: KubernetesObject, all: readonly KubernetesObject[]): Jso
 }
 
 /** Marks the pods on a node as not ready. */
-async function markPods(cluster: ObservedCluster, nodeName: string): Promise<void> {
+async function markPods(cluster: CachedClient, nodeName: string): Promise<void> {
   const now = formatTime(cluster.host.now());
   for (const pod of cluster.objects(pods).all()) {
     if (textAt(pod, "spec", "nodeName") !== nodeName || !isTrue(pod, "Ready")) continue;
     const ready = { ...conditionOf(pod, "Ready"), type: "Ready", status: "False" } as const;
     const conditions = withCondition(objectsAt(pod, "status", "conditions"), ready, now);
     await cluster.writeStatus(pod, { ...objectAt(pod, "status"), conditions });
-    await cluster.tell(pod, {
+    await cluster.recordEvent(pod, {
       type: "Warning",
       reason: "NodeNotReady",
       message: "Node is not ready",
@@ -171,7 +168,7 @@ export function evictionController(): Controller {
       { kind: pods },
       {
         kind: nodes,
-        concerns: ({ metadata }, cluster) => {
+        mapToKeys: ({ metadata }, cluster) => {
           const all = cluster.objects(pods).all();
           return all.filter((pod) => textAt(pod, "spec", "nodeName") === metadata.name).map(keyOf);
         },
@@ -214,10 +211,10 @@ function patienceFor(pod: KubernetesObject, node: KubernetesObject | undefined):
   return Number.isFinite(least) ? Math.max(0, least * 1000) : undefined;
 }
 
-async function evict(cluster: ObservedCluster, pod: KubernetesObject): Promise<void> {
+async function evict(cluster: CachedClient, pod: KubernetesObject): Promise<void> {
   const { namespace, name } = pod.metadata;
   const component = "taint-eviction-controller";
-  await cluster.tell(pod, {
+  await cluster.recordEvent(pod, {
     reason: "TaintManagerEviction",
     message: `Marking for deletion Pod ${namespace}/${name}`,
     component,

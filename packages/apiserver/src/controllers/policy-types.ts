@@ -1,8 +1,8 @@
-import { numberAt } from "../built-in/fields.ts";
-import type { Catalog } from "../catalog.ts";
-import { findTypeWarnings } from "../policies/type-warnings.ts";
-import { validatingPolicies } from "./frame/kinds.ts";
-import type { Controller } from "./frame/run-controller.ts";
+import type { Controller } from "@slipway/controller";
+import { validatingPolicies } from "@slipway/controller/kinds";
+import { numberAt } from "@slipway/objects";
+import { findTypeWarnings } from "../generic/admission/policies/type-warnings.ts";
+import type { Catalog } from "../generic/catalog.ts";
 
 /**
  * Type-checks each ValidatingAdmissionPolicy against the kinds it matches, and reports warnings in its status.

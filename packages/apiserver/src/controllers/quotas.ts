@@ -1,18 +1,18 @@
+import type { CachedClient, WorkQueue } from "@slipway/controller";
+import { keyOf, runController } from "@slipway/controller";
+import { definitions, resourceQuotas } from "@slipway/controller/kinds";
 import {
   type ApiResource,
   compareQuantities,
   type KubernetesObject,
+  objectAt,
   parseQuantity,
   type Quantity,
+  textMapAt,
 } from "@slipway/objects";
 import { type Amounts, parseAmounts, sumAmounts } from "@slipway/objects/kubernetes";
-import { objectAt, textMapAt } from "../built-in/fields.ts";
-import { isCounted, isInScopes, limits, usageOf } from "../built-in/quota-usage.ts";
-import { formatAmounts } from "../built-in/quotas.ts";
-import { definitions, resourceQuotas } from "./frame/kinds.ts";
-import type { ObservedCluster } from "./frame/observed-cluster.ts";
-import { keyOf, runController } from "./frame/run-controller.ts";
-import type { WorkQueue } from "./frame/work-queue.ts";
+import { isCounted, isInScopes, limits, usageOf } from "../kubernetes/admission/quota-usage.ts";
+import { formatAmounts } from "../kubernetes/admission/resource-quota.ts";
 
 /**
  * How long a quota must be unchanged before its usage is lowered. Admission charges the quota before the object is
@@ -27,7 +27,7 @@ const zero = parseQuantity("0");
  *
  * @see Kubernetes, pkg/controller/resourcequota
  */
-export function runQuotaController(cluster: ObservedCluster): WorkQueue {
+export function runQuotaController(cluster: CachedClient): WorkQueue {
   const followed = new Set<string>();
   /** The resourceVersion of each quota and when it was first seen. */
   const versions = new Map<string, { readonly version: string | undefined; readonly since: number }>();
@@ -62,7 +62,7 @@ export function runQuotaController(cluster: ObservedCluster): WorkQueue {
       watches: [
         { kind: resourceQuotas },
         // A new CRD may add a kind that a quota counts.
-        { kind: definitions, concerns: () => quotas.all().map(keyOf) },
+        { kind: definitions, mapToKeys: () => quotas.all().map(keyOf) },
       ],
       async reconcile({ namespace, name }) {
         const quota = quotas.get(namespace, name);

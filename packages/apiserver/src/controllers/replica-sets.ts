@@ -1,21 +1,18 @@
-import { type GroupVersionKind, type JsonObject, type KubernetesObject, selectorMatches } from "@slipway/objects";
-import { numberAt, objectAt, objectsAt, textMapAt } from "../built-in/fields.ts";
-import { formatTime } from "../host.ts";
-import { conditionOf } from "./frame/conditions.ts";
-import { pods, replicaSets, replicationControllers } from "./frame/kinds.ts";
-import type { ObservedCluster } from "./frame/observed-cluster.ts";
-import { claimObjects, managedBy } from "./frame/owners.ts";
+import type { CachedClient, Controller } from "@slipway/controller";
+import { claimObjects, conditionOf, owns } from "@slipway/controller";
+import { pods, replicaSets, replicationControllers } from "@slipway/controller/kinds";
 import {
-  byUse,
-  countAvailable,
-  createPod,
-  isActive,
-  isOver,
-  isReady,
-  podFromTemplate,
-  podsPerRound,
-} from "./frame/pods.ts";
-import type { Controller } from "./frame/run-controller.ts";
+  formatTime,
+  type GroupVersionKind,
+  type JsonObject,
+  type KubernetesObject,
+  numberAt,
+  objectAt,
+  objectsAt,
+  selectorMatches,
+  textMapAt,
+} from "@slipway/objects";
+import { byUse, countAvailable, createPod, isActive, isOver, isReady, podFromTemplate, podsPerRound } from "./pods.ts";
 
 /** Maintains the desired number of pods for each ReplicaSet. */
 export const replicaSetController: Controller = replicaController("replicaset-controller", replicaSets, (owner) =>
@@ -37,7 +34,7 @@ function replicaController(
 ): Controller {
   return {
     name: component,
-    watches: [{ kind }, managedBy(pods, kind, selectorOf)],
+    watches: [{ kind }, owns(pods, kind, selectorOf)],
     async reconcile({ namespace, name }, cluster) {
       const owner = cluster.objects(kind).get(namespace, name);
       if (owner === undefined) return undefined;
@@ -60,7 +57,7 @@ interface Failure {
 
 /** Creates missing pods or deletes surplus ones. */
 async function keepCount(
-  cluster: ObservedCluster,
+  cluster: CachedClient,
   component: string,
   owner: KubernetesObject,
   active: readonly KubernetesObject[],
@@ -75,7 +72,11 @@ async function keepCount(
   }
   for (const pod of active.toSorted(byUse).slice(0, Math.max(0, -missing))) {
     await cluster.delete(pod);
-    await cluster.tell(owner, { reason: "SuccessfulDelete", message: `Deleted pod: ${pod.metadata.name}`, component });
+    await cluster.recordEvent(owner, {
+      reason: "SuccessfulDelete",
+      message: `Deleted pod: ${pod.metadata.name}`,
+      component,
+    });
   }
   return undefined;
 }

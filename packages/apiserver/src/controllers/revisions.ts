@@ -1,9 +1,8 @@
-import { type JsonObject, jsonEquals, type KubernetesObject } from "@slipway/objects";
-import { numberAt, objectAt } from "../built-in/fields.ts";
-import { nameHash } from "./frame/hash.ts";
-import { controllerRevisions } from "./frame/kinds.ts";
-import type { ObservedCluster } from "./frame/observed-cluster.ts";
-import { controlledBy, isControlledBy } from "./frame/owners.ts";
+import type { CachedClient } from "@slipway/controller";
+import { controlledBy, isControlledBy } from "@slipway/controller";
+import { controllerRevisions } from "@slipway/controller/kinds";
+import { type JsonObject, jsonEquals, type KubernetesObject, numberAt, objectAt } from "@slipway/objects";
+import { nameHash } from "./hash.ts";
 
 /** The template history of a StatefulSet or DaemonSet, used to identify outdated pods and to roll back. */
 export interface Revisions {
@@ -30,7 +29,7 @@ export function templateOf(revision: KubernetesObject): JsonObject {
  * @see Kubernetes, pkg/controller/history
  */
 export async function syncRevisions(
-  cluster: ObservedCluster,
+  cluster: CachedClient,
   owner: KubernetesObject,
   hashLabel: string,
 ): Promise<Revisions> {
@@ -66,7 +65,7 @@ export async function syncRevisions(
 
 /** Deletes the oldest unused revisions beyond `revisionHistoryLimit`. */
 export async function forgetRevisions(
-  cluster: ObservedCluster,
+  cluster: CachedClient,
   owner: KubernetesObject,
   { all }: Revisions,
   isUsed: (revision: KubernetesObject) => boolean,

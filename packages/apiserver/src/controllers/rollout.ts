@@ -1,7 +1,7 @@
+import { conditionOf } from "@slipway/controller";
 import type { JsonObject, JsonValue, KubernetesObject } from "@slipway/objects";
-import { numberAt, objectAt, objectsAt, textAt, valueAt } from "../built-in/fields.ts";
-import { conditionOf } from "./frame/conditions.ts";
-import { createdAt } from "./frame/pods.ts";
+import { numberAt, objectAt, objectsAt, textAt, valueAt } from "@slipway/objects";
+import { createdAt } from "./pods.ts";
 
 /** Pure functions that compute the replica counts and status of a Deployment's rollout. */
 

@@ -1,7 +1,7 @@
+import { configMaps, namespaces, serviceAccounts } from "@slipway/controller/kinds";
+import { textAt } from "@slipway/objects";
 import { expect, test } from "vitest";
-import { textAt } from "../built-in/fields.ts";
-import { startTestCluster } from "../testing.ts";
-import { configMaps, namespaces, serviceAccounts } from "./frame/kinds.ts";
+import { startTestCluster } from "../testing/testing.ts";
 
 const account = { ...serviceAccounts, namespace: "default", name: "default" };
 const certificate = { ...configMaps, namespace: "default", name: "kube-root-ca.crt" };

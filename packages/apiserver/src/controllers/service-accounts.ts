@@ -1,13 +1,13 @@
+import type { Controller, WatchedKind } from "@slipway/controller";
+import { configMaps, namespaces, serviceAccounts } from "@slipway/controller/kinds";
 import type { JsonObject, KubernetesObject } from "@slipway/objects";
 import { jsonEquals } from "@slipway/objects";
-import { configMaps, namespaces, serviceAccounts } from "./frame/kinds.ts";
-import type { Controller, WatchedKind } from "./frame/run-controller.ts";
 
 /** Watches objects with the given name. A change queues their namespace. */
 function inNamespaces(kind: WatchedKind["kind"], name: string): WatchedKind {
   return {
     kind,
-    concerns: ({ metadata }) => (metadata.name === name ? [{ namespace: "", name: metadata.namespace ?? "" }] : []),
+    mapToKeys: ({ metadata }) => (metadata.name === name ? [{ namespace: "", name: metadata.namespace ?? "" }] : []),
   };
 }
 

@@ -1,8 +1,15 @@
+import {
+  disruptionBudgets,
+  endpointSlices,
+  endpoints,
+  pods,
+  resourceQuotas,
+  services,
+} from "@slipway/controller/kinds";
 import type { KubernetesObject } from "@slipway/objects";
+import { listAt, numberAt, textAt } from "@slipway/objects";
 import { expect, test } from "vitest";
-import { listAt, numberAt, textAt } from "../built-in/fields.ts";
-import { startTestCluster, type TestCluster } from "../testing.ts";
-import { disruptionBudgets, endpointSlices, endpoints, pods, resourceQuotas, services } from "./frame/kinds.ts";
+import { startTestCluster, type TestCluster } from "../testing/testing.ts";
 
 const metadata = { name: "shop", namespace: "default" };
 const labels = { app: "shop" };

@@ -1,10 +1,9 @@
+import type { CachedClient, Controller } from "@slipway/controller";
+import { claimObjects, controlledBy, controllerOf, owns, without } from "@slipway/controller";
+import { controllerRevisions, persistentVolumeClaims, pods, statefulSets } from "@slipway/controller/kinds";
 import type { JsonObject, KubernetesObject } from "@slipway/objects";
-import { numberAt, objectAt, objectsAt, textAt, withValueAt } from "../built-in/fields.ts";
-import { controllerRevisions, persistentVolumeClaims, pods, statefulSets } from "./frame/kinds.ts";
-import type { ObservedCluster } from "./frame/observed-cluster.ts";
-import { claimObjects, controlledBy, controllerOf, managedBy, without } from "./frame/owners.ts";
-import { countAvailable, isOver, isReady, podFromTemplate, podsPerRound } from "./frame/pods.ts";
-import type { Controller } from "./frame/run-controller.ts";
+import { numberAt, objectAt, objectsAt, textAt, withValueAt } from "@slipway/objects";
+import { countAvailable, isOver, isReady, podFromTemplate, podsPerRound } from "./pods.ts";
 import { positive } from "./replica-sets.ts";
 import { forgetRevisions, type Revisions, syncRevisions, templateOf } from "./revisions.ts";
 
@@ -16,9 +15,9 @@ export const statefulSetController: Controller = {
   name: component,
   watches: [
     { kind: statefulSets },
-    managedBy(pods, statefulSets, (owner) => objectAt(owner, "spec", "selector")),
-    { kind: persistentVolumeClaims, concerns: () => [] },
-    { kind: controllerRevisions, concerns: () => [] },
+    owns(pods, statefulSets, (owner) => objectAt(owner, "spec", "selector")),
+    { kind: persistentVolumeClaims, mapToKeys: () => [] },
+    { kind: controllerRevisions, mapToKeys: () => [] },
   ],
   async reconcile({ namespace, name }, cluster) {
     const set = cluster.objects(statefulSets).get(namespace, name);
@@ -70,14 +69,14 @@ interface NamedRevisions extends Revisions {
 
 /** One reconcile pass over a StatefulSet's pods. Under `OrderedReady` it stops after the first change. */
 class Round {
-  readonly #cluster: ObservedCluster;
+  readonly #cluster: CachedClient;
   readonly #set: KubernetesObject;
   readonly #pods: ReadonlyMap<number, KubernetesObject>;
   readonly #revisions: NamedRevisions;
   readonly #ordered: boolean;
 
   constructor(
-    cluster: ObservedCluster,
+    cluster: CachedClient,
     set: KubernetesObject,
     own: readonly KubernetesObject[],
     revisions: NamedRevisions,
@@ -157,7 +156,7 @@ class Round {
         ...(volumes.length + others.length === 0 ? {} : { volumes: [...volumes, ...others] }),
       },
     });
-    await this.#tell("SuccessfulCreate", `Create Pod ${name} in StatefulSet ${setName} successful`);
+    await this.#recordEvent("SuccessfulCreate", `Create Pod ${name} in StatefulSet ${setName} successful`);
   }
 
   async #createClaim(template: JsonObject, pod: string): Promise<void> {
@@ -176,7 +175,7 @@ class Round {
       ...(this.#deletesClaims("whenDeleted") ? { ownerReferences: [controlledBy(this.#set)] } : {}),
     });
     await this.#cluster.create({ ...claim, apiVersion: "v1", kind: "PersistentVolumeClaim" } as KubernetesObject);
-    await this.#tell("SuccessfulCreate", `Create Claim ${name} Pod ${pod} in StatefulSet ${setName} success`);
+    await this.#recordEvent("SuccessfulCreate", `Create Claim ${name} Pod ${pod} in StatefulSet ${setName} success`);
   }
 
   #deletesClaims(when: "whenDeleted" | "whenScaled"): boolean {
@@ -198,20 +197,20 @@ class Round {
       if (controllerOf(claim)?.uid !== (owns ? undefined : uid)) continue;
       const value = [...without(claim.metadata.ownerReferences ?? [], uid), ...(owns ? [controlledBy(this.#set)] : [])];
       await this.#cluster.patch(claim, [{ op: "add", path: "/metadata/ownerReferences", value }]);
-      await this.#tell("SuccessfulUpdate", `Update Pod ${pod.metadata.name} in StatefulSet ${name} successful`);
+      await this.#recordEvent("SuccessfulUpdate", `Update Pod ${pod.metadata.name} in StatefulSet ${name} successful`);
     }
   }
 
   async #delete(pod: KubernetesObject): Promise<void> {
     await this.#cluster.delete(pod);
-    await this.#tell(
+    await this.#recordEvent(
       "SuccessfulDelete",
       `Delete Pod ${pod.metadata.name} in StatefulSet ${this.#set.metadata.name} successful`,
     );
   }
 
-  #tell(reason: string, message: string): Promise<void> {
-    return this.#cluster.tell(this.#set, { reason, message, component });
+  #recordEvent(reason: string, message: string): Promise<void> {
+    return this.#cluster.recordEvent(this.#set, { reason, message, component });
   }
 }
 

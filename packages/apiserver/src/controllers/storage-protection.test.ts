@@ -1,7 +1,7 @@
+import { persistentVolumeClaims, persistentVolumes, pods } from "@slipway/controller/kinds";
 import type { KubernetesObject } from "@slipway/objects";
 import { expect, test } from "vitest";
-import { startTestCluster } from "../testing.ts";
-import { persistentVolumeClaims, persistentVolumes, pods } from "./frame/kinds.ts";
+import { startTestCluster } from "../testing/testing.ts";
 
 const namespace = "default";
 const resources = { requests: { storage: "1Gi" } };

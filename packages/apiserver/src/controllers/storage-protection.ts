@@ -1,14 +1,12 @@
-import type { GroupVersionKind, KubernetesObject } from "@slipway/objects";
-import { objectsAt, textAt } from "../built-in/fields.ts";
-import { protections } from "../built-in/storage-protection.ts";
-import type { ObjectKey } from "../kinds/objects.ts";
-import { persistentVolumeClaims, persistentVolumes, pods, volumeAttributesClasses } from "./frame/kinds.ts";
-import type { ObservedCluster } from "./frame/observed-cluster.ts";
-import type { Controller } from "./frame/run-controller.ts";
+import type { CachedClient, Controller } from "@slipway/controller";
+import { persistentVolumeClaims, persistentVolumes, pods, volumeAttributesClasses } from "@slipway/controller/kinds";
+import type { GroupVersionKind, KubernetesObject, NamespacedName } from "@slipway/objects";
+import { objectsAt, textAt } from "@slipway/objects";
+import { protections } from "../kubernetes/admission/storage-protection.ts";
 
 interface Protection {
   readonly kind: GroupVersionKind;
-  readonly isUsed: (storage: KubernetesObject, cluster: ObservedCluster) => boolean;
+  readonly isUsed: (storage: KubernetesObject, cluster: CachedClient) => boolean;
   /** Watches for the kinds that can use this storage. */
   readonly users: Readonly<Controller["watches"]>;
 }
@@ -26,7 +24,7 @@ const all: readonly Protection[] = [
     users: [
       {
         kind: pods,
-        concerns: (pod) => claimsOf(pod).map((name) => ({ namespace: pod.metadata.namespace ?? "", name })),
+        mapToKeys: (pod) => claimsOf(pod).map((name) => ({ namespace: pod.metadata.namespace ?? "", name })),
       },
     ],
   },
@@ -42,7 +40,7 @@ const all: readonly Protection[] = [
       ),
     users: [persistentVolumeClaims, persistentVolumes].map((kind) => ({
       kind,
-      concerns: (storage: KubernetesObject) => classesOf(storage).map(clusterWide),
+      mapToKeys: (storage: KubernetesObject) => classesOf(storage).map(clusterWide),
     })),
   },
 ];
@@ -82,4 +80,4 @@ function classesOf(storage: KubernetesObject): string[] {
   ].filter((name) => name !== "");
 }
 
-const clusterWide = (name: string): ObjectKey => ({ namespace: "", name });
+const clusterWide = (name: string): NamespacedName => ({ namespace: "", name });

@@ -1,5 +1,5 @@
 import type { JsonObject } from "@slipway/objects";
-import { textAt } from "../built-in/fields.ts";
+import { textAt } from "@slipway/objects";
 
 /** Whether pods with these tolerations may start on a node with these taints. */
 export function toleratesTaints(tolerations: readonly JsonObject[], taints: readonly JsonObject[]): boolean {

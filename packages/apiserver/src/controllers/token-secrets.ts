@@ -1,7 +1,6 @@
-import { jsonEquals, type KubernetesObject } from "@slipway/objects";
-import { objectAt } from "../built-in/fields.ts";
-import { secrets, serviceAccounts } from "./frame/kinds.ts";
-import { type Controller, keyOf } from "./frame/run-controller.ts";
+import { type Controller, keyOf } from "@slipway/controller";
+import { secrets, serviceAccounts } from "@slipway/controller/kinds";
+import { jsonEquals, type KubernetesObject, objectAt } from "@slipway/objects";
 
 /** Issues a token that is valid as long as the named Secret holds it. */
 export type IssueSecretToken = (account: KubernetesObject, secret: string) => Promise<string>;
@@ -22,7 +21,7 @@ export function tokenSecretController(issue: IssueSecretToken, certificate: stri
       { kind: secrets },
       {
         kind: serviceAccounts,
-        concerns: ({ metadata: { namespace = "", name } }, cluster) =>
+        mapToKeys: ({ metadata: { namespace = "", name } }, cluster) =>
           cluster
             .objects(secrets)
             .in(namespace)

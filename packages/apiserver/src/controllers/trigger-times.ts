@@ -1,6 +1,5 @@
-import { byCodeUnit, type KubernetesObject } from "@slipway/objects";
-import { textAt } from "../built-in/fields.ts";
-import { conditionOf } from "./frame/conditions.ts";
+import { conditionOf } from "@slipway/controller";
+import { byCodeUnit, type KubernetesObject, textAt } from "@slipway/objects";
 
 const annotation = "endpoints.kubernetes.io/last-change-trigger-time";
 

@@ -1,8 +1,8 @@
+import { persistentVolumeClaims, persistentVolumes, pods, storageClasses } from "@slipway/controller/kinds";
 import type { GroupVersionKind, JsonObject, KubernetesObject, ObjectRef } from "@slipway/objects";
+import { textAt } from "@slipway/objects";
 import { expect, test } from "vitest";
-import { textAt } from "../built-in/fields.ts";
-import { startTestCluster, type TestCluster } from "../testing.ts";
-import { persistentVolumeClaims, persistentVolumes, pods, storageClasses } from "./frame/kinds.ts";
+import { startTestCluster, type TestCluster } from "../testing/testing.ts";
 
 const at = (kind: GroupVersionKind, name: string, namespace = "default"): ObjectRef => ({ ...kind, namespace, name });
 

@@ -1,16 +1,19 @@
+import type { CachedClient, EventDetails } from "@slipway/controller";
+import { type Controller, controlledBy, keyOf } from "@slipway/controller";
+import { persistentVolumeClaims, persistentVolumes, pods, storageClasses } from "@slipway/controller/kinds";
 import {
   compareQuantities,
   type JsonObject,
   type JsonPatchOperation,
   type KubernetesObject,
+  objectAt,
+  objectsAt,
   parseQuantity,
   selectorMatches,
+  textAt,
+  textsAt,
+  valueAt,
 } from "@slipway/objects";
-import { objectAt, objectsAt, textAt, textsAt, valueAt } from "../built-in/fields.ts";
-import { persistentVolumeClaims, persistentVolumes, pods, storageClasses } from "./frame/kinds.ts";
-import type { Happening, ObservedCluster } from "./frame/observed-cluster.ts";
-import { controlledBy } from "./frame/owners.ts";
-import { type Controller, keyOf } from "./frame/run-controller.ts";
 
 const component = "persistentvolume-controller";
 const boundByController = "pv.kubernetes.io/bound-by-controller";
@@ -27,7 +30,7 @@ export const claimController: Controller = {
     { kind: persistentVolumeClaims },
     {
       kind: persistentVolumes,
-      concerns: (volume, cluster) => {
+      mapToKeys: (volume, cluster) => {
         const { namespace = "", name = "" } = claimRefOf(volume);
         const claims = cluster.objects(persistentVolumeClaims);
         return name === "" ? claims.all().filter(isOpen).map(keyOf) : [{ namespace, name }];
@@ -35,7 +38,7 @@ export const claimController: Controller = {
     },
     {
       kind: storageClasses,
-      concerns: ({ metadata }, cluster) => {
+      mapToKeys: ({ metadata }, cluster) => {
         const waiting = cluster.objects(persistentVolumeClaims).all().filter(isOpen);
         return waiting.filter((claim) => classOf(claim) === metadata.name).map(keyOf);
       },
@@ -70,7 +73,7 @@ function isFor(volume: KubernetesObject, { metadata }: KubernetesObject): boolea
   return namespace === metadata.namespace && name === metadata.name && (uid === undefined || uid === metadata.uid);
 }
 
-async function findVolume(cluster: ObservedCluster, claim: KubernetesObject): Promise<void> {
+async function findVolume(cluster: CachedClient, claim: KubernetesObject): Promise<void> {
   const storageClass = cluster.objects(storageClasses).get("", classOf(claim));
   const waits =
     textAt(storageClass, "volumeBindingMode") === "WaitForFirstConsumer" &&
@@ -83,18 +86,18 @@ async function findVolume(cluster: ObservedCluster, claim: KubernetesObject): Pr
   }
   if (textAt(claim, "status", "phase") !== "Pending")
     await cluster.writeStatus(claim, { ...objectAt(claim, "status"), phase: "Pending" });
-  const tell = (happening: Omit<Happening, "component">): Promise<void> =>
-    cluster.tell(claim, { ...happening, component });
+  const recordEvent = (details: Omit<EventDetails, "component">): Promise<void> =>
+    cluster.recordEvent(claim, { ...details, component });
   const provisioner = textAt(storageClass, "provisioner");
   if (waits) {
     const message = "waiting for first consumer to be created before binding";
-    await tell({ reason: "WaitForFirstConsumer", message });
+    await recordEvent({ reason: "WaitForFirstConsumer", message });
   } else if (classOf(claim) === "") {
     const message = "no persistent volumes available for this claim and no storage class is set";
-    await tell({ reason: "FailedBinding", message });
+    await recordEvent({ reason: "FailedBinding", message });
   } else if (storageClass === undefined) {
     const message = `storageclass.storage.k8s.io "${classOf(claim)}" not found`;
-    await tell({ type: "Warning", reason: "ProvisioningFailed", message });
+    await recordEvent({ type: "Warning", reason: "ProvisioningFailed", message });
   } else if (provisioner !== noProvisioner && claim.metadata.annotations?.[provisionerAnnotation] !== provisioner) {
     const called = {
       [`volume.beta.${provisionerAnnotation.slice(7)}`]: provisioner,
@@ -104,7 +107,7 @@ async function findVolume(cluster: ObservedCluster, claim: KubernetesObject): Pr
       `Waiting for a volume to be created either by the external provisioner '${provisioner}' or manually by the system ` +
       "administrator. If volume creation is delayed, please verify that the provisioner is running and correctly registered.";
     const next = await cluster.patch(claim, [annotate(claim, called)]);
-    await cluster.tell(next, { reason: "ExternalProvisioning", message, component });
+    await cluster.recordEvent(next, { reason: "ExternalProvisioning", message, component });
   }
 }
 
@@ -140,7 +143,7 @@ export function bestVolume(
 }
 
 export function reserveVolume(
-  cluster: ObservedCluster,
+  cluster: CachedClient,
   volume: KubernetesObject,
   { metadata }: KubernetesObject,
 ): Promise<KubernetesObject> {
@@ -154,7 +157,7 @@ export function reserveVolume(
 }
 
 async function completeBinding(
-  cluster: ObservedCluster,
+  cluster: CachedClient,
   claim: KubernetesObject,
   found: KubernetesObject | undefined,
 ): Promise<void> {
@@ -167,7 +170,7 @@ async function completeBinding(
       found === undefined
         ? "Bound claim has lost its PersistentVolume. Data on the volume is lost!"
         : "Bound claim has lost reference to PersistentVolume. Data on the volume is lost!";
-    await cluster.tell(claim, { type: "Warning", reason: "ClaimLost", message, component });
+    await cluster.recordEvent(claim, { type: "Warning", reason: "ClaimLost", message, component });
     return;
   }
   const volume = claimRefOf(found).uid === undefined ? await reserveVolume(cluster, found, claim) : found;
@@ -190,7 +193,7 @@ export const volumeController: Controller = {
     { kind: persistentVolumes },
     {
       kind: persistentVolumeClaims,
-      concerns: (claim, cluster) => {
+      mapToKeys: (claim, cluster) => {
         const volumes = cluster.objects(persistentVolumes).all();
         return volumes.filter((volume) => claimRefOf(volume).uid === claim.metadata.uid).map(keyOf);
       },
@@ -206,7 +209,7 @@ export const volumeController: Controller = {
 };
 
 /** Returns `undefined` if the volume's claim exists, because the claim controller then sets the phase. */
-function phaseOf(volume: KubernetesObject, cluster: ObservedCluster): string | undefined {
+function phaseOf(volume: KubernetesObject, cluster: CachedClient): string | undefined {
   const { namespace = "", name = "", uid } = claimRefOf(volume);
   if (uid === undefined) return "Available";
   return cluster.objects(persistentVolumeClaims).get(namespace, name)?.metadata.uid === uid ? undefined : "Released";
@@ -215,7 +218,7 @@ function phaseOf(volume: KubernetesObject, cluster: ObservedCluster): string | u
 /** Creates the claims for generic ephemeral volumes. */
 export const ephemeralVolumeController: Controller = {
   name: "ephemeral_volume",
-  watches: [{ kind: pods }, { kind: persistentVolumeClaims, concerns: () => [] }],
+  watches: [{ kind: pods }, { kind: persistentVolumeClaims, mapToKeys: () => [] }],
   async reconcile({ namespace, name }, cluster) {
     const pod = cluster.objects(pods).get(namespace, name);
     if (pod === undefined || pod.metadata.deletionTimestamp !== undefined) return undefined;

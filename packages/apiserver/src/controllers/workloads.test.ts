@@ -1,8 +1,4 @@
-import type { GroupVersionKind, JsonObject, JsonValue, KubernetesObject, ObjectRef } from "@slipway/objects";
-import { describe, expect, test } from "vitest";
-import { numberAt, objectsAt, textAt } from "../built-in/fields.ts";
-import { startTestCluster, type TestCluster } from "../testing.ts";
-import { isTrue } from "./frame/conditions.ts";
+import { isTrue } from "@slipway/controller";
 import {
   cronJobs,
   daemonSets,
@@ -13,8 +9,12 @@ import {
   pods,
   serviceAccounts,
   statefulSets,
-} from "./frame/kinds.ts";
-import { failureAnnotation } from "./simulated-pod.ts";
+} from "@slipway/controller/kinds";
+import type { GroupVersionKind, JsonObject, JsonValue, KubernetesObject, ObjectRef } from "@slipway/objects";
+import { numberAt, objectsAt, textAt } from "@slipway/objects";
+import { describe, expect, test } from "vitest";
+import { failureAnnotation } from "../simulator/pod.ts";
+import { startTestCluster, type TestCluster } from "../testing/testing.ts";
 
 const labels = { app: "shop" };
 

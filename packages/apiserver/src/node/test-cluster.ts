@@ -5,17 +5,17 @@ import {
   type TestCluster as InProcessCluster,
   type TestClusterOptions as InProcessOptions,
   startTestCluster as startInProcess,
-} from "../testing.ts";
-import { createHttpsClient } from "./https-client.ts";
-import { issueAuthority, issueLeaf } from "./issue-certificate.ts";
-import { formatKubeconfig } from "./kubeconfig.ts";
-import { listen } from "./listener.ts";
+} from "../testing/testing.ts";
+import { createHttpsClient } from "./http/https-client.ts";
+import { listen } from "./http/listener.ts";
+import { issueAuthority, issueLeaf } from "./pki/issue-certificate.ts";
+import { formatKubeconfig } from "./pki/kubeconfig.ts";
 import { readObjects } from "./read-objects.ts";
 
 export type { Disturbance } from "../testing/disturbances.ts";
 export type { Stall, StorageFaults, StorageVerb } from "../testing/faulty-storage.ts";
 export type { TestClock } from "../testing/test-clock.ts";
-export type { TestRequest, TestResponse, WatchCut } from "../testing.ts";
+export type { TestRequest, TestResponse, WatchCut } from "../testing/testing.ts";
 
 export interface TestClusterOptions extends Omit<InProcessOptions, "definitions"> {
   /** CustomResourceDefinitions to serve: objects, or YAML files and folders of them. @default none */

@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test, vi } from "vitest";
-import type { ApiRequest } from "../request/request.ts";
+import type { ApiRequest } from "../generic/request/request.ts";
 import { withDisturbances } from "./disturbances.ts";
 
 test("a slow watch starts late, and each event is late again", async () => {

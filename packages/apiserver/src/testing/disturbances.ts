@@ -1,8 +1,8 @@
 import { failure, SlipwayError } from "@slipway/objects";
 import { pause } from "@slipway/objects/cluster";
-import { tooManyRequests } from "../request/in-flight.ts";
-import type { ApiRequest, ApiResponse, RequestHandler } from "../request/request.ts";
-import { statusResponse } from "../wire/answer.ts";
+import { tooManyRequests } from "../generic/request/in-flight.ts";
+import type { ApiRequest, ApiResponse, RequestHandler } from "../generic/request/request.ts";
+import { statusResponse } from "../generic/serializer/answer.ts";
 
 /** What happens to requests, and to which. */
 export interface Disturbance {

@@ -1,5 +1,5 @@
 import { SlipwayError } from "@slipway/objects";
-import type { ObjectStorage } from "../storage/storage.ts";
+import type { ObjectStorage } from "../generic/storage/storage.ts";
 
 /** What can be asked of a storage once. Watches are cut instead, see `TestCluster.cutWatches`. */
 export type StorageVerb = "revision" | "get" | "list" | "create" | "update" | "delete" | "compact";

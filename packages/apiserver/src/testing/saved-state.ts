@@ -1,4 +1,4 @@
-import type { ObjectStorage, StoredValue } from "../storage/storage.ts";
+import type { ObjectStorage, StoredValue } from "../generic/storage/storage.ts";
 
 /** The objects of a storage at one moment. */
 export type SavedState = ReadonlyMap<string, StoredValue>;

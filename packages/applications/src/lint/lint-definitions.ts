@@ -1,5 +1,5 @@
-import { findSyntaxError, objectsAt, textMapAt, textsAt, valueAt } from "@slipway/apiserver";
-import { dns1123Subdomain, type KubernetesObject } from "@slipway/objects";
+import { findSyntaxError } from "@slipway/cel";
+import { dns1123Subdomain, type KubernetesObject, objectsAt, textMapAt, textsAt, valueAt } from "@slipway/objects";
 import { kubernetesKinds } from "@slipway/objects/kubernetes";
 import { annotationKeys, type Definition, examineDefinition } from "../definition.ts";
 import { applicationGroup, applicationLabels, isTenant, storedKeyPrefix, tenantPrefix } from "../derived-names.ts";

@@ -1,13 +1,6 @@
-import {
-  applyDefaults,
-  dropNulls,
-  objectAt,
-  objectsAt,
-  type StructuralSchema,
-  textAt,
-  validate,
-} from "@slipway/apiserver";
 import type { JsonObject } from "@slipway/objects";
+import { objectAt, objectsAt, textAt } from "@slipway/objects";
+import { applyDefaults, dropNulls, type StructuralSchema, validate } from "@slipway/objects/schema";
 import type { Definition } from "../definition.ts";
 import { errorAt, type Finding, findingOf, warningAt } from "../finding.ts";
 import { isVendorKeyword, schemaKeywords, schemaTypes } from "../published-spec.ts";

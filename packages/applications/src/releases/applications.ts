@@ -1,5 +1,4 @@
-import type { ObjectKey } from "@slipway/apiserver";
-import type { KubernetesObject, ObjectMeta, ObjectRef } from "@slipway/objects";
+import type { KubernetesObject, NamespacedName, ObjectMeta, ObjectRef } from "@slipway/objects";
 import type { ChangeSink, ChangeSource } from "../backend.ts";
 import type { Definition } from "../definition.ts";
 import { applicationName, isTenant, releaseName, tenantsOf } from "../derived-names.ts";
@@ -44,7 +43,7 @@ export class Applications implements ChangeSource, ReleaseFollower {
   }
 
   /** Queries the cluster only if the cache may be stale. Returns `undefined` for an unrelated release too. */
-  async read(key: ObjectKey, signal: AbortSignal): Promise<ReadApplication | undefined> {
+  async read(key: NamespacedName, signal: AbortSignal): Promise<ReadApplication | undefined> {
     return this.#inWords(key.name, async () => {
       const ref = this.releaseOf(key);
       const present = await this.#fill();
@@ -67,7 +66,7 @@ export class Applications implements ChangeSource, ReleaseFollower {
     return (await this.#fill()).releases;
   }
 
-  releaseOf({ namespace, name }: ObjectKey): ObjectRef {
+  releaseOf({ namespace, name }: NamespacedName): ObjectRef {
     return { ...releaseKind, namespace, name: releaseName(this.#definition.release.prefix, name) };
   }
 
@@ -102,7 +101,7 @@ export class Applications implements ChangeSource, ReleaseFollower {
     return then !== undefined && saysTheSame(this.#definition, releaseOf(then), live);
   }
 
-  releaseChanged(key: ObjectKey, version: number): void {
+  releaseChanged(key: NamespacedName, version: number): void {
     const present = this.#present;
     if (present === undefined) return;
     const release = present.release(key);
@@ -111,7 +110,7 @@ export class Applications implements ChangeSource, ReleaseFollower {
     else if (this.releaseOf(application).name === key.name) this.#told.delete(application, version);
   }
 
-  monitorsChanged({ namespace, name }: ObjectKey, version: number): void {
+  monitorsChanged({ namespace, name }: NamespacedName, version: number): void {
     const { prefix } = this.#definition.release;
     const applications = isTenant(this.#definition)
       ? tenantsOf(namespace, prefix).filter((tenant) => tenant.name === name)
@@ -130,7 +129,7 @@ export class Applications implements ChangeSource, ReleaseFollower {
     if (this.#releases.isRemote) this.#told.warmUp();
   }
 
-  #changed(applications: readonly ObjectKey[], version: number): void {
+  #changed(applications: readonly NamespacedName[], version: number): void {
     for (const application of applications) {
       if (this.#told.get(application) !== undefined) this.releaseChanged(this.releaseOf(application), version);
     }
@@ -161,7 +160,7 @@ export class Applications implements ChangeSource, ReleaseFollower {
     );
   }
 
-  #keyOf({ namespace = "", name = "" }: Pick<ObjectMeta, "namespace" | "name">): ObjectKey {
+  #keyOf({ namespace = "", name = "" }: Pick<ObjectMeta, "namespace" | "name">): NamespacedName {
     return { namespace, name: applicationName(this.#definition.release.prefix, name) };
   }
 

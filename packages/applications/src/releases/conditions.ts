@@ -1,5 +1,12 @@
-import { textAt, valueAt } from "@slipway/apiserver";
-import { getMember, isJsonArray, isJsonObject, type JsonObject, type KubernetesObject } from "@slipway/objects";
+import {
+  getMember,
+  isJsonArray,
+  isJsonObject,
+  type JsonObject,
+  type KubernetesObject,
+  textAt,
+  valueAt,
+} from "@slipway/objects";
 
 /** The relevant state of one WorkloadMonitor. */
 export interface MonitorState {

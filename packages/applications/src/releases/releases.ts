@@ -1,4 +1,5 @@
-import type { ObjectKey, ServerHost } from "@slipway/apiserver";
+import type { ServerHost } from "@slipway/apiserver/generic";
+import type { NamespacedName } from "@slipway/objects";
 import {
   ApiStatusError,
   failure,
@@ -37,9 +38,9 @@ export interface ReleasesOptions {
 /** Receives the changes that affect one kind's applications. */
 export interface ReleaseFollower {
   readonly kind: string;
-  releaseChanged(release: ObjectKey, version: number): void;
+  releaseChanged(release: NamespacedName, version: number): void;
   /** @param application the namespace of the workloads and the application's name */
-  monitorsChanged(application: ObjectKey, version: number): void;
+  monitorsChanged(application: NamespacedName, version: number): void;
   addressesChanged(namespace: string, version: number): void;
   /** Called when changes were missed and all cached state is discarded. */
   lost(): void;
@@ -148,12 +149,12 @@ export class PresentReleases {
     return this.#releases.values();
   }
 
-  release(key: ObjectKey): KubernetesObject | undefined {
+  release(key: NamespacedName): KubernetesObject | undefined {
     return this.#releases.get(textOf(key));
   }
 
   /** @param application the namespace of the workloads and the application's name */
-  monitors(kind: string, application: ObjectKey): readonly KubernetesObject[] {
+  monitors(kind: string, application: NamespacedName): readonly KubernetesObject[] {
     return this.#monitors.of(`${kind} ${textOf(application)}`);
   }
 

@@ -1,13 +1,4 @@
-import {
-  type Caller,
-  type DeleteHow,
-  type DeleteResult,
-  type LiveObject,
-  type ObjectKey,
-  type ObjectStore,
-  valueAt,
-  type WriteHow,
-} from "@slipway/apiserver";
+import type { Caller, DeleteHow, DeleteResult, LiveObject, ObjectStore, WriteHow } from "@slipway/apiserver/generic";
 import {
   ApiStatusError,
   alreadyExists,
@@ -17,7 +8,9 @@ import {
   jsonEquals,
   type KubeClient,
   type KubernetesObject,
+  type NamespacedName,
   notFound,
+  valueAt,
 } from "@slipway/objects";
 import type { Definition } from "../definition.ts";
 import { applicationGroup, applicationLabels, derivedNames, formatDerivedName, isTenant } from "../derived-names.ts";
@@ -58,7 +51,7 @@ export class ApplicationStore implements ObjectStore {
     this.#resource = { group: applicationGroup, resource: definition.plural };
   }
 
-  backendOf(key: ObjectKey): ObjectKey & { readonly kind: string } {
+  backendOf(key: NamespacedName): NamespacedName & { readonly kind: string } {
     return this.#applications.releaseOf(key);
   }
 
@@ -88,7 +81,7 @@ export class ApplicationStore implements ObjectStore {
    * Builds the AlreadyExists error. Two kinds can map to the same release (`kubernetes-` + `nodes-x` and
    * `kubernetes-nodes-` + `x`), in which case the message names its owner.
    */
-  async #taken(caller: Caller, key: ObjectKey, cause: ApiStatusError): Promise<ApiStatusError> {
+  async #taken(caller: Caller, key: NamespacedName, cause: ApiStatusError): Promise<ApiStatusError> {
     const { status } = alreadyExists(this.#resource, key.name);
     const { signal } = caller;
     const release = await this.#client.get(this.#applications.releaseOf(key), { signal });
@@ -97,7 +90,7 @@ export class ApplicationStore implements ObjectStore {
     return new ApiStatusError(failure("AlreadyExists", message ?? "", status.details), { cause });
   }
 
-  async read(caller: Caller, key: ObjectKey): Promise<LiveObject | undefined> {
+  async read(caller: Caller, key: NamespacedName): Promise<LiveObject | undefined> {
     const found = await this.#applications.read(key, caller.signal);
     if (found === undefined) return undefined;
     return {
@@ -159,7 +152,7 @@ export class ApplicationStore implements ObjectStore {
   async #remove(
     caller: Caller,
     { live, shown }: ReadApplication,
-    key: ObjectKey,
+    key: NamespacedName,
     { patch: _, preconditions, ...how }: DeleteHow,
   ): Promise<DeleteResult | undefined> {
     // Do not delete a release whose label names another application, as the root tenant's does.

@@ -1,4 +1,4 @@
-import type { ServerHost } from "@slipway/apiserver";
+import type { ServerHost } from "@slipway/apiserver/generic";
 import type { KubeClient, KubernetesObject, ObjectChange } from "@slipway/objects";
 import { type FollowedSelection, type FollowedTogether, followTogether } from "@slipway/objects/cluster";
 

@@ -1,4 +1,3 @@
-import { objectAt, textAt } from "@slipway/apiserver";
 import {
   byCodeUnit,
   type GroupVersionKind,
@@ -7,7 +6,9 @@ import {
   type KubernetesObject,
   memberAt,
   notFound,
+  objectAt,
   parseQuantity,
+  textAt,
 } from "@slipway/objects";
 import { isKindAbsent } from "@slipway/objects/cluster";
 import { type Definition, definitionKind, examineDefinition } from "../definition.ts";

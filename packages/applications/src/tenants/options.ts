@@ -3,12 +3,18 @@ import {
   type ListRequest,
   type ListResult,
   MirroredObjects,
-  type ObjectKey,
   type ObjectReader,
   type RestEvent,
   type WatchRequest,
-} from "@slipway/apiserver";
-import { expired, type GroupVersionKind, internalError, jsonEquals, type KubernetesObject } from "@slipway/objects";
+} from "@slipway/apiserver/generic";
+import {
+  expired,
+  type GroupVersionKind,
+  internalError,
+  jsonEquals,
+  type KubernetesObject,
+  type NamespacedName,
+} from "@slipway/objects";
 import { type AbortScope, abortScope, pause, untilAborted } from "@slipway/objects/cluster";
 import { KindCache, type KindCacheOptions, retryMs } from "./kind-cache.ts";
 import { apiVersion, group } from "./names.ts";
@@ -41,7 +47,7 @@ export class Options implements ObjectReader, Disposable {
     this.#options = options;
   }
 
-  async get({ signal }: Caller, { namespace, name }: ObjectKey): Promise<KubernetesObject | undefined> {
+  async get({ signal }: Caller, { namespace, name }: NamespacedName): Promise<KubernetesObject | undefined> {
     if (!optionSources.includes(name)) return undefined;
     const option = this.#compute(name, namespace).catch((cause: unknown) => {
       throw internalError(`compute options for "${name}": ${reasonOf(cause)}`, { cause });

@@ -1,21 +1,17 @@
-import {
-  type Lifecycle,
-  objectsAt,
-  parseAddress,
-  parseNetwork,
-  portName,
-  type ServerHost,
-  textAt,
-  textsAt,
-} from "@slipway/apiserver";
+import type { Lifecycle, ServerHost } from "@slipway/apiserver/generic";
 import {
   type FieldError,
   invalid,
   type JsonObject,
   type KubernetesObject,
   labelValue,
+  objectsAt,
+  portName,
   qualifiedName,
+  textAt,
+  textsAt,
 } from "@slipway/objects";
+import { parseAddress, parseNetwork } from "@slipway/objects/go";
 import { maxLabelLength, withName } from "../generated-names.ts";
 import { securityGroupSchema, securityGroupTypes } from "./security-group-schema.ts";
 import { membershipPrefix, securityGroup } from "./security-groups.ts";

@@ -1,4 +1,3 @@
-import { objectAt, objectsAt, textAt, textMapAt, textsAt } from "@slipway/apiserver";
 import {
   formatApiVersion,
   formatJson,
@@ -11,7 +10,12 @@ import {
   jsonEquals,
   type KubernetesObject,
   type ObjectMeta,
+  objectAt,
+  objectsAt,
   parseJson,
+  textAt,
+  textMapAt,
+  textsAt,
 } from "@slipway/objects";
 import { applicationGroup, applicationLabels, managedFieldsAnnotation } from "../derived-names.ts";
 import { storedManagers } from "../managed-fields.ts";

@@ -1,5 +1,5 @@
-import { type AdmissionStep, textAt } from "@slipway/apiserver";
-import { type FieldError, forbidden, invalid, type KubeClient, labelValue } from "@slipway/objects";
+import type { AdmissionStep } from "@slipway/apiserver/generic";
+import { type FieldError, forbidden, invalid, type KubeClient, labelValue, textAt } from "@slipway/objects";
 import { applicationGroup, isTenant } from "../derived-names.ts";
 import { privilegedGroups } from "./names.ts";
 import { inheritedHost } from "./tenant-chart.ts";

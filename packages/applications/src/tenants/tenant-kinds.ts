@@ -5,10 +5,10 @@ import {
   type ObjectReader,
   type ServedKind,
   type ServerHost,
-  type StructuralSchema,
   type TableColumns,
-} from "@slipway/apiserver";
+} from "@slipway/apiserver/generic";
 import { formatApiVersion, type GroupVersionKind, isJsonArray, isJsonObject, type JsonObject } from "@slipway/objects";
+import type { StructuralSchema } from "@slipway/objects/schema";
 import { conditionName, dialectWithStatus, publishedCondition, readableSchema, reference } from "../published.ts";
 import { column, moduleColumns } from "../table.ts";
 import { group, version } from "./names.ts";

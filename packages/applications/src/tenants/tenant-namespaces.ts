@@ -3,12 +3,11 @@ import {
   type LabelMatcher,
   type ListRequest,
   type ListResult,
-  type ObjectKey,
   type ObjectReader,
   type RestEvent,
   RoleIndex,
   type WatchRequest,
-} from "@slipway/apiserver";
+} from "@slipway/apiserver/generic";
 import {
   type ApiResource,
   ApiStatusError,
@@ -16,6 +15,7 @@ import {
   failure,
   type GroupVersionKind,
   type KubernetesObject,
+  type NamespacedName,
   type UserInfo,
 } from "@slipway/objects";
 import { abortScope } from "@slipway/objects/cluster";
@@ -74,7 +74,7 @@ export class TenantNamespaces implements ObjectReader, Disposable {
     );
   }
 
-  async get(caller: Caller, key: ObjectKey, notOlderThan?: string): Promise<KubernetesObject | undefined> {
+  async get(caller: Caller, key: NamespacedName, notOlderThan?: string): Promise<KubernetesObject | undefined> {
     if (!key.name.startsWith(prefix)) return undefined;
     await this.#views.ready();
     const isVisible = await this.#visibility(caller.user);

@@ -1,4 +1,4 @@
-import type { Lifecycle } from "@slipway/apiserver";
+import type { Lifecycle } from "@slipway/apiserver/generic";
 import {
   type GroupVersionKind,
   getMember,

@@ -1,5 +1,5 @@
-import type { Caller, DeleteHow, DeleteResult, LiveObject, ObjectKey, ObjectStore, WriteHow } from "@slipway/apiserver";
-import type { KubeClient, KubernetesObject } from "@slipway/objects";
+import type { Caller, DeleteHow, DeleteResult, LiveObject, ObjectStore, WriteHow } from "@slipway/apiserver/generic";
+import type { KubeClient, KubernetesObject, NamespacedName } from "@slipway/objects";
 import { isRefusal } from "../releases/backend-errors.ts";
 import type { ViewedObjects, Views } from "./views.ts";
 
@@ -26,7 +26,7 @@ export class ViewStore implements ObjectStore {
     this.#reader = reader;
   }
 
-  backendOf(key: ObjectKey): ObjectKey & { readonly kind: string } {
+  backendOf(key: NamespacedName): NamespacedName & { readonly kind: string } {
     return { ...key, kind: this.#views.viewed.kind.kind };
   }
 
@@ -37,7 +37,7 @@ export class ViewStore implements ObjectStore {
     return this.#shown(created, dryRun);
   }
 
-  async read(caller: Caller, key: ObjectKey): Promise<LiveObject | undefined> {
+  async read(caller: Caller, key: NamespacedName): Promise<LiveObject | undefined> {
     const live = await this.#reader.read(key, caller.signal);
     const object = live && this.#views.show(live);
     if (live === undefined || object === undefined) return undefined;

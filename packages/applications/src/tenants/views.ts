@@ -4,18 +4,18 @@ import {
   type ListRequest,
   type ListResult,
   MirroredObjects,
-  type ObjectKey,
   type ObjectReader,
   type RestEvent,
   type ServerHost,
   type WatchRequest,
-} from "@slipway/apiserver";
+} from "@slipway/apiserver/generic";
 import {
   formatApiVersion,
   type GroupResource,
   type GroupVersionKind,
   type KubeClient,
   type KubernetesObject,
+  type NamespacedName,
   type ObjectChange,
   type ObjectMeta,
   SlipwayError,
@@ -78,7 +78,7 @@ export class Views implements ObjectReader, Disposable {
     if (this.#isRemote) this.#told.warmUp();
   }
 
-  async get(caller: Caller, key: ObjectKey, notOlderThan?: string): Promise<KubernetesObject | undefined> {
+  async get(caller: Caller, key: NamespacedName, notOlderThan?: string): Promise<KubernetesObject | undefined> {
     if (!this.#isRemote) return this.#told.reader.get(caller, key, notOlderThan);
     const live = await this.read(key, caller.signal);
     return live && this.#views.show(live);
@@ -110,7 +110,7 @@ export class Views implements ObjectReader, Disposable {
   }
 
   /** The object behind a view, as it is now; `undefined` when it is not shown. */
-  async read({ namespace, name }: ObjectKey, signal: AbortSignal): Promise<KubernetesObject | undefined> {
+  async read({ namespace, name }: NamespacedName, signal: AbortSignal): Promise<KubernetesObject | undefined> {
     await this.ready();
     const live = await this.#options.client.get({ ...this.#views.viewed.kind, namespace, name }, { signal });
     if (live === undefined || this.#views.show(live) === undefined) return undefined;

@@ -1,4 +1,4 @@
-import { textAt } from "@slipway/apiserver";
+import { explainObject, findTarget, parseTarget, spellingsOf } from "@slipway/applications/explain";
 import { connect } from "@slipway/deploy/node";
 import {
   formatReference,
@@ -8,11 +8,10 @@ import {
   type Reference,
   referenceOf,
   SlipwayError,
+  textAt,
 } from "@slipway/objects";
 import type { CliCommand } from "../command.ts";
 import { type ExitCode, exitCodes } from "../exit-codes.ts";
-import { explainObject } from "../explain/explain-object.ts";
-import { findTarget, parseTarget, spellingsOf } from "../explain/find-target.ts";
 import { formatExplanation, rowsOf } from "../explain/format-explanation.ts";
 import type { CliHost } from "../host.ts";
 import {

@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import { type AggregatedServer, startAggregatedServer } from "@slipway/applications/serve";
 import { connect } from "@slipway/deploy/node";
 import type { CliCommand } from "../command.ts";
 import { exitCodes } from "../exit-codes.ts";
@@ -6,11 +7,11 @@ import type { CliHost } from "../host.ts";
 import { openAuditFile } from "../output/audit-file.ts";
 import { serverLog } from "../output/log.ts";
 import { readAdmissionConfig } from "../serve/admission-config.ts";
-import { type AggregatedServer, startAggregatedServer } from "../serve/aggregated-server.ts";
 import { openAuditWebhook } from "../serve/audit-webhook.ts";
 import { addServeFlags, describeIgnoredFlags, type ServeFlags } from "../serve/flags.ts";
 import { readSettings } from "../serve/settings.ts";
 import { unknownUser, whoAmI } from "../serve/who-am-i.ts";
+import { versionInfo } from "../version.ts";
 import { aborted, unlessInterrupted } from "./server-flags.ts";
 
 export const serveCommand: CliCommand = {
@@ -50,6 +51,7 @@ async function serve(flags: ServeFlags, host: CliHost): Promise<0> {
   await using authorizer = await openIfGiven(flags.authorizationKubeconfig);
   const starting = startAggregatedServer({
     ...settings,
+    version: versionInfo(),
     client,
     webhookCredentials,
     access: {

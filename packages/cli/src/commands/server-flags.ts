@@ -1,4 +1,4 @@
-import type { LogFormat } from "@slipway/apiserver";
+import type { LogFormat } from "@slipway/apiserver/generic";
 import { InvalidArgumentError } from "commander";
 
 export function parsePort(text: string): number {

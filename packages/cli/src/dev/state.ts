@@ -14,7 +14,7 @@ import {
   writeFileAtomically,
 } from "@slipway/apiserver/node";
 import { SlipwayError } from "@slipway/objects";
-import type { CleanUp } from "../clean-up.ts";
+import type { CleanUp } from "@slipway/objects/cluster";
 
 export interface StorageOptions {
   /** @default SQLite in the data folder */

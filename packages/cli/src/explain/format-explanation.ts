@@ -1,6 +1,6 @@
 import { formatDerivedName } from "@slipway/applications";
+import type { Explanation, ObjectTree } from "@slipway/applications/explain";
 import { formatReference, type ObjectRef } from "@slipway/objects";
-import type { Explanation, ObjectTree } from "./explain-object.ts";
 
 interface Row {
   readonly branch: string;

@@ -1,11 +1,29 @@
 import type { X509Certificate } from "node:crypto";
-import { objectAt, objectsAt, textAt, textsAt, valueAt } from "@slipway/apiserver";
+import { parseBundle } from "@slipway/apiserver/generic/node";
 import { defaultReleaseFlags, definitionKind, readDefinition } from "@slipway/applications";
-import { ApiStatusError, type JsonObject, type KubeClient, type KubernetesObject } from "@slipway/objects";
+import {
+  apiServiceKind,
+  apiServices,
+  certificateRotation,
+  certificateSecret,
+  delegation,
+  features,
+  findDeniedFeatures,
+  secretKind,
+  serverName,
+} from "@slipway/applications/serve";
+import {
+  ApiStatusError,
+  type JsonObject,
+  type KubeClient,
+  type KubernetesObject,
+  objectAt,
+  objectsAt,
+  textAt,
+  textsAt,
+  valueAt,
+} from "@slipway/objects";
 import { isKindAbsent } from "@slipway/objects/cluster";
-import { apiServiceKind, apiServices, certificateSecret, secretKind, serverName } from "../serve/names.ts";
-import { certificateRotation, delegation, features, findDeniedFeatures } from "../serve/permissions.ts";
-import { parseBundle } from "../serve/serving-certificate.ts";
 
 export type Finding = {
   /** An error breaks the installation; with a warning it works, but not in full. */

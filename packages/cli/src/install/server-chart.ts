@@ -1,8 +1,13 @@
 import { applicationGroup, applicationRoles } from "@slipway/applications";
+import {
+  certificateRotation,
+  certificateSecret,
+  features,
+  servedGroups,
+  serverName,
+} from "@slipway/applications/serve";
 import { ApiObject, type ApiObjectProps, type App, Chart } from "@slipway/core";
 import type { JsonObject } from "@slipway/objects";
-import { certificateSecret, servedGroups, serverName } from "../serve/names.ts";
-import { certificateRotation, features } from "../serve/permissions.ts";
 
 export interface ServerChartProps {
   readonly namespace: string;

@@ -1,8 +1,14 @@
-import { textAt } from "@slipway/apiserver";
 import { findErrorsWithExpressions, readCustomSchema } from "@slipway/apiserver/validation";
 import { definitionKind, type Finding, lintDefinitions } from "@slipway/applications";
 import { readCustomResourceDefinitions } from "@slipway/applications/node";
-import { formatApiVersion, isJsonObject, type JsonObject, type KubernetesObject, SlipwayError } from "@slipway/objects";
+import {
+  formatApiVersion,
+  isJsonObject,
+  type JsonObject,
+  type KubernetesObject,
+  SlipwayError,
+  textAt,
+} from "@slipway/objects";
 import { checkObjects } from "@slipway/objects/check";
 import { createFieldLocator, readManifests, readYamlDocuments } from "@slipway/objects/yaml";
 

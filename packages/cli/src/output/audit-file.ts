@@ -1,6 +1,6 @@
 import { readFile } from "node:fs/promises";
 import { resolve } from "node:path";
-import { auditLog, type RequestLog } from "@slipway/apiserver";
+import { auditLog, type RequestLog } from "@slipway/apiserver/generic";
 import { SlipwayError } from "@slipway/objects";
 import { readYaml } from "@slipway/objects/yaml";
 import type { CliHost } from "../host.ts";

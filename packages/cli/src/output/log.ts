@@ -6,7 +6,7 @@ import {
   requestLogLevel,
   requestLogLine,
   type ServerHost,
-} from "@slipway/apiserver";
+} from "@slipway/apiserver/generic";
 import { SlipwayError } from "@slipway/objects";
 import type { CliHost } from "../host.ts";
 

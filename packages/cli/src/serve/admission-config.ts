@@ -1,8 +1,9 @@
 import { dirname, resolve } from "node:path";
-import { objectsAt, textAt, type WebhookCredentials } from "@slipway/apiserver";
+import type { WebhookCredentials } from "@slipway/apiserver/generic";
 import { type Kubeconfig, selectConnection } from "@slipway/deploy/client";
 import { credentialsOf, readKubeconfig, readKubeconfigFile } from "@slipway/deploy/node";
 import type { JsonObject } from "@slipway/objects";
+import { objectsAt, textAt } from "@slipway/objects";
 import type { CliHost } from "../host.ts";
 import { type ConfigType, checkConfig, checkFields, readConfigFile } from "./config-file.ts";
 

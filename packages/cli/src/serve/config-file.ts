@@ -1,6 +1,5 @@
-import { textAt } from "@slipway/apiserver";
 import { readKubeconfigFile } from "@slipway/deploy/node";
-import { isJsonObject, type JsonObject, type JsonValue } from "@slipway/objects";
+import { isJsonObject, type JsonObject, type JsonValue, textAt } from "@slipway/objects";
 import { readYaml } from "@slipway/objects/yaml";
 import { usage } from "./release-flags.ts";
 

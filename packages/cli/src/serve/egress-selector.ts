@@ -1,5 +1,5 @@
-import { objectsAt, textAt, valueAt } from "@slipway/apiserver";
 import { readKubeconfigFile, type Tunnel } from "@slipway/deploy/node";
+import { objectsAt, textAt, valueAt } from "@slipway/objects";
 import { readConfigFile } from "./config-file.ts";
 import { usage } from "./release-flags.ts";
 

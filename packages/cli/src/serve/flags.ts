@@ -1,4 +1,4 @@
-import type { LogFormat } from "@slipway/apiserver";
+import type { LogFormat } from "@slipway/apiserver/generic";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { parseLogFormat, parsePort, parseVerbosity } from "../commands/server-flags.ts";
 import type { AuditFlags } from "../output/audit-file.ts";

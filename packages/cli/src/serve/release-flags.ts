@@ -1,6 +1,6 @@
-import { type Nanoseconds, parseGoDuration } from "@slipway/apiserver";
 import type { ReleaseFlags } from "@slipway/applications";
 import { SlipwayError } from "@slipway/objects";
+import { type Nanoseconds, parseGoDuration } from "@slipway/objects/go";
 
 /** The flags as unparsed strings. */
 export interface ReleaseFlagTexts {

@@ -1,23 +1,23 @@
 import { resolve } from "node:path";
 import { getCiphers } from "node:tls";
-import { usualFrontProxyHeaders } from "@slipway/apiserver";
-import type { ProtocolOptions } from "@slipway/apiserver/node";
-import type { Rotation } from "../output/rotated-file.ts";
-import type { AggregatedServerOptions } from "./aggregated-server.ts";
-import type { AuditBatching, AuditWebhookOptions } from "./audit-webhook.ts";
-import { certificateInSecret } from "./certificate-in-secret.ts";
-import type { AccessOptions } from "./delegated-access.ts";
-import type { ServeFlags } from "./flags.ts";
-import { readDuration, readReleaseFlags, usage } from "./release-flags.ts";
+import { usualFrontProxyHeaders } from "@slipway/apiserver/generic";
+import type { AccessOptions, ProtocolOptions } from "@slipway/apiserver/generic/node";
 import {
   type CertificateSource,
   certificateInDirectory,
   certificateInFiles,
   type NamedCertificate,
   temporaryCertificate,
-} from "./serving-certificate.ts";
+} from "@slipway/apiserver/generic/node";
+import type { AggregatedServerOptions } from "@slipway/applications/serve";
+import { certificateInSecret } from "@slipway/applications/serve";
+import type { Rotation } from "../output/rotated-file.ts";
+import type { AuditBatching, AuditWebhookOptions } from "./audit-webhook.ts";
+import type { ServeFlags } from "./flags.ts";
+import { readDuration, readReleaseFlags, usage } from "./release-flags.ts";
 
-export interface ServeSettings extends Omit<AggregatedServerOptions, "client" | "host" | "tell" | "signal"> {
+export interface ServeSettings
+  extends Omit<AggregatedServerOptions, "client" | "host" | "tell" | "signal" | "version"> {
   readonly access: AccessOptions;
   readonly shutdownDelayMs: number;
   readonly admissionConfigFile: string | undefined;

@@ -1,4 +1,4 @@
-import type { ServerHost } from "@slipway/apiserver";
+import type { ServerHost } from "@slipway/apiserver/generic";
 import { isJsonObject, type KubeClient } from "@slipway/objects";
 
 export const unknownUser = "unknown";

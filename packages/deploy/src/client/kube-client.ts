@@ -17,7 +17,7 @@ import {
   type WriteOptions,
 } from "@slipway/objects";
 import { abortScope } from "@slipway/objects/cluster";
-import { deployHost } from "../timing.ts";
+import { deployHost } from "../live/timing.ts";
 import { actingAs } from "./acting-as.ts";
 import { isKindMissing, isObjectMissing } from "./answers.ts";
 import { Api, type Sleep } from "./api.ts";

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import type { JsonObject } from "../json.ts";
-import { formatYamlDocument } from "../yaml-writer.ts";
+import type { JsonObject } from "../json/json.ts";
+import { formatYamlDocument } from "../yaml/yaml-writer.ts";
 import { checkObjects, ObjectChecker } from "./check-objects.ts";
 import { formatObjectProblem } from "./object-problem.ts";
 

@@ -1,8 +1,8 @@
-import type { FieldError } from "../field-error.ts";
-import { isJsonArray, isJsonObject, type JsonArray, type JsonObject, type JsonValue } from "../json.ts";
+import { isJsonArray, isJsonObject, type JsonArray, type JsonObject, type JsonValue } from "../json/json.ts";
 import type { KubernetesKind } from "../kubernetes/kinds.ts";
-import { formatReference, referenceOf } from "../reference.ts";
-import { isSecret } from "../secret.ts";
+import { formatReference, referenceOf } from "../manifests/reference.ts";
+import { isSecret } from "../manifests/secret.ts";
+import type { FieldError } from "../meta/field-error.ts";
 import { CustomKinds, problemOf, type ReadCustomSchema } from "./custom-kinds.ts";
 import { fieldProblems } from "./field-problems.ts";
 import { findKind, findMisspelledGroup, type KindFinding } from "./find-kind.ts";

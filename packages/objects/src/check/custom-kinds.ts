@@ -1,9 +1,9 @@
-import { type FieldError, formatFieldErrorBody } from "../field-error.ts";
-import { formatApiVersion, parseApiVersion } from "../gvk.ts";
-import { getMember, isJsonArray, isJsonObject, type JsonObject, type JsonValue } from "../json.ts";
-import { parseJson } from "../json-reader.ts";
-import { maskSecretKey } from "../mask.ts";
-import { memberAt } from "../member-at.ts";
+import { getMember, isJsonArray, isJsonObject, type JsonObject, type JsonValue } from "../json/json.ts";
+import { parseJson } from "../json/json-reader.ts";
+import { memberAt } from "../json/member-at.ts";
+import { maskSecretKey } from "../manifests/mask.ts";
+import { type FieldError, formatFieldErrorBody } from "../meta/field-error.ts";
+import { formatApiVersion, parseApiVersion } from "../meta/gvk.ts";
 import type { FieldProblemOptions } from "./field-problems.ts";
 import type { FieldProblem } from "./object-problem.ts";
 import { suggest } from "./suggest.ts";

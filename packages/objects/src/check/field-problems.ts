@@ -1,8 +1,8 @@
-import { itemPath, memberPath } from "../field-path.ts";
-import { isJsonArray, isJsonObject, type JsonObject, type JsonValue } from "../json.ts";
-import { maskSecretKey } from "../mask.ts";
-import { parseQuantity } from "../quantity.ts";
-import { shorten } from "../shorten.ts";
+import { itemPath, memberPath } from "../json/field-path.ts";
+import { isJsonArray, isJsonObject, type JsonObject, type JsonValue } from "../json/json.ts";
+import { maskSecretKey } from "../manifests/mask.ts";
+import { parseQuantity } from "../meta/quantity.ts";
+import { shorten } from "../util/shorten.ts";
 import type { FieldProblem } from "./object-problem.ts";
 import { fits, type Shape, type Struct } from "./shape.ts";
 import { suggest } from "./suggest.ts";

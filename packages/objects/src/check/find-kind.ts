@@ -1,6 +1,6 @@
-import { formatApiVersion, parseApiVersion } from "../gvk.ts";
 import { type KubernetesKind, kubernetesKinds } from "../kubernetes/kinds.ts";
-import { builtInScope } from "../scope.ts";
+import { formatApiVersion, parseApiVersion } from "../meta/gvk.ts";
+import { builtInScope } from "../meta/scope.ts";
 import type { FieldProblem, ObjectProblem } from "./object-problem.ts";
 import { removedIn } from "./removed-versions.ts";
 import { suggest } from "./suggest.ts";

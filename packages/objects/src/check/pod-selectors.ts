@@ -1,6 +1,6 @@
-import { isJsonObject, type JsonObject, type JsonValue } from "../json.ts";
-import { selectorMatches } from "../match-labels.ts";
-import { formatReference, referenceOf } from "../reference.ts";
+import { isJsonObject, type JsonObject, type JsonValue } from "../json/json.ts";
+import { formatReference, referenceOf } from "../manifests/reference.ts";
+import { selectorMatches } from "../meta/match-labels.ts";
 import { formatLabels, formatSelector, PodLabels } from "./selectors.ts";
 
 const template = ["spec", "template", "metadata", "labels"] as const;

@@ -1,5 +1,5 @@
-import { isJsonArray, isJsonObject, type JsonObject } from "../json.ts";
-import { selectorMatches } from "../match-labels.ts";
+import { isJsonArray, isJsonObject, type JsonObject } from "../json/json.ts";
+import { selectorMatches } from "../meta/match-labels.ts";
 
 type Labels = JsonObject;
 

@@ -1,5 +1,5 @@
+import { parseTimestamp } from "../go/rfc3339.ts";
 import { findType, type KubernetesType, type TypeField } from "../kubernetes/types.ts";
-import { parseTimestamp } from "../rfc3339.ts";
 
 /** How Kubernetes decodes a value. A `struct` has fixed fields; a `map` has arbitrary keys. */
 type ShapeType =

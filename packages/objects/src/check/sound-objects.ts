@@ -1,4 +1,4 @@
-import { isJsonObject, type JsonObject } from "../json.ts";
+import { isJsonObject, type JsonObject } from "../json/json.ts";
 
 /** Kinds that programs create by the thousand. Their validation only requires the name to be well-formed. */
 const repeatedKinds: ReadonlySet<unknown> = new Set(["DaemonSet", "Deployment", "ReplicaSet", "StatefulSet"]);

@@ -1,7 +1,7 @@
-import type { GroupVersionKind } from "../gvk.ts";
-import type { KubeClient, ObjectSelection } from "../kube-client.ts";
-import type { KubernetesObject } from "../object.ts";
+import type { GroupVersionKind } from "../meta/gvk.ts";
+import type { KubernetesObject } from "../meta/object.ts";
 import { pause } from "./abort-scope.ts";
+import type { KubeClient, ObjectSelection } from "./kube-client.ts";
 import { isExpired } from "./watch-errors.ts";
 
 export interface ObjectFollower {

@@ -1,9 +1,9 @@
 import fc from "fast-check";
 import { expect, onTestFinished, test, vi } from "vitest";
-import type { KubeClient, ObjectList, WatchEvent } from "../kube-client.ts";
-import type { KubernetesObject } from "../object.ts";
-import { expired } from "../status.ts";
+import type { KubernetesObject } from "../meta/object.ts";
+import { expired } from "../meta/status.ts";
 import { followTogether } from "./follow-together.ts";
+import type { KubeClient, ObjectList, WatchEvent } from "./kube-client.ts";
 
 const kinds = ["Release", "Monitor", "Service"].map((kind) => ({ group: "test", version: "v1", kind }));
 

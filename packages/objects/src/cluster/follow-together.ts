@@ -1,7 +1,7 @@
-import type { GroupVersionKind } from "../gvk.ts";
-import type { FollowedKind, KubeClient, ObjectChange, ObjectSelection, WatchEvent } from "../kube-client.ts";
-import type { KubernetesObject } from "../object.ts";
+import type { GroupVersionKind } from "../meta/gvk.ts";
+import type { KubernetesObject } from "../meta/object.ts";
 import { type AbortScope, abortScope, pause, untilAborted } from "./abort-scope.ts";
+import type { FollowedKind, KubeClient, ObjectChange, ObjectSelection, WatchEvent } from "./kube-client.ts";
 import { isExpired, isRefusal } from "./watch-errors.ts";
 
 export interface FollowedSelection extends Pick<ObjectSelection, "labelSelector" | "fieldSelector"> {

@@ -1,3 +1,4 @@
+export { CleanUp, giveUpAfterAbort } from "../util/clean-up.ts";
 export type { AbortScope } from "./abort-scope.ts";
 export { abortScope, noLongerNeeded, pause, untilAborted } from "./abort-scope.ts";
 export type { FollowOptions, ObjectFollower } from "./follow-objects.ts";

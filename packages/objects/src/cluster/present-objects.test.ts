@@ -1,7 +1,7 @@
 import { expect, onTestFinished, test, vi } from "vitest";
-import { SlipwayError } from "../errors.ts";
-import type { WatchEvent } from "../kube-client.ts";
-import { forbidden } from "../status.ts";
+import { SlipwayError } from "../meta/errors.ts";
+import { forbidden } from "../meta/status.ts";
+import type { WatchEvent } from "./kube-client.ts";
 import { presentObjects } from "./present-objects.ts";
 
 const policy = { apiVersion: "test/v1", kind: "Policy", metadata: { name: "a" } };

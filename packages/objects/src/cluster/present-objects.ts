@@ -1,8 +1,8 @@
-import type { GroupVersionKind } from "../gvk.ts";
-import type { KubeClient } from "../kube-client.ts";
-import type { KubernetesObject } from "../object.ts";
-import { byCodeUnit } from "../order.ts";
+import type { GroupVersionKind } from "../meta/gvk.ts";
+import type { KubernetesObject } from "../meta/object.ts";
+import { byCodeUnit } from "../util/order.ts";
 import { type FollowOptions, followObjects, type ObjectFollower } from "./follow-objects.ts";
+import type { KubeClient } from "./kube-client.ts";
 import { isKindAbsent } from "./watch-errors.ts";
 
 /**

@@ -1,4 +1,4 @@
-import { ApiStatusError, SlipwayError } from "../errors.ts";
+import { ApiStatusError, SlipwayError } from "../meta/errors.ts";
 
 /** Whether a list or watch failed because the cluster does not serve the kind. */
 export function isKindAbsent(error: unknown): error is Error {

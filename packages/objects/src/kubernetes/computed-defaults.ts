@@ -1,4 +1,4 @@
-import { isJsonArray, isJsonObject, type JsonObject, type JsonValue } from "../json.ts";
+import { isJsonArray, isJsonObject, type JsonObject, type JsonValue } from "../json/json.ts";
 import { podResources } from "./pod-resources.ts";
 
 /** A shallow copy of an object being defaulted. Its nested values may be shared and must not be mutated. */

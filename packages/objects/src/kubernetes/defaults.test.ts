@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import type { JsonObject } from "../json.ts";
+import type { JsonObject } from "../json/json.ts";
 import { withKubernetesDefaults } from "./defaults.ts";
 
 const filledSpec = (type: string, spec: JsonObject): unknown => withKubernetesDefaults({ spec }, type).spec;

@@ -1,5 +1,5 @@
-import { isJsonArray, isJsonObject, type JsonObject, type JsonValue } from "../json.ts";
-import { formatQuantity, parseQuantity, roundQuantityUp } from "../quantity.ts";
+import { isJsonArray, isJsonObject, type JsonObject, type JsonValue } from "../json/json.ts";
+import { formatQuantity, parseQuantity, roundQuantityUp } from "../meta/quantity.ts";
 import { computedDefaults, type Draft } from "./computed-defaults.ts";
 import { constantDefaults } from "./constant-defaults.ts";
 import { findType, type KubernetesType, type TypeField } from "./types.ts";

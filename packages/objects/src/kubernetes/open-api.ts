@@ -1,5 +1,5 @@
-import type { JsonObject, JsonValue, MutableJsonObject } from "../json.ts";
-import { byCodeUnit } from "../order.ts";
+import type { JsonObject, JsonValue, MutableJsonObject } from "../json/json.ts";
+import { byCodeUnit } from "../util/order.ts";
 import type { Descriptions } from "./descriptions.ts";
 import { kubernetesKinds } from "./kinds.ts";
 import { ownForms } from "./own-forms.ts";

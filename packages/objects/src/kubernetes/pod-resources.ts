@@ -1,5 +1,5 @@
-import { isJsonArray, isJsonObject, type JsonObject, type JsonValue } from "../json.ts";
-import { addQuantities, compareQuantities, formatQuantity, parseQuantity, type Quantity } from "../quantity.ts";
+import { isJsonArray, isJsonObject, type JsonObject, type JsonValue } from "../json/json.ts";
+import { addQuantities, compareQuantities, formatQuantity, parseQuantity, type Quantity } from "../meta/quantity.ts";
 
 /** Amounts of resources by their names. */
 export type Amounts = ReadonlyMap<string, Quantity>;

@@ -1,4 +1,4 @@
-import type { JsonValue } from "../json.ts";
+import type { JsonValue } from "../json/json.ts";
 import type { StructuralSchema } from "../schema/structural.ts";
 import { findType, type KubernetesType, type TypeField } from "./types.ts";
 

@@ -1,4 +1,4 @@
-import type { JsonValue } from "../json.ts";
+import type { JsonValue } from "../json/json.ts";
 import { packedTypes } from "./types-data.ts";
 
 /** A Go struct of Kubernetes: how JSON, protobuf, patches and apply treat it. */

@@ -1,4 +1,3 @@
-import { Budget } from "../budget.ts";
 import {
   formatJson,
   isJsonArray,
@@ -7,7 +6,8 @@ import {
   type JsonValue,
   type MutableJsonObject,
   setMember,
-} from "../json.ts";
+} from "../json/json.ts";
+import { Budget } from "../meta/budget.ts";
 import { memberSchema } from "./member-schema.ts";
 import { rewriteItems, rewriteMembers } from "./rewrite.ts";
 import type { StructuralSchema } from "./structural.ts";

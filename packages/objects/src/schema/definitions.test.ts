@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { parse } from "yaml";
-import { type JsonValue, jsonEquals } from "../json.ts";
+import { type JsonValue, jsonEquals } from "../json/json.ts";
 import { applyDefaults } from "./defaults.ts";
 import { dropNulls } from "./nulls.ts";
 import { prune } from "./prune.ts";

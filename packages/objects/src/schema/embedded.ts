@@ -1,7 +1,7 @@
-import type { FieldError } from "../field-error.ts";
-import { extendPath, itemPath, memberPath } from "../field-path.ts";
-import { getMember, isJsonArray, isJsonObject, type JsonObject, type JsonValue } from "../json.ts";
-import { dns1035Label } from "../names.ts";
+import { extendPath, itemPath, memberPath } from "../json/field-path.ts";
+import { getMember, isJsonArray, isJsonObject, type JsonObject, type JsonValue } from "../json/json.ts";
+import type { FieldError } from "../meta/field-error.ts";
+import { dns1035Label } from "../meta/names.ts";
 import { memberSchema } from "./member-schema.ts";
 import type { StructuralSchema } from "./structural.ts";
 

@@ -1,6 +1,6 @@
-import { goQuote } from "../go-quote.ts";
-import { formatJson, type JsonValue, sortMembers } from "../json.ts";
-import { shorten } from "../shorten.ts";
+import { goQuote } from "../go/go-quote.ts";
+import { formatJson, type JsonValue, sortMembers } from "../json/json.ts";
+import { shorten } from "../util/shorten.ts";
 import type { StructuralSchema } from "./structural.ts";
 
 interface EnumWords {

@@ -1,5 +1,5 @@
-import { dns1123Label, dns1123Subdomain } from "../names.ts";
-import { isDate, isDateTime } from "../rfc3339.ts";
+import { isDate, isDateTime } from "../go/rfc3339.ts";
+import { dns1123Label, dns1123Subdomain } from "../meta/names.ts";
 
 /**
  * The string formats that Kubernetes validates, keyed by name without dashes, as it looks them up. Other formats are

@@ -1,8 +1,8 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { formatFieldError } from "../field-error.ts";
-import type { JsonArray, JsonObject, JsonValue } from "../json.ts";
-import { jsonEquals } from "../json.ts";
+import type { JsonArray, JsonObject, JsonValue } from "../json/json.ts";
+import { jsonEquals } from "../json/json.ts";
+import { formatFieldError } from "../meta/field-error.ts";
 import { applyDefaults } from "./defaults.ts";
 import { dropNulls } from "./nulls.ts";
 import { prune } from "./prune.ts";

@@ -1,5 +1,4 @@
-import type { FieldError } from "../field-error.ts";
-import { itemPath } from "../field-path.ts";
+import { itemPath } from "../json/field-path.ts";
 import {
   formatJson,
   isJsonArray,
@@ -10,7 +9,8 @@ import {
   type MutableJsonObject,
   setMember,
   sortMembers,
-} from "../json.ts";
+} from "../json/json.ts";
+import type { FieldError } from "../meta/field-error.ts";
 import { schemaPath } from "./embedded.ts";
 import { memberSchema } from "./member-schema.ts";
 import type { StructuralSchema } from "./structural.ts";

@@ -1,4 +1,4 @@
-import { isJsonArray, isJsonObject, type JsonValue } from "../json.ts";
+import { isJsonArray, isJsonObject, type JsonValue } from "../json/json.ts";
 import { memberSchema } from "./member-schema.ts";
 import { rewriteItems, rewriteMembers } from "./rewrite.ts";
 import type { StructuralSchema } from "./structural.ts";

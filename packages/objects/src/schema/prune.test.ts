@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import type { JsonValue } from "../json.ts";
+import type { JsonValue } from "../json/json.ts";
 import { type PruneOptions, prune } from "./prune.ts";
 import { parseStructuralSchema, type StructuralSchema } from "./structural.ts";
 

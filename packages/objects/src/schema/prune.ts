@@ -1,6 +1,6 @@
-import { itemPath, memberPath } from "../field-path.ts";
-import { isJsonArray, isJsonObject, type JsonObject, type JsonValue } from "../json.ts";
-import { byCodeUnit } from "../order.ts";
+import { itemPath, memberPath } from "../json/field-path.ts";
+import { isJsonArray, isJsonObject, type JsonObject, type JsonValue } from "../json/json.ts";
+import { byCodeUnit } from "../util/order.ts";
 import { rewriteItems, rewriteMembers } from "./rewrite.ts";
 import type { StructuralSchema } from "./structural.ts";
 

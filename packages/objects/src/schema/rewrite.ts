@@ -1,5 +1,5 @@
-import type { JsonArray, JsonObject, JsonValue, MutableJsonObject } from "../json.ts";
-import { setMember } from "../json.ts";
+import type { JsonArray, JsonObject, JsonValue, MutableJsonObject } from "../json/json.ts";
+import { setMember } from "../json/json.ts";
 
 /** Maps each member through `rewrite`, dropping `undefined` results. Returns `object` itself if nothing changed. */
 export function rewriteMembers(

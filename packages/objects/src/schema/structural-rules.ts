@@ -1,7 +1,7 @@
-import { Budget } from "../budget.ts";
-import type { FieldError, FieldErrorType } from "../field-error.ts";
-import { extendPath, memberPath } from "../field-path.ts";
-import { type JsonValue, jsonEquals } from "../json.ts";
+import { extendPath, memberPath } from "../json/field-path.ts";
+import { type JsonValue, jsonEquals } from "../json/json.ts";
+import { Budget } from "../meta/budget.ts";
+import type { FieldError, FieldErrorType } from "../meta/field-error.ts";
 import { prune } from "./prune.ts";
 import type { SchemaType, StructuralSchema } from "./structural.ts";
 import { validate } from "./validate.ts";

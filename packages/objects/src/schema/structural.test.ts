@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import type { JsonObject, JsonValue } from "../json.ts";
+import type { JsonObject, JsonValue } from "../json/json.ts";
 import { parseStructuralSchema, type StructuralSchema } from "./structural.ts";
 
 /** The schema of a resource whose spec has one property `a`. */

@@ -1,5 +1,4 @@
-import { type FieldError, formatFieldError, formatFieldErrorBody } from "../field-error.ts";
-import { extendPath, itemPath, memberPath } from "../field-path.ts";
+import { extendPath, itemPath, memberPath } from "../json/field-path.ts";
 import {
   getMember,
   isJsonArray,
@@ -9,8 +8,9 @@ import {
   type JsonValue,
   type MutableJsonObject,
   setMember,
-} from "../json.ts";
-import { tellFirst } from "../tell-first.ts";
+} from "../json/json.ts";
+import { type FieldError, formatFieldError, formatFieldErrorBody } from "../meta/field-error.ts";
+import { tellFirst } from "../util/tell-first.ts";
 import { createPatternCompiler, type PatternCompiler, type SchemaPattern } from "./pattern.ts";
 import { structuralErrors } from "./structural-rules.ts";
 

@@ -1,4 +1,4 @@
-import { getMember, isJsonArray, isJsonObject, type JsonArray, type JsonObject, type JsonValue } from "../json.ts";
+import { getMember, isJsonArray, isJsonObject, type JsonArray, type JsonObject, type JsonValue } from "../json/json.ts";
 
 /**
  * Detects unchanged parts of a value. Results are memoized; otherwise each level would be compared again for every

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { formatFieldError } from "../field-error.ts";
-import type { JsonObject, JsonValue } from "../json.ts";
+import type { JsonObject, JsonValue } from "../json/json.ts";
+import { formatFieldError } from "../meta/field-error.ts";
 import { parseStructuralSchema, type StructuralSchema } from "./structural.ts";
 import { type ValidateOptions, validate } from "./validate.ts";
 

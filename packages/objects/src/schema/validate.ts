@@ -1,8 +1,6 @@
-import { Budget } from "../budget.ts";
-import { type FieldError, formatFieldError } from "../field-error.ts";
-import { extendPath, itemPath, memberPath } from "../field-path.ts";
-import { goFloat } from "../go-float.ts";
-import { goQuote } from "../go-quote.ts";
+import { goFloat } from "../go/go-float.ts";
+import { goQuote } from "../go/go-quote.ts";
+import { extendPath, itemPath, memberPath } from "../json/field-path.ts";
 import {
   formatJson,
   getMember,
@@ -12,8 +10,10 @@ import {
   type JsonObject,
   type JsonValue,
   sortMembers,
-} from "../json.ts";
-import { shorten } from "../shorten.ts";
+} from "../json/json.ts";
+import { Budget } from "../meta/budget.ts";
+import { type FieldError, formatFieldError } from "../meta/field-error.ts";
+import { shorten } from "../util/shorten.ts";
 import { type MetadataCheck, validateEmbedded } from "./embedded.ts";
 import { enumOf } from "./enum-words.ts";
 import { stringFormat } from "./formats.ts";

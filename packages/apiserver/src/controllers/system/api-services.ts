@@ -1,8 +1,8 @@
+import type { CachedClient } from "@slipway/controller";
+import { type Controller, keyOf } from "@slipway/controller";
+import { definitions, services } from "@slipway/controller/kinds";
 import type { GroupVersionKind, KubernetesObject } from "@slipway/objects";
-import { objectsAt, textAt, valueAt } from "../../built-in/fields.ts";
-import { definitions, services } from "../frame/kinds.ts";
-import type { ObservedCluster } from "../frame/observed-cluster.ts";
-import { type Controller, keyOf } from "../frame/run-controller.ts";
+import { objectsAt, textAt, valueAt } from "@slipway/objects";
 import { applyCondition } from "./apply-condition.ts";
 import { keepObjects } from "./keep-objects.ts";
 
@@ -56,7 +56,7 @@ const everything = () => [{ namespace: "", name: "" }];
 /** Registers each group version that a CustomResourceDefinition serves. */
 const customGroups: Controller = {
   name: "crd-registration",
-  watches: [definitions, apiServices].map((kind) => ({ kind, concerns: everything })),
+  watches: [definitions, apiServices].map((kind) => ({ kind, mapToKeys: everything })),
   async reconcile(_key, cluster) {
     const missing = new Set(cluster.objects(definitions).all().flatMap(servedNames));
     for (const present of cluster.objects(apiServices).all()) {
@@ -73,7 +73,7 @@ function servedNames({ spec }: KubernetesObject): string[] {
   return served.map(({ name }) => `${name}.${textAt(spec, "group")}`);
 }
 
-function remoteServices(cluster: ObservedCluster): KubernetesObject[] {
+function remoteServices(cluster: CachedClient): KubernetesObject[] {
   return cluster
     .objects(apiServices)
     .all()
@@ -85,7 +85,7 @@ const availability: Controller = {
   name: "apiservice-availability",
   watches: [
     { kind: apiServices },
-    { kind: services, concerns: (_service, cluster) => remoteServices(cluster).map(keyOf) },
+    { kind: services, mapToKeys: (_service, cluster) => remoteServices(cluster).map(keyOf) },
   ],
   async reconcile(key, cluster) {
     const remote = remoteServices(cluster).find(({ metadata }) => metadata.name === key.name);

@@ -1,11 +1,11 @@
+import type { CachedClient } from "@slipway/controller";
+import { type Condition, conditionOf } from "@slipway/controller";
 import type { KubernetesObject } from "@slipway/objects";
-import { formatTime } from "../../host.ts";
-import { type Condition, conditionOf } from "../frame/conditions.ts";
-import type { ObservedCluster } from "../frame/observed-cluster.ts";
+import { formatTime } from "@slipway/objects";
 
 /** Sets one status condition of a cluster-scoped object by server-side apply, unless it is up to date. */
 export async function applyCondition(
-  { client, host, signal }: ObservedCluster,
+  { client, host, signal }: CachedClient,
   object: KubernetesObject,
   condition: Condition,
   fieldManager: string,

@@ -1,6 +1,6 @@
+import { type Controller, keyOf } from "@slipway/controller";
 import type { GroupVersionKind, JsonObject, KubernetesObject } from "@slipway/objects";
-import { textAt } from "../../built-in/fields.ts";
-import { type Controller, keyOf } from "../frame/run-controller.ts";
+import { textAt } from "@slipway/objects";
 import { applyCondition } from "./apply-condition.ts";
 import { keepObjects } from "./keep-objects.ts";
 
@@ -92,7 +92,7 @@ const danglingStatus: Controller = {
   name: "api-priority-and-fairness-config-consumer-v1",
   watches: [
     { kind: flowSchemas },
-    { kind: priorityLevels, concerns: (_level, cluster) => cluster.objects(flowSchemas).all().map(keyOf) },
+    { kind: priorityLevels, mapToKeys: (_level, cluster) => cluster.objects(flowSchemas).all().map(keyOf) },
   ],
   async reconcile({ name }, cluster) {
     const schema = cluster.objects(flowSchemas).get("", name);

@@ -1,6 +1,5 @@
+import { type Controller, keyOf, refOf } from "@slipway/controller";
 import type { KubernetesObject } from "@slipway/objects";
-import { refOf } from "../frame/observed-cluster.ts";
-import { type Controller, keyOf } from "../frame/run-controller.ts";
 
 /** Creates objects of one kind at startup, and again when they are deleted. Changes that users make to them are kept. */
 export function keepObjects(objects: readonly KubernetesObject[], fieldManager = "kube-apiserver"): Controller {

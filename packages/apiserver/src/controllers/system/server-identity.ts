@@ -1,7 +1,6 @@
-import { labelValue } from "@slipway/objects";
-import { objectAt, textAt } from "../../built-in/fields.ts";
-import { configMaps, leases } from "../frame/kinds.ts";
-import type { Controller } from "../frame/run-controller.ts";
+import type { Controller } from "@slipway/controller";
+import { configMaps, leases } from "@slipway/controller/kinds";
+import { labelValue, objectAt, textAt } from "@slipway/objects";
 
 export interface ServerIdentity {
   readonly hostname: string;
@@ -57,7 +56,7 @@ export function clientAuthority(certificate: string): Controller {
   const key = { namespace, name: "extension-apiserver-authentication" };
   return {
     name: "cluster-authentication-trust",
-    watches: [{ kind: configMaps, concerns: ({ metadata }) => (metadata.name === key.name ? [key] : []) }],
+    watches: [{ kind: configMaps, mapToKeys: ({ metadata }) => (metadata.name === key.name ? [key] : []) }],
     initialKeys: [key],
     async reconcile(_key, cluster) {
       const present = cluster.objects(configMaps).get(namespace, key.name);

@@ -1,8 +1,7 @@
-import { type GroupVersionKind, jsonEquals, type KubernetesObject } from "@slipway/objects";
-import { objectAt, textAt } from "../../built-in/fields.ts";
-import { serverAddress, serviceNetwork } from "../../built-in/service-addresses.ts";
-import { services } from "../frame/kinds.ts";
-import type { Controller } from "../frame/run-controller.ts";
+import type { Controller } from "@slipway/controller";
+import { services } from "@slipway/controller/kinds";
+import { type GroupVersionKind, jsonEquals, type KubernetesObject, objectAt, textAt } from "@slipway/objects";
+import { serverAddress, serviceNetwork } from "../../kubernetes/admission/service-allocator.ts";
 import { applyCondition } from "./apply-condition.ts";
 import { keepObjects } from "./keep-objects.ts";
 
@@ -44,7 +43,7 @@ const addressMirror: Controller = {
     { kind: services },
     {
       kind: ipAddresses,
-      concerns: ({ spec }) => [
+      mapToKeys: ({ spec }) => [
         { namespace: textAt(spec, "parentRef", "namespace"), name: textAt(spec, "parentRef", "name") },
       ],
     },

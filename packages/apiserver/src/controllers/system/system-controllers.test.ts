@@ -1,6 +1,6 @@
+import { hostWithTimers } from "@slipway/controller";
 import { expect, test } from "vitest";
-import { startTestCluster } from "../../testing.ts";
-import { hostWithTimers } from "../frame/controller-host.ts";
+import { startTestCluster } from "../../testing/testing.ts";
 import { startSystemControllers } from "./system-controllers.ts";
 
 // The recording access-bootstrap compares the objects themselves with those of kube-apiserver.

@@ -1,8 +1,7 @@
+import type { ControllerHost } from "@slipway/controller";
+import { CachedClient, type Controller, runController } from "@slipway/controller";
 import type { KubeClient } from "@slipway/objects";
-import { systemPriorities } from "../../built-in/system-priorities.ts";
-import type { ControllerHost } from "../frame/controller-host.ts";
-import { ObservedCluster } from "../frame/observed-cluster.ts";
-import { type Controller, runController } from "../frame/run-controller.ts";
+import { systemPriorities } from "../../kubernetes/validation/system-priorities.ts";
 import { apiServiceControllers } from "./api-services.ts";
 import { flowControlControllers } from "./flow-control.ts";
 import { keepObjects } from "./keep-objects.ts";
@@ -26,7 +25,7 @@ export function startSystemControllers({
   server,
 }: SystemControllersOptions): AsyncDisposable {
   const stop = new AbortController();
-  const cluster = new ObservedCluster({ client, host, signal: stop.signal, fieldManager: "kube-apiserver" });
+  const cluster = new CachedClient({ client, host, signal: stop.signal, fieldManager: "kube-apiserver" });
   const controllers = [
     kubernetesService(server?.port ?? 6443),
     ...(server ? serverControllers(server, certificate, host.now()) : []),

@@ -1,0 +1,179 @@
+import {
+  dns1123Subdomain,
+  type FieldError,
+  isJsonObject,
+  jsonEquals,
+  type KubernetesObject,
+  valueAt,
+  withValueAt,
+} from "@slipway/objects";
+import { type KubernetesKind, withKubernetesDefaults } from "@slipway/objects/kubernetes";
+import { validateMetadata } from "../../generic/registry/metadata.ts";
+import type { ObjectRules } from "../../generic/registry/own-lifecycle.ts";
+import { accessRules } from "./access-rules.ts";
+import { clusterRules } from "./cluster-rules.ts";
+import { configRules, finalizerErrors, finalizersOf } from "./config-rules.ts";
+import { type OtherVersion, otherVersions } from "./conversion.ts";
+import { gatedFieldFilter } from "./gated-fields.ts";
+import { jobRules } from "./job-rules.ts";
+import type { KindRules } from "./kind-rules.ts";
+import { limitLists } from "./list-limits.ts";
+import { networkRules } from "./network-rules.ts";
+import { podGrace, podRules } from "./pod-rules.ts";
+import { podWarnings } from "./pod-warnings.ts";
+import { policyRules } from "./policy-rules.ts";
+import { serviceRules } from "./service-rules.ts";
+import { storageRules } from "./storage-rules.ts";
+import { workloadRules } from "./workload-rules.ts";
+
+const rules: Readonly<Record<string, KindRules>> = {
+  ...accessRules,
+  ...clusterRules,
+  ...configRules,
+  ...jobRules,
+  ...networkRules,
+  ...podRules,
+  ...policyRules,
+  ...serviceRules,
+  ...storageRules,
+  ...workloadRules,
+};
+
+/**
+ * Returns the hand-written rules for a type. Rules for CRDs, webhooks and admission policies need the CEL compiler, so
+ * they are kept separately in `definition-rules.ts` and `admission-rules.ts`.
+ */
+export function kindRules(type: string): KindRules {
+  const other = otherVersions[type];
+  return rules[type] ?? (other === undefined ? {} : rulesOf(other));
+}
+
+/** Derives the rules for a version by converting its objects to the storage version. */
+function rulesOf({ storedAs, toStored, fromStored }: OtherVersion): KindRules {
+  const { check = nothing, checkUpdate = check } = rules[storedAs] ?? {};
+  return {
+    accept: (object) => fromStored(toStored(object)),
+    check: (object) => check(toStored(object)),
+    checkUpdate: (object, old) => checkUpdate(toStored(object), toStored(old)),
+  };
+}
+
+/** Combines generated and hand-written rules for a kind's main resource. */
+export function objectRules(kind: KubernetesKind, own: KindRules): ObjectRules {
+  const { type, subresources, resetFields, namespaced } = kind;
+  const { name = dns1123Subdomain, check = nothing, checkUpdate = check } = own;
+  const hasStatus = subresources.some((below) => below.name === "status");
+  const isNamespace = type === "core.v1.Namespace";
+  const fill = (object: KubernetesObject): KubernetesObject => withKubernetesDefaults(object, type) as KubernetesObject;
+  const dropGated = gatedFieldFilter(type);
+  const finalizers: (object: KubernetesObject) => FieldError[] =
+    plainMetadata.has(kind.group) || type === "core.v1.Event" ? nothing : finalizerErrors;
+  return {
+    name,
+    unconditionalUpdate: kind.unconditionalUpdate,
+    generation: kind.generation,
+    countsAnnotations: type === "apps.v1.Deployment",
+    prepareForCreate: (object, user) => {
+      const fresh = fill(
+        hasStatus && own.keepsStatus !== true
+          ? (withValueAt(object, ["status"], undefined) as KubernetesObject)
+          : object,
+      );
+      return dropGated(own.create?.(fresh, user) ?? fresh);
+    },
+    prepareForUpdate: (object, old) => {
+      const kept = restored(fill(object), old, resetFields);
+      return dropGated(own.update?.(kept, old) ?? kept, old);
+    },
+    isHeld: isNamespace ? (object) => finalizersOf(object).length > 0 : (own.isHeld ?? (() => false)),
+    prepareForDeletion: isNamespace ? terminating : (own.end ?? ((object) => object)),
+    ...(type === "core.v1.Pod" ? { graceOf: podGrace } : {}),
+    orphansByDefault: type === "batch.v1.Job" || type === "core.v1.ReplicationController",
+    accept: (object, budget) => {
+      limitLists(object, budget);
+      const filled = fill(object);
+      return own.accept?.(filled) ?? filled;
+    },
+    applyDefaults: (object) => object,
+    expressions: undefined,
+    warnings: (object, old) => [...(own.warnings ?? nothing)(object, old), ...templateWarnings(object, old)],
+    validate: (object) => [...finalizers(object), ...check(object)],
+    // Errors are in Kubernetes' order, and are duplicated where Kubernetes validates twice.
+    validateUpdate: (object, old) => [
+      ...finalizers(object),
+      ...(revalidated.has(kind.kind)
+        ? [...validateMetadata(object.metadata, { namespaced, name }), ...finalizers(object)]
+        : []),
+      ...checkUpdate(object, old),
+    ],
+    validateStatusUpdate: (object, old) => [...finalizers(object), ...(own.checkStatus ?? nothing)(object, old)],
+  };
+}
+
+export const nothing = (): [] => [];
+
+/** API groups that accept finalizers without a domain prefix. */
+const plainMetadata: ReadonlySet<string> = new Set([
+  "admissionregistration.k8s.io",
+  "apiextensions.k8s.io",
+  "apiregistration.k8s.io",
+  "coordination.k8s.io",
+  "node.k8s.io",
+  "policy",
+]);
+
+/** Kinds whose updates also run create validation, including the metadata checks. */
+const revalidated: ReadonlySet<string> = new Set([
+  "ClusterRole",
+  "ClusterRoleBinding",
+  "ConfigMap",
+  "CSINode",
+  "CertificateSigningRequest",
+  "EndpointSlice",
+  "Endpoints",
+  "FlowSchema",
+  "MutatingAdmissionPolicy",
+  "MutatingAdmissionPolicyBinding",
+  "MutatingWebhookConfiguration",
+  "PersistentVolume",
+  "PersistentVolumeClaim",
+  "Role",
+  "RoleBinding",
+  "Secret",
+  "Service",
+  "ServiceAccount",
+  "ValidatingAdmissionPolicy",
+  "ValidatingAdmissionPolicyBinding",
+  "ValidatingWebhookConfiguration",
+  "VolumeAttachment",
+  "VolumeAttributesClass",
+]);
+
+const templatePaths = ["template", "spec.template", "spec.jobTemplate.spec.template"] as const;
+
+/** Returns pod warnings for a workload's new or changed template. */
+function templateWarnings(object: KubernetesObject, old: KubernetesObject | undefined): string[] {
+  return templatePaths.flatMap((at) => {
+    const template = valueAt(object, ...at.split("."));
+    if (!isJsonObject(template) || jsonEquals(template, valueAt(old, ...at.split(".")) ?? null)) return [];
+    return podWarnings(template, at);
+  });
+}
+
+/** Resets `paths`, which the endpoint cannot change, to their values in `old`. */
+export function restored(object: KubernetesObject, old: KubernetesObject, paths: readonly string[]): KubernetesObject {
+  let next = object;
+  for (const path of paths) {
+    const steps = path.split(".");
+    next = withValueAt(next, steps, valueAt(old, ...steps)) as KubernetesObject;
+  }
+  const { resourceVersion, managedFields } = object.metadata;
+  if (!paths.includes("metadata")) return next;
+  return { ...next, metadata: { ...next.metadata, resourceVersion, managedFields } };
+}
+
+/** Marks a namespace as `Terminating`. Namespaces have no deletion grace period. */
+function terminating(namespace: KubernetesObject): KubernetesObject {
+  const { deletionGracePeriodSeconds: _, ...metadata } = namespace.metadata;
+  return withValueAt({ ...namespace, metadata }, ["status", "phase"], "Terminating") as KubernetesObject;
+}

@@ -1,0 +1,130 @@
+import { findReason, type ReadinessState, readinessOf } from "@slipway/deploy";
+import {
+  byCodeUnit,
+  formatApiVersion,
+  formatObjectKey,
+  type KubeClient,
+  type KubernetesObject,
+  type ObjectRef,
+  objectsAt,
+  SlipwayError,
+  textAt,
+  valueAt,
+} from "@slipway/objects";
+import { applicationGroup, type DerivedName, derivedNames } from "../derived-names.ts";
+import { isRelease, Relatives, refOf } from "./relatives.ts";
+
+interface Verdict {
+  /** `missing`: recorded by its parent, but not in the cluster. `unknown`: it cannot be read. */
+  readonly state: ReadinessState | "missing" | "unknown";
+  readonly message: string;
+}
+
+export interface ObjectTree extends ObjectRef, Verdict {
+  readonly children: readonly ObjectTree[];
+}
+
+export interface Explanation {
+  readonly tree: ObjectTree;
+  /** The objects that are not ready although all their descendants are: the places to look first. */
+  readonly causes: readonly (ObjectRef & Verdict)[];
+  readonly derivedNames: readonly DerivedName[];
+  /** Resources that could not be searched for children. */
+  readonly unlisted: readonly string[];
+}
+
+/** Collects an object and its descendants with their readiness, as far as the user may read them. */
+export async function explainObject(
+  root: KubernetesObject,
+  client: KubeClient,
+  signal: AbortSignal,
+): Promise<Explanation> {
+  const relatives = new Relatives(client, await client.kinds({ signal }), signal);
+  const seen = new Set([formatObjectKey(refOf(root))]);
+
+  async function expand(object: KubernetesObject): Promise<ObjectTree> {
+    const children: ObjectTree[] = [];
+    for (const ref of await relatives.childrenOf(object)) {
+      if (seen.has(formatObjectKey(ref))) continue;
+      seen.add(formatObjectKey(ref));
+      children.push(await visit(ref));
+    }
+    const { state, message } = verdictOf(object);
+    const needsReason = state !== "ready" && children.every((child) => child.state === "ready");
+    // Events only add detail, and the user may not be allowed to read them.
+    const reason = needsReason ? await findReason(object, client, { signal }).catch(() => undefined) : undefined;
+    return { ...refOf(object), state, message: withReason(message, reason, object), children };
+  }
+
+  async function visit(ref: ObjectRef): Promise<ObjectTree> {
+    try {
+      const metadata = ref.kind === "Secret" ? await relatives.metadataOf(ref) : undefined;
+      const object =
+        metadata === undefined
+          ? await client.get(ref, { signal })
+          : { apiVersion: formatApiVersion(ref.group, ref.version), kind: ref.kind, metadata };
+      return object === undefined
+        ? { ...ref, state: "missing", message: "not found in the cluster", children: [] }
+        : expand(object);
+    } catch (error) {
+      if (!SlipwayError.isSlipwayError(error)) throw error;
+      return { ...ref, state: "unknown", message: error.message, children: [] };
+    }
+  }
+
+  const tree = await expand(root);
+  return {
+    tree,
+    causes: causesOf(tree),
+    derivedNames: namesOf(tree),
+    unlisted: [...relatives.unlisted].sort(byCodeUnit),
+  };
+}
+
+function withReason(message: string, reason: string | undefined, { metadata }: KubernetesObject): string {
+  if (reason === undefined || reason.includes(message)) return message;
+  return `${message}; ${reason.replace(`${metadata.name}: `, "")}`;
+}
+
+/** The general readiness rules, plus what the platform's own kinds report in other ways. */
+function verdictOf(object: KubernetesObject): Verdict {
+  const ref = refOf(object);
+  const isReleased = ref.group === applicationGroup || isRelease(ref);
+  const general = readinessOf(object, { reportsConditions: isReleased });
+  if (general.state === "terminating") return general;
+  if (ref.group === "cozystack.io" && ref.kind === "WorkloadMonitor") return monitorVerdict(object);
+  if (!isReleased) return general;
+  if (isRelease(ref) && valueAt(object, "spec", "suspend") === true) {
+    return { state: "waiting", message: "suspended: Flux applies no changes until spec.suspend is removed" };
+  }
+  const conditions = objectsAt(object, "status", "conditions");
+  const unmet = conditions.find(
+    ({ type, status }) => (type === "Ready" || type === "WorkloadsReady") && status !== "True",
+  );
+  if (unmet === undefined)
+    return conditions.length > 0 ? general : { state: "waiting", message: "Flux has not reported a status yet" };
+  const hasFailed = general.state === "failed" || textAt(unmet, "reason").endsWith("Failed");
+  return { state: hasFailed ? "failed" : "waiting", message: textAt(unmet, "message") };
+}
+
+function monitorVerdict(monitor: KubernetesObject): Verdict {
+  const operational = valueAt(monitor, "status", "operational");
+  if (operational === true) return { state: "ready", message: "operational" };
+  const available = valueAt(monitor, "status", "availableReplicas") ?? 0;
+  return {
+    state: "waiting",
+    message: operational === false ? `not operational: ${available} replicas available` : "not checked yet",
+  };
+}
+
+function causesOf({ children, ...node }: ObjectTree): Explanation["causes"] {
+  // A ready workload may keep failed Pods or Jobs around. A ready release, however, only says that it was installed.
+  if (node.state === "ready" && node.group !== applicationGroup && !isRelease(node)) return [];
+  const below = children.flatMap(causesOf);
+  return below.length > 0 || node.state === "ready" || node.state === "unknown" ? below : [node];
+}
+
+function namesOf(tree: ObjectTree): readonly DerivedName[] {
+  const release = tree.group === applicationGroup ? tree.children.find(isRelease) : undefined;
+  return release === undefined ? [] : derivedNames(tree, release.name.slice(0, -tree.name.length));
+}

@@ -1,0 +1,96 @@
+import type { KubernetesObject } from "@slipway/objects";
+import type { ObjectFollower } from "@slipway/objects/cluster";
+
+export type ChangeListener = (object: KubernetesObject) => void;
+
+/**
+ * A cache of all objects of one kind, updated by a watch and by the controller's own writes. Including those writes
+ * keeps a controller from creating a second pod before the watch has reported the first.
+ */
+export class InformerStore implements ObjectFollower {
+  /** By namespace, then by name. */
+  readonly #objects = new Map<string, Map<string, KubernetesObject>>();
+  /** The uids of deleted objects whose deletion the watch has not reported yet. */
+  readonly #gone = new Set<string>();
+  readonly #listeners: ChangeListener[] = [];
+  /** The newest version that the watch has reported. */
+  #watched = 0;
+  #tellComplete = (): void => {};
+  /** Resolves once the initial list is in the cache. */
+  readonly whenComplete: Promise<void> = new Promise((resolve) => {
+    this.#tellComplete = resolve;
+  });
+
+  get(namespace: string, name: string): KubernetesObject | undefined {
+    return this.#objects.get(namespace)?.get(name);
+  }
+
+  /** Returns the objects in a namespace. Use `""` for cluster-scoped kinds. */
+  in(namespace: string): readonly KubernetesObject[] {
+    return [...(this.#objects.get(namespace)?.values() ?? [])];
+  }
+
+  all(): readonly KubernetesObject[] {
+    return [...this.#objects.values()].flatMap((objects) => [...objects.values()]);
+  }
+
+  /** Calls `listener` on every change. For a deletion it receives the object's last state. */
+  onChange(listener: ChangeListener): void {
+    this.#listeners.push(listener);
+  }
+
+  /** Caches an object that the controller has written. */
+  wrote(object: KubernetesObject): void {
+    // The watch can be ahead of the write's response, and may already have reported the object's deletion.
+    if (versionOf(object) > this.#watched) this.#remember(object);
+  }
+
+  #remember(object: KubernetesObject): void {
+    const { namespace = "", name = "" } = object.metadata;
+    const known = this.get(namespace, name);
+    if (known !== undefined && versionOf(known) > versionOf(object)) return;
+    const objects = this.#objects.get(namespace) ?? new Map<string, KubernetesObject>();
+    this.#objects.set(namespace, objects.set(name, object));
+  }
+
+  /** Drops an object that the controller has deleted. */
+  removed(object: KubernetesObject): void {
+    const { namespace = "", name = "", uid = "" } = object.metadata;
+    if (this.get(namespace, name)?.metadata.uid !== uid) return;
+    this.#forget(object);
+    this.#gone.add(uid);
+  }
+
+  changed(object: KubernetesObject): void {
+    if (this.#gone.has(object.metadata.uid ?? "")) return;
+    this.#remember(object);
+    this.#tell(object);
+  }
+
+  deleted(object: KubernetesObject): void {
+    const { namespace = "", name = "", uid = "" } = object.metadata;
+    this.#gone.delete(uid);
+    if (this.get(namespace, name)?.metadata.uid === uid) this.#forget(object);
+    this.#tell(object);
+  }
+
+  complete(): void {
+    this.#tellComplete();
+  }
+
+  #tell(object: KubernetesObject): void {
+    this.#watched = Math.max(this.#watched, versionOf(object));
+    for (const listener of this.#listeners) listener(object);
+  }
+
+  #forget({ metadata: { namespace = "", name = "" } }: KubernetesObject): void {
+    const objects = this.#objects.get(namespace);
+    objects?.delete(name);
+    if (objects?.size === 0) this.#objects.delete(namespace);
+  }
+}
+
+/** Resource versions increase monotonically, so they can be compared as numbers. */
+function versionOf({ metadata }: KubernetesObject): number {
+  return Number(metadata.resourceVersion ?? 0);
+}

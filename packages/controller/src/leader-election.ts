@@ -1,0 +1,115 @@
+import type { KubeClient, KubernetesObject } from "@slipway/objects";
+import { numberAt, objectAt, textAt } from "@slipway/objects";
+import { hasReason } from "./cached-client.ts";
+import type { ControllerHost } from "./controller-host.ts";
+import { leases } from "./kinds.ts";
+
+export interface LeaderElectionOptions {
+  readonly client: Pick<KubeClient, "create" | "get" | "update">;
+  readonly host: ControllerHost;
+  readonly lease: { readonly namespace: string; readonly name: string };
+  /** Unique among the candidates. */
+  readonly identity: string;
+}
+
+/** The defaults of kube-controller-manager. A leader that cannot renew stops well before another may take over. */
+const timing = { leaseMs: 15_000, renewDeadlineMs: 10_000, retryMs: 2_000 } as const;
+
+const how = { fieldManager: "slipway" } as const;
+
+/**
+ * Calls `start` whenever this process acquires a Lease, and disposes the result when it loses it. Disposing the election
+ * releases the Lease, so that another candidate need not wait for it to expire.
+ *
+ * @see Kubernetes, client-go's tools/leaderelection
+ */
+export function runAsLeader(start: () => AsyncDisposable, options: LeaderElectionOptions): AsyncDisposable {
+  return new Candidate(start, options);
+}
+
+class Candidate implements AsyncDisposable {
+  readonly #start: () => AsyncDisposable;
+  readonly #options: LeaderElectionOptions;
+  /** Expiry is measured from when we saw the Lease change, because the clocks of two machines may differ. */
+  #observed = { version: "", atMs: 0 };
+  #held: KubernetesObject | undefined;
+  #work: AsyncDisposable | undefined;
+  #stopping: PromiseLike<void> | undefined;
+  #round: Promise<void>;
+  #cancelRound = (): void => {};
+  #cancelDeadline = (): void => {};
+
+  constructor(start: () => AsyncDisposable, options: LeaderElectionOptions) {
+    this.#start = start;
+    this.#options = options;
+    this.#round = this.#campaign();
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.#round;
+    this.#cancelRound();
+    this.#stepDown();
+    await this.#stopping;
+    if (this.#held === undefined) return;
+    const spec = { ...objectAt(this.#held, "spec"), holderIdentity: "" };
+    await this.#options.client.update({ ...this.#held, spec }, how).catch(() => {}); // it expires by itself
+  }
+
+  async #campaign(): Promise<void> {
+    const { host, lease } = this.#options;
+    try {
+      await this.#stopping;
+      const deadlineMs = host.now().getTime() + timing.renewDeadlineMs;
+      this.#held = await this.#acquireOrRenew();
+      const leftMs = deadlineMs - host.now().getTime();
+      if (this.#held !== undefined && leftMs > 0) this.#lead(leftMs);
+      else this.#stepDown();
+    } catch (error) {
+      const isLostRace = hasReason(error, "Conflict") || hasReason(error, "AlreadyExists");
+      if (!isLostRace) host.logError(`Lease/${lease.namespace}/${lease.name}`, error);
+    }
+    this.#cancelRound = host.after(timing.retryMs, () => {
+      this.#round = this.#campaign();
+    });
+  }
+
+  #lead(forMs: number): void {
+    this.#cancelDeadline();
+    this.#cancelDeadline = this.#options.host.after(forMs, () => this.#stepDown());
+    this.#work ??= this.#start();
+  }
+
+  #stepDown(): void {
+    this.#cancelDeadline();
+    if (this.#work !== undefined) this.#stopping = this.#work[Symbol.asyncDispose]();
+    this.#work = undefined;
+  }
+
+  /** `undefined` while another candidate holds the Lease. */
+  async #acquireOrRenew(): Promise<KubernetesObject | undefined> {
+    const { client, host, lease, identity } = this.#options;
+    const present = await client.get({ ...leases, ...lease });
+    const now = host.now().toISOString().replace("Z", "000Z");
+    const spec = {
+      holderIdentity: identity,
+      leaseDurationSeconds: timing.leaseMs / 1000,
+      acquireTime: now,
+      renewTime: now,
+    };
+    if (present === undefined) {
+      return client.create({ apiVersion: "coordination.k8s.io/v1", kind: "Lease", metadata: lease, spec }, how);
+    }
+    const holder = textAt(present, "spec", "holderIdentity");
+    if (holder === identity)
+      return client.update({ ...present, spec: { ...objectAt(present, "spec"), renewTime: now } }, how);
+    if (holder !== "" && !this.#hasExpired(present)) return undefined;
+    const leaseTransitions = (numberAt(present, "spec", "leaseTransitions") ?? 0) + 1;
+    return client.update({ ...present, spec: { ...spec, leaseTransitions } }, how);
+  }
+
+  #hasExpired({ metadata: { resourceVersion: version = "" } }: KubernetesObject): boolean {
+    const atMs = this.#options.host.now().getTime();
+    if (version !== this.#observed.version) this.#observed = { version, atMs };
+    return atMs - this.#observed.atMs >= timing.leaseMs;
+  }
+}

@@ -1,0 +1,141 @@
+import {
+  ApiStatusError,
+  builtInScope,
+  type JsonPatchOperation,
+  type KubeClient,
+  type KubernetesObject,
+  type ObjectRef,
+  type PropagationPolicy,
+} from "@slipway/objects";
+import { ownerOf } from "../inventory/owners.ts";
+import { withRetries } from "../live/timing.ts";
+import { hasStatusCode } from "../live/verdict.ts";
+import type { Change } from "../model/change.ts";
+import { managedFieldsOf } from "../model/managed-fields.ts";
+import { takeOverPatch, versionPatch } from "../model/take-over.ts";
+import type { AppliedAction } from "./events.ts";
+import type { RunContext } from "./run-context.ts";
+import { waitUntilGone } from "./wait-until-gone.ts";
+
+export interface ApplyContext extends RunContext {
+  readonly takesFrom: readonly string[];
+  /** This run has changed the definition of the kind. */
+  readonly hasNewSchema: boolean;
+}
+
+export interface Applied {
+  readonly action: AppliedAction;
+  /** The object that the server returned. */
+  readonly object: KubernetesObject;
+}
+
+/** Executes a change. Returns `undefined` if it needs no write. */
+export async function applyChange(change: Change, context: ApplyContext): Promise<Applied | undefined> {
+  switch (change.action) {
+    case "unchanged":
+      return undefined;
+    case "blocked":
+      throw new Error(change.reason);
+    case "create":
+      if (change.after !== undefined) await waitUntilGone(change.target.ref, change.after.metadata.uid, context);
+      return { action: "created", object: await apply(change.target.body, false, context) };
+    case "change":
+      if (context.takesFrom.length > 0) await takeOver(change.target.ref, true, context);
+      await moveVersions(change.target.ref, change.live, change.target.body.apiVersion, context);
+      return { action: "changed", object: await apply(change.body, change.force, context) };
+    case "adopt":
+      await takeOver(change.target.ref, false, context);
+      await moveVersions(change.target.ref, change.live, change.target.body.apiVersion, context);
+      return { action: "adopted", object: await apply(change.body, change.force, context) };
+    case "recreate":
+      if (!change.consented) throw new Error(change.fields.join("; "));
+      return { action: "recreated", object: await recreate(change, context) };
+  }
+}
+
+async function apply(body: KubernetesObject, force: boolean, context: ApplyContext): Promise<KubernetesObject> {
+  const { client, host, manager: fieldManager, signal, hasNewSchema } = context;
+  // A server keeps using the old schema for a moment after its definition has changed, and does not tell when it stops.
+  for (let delayMs = 250; ; delayMs *= 2) {
+    try {
+      return await client.apply(body, { fieldManager, force, signal });
+    } catch (error) {
+      if (!hasNewSchema || !hasStatusCode(error, 422, 500) || delayMs > 4_000) throw error;
+      await host.sleep(delayMs, signal);
+    }
+  }
+}
+
+/** Patches the live object, retrying on conflict. Does nothing if the object is gone. */
+export async function patchLive(
+  ref: ObjectRef,
+  patchOf: (live: KubernetesObject) => readonly JsonPatchOperation[] | undefined,
+  { client, host, manager: fieldManager, signal }: RunContext,
+): Promise<void> {
+  const attempt = async (): Promise<void> => {
+    const live = await client.get(ref, { signal });
+    const patch = live === undefined ? undefined : patchOf(live);
+    if (patch !== undefined) await client.patch(ref, patch, { fieldManager, signal });
+  };
+  try {
+    await withRetries(attempt, { host, signal });
+  } catch (error) {
+    if (!ApiStatusError.isApiStatusError(error) || error.status.code !== 404) throw error;
+  }
+}
+
+/** Makes the set the owner of its predecessors' fields, so that the apply can remove those that are no longer wanted. */
+function takeOver(ref: ObjectRef, isMember: boolean, context: ApplyContext): Promise<void> {
+  const { manager, takesFrom } = context;
+  const patchOf = (live: KubernetesObject): readonly JsonPatchOperation[] | undefined => {
+    const owner = isMember ? undefined : ownerOf(live, manager);
+    return takeOverPatch(live, { manager, isMember, from: new Set([...takesFrom, ...(owner?.managers ?? [])]) });
+  };
+  return patchLive(ref, patchOf, context);
+}
+
+/** For custom kinds a new version may have fields that the old one did not declare. */
+async function moveVersions(
+  ref: ObjectRef,
+  { metadata }: KubernetesObject,
+  apiVersion: string,
+  context: ApplyContext,
+): Promise<void> {
+  if (builtInScope(ref) !== undefined) return;
+  const live = { apiVersion, kind: ref.kind, metadata };
+  if (managedFieldsOf(live).every((entry) => entry.apiVersion === apiVersion)) return;
+  await patchLive(ref, (current) => versionPatch(current, apiVersion), context);
+}
+
+async function recreate(
+  { target, live }: Extract<Change, { action: "recreate" }>,
+  context: ApplyContext,
+): Promise<KubernetesObject> {
+  const { client, signal } = context;
+  const { ref, body } = target;
+  // The pods of a StatefulSet stay, and its successor takes them over.
+  const propagationPolicy: PropagationPolicy = ref.kind === "StatefulSet" ? "Orphan" : "Foreground";
+  const { uid } = live.metadata;
+  await deleteObject(client, ref, uid, propagationPolicy, signal);
+  await waitUntilGone(ref, uid, context);
+  return apply(body, false, context);
+}
+
+/** Deletes the object with this uid. An object that has been recreated in the meantime is left alone. */
+export async function deleteObject(
+  client: KubeClient,
+  ref: ObjectRef,
+  uid: string | undefined,
+  propagationPolicy: PropagationPolicy,
+  signal?: AbortSignal,
+): Promise<"gone" | "held"> {
+  try {
+    const held = await client.delete(ref, { preconditions: { uid }, propagationPolicy, signal });
+    return held === undefined ? "gone" : "held";
+  } catch (error) {
+    if (!ApiStatusError.isApiStatusError(error)) throw error;
+    const { code, message = "" } = error.status;
+    if (code !== 404 && !(code === 409 && /UID in (?:the )?precondition/.test(message))) throw error;
+    return "gone";
+  }
+}

@@ -1,0 +1,87 @@
+import {
+  formatReference,
+  isJsonArray,
+  isJsonObject,
+  type KubernetesObject,
+  memberAt,
+  type ObjectRef,
+  referenceOf,
+} from "@slipway/objects";
+import { listContents } from "../live/contents.ts";
+import { podsUsing } from "../readiness/reasons.ts";
+import type { RunContext } from "./run-context.ts";
+
+/** In milliseconds: how often to look, when to explain what holds the object, and when to repeat the same explanation. */
+const intervals = { first: 100, longest: 2_000, explanation: 10_000, reminder: 50_000 } as const;
+
+/**
+ * Waits until the object with this uid is gone.
+ * @throws {Error} that says what holds the object, if the run times out or is interrupted first.
+ */
+export async function waitUntilGone(ref: ObjectRef, uid: string | undefined, context: RunContext): Promise<void> {
+  const { client, host, signal, emit } = context;
+  let explainedMs = host.now().getTime();
+  let last = { message: "", atMs: explainedMs };
+  for (let delayMs: number = intervals.first; ; delayMs = Math.min(delayMs * 1.5, intervals.longest)) {
+    const live = await client.get(ref, { signal });
+    if (live === undefined || live.metadata.uid !== uid) return;
+    if (context.remainingMs() === 0 || context.isStopping()) throw new Error(await explainHold(ref, live, context));
+    const atMs = host.now().getTime();
+    if (atMs - explainedMs >= intervals.explanation) {
+      explainedMs = atMs;
+      const message = await explainHold(ref, live, context);
+      if (message !== last.message || atMs - last.atMs >= intervals.reminder) {
+        last = { message, atMs };
+        emit({ type: "waiting", ref, message });
+      }
+    }
+    await host.sleep(delayMs, signal);
+  }
+}
+
+/** The conditions in which a namespace or definition reports what delays its deletion. */
+const holdConditions: ReadonlySet<unknown> = new Set([
+  "NamespaceContentRemaining",
+  "NamespaceDeletionContentFailure",
+  "NamespaceDeletionDiscoveryFailure",
+  "NamespaceFinalizersRemaining",
+  "Terminating",
+]);
+
+const knownFinalizers: ReadonlyMap<string, string> = new Map([
+  ["customresourcecleanup.apiextensions.k8s.io", "its objects to be deleted"],
+  ["finalizers.fluxcd.io", "Flux to remove what it has installed"],
+  ["foregroundDeletion", "its dependents to be deleted"],
+  ["kubernetes.io/pv-protection", "its claim to be deleted"],
+  ["kubernetes.io/pvc-protection", "the pods that use the claim"],
+  ["orphan", "the garbage collector to release its dependents"],
+  ["resources-finalizer.argocd.argoproj.io", "Argo CD to remove what it has installed"],
+  ["service.kubernetes.io/load-balancer-cleanup", "its load balancer to be removed"],
+]);
+
+async function explainHold(ref: ObjectRef, live: KubernetesObject, context: RunContext): Promise<string> {
+  const conditions = memberAt(live, "status", "conditions");
+  const reported = (isJsonArray(conditions) ? conditions.filter(isJsonObject) : [])
+    .filter(({ type, status }) => holdConditions.has(type) && status === "True")
+    .map(({ message, type }) => String(message || type));
+  const holders = await findHolders(ref, live, context).catch(() => []); // the details are optional
+  return [...reported, ...describeFinalizers(live), ...holders.slice(0, 3)].join("; ") || "is still being deleted";
+}
+
+async function findHolders(ref: ObjectRef, live: KubernetesObject, { client, signal }: RunContext): Promise<string[]> {
+  const nameOf = (object: KubernetesObject): string => formatReference(referenceOf(object));
+  if (ref.kind === "PersistentVolumeClaim") {
+    return (await podsUsing(live, client, { signal })).map((pod) => `${nameOf(pod)} uses it`);
+  }
+  const { objects } = await listContents(ref, { client, kinds: await client.kinds({ signal }), signal });
+  return objects.flatMap((object) => describeFinalizers(object).map((fact) => `${nameOf(object)}: ${fact}`));
+}
+
+function describeFinalizers({ metadata }: KubernetesObject): string[] {
+  return (metadata.finalizers ?? []).map((name) => {
+    const awaited = knownFinalizers.get(name);
+    return awaited === undefined
+      ? `finalizer ${name} has no running owner, or its controller has not finished`
+      : `finalizer ${name} is waiting for ${awaited}`;
+  });
+}

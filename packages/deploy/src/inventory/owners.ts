@@ -1,0 +1,203 @@
+import { isJsonObject, type KubernetesObject, memberAt } from "@slipway/objects";
+import { replaceField } from "../model/field-path.ts";
+import { managedFieldsOf } from "../model/managed-fields.ts";
+import { type DeploySet, fieldManagerOf, setOfManager } from "../model/set.ts";
+import { type RecordEntry, recordedUid } from "./record.ts";
+
+/**
+ * Whether a live object is a member of the set whose field manager is `manager`.
+ *
+ * @param entry what the record of the set says about an object of that name
+ */
+export function isMember(live: KubernetesObject, entry: RecordEntry | undefined, manager: string): boolean {
+  if (managedFieldsOf(live).some((each) => each.manager === manager)) return true;
+  // Others may have set every field since.
+  return entry?.uid === recordedUid(live) && otherSetOf(live, manager) === undefined;
+}
+
+/** Another set that applies the object. */
+export function otherSetOf(live: KubernetesObject, manager: string): DeploySet | undefined {
+  for (const entry of managedFieldsOf(live)) {
+    const set = entry.manager === manager ? undefined : setOfManager(entry.manager);
+    if (set !== undefined) return set;
+  }
+  return undefined;
+}
+
+/** A tool or another set that already manages an object and would reclaim it. */
+export interface Owner {
+  /** `helm (shop)` */
+  readonly name: string;
+  /** Its field managers, whose fields a take-over moves to the set. */
+  readonly managers: readonly string[];
+  /** What has to happen, and in which order. */
+  readonly advice: string;
+}
+
+interface Mark {
+  readonly tool: string;
+  /** A label or annotation by which the tool finds its objects. */
+  readonly label?: string;
+  readonly annotation?: string;
+  /** Others use the same label, so it only counts if one of `managers` is on the object. */
+  readonly needsManager?: true;
+  readonly managers: readonly string[];
+  readonly advice: string;
+}
+
+const argoAdvice =
+  "Annotate it with argocd.argoproj.io/sync-options: Prune=false and remove it from the Application, then take it over with --adopt.";
+
+/** The first match wins. Objects of Flux's helm-controller also carry the marks of helm. */
+const marks: readonly Mark[] = [
+  {
+    tool: "Flux",
+    label: "kustomize.toolkit.fluxcd.io/name",
+    managers: ["kustomize-controller"],
+    advice: "Suspend the Kustomization or remove the object from it, then take it over with --adopt.",
+  },
+  {
+    tool: "Flux",
+    label: "helm.toolkit.fluxcd.io/name",
+    managers: ["helm-controller"],
+    advice: "Suspend the HelmRelease or remove the object from its chart, then take it over with --adopt.",
+  },
+  {
+    tool: "Argo CD",
+    annotation: "argocd.argoproj.io/tracking-id",
+    managers: ["argocd-controller"],
+    advice: argoAdvice,
+  },
+  {
+    tool: "Argo CD",
+    label: "app.kubernetes.io/instance",
+    needsManager: true,
+    managers: ["argocd-controller"],
+    advice: argoAdvice,
+  },
+  {
+    tool: "helm",
+    annotation: "meta.helm.sh/release-name",
+    managers: ["helm"],
+    advice: "Take it over with slipway adopt or --adopt. That removes the release and keeps its objects.",
+  },
+  {
+    tool: "kapp",
+    label: "kapp.k14s.io/app",
+    managers: ["kapp-server", "kapp"],
+    advice:
+      "Annotate it with kapp.k14s.io/delete-strategy: orphan and deploy the app without it, then take it over with --adopt.",
+  },
+  {
+    tool: "cli-utils",
+    annotation: "config.k8s.io/owning-inventory",
+    managers: ["kubectl", "kpt"],
+    advice: "Remove it from the inventory, then take it over with --adopt.",
+  },
+  {
+    tool: "an ApplySet",
+    label: "applyset.kubernetes.io/part-of",
+    managers: ["kubectl"],
+    advice: "Remove it from the ApplySet, then take it over with --adopt.",
+  },
+];
+
+/** Returns the owner that would reclaim the object from the set whose field manager is `manager`. */
+export function ownerOf(live: KubernetesObject, manager: string): Owner | undefined {
+  const set = otherSetOf(live, manager);
+  if (set !== undefined) {
+    return {
+      name: `set ${set.namespace}/${set.name}`,
+      managers: [fieldManagerOf(set)],
+      advice: "Take it over with --adopt first. Then remove it from the input of that set, which will not delete it.",
+    };
+  }
+  const { annotations, labels } = live.metadata;
+  for (const { tool, label, annotation, needsManager, managers, advice } of marks) {
+    const name = label === undefined ? annotations?.[annotation ?? ""] : labels?.[label];
+    if (name === undefined) continue;
+    if (needsManager && !managedFieldsOf(live).some((entry) => managers.includes(entry.manager))) continue;
+    return {
+      name: name === "" ? tool : `${tool} (${name})`,
+      managers,
+      advice,
+    };
+  }
+  return unmarkedOwnerOf(live);
+}
+
+/** Terraform and Pulumi keep their state elsewhere, and controllers use owner references. */
+function unmarkedOwnerOf(live: KubernetesObject): Owner | undefined {
+  const advice = "Make it stop managing the object, then take it over with --adopt.";
+  const tool = managedFieldsOf(live).find(({ manager }) => /^(?:terraform|hashicorp|pulumi)/i.test(manager));
+  if (tool !== undefined) return { name: tool.manager, managers: [tool.manager], advice };
+  const controller = live.metadata.ownerReferences?.find((owner) => owner.controller === true);
+  return controller && { name: `${controller.kind}/${controller.name}`, managers: [], advice };
+}
+
+/** Annotations that protect an object from pruning. Some tools also accept them as labels. */
+const keepMarks: readonly {
+  readonly annotation: string;
+  readonly keeps: (value: string, isDeletion: boolean) => boolean;
+}[] = [
+  { annotation: "client.lifecycle.config.k8s.io/deletion", keeps: (value) => value === "detach" },
+  { annotation: "helm.sh/resource-policy", keeps: (value) => value.trim().toLowerCase() === "keep" },
+  { annotation: "kustomize.toolkit.fluxcd.io/prune", keeps: (value) => value.toLowerCase() === "disabled" },
+  { annotation: "kustomize.toolkit.fluxcd.io/reconcile", keeps: (value) => value.toLowerCase() === "disabled" },
+  { annotation: "kustomize.toolkit.fluxcd.io/ssa", keeps: (value) => value.toLowerCase() === "ignore" },
+  {
+    annotation: "argocd.argoproj.io/sync-options",
+    keeps: (value, isDeletion) => hasSyncOption(value, isDeletion, "false"),
+  },
+  { annotation: "cli-utils.sigs.k8s.io/on-remove", keeps: (value) => value === "keep" },
+  { annotation: "kapp.k14s.io/delete-strategy", keeps: (value) => value === "orphan" },
+];
+
+/** Returns the marker that protects an object from deletion, such as `helm.sh/resource-policy: keep`, if any. */
+export function keepMark({ metadata }: KubernetesObject, isDeletion: boolean): string | undefined {
+  for (const { annotation, keeps } of keepMarks) {
+    const value = metadata.annotations?.[annotation] ?? metadata.labels?.[annotation];
+    if (value !== undefined && keeps(value, isDeletion)) return `${annotation}: ${value}`;
+  }
+  return undefined;
+}
+
+/** Returns the marker that protects an existing object from changes, if any. */
+export function ignoreMark({ metadata }: KubernetesObject): string | undefined {
+  const annotations = metadata.annotations ?? {};
+  if (annotations["client.lifecycle.config.k8s.io/mutation"] === "ignore") {
+    return "client.lifecycle.config.k8s.io/mutation: ignore";
+  }
+  const ssa = annotations["kustomize.toolkit.fluxcd.io/ssa"] ?? "";
+  if (ssa.toLowerCase() === "ifnotpresent") return `kustomize.toolkit.fluxcd.io/ssa: ${ssa}`;
+  return annotations[NOOP] === undefined ? undefined : NOOP;
+}
+
+/** An object with this annotation is not even created. */
+export const NOOP = "kapp.k14s.io/noop";
+
+/** Whether the object is annotated so that Argo CD would ask before deleting it. */
+export function asksForConsent({ metadata }: KubernetesObject, isDeletion: boolean): boolean {
+  return hasSyncOption(metadata.annotations?.["argocd.argoproj.io/sync-options"] ?? "", isDeletion, "confirm");
+}
+
+function hasSyncOption(options: string, isDeletion: boolean, value: string): boolean {
+  return options.split(",").some((option) => option.trim() === `${isDeletion ? "Delete" : "Prune"}=${value}`);
+}
+
+const kappLabelPaths = [
+  ["spec", "selector"],
+  ["spec", "selector", "matchLabels"],
+  ["spec", "template", "metadata", "labels"],
+  ["spec", "jobTemplate", "spec", "template", "metadata", "labels"],
+];
+
+/** Keeps the labels that kapp once added to selectors and pod templates. Removing them would recreate or restart the workload. */
+export function withKappLabels(body: KubernetesObject, live: KubernetesObject): KubernetesObject {
+  return kappLabelPaths.reduce((object, path) => {
+    const kept = Object.entries(memberAt(live, ...path) ?? {}).filter(([key]) => key.startsWith("kapp.k14s.io/"));
+    const own = memberAt(object, ...path);
+    if (kept.length === 0 || !isJsonObject(own)) return object;
+    return replaceField(object, path, { ...Object.fromEntries(kept), ...own }) as KubernetesObject; // only labels differ
+  }, body);
+}

@@ -1,0 +1,213 @@
+import {
+  byCodeUnit,
+  formatGroupKind,
+  formatObjectKey,
+  isJsonArray,
+  isJsonObject,
+  isSecret,
+  type JsonValue,
+  type KubernetesObject,
+  type ObjectKey,
+  type ObjectRef,
+  parseJson,
+  SlipwayError,
+} from "@slipway/objects";
+import type { DeploySet } from "../model/set.ts";
+
+/** What a set has put into the cluster. */
+export interface RecordEntry {
+  readonly ref: ObjectRef;
+  /**
+   * The object that was applied; see {@link recordedUid}. `""` when a run was interrupted before it could be noted.
+   */
+  readonly uid: string;
+  readonly generation?: number | undefined;
+  /** Proves that another apply would change nothing; see `fingerprint.ts`. */
+  readonly fingerprint?: string | undefined;
+}
+
+export type SetRecord = ReadonlyMap<ObjectKey, RecordEntry>;
+
+/**
+ * Returns the uid to record. A Secret's uid is truncated: the fingerprint hashes the uid and the values, so anyone who
+ * could read both in the record could brute-force a short password.
+ */
+export function recordedUid(live: KubernetesObject): string {
+  const { uid = "" } = live.metadata;
+  return isSecret(live) ? uid.slice(0, 8) : uid;
+}
+
+const TOOLING = "applyset.kubernetes.io/tooling";
+const OURS = "slipway/";
+/** Finds the shards of a set, including those that an interrupted write has left behind. */
+export const SHARD_LABEL = "slipway/record-of";
+const FORMAT = "1";
+
+/** Bytes of entries that one ConfigMap holds; the server takes 1 MiB with everything else in it. */
+const SHARD_BYTES = 900_000;
+
+export function recordName({ name }: DeploySet): string {
+  return `slipway-${name}`;
+}
+
+/** Whether an object holds the record of a set, or a part of it. */
+export function isRecord({ apiVersion, kind, metadata }: KubernetesObject): boolean {
+  return apiVersion === "v1" && kind === "ConfigMap" && (metadata.annotations?.[TOOLING] ?? "").startsWith(OURS);
+}
+
+export function createRecord(entries: Iterable<RecordEntry>): SetRecord {
+  return new Map(Array.from(entries, (entry) => [formatObjectKey(entry.ref), entry]));
+}
+
+/**
+ * Encodes the record as ConfigMaps: first the shards, then the parent that lists them. Writing the parent last commits
+ * the record. It is a valid parent of an empty ApplySet (KEP-3659), so other tools leave it alone.
+ */
+export async function formatRecord(
+  set: DeploySet,
+  record: SetRecord,
+  version: string,
+): Promise<{ readonly parent: KubernetesObject; readonly shards: readonly KubernetesObject[] }> {
+  const lines = [...record].sort(([a], [b]) => byCodeUnit(a, b)).map(([, entry]) => formatEntry(entry));
+  const pages = paginate(lines);
+  const annotations = { [TOOLING]: `${OURS}v${version}` };
+  const shards =
+    pages.length < 2
+      ? []
+      : await Promise.all(
+          pages.map(async (page): Promise<KubernetesObject> => {
+            const name = `${recordName(set)}-${(await sha256(page))
+              .slice(0, 16)
+              .toLowerCase()
+              .replace(/[^a-z0-9]/g, "0")}`;
+            return {
+              apiVersion: "v1",
+              kind: "ConfigMap",
+              metadata: { name, namespace: set.namespace, annotations, labels: { [SHARD_LABEL]: set.name } },
+              data: { objects: page },
+            };
+          }),
+        );
+  const refs = [...record.values()].map(({ ref }) => ref);
+  const parent: KubernetesObject = {
+    apiVersion: "v1",
+    kind: "ConfigMap",
+    metadata: {
+      name: recordName(set),
+      namespace: set.namespace,
+      labels: { "applyset.kubernetes.io/id": await applySetId(set) },
+      annotations: {
+        ...annotations,
+        "applyset.kubernetes.io/contains-group-kinds": joinSorted(refs.map(formatGroupKind)),
+        "applyset.kubernetes.io/additional-namespaces": joinSorted(
+          refs.map(({ namespace }) => namespace).filter((namespace) => namespace !== "" && namespace !== set.namespace),
+        ),
+      },
+    },
+    data: {
+      format: FORMAT,
+      ...(shards.length === 0
+        ? { objects: pages[0] ?? "" }
+        : { shards: shards.map(({ metadata }) => metadata.name).join("\n") }),
+    },
+  };
+  return { parent, shards };
+}
+
+function joinSorted(texts: readonly string[]): string {
+  return [...new Set(texts)].sort(byCodeUnit).join(",");
+}
+
+/** @see KEP-3659, the identifier of an ApplySet */
+export async function applySetId(set: DeploySet): Promise<string> {
+  return `applyset-${await sha256(`${recordName(set)}.${set.namespace}.ConfigMap.`)}-v1`;
+}
+
+/** In base64url without padding. */
+export async function sha256(text: string): Promise<string> {
+  const digest = new Uint8Array(await crypto.subtle.digest("SHA-256", new TextEncoder().encode(text)));
+  return btoa(String.fromCharCode(...digest))
+    .replaceAll("+", "-")
+    .replaceAll("/", "_")
+    .replaceAll("=", "");
+}
+
+function paginate(lines: readonly string[]): readonly string[] {
+  const pages: string[] = [];
+  let page: string[] = [];
+  let size = 0;
+  for (const line of lines) {
+    const length = new TextEncoder().encode(line).length + 1;
+    if (size + length > SHARD_BYTES) {
+      pages.push(page.join(""));
+      page = [];
+      size = 0;
+    }
+    page.push(line);
+    size += length;
+  }
+  return [...pages, page.join("")];
+}
+
+/** One JSON list a line: names of RBAC objects may hold spaces, colons and any letter. */
+function formatEntry({ ref, uid, generation, fingerprint }: RecordEntry): string {
+  const { group, version, kind, namespace, name } = ref;
+  const proof = fingerprint === undefined ? [] : [generation ?? null, fingerprint];
+  return `${JSON.stringify([group, version, kind, namespace, name, uid, ...proof])}\n`;
+}
+
+/** The names of the ConfigMaps that hold the rest of a record; empty when `parent` holds it all. */
+export function shardNames(parent: KubernetesObject): readonly string[] {
+  const data = isJsonObject(parent.data) ? parent.data : {};
+  return typeof data.shards === "string" ? data.shards.split("\n").filter((name) => name !== "") : [];
+}
+
+/** @throws {SlipwayError} `INVALID_OBJECT` when a ConfigMap holds no entries of a format that is known. */
+export function parseRecord(configMaps: readonly KubernetesObject[]): SetRecord {
+  const entries = configMaps.flatMap((configMap) => {
+    const data = isJsonObject(configMap.data) ? configMap.data : {};
+    if (data.format !== undefined && data.format !== FORMAT) {
+      throw unreadable(configMap, `its format is ${JSON.stringify(data.format)}. Use a newer version of slipway.`);
+    }
+    const text = typeof data.objects === "string" ? data.objects : "";
+    return text
+      .split("\n")
+      .filter((line) => line !== "")
+      .map((line, index) => parseEntry(line) ?? unreadableLine(configMap, index));
+  });
+  return createRecord(entries);
+}
+
+function unreadableLine(configMap: KubernetesObject, index: number): never {
+  throw unreadable(
+    configMap,
+    `line ${index + 1} of data.objects is damaged. Restore the ConfigMap from a copy; or delete it, and the next ` +
+      "apply takes over what is there, but prunes nothing.",
+  );
+}
+
+function unreadable({ metadata }: KubernetesObject, fact: string): SlipwayError {
+  return new SlipwayError(`ConfigMap/${metadata.namespace}/${metadata.name}: the record of the set: ${fact}`, {
+    code: "INVALID_OBJECT",
+  });
+}
+
+function parseEntry(line: string): RecordEntry | undefined {
+  let value: JsonValue;
+  try {
+    value = parseJson(line);
+  } catch {
+    return undefined;
+  }
+  if (!isJsonArray(value)) return undefined;
+  const texts = value.slice(0, 6);
+  if (texts.length < 6 || !texts.every((text) => typeof text === "string")) return undefined;
+  const [group, version, kind, namespace, name, uid] = texts as [string, string, string, string, string, string];
+  const [generation, fingerprint] = value.slice(6);
+  return {
+    ref: { group, version, kind, namespace, name },
+    uid,
+    ...(typeof generation === "number" ? { generation } : {}),
+    ...(typeof fingerprint === "string" ? { fingerprint } : {}),
+  };
+}

@@ -1,0 +1,403 @@
+import {
+  type ApiResource,
+  type Compiled,
+  formatReference,
+  type KindWeight,
+  type KubeClient,
+  type ObjectKey,
+  type ObjectRef,
+  SlipwayError,
+  type Stage,
+} from "@slipway/objects";
+import { isMember } from "../inventory/owners.ts";
+import { applySetId } from "../inventory/record.ts";
+import { readRecord, type StoredRecord } from "../inventory/record-store.ts";
+import { definedVersions, readDefinition } from "../live/definitions.ts";
+import { patient } from "../live/retrying-client.ts";
+import { type Survey, survey } from "../live/survey.ts";
+import { CONCURRENCY, type DeployHost, deployHost, mapBounded } from "../live/timing.ts";
+import { hasStatusCode } from "../live/verdict.ts";
+import { type Change, isWrite, type Removal } from "../model/change.ts";
+import { type Conflict, type ConflictPolicy, defaultPolicy } from "../model/conflicts.ts";
+import { groupBy } from "../model/group-by.ts";
+import { masked } from "../model/secret-values.ts";
+import { checkSet, type DeploySet, fieldManagerOf } from "../model/set.ts";
+import { createTarget, isDefinition, isNamespace, type Target } from "../model/target.ts";
+import { type ExamineContext, examine } from "./examine.ts";
+import { findReleases, type HelmRelease } from "./helm-releases.ts";
+import { type Order, orderTargets } from "./order.ts";
+import { describeProblem, type Note, type Prepared, prepare } from "./prepare.ts";
+import { confirmRemovals, planRemovals } from "./prune.ts";
+import { readSubstitutions, type Substitution, substitute } from "./substitutions.ts";
+
+export interface PlanOptions {
+  readonly set: DeploySet;
+  /** Dry-run new objects too, so that the plan shows what the server would reject. @default true */
+  readonly checksCreations?: boolean | undefined;
+  /** Adopt objects that another tool manages. @default false */
+  readonly adopts?: boolean | undefined;
+  /** Field managers whose fields become the set's, besides those of kubectl apply. @default none */
+  readonly takesFrom?: readonly string[] | undefined;
+  /** Whether an object may be deleted and recreated to change an immutable field. @default never */
+  readonly mayRecreate?: ((ref: ObjectRef) => boolean) | undefined;
+  /** Whether a Namespace, a definition or a volume may be deleted. @default never */
+  readonly mayDelete?: ((ref: ObjectRef) => boolean) | undefined;
+  /** What to do about fields of other managers. @default they are left to autoscalers, and reported otherwise */
+  readonly policyOf?: ((conflict: Conflict, ref: ObjectRef) => ConflictPolicy | undefined) | undefined;
+  /** Delete everything when the input is empty. @default false */
+  readonly allowEmpty?: boolean | undefined;
+  /** The maximum fraction of the set that one run may delete. @default 0.5 */
+  readonly pruneLimit?: number | undefined;
+  /** Delete what is no longer in the input. @default true */
+  readonly prunes?: boolean | undefined;
+  /** Work on these objects of the input only. The others stay as they are, and nothing is deleted. @default all */
+  readonly selects?: ((target: Target) => boolean) | undefined;
+  /** Only adopt existing objects that are not yet in the set. Implies `adopts` and deletes nothing. @default false */
+  readonly onlyAdopts?: boolean | undefined;
+  /** Create the home namespace if it is missing. It joins the set only if it is created this way. @default false */
+  readonly createsNamespace?: boolean | undefined;
+  /**
+   * The name of the set is only a default, such as the name of a folder. An existing set of that name is then refused if it
+   * has nothing in common with the input, because it probably belongs to another project.
+   * @default false
+   */
+  readonly isNameImplicit?: boolean | undefined;
+  /** Label every object with `applyset.kubernetes.io/part-of`. Nothing is ever pruned by that label. @default false */
+  readonly applySetLabels?: boolean | undefined;
+  /** The maximum number of objects that are worked on at once. @default 16 */
+  readonly concurrency?: number | undefined;
+  /** Called when a request of {@link createPlan} is retried. */
+  readonly onWarning?: ((message: string) => void) | undefined;
+  /** Weights for kinds of the caller's own. */
+  readonly weights?: readonly KindWeight[] | undefined;
+  readonly host?: DeployHost | undefined;
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** What a run will do. The values of Secrets are masked, so a plan is safe to print or log. */
+export interface Plan {
+  readonly set: DeploySet;
+  /** In apply order. Each stage starts after the previous one finishes. */
+  readonly stages: readonly Stage<Change>[];
+  readonly removals: readonly Removal[];
+  /** Helm releases that will be removed because the set adopts their objects. */
+  readonly releases: readonly HelmRelease[];
+  readonly notes: readonly Note[];
+}
+
+/** A plan with everything that is needed to carry it out, including the values of Secrets. */
+export interface RunPlan extends Plan, Pick<Order, "uses" | "awaits"> {
+  readonly stored: StoredRecord;
+  readonly confirmRemovals: (removals: readonly Removal[]) => Promise<readonly Removal[]>;
+  /** Brings a change up to date if it copies values from other objects. Called once those are ready. */
+  readonly refresh: (change: Change) => Promise<Change>;
+}
+
+/**
+ * Compares the input with the cluster, without changing anything.
+ *
+ * @throws {SlipwayError} `INVALID_OBJECT` with everything that is wrong with the input.
+ */
+export async function createPlan(
+  compiled: readonly Compiled[],
+  client: KubeClient,
+  options: PlanOptions,
+): Promise<Plan> {
+  const { host = deployHost, onWarning } = options;
+  return maskPlan(await planRun(compiled, patient(client, { host, onWarning }), options));
+}
+
+export function maskPlan({ set, stages, removals, releases, notes }: Plan): Plan {
+  const shown = stages.map((stage) => ({ ...stage, items: stage.items.map(masked) }));
+  return { set, stages: shown, removals: removals.map(masked), releases, notes };
+}
+
+export async function planRun(
+  compiled: readonly Compiled[],
+  client: KubeClient,
+  options: PlanOptions,
+): Promise<RunPlan> {
+  const { set, signal, host = deployHost, concurrency = CONCURRENCY } = options;
+  const { selects, onlyAdopts = false, prunes = true } = options;
+  checkSet(set);
+  const kinds = await client.kinds({ signal });
+  const stored = await readRecord(client, set, { signal });
+  const { targets: given, notes } = await prepareInput(compiled, client, kinds, options);
+  if (options.isNameImplicit === true) refuseNamesake(given, stored, set);
+  const home = createHome(set);
+  const all =
+    options.createsNamespace === true && given.every(({ key }) => key !== home.key) ? [home, ...given] : given;
+  const substitutions = await readSubstitutions(all);
+  const order = orderTargets(all, substitutions, options.weights);
+
+  const desired = new Map(all.map(({ key, ref }) => [key, ref]));
+  const recorded = [...stored.record].filter(([key]) => !desired.has(key)).map(([, { ref }]) => ref);
+  const present = withoutDoomed(await survey([...desired.values(), ...recorded], client, kinds, signal), all);
+  const manager = fieldManagerOf(set);
+  const isForeign = ({ key }: Target): boolean => {
+    const live = present.live.get(key);
+    return live !== undefined && !isMember(live, stored.record.get(key), manager);
+  };
+  const targets = all.filter((target) => {
+    if (target === home) return !isForeign(home) && !onlyAdopts;
+    return (selects?.(target) ?? true) && (!onlyAdopts || isForeign(target));
+  });
+  const isLive = (key: ObjectKey): boolean =>
+    present.live.has(key) && !present.live.get(key)?.metadata.deletionTimestamp;
+  const context = createContext(targets, { ...options, client, kinds, host, isLive });
+  const state = { present, stored, substitutions };
+  const changes = await checkSuspects(await examineAll(targets, state, context, concurrency), context);
+  await refuseRepeatedItems(changes);
+  await refuseMissingNamespaces(changes, present, context);
+
+  const byKey = new Map(changes.map((change) => [change.target.key, change]));
+  const pruning = { ...options, manager, client, kinds, desired, isDeletion: false };
+  return {
+    ...order,
+    set,
+    stages: order.stages
+      .map((stage) => ({ ...stage, items: stage.items.flatMap(({ key }) => byKey.get(key) ?? []) }))
+      .filter(({ items }) => items.length > 0),
+    removals: prunes && !onlyAdopts && selects === undefined ? await planRemovals(stored.record, present, pruning) : [],
+    releases: await findReleases(changes, (key) => desired.has(key), client, { kinds, signal }),
+    notes: onlyAdopts ? [...notes, ...given.filter(({ key }) => !present.live.has(key)).map(noteAbsence)] : notes,
+    stored,
+    confirmRemovals: (removals) => confirmRemovals(removals, stored.record, pruning),
+    refresh: (change) => refresh(change, state, context),
+  };
+}
+
+function noteAbsence({ ref }: Target): Note {
+  return { object: formatReference(ref), text: "not found in the cluster, so there is nothing to adopt" };
+}
+
+function refuseNamesake(targets: readonly Target[], stored: StoredRecord, set: DeploySet): void {
+  const other = unrelatedMember(targets, stored);
+  if (other === undefined || targets.every(({ ref }) => isNamespace(ref))) return;
+  throw new SlipwayError(
+    `set ${set.name} already exists in namespace ${set.namespace} with entirely different objects, such as ` +
+      `${formatReference(other)}. To keep them, give this input its own set with --set <new-name>. ` +
+      `To replace them with this input, pass --set ${set.name}.`,
+    { code: "USAGE" },
+  );
+}
+
+/**
+ * Returns a member of the set if the set and the input share no objects other than namespaces. Such a set probably
+ * belongs to another project.
+ *
+ * @throws {SlipwayError} `INVALID_OBJECT` for invalid input.
+ */
+export async function findUnrelatedMember(
+  compiled: readonly Compiled[],
+  cluster: KubeClient,
+  { set, signal, host = deployHost }: Pick<PlanOptions, "set" | "signal" | "host">,
+): Promise<ObjectRef | undefined> {
+  const client = patient(cluster, { host });
+  const { targets } = await prepareInput(compiled, client, await client.kinds({ signal }), { set, signal });
+  return unrelatedMember(targets, await readRecord(client, set, { signal }));
+}
+
+function unrelatedMember(targets: readonly Target[], { record }: StoredRecord): ObjectRef | undefined {
+  if (targets.some(({ ref, key }) => !isNamespace(ref) && record.has(key))) return undefined;
+  return [...record.values()].find(({ ref, uid }) => !isNamespace(ref) && uid !== "")?.ref;
+}
+
+async function prepareInput(
+  compiled: readonly Compiled[],
+  client: KubeClient,
+  kinds: readonly ApiResource[],
+  { set, signal, applySetLabels }: PlanOptions,
+): Promise<Prepared> {
+  const labels = applySetLabels === true ? { "applyset.kubernetes.io/part-of": await applySetId(set) } : undefined;
+  const prepared = prepare(compiled, { set, kinds, labels });
+  const found = await mapBounded(prepared.statusKinds, CONCURRENCY, (kind) =>
+    readDefinition(kind, client, kinds, signal),
+  );
+  const definitions = found.filter((definition) => typeof definition !== "string");
+  return definitions.length === 0 ? prepared : prepare(compiled, { set, kinds, labels, definitions });
+}
+
+/** The run recreates a terminating namespace of the input, so whatever is still in it counts as absent. */
+function withoutDoomed({ live, unserved }: Survey, targets: readonly Target[]): Survey {
+  const ending = targets.filter(({ ref, key }) => isNamespace(ref) && live.get(key)?.metadata.deletionTimestamp);
+  const names = new Set(ending.map(({ ref }) => ref.name));
+  return { unserved, live: new Map([...live].filter(([, { metadata }]) => !names.has(metadata.namespace ?? ""))) };
+}
+
+interface State {
+  readonly present: Survey;
+  readonly stored: StoredRecord;
+  readonly substitutions: ReadonlyMap<Target, readonly Substitution[]>;
+}
+
+/** Definitions come first, because the server cannot check objects against one that is about to change. */
+async function examineAll(
+  targets: readonly Target[],
+  state: State,
+  context: ExamineContext,
+  concurrency: number,
+): Promise<readonly Change[]> {
+  const examineEach = (some: readonly Target[], known: ExamineContext): Promise<Change[]> =>
+    mapBounded(some, concurrency, (target) => examineTarget(target, state, known));
+  const definitions = await examineEach(
+    targets.filter(({ ref }) => isDefinition(ref)),
+    context,
+  );
+  const defined = definitions.filter(isWrite).flatMap(({ target }) => definedVersions(target.body));
+  return [
+    ...definitions,
+    ...(await examineEach(
+      targets.filter(({ ref }) => !isDefinition(ref)),
+      { ...context, defined },
+    )),
+  ];
+}
+
+/**
+ * An apply skips the dry run for new objects, but a typo should stop it before it starts. Objects that look wrong by the
+ * built-in schemas get the dry run after all. The server decides, because it may be newer than those schemas.
+ */
+async function checkSuspects(changes: readonly Change[], context: ExamineContext): Promise<readonly Change[]> {
+  const candidates = changes.filter(
+    (change) => change.action === "blocked" || (change.action === "create" && !change.after),
+  );
+  if (candidates.length === 0) return changes;
+  const { checkObjects } = await import("@slipway/objects/check");
+  const errors = checkObjects(candidates.map(({ target }) => target.body)).filter(
+    ({ severity }) => severity === "error",
+  );
+  const problems = groupBy(errors, ({ index }) => candidates[index]);
+  return mapBounded(changes, CONCURRENCY, async (change) => {
+    const facts = problems.get(change)?.map(({ field, fact }) => `${field}: ${fact}`);
+    if (facts === undefined || "remark" in change) return change;
+    const tried =
+      change.action === "create"
+        ? await examine(change.target, undefined, undefined, { ...context, checksCreations: true })
+        : change;
+    const isObscure = tried.action === "blocked" && tried.reason.startsWith("failed to create typed patch object");
+    return isObscure ? { ...tried, reason: facts.join(" ") } : tried;
+  });
+}
+
+async function examineTarget(target: Target, state: State, context: ExamineContext): Promise<Change> {
+  const live = state.present.live.get(target.key);
+  const filled = await substitute(target, state.substitutions.get(target) ?? [], context);
+  if (!("missing" in filled)) return examine(filled, live, state.stored.record.get(target.key), context);
+  const remark = `not checked by the server: it needs ${filled.missing}`;
+  if (live === undefined) return { action: "create", target, remark };
+  return { action: "change", target, live, differences: [], body: target.body, force: false, left: [], remark };
+}
+
+async function refresh(change: Change, state: State, planned: ExamineContext): Promise<Change> {
+  const [target, substitutions = []] = [...state.substitutions].find(([{ key }]) => key === change.target.key) ?? [];
+  if (target === undefined) return change;
+  const context = { ...planned, kinds: await planned.client.kinds({ signal: planned.signal }) };
+  const filled = await substitute(target, substitutions, context);
+  if ("missing" in filled) return { action: "blocked", target, reason: `${filled.missing} is not set`, conflicts: [] };
+  return examine(filled, state.present.live.get(target.key), state.stored.record.get(target.key), context);
+}
+
+function createHome({ namespace }: DeploySet): Target {
+  return createTarget({ apiVersion: "v1", kind: "Namespace", metadata: { name: namespace, annotations: {} } });
+}
+
+/**
+ * Checks new objects only; existing ones were checked by a dry run.
+ * @throws {SlipwayError} `INVALID_OBJECT`, listing all repeated items.
+ */
+async function refuseRepeatedItems(changes: readonly Change[]): Promise<void> {
+  const suspects = changes.filter(({ action }) => action === "create" || action === "blocked");
+  if (suspects.length === 0) return;
+  const { findRepeatedItems } = await import("./repeated-items.ts"); // it loads the schemas of all built-in kinds
+  const problems = suspects.flatMap(({ target }) =>
+    findRepeatedItems(target.body).map((problem) => describeProblem(target, target.ref, problem)),
+  );
+  if (problems.length > 0) throw new SlipwayError(problems.join("\n"), { code: "INVALID_OBJECT" });
+}
+
+/**
+ * A namespace that is in neither the cluster nor the input would fail all of its objects, and the record.
+ *
+ * @throws {SlipwayError} `INVALID_OBJECT`, listing the missing namespaces.
+ */
+async function refuseMissingNamespaces(
+  changes: readonly Change[],
+  { live }: Survey,
+  { client, signal, homeNamespace, newNamespaces }: ExamineContext,
+): Promise<void> {
+  const creations = changes.filter(({ action }) => action === "create");
+  if (creations.length === 0) return;
+  const inUse = new Set([...live.values()].map(({ metadata }) => metadata.namespace));
+  const wanted = new Set([homeNamespace, ...creations.map(({ target }) => target.ref.namespace)]);
+  const missing = await Promise.all(
+    [...wanted].map(async (name) => {
+      if (name === "" || inUse.has(name) || newNamespaces.has(name)) return [];
+      const ref = { group: "", version: "v1", kind: "Namespace", namespace: "", name };
+      // Without permission to read it, the apply will report the problem.
+      const isThere = await client.get(ref, { signal }).then((found) => found !== undefined, isForbidden);
+      return isThere ? [] : [name];
+    }),
+  );
+  const names = missing.flat().map((name) => `Namespace/${name}`);
+  if (names.length === 0) return;
+  throw new SlipwayError(
+    `${names.join(", ")}: ${names.length === 1 ? "is" : "are"} neither in the cluster nor in the input. ` +
+      "Add it to the input, or pass --create-namespace to create the set's own namespace.",
+    { code: "INVALID_OBJECT" },
+  );
+}
+
+function isForbidden(error: unknown): true {
+  if (hasStatusCode(error, 403)) return true;
+  throw error;
+}
+
+function createContext(
+  targets: readonly Target[],
+  options: PlanOptions & {
+    readonly client: KubeClient;
+    readonly kinds: readonly ApiResource[];
+    readonly host: DeployHost;
+    readonly isLive: (key: ObjectKey) => boolean;
+  },
+): ExamineContext {
+  const { set, client, kinds, host, signal, isLive, mayRecreate, policyOf } = options;
+  const isNew = ({ ref, key }: Target): boolean => isNamespace(ref) && !isLive(key);
+  return {
+    client,
+    host,
+    signal,
+    manager: fieldManagerOf(set),
+    homeNamespace: set.namespace,
+    kinds,
+    checksCreations: options.checksCreations ?? true,
+    adopts: options.adopts ?? options.onlyAdopts ?? false,
+    takesFrom: new Set(options.takesFrom),
+    mayRecreate: ({ ref }) => mayRecreate?.(ref) ?? false,
+    policyOf: (conflict, { ref }) => policyOf?.(conflict, ref) ?? defaultPolicy(conflict),
+    defined: [],
+    desired: new Set(targets.map(({ key }) => key)),
+    newNamespaces: new Set(targets.filter(isNew).map(({ ref }) => ref.name)),
+  };
+}
+
+/** Every change of a plan, in the order of applying. */
+export function changesOf(plan: Plan): readonly Change[] {
+  return plan.stages.flatMap(({ items }) => items);
+}
+
+/** What stops a run before it starts: one object that cannot be applied stops the whole set. */
+export function obstaclesOf(plan: Plan): readonly Change[] {
+  return changesOf(plan).filter(
+    (change) => change.action === "blocked" || (change.action === "recreate" && !change.consented),
+  );
+}
+
+/** Whether a run would change anything in the cluster. */
+export function isEmptyPlan(plan: Plan): boolean {
+  return (
+    changesOf(plan).every(({ action }) => action === "unchanged") &&
+    plan.removals.every(({ action }) => action === "keep")
+  );
+}

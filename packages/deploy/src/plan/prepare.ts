@@ -1,0 +1,355 @@
+import {
+  type ApiResource,
+  builtInScope,
+  type Compiled,
+  createScopes,
+  createValue,
+  type Duplicate,
+  DuplicateIdentitiesError,
+  definedScopes,
+  duplicates,
+  exportResources,
+  formatJson,
+  formatReference,
+  type GroupKind,
+  type GroupVersionKind,
+  getMember,
+  groupOf,
+  isJsonObject,
+  isSecret,
+  type JsonObject,
+  jsonEquals,
+  type KubernetesObject,
+  lastAppliedAnnotation,
+  maskSecretKey,
+  memberAt,
+  normalizeSecret,
+  openList,
+  parseApiVersion,
+  type Reference,
+  referenceOf,
+  resources,
+  type Scope,
+  SlipwayError,
+} from "@slipway/objects";
+import { isRecord } from "../inventory/record.ts";
+import { aggregatedApiVersion, type DefinedVersion, definedVersions, findVersion } from "../live/definitions.ts";
+import { replaceField } from "../model/field-path.ts";
+import { decodeBase64 } from "../model/secret-values.ts";
+import type { DeploySet } from "../model/set.ts";
+import { createTarget, formatOrigin, type Origin, originOf, type Target } from "../model/target.ts";
+
+/** A message for the user about something that was changed or omitted. */
+export interface Note {
+  /** `Deployment/shop/web`. */
+  readonly object: string;
+  readonly text: string;
+}
+
+export interface Prepared {
+  /** One for each object, in input order. */
+  readonly targets: readonly Target[];
+  readonly notes: readonly Note[];
+  /** Custom kinds whose status was dropped because their definition is unknown. It may be ordinary data. */
+  readonly statusKinds: readonly GroupKind[];
+}
+
+export interface PrepareOptions {
+  readonly set: DeploySet;
+  /** What the cluster serves; tells the scope of kinds that neither Kubernetes nor the input defines. */
+  readonly kinds: readonly ApiResource[];
+  /** Definitions that are in the cluster. Those in the input take precedence. @default none */
+  readonly definitions?: readonly JsonObject[] | undefined;
+  /** Added to the metadata of every object. @default none */
+  readonly labels?: Readonly<Record<string, string>> | undefined;
+}
+
+/**
+ * Prepares objects for sending: flattens Lists, fills in namespaces and drops server-managed fields.
+ *
+ * @throws {SlipwayError} `INVALID_OBJECT`, listing all problems in the input, one per line.
+ * @throws {DuplicateIdentitiesError} if different objects have the same identity.
+ */
+export function prepare(compiled: readonly Compiled[], options: PrepareOptions): Prepared {
+  const sources = readSources(compiled);
+  const objects = sources.map(({ object }) => object);
+  const scopeOf = createScopes([...definedScopes(objects), ...options.kinds.map(toScope)]);
+  const defined = [...objects, ...(options.definitions ?? [])].flatMap(definedVersions);
+  const aggregated = new Set(objects.flatMap((object) => aggregatedApiVersion(object) ?? []));
+  const context: Context = { ...options, scopeOf, defined, aggregated, notes: [], statusKinds: new Map() };
+  const problems: string[] = [];
+  const targets = new Map<string, Target>();
+  let hasClash = false;
+  for (const source of sources) {
+    try {
+      const body = prepareObject(source, context);
+      if (body === undefined) continue;
+      const target = createTarget(body, source.compiled);
+      const first = targets.get(target.key);
+      if (first === undefined) targets.set(target.key, target);
+      else if (jsonEquals(first.body, body)) note(context, body, "given twice with the same content, applied once");
+      else hasClash = true;
+    } catch (error) {
+      if (!(error instanceof InputProblem)) throw error;
+      problems.push(describeProblem(originOf(source.compiled), referenceOf(source.object), error.message));
+    }
+  }
+  if (problems.length > 0) throw new SlipwayError(problems.join("\n"), { code: "INVALID_OBJECT" });
+  if (hasClash) throw new DuplicateIdentitiesError(findClashes(sources, context));
+  return { targets: [...targets.values()], notes: context.notes, statusKinds: [...context.statusKinds.values()] };
+}
+
+interface Source {
+  readonly compiled: Compiled;
+  readonly object: JsonObject;
+}
+
+/** Every object of the input; items of lists are objects of their own, empty documents are dropped. */
+function readSources(compiled: readonly Compiled[]): Source[] {
+  const present = compiled.filter(({ value }) => value.exists() && value.toJSON() !== null);
+  return exportResources(resources(present)).flatMap(({ object }, index) => {
+    const source = present[index];
+    if (source === undefined) return [];
+    return openList(object)
+      .filter(isJsonObject)
+      .filter((item) => Object.keys(item).length > 0)
+      .map((item) => ({ compiled: source, object: item }));
+  });
+}
+
+interface Context extends PrepareOptions {
+  readonly scopeOf: (kind: GroupKind) => Scope | undefined;
+  readonly defined: readonly DefinedVersion[];
+  /** The apiVersions of the APIServices in the input. */
+  readonly aggregated: ReadonlySet<string>;
+  readonly statusKinds: Map<string, GroupKind>;
+  readonly notes: Note[];
+}
+
+class InputProblem extends Error {}
+
+/** `main.ts:3: Service/shop/web: ` and what is wrong with it. */
+export function describeProblem(origin: Origin, object: Reference, fact: string): string {
+  const where = formatOrigin(origin)?.concat(": ") ?? "";
+  const name = object.kind === "" && object.name === "" ? "an object" : formatReference(object);
+  return `${where}${name}: ${fact}`;
+}
+
+function note({ notes }: Context, object: JsonObject, text: string): void {
+  notes.push({ object: formatReference(referenceOf(object)), text });
+}
+
+/** `undefined` for an object that is not applied. */
+function prepareObject({ compiled, object }: Source, context: Context): KubernetesObject | undefined {
+  const identified = readIdentity(object);
+  if (getMember(identified.metadata.annotations ?? {}, "helm.sh/hook") !== undefined) {
+    note(context, identified, "skipped because it is a Helm hook");
+    return undefined;
+  }
+  if (isRecord(identified)) {
+    throw new InputProblem("is the record of a set. Remove it from the input; slipway maintains it.");
+  }
+  const placed = withNamespace(identified, compiled, context);
+  checkVersion(placed, context);
+  const cleaned = withLabels(dropPlaceholderBundle(dropServerFields(placed, context), context), context);
+  if (isSecret(cleaned)) checkSecretKeys(cleaned);
+  const body = withOwnField(normalizeSecret(dropAggregatedRules(cleaned)) as KubernetesObject); // only `data` changes
+  checkSize(body);
+  return body;
+}
+
+function readIdentity(object: JsonObject): KubernetesObject {
+  const { apiVersion, kind, metadata } = object;
+  for (const [name, value] of Object.entries({ apiVersion, kind })) {
+    if (typeof value !== "string" || value === "") throw new InputProblem(`${name} is missing`);
+  }
+  if (!isJsonObject(metadata)) throw new InputProblem("metadata is missing");
+  const { name = "", generateName = "" } = metadata;
+  if (name === "" && generateName !== "") {
+    throw new InputProblem(
+      "cannot use generateName with apply. Give the object a name, so that it can be found again.",
+    );
+  }
+  if (typeof name !== "string" || name === "") throw new InputProblem("metadata.name is missing");
+  return object as KubernetesObject; // checked above
+}
+
+function withNamespace(object: KubernetesObject, { transformer }: Compiled, context: Context): KubernetesObject {
+  const { namespace = "", ...metadata } = object.metadata;
+  const { group } = parseApiVersion(object.apiVersion);
+  const scope = context.scopeOf({ group, kind: object.kind });
+  // Discovery cannot tell the scope before the APIService exists, so the object is sent as it was written.
+  if (scope === undefined && context.aggregated.has(object.apiVersion)) return object;
+  if (scope === undefined) {
+    const where = group === "" ? "the core group" : `group ${group}`;
+    throw new InputProblem(
+      `the cluster has no kind ${object.kind} in ${where}, and the input does not define it. ` +
+        "Correct apiVersion and kind, or add the CustomResourceDefinition.",
+    );
+  }
+  if (scope === "Namespaced") {
+    return namespace === "" ? { ...object, metadata: { ...metadata, namespace: context.set.namespace } } : object;
+  }
+  if (namespace === "") return object;
+  // No note for programs, because charts set their namespace on every object.
+  if (transformer === "manifest")
+    note(context, object, `${object.kind} is cluster-scoped, so its namespace is ignored`);
+  return { ...object, metadata };
+}
+
+/** Server-managed metadata. In an apply, the server rejects some of these and treats others as preconditions. */
+const serverMetadata = [
+  "creationTimestamp",
+  "deletionTimestamp",
+  "generation",
+  "managedFields",
+  "resourceVersion",
+  "selfLink",
+  "uid",
+] as const;
+
+function dropServerFields(object: KubernetesObject, context: Context): KubernetesObject {
+  const dropped: string[] = [];
+  const metadata: Record<string, unknown> = { ...object.metadata };
+  for (const name of serverMetadata) {
+    if (metadata[name] === undefined) continue;
+    if (metadata[name] !== null) dropped.push(`metadata.${name}`);
+    delete metadata[name];
+  }
+  const { annotations } = object.metadata;
+  if (annotations?.[lastAppliedAnnotation] !== undefined) {
+    const { [lastAppliedAnnotation]: _, ...rest } = annotations;
+    metadata.annotations = rest;
+    dropped.push(`the annotation ${lastAppliedAnnotation}`);
+  }
+  const cleaned = { ...object, metadata: metadata as KubernetesObject["metadata"] };
+  if (object.status === undefined || isStatusData(object, context)) {
+    if (dropped.length > 0) note(context, object, `left out: ${dropped.join(", ")}`);
+    return cleaned;
+  }
+  const { status: _, ...rest } = cleaned as KubernetesObject;
+  if (!isEmpty(object.status)) dropped.push("status");
+  if (dropped.length > 0) note(context, object, `left out: ${dropped.join(", ")}`);
+  return rest as KubernetesObject; // without its status it is the same object
+}
+
+function isEmpty(value: unknown): boolean {
+  return value === null || (isJsonObject(value) && Object.keys(value).length === 0);
+}
+
+function groupKindOf({ apiVersion, kind }: KubernetesObject): string {
+  return `${groupOf(apiVersion)}/${kind}`;
+}
+
+function gvkOf({ apiVersion, kind }: KubernetesObject): GroupVersionKind {
+  return { ...parseApiVersion(apiVersion), kind };
+}
+
+/** The status of a custom kind without the status subresource is an ordinary field. */
+function isStatusData(object: KubernetesObject, { defined, statusKinds }: Context): boolean {
+  const kind = gvkOf(object);
+  const version = findVersion(defined, kind);
+  if (version === undefined && builtInScope(kind) === undefined) statusKinds.set(groupKindOf(object), kind);
+  return version?.hasStatusSubresource === false;
+}
+
+function checkVersion(object: KubernetesObject, { kinds, defined, aggregated }: Context): void {
+  const wanted = gvkOf(object);
+  if (findVersion(kinds, wanted) ?? findVersion(defined, wanted) ?? aggregated.has(object.apiVersion)) return;
+  const others = [...kinds, ...defined].filter(({ group, kind }) => group === wanted.group && kind === wanted.kind);
+  const versions = [...new Set(others.map(({ version }) => version))];
+  const remedy = versions.length === 0 ? "" : ` Use version ${versions.join(" or ")}.`;
+  throw new InputProblem(`the cluster does not serve ${object.kind} in ${object.apiVersion}.${remedy}`);
+}
+
+function withLabels(object: KubernetesObject, { labels }: Context): KubernetesObject {
+  if (labels === undefined) return object;
+  return { ...object, metadata: { ...object.metadata, labels: { ...object.metadata.labels, ...labels } } };
+}
+
+/** Generators write a placeholder such as `Cg==` for an injector to replace. With it the definition is never established. */
+function dropPlaceholderBundle(object: KubernetesObject, context: Context): KubernetesObject {
+  const path = ["spec", "conversion", "webhook", "clientConfig", "caBundle"];
+  const bundle = object.kind === "CustomResourceDefinition" ? memberAt(object, ...path) : undefined;
+  if (typeof bundle !== "string" || decodeBase64(bundle).includes("-----BEGIN")) return object;
+  note(context, object, `left out: ${path.join(".")}, which is not a certificate`);
+  return replaceField(object, path, undefined) as KubernetesObject; // its identity is untouched
+}
+
+/** The rules of an aggregated ClusterRole belong to its controller, which would conflict with every apply. */
+function dropAggregatedRules(object: KubernetesObject): KubernetesObject {
+  if (groupKindOf(object) !== "rbac.authorization.k8s.io/ClusterRole" || object.aggregationRule === undefined) {
+    return object;
+  }
+  const { rules: _, ...rest } = object;
+  return rest as KubernetesObject; // without its rules it is the same object
+}
+
+/**
+ * A bare ServiceAccount or Namespace sets no fields, so the server would record no manager and ownership would be
+ * unknown. Adding an empty map gives it a field.
+ */
+function withOwnField(object: KubernetesObject): KubernetesObject {
+  const { apiVersion: _a, kind: _k, metadata, ...rest } = object;
+  const { name: _n, namespace: _s, ...own } = metadata;
+  if (Object.keys(rest).length > 0 || Object.keys(own).length > 0) return object;
+  return { ...object, metadata: { ...metadata, annotations: {} } };
+}
+
+/** The server would quote an invalid key in its refusal, and the key may contain the value. */
+function checkSecretKeys(secret: JsonObject): void {
+  for (const member of ["data", "stringData"]) {
+    const data = secret[member];
+    const invalid = isJsonObject(data) ? Object.keys(data).find((key) => maskSecretKey(key) !== key) : undefined;
+    if (invalid === undefined) continue;
+    throw new InputProblem(
+      `${member}["${maskSecretKey(invalid)}"]: a key may contain only letters, digits, '-', '_' and '.'. ` +
+        "In YAML, put a colon and a space between a key and its value.",
+    );
+  }
+}
+
+/** In bytes, as Kubernetes and etcd bound them. */
+const limits = { data: 1_048_576, annotations: 262_144, object: 1_572_864 } as const;
+
+function checkSize(object: KubernetesObject): void {
+  const check = (what: string, size: number, limit: number): void => {
+    if (size > limit) throw new InputProblem(`${what} takes ${size} bytes, and at most ${limit} can be stored`);
+  };
+  const annotations = Object.entries(object.metadata.annotations ?? {});
+  check(
+    "metadata.annotations",
+    annotations.reduce((sum, [key, value]) => sum + bytes(key) + bytes(value), 0),
+    limits.annotations,
+  );
+  if (object.kind === "ConfigMap" || isSecret(object)) {
+    const [plain, encoded] = isSecret(object) ? [{}, object.data] : [object.data, object.binaryData];
+    const sizes = [
+      ...Object.values(plain ?? {}).map(bytes),
+      ...Object.values(encoded ?? {}).map((text) => decodeBase64(text).length),
+    ];
+    check(
+      "data",
+      sizes.reduce((sum, size) => sum + size, 0),
+      limits.data,
+    );
+  }
+  check("the object", bytes(formatJson(object)), limits.object);
+}
+
+function bytes(text: unknown): number {
+  if (typeof text !== "string") return 0;
+  return /[\x80-\uffff]/.test(text) ? new TextEncoder().encode(text).length : text.length;
+}
+
+function toScope({ group, kind, namespaced }: ApiResource): GroupKind & { readonly scope: Scope } {
+  return { group, kind, scope: namespaced ? "Namespaced" : "Cluster" };
+}
+
+function findClashes(sources: readonly Source[], { set, scopeOf }: Context): readonly Duplicate[] {
+  const compiled = sources.map((source) => ({ ...source.compiled, value: createValue(source.object) }));
+  return duplicates(compiled, {
+    defaultNamespace: set.namespace,
+    isClusterWide: (kind) => scopeOf(kind) === "Cluster",
+  });
+}

@@ -1,0 +1,42 @@
+import { runAsLeader } from "@slipway/controller";
+import { expect, test } from "vitest";
+import { startTestCluster } from "../../packages/apiserver/src/testing/testing.ts";
+
+test("a leader that is cut off stops before another starts; one that leaves hands over at once", async () => {
+  await using cluster = await startTestCluster();
+  const log: string[] = [];
+  const cutOff = new Set<string>();
+  const pass = async (seconds: number): Promise<string[]> => {
+    for (let second = 0; second < seconds; second++) {
+      cluster.clock.advance(1000);
+      await new Promise((resolve) => setTimeout(resolve, 0));
+    }
+    return log.splice(0);
+  };
+  const candidate = (identity: string) => {
+    const start = () => {
+      log.push(`${identity} starts`);
+      return { [Symbol.asyncDispose]: async () => void log.push(`${identity} stops`) };
+    };
+    return runAsLeader(start, {
+      identity,
+      lease: { namespace: "default", name: "work" },
+      host: { ...cluster.clock, logError: () => {} },
+      client: {
+        ...cluster.client,
+        get: (ref) => (cutOff.has(identity) ? Promise.reject(new Error("down")) : cluster.client.get(ref)),
+      },
+    });
+  };
+  await using _a = candidate("a");
+  await expect.poll(() => log).toEqual(["a starts"]);
+  const b = candidate("b");
+  expect(await pass(30)).toEqual(["a starts"]);
+  cutOff.add("a");
+  expect(await pass(11)).toEqual(["a stops"]);
+  expect(await pass(10)).toEqual(["b starts"]);
+  cutOff.clear();
+  expect(await pass(30)).toEqual([]);
+  await b[Symbol.asyncDispose]();
+  expect(await pass(3)).toEqual(["b stops", "a starts"]);
+});
