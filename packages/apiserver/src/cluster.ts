@@ -35,16 +35,23 @@ import { type ApiServer, type ApiServerOptions, createApiServer } from "./generi
 import { internalPrefix } from "./generic/storage/keys.ts";
 import { createLock } from "./generic/storage/lock.ts";
 import type { ObjectStorage } from "./generic/storage/storage.ts";
-import { certificateAdmission } from "./kubernetes/admission/certificates.ts";
-import { classDefaults } from "./kubernetes/admission/default-classes.ts";
+import { certificateApproval } from "./kubernetes/admission/certificate-approval.ts";
+import { certificateSigning } from "./kubernetes/admission/certificate-signing.ts";
+import { certificateSubjectRestriction } from "./kubernetes/admission/certificate-subject-restriction.ts";
+import { defaultIngressClass } from "./kubernetes/admission/default-ingress-class.ts";
+import { defaultStorageClass } from "./kubernetes/admission/default-storage-class.ts";
+import { defaultTolerationSeconds } from "./kubernetes/admission/default-toleration-seconds.ts";
 import { deviceAdminAccess } from "./kubernetes/admission/device-admin-access.ts";
 import { limitRanges } from "./kubernetes/admission/limit-ranger.ts";
+import { persistentVolumeClaimResize } from "./kubernetes/admission/persistent-volume-claim-resize.ts";
 import { podSecurity } from "./kubernetes/admission/pod-security.ts";
+import { podPriority } from "./kubernetes/admission/priority.ts";
 import { resourceQuotas } from "./kubernetes/admission/resource-quota.ts";
+import { runtimeClass } from "./kubernetes/admission/runtime-class.ts";
 import { podAccounts } from "./kubernetes/admission/service-account.ts";
 import { serviceAddresses } from "./kubernetes/admission/service-allocator.ts";
 import { withUniqueAddresses } from "./kubernetes/admission/service-allocator-lock.ts";
-import { storageProtection } from "./kubernetes/admission/storage-protection.ts";
+import { storageProtection } from "./kubernetes/admission/storage-object-in-use-protection.ts";
 import {
   type ClusterRoleControllerOptions,
   runClusterRoleController,
@@ -59,7 +66,7 @@ import { storedRoles } from "./kubernetes/rbac/stored-roles.ts";
 import { builtInKinds } from "./kubernetes/registry/built-in-kinds.ts";
 import { reviewKinds } from "./kubernetes/registry/reviews.ts";
 import { type TokenRequestOptions, tokenSubresource } from "./kubernetes/registry/token-requests.ts";
-import { withoutNamespaceFinalizer } from "./kubernetes/validation/config-rules.ts";
+import { withoutNamespaceFinalizer } from "./kubernetes/validation/core/namespace.ts";
 
 export interface ClusterOptions {
   readonly storage: ObjectStorage;
@@ -192,9 +199,16 @@ export function startCluster(options: ClusterOptions): Cluster {
       podSecurity({ client: own, findNamespace: (_caller, name) => findNamespace(name) }),
       podAccounts({ get: own.get, nameSuffix: host.nameSuffix }),
       ...(garbageCollection ? [storageProtection] : []),
-      classDefaults(own),
+      podPriority(own),
+      defaultTolerationSeconds,
+      runtimeClass(own),
+      defaultStorageClass(own),
+      defaultIngressClass(own),
+      persistentVolumeClaimResize(own),
       deviceAdminAccess((name) => findNamespace(name)),
-      certificateAdmission(authorize),
+      certificateSubjectRestriction,
+      certificateApproval(authorize),
+      certificateSigning(authorize),
       keepGivenKinds(given, kindsOf),
       ...(options.admission ?? []),
       ...declaredAdmission({ client: own, signal: stop.signal, host, surroundings, authorize, callWebhook }),

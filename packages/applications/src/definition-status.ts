@@ -1,10 +1,8 @@
 import type { ServerHost } from "@slipway/apiserver/generic";
 import {
   ApiStatusError,
+  conditionOf,
   formatTime,
-  getMember,
-  isJsonArray,
-  isJsonObject,
   type JsonObject,
   type KubeClient,
   type KubernetesObject,
@@ -27,7 +25,7 @@ export async function reportStatus(
   { client, host, signal, sent }: Reporter,
 ): Promise<void> {
   const { name = "" } = object.metadata;
-  const before = conditionOf(object);
+  const before = conditionOf(object, accepted);
   const isRight = problems.length === 0;
   const status = isRight ? "True" : "False";
   const message = isRight ? ["the kind is served", ...warnings].join("; ") : problems.join("; ");
@@ -51,13 +49,8 @@ export async function reportStatus(
 
 const accepted = "Accepted";
 
-function conditionOf({ status }: KubernetesObject): JsonObject | undefined {
-  const conditions = isJsonObject(status) ? getMember(status, "conditions") : undefined;
-  return isJsonArray(conditions) ? conditions.filter(isJsonObject).find(({ type }) => type === accepted) : undefined;
-}
-
 export function isAccepted(object: KubernetesObject): boolean {
-  return conditionOf(object)?.status === "True";
+  return conditionOf(object, accepted)?.status === "True";
 }
 
 function eventAbout(object: KubernetesObject, message: string, time: string, suffix: string): KubernetesObject {

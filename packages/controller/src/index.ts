@@ -1,5 +1,5 @@
 export { CachedClient, type EventDetails, hasReason, isNotServed, refOf } from "./cached-client.ts";
-export { type Condition, conditionOf, isTrue, withCondition } from "./conditions.ts";
+export { isTrue } from "./conditions.ts";
 export { type ControllerHost, hostWithTimers } from "./controller-host.ts";
 export { type LeaderElectionOptions, runAsLeader } from "./leader-election.ts";
 export { claimObjects, controlledBy, controllerOf, isControlledBy, owns, without } from "./owners.ts";

@@ -92,12 +92,14 @@ export { explainWeight, sort, Weight, weightOf } from "./manifests/weights.ts";
 export { Budget, type Payer } from "./meta/budget.ts";
 export type { Condition, ConditionStatus } from "./meta/condition.ts";
 export {
+  conditionOf,
   conditionsEqual,
   findCondition,
   hasCondition,
   removeCondition,
   setCondition,
   setConditions,
+  withCondition,
 } from "./meta/condition.ts";
 export type { SlipwayErrorCode } from "./meta/errors.ts";
 export { ApiStatusError, SlipwayError } from "./meta/errors.ts";

@@ -1,7 +1,8 @@
 import type { CachedClient, Controller } from "@slipway/controller";
-import { type Condition, conditionOf, withCondition } from "@slipway/controller";
 import { autoscalers } from "@slipway/controller/kinds";
 import {
+  type Condition,
+  conditionOf,
   formatTime,
   type JsonObject,
   type KubernetesObject,
@@ -10,6 +11,7 @@ import {
   objectsAt,
   parseApiVersion,
   textAt,
+  withCondition,
 } from "@slipway/objects";
 
 const component = "horizontal-pod-autoscaler";

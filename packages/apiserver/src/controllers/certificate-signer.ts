@@ -1,8 +1,17 @@
 import type { Controller } from "@slipway/controller";
-import { isTrue, withCondition } from "@slipway/controller";
+import { isTrue } from "@slipway/controller";
 import { certificateRequests } from "@slipway/controller/kinds";
-import type { JsonObject, KubernetesObject } from "@slipway/objects";
-import { formatTime, numberAt, objectAt, objectsAt, textAt, textsAt } from "@slipway/objects";
+import {
+  formatTime,
+  type JsonObject,
+  type KubernetesObject,
+  numberAt,
+  objectAt,
+  objectsAt,
+  textAt,
+  textsAt,
+  withCondition,
+} from "@slipway/objects";
 
 /** Returns a client certificate for a PKCS #10 request, both as PEM. Throws with the reason if the request is unacceptable. */
 export type SignRequest = (request: string, validity: { readonly notBefore: Date; readonly notAfter: Date }) => string;

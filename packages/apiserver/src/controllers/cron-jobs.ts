@@ -3,7 +3,7 @@ import { type CachedClient, controlledBy, hasReason, isControlledBy, isTrue, own
 import { cronJobs, jobs } from "@slipway/controller/kinds";
 import type { JsonObject, KubernetesObject } from "@slipway/objects";
 import { formatTime, numberAt, objectAt, objectsAt, textAt, valueAt } from "@slipway/objects";
-import { isDue, minuteMs } from "./cron-times.ts";
+import { isDue, minuteMs, parseSchedule } from "../kubernetes/validation/batch/cron-schedule.ts";
 import { isFinished } from "./jobs.ts";
 import { createdAt } from "./pods.ts";
 
@@ -65,6 +65,8 @@ async function tellOfUnexpected(
 
 /** Returns the most recent scheduled time that has not been handled yet. */
 function dueTime(cronJob: KubernetesObject, now: Date): Date | undefined {
+  const schedule = parseSchedule(textAt(cronJob, "spec", "schedule"));
+  if (typeof schedule === "string") return undefined;
   const seen = Math.max(createdAt(cronJob), Date.parse(textAt(cronJob, "status", "lastScheduleTime")) || 0);
   const deadline = numberAt(cronJob, "spec", "startingDeadlineSeconds");
   const earliest = Math.max(seen, deadline === undefined ? 0 : now.getTime() - deadline * 1000);
@@ -73,7 +75,7 @@ function dueTime(cronJob: KubernetesObject, now: Date): Date | undefined {
   for (let missed = 0; missed < mostMissed; missed++) {
     const time = minute - missed * minuteMs;
     if (time <= earliest) return undefined;
-    if (isDue(textAt(cronJob, "spec", "schedule"), new Date(time), zone)) return new Date(time);
+    if (isDue(schedule, new Date(time), zone)) return new Date(time);
   }
   return undefined;
 }

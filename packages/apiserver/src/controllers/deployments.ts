@@ -2,7 +2,6 @@ import {
   type CachedClient,
   type Controller,
   claimObjects,
-  conditionOf,
   controlledBy,
   controllerOf,
   hasReason,
@@ -11,6 +10,7 @@ import {
 } from "@slipway/controller";
 import { deployments, pods, replicaSets } from "@slipway/controller/kinds";
 import {
+  conditionOf,
   formatTime,
   isJsonObject,
   type JsonObject,

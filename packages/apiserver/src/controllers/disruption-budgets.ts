@@ -1,5 +1,5 @@
 import type { CachedClient } from "@slipway/controller";
-import { type Controller, controllerOf, keyOf, withCondition } from "@slipway/controller";
+import { type Controller, controllerOf, keyOf } from "@slipway/controller";
 import {
   deployments,
   disruptionBudgets,
@@ -19,6 +19,7 @@ import {
   textAt,
   textMapAt,
   valueAt,
+  withCondition,
 } from "@slipway/objects";
 import { isOver, isReady } from "./pods.ts";
 import { replicasOf, shareOf } from "./rollout.ts";

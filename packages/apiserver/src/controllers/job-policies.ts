@@ -1,6 +1,12 @@
-import { conditionOf } from "@slipway/controller";
-import type { JsonObject, KubernetesObject } from "@slipway/objects";
-import { listAt, numberAt, objectsAt, textAt } from "@slipway/objects";
+import {
+  conditionOf,
+  type JsonObject,
+  type KubernetesObject,
+  listAt,
+  numberAt,
+  objectsAt,
+  textAt,
+} from "@slipway/objects";
 import { IndexSet } from "./indexes.ts";
 import { isActive } from "./pods.ts";
 

@@ -1,8 +1,18 @@
 import type { CachedClient, Controller } from "@slipway/controller";
-import { claimObjects, controllerOf, isControlledBy, isTrue, withCondition } from "@slipway/controller";
+import { claimObjects, controllerOf, isControlledBy, isTrue } from "@slipway/controller";
 import { jobs, pods } from "@slipway/controller/kinds";
-import type { JsonObject, KubernetesObject } from "@slipway/objects";
-import { formatTime, numberAt, objectAt, objectsAt, textAt, textsAt, valueAt } from "@slipway/objects";
+import {
+  formatTime,
+  type JsonObject,
+  type KubernetesObject,
+  numberAt,
+  objectAt,
+  objectsAt,
+  textAt,
+  textsAt,
+  valueAt,
+  withCondition,
+} from "@slipway/objects";
 import { IndexSet } from "./indexes.ts";
 import {
   backOffEnd,

@@ -1,7 +1,6 @@
-import { conditionOf, isTrue } from "@slipway/controller";
+import { isTrue } from "@slipway/controller";
 import { nodes, pods } from "@slipway/controller/kinds";
-import type { JsonObject, KubernetesObject, ObjectRef } from "@slipway/objects";
-import { objectsAt } from "@slipway/objects";
+import { conditionOf, type JsonObject, type KubernetesObject, type ObjectRef, objectsAt } from "@slipway/objects";
 import { expect, test } from "vitest";
 import { failureAnnotation } from "../simulator/pod.ts";
 import { startTestCluster } from "../testing/testing.ts";

@@ -1,8 +1,20 @@
 import type { CachedClient } from "@slipway/controller";
-import { type Controller, conditionOf, isTrue, keyOf, withCondition } from "@slipway/controller";
+import { type Controller, isTrue, keyOf } from "@slipway/controller";
 import { leases, nodes, pods } from "@slipway/controller/kinds";
-import type { JsonObject, JsonPatchOperation, KubernetesObject } from "@slipway/objects";
-import { formatTime, jsonEquals, numberAt, objectAt, objectsAt, textAt, valueAt } from "@slipway/objects";
+import {
+  conditionOf,
+  formatTime,
+  type JsonObject,
+  type JsonPatchOperation,
+  jsonEquals,
+  type KubernetesObject,
+  numberAt,
+  objectAt,
+  objectsAt,
+  textAt,
+  valueAt,
+  withCondition,
+} from "@slipway/objects";
 import { isOver } from "./pods.ts";
 import { tolerationOf } from "./taints.ts";
 

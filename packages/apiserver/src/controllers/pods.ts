@@ -1,7 +1,6 @@
 import type { CachedClient } from "@slipway/controller";
-import { conditionOf, controlledBy, isTrue } from "@slipway/controller";
-import type { JsonObject, KubernetesObject } from "@slipway/objects";
-import { objectAt, textAt } from "@slipway/objects";
+import { controlledBy, isTrue } from "@slipway/controller";
+import { conditionOf, type JsonObject, type KubernetesObject, objectAt, textAt } from "@slipway/objects";
 
 /** Whether a pod is neither terminated nor being deleted. */
 export function isActive(pod: KubernetesObject): boolean {

@@ -1,7 +1,8 @@
 import type { CachedClient, Controller } from "@slipway/controller";
-import { claimObjects, conditionOf, owns } from "@slipway/controller";
+import { claimObjects, owns } from "@slipway/controller";
 import { pods, replicaSets, replicationControllers } from "@slipway/controller/kinds";
 import {
+  conditionOf,
   formatTime,
   type GroupVersionKind,
   type JsonObject,

@@ -1,6 +1,14 @@
-import { conditionOf } from "@slipway/controller";
-import type { JsonObject, JsonValue, KubernetesObject } from "@slipway/objects";
-import { numberAt, objectAt, objectsAt, textAt, valueAt } from "@slipway/objects";
+import {
+  conditionOf,
+  type JsonObject,
+  type JsonValue,
+  type KubernetesObject,
+  numberAt,
+  objectAt,
+  objectsAt,
+  textAt,
+  valueAt,
+} from "@slipway/objects";
 import { createdAt } from "./pods.ts";
 
 /** Pure functions that compute the replica counts and status of a Deployment's rollout. */

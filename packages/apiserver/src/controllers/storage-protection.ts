@@ -2,7 +2,7 @@ import type { CachedClient, Controller } from "@slipway/controller";
 import { persistentVolumeClaims, persistentVolumes, pods, volumeAttributesClasses } from "@slipway/controller/kinds";
 import type { GroupVersionKind, KubernetesObject, NamespacedName } from "@slipway/objects";
 import { objectsAt, textAt } from "@slipway/objects";
-import { protections } from "../kubernetes/admission/storage-protection.ts";
+import { protections } from "../kubernetes/admission/storage-object-in-use-protection.ts";
 
 interface Protection {
   readonly kind: GroupVersionKind;

@@ -1,5 +1,4 @@
-import { conditionOf } from "@slipway/controller";
-import { byCodeUnit, type KubernetesObject, textAt } from "@slipway/objects";
+import { byCodeUnit, conditionOf, type KubernetesObject, textAt } from "@slipway/objects";
 
 const annotation = "endpoints.kubernetes.io/last-change-trigger-time";
 

@@ -1,8 +1,10 @@
 import type { Controller } from "@slipway/controller";
-import { type Condition, isTrue, withCondition } from "@slipway/controller";
+import { isTrue } from "@slipway/controller";
 import { helmReleases, namespaces } from "@slipway/controller/kinds";
 import {
   ApiStatusError,
+  type Condition,
+  conditionOf,
   formatJson,
   formatTime,
   type JsonObject,
@@ -13,6 +15,7 @@ import {
   objectsAt,
   textAt,
   valueAt,
+  withCondition,
 } from "@slipway/objects";
 import { bringIn, fluxInventory, originOf, type SimulatedChart, takeAway } from "./charts.ts";
 import { failureAnnotation } from "./pod.ts";
@@ -63,7 +66,7 @@ export const simulatedReleases = (chart: SimulatedChart = () => undefined): Cont
       await cluster.writeStatus(release, waitingStatus(release, missing, formatTime(now)));
       return dependencyMs;
     }
-    const reconciling = objectsAt(release, "status", "conditions").find(({ type }) => type === "Reconciling");
+    const reconciling = conditionOf(release, "Reconciling");
     const begun =
       reconciling?.observedGeneration === generation && textAt(reconciling, "message").startsWith("Running");
     if (!begun) {

@@ -1,18 +1,19 @@
 import type { ControllerHost, WorkQueue } from "@slipway/controller";
-import {
-  CachedClient,
-  type Condition,
-  type Controller,
-  conditionOf,
-  hasReason,
-  isTrue,
-  keyOf,
-  runController,
-  withCondition,
-} from "@slipway/controller";
+import { CachedClient, type Controller, hasReason, isTrue, keyOf, runController } from "@slipway/controller";
 import { leases, nodes, persistentVolumeClaims, pods, storageClasses } from "@slipway/controller/kinds";
-import type { JsonObject, KubeClient, KubernetesObject } from "@slipway/objects";
-import { formatTime, objectAt, objectsAt, textAt, valueAt } from "@slipway/objects";
+import {
+  type Condition,
+  conditionOf,
+  formatTime,
+  type JsonObject,
+  type KubeClient,
+  type KubernetesObject,
+  objectAt,
+  objectsAt,
+  textAt,
+  valueAt,
+  withCondition,
+} from "@slipway/objects";
 import { leaseNamespace } from "../controllers/nodes.ts";
 import { isOver } from "../controllers/pods.ts";
 import { failureAnnotation, nextStep, stoppedStatus, whyUnschedulable } from "./pod.ts";

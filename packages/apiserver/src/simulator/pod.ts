@@ -1,5 +1,6 @@
-import { conditionOf, isTrue, withCondition } from "@slipway/controller";
+import { isTrue } from "@slipway/controller";
 import {
+  conditionOf,
   type JsonObject,
   type KubernetesObject,
   numberAt,
@@ -7,6 +8,7 @@ import {
   objectsAt,
   textAt,
   valueAt,
+  withCondition,
 } from "@slipway/objects";
 import { findNodeMismatch } from "../controllers/node-matching.ts";
 import { isOver } from "../controllers/pods.ts";

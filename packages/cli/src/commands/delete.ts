@@ -41,7 +41,7 @@ export async function removeSet(paths: readonly string[], flags: RemovalFlags, h
     set: cluster.set,
     holder: cluster.holder,
     version: cluster.version,
-    timeoutMs: flags.timeout * 1000,
+    timeoutMs: Math.round(flags.timeout * 1000),
     stop: host.interrupted,
     async confirm(removals) {
       host.stdout.write(printRemovals(cluster.set, removals, flags.output ?? "text"));

@@ -14,6 +14,7 @@ import {
 } from "@slipway/applications/serve";
 import {
   ApiStatusError,
+  conditionOf,
   type JsonObject,
   type KubeClient,
   type KubernetesObject,
@@ -176,7 +177,7 @@ function readApiServices(client: KubeClient): Promise<(readonly [string, Kuberne
 async function checkApiServices({ client, namespace }: Installation): Promise<Finding[]> {
   return (await readApiServices(client)).flatMap(([name, apiService]) => {
     if (apiService === undefined) return error(`APIService/${name}: not found`, "Run slipway install.");
-    const { status, reason = "Unknown", message = "not probed yet" } = conditionOf(apiService, "Available");
+    const { status, reason = "Unknown", message = "not probed yet" } = conditionOf(apiService, "Available") ?? {};
     if (status === "True") return [];
     return error(
       `APIService/${name}: not available (${reason}): ${message}`,
@@ -198,7 +199,7 @@ async function readDefinitions(client: KubeClient): Promise<readonly KubernetesO
 async function checkDefinitions({ client }: Installation): Promise<Finding[]> {
   const definitions = await readDefinitions(client);
   return definitions.flatMap((definition) => {
-    const { status, message } = conditionOf(definition, "Accepted");
+    const { status, message } = conditionOf(definition, "Accepted") ?? {};
     const problems =
       status === "False"
         ? [message]
@@ -234,7 +235,7 @@ async function checkChartSources({ client }: Installation): Promise<Finding[]> {
     if (namespace === "" || name === "") continue; // each release has its own source
     const served = kinds.find((each) => each.kind === kind);
     const source = served && (await client.get({ ...served, namespace, name }));
-    if (conditionOf(source, "Ready").status === "True") continue;
+    if (conditionOf(source, "Ready")?.status === "True") continue;
     problems.add(`${kind}/${namespace}/${name} is ${source === undefined ? "missing" : "not ready"}`);
   }
   if (problems.size === 0) return [];
@@ -245,8 +246,4 @@ async function checkChartSources({ client }: Installation): Promise<Finding[]> {
       "Flux cannot install applications that use them. Create or repair the sources, or correct spec.release.chartRef.",
     ),
   ];
-}
-
-function conditionOf(object: KubernetesObject | undefined, type: string): JsonObject {
-  return objectsAt(object, "status", "conditions").find((condition) => condition.type === type) ?? {};
 }

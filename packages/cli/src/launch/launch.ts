@@ -56,7 +56,7 @@ export async function launch(
     version: cluster.version,
     waits: flags.wait,
     readinessRules: await readReadinessRules(flags.readiness, host.cwd),
-    timeoutMs: flags.timeout * 1000,
+    timeoutMs: Math.round(flags.timeout * 1000),
     stop: host.interrupted,
     confirm: (plan) => confirmed(question, flags.yes === true || isEmptyPlan(plan), host),
   });

@@ -1,8 +1,17 @@
+import { parseGoDuration } from "@slipway/objects/go";
 import { InvalidArgumentError } from "commander";
 
-/** `90`, `90s` or `5m`, in seconds. */
+/** A Go duration such as `90s` or `1m30s`, in seconds. A bare number is a number of seconds. */
 export function parseSeconds(text: string): number {
-  const [, number = "", unit = "s"] = /^(\d+)(s|m|h)?$/.exec(text) ?? [];
-  if (number === "") throw new InvalidArgumentError("Expected a duration such as 90s, 5m or 1h.");
-  return Number(number) * (unit === "h" ? 3600 : unit === "m" ? 60 : 1);
+  // A whole number of one unit may exceed Go's limit of 292 years.
+  const [, count, unit = "s"] = /^(\d+)([smh])?$/.exec(text) ?? [];
+  if (count !== undefined) return Number(count) * secondsOf(`1${unit}`);
+  try {
+    if (!text.startsWith("-")) return secondsOf(text);
+  } catch (error) {
+    if (!(error instanceof RangeError)) throw error;
+  }
+  throw new InvalidArgumentError("Expected a duration such as 90s, 1m30s or 1h.");
 }
+
+const secondsOf = (duration: string): number => Number(parseGoDuration(duration)) / 1e9;

@@ -1,4 +1,5 @@
-import type { JsonObject } from "../json/json.ts";
+import { objectsAt } from "../json/fields.ts";
+import type { JsonObject, JsonValue } from "../json/json.ts";
 
 export type ConditionStatus = "True" | "False" | "Unknown";
 
@@ -18,6 +19,26 @@ export interface Condition extends JsonObject {
 
 export function findCondition(conditions: readonly Condition[] | undefined, type: string): Condition | undefined {
   return conditions?.find((condition) => condition.type === type);
+}
+
+/** Finds a condition in the `status.conditions` of an object, whatever shape the object has. */
+export function conditionOf(object: JsonValue | undefined, type: string): JsonObject | undefined {
+  return objectsAt(object, "status", "conditions").find((condition) => condition.type === type);
+}
+
+/**
+ * Adds a condition or replaces the whole of it, whereas {@link setCondition} keeps the fields that a change omits.
+ * `lastTransitionTime` changes only when the status does.
+ */
+export function withCondition(
+  conditions: readonly JsonObject[],
+  condition: Condition,
+  now: string,
+): readonly JsonObject[] {
+  const before = conditions.find(({ type }) => type === condition.type);
+  const isSame = before?.status === condition.status;
+  const next = { ...condition, lastTransitionTime: isSame ? (before?.lastTransitionTime ?? now) : now };
+  return before === undefined ? [...conditions, next] : conditions.map((each) => (each === before ? next : each));
 }
 
 /** Whether a condition of this type exists and has the given status. */

@@ -1,7 +1,5 @@
 import type { CachedClient } from "@slipway/controller";
-import { type Condition, conditionOf } from "@slipway/controller";
-import type { KubernetesObject } from "@slipway/objects";
-import { formatTime } from "@slipway/objects";
+import { type Condition, conditionOf, formatTime, type KubernetesObject } from "@slipway/objects";
 
 /** Sets one status condition of a cluster-scoped object by server-side apply, unless it is up to date. */
 export async function applyCondition(

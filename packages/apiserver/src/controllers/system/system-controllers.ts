@@ -1,7 +1,7 @@
 import type { ControllerHost } from "@slipway/controller";
 import { CachedClient, type Controller, runController } from "@slipway/controller";
 import type { KubeClient } from "@slipway/objects";
-import { systemPriorities } from "../../kubernetes/validation/system-priorities.ts";
+import { systemPriorities } from "../../kubernetes/validation/scheduling.ts";
 import { apiServiceControllers } from "./api-services.ts";
 import { flowControlControllers } from "./flow-control.ts";
 import { keepObjects } from "./keep-objects.ts";

@@ -16,7 +16,7 @@ import {
 } from "@slipway/objects";
 import { type Amounts, parseAmounts, wholePodAmounts } from "@slipway/objects/kubernetes";
 import { type AdmissionStep, type Review, refusal } from "../../generic/admission/chain.ts";
-import { toNumber } from "../validation/resource-checks.ts";
+import { toNumber } from "../validation/core/resource-requirements.ts";
 
 const zero = parseQuantity("0");
 const kind: GroupVersionKind = { group: "", version: "v1", kind: "LimitRange" };

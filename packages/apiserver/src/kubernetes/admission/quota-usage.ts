@@ -17,9 +17,9 @@ import {
   valueAt,
 } from "@slipway/objects";
 import { type Amounts, parseAmounts, sumAmounts, wholePodAmounts } from "@slipway/objects/kubernetes";
-import { storageClassOf } from "../validation/claim-checks.ts";
-import { qualityOfService } from "../validation/pod-rules.ts";
-import { isExtendedResource } from "../validation/resource-checks.ts";
+import { storageClassOf } from "../validation/core/persistent-volume-claim.ts";
+import { qualityOfService } from "../validation/core/pod.ts";
+import { isExtendedResource } from "../validation/core/resource-requirements.ts";
 
 /** Computes ResourceQuota usage for both the quota controller and admission. */
 

@@ -15,7 +15,7 @@ import { formatIpAddress, parseAddress, parseNetwork, prefixContains } from "@sl
 import { withKubernetesDefaults } from "@slipway/objects/kubernetes";
 import type { AdmissionStep } from "../../generic/admission/chain.ts";
 import { append, refused } from "../validation/checks.ts";
-import { addressFieldErrors, isHeadless, isReachable } from "../validation/service-rules.ts";
+import { addressFieldErrors, isHeadless, isReachable } from "../validation/core/service.ts";
 
 /** Allocates cluster IPs and node ports. */
 

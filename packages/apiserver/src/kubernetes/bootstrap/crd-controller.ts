@@ -1,16 +1,24 @@
-import { formatTime, jsonEquals, type KubernetesObject, objectAt, objectsAt, textAt } from "@slipway/objects";
+import {
+  conditionOf,
+  formatTime,
+  jsonEquals,
+  type KubernetesObject,
+  objectAt,
+  objectsAt,
+  textAt,
+} from "@slipway/objects";
 import type { ServerHost } from "../../generic/host.ts";
 import type { ServedKind } from "../../generic/kinds/kind.ts";
 import type { Caller } from "../../generic/kinds/objects.ts";
 import { writeObject } from "../../generic/registry/write-object.ts";
-import { conditionOf, namesOf } from "../validation/crd-errors.ts";
+import { namesOf } from "../validation/apiextensions/crd-spec.ts";
 import {
   definitionStatus,
   isEstablished,
   waitsForObjects,
   withAcceptedNames,
   withoutCleanup,
-} from "../validation/crd-status.ts";
+} from "../validation/apiextensions/crd-status.ts";
 import { deleteAllObjects, type ServedObjects } from "./delete-objects.ts";
 import { ignoreNotFound, untilDone } from "./retry.ts";
 

@@ -1,6 +1,5 @@
-import { conditionOf } from "@slipway/controller";
 import { configMaps, namespaces, pods } from "@slipway/controller/kinds";
-import type { KubernetesObject } from "@slipway/objects";
+import { conditionOf, type KubernetesObject } from "@slipway/objects";
 import { expect, test } from "vitest";
 import { startTestCluster } from "../../testing/testing.ts";
 

@@ -1,7 +1,7 @@
 import type { KubernetesObject } from "@slipway/objects";
 import { numberAt, textAt, valueAt } from "@slipway/objects";
 import { ageOf } from "../../generic/go/age.ts";
-import type { Cells } from "../validation/kind-rules.ts";
+import type { Cells } from "./cells.ts";
 
 /** Returns the first non-empty field. The two Event APIs use different names, such as `message` and `note`. */
 const either = (event: KubernetesObject, ...names: readonly string[]): string =>

@@ -1,7 +1,7 @@
 import type { JsonObject, KubernetesObject } from "@slipway/objects";
 import { numberAt, objectsAt, textAt, valueAt } from "@slipway/objects";
 import { ageOf } from "../../generic/go/age.ts";
-import type { Cells } from "../validation/kind-rules.ts";
+import type { Cells } from "./cells.ts";
 
 /** Totals over all containers of a pod. */
 interface PodSummary {

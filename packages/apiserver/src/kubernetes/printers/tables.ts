@@ -1,5 +1,6 @@
 import {
   byCodeUnit,
+  conditionOf,
   formatQuantity,
   type JsonObject,
   type JsonValue,
@@ -17,8 +18,8 @@ import type { KubernetesKind } from "@slipway/objects/kubernetes";
 import { ageOf, humanDuration } from "../../generic/go/age.ts";
 import type { TableColumn, TableColumns } from "../../generic/kinds/kind.ts";
 import { ageDescription, nameDescription } from "../../generic/kinds/printer-columns.ts";
-import type { Cell, Cells } from "../validation/kind-rules.ts";
-import { quantityOf } from "../validation/resource-checks.ts";
+import { quantityOf } from "../validation/core/resource-requirements.ts";
+import type { Cell, Cells } from "./cells.ts";
 import { eventCells } from "./event-cells.ts";
 import { podCells, podRowConditions } from "./pod-cells.ts";
 
@@ -188,11 +189,7 @@ const scaled: Cells = {
   Ready: count("status.readyReplicas"),
 };
 
-const condition = (object: KubernetesObject, type: string): string =>
-  textAt(
-    objectsAt(object, "status", "conditions").find((each) => each.type === type),
-    "status",
-  );
+const condition = (object: KubernetesObject, type: string): string => textAt(conditionOf(object, type), "status");
 
 const jobStates = { Complete: "Complete", Failed: "Failed" } as const;
 const laterStates = ["Suspended", "FailureTarget", "SuccessCriteriaMet"] as const;
@@ -460,7 +457,7 @@ const cells: Readonly<Record<string, Cells>> = {
       return `${textAt(reference, "namespace")}/${textAt(reference, "name")}`;
     },
     Available: (service) => {
-      const found = objectsAt(service, "status", "conditions").find(({ type }) => type === "Available");
+      const found = conditionOf(service, "Available");
       if (found === undefined) return "Unknown";
       return found.status === "True" ? "True" : `${textAt(found, "status")} (${textAt(found, "reason")})`;
     },

@@ -24,27 +24,21 @@ import type { Verb } from "../../generic/request/request-info.ts";
 import { builtInDialect } from "../../generic/serializer/built-in-dialect.ts";
 import type { ObjectStorage } from "../../generic/storage/storage.ts";
 import { tableOf } from "../printers/tables.ts";
-import { admissionRules } from "../validation/admission-rules.ts";
-import { lostDecisionErrors, withApproval } from "../validation/cluster-rules.ts";
-import { finalizerErrors, finalizersOf, specFinalizerErrors, withNameLabel } from "../validation/config-rules.ts";
+import { admissionRules } from "../validation/admissionregistration.ts";
+import { definitionRules } from "../validation/apiextensions/custom-resource-definition.ts";
+import { lostDecisionErrors, withApproval } from "../validation/certificates.ts";
 import { families, otherVersions } from "../validation/conversion.ts";
-import { definitionRules } from "../validation/crd-rules.ts";
+import { finalizerErrors, finalizersOf, specFinalizerErrors, withNameLabel } from "../validation/core/namespace.ts";
+import { ephemeralContainerErrors, qualityOfService } from "../validation/core/pod.ts";
 import type { KindRules } from "../validation/kind-rules.ts";
 import { kindRules, nothing, objectRules, restored } from "../validation/object-rules.ts";
-import { ephemeralContainerErrors, qualityOfService } from "../validation/pod-rules.ts";
-import { bindingKind } from "./binding-kind.ts";
 import { componentStatuses } from "./component-statuses.ts";
 import { withFieldManagers } from "./field-managers.ts";
-import {
-  askNode,
-  bindPod,
-  type DisruptionBudgets,
-  evictPod,
-  onlyDebuggers,
-  onlyResources,
-  readConnectionOptions,
-  resizeErrors,
-} from "./pod-subresources.ts";
+import { bindingKind, bindPod } from "./pod-binding.ts";
+import { askNode, readConnectionOptions } from "./pod-connect.ts";
+import { onlyDebuggers } from "./pod-ephemeral-containers.ts";
+import { type DisruptionBudgets, evictPod } from "./pod-eviction.ts";
+import { onlyResources, resizeErrors } from "./pod-resize.ts";
 import { workloadScale, workloadScaleForm } from "./scale.ts";
 
 export interface BuiltInKindsOptions {

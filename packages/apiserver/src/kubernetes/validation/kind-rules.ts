@@ -1,4 +1,4 @@
-import type { FieldError, JsonValue, KubernetesObject, UserInfo } from "@slipway/objects";
+import type { FieldError, KubernetesObject, UserInfo } from "@slipway/objects";
 import type { NameRule } from "../../generic/registry/metadata.ts";
 
 /** The hand-written rules of a built-in kind. Hooks receive defaulted objects and must not mutate them. */
@@ -47,9 +47,3 @@ export interface KindRules {
   /** Returns warnings for a successful write. */
   readonly warnings?: (object: KubernetesObject, old: KubernetesObject | undefined) => readonly string[];
 }
-
-/** What `kubectl get` shows in one column. */
-export type Cell = (object: KubernetesObject, now: Date) => JsonValue;
-
-/** Keyed by column name. */
-export type Cells = Readonly<Record<string, Cell>>;

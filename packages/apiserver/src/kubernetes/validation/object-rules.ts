@@ -10,38 +10,80 @@ import {
 import { type KubernetesKind, withKubernetesDefaults } from "@slipway/objects/kubernetes";
 import { validateMetadata } from "../../generic/registry/metadata.ts";
 import type { ObjectRules } from "../../generic/registry/own-lifecycle.ts";
-import { accessRules } from "./access-rules.ts";
-import { clusterRules } from "./cluster-rules.ts";
-import { configRules, finalizerErrors, finalizersOf } from "./config-rules.ts";
+import { apiregistrationRules } from "./apiregistration.ts";
+import { appsRules } from "./apps.ts";
+import { autoscalingRules } from "./autoscaling.ts";
+import { cronJobRules } from "./batch/cron-job.ts";
+import { jobRules } from "./batch/job.ts";
+import { certificatesRules } from "./certificates.ts";
 import { type OtherVersion, otherVersions } from "./conversion.ts";
-import { gatedFieldFilter } from "./gated-fields.ts";
-import { jobRules } from "./job-rules.ts";
+import { coordinationRules } from "./coordination.ts";
+import { configMapRules } from "./core/config-map.ts";
+import { endpointsRules } from "./core/endpoints.ts";
+import { eventRules } from "./core/event.ts";
+import { limitRangeRules } from "./core/limit-range.ts";
+import { finalizerErrors, finalizersOf, namespaceRules } from "./core/namespace.ts";
+import { nodeRules } from "./core/node.ts";
+import { persistentVolumeRules } from "./core/persistent-volume.ts";
+import { persistentVolumeClaimRules } from "./core/persistent-volume-claim.ts";
+import { podGrace, podRules } from "./core/pod.ts";
+import { podTemplateRules } from "./core/pod-template.ts";
+import { podWarnings } from "./core/pod-warnings.ts";
+import { replicationControllerRules } from "./core/replication-controller.ts";
+import { resourceQuotaRules } from "./core/resource-quota.ts";
+import { secretRules } from "./core/secret.ts";
+import { serviceRules } from "./core/service.ts";
+import { discoveryRules } from "./discovery.ts";
+import { eventsRules } from "./events.ts";
+import { gatedFieldFilter } from "./feature-gates.ts";
+import { flowcontrolRules } from "./flowcontrol.ts";
 import type { KindRules } from "./kind-rules.ts";
 import { limitLists } from "./list-limits.ts";
-import { networkRules } from "./network-rules.ts";
-import { podGrace, podRules } from "./pod-rules.ts";
-import { podWarnings } from "./pod-warnings.ts";
-import { policyRules } from "./policy-rules.ts";
-import { serviceRules } from "./service-rules.ts";
-import { storageRules } from "./storage-rules.ts";
-import { workloadRules } from "./workload-rules.ts";
+import { networkingRules } from "./networking.ts";
+import { runtimeClassRules } from "./node.ts";
+import { policyRules } from "./policy.ts";
+import { rbacRules } from "./rbac.ts";
+import { resourceRules } from "./resource.ts";
+import { schedulingRules } from "./scheduling.ts";
+import { storageRules } from "./storage.ts";
 
 const rules: Readonly<Record<string, KindRules>> = {
-  ...accessRules,
-  ...clusterRules,
-  ...configRules,
+  ...apiregistrationRules,
+  ...appsRules,
+  ...autoscalingRules,
+  ...certificatesRules,
+  ...configMapRules,
+  ...coordinationRules,
+  ...cronJobRules,
+  ...discoveryRules,
+  ...endpointsRules,
+  ...eventRules,
+  ...eventsRules,
+  ...flowcontrolRules,
   ...jobRules,
-  ...networkRules,
+  ...limitRangeRules,
+  ...namespaceRules,
+  ...networkingRules,
+  ...nodeRules,
+  ...persistentVolumeClaimRules,
+  ...persistentVolumeRules,
   ...podRules,
+  ...podTemplateRules,
   ...policyRules,
+  ...rbacRules,
+  ...replicationControllerRules,
+  ...resourceQuotaRules,
+  ...resourceRules,
+  ...runtimeClassRules,
+  ...schedulingRules,
+  ...secretRules,
   ...serviceRules,
   ...storageRules,
-  ...workloadRules,
 };
 
 /**
  * Returns the hand-written rules for a type. Rules for CRDs, webhooks and admission policies need the CEL compiler, so
- * they are kept separately in `definition-rules.ts` and `admission-rules.ts`.
+ * they are kept separately in `apiextensions/` and `admissionregistration.ts`.
  */
 export function kindRules(type: string): KindRules {
   const other = otherVersions[type];

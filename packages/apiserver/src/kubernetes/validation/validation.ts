@@ -1,7 +1,7 @@
 import type { FieldError, JsonObject } from "@slipway/objects";
 import type { KubernetesKind } from "@slipway/objects/kubernetes";
-import { admissionRules } from "./admission-rules.ts";
-import { definitionRules } from "./crd-rules.ts";
+import { admissionRules } from "./admissionregistration.ts";
+import { definitionRules } from "./apiextensions/custom-resource-definition.ts";
 import { findBuiltInErrors } from "./find-errors.ts";
 
 export { compilePredicate } from "@slipway/cel";

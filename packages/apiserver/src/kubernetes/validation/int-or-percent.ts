@@ -1,0 +1,24 @@
+import { type JsonValue, textAt, valueAt } from "@slipway/objects";
+import { below, type Check, notNegative, refused } from "./checks.ts";
+import { percentage } from "./names.ts";
+
+export function intOrPercent(name: string): Check {
+  return (value, at) => {
+    const amount = valueAt(value, name);
+    const field = below(at, name);
+    if (typeof amount === "string") return percentage(amount).map((detail) => refused(field, amount, detail));
+    return notNegative(name)(value, at);
+  };
+}
+
+export function notAboveAll(name: string): Check {
+  return (value, at) => {
+    const amount = textAt(value, name);
+    const isMore = /^\d+%$/.test(amount) && Number.parseInt(amount, 10) > 100;
+    return isMore ? [refused(below(at, name), amount, "must not be greater than 100%")] : [];
+  };
+}
+
+export function amountOf(value: JsonValue | undefined): number {
+  return typeof value === "string" ? Number.parseInt(value, 10) || 0 : Number(value ?? 0);
+}
