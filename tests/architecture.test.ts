@@ -1,5 +1,5 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
-import { join, resolve } from "node:path";
+import { join, relative, resolve } from "node:path";
 import { describe, expect, test } from "vitest";
 
 interface Tier {
@@ -76,7 +76,7 @@ function importProblem(
   if (imported.startsWith("@slipway/")) {
     if (![...tier.ours, ...(tier.bundles ?? [])].some((below) => imported === `@slipway/${below}`))
       return `imports ${specifier}: not below ${name}`;
-    return specifier.endsWith("/node") && !isOutside ? `imports ${specifier}` : undefined;
+    return /\/(node|serve)$/.test(specifier) && !isOutside ? `imports ${specifier}` : undefined;
   }
   if (path.endsWith("-contract.ts") && testPackages.includes(imported)) return undefined;
   if (![...tier.others, ...(tier.peers ?? [])].includes(imported))
@@ -155,54 +155,110 @@ describe.for(Object.entries(tiers).filter(([name]) => present.includes(name)))("
   });
 });
 
-/** The tree of the API server from top to bottom, as docs/ARCHITECTURE.md has it. */
-const serverTree = [
-  "index.ts",
-  "node",
-  "testing.ts",
-  "testing",
-  "cluster.ts",
-  "local-client.ts",
-  "server.ts",
-  "handlers",
-  "discovery",
-  "controllers",
-  "built-in",
-  "custom",
-  "catalog.ts",
-  "stored",
-  "write",
-  "policies",
-  "apply",
-  "admission",
-  "webhooks",
-  "dialects",
-  "wire",
-  "read",
-  "access",
-  "kinds",
-  "cel",
-  "request",
-  "go",
-  "storage",
-  "host.ts",
-];
+/**
+ * The layers of a folder from top to bottom, as docs/ARCHITECTURE.md has them. A file imports only from its own line and the
+ * lines below it.
+ */
+const layers: Readonly<Record<string, readonly string[]>> = {
+  "apiserver/src": [
+    "index.ts controllers.ts",
+    "node",
+    "testing",
+    "cluster.ts start-controllers.ts",
+    "simulator",
+    "controllers",
+    "kubernetes",
+    "generic",
+  ],
+  "apiserver/src/kubernetes": ["bootstrap", "admission", "registry", "printers", "validation", "crd", "rbac"],
+  "apiserver/src/generic": [
+    "index.ts",
+    "local-client.ts",
+    "server.ts",
+    "handlers",
+    "discovery",
+    "catalog.ts",
+    "registry",
+    "admission",
+    "managed-fields",
+    "serializer",
+    "cacher",
+    "auth",
+    "kinds",
+    "request",
+    "go",
+    "storage",
+    "host.ts",
+  ],
+  "deploy/src": [
+    "index.ts node",
+    "client",
+    "deploy.ts status.ts",
+    "apply",
+    "plan",
+    "readiness",
+    "inventory",
+    "live",
+    "model",
+  ],
+};
 
-/** Imports of a file from a line of the tree above its own. */
-function upwardImports({ path, text }: SourceFile): string[] {
-  const lineOf = (file: string): number => serverTree.indexOf(file.split("/", 1)[0] ?? "");
-  if (lineOf(path) === -1) return [`${path} stands in no line of the tree`];
+/** The files of its own package that a file imports, below `src`. */
+function importedFiles({ path, text }: SourceFile): string[] {
   return importsOf(withoutComments(text))
     .filter((specifier) => specifier.startsWith("."))
-    .map((specifier) => join(path, "..", specifier))
-    .filter((imported) => !imported.startsWith("..") && lineOf(imported) < lineOf(path))
-    .map((imported) => `${path} imports ${imported}`);
+    .map((specifier) => join(path, "..", specifier));
 }
 
-test("files of the API server import only from their own line of the tree and those below", () => {
-  const planted = { path: "storage/a.ts", text: 'import { b } from "../write/b.ts";\nimport "./c.ts";' };
-  expect(upwardImports(planted)).toEqual(["storage/a.ts imports write/b.ts"]);
-  expect(readSources("apiserver").flatMap(upwardImports)).toEqual([]);
+/** Imports of a file from a line above its own. `folder` is below `src`, and may be empty. */
+function upwardImports(folder: string, lines: readonly string[], file: SourceFile): string[] {
+  const isInside = (path: string): boolean => !relative(folder, path).startsWith("..");
+  const lineOf = (path: string): number =>
+    lines.findIndex((line) => line.split(" ").includes(relative(folder, path).split("/", 1)[0] ?? ""));
+  if (!isInside(file.path)) return [];
+  if (lineOf(file.path) === -1) return [`${file.path} is in no layer`];
+  return importedFiles(file)
+    .filter((imported) => isInside(imported) && lineOf(imported) < lineOf(file.path))
+    .map((imported) => `${file.path} imports ${imported}`);
+}
+
+test.for(Object.entries(layers))("files in %s import only from their own layer and those below", ([path, lines]) => {
+  const [name = "", , ...folder] = path.split("/");
+  const files = readSources(name);
+  expect(files.filter((file) => file.path.startsWith(folder.join("/"))).length).toBeGreaterThan(lines.length);
+  expect(files.flatMap((file) => upwardImports(folder.join("/"), lines, file))).toEqual([]);
+});
+
+test("a planted import from a layer above is found, and so is a file in no layer", () => {
+  const text = 'import type { b } from "../top/b.ts";\nimport "./c.ts";\nimport "../../other.ts";';
+  expect(upwardImports("x", ["top", "low"], { path: "x/low/a.ts", text })).toEqual(["x/low/a.ts imports x/top/b.ts"]);
+  expect(upwardImports("x", ["top"], { path: "x/new/a.ts", text })).toEqual(["x/new/a.ts is in no layer"]);
+});
+
+/** The files that import themselves by way of others. Type imports and dynamic imports count. */
+function filesInCircles(files: readonly SourceFile[]): string[] {
+  const imports = new Map(files.map((file) => [file.path, importedFiles(file)]));
+  return [...imports.keys()].filter((start) => {
+    const reached = new Set(imports.get(start));
+    for (const path of reached) for (const next of imports.get(path) ?? []) reached.add(next);
+    return reached.has(start);
+  });
+}
+
+/** cdk8s's API has these refer to each other: an ApiObject knows its Chart, and a Chart renders its ApiObjects. */
+const cdk8sCircle = ["api-object.ts", "chart.ts", "metadata.ts", "render.ts", "resolve.ts", "synth.ts"];
+
+test.for(present)("no files of %s import each other in a circle", (name) => {
+  expect(new Set(filesInCircles(readSources(name)))).toEqual(new Set(name === "core" ? cdk8sCircle : []));
+});
+
+test("a planted circle is found", () => {
+  const files = [
+    { path: "a.ts", text: 'import type { B } from "./x/b.ts";' },
+    { path: "x/b.ts", text: 'await import("../a.ts");' },
+    { path: "c.ts", text: 'import "./a.ts";' },
+  ];
+  expect(filesInCircles(files)).toEqual(["a.ts", "x/b.ts"]);
 });
 
 test("arrows only point down", () => {

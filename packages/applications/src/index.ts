@@ -33,7 +33,7 @@ export type { ReleaseFlags } from "./release-flags.ts";
 export { defaultReleaseFlags } from "./release-flags.ts";
 export type { MonitorReading, MonitorState } from "./releases/conditions.ts";
 export { releaseKind } from "./releases/release.ts";
-export type { ReleasesOptions } from "./releases/releases.ts";
+export type { ReleasesOptions } from "./releases/release-cache.ts";
 export { Releases } from "./releases/releases.ts";
 export { applicationRoles } from "./roles.ts";
 export { applicationColumns } from "./table.ts";

@@ -4,8 +4,9 @@ import { ProblemSearch } from "./checks.ts";
 import { createDocumentFormatter, joinDocuments } from "./format-documents.ts";
 import { isSortDisabled } from "./node/environment.ts";
 import type { OutputFile } from "./node/output.ts";
-import type { PlannedOutput, SynthDocument, SynthOutput, WrittenDocument } from "./outputs.ts";
+import type { PlannedOutput, SynthOutput, WrittenDocument } from "./outputs.ts";
 import type { Checks, SynthProblem } from "./problem.ts";
+import type { SynthDocument } from "./render.ts";
 import { isPlain, ObjectDocument } from "./render.ts";
 
 /**

@@ -15,8 +15,8 @@ import {
 } from "@slipway/objects/compose";
 import { hooksOf } from "./helm-hooks.ts";
 import { describeMaker, type Maker } from "./maker.ts";
-import type { SynthDocument } from "./outputs.ts";
 import { type CheckCode, type Checks, type SynthProblem, severityOf } from "./problem.ts";
+import type { SynthDocument } from "./render.ts";
 
 interface Identity {
   readonly apiVersion: JsonValue | undefined;

@@ -1,7 +1,7 @@
 import { type Compiled, createValue, type JsonValue, parseApiVersion, sort } from "@slipway/objects/compose";
 import { hooksOf } from "./helm-hooks.ts";
 import { locationOf } from "./origin.ts";
-import type { SynthDocument } from "./outputs.ts";
+import type { SynthDocument } from "./render.ts";
 import { transformerOf } from "./transformer.ts";
 import { findChart } from "./tree.ts";
 

@@ -24,8 +24,9 @@ export type {
 export { ApiObjectMetadataDefinition } from "./metadata.ts";
 export type { NameOptions } from "./names.ts";
 export { Names } from "./names.ts";
-export type { SynthDocument, SynthOutput, WrittenDocument } from "./outputs.ts";
+export type { SynthOutput, WrittenDocument } from "./outputs.ts";
 export type { CheckCode, CheckSeverity, Checks, SynthProblem } from "./problem.ts";
+export type { SynthDocument } from "./render.ts";
 export type { IResolver } from "./resolve.ts";
 export {
   ImplicitTokenResolver,

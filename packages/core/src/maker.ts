@@ -1,7 +1,7 @@
 import type { IConstruct } from "constructs";
 import type { Chart } from "./chart.ts";
 import { locationOf } from "./origin.ts";
-import type { SynthDocument } from "./outputs.ts";
+import type { SynthDocument } from "./render.ts";
 import { transformerOf } from "./transformer.ts";
 import { findChart } from "./tree.ts";
 

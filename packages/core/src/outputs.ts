@@ -2,17 +2,8 @@ import type { IConstruct } from "constructs";
 import { Chart } from "./chart.ts";
 import { Names } from "./names.ts";
 import { isSortDisabled } from "./node/environment.ts";
-import { ObjectDocument } from "./render.ts";
+import { ObjectDocument, type SynthDocument } from "./render.ts";
 import { objectsOf } from "./synth.ts";
-
-/** One rendered object. */
-export interface SynthDocument {
-  readonly value: unknown;
-  /** Path of the construct that rendered it: the object, or the chart when that has a `toJson` of its own. */
-  readonly path: string;
-  /** The construct itself. */
-  readonly construct: IConstruct;
-}
 
 /** One object as it was written. */
 export interface WrittenDocument extends SynthDocument {

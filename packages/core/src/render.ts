@@ -2,10 +2,10 @@
  * The route from a construct to the value that is written: collect its properties, resolve and sanitize them, apply its
  * patches, and put its identity first. The YAML writer reads collected properties directly if they are plain data.
  */
+import type { IConstruct } from "constructs";
 import { byCodeUnit } from "@slipway/objects/compose";
 import type { ApiObject } from "./api-object.ts";
 import { Lazy } from "./lazy.ts";
-import type { SynthDocument } from "./outputs.ts";
 import {
   ImplicitTokenResolver,
   isUnion,
@@ -16,6 +16,15 @@ import {
 } from "./resolve.ts";
 import { isDictionary, sanitizeValue, setOwn } from "./sanitize.ts";
 import { rootOf } from "./tree.ts";
+
+/** One rendered object. */
+export interface SynthDocument {
+  readonly value: unknown;
+  /** Path of the construct that rendered it: the object, or the chart when that has a `toJson` of its own. */
+  readonly path: string;
+  /** The construct itself. */
+  readonly construct: IConstruct;
+}
 
 /** An object that is rendered once, on first access to its value. */
 export class ObjectDocument implements SynthDocument {

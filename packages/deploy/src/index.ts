@@ -7,7 +7,8 @@ export type { Conflict, ConflictPolicy } from "./model/conflicts.ts";
 export type { DeploySet } from "./model/set.ts";
 export { formatOrigin, type Target } from "./model/target.ts";
 export type { HelmRelease } from "./plan/helm-releases.ts";
-export type { Plan, PlanOptions } from "./plan/plan.ts";
+export type { PlanOptions } from "./plan/options.ts";
+export type { Plan } from "./plan/plan.ts";
 export { changesOf, createPlan, findUnrelatedMember, isEmptyPlan, obstaclesOf } from "./plan/plan.ts";
 export type { Note } from "./plan/prepare.ts";
 export type {

@@ -138,7 +138,7 @@ export type { KindScope, Scope } from "./meta/scope.ts";
 export { builtInScope, createScopes, definedScopes } from "./meta/scope.ts";
 export type { FieldRequirement, LabelOperator, LabelRequirement, LabelSelector } from "./meta/selector.ts";
 export { fieldTests, formatLabelRequirement, parseFieldSelector, parseLabelSelector } from "./meta/selector.ts";
-export type { Status, StatusCause, StatusDetails, StatusReason } from "./meta/status.ts";
+export type { StatusReason } from "./meta/status.ts";
 export {
   alreadyExists,
   badRequest,
@@ -156,6 +156,7 @@ export {
   unclassified,
   unknownResource,
 } from "./meta/status.ts";
+export type { Status, StatusCause, StatusDetails } from "./meta/status-object.ts";
 export { BoundedCache } from "./util/bounded-cache.ts";
 export { byCodeUnit } from "./util/order.ts";
 export { shorten } from "./util/shorten.ts";

@@ -5,7 +5,7 @@ import { applicationName, isTenant, releaseName, tenantsOf } from "../derived-na
 import { inApplicationWords } from "./backend-errors.ts";
 import { conditionsOf, monitorState } from "./conditions.ts";
 import { belongsTo, monitorNamespace, releaseKind, saysTheSame, toApplication } from "./release.ts";
-import type { PresentReleases, ReleaseFollower, Releases } from "./releases.ts";
+import type { PresentReleases, ReleaseCache, ReleaseFollower } from "./release-cache.ts";
 
 /** An application and the release that it is a view of, as they are now. */
 export interface ReadApplication {
@@ -20,12 +20,12 @@ export interface ReadApplication {
 export class Applications implements ChangeSource, ReleaseFollower {
   readonly kind: string;
   readonly #definition: Definition;
-  readonly #releases: Releases;
+  readonly #releases: ReleaseCache;
   readonly #told: ChangeSink;
   #filled: Promise<PresentReleases> | undefined;
   #present: PresentReleases | undefined;
 
-  constructor(definition: Definition, releases: Releases, sink: ChangeSink) {
+  constructor(definition: Definition, releases: ReleaseCache, sink: ChangeSink) {
     this.kind = definition.kind;
     this.#definition = definition;
     this.#releases = releases;

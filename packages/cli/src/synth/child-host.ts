@@ -6,7 +6,7 @@ import { createRequire } from "node:module";
 import process from "node:process";
 import { fileURLToPath } from "node:url";
 import { quietly } from "../program/quietly.ts";
-import type { DefinitionPlaces } from "./find-object-problems.ts";
+import type { DefinitionPlaces } from "./find-definitions.ts";
 import { receiveRuns } from "./receive-runs.ts";
 
 /** Holds the folder in which child processes save their Apps' output. */

@@ -2,7 +2,13 @@ import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { byCodeUnit, type JsonObject, SlipwayError } from "@slipway/objects";
 import { readKindDefinition } from "@slipway/objects/check";
-import type { DefinitionPlaces } from "./find-object-problems.ts";
+
+export interface DefinitionPlaces {
+  /** Files and folders that have to be readable. */
+  readonly named: readonly string[];
+  /** There may be definitions in this folder and under its `crds` subfolder. */
+  readonly programFolder?: string;
+}
 
 interface Reader {
   readonly readManifests: typeof import("@slipway/objects/yaml").readManifests;

@@ -1,15 +1,8 @@
 import { ObjectChecker, type ObjectProblem } from "@slipway/objects/check";
-import { findDefinitions } from "./find-definitions.ts";
+import { type DefinitionPlaces, findDefinitions } from "./find-definitions.ts";
 import { loadBuiltInValidation, loadValidation, loadYaml } from "./load-now.ts";
 import type { SynthHost } from "./synth-host.ts";
 import type { Origin, OutputFile, Problem, Synthesis } from "./synthesis.ts";
-
-export interface DefinitionPlaces {
-  /** Files and folders that have to be readable. */
-  readonly named: readonly string[];
-  /** There may be definitions in this folder and under its `crds` subfolder. */
-  readonly programFolder?: string;
-}
 
 /** Validates the objects of all Apps together, skipping those that were already checked. */
 export function findObjectProblems(

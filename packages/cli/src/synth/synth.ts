@@ -13,7 +13,7 @@ import { CDK8S_FILE, findCdk8sFile, readCdk8sFile, runCdk8sApp } from "./cdk8s-a
 import { childHostUrl, DEFINITIONS_VARIABLE, RUNS_VARIABLE } from "./child-host.ts";
 import { DEFAULT_OUTDIR, deliver } from "./deliver.ts";
 import { SynthFailure } from "./failure.ts";
-import type { DefinitionPlaces } from "./find-object-problems.ts";
+import type { DefinitionPlaces } from "./find-definitions.ts";
 import { synthesisOfFolder } from "./from-files.ts";
 import { ProgramHost } from "./program-host.ts";
 import { RunFolder } from "./run-folder.ts";

@@ -1,5 +1,6 @@
 import type { Removal } from "../model/change.ts";
-import type { Plan, PlanOptions } from "../plan/plan.ts";
+import type { PlanOptions } from "../plan/options.ts";
+import type { Plan } from "../plan/plan.ts";
 import type { ReadinessRules } from "../readiness/readiness.ts";
 
 export interface DeployOptions extends Omit<PlanOptions, "checksCreations" | "onWarning"> {

@@ -21,7 +21,7 @@ import { CONCURRENCY, mapBounded } from "../live/timing.ts";
 import { hasStatusCode } from "../live/verdict.ts";
 import type { Removal } from "../model/change.ts";
 import { holdsOthers, isDefinition, isNamespace, keyOf } from "../model/target.ts";
-import type { PlanOptions } from "./plan.ts";
+import type { PlanOptions } from "./options.ts";
 
 export interface PruneOptions extends Pick<PlanOptions, "set" | "mayDelete" | "allowEmpty" | "pruneLimit" | "signal"> {
   readonly manager: string;

@@ -1,4 +1,3 @@
-import type { Budget } from "../meta/budget.ts";
 import { byCodeUnit } from "../util/order.ts";
 
 /**
@@ -43,7 +42,11 @@ export function setMember(object: MutableJsonObject, name: string, value: JsonVa
  *
  * @param budget charged one step per member or item visited. @default no charge
  */
-export function jsonEquals(a: JsonValue | undefined, b: JsonValue | undefined, budget?: Budget): boolean {
+export function jsonEquals(
+  a: JsonValue | undefined,
+  b: JsonValue | undefined,
+  budget?: { spend(steps: number): void },
+): boolean {
   if (a === b) return true;
   if (typeof a !== "object" || typeof b !== "object" || a === null || b === null) return false;
   if (isJsonArray(a) || isJsonArray(b)) {

@@ -1,5 +1,5 @@
 import type { JsonValue } from "../json/json.ts";
-import type { StructuralSchema } from "../schema/structural.ts";
+import type { StructuralSchema } from "../schema/structural-schema.ts";
 import { findType, type KubernetesType, type TypeField } from "./types.ts";
 
 const empty: StructuralSchema = {

@@ -1,4 +1,4 @@
-import type { Status } from "./status.ts";
+import type { Status } from "./status-object.ts";
 
 /** Stable: callers match on it. Every code has a line in docs/errors.md. */
 export type SlipwayErrorCode =

@@ -1,9 +1,9 @@
-import type { JsonObject } from "../json/json.ts";
 import { shorten } from "../util/shorten.ts";
 import { ApiStatusError } from "./errors.ts";
 import type { FieldError } from "./field-error.ts";
 import { formatFieldErrorBody } from "./field-error.ts";
 import { formatGroupKind, formatGroupResource, type GroupResource } from "./gvk.ts";
+import type { Status, StatusCause, StatusDetails } from "./status-object.ts";
 
 /** Every reason that this server family answers with, and its HTTP status. */
 export const statusCodes = {
@@ -28,34 +28,6 @@ export const statusCodes = {
   ServiceUnavailable: 503,
 } as const;
 export type StatusReason = keyof typeof statusCodes;
-
-export interface StatusCause extends JsonObject {
-  readonly reason?: string | undefined;
-  readonly message?: string | undefined;
-  readonly field?: string | undefined;
-}
-
-export interface StatusDetails extends JsonObject {
-  readonly name?: string | undefined;
-  readonly group?: string | undefined;
-  /** The resource, except in Invalid and delete preconditions, where it is the kind. */
-  readonly kind?: string | undefined;
-  readonly uid?: string | undefined;
-  readonly causes?: readonly StatusCause[] | undefined;
-  readonly retryAfterSeconds?: number | undefined;
-}
-
-/** The response body for errors and completed deletions (meta/v1 Status). */
-export interface Status extends JsonObject {
-  readonly kind: "Status";
-  readonly apiVersion: "v1";
-  readonly metadata: JsonObject;
-  readonly status: "Success" | "Failure";
-  readonly message?: string | undefined;
-  readonly reason?: string | undefined;
-  readonly details?: StatusDetails | undefined;
-  readonly code: number;
-}
 
 /** Maximum message length in characters. Messages quote client input, which can be any size. */
 const maxMessageLength = 65_536;

@@ -10,7 +10,7 @@ import {
 import { Budget } from "../meta/budget.ts";
 import { memberSchema } from "./member-schema.ts";
 import { rewriteItems, rewriteMembers } from "./rewrite.ts";
-import type { StructuralSchema } from "./structural.ts";
+import type { StructuralSchema } from "./structural-schema.ts";
 
 /**
  * Applies the defaults in `schema` to members that are absent, or null and not nullable.

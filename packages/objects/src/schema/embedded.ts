@@ -3,7 +3,7 @@ import { getMember, isJsonArray, isJsonObject, type JsonObject, type JsonValue }
 import type { FieldError } from "../meta/field-error.ts";
 import { dns1035Label } from "../meta/names.ts";
 import { memberSchema } from "./member-schema.ts";
-import type { StructuralSchema } from "./structural.ts";
+import type { StructuralSchema } from "./structural-schema.ts";
 
 /** Validates the metadata of an embedded resource at `field`. */
 export type MetadataCheck = (metadata: JsonValue, field: string) => readonly FieldError[];

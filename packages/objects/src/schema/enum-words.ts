@@ -1,7 +1,7 @@
 import { goQuote } from "../go/go-quote.ts";
 import { formatJson, type JsonValue, sortMembers } from "../json/json.ts";
 import { shorten } from "../util/shorten.ts";
-import type { StructuralSchema } from "./structural.ts";
+import type { StructuralSchema } from "./structural-schema.ts";
 
 interface EnumWords {
   has(value: JsonValue): boolean;

@@ -7,6 +7,6 @@ export { dropNulls } from "./nulls.ts";
 export { expandedPatternSize } from "./pattern-size.ts";
 export type { Pruned } from "./prune.ts";
 export { prune } from "./prune.ts";
-export type { StructuralSchema } from "./structural.ts";
 export { parseStructuralSchema } from "./structural.ts";
+export type { StructuralSchema } from "./structural-schema.ts";
 export { oldItems, validate, validateKeywords } from "./validate.ts";

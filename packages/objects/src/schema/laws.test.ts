@@ -6,7 +6,8 @@ import { formatFieldError } from "../meta/field-error.ts";
 import { applyDefaults } from "./defaults.ts";
 import { dropNulls } from "./nulls.ts";
 import { prune } from "./prune.ts";
-import { parseStructuralSchema, type StructuralSchema } from "./structural.ts";
+import { parseStructuralSchema } from "./structural.ts";
+import type { StructuralSchema } from "./structural-schema.ts";
 import { validate } from "./validate.ts";
 
 /** Few names, so that values and schemas meet; two of them are members of object prototypes. */

@@ -13,7 +13,7 @@ import {
 import type { FieldError } from "../meta/field-error.ts";
 import { schemaPath } from "./embedded.ts";
 import { memberSchema } from "./member-schema.ts";
-import type { StructuralSchema } from "./structural.ts";
+import type { StructuralSchema } from "./structural-schema.ts";
 
 /** Finds duplicate items in `set` lists and duplicate keys in `map` lists. `path` is the path of `value`. */
 export function validateListTypes(value: JsonValue, schema: StructuralSchema, path: string): FieldError[] {

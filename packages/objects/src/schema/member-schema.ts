@@ -1,4 +1,4 @@
-import type { StructuralSchema } from "./structural.ts";
+import type { StructuralSchema } from "./structural-schema.ts";
 
 /** Returns the schema for the member `name`, from `properties` or else `additionalProperties`. */
 export function memberSchema(schema: StructuralSchema, name: string): StructuralSchema | undefined {

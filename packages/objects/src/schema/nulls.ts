@@ -1,7 +1,7 @@
 import { isJsonArray, isJsonObject, type JsonValue } from "../json/json.ts";
 import { memberSchema } from "./member-schema.ts";
 import { rewriteItems, rewriteMembers } from "./rewrite.ts";
-import type { StructuralSchema } from "./structural.ts";
+import type { StructuralSchema } from "./structural-schema.ts";
 
 /**
  * Removes null members whose schema is not nullable and has no default; there, null means absent.

@@ -1,7 +1,8 @@
 import { describe, expect, test } from "vitest";
 import type { JsonValue } from "../json/json.ts";
 import { type PruneOptions, prune } from "./prune.ts";
-import { parseStructuralSchema, type StructuralSchema } from "./structural.ts";
+import { parseStructuralSchema } from "./structural.ts";
+import type { StructuralSchema } from "./structural-schema.ts";
 
 function schemaOf(raw: JsonValue): StructuralSchema {
   const { problems, schema } = parseStructuralSchema(raw, { rules: "lenient" });

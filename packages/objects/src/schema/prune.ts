@@ -2,7 +2,7 @@ import { itemPath, memberPath } from "../json/field-path.ts";
 import { isJsonArray, isJsonObject, type JsonObject, type JsonValue } from "../json/json.ts";
 import { byCodeUnit } from "../util/order.ts";
 import { rewriteItems, rewriteMembers } from "./rewrite.ts";
-import type { StructuralSchema } from "./structural.ts";
+import type { StructuralSchema } from "./structural-schema.ts";
 
 export interface PruneOptions {
   /** The path of `value`, used as the prefix of reported paths. @default "" (the root) */

@@ -3,7 +3,7 @@ import { type JsonValue, jsonEquals } from "../json/json.ts";
 import { Budget } from "../meta/budget.ts";
 import type { FieldError, FieldErrorType } from "../meta/field-error.ts";
 import { prune } from "./prune.ts";
-import type { SchemaType, StructuralSchema } from "./structural.ts";
+import type { SchemaType, StructuralSchema } from "./structural-schema.ts";
 import { validate } from "./validate.ts";
 
 /** A schema's position, which determines the message for a missing type and the rules for metadata. */

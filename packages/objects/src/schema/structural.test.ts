@@ -1,6 +1,7 @@
 import { describe, expect, test } from "vitest";
 import type { JsonObject, JsonValue } from "../json/json.ts";
-import { parseStructuralSchema, type StructuralSchema } from "./structural.ts";
+import { parseStructuralSchema } from "./structural.ts";
+import type { StructuralSchema } from "./structural-schema.ts";
 
 /** The schema of a resource whose spec has one property `a`. */
 function withProperty(a: JsonValue): JsonObject {

@@ -1,7 +1,8 @@
 import { describe, expect, test } from "vitest";
 import type { JsonObject, JsonValue } from "../json/json.ts";
 import { formatFieldError } from "../meta/field-error.ts";
-import { parseStructuralSchema, type StructuralSchema } from "./structural.ts";
+import { parseStructuralSchema } from "./structural.ts";
+import type { StructuralSchema } from "./structural-schema.ts";
 import { type ValidateOptions, validate } from "./validate.ts";
 
 function schemaOf(raw: JsonValue): StructuralSchema {

@@ -18,7 +18,7 @@ import { type MetadataCheck, validateEmbedded } from "./embedded.ts";
 import { enumOf } from "./enum-words.ts";
 import { stringFormat } from "./formats.ts";
 import { keysOf, mapKeyNames, validateListTypes } from "./list-types.ts";
-import type { SchemaType, StructuralSchema } from "./structural.ts";
+import type { SchemaType, StructuralSchema } from "./structural-schema.ts";
 import { Unchanged } from "./unchanged.ts";
 
 export interface ValidateOptions {

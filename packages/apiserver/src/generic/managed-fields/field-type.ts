@@ -1,6 +1,5 @@
 import { isJsonArray, type JsonArray, type JsonValue } from "@slipway/objects";
 import type { StructuralSchema } from "@slipway/objects/schema";
-import type { IdentifiedItems } from "./list-items.ts";
 
 /** How the fields of a value are owned and merged. A value of several shapes may be any of them. */
 export interface FieldType {
@@ -20,6 +19,18 @@ export interface ListType {
   defaultOf(key: string): JsonValue | undefined;
   /** What identifies the items of lists seen before, see list-items.ts. */
   readonly identified: WeakMap<JsonArray, IdentifiedItems>;
+}
+
+/** Why an item cannot be identified, in the words of Kubernetes. */
+export interface ItemProblem {
+  readonly problem: string;
+}
+
+export interface IdentifiedItems {
+  /** For each item its path element: the values of its keys, or its own value. */
+  readonly elements: readonly (string | ItemProblem)[];
+  /** Whether every item has an element that no other has. */
+  readonly isUnique: boolean;
 }
 
 export interface MapType {

@@ -8,20 +8,8 @@ import {
   type JsonValue,
   jsonEquals,
 } from "@slipway/objects";
-import type { ListType } from "./field-type.ts";
+import type { IdentifiedItems, ItemProblem, ListType } from "./field-type.ts";
 import { keyElement, valueElement } from "./path-element.ts";
-
-/** Why an item cannot be identified, in the words of Kubernetes. */
-interface ItemProblem {
-  readonly problem: string;
-}
-
-export interface IdentifiedItems {
-  /** For each item its path element: the values of its keys, or its own value. */
-  readonly elements: readonly (string | ItemProblem)[];
-  /** Whether every item has an element that no other has. */
-  readonly isUnique: boolean;
-}
 
 /** What identifies the items of a list that is not atomic. */
 export function identifyItems(items: JsonArray, list: ListType): IdentifiedItems {

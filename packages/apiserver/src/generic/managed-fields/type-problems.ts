@@ -9,8 +9,8 @@ import {
   tellFirst,
 } from "@slipway/objects";
 import { formatGoValue, goType } from "@slipway/objects/go";
-import { type FieldType, type ListType, type MapType, shapeOf } from "./field-type.ts";
-import { type IdentifiedItems, identifyItems } from "./list-items.ts";
+import { type FieldType, type IdentifiedItems, type ListType, type MapType, shapeOf } from "./field-type.ts";
+import { identifyItems } from "./list-items.ts";
 import { formatElement } from "./path-element.ts";
 
 /** Characters of a value that a problem repeats. */

@@ -12,7 +12,6 @@ import {
 import { applyDefaults, dropNulls, prune, type StructuralSchema } from "@slipway/objects/schema";
 import type { Dialect } from "../kinds/kind.ts";
 import type { FieldSetPool } from "../managed-fields/field-set-pool.ts";
-import type { ByteConversion } from "./converted-storage.ts";
 
 /**
  * Encodes objects for storage and decodes them again. The resourceVersion comes from the storage revision, so only an
@@ -23,6 +22,14 @@ export interface ObjectCodec {
   encode(object: KubernetesObject): Uint8Array;
   /** Throws if the bytes are too corrupt to decode as an object. */
   decode(bytes: Uint8Array, revision: number): KubernetesObject;
+}
+
+/** Converts between stored bytes and the served version. */
+export interface ByteConversion {
+  /** Returns the converted value if it is available synchronously. */
+  showNow(value: Uint8Array): Uint8Array | undefined;
+  show(values: readonly Uint8Array[]): Promise<readonly Uint8Array[]>;
+  store(value: Uint8Array): Promise<Uint8Array>;
 }
 
 /** Rejects invalid UTF-8, which `encode` never writes. */

@@ -12,15 +12,8 @@ import type {
   StorageWatchOptions,
   StoredValue,
 } from "../storage/storage.ts";
+import type { ByteConversion } from "./codec.ts";
 import { sameBytes } from "./store.ts";
-
-/** Converts between stored bytes and the served version. */
-export interface ByteConversion {
-  /** Returns the converted value if it is available synchronously. */
-  showNow(value: Uint8Array): Uint8Array | undefined;
-  show(values: readonly Uint8Array[]): Promise<readonly Uint8Array[]>;
-  store(value: Uint8Array): Promise<Uint8Array>;
-}
 
 /** Limit for the changes that wait for conversion, in bytes. Beyond it, watches end and the cache is filled again. */
 const maxPendingBytes = 32 * 1024 * 1024;

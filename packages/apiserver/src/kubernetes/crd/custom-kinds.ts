@@ -22,8 +22,14 @@ import { convertingFieldManager } from "../../generic/managed-fields/converting-
 import { KindFieldManager } from "../../generic/managed-fields/field-manager.ts";
 import { type FieldSet, NO_FIELDS, singleField, unionFields } from "../../generic/managed-fields/field-set.ts";
 import { FieldSetPool } from "../../generic/managed-fields/field-set-pool.ts";
-import { type CustomVersion, convertedBytes, inVersion, objectCodec } from "../../generic/registry/codec.ts";
-import { type ByteConversion, ConvertedStorage, convertedReader } from "../../generic/registry/converted-storage.ts";
+import {
+  type ByteConversion,
+  type CustomVersion,
+  convertedBytes,
+  inVersion,
+  objectCodec,
+} from "../../generic/registry/codec.ts";
+import { ConvertedStorage, convertedReader } from "../../generic/registry/converted-storage.ts";
 import { type ObjectRules, ownLifecycle } from "../../generic/registry/own-lifecycle.ts";
 import { keyPrefix } from "../../generic/registry/store.ts";
 import {

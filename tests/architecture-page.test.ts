@@ -1,0 +1,27 @@
+import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { join, resolve } from "node:path";
+import { expect, test } from "vitest";
+
+const repository = resolve(import.meta.dirname, "..");
+const packages = readdirSync(join(repository, "packages"));
+const page = readFileSync(join(repository, "docs/ARCHITECTURE.md"), "utf8");
+
+/** On the page, `apiserver/cluster.ts` stands for `packages/apiserver/src/cluster.ts`. */
+const named = (page.match(/(?<=`)[\w-]+\/[\w./-]+(?=`)/g) ?? []).filter((path) =>
+  packages.includes(path.split("/")[0] ?? ""),
+);
+
+test("every file and folder that the architecture page names exists", () => {
+  expect(named.length).toBeGreaterThan(40);
+  expect(named.filter((path) => !existsSync(join(repository, "packages", path.replace("/", "/src/"))))).toEqual([]);
+});
+
+test("the page names every folder of a package that has several", () => {
+  const folders = packages.flatMap((name) => {
+    const entries = readdirSync(join(repository, "packages", name, "src"), { withFileTypes: true });
+    const inside = entries.filter((entry) => entry.isDirectory()).map((entry) => `${name}/${entry.name}/`);
+    return inside.length > 1 ? inside : [];
+  });
+  expect(folders).toContain("deploy/plan/");
+  expect(folders.filter((folder) => !named.some((path) => path.startsWith(folder)))).toEqual([]);
+});

@@ -1,0 +1,13 @@
+import { defineConfig } from "vitest/config";
+
+/** Soaks and fuzzing: they read the sources like `npm test`, but take too long for it. CI runs them. */
+export default defineConfig({
+  ssr: { resolve: { conditions: ["slipway-source", "module", "node", "default"] } },
+  test: {
+    include: ["tests/**/*.slow.ts"],
+    maxWorkers: "100%",
+    testTimeout: 300_000,
+    hookTimeout: 300_000,
+    expect: { poll: { timeout: 30_000 } },
+  },
+});
