@@ -1,7 +1,7 @@
 import { AppsV1Api, CoreV1Api, KubeConfig, type V1DeploymentStatus } from "@kubernetes/client-node";
 import { startTestCluster, type TestCluster } from "@slipway/apiserver/testing";
-import type { KubernetesObject } from "@slipway/objects";
-import { expect, test } from "vitest";
+import type { KubeClient, KubernetesObject } from "@slipway/objects";
+import { expect, onTestFinished, test, vi } from "vitest";
 
 function configOf({ kubeconfig }: TestCluster): KubeConfig {
   const config = new KubeConfig();
@@ -94,4 +94,71 @@ test("misspelled options are refused", async () => {
   await expect(startTestCluster({ definitions: ["nope"] })).rejects.toMatchObject({ code: "READ_FAILED" });
   await using cluster = await startTestCluster();
   expect(() => cluster.disturb({ fault: "429" as never })).toThrow("fault must be one of");
+});
+
+const configMaps = { group: "", version: "v1", kind: "ConfigMap" };
+const refA = { ...configMaps, namespace: "default", name: "a" };
+const objectA = { apiVersion: "v1", kind: "ConfigMap", metadata: { namespace: "default", name: "a" } };
+const collection = "/api/v1/namespaces/default/configmaps";
+const firstEvent = async (client: KubeClient) => {
+  for await (const event of client.watch(configMaps, { namespace: "default" })) return event;
+  return undefined;
+};
+
+test("every call of the in-process client meets the faults of the request that it stands for", async () => {
+  await using cluster = await startTestCluster();
+  const admin = cluster.client.as({ name: "admin", groups: ["system:masters"] });
+  const calls: [string, string, (client: KubeClient) => Promise<unknown>][] = [
+    ["POST", collection, (client) => client.create(objectA)],
+    ["GET", `${collection}/a`, (client) => client.get(refA)],
+    ["GET", collection, (client) => client.list(configMaps, { namespace: "default" })],
+    ["GET", "/api/v1/configmaps", (client) => client.listMetadata(configMaps)],
+    ["GET", `${collection}?watch=1`, firstEvent],
+    ["GET", "/apis", (client) => client.kinds()],
+    ["PUT", `${collection}/a`, (client) => client.update(objectA)],
+    ["PATCH", `${collection}/a`, (client) => client.apply(objectA, { fieldManager: "test" })],
+    ["PATCH", `${collection}/a`, (client) => client.patch(refA, [])],
+    ["DELETE", `${collection}/a`, (client) => client.delete(refA)],
+  ];
+  cluster.disturb({ fault: "unavailable", url: "/secrets" });
+  for (const [method, url, call] of calls) {
+    cluster.disturb({ fault: "too many requests", method, url, times: 2 });
+    for (const client of [cluster.client, admin])
+      await expect(call(client), `${method} ${url}`).rejects.toMatchObject({ status: { code: 429 } });
+    await call(cluster.client);
+  }
+});
+
+test("the in-process client is refused, cut off and slowed down, while the test can still look", async () => {
+  await using cluster = await startTestCluster();
+  const down = cluster.disturb({ fault: "unavailable" });
+  await expect(cluster.client.create(objectA)).rejects.toMatchObject({ status: { code: 503 } });
+  expect((await cluster.request("GET", `${collection}/a`)).status).toBe(404);
+  down.stop();
+  cluster.disturb({ fault: "reset", times: 1 });
+  await expect(cluster.client.create(objectA)).rejects.toThrow("the connection was reset");
+  await cluster.client.create(objectA);
+
+  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
+  onTestFinished(() => void vi.useRealTimers());
+  cluster.disturb({ fault: "slow", delayMs: 500 });
+  for (const call of [() => cluster.client.get(refA), () => firstEvent(cluster.client)]) {
+    const answered = vi.fn();
+    void call().then(answered);
+    await vi.advanceTimersByTimeAsync(499);
+    expect(answered).not.toHaveBeenCalled();
+    await vi.advanceTimersByTimeAsync(1);
+    expect(answered).toHaveBeenCalled();
+  }
+  vi.useRealTimers();
+});
+
+test("stop frees the port and halts a running clock, however often it is called", async () => {
+  vi.useFakeTimers({ toFake: ["setInterval", "clearInterval"] });
+  onTestFinished(() => void vi.useRealTimers());
+  await using cluster = await startTestCluster();
+  cluster.clock.run();
+  await Promise.all([cluster.stop(), cluster.stop()]);
+  expect(vi.getTimerCount()).toBe(0);
+  await expect(configOf(cluster).makeApiClient(CoreV1Api).listNamespace()).rejects.toThrow("ECONNREFUSED");
 });

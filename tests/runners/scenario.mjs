@@ -28,6 +28,6 @@ async function useCluster() {
     await cluster.reset();
     await assert.rejects(apps.readNamespacedDeployment(web), { code: 404 });
   } finally {
-    await cluster[Symbol.asyncDispose]();
+    await cluster.stop();
   }
 }

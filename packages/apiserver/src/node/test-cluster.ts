@@ -1,6 +1,8 @@
-import type { KubernetesObject } from "@slipway/objects";
+import type { GroupVersionKind, KubernetesObject } from "@slipway/objects";
 import { type Disturbance, withDisturbances } from "../testing/disturbances.ts";
+import { disturbedClient } from "../testing/disturbed-client.ts";
 import { restoreState, saveState } from "../testing/saved-state.ts";
+import type { Stoppable } from "../testing/test-clock.ts";
 import {
   type TestCluster as InProcessCluster,
   type TestClusterOptions as InProcessOptions,
@@ -30,12 +32,17 @@ export interface TestCluster extends InProcessCluster {
   readonly kubeconfig: string;
   /** The `clientConfig` of a webhook that takes each call and never answers. */
   readonly hangingWebhook: { readonly url: string; readonly caBundle: string };
-  /** Makes network requests fail or slow down until the result is disposed. */
-  disturb(disturbance: Disturbance): Disposable;
+  /**
+   * Makes network requests and the calls of `client` fail or slow down, until the result is stopped. `request`, `stream`
+   * and `reach` are not affected, so the test can still look at the cluster.
+   */
+  disturb(disturbance: Disturbance): Stoppable;
   /** Saves all objects for `reset`. */
   snapshot(): Promise<void>;
   /** Restores all objects to the last `snapshot`, or to their initial state. Watches receive the changes. */
   reset(): Promise<void>;
+  /** Stops the cluster and frees its port, as the end of an `await using` scope does. Calling it again is harmless. */
+  stop(): Promise<void>;
 }
 
 const hangingPath = "/testing/hang";
@@ -43,7 +50,7 @@ const dayMs = 86_400_000;
 
 /**
  * Starts a cluster on a free port of 127.0.0.1. Any number run side by side. It needs no Docker, no files and no other
- * program, and is gone when it is disposed.
+ * program, and is gone after `stop()`.
  */
 export async function startTestCluster(options: TestClusterOptions = {}): Promise<TestCluster> {
   if (options.controllers !== undefined)
@@ -83,8 +90,17 @@ export async function startTestCluster(options: TestClusterOptions = {}): Promis
     },
   );
   let saved = await saveState(cluster.storage);
+  let stopped: Promise<void> | undefined;
+  const stop = (): Promise<void> => {
+    stopped ??= listener.close().then(() => cluster[Symbol.asyncDispose]());
+    return stopped;
+  };
+  const pluralOf = ({ group, kind }: GroupVersionKind): string =>
+    cluster.server.catalog.kinds.find((served) => served.group === group && served.names.kind === kind)?.names.plural ??
+    kind;
   return {
     ...cluster,
+    client: disturbedClient(cluster.client, disturbances, pluralOf),
     url: listener.url,
     kubeconfig: formatKubeconfig({
       server: listener.url,
@@ -101,10 +117,8 @@ export async function startTestCluster(options: TestClusterOptions = {}): Promis
       saved = await saveState(cluster.storage);
     },
     reset: () => restoreState(cluster.storage, saved),
-    async [Symbol.asyncDispose]() {
-      await listener.close();
-      await cluster[Symbol.asyncDispose]();
-    },
+    stop,
+    [Symbol.asyncDispose]: stop,
   };
 }
 

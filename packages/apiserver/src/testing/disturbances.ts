@@ -1,8 +1,11 @@
-import { failure, SlipwayError } from "@slipway/objects";
+import { ApiStatusError, failure, SlipwayError, type Status } from "@slipway/objects";
 import { pause } from "@slipway/objects/cluster";
 import { tooManyRequests } from "../generic/request/in-flight.ts";
 import type { ApiRequest, ApiResponse, RequestHandler } from "../generic/request/request.ts";
 import { statusResponse } from "../generic/serializer/answer.ts";
+import type { Stoppable } from "./test-clock.ts";
+
+const defaultDelayMs = 1000;
 
 /** What happens to requests, and to which. */
 export interface Disturbance {
@@ -19,14 +22,19 @@ export interface Disturbance {
   readonly method?: string | undefined;
   /** What the URL has in it: `/deployments`, `watch=1`. @default anything */
   readonly url?: string | undefined;
-  /** How many requests meet it. @default all, until it is disposed */
+  /** How many requests meet it. @default all, until it is stopped */
   readonly times?: number | undefined;
 }
 
 export interface Disturbances {
   readonly handle: RequestHandler;
-  /** The latest that fits a request happens to it. Disposing ends it. */
-  disturb(disturbance: Disturbance): Disposable;
+  /** The latest that fits a request happens to it. */
+  disturb(disturbance: Disturbance): Stoppable;
+  /**
+   * For a call in process that stands for this request: throws what a client would throw, or returns the delay in
+   * milliseconds.
+   */
+  meet(method: string, url: string): number;
   /** Whether the error was asked for. */
   isInjected(error: unknown): boolean;
 }
@@ -34,8 +42,10 @@ export interface Disturbances {
 /** `handle` with faults on request. */
 export function withDisturbances(handle: RequestHandler): Disturbances {
   let active: { readonly what: Disturbance; left: number }[] = [];
-  const find = ({ method, url }: ApiRequest): Disturbance | undefined => {
-    const found = active.findLast(({ what }) => (what.method ?? method) === method && url.includes(what.url ?? ""));
+  const find = ({ method, url }: Pick<ApiRequest, "method" | "url">): Disturbance | undefined => {
+    const found = active.findLast(
+      ({ what }) => (what.method ?? method) === method && spelled(url).includes(spelled(what.url ?? "")),
+    );
     if (found === undefined) return undefined;
     found.left--;
     if (found.left === 0) active = active.filter((each) => each !== found);
@@ -45,16 +55,12 @@ export function withDisturbances(handle: RequestHandler): Disturbances {
     async handle(request) {
       const what = find(request);
       if (what === undefined) return handle(request);
-      const { fault, delayMs = 1000 } = what;
+      const { fault, delayMs = defaultDelayMs } = what;
       switch (fault) {
         case "too many requests":
           return tooManyRequests();
         case "unavailable":
-          return statusResponse(
-            failure("ServiceUnavailable", "the server is starting"),
-            request,
-            new URLSearchParams(),
-          );
+          return statusResponse(unavailable(), request, new URLSearchParams());
         case "reset":
           return { status: 200, headers: { "content-type": "application/json" }, body: brokenOff() };
         case "slow":
@@ -67,14 +73,39 @@ export function withDisturbances(handle: RequestHandler): Disturbances {
     disturb(what) {
       const entry = { what, left: what.times ?? Number.POSITIVE_INFINITY };
       active.push(entry);
-      return {
-        [Symbol.dispose]: () => {
-          active = active.filter((each) => each !== entry);
-        },
+      const stop = (): void => {
+        active = active.filter((each) => each !== entry);
       };
+      return { stop, [Symbol.dispose]: stop };
+    },
+    meet(method, url) {
+      const what = find({ method, url });
+      switch (what?.fault) {
+        case undefined:
+          return 0;
+        case "too many requests":
+          throw new ApiStatusError(
+            failure("TooManyRequests", "too many requests, please try again later", { retryAfterSeconds: 1 }),
+          );
+        case "unavailable":
+          throw new ApiStatusError(unavailable());
+        case "reset":
+          throw new ResetByTest();
+        case "slow":
+          return what.delayMs ?? defaultDelayMs;
+      }
     },
     isInjected: (error) => error instanceof ResetByTest,
   };
+}
+
+/** Clients write `watch=1` or `watch=true`. */
+function spelled(url: string): string {
+  return url.replace(/watch=1\b/, "watch=true");
+}
+
+function unavailable(): Status {
+  return failure("ServiceUnavailable", "the server is starting");
 }
 
 class ResetByTest extends SlipwayError {

@@ -1,7 +1,12 @@
+/** Something that lasts until `stop()` is called, or until the scope of its `using` declaration ends. */
+export interface Stoppable extends Disposable {
+  stop(): void;
+}
+
 /** A clock that stands until a test moves it. Timers (deadlines, bookmarks) keep the time of the machine. */
 export interface TestClock {
-  /** Lets it go on with the clock of the machine, until it is disposed. It can be moved meanwhile. */
-  run(): Disposable;
+  /** Lets it go on with the clock of the machine, until it or the cluster is stopped. It can be moved meanwhile. */
+  run(): Stoppable;
   now(): Date;
   /** Moves on by so many milliseconds, and does on the way what controllers wait for. */
   advance(ms: number): void;
@@ -14,7 +19,8 @@ export interface TestClock {
 const tickMs = 10;
 
 /** @param start the time that it shows first */
-export function createTestClock(start: Date): TestClock {
+export function createTestClock(start: Date): TestClock & Disposable {
+  const runs = new Set<() => void>();
   let time = start.getTime();
   const timers = new Set<{ readonly at: number; readonly work: () => void }>();
   const advance = (ms: number): void => {
@@ -37,7 +43,15 @@ export function createTestClock(start: Date): TestClock {
         last += passedMs;
         advance(passedMs);
       }, tickMs);
-      return { [Symbol.dispose]: () => clearInterval(ticking) };
+      const stop = (): void => {
+        runs.delete(stop);
+        clearInterval(ticking);
+      };
+      runs.add(stop);
+      return { stop, [Symbol.dispose]: stop };
+    },
+    [Symbol.dispose]: () => {
+      for (const stop of runs) stop();
     },
     advance,
     set: (to) => {

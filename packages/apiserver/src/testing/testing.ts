@@ -214,6 +214,7 @@ export async function startTestCluster(options: TestClusterOptions = {}): Promis
         if (reader instanceof ResourceReader) reader.forgetChanges();
     },
     async [Symbol.asyncDispose]() {
+      clock[Symbol.dispose]();
       faults.clear();
       await controllers?.[Symbol.asyncDispose]();
       await cluster[Symbol.asyncDispose]();
@@ -265,6 +266,7 @@ class OpenWatches {
     const atCut = { connection: brokenOff, end: () => [], expired: throwExpired };
     return {
       ...client,
+      as: (user) => this.of(client.as(user)),
       watch: (kind, options) => ({
         [Symbol.asyncIterator]: () => {
           const scope = abortScope(options?.signal);
