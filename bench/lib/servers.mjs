@@ -53,6 +53,8 @@ export async function startOurs(keptData, flags = []) {
       ...flags,
     ],
     {
+      // As `npm start` does. Otherwise the server may run in a child of the process that is measured.
+      env: { MALLOC_MMAP_THRESHOLD_: "32768", ...process.env },
       stdio: ["ignore", "pipe", "inherit"],
     },
   );

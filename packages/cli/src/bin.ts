@@ -1,6 +1,7 @@
 #!/usr/bin/env node
 import { createRequire } from "node:module";
 import process from "node:process";
+import { fileURLToPath } from "node:url";
 import { quietly } from "./program/quietly.ts";
 import { keepHeapSmall } from "./small-heap.ts";
 
@@ -16,6 +17,11 @@ async function runSynth(): Promise<number> {
 }
 
 async function runMain(): Promise<number> {
+  if (name === "dev") {
+    const { dieWithParent, needsRelaunch, relaunch } = await import("./dev/relaunch.ts");
+    if (needsRelaunch()) return relaunch(fileURLToPath(import.meta.url));
+    dieWithParent();
+  }
   if (name === "dev" || name === "serve") {
     keepHeapSmall();
     preload(`./commands/${name}.js`);

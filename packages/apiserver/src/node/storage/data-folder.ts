@@ -3,9 +3,10 @@ import { join, resolve } from "node:path";
 import { kill, pid } from "node:process";
 import { setTimeout as sleep } from "node:timers/promises";
 import { SlipwayError } from "@slipway/objects";
-import Database from "libsql";
+import type Database from "libsql";
 import { type FolderContents, openPrivateFolder } from "../files/private-folder.ts";
 import { createPrivateFile } from "../files/write-file.ts";
+import { loadSqlite } from "./sqlite-file.ts";
 
 /** A folder locked for this process until disposed. */
 export interface DataFolder extends AsyncDisposable {
@@ -42,6 +43,7 @@ const patience = { attempts: 50, intervalMs: 20 } as const;
  * it cannot be created or locked.
  */
 export async function openDataFolder(path: string): Promise<DataFolder> {
+  loadSqlite(); // before anything is created
   const folder = resolve(path);
   const pidFile = join(folder, "pid");
   const lock = await failsAs(folder, async () => {
@@ -82,7 +84,7 @@ async function takeLock(folder: string, pidFile: string): Promise<Database.Datab
  * own. Do not open the file any other way: closing it would release the lock.
  */
 function tryLock(path: string): Database.Database | undefined {
-  const lock = new Database(path);
+  const lock = new (loadSqlite())(path);
   try {
     lock.exec("PRAGMA journal_mode = OFF; BEGIN EXCLUSIVE");
     return lock;

@@ -1,6 +1,7 @@
+import { createRequire } from "node:module";
 import { resolve } from "node:path";
 import { SlipwayError } from "@slipway/objects";
-import Database from "libsql";
+import type Database from "libsql";
 import { createPrivateFile } from "../files/write-file.ts";
 import { freeBytes, isFull } from "./disk-reserve.ts";
 
@@ -244,10 +245,30 @@ export class SqliteFile {
   }
 }
 
+/**
+ * Loads the native SQLite library on first use, so that everything else works on a platform that lacks it.
+ *
+ * @throws {SlipwayError} `STORAGE_FAILED` if it cannot be loaded.
+ */
+export function loadSqlite(): typeof Database {
+  try {
+    return createRequire(import.meta.url)("libsql");
+  } catch (error) {
+    const [reason] = (error as Error).message.split("\n");
+    // biome-ignore lint/style/useErrorCause: the cause would be printed, with its stack of requiring files
+    throw new SlipwayError(
+      `a control plane needs SQLite, but the package libsql cannot be loaded on ${process.platform}-${process.arch}: ` +
+        `${reason}. Install Slipway again on this machine, with its optional dependencies.`,
+      { code: "STORAGE_FAILED" },
+    );
+  }
+}
+
 function openDatabase(path: string): Database.Database {
+  const Sqlite = loadSqlite();
   try {
     createPrivateFile(path); // SQLite gives the files beside it the same mode
-    return new Database(path);
+    return new Sqlite(path);
   } catch (cause) {
     throw failureOf(path, cause);
   }
