@@ -148,3 +148,12 @@ test.for([
   expect(stdout() + stderr()).toContain(text);
   expect((await shop.get("v1", "ConfigMap", "main")) !== undefined).toBe(isKept);
 });
+
+test("apply --dry-run shows the plan and changes nothing", async () => {
+  await shop.apply([configMap("a")]);
+  const revision = await cluster.storage.revision();
+  const result = await slipway("apply - --dry-run --yes", [configMap("b")]);
+  expect(result.out).toContain("1 to create");
+  expect(result).toEqual(await slipway("plan -", [configMap("b")]));
+  expect(await cluster.storage.revision()).toBe(revision);
+});

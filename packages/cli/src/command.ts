@@ -2,6 +2,7 @@ import { SlipwayError } from "@slipway/objects";
 import { Command, CommanderError, Help, type Option } from "commander";
 import { type ExitCode, exitCodes } from "./exit-codes.ts";
 import type { CliHost } from "./host.ts";
+import { assertNpmTookNoFlags } from "./npm-flags.ts";
 import { formatError } from "./output/error.ts";
 import { slipwayVersion } from "./version.ts";
 
@@ -13,7 +14,7 @@ export interface CliCommand<Host = CliHost> {
 
 /** Runs the command that `argv` names. Resolves to the exit code and never rejects. */
 export async function runCommand<
-  Host extends Pick<CliHost, "stdout" | "stderr"> & Partial<Pick<CliHost, "interrupted">>,
+  Host extends Pick<CliHost, "stdout" | "stderr"> & Partial<Pick<CliHost, "env" | "interrupted">>,
 >(commands: readonly CliCommand<Host>[], argv: readonly string[], host: Host): Promise<ExitCode> {
   let exitCode: ExitCode = exitCodes.success;
   const program = new Command("slipway")
@@ -30,6 +31,7 @@ export async function runCommand<
     });
   }
   try {
+    assertNpmTookNoFlags(program, argv, host.env ?? {});
     await program.parseAsync([...argv], { from: "user" });
   } catch (error) {
     if (error instanceof CommanderError) return error.exitCode === 0 ? exitCodes.success : exitCodes.usage;

@@ -6,20 +6,22 @@ import { addInputFlags, addPlanFlags, type InputFlags, openCluster, type PlanFla
 import { readInput } from "../launch/input.ts";
 import { addRunFlags, launch, type RunFlags } from "../launch/launch.ts";
 import { readinessOption } from "../launch/readiness-rules.ts";
-import { toInputOptions, toPlanOptions } from "./plan.ts";
+import { plan, toInputOptions, toPlanOptions } from "./plan.ts";
 
 export const applyCommand: CliCommand = {
   register(program, host, run) {
     addRunFlags(addPlanFlags(program.command("apply")))
-      .showHelpAfterError("Run with --help for usage. For a dry run, use slipway plan.")
+      .option("--dry-run", "show the plan and change nothing, like slipway plan")
       .addOption(readinessOption())
       .description("Apply objects in order, wait until they are ready, and prune what is no longer in the input.")
       .addHelpText(
         "after",
         "\nExamples:\n  slipway apply main.ts\n  slipway apply manifests/ -n shop\n  helm template shop ./chart | slipway apply - --set shop\n",
       )
-      .action((input: string[], flags: PlanFlags & RunFlags) =>
-        run(() => apply(input, flags, toPlanOptions(flags), "Apply?", host)),
+      .action((input: string[], flags: PlanFlags & RunFlags & { readonly dryRun?: boolean }) =>
+        run(() =>
+          flags.dryRun ? plan(input, flags, host, false) : apply(input, flags, toPlanOptions(flags), "Apply?", host),
+        ),
       );
   },
 };

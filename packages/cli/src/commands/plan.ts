@@ -45,7 +45,13 @@ export const diffCommand: CliCommand = {
   },
 };
 
-async function plan(input: readonly string[], flags: Flags, host: CliHost, isComplete: boolean): Promise<ExitCode> {
+/** @param isComplete whether to show every changed field */
+export async function plan(
+  input: readonly string[],
+  flags: Flags,
+  host: CliHost,
+  isComplete: boolean,
+): Promise<ExitCode> {
   const failure = flags.exitCode === true ? exitCodes.comparisonFailed : exitCodes.failure;
   try {
     const found = await readPlan([...(flags.filename ?? []), ...input], flags, host);
