@@ -30,7 +30,7 @@ export async function run({ size, turns, log }) {
       await measureOurs(size, [`--storage=etcd://${etcd.endpoints}`], etcd.programs).finally(etcd[Symbol.asyncDispose]),
     );
     const peer = await startRealCluster();
-    const programs = peer.programs.filter(({ name }) => name !== "supervisor");
+    const programs = peer.programs.filter(({ name }) => name !== "supervisor" && name !== "egress-proxy");
     results.peer.push(await measure(size, peer, programs).finally(peer[Symbol.asyncDispose]));
     log(`turn ${turn}`);
   }

@@ -2,6 +2,7 @@ import { mkdir, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { createAuthority, createSigningKey, type KeyPair } from "./certificates.ts";
+import { formatEgressSelector } from "./egress.ts";
 import { TestbedError } from "./errors.ts";
 import { formatKubeconfig } from "./kubeconfig.ts";
 
@@ -9,7 +10,7 @@ import { formatKubeconfig } from "./kubeconfig.ts";
 export interface ClusterFolders {
   /** Certificates, kubeconfigs, objects: everything that one cluster is. */
   readonly data: string;
-  /** Gone after the end in any case; holds etcd's socket, whose path has to be short. */
+  /** Gone after the end in any case; holds the sockets, whose paths have to be short. */
   readonly runtime: string;
   readonly logs: string;
   /** Names the process that keeps `data` in use; gone after the end. */
@@ -19,6 +20,9 @@ export interface ClusterFolders {
 /** Files that programs are started with. */
 export interface ClusterFiles extends ClusterFolders {
   readonly etcdSocket: string;
+  readonly egressSocket: string;
+  /** Makes kube-apiserver connect through the proxy on `egressSocket`. */
+  readonly egressSelector: string;
   readonly pki: string;
   /** Of Flux's source-controller. */
   readonly artifacts: string;
@@ -100,6 +104,8 @@ export async function writeClusterFiles(folders: ClusterFolders, url: string): P
     pki,
     artifacts: join(folders.data, "artifacts"),
     etcdSocket: join(folders.runtime, "etcd.sock"),
+    egressSocket: join(folders.runtime, "egress.sock"),
+    egressSelector: join(folders.runtime, "egress-selector.json"),
     kubeconfig: join(folders.data, "kubeconfig"),
     controllerManagerKubeconfig: join(pki, "controller-manager.kubeconfig"),
     admin,
@@ -118,6 +124,7 @@ export async function writeClusterFiles(folders: ClusterFolders, url: string): P
     [join(pki, "front-proxy-client.key")]: proxy.key,
     [join(pki, "service-accounts.pub")]: tokens.publicKey,
     [join(pki, "service-accounts.key")]: tokens.key,
+    [files.egressSelector]: formatEgressSelector(files.egressSocket),
     [files.kubeconfig]: kubeconfig(admin),
     [files.controllerManagerKubeconfig]: kubeconfig(manager),
   });

@@ -17,6 +17,7 @@ import {
   sourceControllerArguments,
 } from "./command-lines.ts";
 import { fluxDefinitions } from "./definitions.ts";
+import { egressProxy, proxyEnvironment } from "./egress.ts";
 import { TestbedError } from "./errors.ts";
 import { assertFreePort, findFreePorts } from "./ports.ts";
 import { ensurePrograms, type ProgramPaths } from "./program-cache.ts";
@@ -63,7 +64,7 @@ export interface RealCluster extends AsyncDisposable {
   readonly ca: string;
   /** PEM: signs the certificate that the aggregator presents to the servers behind it. */
   readonly frontProxyCa: string;
-  /** What runs, the supervisor included. */
+  /** What runs, the supervisor and the egress proxy included. */
   readonly programs: readonly RunningProgram[];
   /** From the first program's start to the moment when everything was ready, in milliseconds. */
   readonly startMs: number;
@@ -138,8 +139,10 @@ async function startPrograms(start: Start): Promise<RealCluster> {
   const run = kubectlRunner(paths.kubectl, files);
 
   const startedAtMs = performance.now();
+  await supervisor.start({ name: "egress-proxy", command: process.execPath, args: [egressProxy, files.egressSocket] });
   await start.program("etcd", etcdArguments(files, { isKept: options.data !== undefined }));
-  await start.ready("etcd", (signal) => poll(() => isEtcdHealthy(files.etcdSocket), signal));
+  await start.ready("etcd", (signal) => poll(() => isSocketHealthy(files.etcdSocket), signal));
+  await start.ready("egress-proxy", (signal) => poll(() => isSocketHealthy(files.egressSocket), signal));
   await start.program("kube-apiserver", apiServerArguments(files, options.port ?? port));
   await start.ready("kube-apiserver", (signal) => client.waitFor("/readyz", signal));
   await Promise.all([
@@ -219,11 +222,11 @@ export class Start {
   }
 
   async program(name: ProgramName, args: readonly string[], env?: Readonly<Record<string, string>>): Promise<void> {
-    await this.supervisor.start({ name, command: this.paths[name], args, env });
+    await this.supervisor.start({ name, command: this.paths[name], args, env: { ...env, ...proxyEnvironment(name) } });
   }
 
   /** Waits for a program to be ready; the work ends with the signal it gets. */
-  async ready(name: ProgramName, work: (signal: AbortSignal) => Promise<void>): Promise<void> {
+  async ready(name: ProgramName | "egress-proxy", work: (signal: AbortSignal) => Promise<void>): Promise<void> {
     const { signal } = this.options;
     try {
       await this.supervisor.race(work(AbortSignal.any([this.#deadline, ...(signal === undefined ? [] : [signal])])));
@@ -248,7 +251,7 @@ export function kubectlRunner(
   return (args, options) => runProgram(kubectl, args, { ...options, env: { ...env, ...options?.env } });
 }
 
-function isEtcdHealthy(socketPath: string): Promise<boolean> {
+function isSocketHealthy(socketPath: string): Promise<boolean> {
   return answersOk({ socketPath, path: "/health" });
 }
 

@@ -28,9 +28,10 @@ export function etcdArguments({ data, etcdSocket }: ClusterFiles, { isKept }: { 
   });
 }
 
-export function apiServerArguments({ etcdSocket, pki }: ClusterFiles, port: number): string[] {
+export function apiServerArguments({ egressSelector, etcdSocket, pki }: ClusterFiles, port: number): string[] {
   return flags({
     "etcd-servers": `unix://${etcdSocket}`,
+    "egress-selector-config-file": egressSelector,
     "bind-address": "127.0.0.1",
     "advertise-address": "127.0.0.1",
     "secure-port": String(port),

@@ -64,7 +64,7 @@ describe("nothing survives a runner that is killed", () => {
     const [chunk] = await once(child.stdout ?? child, "data");
     const programs: RunningProgram[] = JSON.parse(String(chunk));
     const names = ["etcd", "kube-apiserver", "kube-controller-manager", "source-controller", "helm-controller"];
-    expect(new Set(programs.map(({ name }) => name))).toEqual(new Set([...names, "supervisor"]));
+    expect(new Set(programs.map(({ name }) => name))).toEqual(new Set([...names, "egress-proxy", "supervisor"]));
     expect(programs.filter(isRunning)).toEqual(programs);
     child.kill("SIGKILL");
     await expectGone(programs);
