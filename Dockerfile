@@ -2,12 +2,12 @@
 FROM node:24-slim AS build
 WORKDIR /src
 COPY . .
-RUN npm ci --ignore-scripts && npm run build && npm run pack -- /packages
+RUN mkdir /packages && npm pack --silent --pack-destination /packages
 
 FROM node:24-slim AS install
 COPY --from=build /packages /packages
 WORKDIR /slipway
-RUN npm init --yes >/dev/null && npm install --offline --omit=dev --ignore-scripts --no-audit /packages/*.tgz
+RUN npm init --yes >/dev/null && npm install --omit=dev --ignore-scripts --no-audit /packages/*.tgz
 
 # `--target cozystack-api` fits the unchanged Deployment of cozystack-api, which needs root: it listens on port 443 and
 # mounts its key with mode 0400.
@@ -16,7 +16,7 @@ ENV NODE_ENV=production
 # Makes glibc return large buffers to the system after a burst of traffic; see SECURITY.md.
 ENV MALLOC_MMAP_THRESHOLD_=32768
 COPY --from=install /slipway /slipway
-ENTRYPOINT ["node", "/slipway/node_modules/@slipway/cli/dist/bin.js", "serve"]
+ENTRYPOINT ["node", "/slipway/node_modules/slipway/packages/cli/dist/bin.js", "serve"]
 
 FROM cozystack-api
 USER 1000:1000

@@ -1,7 +1,7 @@
 /** What a clone needs before anything of it runs: a fitting Node, installed packages, and a build. */
 import { createHash } from "node:crypto";
 import { existsSync, readdirSync, statSync } from "node:fs";
-import { mkdir, readFile, writeFile } from "node:fs/promises";
+import { mkdir, readFile, rm, writeFile } from "node:fs/promises";
 import { basename, dirname, join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import { run } from "./run.mjs";
@@ -54,6 +54,8 @@ export async function ensureInstalled(folder = root) {
   tell(folder === root ? "Installing packages" : `Installing packages of ${relative(root, folder)}`);
   // Development packages are the compiler and the test runner: needed wherever this runs, whatever NODE_ENV says.
   const args = [hasLock ? "ci" : "install", "--include=dev", "--no-audit", "--no-fund", "--loglevel=error"];
+  // The flags of an npm that runs this script, as in `npm install --global` or `npm pack --dry-run`, are not meant for this.
+  args.push("--ignore-scripts", "--global=false", "--location=project", "--dry-run=false", `--prefix=${folder}`);
   assertSuccess(
     await npm(args, folder),
     "The packages could not be installed; npm says why above. Check the network and the registry, then try again.",
@@ -81,6 +83,12 @@ export async function ensureBuilt() {
   const bundled = await run(process.execPath, [dropInScript], { cwd: root, stdio: ["ignore", 2, 2] });
   assertSuccess(bundled, "The drop-in cannot be bundled; the reason is above.");
   await writeStamp(buildStamp, wanted);
+}
+
+/** Makes the next build a full one, for when something other than the compiler changes its output. */
+export async function forgetBuild() {
+  const notes = (await builtFolders()).map((folder) => join(folder, ".tsbuildinfo"));
+  for (const file of [buildStamp, ...notes]) await rm(file, { force: true });
 }
 
 /** The packages that a build makes: those that `tsc -b` compiles, and the drop-in that is bundled from them. */
@@ -121,7 +129,7 @@ async function readJson(path) {
  * @param {string} folder
  * @returns {Promise<number>}
  */
-async function npm(args, folder) {
+export async function npm(args, folder) {
   // The npm that runs this script, if one does: it need not be on the PATH.
   const path = process.env.npm_execpath ?? "";
   const [command, ...first] = basename(path) === "npm-cli.js" ? [process.execPath, path] : ["npm"];

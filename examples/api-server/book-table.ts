@@ -2,6 +2,8 @@
  * The rows of a table that is not ours, as objects: `books (isbn, title, copies)`. Whoever else writes to the table goes
  * on as before: triggers keep a log of changes, and the number of a change is the resourceVersion.
  */
+
+import Database from "libsql";
 import type {
   Caller,
   DeleteResult,
@@ -13,11 +15,10 @@ import type {
   ObjectStore,
   StructuralSchema,
   WriteHow,
-} from "@slipway/apiserver";
-import { applyDefaults, validate } from "@slipway/apiserver";
-import type { FieldError, KubernetesObject } from "@slipway/objects";
-import { alreadyExists, invalid, notFound } from "@slipway/objects";
-import Database from "libsql";
+} from "slipway/apiserver";
+import { applyDefaults, validate } from "slipway/apiserver";
+import type { FieldError, KubernetesObject } from "slipway/objects";
+import { alreadyExists, invalid, notFound } from "slipway/objects";
 
 const kind = { group: "library.example", kind: "Book" };
 export const resource = { group: "library.example", resource: "books" };

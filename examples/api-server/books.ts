@@ -1,6 +1,6 @@
 /** Serves the table `books` of a database of yours: `node dist/books.js DATABASE [PORT]`. */
 import { join } from "node:path";
-import type { StructuralSchema } from "@slipway/apiserver";
+import type { StructuralSchema } from "slipway/apiserver";
 import {
   certificateAuthenticator,
   createApiServer,
@@ -9,9 +9,9 @@ import {
   mastersOnly,
   pollingReader,
   systemHost,
-} from "@slipway/apiserver";
-import { listen, openCertificates, openDataFolder, writeKubeconfig } from "@slipway/apiserver/node";
-import type { KubernetesObject } from "@slipway/objects";
+} from "slipway/apiserver";
+import { listen, openCertificates, openDataFolder, writeKubeconfig } from "slipway/apiserver/node";
+import type { KubernetesObject } from "slipway/objects";
 import { BookTable, bookLifecycle, resource } from "./book-table.ts";
 
 const title = { type: "string", minLength: 1 };

@@ -1,8 +1,8 @@
 /** Serves one kind of its own to kubectl and every other Kubernetes client: `node dist/server.js [PORT]`. */
 import { join } from "node:path";
-import { certificateAuthenticator, mastersOnly, startCluster, systemHost } from "@slipway/apiserver";
-import { listen, openCertificates, openDataFolder, openSqliteStorage, writeKubeconfig } from "@slipway/apiserver/node";
-import type { KubernetesObject } from "@slipway/objects";
+import { certificateAuthenticator, mastersOnly, startCluster, systemHost } from "slipway/apiserver";
+import { listen, openCertificates, openDataFolder, openSqliteStorage, writeKubeconfig } from "slipway/apiserver/node";
+import type { KubernetesObject } from "slipway/objects";
 
 const size = { type: "integer", minimum: 1 };
 const spec = { type: "object", required: ["size"], properties: { size, color: { type: "string", default: "blue" } } };

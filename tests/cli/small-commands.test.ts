@@ -1,10 +1,13 @@
 import { execFileSync } from "node:child_process";
 import { mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 import { main } from "@slipway/cli";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { streams } from "../support/dev-run.ts";
+
+const repository = resolve(import.meta.dirname, "../..");
+const readJson = async (path: string) => JSON.parse(await readFile(path, "utf8"));
 
 let folder: string;
 beforeEach(async () => {
@@ -26,6 +29,7 @@ test("init writes a project and keeps what is there", async () => {
   await writeFile(join(folder, "main.ts"), "mine");
   expect(await run("init")).toContain("main.ts exists and is kept\n");
   expect((await readdir(folder)).sort()).toEqual([
+    ".gitignore",
     "imports",
     "main.test.mjs",
     "main.ts",
@@ -42,9 +46,37 @@ test.for([
 ] as const)("init with the scripts %j tests with %s", async ([scripts, test]) => {
   const path = join(folder, "package.json");
   await writeFile(path, JSON.stringify({ name: "mine", scripts }));
-  expect((await run("init")).includes("added a test script")).toBe(test !== "jest");
-  expect(JSON.parse(await readFile(path, "utf8"))).toEqual({ name: "mine", scripts: { ...scripts, test } });
+  expect((await run("init")).includes("the test script")).toBe(test !== "jest");
+  expect(JSON.parse(await readFile(path, "utf8"))).toMatchObject({ name: "mine", scripts: { ...scripts, test } });
   expect(await readFile(join(folder, "main.test.mjs"), "utf8")).not.toContain("npx");
+});
+
+test("init adds this Slipway by its source, and the tools at the versions that it is tested with", async () => {
+  expect(await run("init")).not.toContain("npx");
+  const { devDependencies: tools } = await readJson(join(repository, "package.json"));
+  expect(await readJson(join(folder, "package.json"))).toMatchObject({
+    dependencies: { slipway: `file:${repository}`, constructs: expect.stringMatching(/^10\./) },
+    devDependencies: { typescript: tools.typescript, "@types/node": tools["@types/node"] },
+  });
+  expect(await readFile(join(folder, ".gitignore"), "utf8")).toContain(".slipway/\n");
+  expect(await run("init")).toContain("package.json exists and is kept\n");
+});
+
+test("init keeps to the separate packages in a project that has them", async () => {
+  const dependencies = { "@slipway/cli": "file:cli.tgz", "@slipway/core": "file:core.tgz", constructs: "10.3.0" };
+  await writeFile(join(folder, "package.json"), JSON.stringify({ dependencies }));
+  await run("init");
+  expect((await readJson(join(folder, "package.json"))).dependencies).toEqual(dependencies);
+  for (const file of ["main.ts", "imports/apps-v1.ts"])
+    expect(await readFile(join(folder, file), "utf8")).toContain('from "@slipway/core"');
+});
+
+test("init writes nothing beside a package.json that it cannot read", async () => {
+  await writeFile(join(folder, "package.json"), "{ name: mine }");
+  const { host, stderr } = streams(folder);
+  expect(await main(["init"], host)).not.toBe(0);
+  expect(stderr()).toContain("package.json is not a JSON object");
+  expect(await readdir(folder)).toEqual(["package.json"]);
 });
 
 describe("completion", () => {

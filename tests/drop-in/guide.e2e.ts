@@ -29,8 +29,8 @@ beforeAll(async () => {
   project = await createProject({});
   const store = join(project.path, "store");
   await writeFiles(store, { ".keep": "" });
+  await pack(dropIn, store);
   packed = {
-    "npm:@slipway/cdk8s@^2.70.106": `file:${await pack(dropIn, store)}`,
     "2.70.106": `file:${await pack(join(peers, "cdk8s"), store)}`,
     "10.8.1": `file:${await pack(join(peers, "constructs"), store)}`,
   };
@@ -44,7 +44,7 @@ afterAll(() => project[Symbol.asyncDispose]());
 test("the guide has its steps", () => {
   expect(steps.map(({ title }) => title)).toEqual([
     "npm install",
-    "npm install cdk8s@npm:@slipway/cdk8s@^2.70.106",
+    "cp ~/slipway-packages/slipway-cdk8s-2.70.106.tgz .",
     "node main.js",
     "cat > twice.js <<'END'",
     "npm install cdk8s@2.70.106",
@@ -53,7 +53,8 @@ test("the guide has its steps", () => {
 
 test.for(steps)("$title", async ({ command, printed }) => {
   const here = command
-    .replaceAll(/(npm install cdk8s@)(\S+)/g, (_, start: string, asked: string) => `${start}${packed[asked]}`)
+    .replaceAll("~/slipway-packages", "store")
+    .replaceAll(/(npm install cdk8s@)(\d\S+)/g, (_, start: string, asked: string) => `${start}${packed[asked]}`)
     .replaceAll("npm install", "npm install --offline --no-audit --no-fund --silent");
   const { code, stdout, stderr } = await run("bash", ["-e", "-c", here], project.path);
   expect(code, stderr).toBe(0);

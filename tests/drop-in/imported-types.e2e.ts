@@ -13,8 +13,8 @@ beforeAll(async () => {
   const command = join(repository, "packages/cli/dist/bin.js");
   await node([command, "import"], project.path);
   await node([command, "import", ...definitions.map((path) => join(repository, path)), "-o", "custom"], project.path);
-  await mkdir(join(project.path, "node_modules/@slipway"), { recursive: true });
-  const packages = ["@slipway/core", "@slipway/objects", "constructs"];
+  await mkdir(join(project.path, "node_modules"));
+  const packages = ["slipway", "constructs"];
   for (const name of packages) {
     const installed = join(repository, "node_modules", name);
     await symlink(installed, join(project.path, "node_modules", name));

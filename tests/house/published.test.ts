@@ -132,6 +132,11 @@ describe.for(published)("the package %s", (name) => {
     expect(read("packages", name, "LICENSE")).toBe(read("LICENSE"));
   });
 
+  test("ships the project's NOTICE; the drop-in has its own", () => {
+    expect(JSON.parse(read("packages", name, "package.json")).files).toContain("NOTICE");
+    if (name !== "cdk8s") expect(read("packages", name, "NOTICE"), `cp NOTICE packages/${name}/`).toBe(read("NOTICE"));
+  });
+
   test("has a short README that names each runtime dependency", () => {
     const readme = read("packages", name, "README.md");
     const { dependencies = {} } = JSON.parse(read("packages", name, "package.json")) as { dependencies?: object };

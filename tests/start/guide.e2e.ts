@@ -45,10 +45,11 @@ async function linkInstalled(copy: string): Promise<void> {
   const modules = join(copy, "node_modules");
   await mkdir(join(modules, "@slipway"), { recursive: true });
   for (const name of await readdir(join(repository, "node_modules"))) {
-    if (name === "@slipway" || name === ".cache") continue;
+    if (name === "@slipway" || name === "slipway" || name === ".cache") continue;
     if (name === ".package-lock.json" || name === ".slipway") await copyOver(join("node_modules", name), copy);
     else await symlink(join(repository, "node_modules", name), join(modules, name));
   }
+  await symlink(copy, join(modules, "slipway"));
   for (const name of await readdir(join(repository, "packages"))) {
     await symlink(join(copy, "packages", name), join(modules, "@slipway", name));
   }

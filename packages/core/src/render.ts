@@ -2,8 +2,9 @@
  * The route from a construct to the value that is written: collect its properties, resolve and sanitize them, apply its
  * patches, and put its identity first. The YAML writer reads collected properties directly if they are plain data.
  */
-import type { IConstruct } from "constructs";
+
 import { byCodeUnit } from "@slipway/objects/compose";
+import type { IConstruct } from "constructs";
 import type { ApiObject } from "./api-object.ts";
 import { Lazy } from "./lazy.ts";
 import {

@@ -1,4 +1,4 @@
-import { hasCondition, setCondition } from "@slipway/objects";
+import { hasCondition, setCondition } from "slipway/objects";
 
 const ready = { type: "Ready", status: "False", reason: "Starting" } as const;
 const first = setCondition([], ready, "2026-01-01T00:00:00Z");

@@ -1,4 +1,4 @@
-import { diffObjects, formatDifference } from "@slipway/objects";
+import { diffObjects, formatDifference } from "slipway/objects";
 
 const secret = { apiVersion: "v1", kind: "Secret", metadata: { name: "db" } };
 const before = { ...secret, data: { password: "b2xk" } };

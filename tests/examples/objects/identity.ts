@@ -1,4 +1,4 @@
-import { createValue, DuplicateIdentitiesError, duplicates, type JsonObject } from "@slipway/objects";
+import { createValue, DuplicateIdentitiesError, duplicates, type JsonObject } from "slipway/objects";
 
 const web = (apiVersion: string): JsonObject => ({
   apiVersion,

@@ -1,4 +1,4 @@
-import { apiVersionOf, inventoryOf, subtractInventory } from "@slipway/objects";
+import { apiVersionOf, inventoryOf, subtractInventory } from "slipway/objects";
 
 const configMap = (name: string) => ({ apiVersion: "v1", kind: "ConfigMap", metadata: { name, namespace: "shop" } });
 

@@ -1,4 +1,4 @@
-import { dns1123Label, parseLabelSelector } from "@slipway/objects";
+import { dns1123Label, parseLabelSelector } from "slipway/objects";
 
 console.log(dns1123Label("My_App"));
 

@@ -1,4 +1,4 @@
-import { createValue, explainStages, findUses, formatReference, Resource, stages, Weight } from "@slipway/objects";
+import { createValue, explainStages, findUses, formatReference, Resource, stages, Weight } from "slipway/objects";
 
 const objects = [
   {

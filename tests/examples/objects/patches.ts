@@ -1,4 +1,4 @@
-import { applyJsonPatch, JsonPatchError, mergePatch, readJsonPatch } from "@slipway/objects";
+import { applyJsonPatch, JsonPatchError, mergePatch, readJsonPatch } from "slipway/objects";
 
 const object = { kind: "Deployment", spec: { replicas: 1, paused: true } };
 console.log(JSON.stringify(mergePatch(object, { spec: { replicas: 3, paused: null } })));

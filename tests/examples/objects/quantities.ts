@@ -1,4 +1,4 @@
-import { compareQuantities, formatQuantity, parseQuantity } from "@slipway/objects";
+import { compareQuantities, formatQuantity, parseQuantity } from "slipway/objects";
 
 console.log(compareQuantities(parseQuantity("0.5"), parseQuantity("500m")));
 console.log(formatQuantity(parseQuantity("1024Mi")));

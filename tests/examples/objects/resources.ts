@@ -1,4 +1,4 @@
-import { createValue, exportResources, resources } from "@slipway/objects";
+import { createValue, exportResources, resources } from "slipway/objects";
 
 const compiled = {
   value: createValue({ apiVersion: "v1", kind: "ConfigMap", metadata: { name: "settings", namespace: "shop" } }),

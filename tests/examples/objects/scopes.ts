@@ -1,4 +1,4 @@
-import { createScopes, definedScopes } from "@slipway/objects";
+import { createScopes, definedScopes } from "slipway/objects";
 
 const definition = {
   apiVersion: "apiextensions.k8s.io/v1",

@@ -1,5 +1,5 @@
-import { formatYamlDocument } from "@slipway/objects";
-import { readYaml } from "@slipway/objects/yaml";
+import { formatYamlDocument } from "slipway/objects";
+import { readYaml } from "slipway/objects/yaml";
 
 console.log(JSON.stringify(readYaml("mode: 0640\nenabled: yes\ntime: 12:30\n", { source: "a.yaml" })));
 console.log(formatYamlDocument({ country: "no", version: "1.10", port: 80, time: "12:30:45" }).trimEnd());

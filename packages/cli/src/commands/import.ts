@@ -13,6 +13,7 @@ import { customTypes, mergeTypeFile } from "../import/custom-types.ts";
 import { kubernetesTypeFiles } from "../import/kubernetes-types.ts";
 import { writeTypes } from "../import/write-types.ts";
 import { addConnectionFlags, type ConnectionFlags, connectOptions } from "../launch/flags.ts";
+import { coreSpecifier } from "../program/libraries.ts";
 import { findDefinitions } from "../synth/find-definitions.ts";
 
 interface Flags extends ConnectionFlags {
@@ -45,7 +46,7 @@ async function importTypes(given: readonly string[], flags: Flags, host: CliHost
   const files =
     isOfCluster || paths.length > 0
       ? await customTypeFiles(paths, { ...flags, cluster: isOfCluster }, host)
-      : kubernetesTypeFiles(await loadDescriptions());
+      : kubernetesTypeFiles(await loadDescriptions(), coreSpecifier(resolve(host.cwd, flags.output)));
   await writeTypes(resolve(host.cwd, flags.output), files);
   for (const name of files.keys()) host.stdout.write(`${name}\n`);
   return exitCodes.success;
@@ -62,10 +63,11 @@ async function customTypeFiles(paths: readonly string[], flags: Flags, host: Cli
     const place = paths.length === 0 ? "the cluster" : paths.join(", ");
     throw new SlipwayError(`there are no custom kinds to import from ${place}.`, { code: "USAGE" });
   }
+  const core = coreSpecifier(resolve(host.cwd, flags.output));
   const files = new Map<string, string>();
   for (const [name, kinds] of types) {
     const path = resolve(host.cwd, flags.output, name);
-    files.set(name, mergeTypeFile(existsSync(path) ? readFileSync(path, "utf8") : "", kinds));
+    files.set(name, mergeTypeFile(existsSync(path) ? readFileSync(path, "utf8") : "", kinds, core));
   }
   return files;
 }

@@ -1,12 +1,13 @@
+import { existsSync } from "node:fs";
 import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { basename, join, resolve } from "node:path";
-import { isJsonObject, type JsonValue } from "@slipway/objects";
 import { loadDescriptions } from "@slipway/objects/kubernetes";
 import type { CliCommand } from "../command.ts";
 import { exitCodes } from "../exit-codes.ts";
 import type { CliHost } from "../host.ts";
 import { kubernetesTypeFiles } from "../import/kubernetes-types.ts";
 import { writeTypes } from "../import/write-types.ts";
+import { type CompletedManifest, completeManifest } from "../init/manifest.ts";
 import { projectFiles } from "../init/project-files.ts";
 
 export const initCommand: CliCommand = {
@@ -19,42 +20,34 @@ export const initCommand: CliCommand = {
   },
 };
 
-async function init(folder: string, { stdout }: CliHost): Promise<0> {
+async function init(folder: string, host: CliHost): Promise<0> {
+  const { stdout } = host;
   await mkdir(folder, { recursive: true });
-  const name = basename(folder)
-    .toLowerCase()
-    .replace(/[^a-z0-9-]+/g, "-");
-  for (const [file, text] of projectFiles(name)) {
-    const isNew = await writeNew(join(folder, file), text);
-    if (isNew) stdout.write(`${file}\n`);
-    else if (file === "package.json" && (await addTestScript(join(folder, file))))
-      stdout.write(`${file} exists; added a test script\n`);
-    else stdout.write(`${file} exists and is kept\n`);
-  }
-  await writeTypes(join(folder, "imports"), kubernetesTypeFiles(await loadDescriptions()));
+  const { core, command } = await writeManifest(folder, host);
+  for (const [file, text] of projectFiles(core, command))
+    stdout.write((await writeNew(join(folder, file), text)) ? `${file}\n` : `${file} exists and is kept\n`);
+  await writeTypes(join(folder, "imports"), kubernetesTypeFiles(await loadDescriptions(), core));
   stdout.write("imports/ (types for all built-in kinds)\n");
-  stdout.write("\nNext, in the project folder, install the dependencies and run: npx slipway synth main.ts\n");
+  const manager = existsSync(join(folder, "pnpm-lock.yaml")) ? "pnpm" : "npm";
+  stdout.write(`\nNext, in the project folder: ${manager} install && ${manager} run synth\n`);
   return exitCodes.success;
 }
 
-/** The test script that `npm init` writes. */
-const placeholder = 'echo "Error: no test specified" && exit 1';
-
-/** Returns false, changing nothing, if the package already has a real test script or is not valid JSON. */
-async function addTestScript(path: string): Promise<boolean> {
-  const text = await readFile(path, "utf8");
-  let manifest: JsonValue;
-  try {
-    manifest = JSON.parse(text);
-  } catch {
-    return false;
-  }
-  if (!isJsonObject(manifest)) return false;
-  const { scripts = {} } = manifest;
-  if (!isJsonObject(scripts) || (scripts.test ?? placeholder) !== placeholder) return false;
-  const updated = { ...manifest, scripts: { ...scripts, test: "node --test" } };
-  await writeFile(path, `${JSON.stringify(updated, undefined, /^[ \t]+/m.exec(text)?.[0] ?? 2)}\n`);
-  return true;
+async function writeManifest(folder: string, { stdout }: CliHost): Promise<CompletedManifest["imports"]> {
+  const path = join(folder, "package.json");
+  const name = basename(folder)
+    .toLowerCase()
+    .replace(/[^a-z0-9-]+/g, "-");
+  const isNew = !existsSync(path);
+  const before = isNew ? JSON.stringify({ name, private: true, type: "module" }) : await readFile(path, "utf8");
+  const { text, added, imports } = await completeManifest(before, folder);
+  if (added.length > 0) await writeFile(path, text);
+  if (isNew) stdout.write("package.json\n");
+  else
+    stdout.write(
+      added.length > 0 ? `package.json exists; added ${added.join(", ")}\n` : "package.json exists and is kept\n",
+    );
+  return imports;
 }
 
 async function writeNew(path: string, text: string): Promise<boolean> {

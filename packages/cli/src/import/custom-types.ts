@@ -31,10 +31,10 @@ export function customTypes(definitions: Iterable<JsonObject>): ReadonlyMap<stri
 const kindText = /^(?:\/\*\*.*?\*\/\n)?export class (\S+) extends ApiObject .*?^export interface .*?^\}\n/gms;
 
 /** Returns a file with `kinds`, plus any other kinds in the file's `existing` text. */
-export function mergeTypeFile(existing: string, kinds: KindTexts): string {
+export function mergeTypeFile(existing: string, kinds: KindTexts, core: string): string {
   const matches = existing.replaceAll("\r\n", "\n").matchAll(kindText);
   const earlier = Array.from(matches, ([text, kind = ""]) => [kind, text] as const);
-  return [classImports, ...new Map([...earlier, ...kinds]).values()].join("\n");
+  return [classImports(core), ...new Map([...earlier, ...kinds]).values()].join("\n");
 }
 
 function textOf({ group, kind }: DefinedKind, version: string, schema: JsonValue | undefined): string {

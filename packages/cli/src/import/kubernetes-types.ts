@@ -24,7 +24,7 @@ const scalars: Readonly<Record<string, string>> = {
 };
 
 /** TypeScript for every kind of Kubernetes: a file for each group and version, by name. */
-export function kubernetesTypeFiles(descriptions: Descriptions): ReadonlyMap<string, string> {
+export function kubernetesTypeFiles(descriptions: Descriptions, core: string): ReadonlyMap<string, string> {
   const kinds = kubernetesKinds().filter(({ verbs }) => verbs.includes("create"));
   const files = new Map<string, string[]>();
   const imports = new Map<string, Set<string>>();
@@ -52,7 +52,7 @@ export function kubernetesTypeFiles(descriptions: Descriptions): ReadonlyMap<str
       const others = [...(imports.get(name) ?? [])].sort(byCodeUnit);
       const head = others.map((each) => `import type * as ${aliasOf(each)} from "./${each}.js";\n`).join("");
       const isOfKinds = kinds.some(({ type }) => fileOf(type) === name);
-      return [`${name}.ts`, `${isOfKinds ? classImports : ""}${head}\n${parts.join("\n")}`] as const;
+      return [`${name}.ts`, `${isOfKinds ? classImports(core) : ""}${head}\n${parts.join("\n")}`] as const;
     }),
   );
 }

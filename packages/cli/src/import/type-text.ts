@@ -30,10 +30,11 @@ export function kindClass({ kind, apiVersion, description, hasOptionalProps }: K
 `;
 }
 
-function importLine(names: string, from: string): string {
+export function importLine(names: string, from: string): string {
   return `import ${names} from ${JSON.stringify(from)};\n`;
 }
 
-/** The imports that {@link kindClass} needs. */
-export const classImports: string =
-  importLine("{ ApiObject, type ApiObjectMetadata }", "@slipway/core") + importLine("type { Construct }", "constructs");
+/** The imports that {@link kindClass} needs. `core` is the project's name for that library. */
+export function classImports(core: string): string {
+  return importLine("{ ApiObject, type ApiObjectMetadata }", core) + importLine("type { Construct }", "constructs");
+}

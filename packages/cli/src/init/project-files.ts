@@ -1,7 +1,6 @@
-import { slipwayVersion } from "../version.ts";
+import { importLine } from "../import/type-text.ts";
 
-const main = `import { App, Chart } from "@slipway/core";
-import { Deployment } from "./imports/apps-v1.ts";
+const main = `import { Deployment } from "./imports/apps-v1.ts";
 import { Namespace, Service } from "./imports/core-v1.ts";
 
 const app = new App();
@@ -30,12 +29,15 @@ new Service(shop, "service", {
 app.synth();
 `;
 
-const test = `import assert from "node:assert/strict";
+const test = (command: string): string => `import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
+import { createRequire } from "node:module";
+import { join } from "node:path";
 import { test } from "node:test";
-import { fileURLToPath } from "node:url";
 
-const slipway = fileURLToPath(new URL("dist/bin.js", import.meta.resolve("@slipway/cli/package.json")));
+const require = createRequire(import.meta.url);
+const manifest = require.resolve("${command}/package.json");
+const slipway = join(manifest, "..", require(manifest).bin.slipway);
 
 test("the shop runs on more than one pod", () => {
   const args = [slipway, "synth", "main.ts", "--stdout", "--format", "json"];
@@ -48,30 +50,22 @@ test("the shop runs on more than one pod", () => {
 const compilerOptions = {
   target: "ES2023",
   module: "nodenext",
+  types: ["node"],
   strict: true,
   noEmit: true,
   allowImportingTsExtensions: true,
   skipLibCheck: true,
 };
 
-/** The files of a new project, by name. */
-export function projectFiles(name: string): ReadonlyMap<string, string> {
-  const manifest = {
-    name,
-    private: true,
-    type: "module",
-    scripts: { synth: "slipway synth main.ts", test: "node --test" },
-    dependencies: { "@slipway/core": `^${slipwayVersion}`, constructs: "^10.0.0" },
-    devDependencies: { "@slipway/cli": `^${slipwayVersion}` },
-  };
-  return new Map([
-    ["main.ts", main],
-    ["main.test.mjs", test],
-    ["package.json", formatJson(manifest)],
-    ["tsconfig.json", formatJson({ compilerOptions, include: ["*.ts"] })],
-  ]);
-}
+/** `.slipway/` holds the keys and the kubeconfig of `slipway dev`. */
+const ignored = "node_modules/\ndist/\n.slipway/\n";
 
-function formatJson(value: object): string {
-  return `${JSON.stringify(value, undefined, 2)}\n`;
+/** The files of a new project, by name, except package.json. `core` and `command` name the library and the command's package. */
+export function projectFiles(core: string, command: string): ReadonlyMap<string, string> {
+  return new Map([
+    ["main.ts", importLine("{ App, Chart }", core) + main],
+    ["main.test.mjs", test(command)],
+    ["tsconfig.json", `${JSON.stringify({ compilerOptions, include: ["*.ts"] }, undefined, 2)}\n`],
+    [".gitignore", ignored],
+  ]);
 }

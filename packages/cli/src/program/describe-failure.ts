@@ -94,7 +94,7 @@ function placeOfSyntaxError(error: unknown): Place | undefined {
 const require = createRequire(import.meta.url);
 
 /** Folders of the packages that a program calls into, where they are not below a `node_modules`. */
-const libraries = ["@slipway/objects", "@slipway/core"].map((name) => dirname(require.resolve(name)));
+const libraries = [require.resolve("@slipway/objects"), require.resolve("@slipway/core")].map(dirname);
 
 function isOfLibrary(file: string): boolean {
   if (file.includes("/node_modules/")) return true;

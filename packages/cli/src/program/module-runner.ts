@@ -1,12 +1,13 @@
 import { readFileSync } from "node:fs";
 import { createRequire, isBuiltin, Module } from "node:module";
 import { dirname } from "node:path";
-import { pathToFileURL } from "node:url";
+import { fileURLToPath, pathToFileURL } from "node:url";
 import { constants, runInThisContext, Script, type ScriptOptions } from "node:vm";
 import { suggest } from "@slipway/objects/check";
 import { CompilerSettingsReader } from "./compiler-settings.ts";
 import { findFile, formatOf, hasModuleSyntax, isTypeScript, type ModuleFormat } from "./find-file.ts";
 import { namespaceOf, nativeNamespace } from "./interop.ts";
+import { findOwnLibrary } from "./libraries.ts";
 import { quietly } from "./quietly.ts";
 import { placeOf, placeOfImport, SourceProblem } from "./source-problem.ts";
 import { type TransformedSource, transformSource } from "./transform.ts";
@@ -146,7 +147,8 @@ export class ModuleRunner {
       false,
     )((specifier, metadata) => {
       const resolved = this.#resolve(specifier, target);
-      const exports = target.module.require(resolved.kind === "native" ? resolved.specifier : resolved.file);
+      const name = resolved.kind === "native" ? resolved.specifier : resolved.file;
+      const exports = target.module.require(name.startsWith("file:") ? fileURLToPath(name) : name);
       return namespaceOf(exports, metadata?.importedNames);
     });
     target.evaluation = Promise.resolve();
@@ -249,12 +251,18 @@ function resolvePackage(specifier: string, from: UserModule): Target {
   let file: string;
   try {
     file = createRequire(from.file).resolve(specifier);
-  } catch {
+  } catch (error) {
+    const own = isNotInstalled(error) ? findOwnLibrary(specifier) : undefined;
+    if (own !== undefined) return { kind: "native", specifier: pathToFileURL(own).href };
     return { kind: "native", specifier }; // an ES module only, or not there: Node says which
   }
   if (isTypeScript(file)) return { kind: "user", file };
   if (file.endsWith(".json")) return { kind: "commonjs", file };
   return from.format === "module" || isModule(file) ? { kind: "native", specifier } : { kind: "commonjs", file };
+}
+
+function isNotInstalled(error: unknown): boolean {
+  return (error as NodeJS.ErrnoException).code === "MODULE_NOT_FOUND";
 }
 
 /** Decides how to load a local file. */

@@ -77,7 +77,7 @@ async function load(file: string): Promise<unknown> {
     return await import(pathToFileURL(file).href);
   } catch (error) {
     // Thrown before any evaluation. Node 20 cannot load TypeScript, and no version resolves `./x.js` to `./x.ts`.
-    if (importsTypeScript(error)) return loadTransformed(file);
+    if (importsTypeScript(error) || importsOwnLibrary(error)) return loadTransformed(file);
     throw (error instanceof SyntaxError ? await findSyntaxProblem(file) : undefined) ?? error;
   }
 }
@@ -118,4 +118,9 @@ function importsTypeScript(error: unknown): boolean {
   if (code === "ERR_UNSUPPORTED_TYPESCRIPT_SYNTAX") return true;
   if (code !== "ERR_MODULE_NOT_FOUND" || typeof url !== "string") return false;
   return isTypeScript(findFile(url, "/") ?? "");
+}
+
+/** Whether the project lacks a package that the module runner can take from Slipway's own installation. */
+function importsOwnLibrary(error: unknown): boolean {
+  return error instanceof Error && /^Cannot find package '(?:slipway|@slipway\/[^']+|constructs)' /.test(error.message);
 }
