@@ -115,7 +115,8 @@ export async function startProcess(
 ): Promise<ControlPlaneProcess> {
   const child = spawn(command, args, {
     cwd: options.cwd,
-    env: options.env ?? process.env,
+    // As `npm start` does. Otherwise the server may run in a child, and SIGKILL would not hit it in the middle of a write.
+    env: options.env ?? { MALLOC_MMAP_THRESHOLD_: "32768", ...process.env },
     stdio: ["ignore", "pipe", "pipe"],
   });
   let output = "";
