@@ -25,3 +25,15 @@ test("the page names every folder of a package that has several", () => {
   expect(folders).toContain("deploy/plan/");
   expect(folders.filter((folder) => !named.some((path) => path.startsWith(folder)))).toEqual([]);
 });
+
+test("every file that SECURITY.md and NOTICE name exists", () => {
+  const read = (name: string): string => readFileSync(join(repository, name), "utf8");
+  const paths = [
+    ...(read("SECURITY.md").match(/(?<=`)[\w./-]+\.ts(?=`)/g) ?? []),
+    ...(read("NOTICE").match(/\b(?:packages|tests|testbed)\/[\w./-]*\w(?=[,.]?$|,)/gm) ?? []),
+  ];
+  expect(paths.length).toBeGreaterThan(20);
+  const exists = (path: string): boolean =>
+    ["", "packages/apiserver/src"].some((folder) => existsSync(join(repository, folder, path)));
+  expect(paths.filter((path) => !exists(path))).toEqual([]);
+});

@@ -162,6 +162,7 @@ describe.for(Object.entries(tiers).filter(([name]) => present.includes(name)))("
 const layers: Readonly<Record<string, readonly string[]>> = {
   "apiserver/src": [
     "index.ts controllers.ts",
+    "compat",
     "node",
     "testing",
     "cluster.ts start-controllers.ts",
@@ -261,12 +262,16 @@ test("a planted circle is found", () => {
   expect(filesInCircles(files)).toEqual(["a.ts", "x/b.ts"]);
 });
 
-test("arrows only point down", () => {
-  const below = ({ ours, bundles = [] }: Tier): string[] => [...ours, ...bundles];
-  const depth = (name: string): number => 1 + Math.max(0, ...below(tiers[name] as Tier).map(depth));
-  for (const [name, tier] of Object.entries(tiers)) {
-    for (const other of below(tier)) expect(depth(other), `${name} above ${other}`).toBeLessThan(depth(name));
-  }
+test("applications use only the generic server, apart from the contract suite's test cluster and one type", () => {
+  const others = readSources("applications").flatMap(({ path, text }) =>
+    importsOf(withoutComments(text))
+      .filter((specifier) => /^@slipway\/apiserver(?!\/generic)/.test(specifier))
+      .map((specifier) => `${path} ${specifier}`),
+  );
+  expect(others).toEqual([
+    "backend-contract.ts @slipway/apiserver/testing",
+    "tenants/tenant-chart.ts @slipway/apiserver/controllers",
+  ]);
 });
 
 describe("a planted violation is found:", () => {

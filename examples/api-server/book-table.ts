@@ -11,13 +11,12 @@ import type {
   LiveObject,
   NumberedChange,
   NumberedObjects,
-  ObjectKey,
   ObjectStore,
   StructuralSchema,
   WriteHow,
 } from "slipway/apiserver";
 import { applyDefaults, validate } from "slipway/apiserver";
-import type { FieldError, KubernetesObject } from "slipway/objects";
+import type { FieldError, KubernetesObject, NamespacedName } from "slipway/objects";
 import { alreadyExists, invalid, notFound } from "slipway/objects";
 
 const kind = { group: "library.example", kind: "Book" };
@@ -83,7 +82,7 @@ export class BookTable implements NumberedObjects, ObjectStore {
     }));
   }
 
-  async read(_caller: Caller, { name }: ObjectKey): Promise<LiveObject | undefined> {
+  async read(_caller: Caller, { name }: NamespacedName): Promise<LiveObject | undefined> {
     const object = this.#find(name);
     return (
       object && {

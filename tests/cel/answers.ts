@@ -36,7 +36,7 @@ import {
 } from "../../packages/cel/src/value.ts";
 import { formatIpAddress } from "../../packages/objects/src/go/ip-address.ts";
 
-/** An expression with its answer, see packages/apiserver/recordings/README.md. */
+/** An expression with its answer, see packages/cel/recordings/README.md. */
 export interface Recorded {
   readonly id: string;
   readonly expression: string;

@@ -42,16 +42,16 @@ import { defaultIngressClass } from "./kubernetes/admission/default-ingress-clas
 import { defaultStorageClass } from "./kubernetes/admission/default-storage-class.ts";
 import { defaultTolerationSeconds } from "./kubernetes/admission/default-toleration-seconds.ts";
 import { deviceAdminAccess } from "./kubernetes/admission/device-admin-access.ts";
-import { limitRanges } from "./kubernetes/admission/limit-ranger.ts";
+import { limitRanger } from "./kubernetes/admission/limit-ranger.ts";
 import { persistentVolumeClaimResize } from "./kubernetes/admission/persistent-volume-claim-resize.ts";
 import { podSecurity } from "./kubernetes/admission/pod-security.ts";
 import { podPriority } from "./kubernetes/admission/priority.ts";
 import { resourceQuotas } from "./kubernetes/admission/resource-quota.ts";
 import { runtimeClass } from "./kubernetes/admission/runtime-class.ts";
-import { podAccounts } from "./kubernetes/admission/service-account.ts";
-import { serviceAddresses } from "./kubernetes/admission/service-allocator.ts";
+import { serviceAccountAdmission } from "./kubernetes/admission/service-account.ts";
+import { serviceAllocator } from "./kubernetes/admission/service-allocator.ts";
 import { withUniqueAddresses } from "./kubernetes/admission/service-allocator-lock.ts";
-import { storageProtection } from "./kubernetes/admission/storage-object-in-use-protection.ts";
+import { storageObjectInUseProtection } from "./kubernetes/admission/storage-object-in-use-protection.ts";
 import {
   type ClusterRoleControllerOptions,
   runClusterRoleController,
@@ -195,10 +195,10 @@ export function startCluster(options: ClusterOptions): Cluster {
     operation: options.operation,
     admission: [
       namespaceLifecycle((_caller, name) => findNamespace(name)),
-      limitRanges(own),
+      limitRanger(own),
       podSecurity({ client: own, findNamespace: (_caller, name) => findNamespace(name) }),
-      podAccounts({ get: own.get, nameSuffix: host.nameSuffix }),
-      ...(garbageCollection ? [storageProtection] : []),
+      serviceAccountAdmission({ get: own.get, nameSuffix: host.nameSuffix }),
+      ...(garbageCollection ? [storageObjectInUseProtection] : []),
       podPriority(own),
       defaultTolerationSeconds,
       runtimeClass(own),
@@ -213,7 +213,7 @@ export function startCluster(options: ClusterOptions): Cluster {
       ...(options.admission ?? []),
       ...declaredAdmission({ client: own, signal: stop.signal, host, surroundings, authorize, callWebhook }),
       refuseWhilePoliciesAreDamaged(surroundings.kinds),
-      serviceAddresses(listServices, host.random),
+      serviceAllocator(listServices, host.random),
       resourceQuotas({ client: own, now: host.now }),
       // These run last, so that they see what happened during all other steps.
       ...(hasRoles ? [noEscalation({ authorize, roles: roles.index })] : []),

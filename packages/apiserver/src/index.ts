@@ -1,6 +1,5 @@
 export type { RuleFindings, SchemaRules } from "@slipway/cel";
 export { findRuleProblems, findSyntaxError, readRules } from "@slipway/cel";
-export type { NamespacedName as ObjectKey } from "@slipway/objects";
 export { formatTime, objectAt, objectsAt, portName, textAt, textMapAt, textsAt, valueAt } from "@slipway/objects";
 export type { Nanoseconds } from "@slipway/objects/go";
 export { formatGoDuration, parseAddress, parseGoDuration, parseNetwork } from "@slipway/objects/go";
@@ -8,6 +7,7 @@ export type { StructuralSchema } from "@slipway/objects/schema";
 export { applyDefaults, dropNulls, parseStructuralSchema, prune, validate } from "@slipway/objects/schema";
 export type { Cluster, ClusterOptions } from "./cluster.ts";
 export { startCluster } from "./cluster.ts";
+export type { ObjectKey } from "./compat/object-key.ts";
 export type { AdmissionStep, Review } from "./generic/admission/chain.ts";
 export { namespaceLifecycle } from "./generic/admission/namespace-lifecycle.ts";
 export type { DeclaredAdmissionOptions } from "./generic/admission/policies/declared-admission.ts";

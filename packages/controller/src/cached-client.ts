@@ -9,11 +9,8 @@ import {
   jsonEquals,
   type KubeClient,
   type KubernetesObject,
-  type ObjectRef,
-  parseApiVersion,
-  SlipwayError,
 } from "@slipway/objects";
-import { followObjects } from "@slipway/objects/cluster";
+import { followObjects, isKindAbsent, refOf } from "@slipway/objects/cluster";
 import type { ControllerHost } from "./controller-host.ts";
 import { InformerStore } from "./informer-store.ts";
 
@@ -66,7 +63,7 @@ export class CachedClient {
     const objects = new InformerStore();
     this.#kinds.set(key, objects);
     const onError = (error: unknown): void => {
-      if (!isNotServed(error)) this.host.logError(`watch of ${key}`, error);
+      if (!isKindAbsent(error)) this.host.logError(`watch of ${key}`, error);
     };
     this.#watches.push(followObjects(this.client, kind, objects, { signal: this.signal, onError }));
     return objects;
@@ -181,15 +178,6 @@ export class CachedClient {
 }
 
 const rememberedEvents = 1000;
-
-export function refOf({ apiVersion, kind, metadata: { namespace = "", name = "" } }: KubernetesObject): ObjectRef {
-  return { ...parseApiVersion(apiVersion), kind, namespace, name };
-}
-
-/** Whether an error means that the kind is not served, for example because its CRD was deleted. */
-export function isNotServed(error: unknown): boolean {
-  return hasReason(error, "NotFound") || (SlipwayError.isSlipwayError(error) && error.code === "INVALID_OBJECT");
-}
 
 export function hasReason(error: unknown, reason: string): boolean {
   return ApiStatusError.isApiStatusError(error) && error.status.reason === reason;

@@ -1,7 +1,7 @@
-export { CachedClient, type EventDetails, hasReason, isNotServed, refOf } from "./cached-client.ts";
+export { CachedClient, type EventDetails, hasReason } from "./cached-client.ts";
 export { isTrue } from "./conditions.ts";
 export { type ControllerHost, hostWithTimers } from "./controller-host.ts";
 export { type LeaderElectionOptions, runAsLeader } from "./leader-election.ts";
-export { claimObjects, controlledBy, controllerOf, isControlledBy, owns, without } from "./owners.ts";
+export { claimObjects, controllerOf, controllerRef, isControlledBy, owns, withoutOwner } from "./owners.ts";
 export { type Controller, keyOf, runController, runWhenServed, type WatchedKind } from "./run-controller.ts";
 export { WorkQueue } from "./work-queue.ts";

@@ -36,7 +36,7 @@ export const resourceQuotas: GroupVersionKind = core("ResourceQuota");
 
 export const leases: GroupVersionKind = { group: "coordination.k8s.io", version: "v1", kind: "Lease" };
 
-export const definitions: GroupVersionKind = {
+export const customResourceDefinitions: GroupVersionKind = {
   group: "apiextensions.k8s.io",
   version: "v1",
   kind: "CustomResourceDefinition",

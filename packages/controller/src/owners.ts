@@ -19,7 +19,7 @@ export function isControlledBy(object: KubernetesObject, owner: KubernetesObject
 }
 
 /** Returns a controller reference that points to the given owner. */
-export function controlledBy({ apiVersion, kind, metadata }: KubernetesObject): OwnerReference {
+export function controllerRef({ apiVersion, kind, metadata }: KubernetesObject): OwnerReference {
   const { name = "", uid = "" } = metadata;
   return { apiVersion, kind, name, uid, controller: true, blockOwnerDeletion: true };
 }
@@ -73,15 +73,15 @@ export async function claimObjects(
     if (controller !== undefined) {
       if (controller.uid !== owner.metadata.uid) continue;
       if (fits || isEnding) claimed.push(object);
-      else await setOwners(cluster, object, without(ownerReferences, controller.uid));
+      else await setOwners(cluster, object, withoutOwner(ownerReferences, controller.uid));
     } else if (fits && !isEnding && deletionTimestamp === undefined) {
-      claimed.push(await setOwners(cluster, object, [...ownerReferences, controlledBy(owner)]));
+      claimed.push(await setOwners(cluster, object, [...ownerReferences, controllerRef(owner)]));
     }
   }
   return claimed;
 }
 
-export function without(owners: readonly OwnerReference[], uid: string): readonly OwnerReference[] {
+export function withoutOwner(owners: readonly OwnerReference[], uid: string): readonly OwnerReference[] {
   return owners.filter((owner) => owner.uid !== uid);
 }
 

@@ -1,6 +1,6 @@
 import type { GroupVersionKind, KubernetesObject, NamespacedName } from "@slipway/objects";
 import { type CachedClient, hasReason } from "./cached-client.ts";
-import { definitions } from "./kinds.ts";
+import { customResourceDefinitions } from "./kinds.ts";
 import { WorkQueue } from "./work-queue.ts";
 
 /** A kind whose changes trigger a reconcile. */
@@ -94,7 +94,7 @@ export function runWhenServed(
       if (!signal.aborted) host.logError(controller.name, error);
     },
   });
-  cluster.objects(definitions).onChange(() => looking.add(""));
+  cluster.objects(customResourceDefinitions).onChange(() => looking.add(""));
   looking.add("");
   looking.start();
   return {

@@ -1,5 +1,5 @@
 import type { Controller } from "@slipway/controller";
-import { type CachedClient, controlledBy, hasReason, isControlledBy, isTrue, owns } from "@slipway/controller";
+import { type CachedClient, controllerRef, hasReason, isControlledBy, isTrue, owns } from "@slipway/controller";
 import { cronJobs, jobs } from "@slipway/controller/kinds";
 import type { JsonObject, KubernetesObject } from "@slipway/objects";
 import { formatTime, numberAt, objectAt, objectsAt, textAt, valueAt } from "@slipway/objects";
@@ -111,7 +111,7 @@ async function start(
       name: `${name}-${due.getTime() / minuteMs}`,
       namespace,
       annotations: { ...notes, [scheduledFor]: time },
-      ownerReferences: [controlledBy(cronJob)],
+      ownerReferences: [controllerRef(cronJob)],
     },
     spec: objectAt(template, "spec"),
   };

@@ -2,8 +2,8 @@ import {
   type CachedClient,
   type Controller,
   claimObjects,
-  controlledBy,
   controllerOf,
+  controllerRef,
   hasReason,
   keyOf,
   owns,
@@ -145,7 +145,7 @@ class Rollout {
         namespace,
         labels: { ...labels, [hashLabel]: hash } as Record<string, string>,
         annotations: { ...this.#inheritedNotes(), ...this.#sizeNotes(), [revisionNote]: String(revision) },
-        ownerReferences: [controlledBy(this.#deployment)],
+        ownerReferences: [controllerRef(this.#deployment)],
       },
       spec: {
         replicas: size,

@@ -1,5 +1,5 @@
 import type { Controller } from "@slipway/controller";
-import { controlledBy } from "@slipway/controller";
+import { controllerRef } from "@slipway/controller";
 import { endpoints, services } from "@slipway/controller/kinds";
 import { type JsonObject, jsonEquals, type KubernetesObject, objectsAt, textAt, valueAt } from "@slipway/objects";
 import { slicesOf, slicesOfServices } from "./endpoint-slices.ts";
@@ -49,7 +49,7 @@ function mirror(source: KubernetesObject, subset: JsonObject): KubernetesObject[
     .map((addressType) => ({
       apiVersion: "discovery.k8s.io/v1",
       kind: "EndpointSlice",
-      metadata: { generateName: `${name}-`, namespace, labels, ownerReferences: [controlledBy(source)] },
+      metadata: { generateName: `${name}-`, namespace, labels, ownerReferences: [controllerRef(source)] },
       addressType,
       endpoints: [...endpointsOf(addressType, true), ...endpointsOf(addressType, false)],
       ports: objectsAt(subset, "ports").map((port) => ({ name: "", ...port })),

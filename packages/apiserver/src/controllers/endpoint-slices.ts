@@ -1,5 +1,5 @@
 import type { CachedClient } from "@slipway/controller";
-import { type Controller, controlledBy, isControlledBy, keyOf, type WatchedKind } from "@slipway/controller";
+import { type Controller, controllerRef, isControlledBy, keyOf, type WatchedKind } from "@slipway/controller";
 import { endpointSlices, endpoints, pods, services } from "@slipway/controller/kinds";
 import {
   type JsonObject,
@@ -184,7 +184,7 @@ function newSlice(
         ...(isHeadless(service) ? { "service.kubernetes.io/headless": "" } : {}),
       },
       annotations,
-      ownerReferences: [controlledBy(service)],
+      ownerReferences: [controllerRef(service)],
     },
     addressType: textsAt(service, "spec", "ipFamilies")[0] === "IPv6" ? "IPv6" : "IPv4",
     ...content,

@@ -1,5 +1,5 @@
-import { type CachedClient, hasReason, isNotServed, refOf, WorkQueue, without } from "@slipway/controller";
-import { definitions } from "@slipway/controller/kinds";
+import { type CachedClient, hasReason, WorkQueue, withoutOwner } from "@slipway/controller";
+import { customResourceDefinitions } from "@slipway/controller/kinds";
 import {
   type ApiResource,
   formatApiVersion,
@@ -9,7 +9,7 @@ import {
   type OwnerReference,
   parseApiVersion,
 } from "@slipway/objects";
-import { type AbortScope, abortScope, followObjects } from "@slipway/objects/cluster";
+import { type AbortScope, abortScope, followObjects, isKindAbsent, refOf } from "@slipway/objects/cluster";
 
 const orphan = "orphan";
 const foreground = "foregroundDeletion";
@@ -57,7 +57,7 @@ export class GarbageCollector {
         cluster.host.logError(`garbage collector: ${key}`, error);
       },
     });
-    cluster.objects(definitions).onChange(() => this.#queue.add(kindsKey));
+    cluster.objects(customResourceDefinitions).onChange(() => this.#queue.add(kindsKey));
     this.#queue.add(kindsKey);
     this.#queue.start();
   }
@@ -101,7 +101,7 @@ export class GarbageCollector {
       };
       const onError = (error: unknown): void => {
         this.#queue.add(kindsKey);
-        if (!isNotServed(error)) host.logError(`watch of ${kind.kind}`, error);
+        if (!isKindAbsent(error)) host.logError(`watch of ${kind.kind}`, error);
       };
       this.#watches.push(followObjects(client, kind, follower, { signal: scope.signal, onError }));
     });
@@ -219,7 +219,7 @@ export class GarbageCollector {
   async #releaseDependents(owner: KubernetesObject): Promise<void> {
     const { uid = "" } = owner.metadata;
     for (const dependent of this.#dependentsOf(owner)) {
-      const value = without(dependent.metadata.ownerReferences ?? [], uid);
+      const value = withoutOwner(dependent.metadata.ownerReferences ?? [], uid);
       await this.#cluster.patch(dependent, [{ op: "replace", path: "/metadata/ownerReferences", value }]);
     }
     await this.#removeFinalizer(owner, orphan);

@@ -1,5 +1,5 @@
 import type { CachedClient } from "@slipway/controller";
-import { controlledBy, isTrue } from "@slipway/controller";
+import { controllerRef, isTrue } from "@slipway/controller";
 import { conditionOf, type JsonObject, type KubernetesObject, objectAt, textAt } from "@slipway/objects";
 
 /** Whether a pod is neither terminated nor being deleted. */
@@ -49,7 +49,7 @@ export function podFromTemplate(owner: KubernetesObject, template: JsonObject, n
       ...(name === undefined ? {} : { name }),
       generateName: `${ownerName}-`,
       namespace,
-      ownerReferences: [controlledBy(owner)],
+      ownerReferences: [controllerRef(owner)],
     },
     spec: objectAt(template, "spec"),
   };

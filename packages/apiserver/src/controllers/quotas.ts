@@ -1,6 +1,6 @@
 import type { CachedClient, WorkQueue } from "@slipway/controller";
 import { keyOf, runController } from "@slipway/controller";
-import { definitions, resourceQuotas } from "@slipway/controller/kinds";
+import { customResourceDefinitions, resourceQuotas } from "@slipway/controller/kinds";
 import {
   type ApiResource,
   compareQuantities,
@@ -62,7 +62,7 @@ export function runQuotaController(cluster: CachedClient): WorkQueue {
       watches: [
         { kind: resourceQuotas },
         // A new CRD may add a kind that a quota counts.
-        { kind: definitions, mapToKeys: () => quotas.all().map(keyOf) },
+        { kind: customResourceDefinitions, mapToKeys: () => quotas.all().map(keyOf) },
       ],
       async reconcile({ namespace, name }) {
         const quota = quotas.get(namespace, name);

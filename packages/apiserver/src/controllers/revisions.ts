@@ -1,5 +1,5 @@
 import type { CachedClient } from "@slipway/controller";
-import { controlledBy, isControlledBy } from "@slipway/controller";
+import { controllerRef, isControlledBy } from "@slipway/controller";
 import { controllerRevisions } from "@slipway/controller/kinds";
 import { type JsonObject, jsonEquals, type KubernetesObject, numberAt, objectAt } from "@slipway/objects";
 import { nameHash } from "./hash.ts";
@@ -55,7 +55,7 @@ export async function syncRevisions(
       namespace,
       labels: { ...labels, [hashLabel]: hash },
       annotations: owner.metadata.annotations,
-      ownerReferences: [controlledBy(owner)],
+      ownerReferences: [controllerRef(owner)],
     },
     data: { spec: { template: { ...template, $patch: "replace" } } },
     revision: next,

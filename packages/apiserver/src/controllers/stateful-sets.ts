@@ -1,5 +1,5 @@
 import type { CachedClient, Controller } from "@slipway/controller";
-import { claimObjects, controlledBy, controllerOf, owns, without } from "@slipway/controller";
+import { claimObjects, controllerOf, controllerRef, owns, withoutOwner } from "@slipway/controller";
 import { controllerRevisions, persistentVolumeClaims, pods, statefulSets } from "@slipway/controller/kinds";
 import type { JsonObject, KubernetesObject } from "@slipway/objects";
 import { numberAt, objectAt, objectsAt, textAt, withValueAt } from "@slipway/objects";
@@ -172,7 +172,7 @@ class Round {
       labels,
       name,
       namespace,
-      ...(this.#deletesClaims("whenDeleted") ? { ownerReferences: [controlledBy(this.#set)] } : {}),
+      ...(this.#deletesClaims("whenDeleted") ? { ownerReferences: [controllerRef(this.#set)] } : {}),
     });
     await this.#cluster.create({ ...claim, apiVersion: "v1", kind: "PersistentVolumeClaim" } as KubernetesObject);
     await this.#recordEvent("SuccessfulCreate", `Create Claim ${name} Pod ${pod} in StatefulSet ${setName} success`);
@@ -195,7 +195,10 @@ class Round {
     const owns = this.#deletesClaims("whenDeleted");
     for (const claim of this.#claimsOf(pod)) {
       if (controllerOf(claim)?.uid !== (owns ? undefined : uid)) continue;
-      const value = [...without(claim.metadata.ownerReferences ?? [], uid), ...(owns ? [controlledBy(this.#set)] : [])];
+      const value = [
+        ...withoutOwner(claim.metadata.ownerReferences ?? [], uid),
+        ...(owns ? [controllerRef(this.#set)] : []),
+      ];
       await this.#cluster.patch(claim, [{ op: "add", path: "/metadata/ownerReferences", value }]);
       await this.#recordEvent("SuccessfulUpdate", `Update Pod ${pod.metadata.name} in StatefulSet ${name} successful`);
     }

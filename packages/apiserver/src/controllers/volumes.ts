@@ -1,5 +1,5 @@
 import type { CachedClient, EventDetails } from "@slipway/controller";
-import { type Controller, controlledBy, keyOf } from "@slipway/controller";
+import { type Controller, controllerRef, keyOf } from "@slipway/controller";
 import { persistentVolumeClaims, persistentVolumes, pods, storageClasses } from "@slipway/controller/kinds";
 import {
   compareQuantities,
@@ -235,7 +235,7 @@ export const ephemeralVolumeController: Controller = {
           namespace,
           ...(labels === undefined ? {} : { labels }),
           ...(annotations === undefined ? {} : { annotations }),
-          ownerReferences: [controlledBy(pod)],
+          ownerReferences: [controllerRef(pod)],
         },
         spec: objectAt(template, "spec"),
       } as KubernetesObject);

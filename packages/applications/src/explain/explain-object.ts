@@ -11,8 +11,9 @@ import {
   textAt,
   valueAt,
 } from "@slipway/objects";
+import { refOf } from "@slipway/objects/cluster";
 import { applicationGroup, type DerivedName, derivedNames } from "../derived-names.ts";
-import { isRelease, Relatives, refOf } from "./relatives.ts";
+import { isRelease, Relatives } from "./relatives.ts";
 
 interface Verdict {
   /** `missing`: recorded by its parent, but not in the cluster. `unknown`: it cannot be read. */

@@ -9,9 +9,9 @@ import {
   type ObjectMeta,
   type ObjectRef,
   objectsAt,
-  parseApiVersion,
   textAt,
 } from "@slipway/objects";
+import { refOf } from "@slipway/objects/cluster";
 import { applicationGroup, applicationLabels } from "../derived-names.ts";
 import { releaseKind } from "../releases/release.ts";
 
@@ -23,10 +23,6 @@ interface Listed {
 /** These groups only present objects that other groups store. */
 const viewGroups = [applicationGroup, "core.cozystack.io", "sdn.cozystack.io", "metrics.k8s.io"];
 const listsAtOnce = 16;
-
-export function refOf({ apiVersion, kind, metadata: { namespace = "", name = "" } }: KubernetesObject): ObjectRef {
-  return { ...parseApiVersion(apiVersion), kind, namespace, name };
-}
 
 export function isRelease({ group, kind }: GroupVersionKind): boolean {
   return group === releaseKind.group && kind === releaseKind.kind;

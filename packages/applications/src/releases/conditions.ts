@@ -1,4 +1,5 @@
 import {
+  formatTime,
   getMember,
   isJsonArray,
   isJsonObject,
@@ -140,11 +141,6 @@ function newestTime(release: KubernetesObject, monitors: readonly MonitorState[]
   ];
   const known = times.map((time) => Date.parse(time)).filter((ms) => !Number.isNaN(ms));
   return known.length === 0 ? undefined : formatTime(new Date(Math.max(...known)));
-}
-
-/** RFC 3339 in UTC and whole seconds, as Kubernetes writes times. */
-function formatTime(time: Date): string {
-  return `${time.toISOString().slice(0, 19)}Z`;
 }
 
 export function conditionsOf(object: KubernetesObject): JsonObject[] {

@@ -1,6 +1,6 @@
 import type { CachedClient } from "@slipway/controller";
 import { type Controller, keyOf } from "@slipway/controller";
-import { definitions, services } from "@slipway/controller/kinds";
+import { customResourceDefinitions, services } from "@slipway/controller/kinds";
 import type { GroupVersionKind, KubernetesObject } from "@slipway/objects";
 import { objectsAt, textAt, valueAt } from "@slipway/objects";
 import { applyCondition } from "./apply-condition.ts";
@@ -56,9 +56,9 @@ const everything = () => [{ namespace: "", name: "" }];
 /** Registers each group version that a CustomResourceDefinition serves. */
 const customGroups: Controller = {
   name: "crd-registration",
-  watches: [definitions, apiServices].map((kind) => ({ kind, mapToKeys: everything })),
+  watches: [customResourceDefinitions, apiServices].map((kind) => ({ kind, mapToKeys: everything })),
   async reconcile(_key, cluster) {
-    const missing = new Set(cluster.objects(definitions).all().flatMap(servedNames));
+    const missing = new Set(cluster.objects(customResourceDefinitions).all().flatMap(servedNames));
     for (const present of cluster.objects(apiServices).all()) {
       const { name = "", labels } = present.metadata;
       if (!missing.delete(name) && labels?.[automanaged] === "true") await cluster.delete(present);

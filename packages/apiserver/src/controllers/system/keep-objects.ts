@@ -1,5 +1,6 @@
-import { type Controller, keyOf, refOf } from "@slipway/controller";
+import { type Controller, keyOf } from "@slipway/controller";
 import type { KubernetesObject } from "@slipway/objects";
+import { refOf } from "@slipway/objects/cluster";
 
 /** Creates objects of one kind at startup, and again when they are deleted. Changes that users make to them are kept. */
 export function keepObjects(objects: readonly KubernetesObject[], fieldManager = "kube-apiserver"): Controller {

@@ -1,6 +1,6 @@
 import type { JsonValue } from "@slipway/objects";
 
-/** Transport-independent HTTP types. `node/listener.ts` adapts sockets to them, and tests use them directly. */
+/** Transport-independent HTTP types. `node/http/listener.ts` adapts sockets to them, and tests use them directly. */
 
 /** The client certificate of a connection whose chain was verified against one of the server's authorities. */
 export interface VerifiedCertificate {

@@ -41,7 +41,7 @@ interface Asked {
  *
  * @see Kubernetes, the LimitRanger admission plugin
  */
-export function limitRanges(client: Pick<KubeClient, "list">): AdmissionStep {
+export function limitRanger(client: Pick<KubeClient, "list">): AdmissionStep {
   const rangesFor = async (review: Review, budget: Budget): Promise<readonly KubernetesObject[]> => {
     if (!concerns(review)) return [];
     const { items } = await client.list(kind, { namespace: review.namespace });

@@ -12,7 +12,7 @@ import {
 import { type AdmissionStep, type Review, refusal } from "../../generic/admission/chain.ts";
 import type { FindNamespace } from "../../generic/admission/namespace-lifecycle.ts";
 import type { Caller } from "../../generic/kinds/objects.ts";
-import { refused } from "../validation/checks.ts";
+import { invalidValue } from "../validation/checks.ts";
 import { findViolations, type SecurityLevel, type Violation } from "./pod-security-checks.ts";
 
 const prefix = "pod-security.kubernetes.io/";
@@ -108,7 +108,7 @@ function formatLevel({ level, version }: SecurityLevel): string {
 function readPolicy(labels: Readonly<Record<string, string>> = {}): SecurityPolicy {
   const errors: FieldError[] = [];
   const refuse = (label: string, value: string, why: string): void => {
-    errors.push(refused(`metadata.labels[${label}]`, value, why));
+    errors.push(invalidValue(`metadata.labels[${label}]`, value, why));
   };
   /** @param unreadable the fallback for an invalid level */
   const levelOf = (mode: string, unreadable: string): string | undefined => {

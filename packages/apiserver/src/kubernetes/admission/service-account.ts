@@ -19,7 +19,7 @@ const tokenSources = {
   defaultMode: 0o644,
 };
 
-export interface PodAccountOptions {
+export interface ServiceAccountAdmissionOptions {
   readonly get: KubeClient["get"];
   readonly nameSuffix: () => string;
 }
@@ -31,7 +31,7 @@ export interface PodAccountOptions {
  *
  * @see Kubernetes, the ServiceAccount admission plugin
  */
-export function podAccounts({ get, nameSuffix }: PodAccountOptions): AdmissionStep {
+export function serviceAccountAdmission({ get, nameSuffix }: ServiceAccountAdmissionOptions): AdmissionStep {
   const accountOf = async (pod: KubernetesObject, review: Review): Promise<KubernetesObject> => {
     const name = textAt(pod, "spec", "serviceAccountName") || textAt(pod, "spec", "serviceAccount") || defaultAccount;
     const { namespace } = review;

@@ -14,7 +14,7 @@ import {
 import { formatIpAddress, parseAddress, parseNetwork, prefixContains } from "@slipway/objects/go";
 import { withKubernetesDefaults } from "@slipway/objects/kubernetes";
 import type { AdmissionStep } from "../../generic/admission/chain.ts";
-import { append, refused } from "../validation/checks.ts";
+import { append, invalidValue } from "../validation/checks.ts";
 import { addressFieldErrors, isHeadless, isReachable } from "../validation/core/service.ts";
 
 /** Allocates cluster IPs and node ports. */
@@ -42,7 +42,7 @@ type Spec = { [name: string]: JsonValue | undefined };
  * @param random at least 0, less than 1
  * @see Kubernetes, Allocators in pkg/registry/core/service/storage
  */
-export function serviceAddresses(
+export function serviceAllocator(
   services: () => Promise<readonly KubernetesObject[]>,
   random: () => number,
 ): AdmissionStep {
@@ -164,13 +164,13 @@ function giveAddress(
   const asked = textsAt(spec, "clusterIPs")[0] ?? "";
   if (asked === "") {
     const free = anyFree(keptAddresses, network.size - 2, random, (offset) => !addresses.has(addressAt(offset)));
-    if (free === undefined) return [refused("spec.clusterIPs", [], "failed to allocate IP: range is full")];
+    if (free === undefined) return [invalidValue("spec.clusterIPs", [], "failed to allocate IP: range is full")];
     Object.assign(spec, { clusterIP: addressAt(free), clusterIPs: [addressAt(free)] });
     return [];
   }
   const why = addresses.has(asked) ? "provided IP is already allocated" : outsideOfNetwork(asked);
   if (why !== undefined) {
-    return [refused("spec.clusterIPs", textsAt(spec, "clusterIPs"), `failed to allocate IP ${asked}: ${why}`)];
+    return [invalidValue("spec.clusterIPs", textsAt(spec, "clusterIPs"), `failed to allocate IP ${asked}: ${why}`)];
   }
   spec.clusterIP = asked;
   return [];
@@ -209,7 +209,7 @@ function givePorts(
       const given = asked === 0 ? (shared ?? requestedFor(spec, number) ?? nextFree()) : asked;
       if (asked !== 0 && !own.has(asked) && shared !== asked) {
         errors.push(
-          ...portProblems(asked, taken).map((detail) => refused(`spec.ports[${index}].nodePort`, asked, detail)),
+          ...portProblems(asked, taken).map((detail) => invalidValue(`spec.ports[${index}].nodePort`, asked, detail)),
         );
       }
       byPort.set(number, given);

@@ -13,7 +13,7 @@ export const protections: Readonly<Record<string, string>> = {
  *
  * @see Kubernetes, the admission plugin StorageObjectInUseProtection
  */
-export const storageProtection: AdmissionStep = {
+export const storageObjectInUseProtection: AdmissionStep = {
   async mutate(_caller, { kind, operation, subresource, object }) {
     const isStorage = kind.group === "" || kind.group === "storage.k8s.io";
     const finalizer = isStorage ? protections[kind.names.kind] : undefined;

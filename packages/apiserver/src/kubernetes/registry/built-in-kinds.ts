@@ -213,7 +213,7 @@ function statusRules(main: ObjectRules, resetFields: readonly string[], own: Kin
     generation: main.generation === "none" ? "none" : "kept",
     prepareForUpdate: (object, old) => {
       const kept = restored(object, old, paths);
-      return own.updateStatus?.(kept, old, formatTime(now()), object) ?? kept;
+      return own.prepareForStatusUpdate?.(kept, old, formatTime(now()), object) ?? kept;
     },
     validateUpdate: main.validateStatusUpdate,
     warnings: nothing,

@@ -22,7 +22,7 @@ import type { ServedKind } from "../../generic/kinds/kind.ts";
 import type { Caller, Lifecycle } from "../../generic/kinds/objects.ts";
 import { FieldSetPool } from "../../generic/managed-fields/field-set-pool.ts";
 import { builtInDialect } from "../../generic/serializer/built-in-dialect.ts";
-import { missing, refused } from "../validation/checks.ts";
+import { invalidValue, missing } from "../validation/checks.ts";
 import { withFieldManagers } from "./field-managers.ts";
 
 export interface ReviewOptions {
@@ -181,14 +181,14 @@ function accessErrors({ spec }: KubernetesObject, isAboutOthers: boolean): Field
   if (resource !== undefined && path !== undefined) {
     const shown = { Path: textAt(path, "path"), Verb: textAt(path, "verb") }; // the names of Go fields
     const detail = "cannot be specified in combination with resourceAttributes";
-    errors.push(refused("spec.nonResourceAttributes", shown, detail));
+    errors.push(invalidValue("spec.nonResourceAttributes", shown, detail));
   }
   if (resource === undefined && path === undefined) {
     const detail = "exactly one of nonResourceAttributes or resourceAttributes must be specified";
-    errors.push(refused("spec.resourceAttributes", null, detail));
+    errors.push(invalidValue("spec.resourceAttributes", null, detail));
   }
   if (isAboutOthers && textAt(spec, "user") === "" && textsAt(spec, "groups").length === 0) {
-    errors.push(refused("spec.user", "", "at least one of user or group must be specified"));
+    errors.push(invalidValue("spec.user", "", "at least one of user or group must be specified"));
   }
   return [...errors, ...["fieldSelector", "labelSelector"].flatMap((name) => selectorErrors(resource, name))];
 }
@@ -200,7 +200,7 @@ function selectorErrors(attributes: KubernetesObject[string], name: string): Fie
   const raw = textAt(selector, "rawSelector");
   const hasRequirements = valueAt(selector, "requirements") !== undefined;
   if (raw !== "" && hasRequirements) {
-    return [refused(`${at}.rawSelector`, raw, "may not specified at the same time as requirements")];
+    return [invalidValue(`${at}.rawSelector`, raw, "may not specified at the same time as requirements")];
   }
   if (raw !== "" || hasRequirements) return [];
   return [missing(`${at}.requirements`, `when ${at} is specified, requirements or rawSelector is required`)];
@@ -210,7 +210,7 @@ function metadataErrors({ kind, metadata }: KubernetesObject): FieldError[] {
   const { managedFields: _, namespace, ...rest } = metadata;
   const isLocal = kind.startsWith("Local");
   if (jsonEquals(rest, {}) && (isLocal || namespace === undefined)) return [];
-  return [refused("metadata", metadata, isLocal ? "must be empty except for namespace" : "must be empty")];
+  return [invalidValue("metadata", metadata, isLocal ? "must be empty except for namespace" : "must be empty")];
 }
 
 function placeErrors({ metadata, spec }: KubernetesObject): FieldError[] {
@@ -218,8 +218,12 @@ function placeErrors({ metadata, spec }: KubernetesObject): FieldError[] {
   const namespace = textAt(resource, "namespace");
   const isElsewhere = resource !== undefined && namespace !== (metadata.namespace ?? "");
   return [
-    ...(isElsewhere ? [refused("spec.resourceAttributes.namespace", namespace, "must match metadata.namespace")] : []),
-    ...(path === undefined ? [] : [refused("spec.nonResourceAttributes", path, "disallowed on this kind of request")]),
+    ...(isElsewhere
+      ? [invalidValue("spec.resourceAttributes.namespace", namespace, "must match metadata.namespace")]
+      : []),
+    ...(path === undefined
+      ? []
+      : [invalidValue("spec.nonResourceAttributes", path, "disallowed on this kind of request")]),
   ];
 }
 

@@ -20,7 +20,7 @@ import type { Form, Subresource } from "../../generic/kinds/kind.ts";
 import type { Lifecycle } from "../../generic/kinds/objects.ts";
 import { FieldSetPool } from "../../generic/managed-fields/field-set-pool.ts";
 import { builtInDialect } from "../../generic/serializer/built-in-dialect.ts";
-import { refused } from "../validation/checks.ts";
+import { invalidValue } from "../validation/checks.ts";
 import { fieldManager } from "./field-managers.ts";
 
 export interface TokenRequestOptions {
@@ -77,7 +77,7 @@ function secondsOf(request: KubernetesObject): number {
 }
 
 function expirationErrors(seconds: number): FieldError[] {
-  const refuse = (detail: string): FieldError[] => [refused("spec.expirationSeconds", seconds, detail)];
+  const refuse = (detail: string): FieldError[] => [invalidValue("spec.expirationSeconds", seconds, detail)];
   if (seconds < leastSeconds) return refuse("may not specify a duration less than 10 minutes");
   return seconds > 2 ** 32 ? refuse("may not specify a duration larger than 2^32 seconds") : [];
 }

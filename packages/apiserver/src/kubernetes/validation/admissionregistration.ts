@@ -20,15 +20,15 @@ import { pathSegmentProblems } from "../../generic/registry/metadata.ts";
 import {
   all,
   type Check,
+  duplicateValue,
   each,
   forbidden,
   inside,
+  invalidValue,
   missing,
   namedRequired,
   oneOf,
   oneOfRequired,
-  refused,
-  repeated,
   required,
   struct,
   unsupported,
@@ -46,7 +46,7 @@ const listed = (name: string, others: string): Check => {
   const isAlone: Check = (rule, at) => {
     const names = textsAt(rule, name);
     const detail = `if '*' is present, must not specify other ${others}`;
-    return names.length > 1 && names.includes("*") ? [refused(`${at}.${name}`, names, detail)] : [];
+    return names.length > 1 && names.includes("*") ? [invalidValue(`${at}.${name}`, names, detail)] : [];
   };
   return all(required(name), isAlone);
 };
@@ -85,13 +85,13 @@ function resourceErrors(rule: JsonObject, at: string): FieldError[] {
     if (slash === -1) continue;
     const [resource, below] = [name.slice(0, slash), name.slice(slash + 1)];
     const clash = (pattern: string): FieldError =>
-      refused(field, name, `if '${pattern}' is present, must not specify ${name}`);
+      invalidValue(field, name, `if '${pattern}' is present, must not specify ${name}`);
     if (withAllBelow.has(resource)) errors.push(clash(`${resource}/*`));
     if (belowAll.has(below)) errors.push(clash(`*/${below}`));
     if (below === "*") withAllBelow.add(resource);
     if (resource === "*") belowAll.add(below);
   }
-  const clash = (detail: string): FieldError => refused(`${at}.resources`, resources, detail);
+  const clash = (detail: string): FieldError => invalidValue(`${at}.resources`, resources, detail);
   if (resources.length > 1 && resources.includes("*/*")) {
     errors.push(clash("if '*/*' is present, must not specify other resources"));
   }
@@ -103,7 +103,7 @@ function resourceErrors(rule: JsonObject, at: string): FieldError[] {
 
 function expressionErrors({ source, problem }: Expression, at: string, detail = ""): FieldError[] {
   if (source.trim() === "") return [missing(at, detail)];
-  return problem === undefined ? [] : [refused(at, source, problem)];
+  return problem === undefined ? [] : [invalidValue(at, source, problem)];
 }
 
 const maxConditions = 64;
@@ -124,8 +124,8 @@ function conditionErrors(conditions: readonly MatchCondition[], at: string): Fie
       ...expressionErrors(expression, `${field}.expression`),
       ...(name === ""
         ? [missing(`${field}.name`)]
-        : qualifiedName(name).map((why) => refused(`${field}.name`, name, why))),
-      ...(isRepeated ? [repeated(`${field}.name`, name)] : []),
+        : qualifiedName(name).map((why) => invalidValue(`${field}.name`, name, why))),
+      ...(isRepeated ? [duplicateValue(`${field}.name`, name)] : []),
     ];
   });
   return conditions.length > maxConditions ? [tooMany, ...errors] : errors;
@@ -134,9 +134,9 @@ function conditionErrors(conditions: readonly MatchCondition[], at: string): Fie
 function webhookNameErrors(name: string, at: string): FieldError[] {
   if (name === "") return [missing(at)];
   const problems = dns1123Subdomain(name);
-  if (problems.length > 0) return [refused(at, name, problems.join(","))];
+  if (problems.length > 0) return [invalidValue(at, name, problems.join(","))];
   const isFull = name.split(".").length >= 3;
-  return isFull ? [] : [refused(at, name, "should be a domain with at least three segments separated by dots")];
+  return isFull ? [] : [invalidValue(at, name, "should be a domain with at least three segments separated by dots")];
 }
 
 const webhook: Check = all(
@@ -156,7 +156,7 @@ const webhook: Check = all(
     const seconds = numberAt(hook, "timeoutSeconds");
     const isFine = seconds === undefined || (seconds >= 1 && seconds <= 30);
     const detail = "the timeout value must be between 1 and 30 seconds";
-    return isFine ? [] : [refused(`${at}.timeoutSeconds`, seconds, detail)];
+    return isFine ? [] : [invalidValue(`${at}.timeoutSeconds`, seconds, detail)];
   },
   inside("namespaceSelector", labelSelector),
   inside("objectSelector", labelSelector),
@@ -174,7 +174,7 @@ function webhookErrors(object: KubernetesObject): FieldError[] {
     return [
       ...webhook(hook, field),
       ...reviewVersionErrors(versions, `${field}.admissionReviewVersions`, "must specify one of v1, v1beta1"),
-      ...(isRepeated ? [repeated(`${field}.name`, name)] : []),
+      ...(isRepeated ? [duplicateValue(`${field}.name`, name)] : []),
     ];
   });
 }
@@ -186,19 +186,19 @@ const paramKind: Check = (kind, at) => {
     ...(apiVersion === "" ? [missing(`${at}.apiVersion`)] : apiVersionErrors(apiVersion, `${at}.apiVersion`)),
     ...(name === ""
       ? [missing(`${at}.kind`)]
-      : dns1035Label(name.toLowerCase()).map((why) => refused(`${at}.kind`, name, mixed + why))),
+      : dns1035Label(name.toLowerCase()).map((why) => invalidValue(`${at}.kind`, name, mixed + why))),
   ];
 };
 
 function apiVersionErrors(apiVersion: string, at: string): FieldError[] {
   const [first = "", second, ...rest] = apiVersion.split("/");
-  if (rest.length > 0) return [refused(at, apiVersion, `unexpected GroupVersion string: ${apiVersion}`)];
+  if (rest.length > 0) return [invalidValue(at, apiVersion, `unexpected GroupVersion string: ${apiVersion}`)];
   const [group, version] = second === undefined ? ["", first] : [first, second];
   return [
-    ...(group === "" ? [] : dns1123Subdomain(group).map((why) => refused(at, group, why))),
+    ...(group === "" ? [] : dns1123Subdomain(group).map((why) => invalidValue(at, group, why))),
     ...(version === ""
-      ? [refused(at, apiVersion, "version must be specified")]
-      : dns1035Label(version).map((why) => refused(at, version, why))),
+      ? [invalidValue(at, apiVersion, "version must be specified")]
+      : dns1035Label(version).map((why) => invalidValue(at, version, why))),
   ];
 }
 
@@ -206,8 +206,8 @@ const namedRule: Check = all((rule, at) => {
   const names = textsAt(rule, "resourceNames");
   return names.flatMap((name, index) => {
     const field = `${at}.resourceNames[${index}]`;
-    const problems = pathSegmentProblems(name).map((why) => refused(field, name, why));
-    return names.indexOf(name) === index ? problems : [...problems, repeated(field, name)];
+    const problems = pathSegmentProblems(name).map((why) => invalidValue(field, name, why));
+    return names.indexOf(name) === index ? problems : [...problems, duplicateValue(field, name)];
   });
 }, requestRule);
 
@@ -253,7 +253,7 @@ function variableErrors(variables: readonly PolicyVariable[]): FieldError[] {
         ? [missing(`${field}.name`, "name is not specified")]
         : isName
           ? []
-          : [refused(`${field}.name`, name, "must be a valid CEL identifier")]),
+          : [invalidValue(`${field}.name`, name, "must be a valid CEL identifier")]),
       ...expressionErrors(expression, `${field}.expression`, "expression is not specified"),
     ];
   });
@@ -285,14 +285,14 @@ function validatingPolicyErrors(object: KubernetesObject): FieldError[] {
 function messageExpressionErrors(expression: Expression, at: string): FieldError[] {
   const field = `${at}.messageExpression`;
   const isBlank = expression.source.trim() === "";
-  return isBlank ? [refused(field, expression.source, nonEmpty)] : expressionErrors(expression, field);
+  return isBlank ? [invalidValue(field, expression.source, nonEmpty)] : expressionErrors(expression, field);
 }
 
 const nonEmpty = "must be non-empty if specified";
 
 function messageErrors(message: string, at: string): FieldError[] {
-  if (message !== "" && message.trim() === "") return [refused(at, message, nonEmpty)];
-  return /[\n\r]/.test(message.trim()) ? [refused(at, message, "must not contain line breaks")] : [];
+  if (message !== "" && message.trim() === "") return [invalidValue(at, message, nonEmpty)];
+  return /[\n\r]/.test(message.trim()) ? [invalidValue(at, message, "must not contain line breaks")] : [];
 }
 
 const maxAnnotations = 20;
@@ -310,16 +310,16 @@ function annotationErrors(object: KubernetesObject): FieldError[] {
     const isLong = new TextEncoder().encode(expression.source.trim()).length > maxAnnotationExpression;
     const tooLong = missing(`${field}.valueExpression`, `must not exceed ${maxAnnotationExpression} bytes in length`);
     return [
-      ...qualifiedName(`${name}/${key}`).map((why) => refused(`${field}.key`, `${name}/${key}`, why)),
+      ...qualifiedName(`${name}/${key}`).map((why) => invalidValue(`${field}.key`, `${name}/${key}`, why)),
       ...(isLong
         ? [tooLong]
         : expressionErrors(expression, `${field}.valueExpression`, "valueExpression is not specified")),
-      ...(isRepeated ? [repeated(`${field}.key`, key)] : []),
+      ...(isRepeated ? [duplicateValue(`${field}.key`, key)] : []),
     ];
   });
   if (annotations.length <= maxAnnotations) return errors;
   const given = valueAt(object, "spec", "auditAnnotations") ?? null;
-  return [refused(at, given, `must not have more than ${maxAnnotations} auditAnnotations`), ...errors];
+  return [invalidValue(at, given, `must not have more than ${maxAnnotations} auditAnnotations`), ...errors];
 }
 
 function mutatingPolicyErrors(object: KubernetesObject): FieldError[] {
@@ -345,7 +345,7 @@ function mutatingPolicyErrors(object: KubernetesObject): FieldError[] {
           : [missing(`${field}.${own}`, `must be specified when patchType is ${patchType}`)]),
         ...(valueAt(mutation, other as string) === undefined
           ? []
-          : [refused(`${field}.${other}`, `{${other}}`, `must not be specified when patchType is ${patchType}`)]),
+          : [invalidValue(`${field}.${other}`, `{${other}}`, `must not be specified when patchType is ${patchType}`)]),
       ];
     }),
     ...oneOfRequired("reinvocationPolicy", ["IfNeeded", "Never"])(spec, "spec"),
@@ -358,7 +358,7 @@ const paramRef: Check = all(
     const both = name !== "" && selector !== undefined;
     const detail = "name and selector are mutually exclusive";
     return [
-      ...pathSegmentProblems(name).map((why) => refused(`${at}.name`, name, why)),
+      ...pathSegmentProblems(name).map((why) => invalidValue(`${at}.name`, name, why)),
       ...(both ? [forbidden(`${at}.name`, detail)] : []),
       ...inside("selector", labelSelector)(reference, at),
       ...(both ? [forbidden(`${at}.selector`, detail)] : []),
@@ -384,22 +384,22 @@ function actionErrors(spec: JsonObject, at: string): FieldError[] {
   return [
     ...actions.flatMap((action, index) => [
       ...(known.includes(action) ? [] : [unsupported(`${field}[${index}]`, action, known)]),
-      ...(actions.indexOf(action) === index ? [] : [repeated(`${field}[${index}]`, action)]),
+      ...(actions.indexOf(action) === index ? [] : [duplicateValue(`${field}[${index}]`, action)]),
     ]),
-    ...(actions.includes("Deny") && actions.includes("Warn") ? [refused(field, actions, both)] : []),
+    ...(actions.includes("Deny") && actions.includes("Warn") ? [invalidValue(field, actions, both)] : []),
     ...(actions.length === 0 ? [missing(field, "at least one validation action is required")] : []),
   ];
 }
 
 export const admissionRules: Readonly<Record<string, KindRules>> = {
-  "admissionregistration.v1.MutatingAdmissionPolicy": { check: mutatingPolicyErrors },
+  "admissionregistration.v1.MutatingAdmissionPolicy": { validate: mutatingPolicyErrors },
   "admissionregistration.v1.MutatingAdmissionPolicyBinding": {
-    check: ({ spec }) => all(binding, onlyChangeable("matchResources"))(objectAt(spec), "spec"),
+    validate: ({ spec }) => all(binding, onlyChangeable("matchResources"))(objectAt(spec), "spec"),
   },
-  "admissionregistration.v1.MutatingWebhookConfiguration": { check: webhookErrors },
-  "admissionregistration.v1.ValidatingAdmissionPolicy": { check: validatingPolicyErrors },
+  "admissionregistration.v1.MutatingWebhookConfiguration": { validate: webhookErrors },
+  "admissionregistration.v1.ValidatingAdmissionPolicy": { validate: validatingPolicyErrors },
   "admissionregistration.v1.ValidatingAdmissionPolicyBinding": {
-    check: ({ spec }) => all(binding, actionErrors)(objectAt(spec), "spec"),
+    validate: ({ spec }) => all(binding, actionErrors)(objectAt(spec), "spec"),
   },
-  "admissionregistration.v1.ValidatingWebhookConfiguration": { check: webhookErrors },
+  "admissionregistration.v1.ValidatingWebhookConfiguration": { validate: webhookErrors },
 };

@@ -10,7 +10,7 @@ import {
   withValueAt,
 } from "@slipway/objects";
 import { pathSegmentProblems } from "../../generic/registry/metadata.ts";
-import { missing, named, refused, required, struct } from "./checks.ts";
+import { invalidValue, missing, named, required, struct } from "./checks.ts";
 import type { KindRules } from "./kind-rules.ts";
 import { portNumber } from "./names.ts";
 
@@ -27,33 +27,35 @@ function apiServiceErrors(service: KubernetesObject): FieldError[] {
     errors.push(missing("spec.group", "only v1 may have an empty group and it better be legacy kube"));
   }
   errors.push(...named("group", dns1123Subdomain)(spec, "spec"));
-  errors.push(...dns1035Label(version).map((detail) => refused("spec.version", version, detail)));
+  errors.push(...dns1035Label(version).map((detail) => invalidValue("spec.version", version, detail)));
   const priority = numberAt(spec, "groupPriorityMinimum") ?? 0;
   const order = numberAt(spec, "versionPriority") ?? 0;
   if (priority <= 0 || priority > 20_000) {
-    errors.push(refused("spec.groupPriorityMinimum", priority, "must be positive and less than 20000"));
+    errors.push(invalidValue("spec.groupPriorityMinimum", priority, "must be positive and less than 20000"));
   }
   if (order <= 0 || order > 1_000)
-    errors.push(refused("spec.versionPriority", order, "must be positive and less than 1000"));
+    errors.push(invalidValue("spec.versionPriority", order, "must be positive and less than 1000"));
   const field = "spec.insecureSkipTLSVerify";
   if (valueAt(spec, "service") === undefined) {
     if (textAt(spec, "caBundle") !== "")
       errors.push(
-        refused(
+        invalidValue(
           "spec.caBundle",
           `${atob(textAt(spec, "caBundle")).length} bytes`,
           "local APIServices may not have a caBundle",
         ),
       );
     if (spec.insecureSkipTLSVerify === true)
-      errors.push(refused(field, true, "local APIServices may not have insecureSkipTLSVerify"));
+      errors.push(invalidValue(field, true, "local APIServices may not have insecureSkipTLSVerify"));
     return errors;
   }
   const isContradiction = spec.insecureSkipTLSVerify === true && textAt(spec, "caBundle") !== "";
   errors.push(...struct("service", required("namespace"), required("name"))(spec, "spec"));
   const port = numberAt(spec, "service", "port") ?? 443;
-  errors.push(...portNumber(port).map((detail) => refused("spec.service.port", port, `port is not valid: ${detail}`)));
-  return isContradiction ? [...errors, refused(field, true, "may not be true if caBundle is present")] : errors;
+  errors.push(
+    ...portNumber(port).map((detail) => invalidValue("spec.service.port", port, `port is not valid: ${detail}`)),
+  );
+  return isContradiction ? [...errors, invalidValue(field, true, "may not be true if caBundle is present")] : errors;
 }
 
 /** Groups that this server serves are available. For the others, a controller sets the condition. */
@@ -72,7 +74,7 @@ function newApiService(service: KubernetesObject): KubernetesObject {
 export const apiregistrationRules: Readonly<Record<string, KindRules>> = {
   "apiregistration.v1.APIService": {
     name: pathSegmentProblems,
-    create: newApiService,
-    check: apiServiceErrors,
+    prepareForCreate: newApiService,
+    validate: apiServiceErrors,
   },
 };

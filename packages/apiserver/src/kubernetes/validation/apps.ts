@@ -21,14 +21,14 @@ import {
   all,
   type Check,
   each,
-  fixed,
   forbidden,
+  immutable,
   inside,
+  invalidValue,
   missing,
   named,
   notNegative,
   oneOf,
-  refused,
   struct,
   unsupported,
 } from "./checks.ts";
@@ -50,9 +50,9 @@ function selectorErrors(
   const own = objectAt(spec, "selector");
   const errors = selector === undefined ? [missing("spec.selector")] : [...labelSelector(own, "spec.selector")];
   if (selector !== undefined && isEmptySelector(own)) {
-    errors.push(refused("spec.selector", own, `empty selector is invalid for ${kind}`));
+    errors.push(invalidValue("spec.selector", own, `empty selector is invalid for ${kind}`));
   }
-  if (!isUsableSelector(own)) return [...errors, refused("spec.selector", own, unusable)];
+  if (!isUsableSelector(own)) return [...errors, invalidValue("spec.selector", own, unusable)];
   const isOpen = selector !== undefined && isEmptySelector(own);
   return [...errors, ...(isOpen ? [] : mismatch(selector, objectAt(spec, "template"))), ...template()];
 }
@@ -71,7 +71,7 @@ const deploymentStrategy: Check = (strategy, at) => {
       const detail = "may not be 0 when `maxSurge` is 0";
       return [
         ...all(intOrPercent("maxUnavailable"), intOrPercent("maxSurge"))(own, field),
-        ...(stands ? [refused(`${field}.maxUnavailable`, own.maxUnavailable ?? 0, detail)] : []),
+        ...(stands ? [invalidValue(`${field}.maxUnavailable`, own.maxUnavailable ?? 0, detail)] : []),
         ...notAboveAll("maxUnavailable")(own, field),
       ];
     }
@@ -95,15 +95,16 @@ function deploymentErrors({ spec }: KubernetesObject): FieldError[] {
     ...notNegative("minReadySeconds", "revisionHistoryLimit", "progressDeadlineSeconds")(own, "spec"),
   ];
   if (deadline !== undefined && deadline <= (numberAt(own, "minReadySeconds") ?? 0)) {
-    errors.push(refused("spec.progressDeadlineSeconds", deadline, "must be greater than minReadySeconds"));
+    errors.push(invalidValue("spec.progressDeadlineSeconds", deadline, "must be greater than minReadySeconds"));
   }
   return errors;
 }
 
 const deployment: KindRules = {
-  check: deploymentErrors,
-  checkUpdate: (object, old) => [...deploymentErrors(object), ...fixed(object, old, "spec", "selector")],
-  checkStatus: statusRules(
+  countsAnnotations: true,
+  validate: deploymentErrors,
+  validateUpdate: (object, old) => [...deploymentErrors(object), ...immutable(object, old, "spec", "selector")],
+  validateStatusUpdate: statusRules(
     "observedGeneration replicas updatedReplicas readyReplicas availableReplicas unavailableReplicas terminatingReplicas collisionCount",
     "updatedReplicas readyReplicas availableReplicas",
   ),
@@ -118,9 +119,9 @@ function replicaSetErrors({ spec }: KubernetesObject): FieldError[] {
 }
 
 const replicaSet: KindRules = {
-  check: replicaSetErrors,
-  checkUpdate: (object, old) => [...replicaSetErrors(object), ...fixed(object, old, "spec", "selector")],
-  checkStatus: statusRules(
+  validate: replicaSetErrors,
+  validateUpdate: (object, old) => [...replicaSetErrors(object), ...immutable(object, old, "spec", "selector")],
+  validateStatusUpdate: statusRules(
     "replicas fullyLabeledReplicas readyReplicas availableReplicas observedGeneration terminatingReplicas",
     "fullyLabeledReplicas readyReplicas availableReplicas",
   ),
@@ -132,13 +133,15 @@ const setStrategy: Check = (strategy, at) => {
   switch (textAt(strategy, "type")) {
     case "OnDelete": {
       const shown = objectAt(goObject(strategy, "apps.StatefulSetUpdateStrategy"), "RollingUpdate");
-      return update === undefined ? [] : [refused(field, shown, "only allowed for updateStrategy 'RollingUpdate'")];
+      return update === undefined
+        ? []
+        : [invalidValue(field, shown, "only allowed for updateStrategy 'RollingUpdate'")];
     }
     case "RollingUpdate":
       return inside("rollingUpdate", notNegative("partition"), intOrPercent("maxUnavailable"))(strategy, at);
     default: {
       const shown = goObject(strategy, "apps.StatefulSetUpdateStrategy");
-      return [refused(at, shown, "must be 'RollingUpdate' or 'OnDelete'")];
+      return [invalidValue(at, shown, "must be 'RollingUpdate' or 'OnDelete'")];
     }
   }
 };
@@ -151,7 +154,7 @@ function statefulSetErrors({ spec }: KubernetesObject, isNew = true): FieldError
   return [
     ...(policy === "OrderedReady" || policy === "Parallel"
       ? []
-      : [refused("spec.podManagementPolicy", policy, "must be 'OrderedReady' or 'Parallel'")]),
+      : [invalidValue("spec.podManagementPolicy", policy, "must be 'OrderedReady' or 'Parallel'")]),
     ...struct("updateStrategy", setStrategy)(own, "spec"),
     ...inside(
       "persistentVolumeClaimRetentionPolicy",
@@ -204,11 +207,11 @@ function statefulSetChangeErrors(object: KubernetesObject, old: KubernetesObject
 
 const statefulSet: KindRules = {
   name: dns1123Label,
-  create: (object) => withClaimKinds(object),
-  update: (object) => withClaimKinds(object),
-  check: (object) => statefulSetErrors(object),
-  checkUpdate: (object, old) => [...statefulSetErrors(object, false), ...statefulSetChangeErrors(object, old)],
-  checkStatus: statusRules(
+  prepareForCreate: (object) => withClaimKinds(object),
+  prepareForUpdate: (object) => withClaimKinds(object),
+  validate: (object) => statefulSetErrors(object),
+  validateUpdate: (object, old) => [...statefulSetErrors(object, false), ...statefulSetChangeErrors(object, old)],
+  validateStatusUpdate: statusRules(
     "replicas readyReplicas currentReplicas updatedReplicas availableReplicas observedGeneration collisionCount",
     "readyReplicas currentReplicas updatedReplicas availableReplicas",
     "cannot be greater than status.readyReplicas",
@@ -239,7 +242,8 @@ const daemonStrategy: Check = (strategy, at) => {
     notAboveAll("maxSurge"),
   )(update, field);
   const both = "may not be set when maxUnavailable is non-zero";
-  if (unavailable !== 0 && surge !== 0) return [...errors, refused(`${field}.maxSurge`, update.maxSurge ?? 0, both)];
+  if (unavailable !== 0 && surge !== 0)
+    return [...errors, invalidValue(`${field}.maxSurge`, update.maxSurge ?? 0, both)];
   const none = "cannot be 0 when maxSurge is 0";
   return unavailable === 0 && surge === 0 ? [...errors, missing(`${field}.maxUnavailable`, none)] : errors;
 };
@@ -253,7 +257,7 @@ function daemonSetErrors({ spec }: KubernetesObject): FieldError[] {
   return [
     ...labelSelector(given, "spec.selector"),
     ...(isUsableSelector(given) ? mismatch(selector, template) : []),
-    ...(isEmpty ? [refused("spec.selector", given, "empty selector is invalid for daemonset")] : []),
+    ...(isEmpty ? [invalidValue("spec.selector", given, "empty selector is invalid for daemonset")] : []),
     ...templateErrors(template, "spec.template"),
     ...alwaysRunning(template, "spec.template", "DaemonSet"),
     ...notNegative("minReadySeconds")(own, "spec"),
@@ -271,15 +275,15 @@ function withTemplateGeneration(object: KubernetesObject, generation: number): K
 
 const daemonSet: KindRules = {
   accept: (object) => withTemplateGeneration(object, Number(object.metadata.annotations?.[templateGeneration] ?? 0)),
-  create: (object) => withTemplateGeneration(object, 1),
-  update: (object, old) => {
+  prepareForCreate: (object) => withTemplateGeneration(object, 1),
+  prepareForUpdate: (object, old) => {
     const before = Number(old.metadata.annotations?.[templateGeneration] ?? 1);
     const isSame = jsonEquals(objectAt(object.spec, "template"), objectAt(old.spec, "template"));
     return withTemplateGeneration(object, isSame ? before : before + 1);
   },
-  check: daemonSetErrors,
-  checkUpdate: (object, old) => [...daemonSetErrors(object), ...fixed(object, old, "spec", "selector")],
-  checkStatus: ({ status }) =>
+  validate: daemonSetErrors,
+  validateUpdate: (object, old) => [...daemonSetErrors(object), ...immutable(object, old, "spec", "selector")],
+  validateStatusUpdate: ({ status }) =>
     notNegative(
       "currentNumberScheduled",
       "numberMisscheduled",
@@ -294,14 +298,14 @@ const daemonSet: KindRules = {
 };
 
 const controllerRevision: KindRules = {
-  check: (object) => {
+  validate: (object) => {
     const errors = notNegative("revision")(object, "");
     const data = valueAt(object, "data");
     if (data === undefined) return [...errors, missing("data", "data is mandatory")];
     const isObject = typeof data === "object" && !Array.isArray(data);
     return isObject ? errors : [...errors, missing("data", "data must be a valid JSON object")];
   },
-  checkUpdate: (object, old) => [...notNegative("revision")(object, ""), ...fixed(object, old, "data")],
+  validateUpdate: (object, old) => [...notNegative("revision")(object, ""), ...immutable(object, old, "data")],
 };
 
 export const appsRules: Readonly<Record<string, KindRules>> = {

@@ -18,10 +18,10 @@ import {
   each,
   forbidden,
   inside,
+  invalidValue,
   missing,
   numberIs,
   oneOf,
-  refused,
   required,
   struct,
   unsupported,
@@ -35,16 +35,16 @@ const target: Check = (value, at) => {
   const errors: FieldError[] = [];
   if (type === "") errors.push(missing(`${at}.type`, "must specify a metric target type"));
   if (!["Utilization", "Value", "AverageValue"].includes(type)) {
-    errors.push(refused(`${at}.type`, type, "must be either Utilization, Value, or AverageValue"));
+    errors.push(invalidValue(`${at}.type`, type, "must be either Utilization, Value, or AverageValue"));
   }
   for (const name of ["value", "averageValue"]) {
     const amount = valueAt(value, name);
     if (amount !== undefined && quantityOf(amount).unscaled <= 0n)
-      errors.push(refused(`${at}.${name}`, amount, "must be positive"));
+      errors.push(invalidValue(`${at}.${name}`, amount, "must be positive"));
   }
   const use = numberAt(value, "averageUtilization");
   return use !== undefined && use < 1
-    ? [...errors, refused(`${at}.averageUtilization`, use, "must be greater than 0")]
+    ? [...errors, invalidValue(`${at}.averageUtilization`, use, "must be greater than 0")]
     : errors;
 };
 
@@ -127,7 +127,7 @@ const scalingRules: Check = all(
   ),
   ({ tolerance }, at) =>
     tolerance && quantityOf(tolerance).unscaled < 0n
-      ? [refused(`${at}.tolerance`, tolerance, "must be greater than or equal to 0")]
+      ? [invalidValue(`${at}.tolerance`, tolerance, "must be greater than or equal to 0")]
       : [],
 );
 
@@ -138,10 +138,10 @@ function scaleTargetErrors(spec: JsonObject): FieldError[] {
   const named = ["kind", "name"].flatMap((name) => {
     const text = textAt(reference, name);
     if (text === "") return [missing(`${at}.${name}`)];
-    return pathSegmentProblems(text).map((detail) => refused(`${at}.${name}`, text, detail));
+    return pathSegmentProblems(text).map((detail) => invalidValue(`${at}.${name}`, text, detail));
   });
   const isCore = !version.includes("/") && textAt(reference, "kind") !== "ReplicationController";
-  return isCore ? [...named, refused(`${at}.apiVersion`, version, "apiVersion must specify API group")] : named;
+  return isCore ? [...named, invalidValue(`${at}.apiVersion`, version, "apiVersion must specify API group")] : named;
 }
 
 function autoscalerErrors({ spec }: KubernetesObject): FieldError[] {
@@ -149,11 +149,11 @@ function autoscalerErrors({ spec }: KubernetesObject): FieldError[] {
   const [least, most] = [numberAt(own, "minReplicas"), numberAt(own, "maxReplicas") ?? 0];
   const errors: FieldError[] = [];
   if (least !== undefined && least < 1)
-    errors.push(refused("spec.minReplicas", least, "must be greater than or equal to 1"));
+    errors.push(invalidValue("spec.minReplicas", least, "must be greater than or equal to 1"));
   if (most === 0) errors.push(missing("spec.maxReplicas", "must be set and greater than 0"));
-  else if (most < 0) errors.push(refused("spec.maxReplicas", most, "must be greater than or equal to 1"));
+  else if (most < 0) errors.push(invalidValue("spec.maxReplicas", most, "must be greater than or equal to 1"));
   if (least !== undefined && most < least) {
-    errors.push(refused("spec.maxReplicas", most, "must be greater than or equal to `minReplicas`"));
+    errors.push(invalidValue("spec.maxReplicas", most, "must be greater than or equal to `minReplicas`"));
   }
   append(errors, scaleTargetErrors(own), each("metrics", metric)(own, "spec"));
   append(errors, inside("behavior", inside("scaleUp", scalingRules), inside("scaleDown", scalingRules))(own, "spec"));
@@ -162,7 +162,7 @@ function autoscalerErrors({ spec }: KubernetesObject): FieldError[] {
   return least === 0 && !scalesToZero ? [...errors, forbidden("spec.metrics", detail)] : errors;
 }
 
-const autoscaler: KindRules = { name: dns1123Subdomain, check: autoscalerErrors };
+const autoscaler: KindRules = { name: dns1123Subdomain, validate: autoscalerErrors };
 
 export const autoscalingRules: Readonly<Record<string, KindRules>> = {
   "autoscaling.v2.HorizontalPodAutoscaler": autoscaler,

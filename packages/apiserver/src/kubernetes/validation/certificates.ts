@@ -13,7 +13,7 @@ import {
   withValueAt,
 } from "@slipway/objects";
 import { pathSegmentProblems } from "../../generic/registry/metadata.ts";
-import { duplicates, forbidden, missing, refused, unsupported } from "./checks.ts";
+import { duplicates, forbidden, invalidValue, missing, unsupported } from "./checks.ts";
 import type { KindRules } from "./kind-rules.ts";
 
 const usages = (
@@ -27,10 +27,12 @@ function signerErrors(signer: string): FieldError[] {
   if (signer === "") return [missing(field)];
   const [domain = "", ...path] = signer.split("/");
   if (path.length !== 1 || path[0] === "") {
-    return [refused(field, signer, "must be a fully qualified domain and path of the form 'example.com/signer-name'")];
+    return [
+      invalidValue(field, signer, "must be a fully qualified domain and path of the form 'example.com/signer-name'"),
+    ];
   }
   const tooShort = domain.includes(".") ? [] : ["should be a domain with at least two segments separated by dots"];
-  return [...dns1123Subdomain(domain), ...tooShort].map((detail) => refused(field, domain, detail));
+  return [...dns1123Subdomain(domain), ...tooShort].map((detail) => invalidValue(field, domain, detail));
 }
 
 function requestErrors({ spec }: KubernetesObject): FieldError[] {
@@ -41,7 +43,7 @@ function requestErrors({ spec }: KubernetesObject): FieldError[] {
   return [
     ...(isPem
       ? []
-      : [refused("spec.request", request === "" ? null : request, "PEM block type must be CERTIFICATE REQUEST")]),
+      : [invalidValue("spec.request", request === "" ? null : request, "PEM block type must be CERTIFICATE REQUEST")]),
     ...(given.length === 0 ? [missing("spec.usages")] : []),
     ...given.flatMap((usage, index) =>
       usages.includes(usage) ? [] : [unsupported(`spec.usages[${index}]`, usage, usages)],
@@ -50,7 +52,7 @@ function requestErrors({ spec }: KubernetesObject): FieldError[] {
     ...signerErrors(signer),
     ...((numberAt(spec, "expirationSeconds") ?? 600) < 600
       ? [
-          refused(
+          invalidValue(
             "spec.expirationSeconds",
             valueAt(spec, "expirationSeconds") ?? 0,
             "may not specify a duration less than 600 seconds (10 minutes)",
@@ -137,10 +139,10 @@ function requestStatusErrors(request: KubernetesObject, old: KubernetesObject): 
 export const certificatesRules: Readonly<Record<string, KindRules>> = {
   "certificates.v1.CertificateSigningRequest": {
     name: pathSegmentProblems,
-    create: withRequester,
-    update: (request, old) => withValueAt(request, ["spec"], valueAt(old, "spec")) as KubernetesObject,
-    updateStatus: (request, old, now, sent) => withTimes(withOwnConditions(request, old, sent), old, now),
-    check: requestErrors,
-    checkStatus: requestStatusErrors,
+    prepareForCreate: withRequester,
+    prepareForUpdate: (request, old) => withValueAt(request, ["spec"], valueAt(old, "spec")) as KubernetesObject,
+    prepareForStatusUpdate: (request, old, now, sent) => withTimes(withOwnConditions(request, old, sent), old, now),
+    validate: requestErrors,
+    validateStatusUpdate: requestStatusErrors,
   },
 };

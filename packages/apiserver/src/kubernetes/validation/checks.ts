@@ -37,9 +37,9 @@ const errorWithValue =
 
 export const missing: (field: string, detail?: string) => FieldError = error("FieldValueRequired");
 export const forbidden: (field: string, detail?: string) => FieldError = error("FieldValueForbidden");
-export const refused: (field: string, value: JsonValue, detail?: string) => FieldError =
+export const invalidValue: (field: string, value: JsonValue, detail?: string) => FieldError =
   errorWithValue("FieldValueInvalid");
-export const repeated: (field: string, value: JsonValue, detail?: string) => FieldError =
+export const duplicateValue: (field: string, value: JsonValue, detail?: string) => FieldError =
   errorWithValue("FieldValueDuplicate");
 export const notFound: (field: string, value: JsonValue, detail?: string) => FieldError =
   errorWithValue("FieldValueNotFound");
@@ -101,7 +101,7 @@ export function namedRequired(name: string, rule: (text: string) => readonly str
 export function named(name: string, rule: (text: string) => readonly string[]): Check {
   return (value, at) => {
     const text = textAt(value, name);
-    return text === "" ? [] : rule(text).map((detail) => refused(below(at, name), text, detail));
+    return text === "" ? [] : rule(text).map((detail) => invalidValue(below(at, name), text, detail));
   };
 }
 
@@ -111,7 +111,7 @@ export function notNegative(...names: readonly string[]): Check {
     names.flatMap((name) => {
       const number = valueAt(value, name);
       const isNegative = (typeof number === "number" || typeof number === "bigint") && number < 0;
-      return isNegative ? [refused(below(at, name), number, "must be greater than or equal to 0")] : [];
+      return isNegative ? [invalidValue(below(at, name), number, "must be greater than or equal to 0")] : [];
     });
 }
 
@@ -119,7 +119,7 @@ export function between(name: string, least: number, most: number): Check {
   return (value, at) => {
     const number = valueAt(value, name);
     if (typeof number !== "number" || (number >= least && number <= most)) return [];
-    return [refused(below(at, name), number, `must be between ${least} and ${most}, inclusive`)];
+    return [invalidValue(below(at, name), number, `must be between ${least} and ${most}, inclusive`)];
   };
 }
 
@@ -143,27 +143,27 @@ export function each(name: string, ...checks: readonly Check[]): Check {
 }
 
 /** Rejects changes to an immutable field. */
-export function fixed(object: KubernetesObject, old: KubernetesObject, ...path: readonly string[]): FieldError[] {
+export function immutable(object: KubernetesObject, old: KubernetesObject, ...path: readonly string[]): FieldError[] {
   const [value, before] = [valueAt(object, ...path), valueAt(old, ...path)];
   if (jsonEquals(value ?? null, before ?? null)) return [];
-  return [refused(path.join("."), value ?? null, "field is immutable")];
+  return [invalidValue(path.join("."), value ?? null, "field is immutable")];
 }
 
 /** Like {@link fixed}, for a struct that Kubernetes prints with the field names of its internal `type`. */
-export function fixedStruct(
+export function immutableStruct(
   type: string,
   object: KubernetesObject,
   old: KubernetesObject,
   ...path: readonly string[]
 ): FieldError[] {
   if (semanticEquals(valueAt(object, ...path), valueAt(old, ...path), type.replace(".", ".v1."))) return [];
-  return fixed(object, old, ...path).map((found) =>
+  return immutable(object, old, ...path).map((found) =>
     isJsonObject(found.value) ? { ...found, value: goObject(found.value, type) } : found,
   );
 }
 
 /** An invalid value that is too large to be quoted. */
-export function refusedUnquoted(field: string, detail: string): FieldError {
+export function invalidUnquoted(field: string, detail: string): FieldError {
   return { type: "FieldValueInvalid", field, hidesValue: true, detail };
 }
 
@@ -171,7 +171,7 @@ export function refusedUnquoted(field: string, detail: string): FieldError {
 export function numberIs(name: string, test: (number: number) => boolean, detail: string): Check {
   return (value, at) => {
     const number = numberAt(value, name) ?? 0;
-    return test(number) ? [] : [refused(below(at, name), number, detail)];
+    return test(number) ? [] : [invalidValue(below(at, name), number, detail)];
   };
 }
 
@@ -181,7 +181,7 @@ export function duplicates(values: readonly JsonValue[], fieldAt: (index: number
   return values.flatMap((value, index) => {
     const isRepeated = seen.has(value);
     seen.add(value);
-    return isRepeated ? [repeated(fieldAt(index), value)] : [];
+    return isRepeated ? [duplicateValue(fieldAt(index), value)] : [];
   });
 }
 
@@ -189,7 +189,7 @@ export function duplicates(values: readonly JsonValue[], fieldAt: (index: number
 export function namedIfSet(name: string, rule: (text: string) => readonly string[]): Check {
   return (value, at) => {
     const text = valueAt(value, name);
-    return typeof text === "string" ? rule(text).map((detail) => refused(below(at, name), text, detail)) : [];
+    return typeof text === "string" ? rule(text).map((detail) => invalidValue(below(at, name), text, detail)) : [];
   };
 }
 

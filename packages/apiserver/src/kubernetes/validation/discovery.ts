@@ -9,7 +9,7 @@ import {
   textsAt,
 } from "@slipway/objects";
 import { parseAddress } from "@slipway/objects/go";
-import { type Check, duplicates, each, missing, named, namedIfSet, oneOfRequired, refused } from "./checks.ts";
+import { type Check, duplicates, each, invalidValue, missing, named, namedIfSet, oneOfRequired } from "./checks.ts";
 import { specialAddressErrors } from "./core/endpoints.ts";
 import { addressErrors } from "./ip-addresses.ts";
 import type { KindRules } from "./kind-rules.ts";
@@ -19,11 +19,11 @@ function domainErrors(address: string, field: string): FieldError[] {
   if (address === "") return [missing(field)];
   const name = address.replace(/\.$/, "");
   const problems = dns1123Subdomain(name);
-  if (problems.length > 0) return [refused(field, name, problems.join())];
+  if (problems.length > 0) return [invalidValue(field, name, problems.join())];
   if (!name.includes("."))
-    return [refused(field, name, "should be a domain with at least two segments separated by dots")];
+    return [invalidValue(field, name, "should be a domain with at least two segments separated by dots")];
   const label = name.split(".").find((part) => dns1123Label(part).length > 0);
-  return label === undefined ? [] : [refused(field, label, dns1123Label(label).join())];
+  return label === undefined ? [] : [invalidValue(field, label, dns1123Label(label).join())];
 }
 
 const addressTypes = ["FQDN", "IPv4", "IPv6"] as const;
@@ -46,7 +46,7 @@ function sliceErrors(slice: KubernetesObject): FieldError[] {
       const family = parseAddress(address)?.bits === 32 ? "IPv4" : "IPv6";
       if (invalid.length > 0) return invalid;
       if (type !== "" && family !== type) {
-        return [refused(`${at}.addresses`, address, `must be an ${type} address`)];
+        return [invalidValue(`${at}.addresses`, address, `must be an ${type} address`)];
       }
       return specialAddressErrors(address, field);
     });
@@ -70,10 +70,10 @@ export const discoveryRules: Readonly<Record<string, KindRules>> = {
   "discovery.v1.EndpointSlice": {
     warnings: (slice) =>
       textAt(slice, "addressType") === "FQDN" ? ["spec.addressType: FQDN endpoints are deprecated"] : [],
-    check: sliceErrors,
-    checkUpdate: (object, old) => {
+    validate: sliceErrors,
+    validateUpdate: (object, old) => {
       const isSame = textAt(object, "addressType") === textAt(old, "addressType");
-      const change = refused("addressType", textAt(object, "addressType"), "field is immutable");
+      const change = invalidValue("addressType", textAt(object, "addressType"), "field is immutable");
       return [...sliceErrors(object), ...(isSame ? [] : [change])];
     },
   },

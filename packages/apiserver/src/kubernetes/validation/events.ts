@@ -7,7 +7,7 @@ import {
   textAt,
   valueAt,
 } from "@slipway/objects";
-import { fixed, fixedStruct, missing, refused, required } from "./checks.ts";
+import { immutable, immutableStruct, invalidValue, missing, required } from "./checks.ts";
 import { otherVersions } from "./conversion.ts";
 import { eventErrors } from "./core/event.ts";
 import type { KindRules } from "./kind-rules.ts";
@@ -21,13 +21,13 @@ function newEventErrors(event: KubernetesObject): FieldError[] {
   const type = textAt(event, "type");
   const errors = [...eventErrors(core).map(withNewFieldName), ...seriesErrors(core)];
   if (valueAt(event, "eventTime") === undefined) errors.push(missing("eventTime"));
-  if (type !== "Normal" && type !== "Warning") errors.push(refused("type", "", `has invalid value: ${type}`));
+  if (type !== "Normal" && type !== "Warning") errors.push(invalidValue("type", "", `has invalid value: ${type}`));
   const old = oldEventFields.filter(
     (name) =>
       Object.keys(objectAt({ of: core[name] ?? {} }, "of")).length > 0 ||
       (typeof core[name] !== "object" && core[name] !== undefined),
   );
-  return [...errors, ...old.map((name) => refused(name, "", "needs to be unset"))];
+  return [...errors, ...old.map((name) => invalidValue(name, "", "needs to be unset"))];
 }
 
 function asCoreEvent(event: KubernetesObject): KubernetesObject {
@@ -40,7 +40,7 @@ function withNewFieldName(error: FieldError): FieldError {
 
 function seriesErrors({ series }: KubernetesObject): FieldError[] {
   if (series === undefined) return [];
-  const tooFew = (numberAt(series, "count") ?? 0) < 2 ? [refused("series.count", "", "should be at least 2")] : [];
+  const tooFew = (numberAt(series, "count") ?? 0) < 2 ? [invalidValue("series.count", "", "should be at least 2")] : [];
   return [...tooFew, ...required("lastObservedTime")(objectAt(series), "series")];
 }
 
@@ -57,19 +57,19 @@ function changedEventErrors(changed: KubernetesObject, before: KubernetesObject)
   };
   const event: KubernetesObject = { ...zeros, ...asCoreEvent(changed) };
   const old: KubernetesObject = { ...zeros, ...asCoreEvent(before) };
-  const unchanged = (...names: readonly string[]): FieldError[] => names.flatMap((name) => fixed(event, old, name));
+  const unchanged = (...names: readonly string[]): FieldError[] => names.flatMap((name) => immutable(event, old, name));
   return [
     ...eventErrors(event),
     ...(jsonEquals(event.series, old.series) ? [] : seriesErrors(event)),
-    ...fixedStruct("core.ObjectReference", event, old, "involvedObject"),
+    ...immutableStruct("core.ObjectReference", event, old, "involvedObject"),
     ...unchanged("reason", "message"),
-    ...fixedStruct("core.EventSource", event, old, "source"),
+    ...immutableStruct("core.EventSource", event, old, "source"),
     ...unchanged("firstTimestamp", "lastTimestamp", "count", "type", "eventTime", "action"),
-    ...fixedStruct("core.ObjectReference", event, old, "related"),
+    ...immutableStruct("core.ObjectReference", event, old, "related"),
     ...unchanged("reportingComponent", "reportingInstance"),
   ].map(withNewFieldName);
 }
 
 export const eventsRules: Readonly<Record<string, KindRules>> = {
-  "events.v1.Event": { check: newEventErrors, checkUpdate: changedEventErrors },
+  "events.v1.Event": { validate: newEventErrors, validateUpdate: changedEventErrors },
 };

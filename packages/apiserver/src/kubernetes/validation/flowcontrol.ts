@@ -5,11 +5,11 @@ import {
   each,
   forbidden,
   inside,
+  invalidValue,
   missing,
   named,
   numberIs,
   oneOfRequired,
-  refused,
   required,
   struct,
   unsupported,
@@ -62,7 +62,7 @@ function priorityLevelErrors({ metadata, spec }: KubernetesObject): FieldError[]
   const type = textAt(own, "type");
   const isMisnamed = (type === "Exempt") !== (metadata.name === "exempt");
   return [
-    ...(isMisnamed ? [refused("spec.type", type, "must be 'Exempt' if and only if `name` is 'exempt'")] : []),
+    ...(isMisnamed ? [invalidValue("spec.type", type, "must be 'Exempt' if and only if `name` is 'exempt'")] : []),
     ...oneOfRequired("type", ["Exempt", "Limited"])(own, "spec"),
     ...(type === "Exempt" && own.limited ? [forbidden("spec.limited", "must be nil if the type is not Limited")] : []),
     ...(type === "Limited" && own.exempt ? [forbidden("spec.exempt", "must be nil if the type is Limited")] : []),
@@ -73,6 +73,6 @@ function priorityLevelErrors({ metadata, spec }: KubernetesObject): FieldError[]
 }
 
 export const flowcontrolRules: Readonly<Record<string, KindRules>> = {
-  "flowcontrol.v1.FlowSchema": { check: flowSchemaErrors },
-  "flowcontrol.v1.PriorityLevelConfiguration": { check: priorityLevelErrors },
+  "flowcontrol.v1.FlowSchema": { validate: flowSchemaErrors },
+  "flowcontrol.v1.PriorityLevelConfiguration": { validate: priorityLevelErrors },
 };

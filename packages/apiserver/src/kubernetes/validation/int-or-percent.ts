@@ -1,12 +1,12 @@
 import { type JsonValue, textAt, valueAt } from "@slipway/objects";
-import { below, type Check, notNegative, refused } from "./checks.ts";
+import { below, type Check, invalidValue, notNegative } from "./checks.ts";
 import { percentage } from "./names.ts";
 
 export function intOrPercent(name: string): Check {
   return (value, at) => {
     const amount = valueAt(value, name);
     const field = below(at, name);
-    if (typeof amount === "string") return percentage(amount).map((detail) => refused(field, amount, detail));
+    if (typeof amount === "string") return percentage(amount).map((detail) => invalidValue(field, amount, detail));
     return notNegative(name)(value, at);
   };
 }
@@ -15,7 +15,7 @@ export function notAboveAll(name: string): Check {
   return (value, at) => {
     const amount = textAt(value, name);
     const isMore = /^\d+%$/.test(amount) && Number.parseInt(amount, 10) > 100;
-    return isMore ? [refused(below(at, name), amount, "must not be greater than 100%")] : [];
+    return isMore ? [invalidValue(below(at, name), amount, "must not be greater than 100%")] : [];
   };
 }
 

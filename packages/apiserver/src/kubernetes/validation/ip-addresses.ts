@@ -1,6 +1,6 @@
 import type { FieldError } from "@slipway/objects";
 import { maskAddress, parseAddress, parseNetwork } from "@slipway/objects/go";
-import { refused } from "./checks.ts";
+import { invalidValue } from "./checks.ts";
 
 /** Validates IP addresses and networks, with Kubernetes' error messages. */
 
@@ -8,18 +8,18 @@ const hasLeadingZeros = (text: string): boolean => /(?:^|[.:])0\d+(?:\.|$|\/)/.t
 
 export function addressErrors(text: string, at: string): FieldError[] {
   if (parseAddress(text) === undefined) {
-    return [refused(at, text, "must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ffff)")];
+    return [invalidValue(at, text, "must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ffff)")];
   }
-  if (hasLeadingZeros(text)) return [refused(at, text, "must not have leading 0s")];
-  return /^::ffff:.*\./i.test(text) ? [refused(at, text, "must not be an IPv4-mapped IPv6 address")] : [];
+  if (hasLeadingZeros(text)) return [invalidValue(at, text, "must not have leading 0s")];
+  return /^::ffff:.*\./i.test(text) ? [invalidValue(at, text, "must not be an IPv4-mapped IPv6 address")] : [];
 }
 
 export function networkErrors(text: string, at: string): FieldError[] {
   const network = parseNetwork(text);
   if (network === undefined) {
-    return [refused(at, text, "must be a valid CIDR value, (e.g. 10.9.8.0/24 or 2001:db8::/64)")];
+    return [invalidValue(at, text, "must be a valid CIDR value, (e.g. 10.9.8.0/24 or 2001:db8::/64)")];
   }
-  if (hasLeadingZeros(text)) return [refused(at, text, "must not have leading 0s in IP or prefix length")];
+  if (hasLeadingZeros(text)) return [invalidValue(at, text, "must not have leading 0s in IP or prefix length")];
   if (maskAddress(network).value === network.address.value) return [];
-  return [refused(at, text, "must not have bits set beyond the prefix length")];
+  return [invalidValue(at, text, "must not have bits set beyond the prefix length")];
 }

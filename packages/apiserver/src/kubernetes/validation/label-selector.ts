@@ -8,14 +8,16 @@ import {
   textsAt,
   validateLabels,
 } from "@slipway/objects";
-import { all, type Check, each, forbidden, missing, refused } from "./checks.ts";
+import { all, type Check, each, forbidden, invalidValue, missing } from "./checks.ts";
 
 export function labelKeyErrors(key: string, at: string): FieldError[] {
-  return qualifiedName(key).map((detail) => refused(at, key, detail));
+  return qualifiedName(key).map((detail) => invalidValue(at, key, detail));
 }
 
 export function labelValueErrors(values: readonly string[], at: string): FieldError[] {
-  return values.flatMap((value, index) => labelValue(value).map((detail) => refused(`${at}[${index}]`, value, detail)));
+  return values.flatMap((value, index) =>
+    labelValue(value).map((detail) => invalidValue(`${at}[${index}]`, value, detail)),
+  );
 }
 
 export const labelRequirement: Check = (requirement, at) => {
@@ -29,7 +31,7 @@ export const labelRequirement: Check = (requirement, at) => {
     const detail = "may not be specified when `operator` is 'Exists' or 'DoesNotExist'";
     if (values.length > 0) errors.push(forbidden(`${at}.values`, detail));
   } else {
-    errors.push(refused(`${at}.operator`, operator, "not a valid selector operator"));
+    errors.push(invalidValue(`${at}.operator`, operator, "not a valid selector operator"));
   }
   errors.push(...labelKeyErrors(textAt(requirement, "key"), `${at}.key`));
   return [...errors, ...labelValueErrors(values, `${at}.values`)];

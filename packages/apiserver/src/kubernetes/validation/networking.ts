@@ -20,14 +20,14 @@ import {
   below,
   type Check,
   each,
-  fixed,
   forbidden,
+  immutable,
   inside,
+  invalidValue,
   missing,
   named,
   namedIfSet,
   namedRequired,
-  refused,
   required,
   struct,
   tooLong,
@@ -48,14 +48,14 @@ const typedReference: Check = all(
 const backend: Check = (value, at) => {
   const [resource, service] = [valueAt(value, "resource"), valueAt(value, "service")];
   if (resource !== undefined && service !== undefined) {
-    return [refused(at, "", "cannot set both resource and service backends")];
+    return [invalidValue(at, "", "cannot set both resource and service backends")];
   }
   if (resource !== undefined) return inside("resource", typedReference)(value, at);
-  if (service === undefined) return [refused(at, "", "resource or service backend is required")];
+  if (service === undefined) return [invalidValue(at, "", "resource or service backend is required")];
   const name = textAt(service, "port", "name");
   const number = numberAt(service, "port", "number") ?? 0;
   const errors = inside("service", required("name"), named("name", dns1123Label))(value, at);
-  if (name !== "" && number !== 0) return [...errors, refused(at, "", "cannot set both port name & port number")];
+  if (name !== "" && number !== 0) return [...errors, invalidValue(at, "", "cannot set both port name & port number")];
   if (name !== "") return [...errors, ...portErrors(name, `${at}.service.port.name`)];
   if (number !== 0) return [...errors, ...portErrors(number, `${at}.service.port.number`)];
   return [...errors, missing(at, "port name or number is required")];
@@ -74,15 +74,17 @@ const httpPath: Check = (value, at) => {
   if (!types.includes(type)) errors.push(unsupported(`${at}.pathType`, type, types));
   const mayBeEmpty = type !== "Exact" && type !== "Prefix";
   if (!path.startsWith("/") && !(mayBeEmpty && path === ""))
-    errors.push(refused(field, path, "must be an absolute path"));
+    errors.push(invalidValue(field, path, "must be an absolute path"));
   if (!mayBeEmpty) {
     errors.push(
       ...wrongParts
         .filter((part) => path.includes(part))
-        .map((part) => refused(field, path, `must not contain '${part}'`)),
+        .map((part) => invalidValue(field, path, `must not contain '${part}'`)),
     );
     errors.push(
-      ...wrongEnds.filter((end) => path.endsWith(end)).map((end) => refused(field, path, `cannot end with '${end}'`)),
+      ...wrongEnds
+        .filter((end) => path.endsWith(end))
+        .map((end) => invalidValue(field, path, `cannot end with '${end}'`)),
     );
   }
   return [...errors, ...struct("backend", backend)(value, at)];
@@ -90,7 +92,7 @@ const httpPath: Check = (value, at) => {
 
 function hostErrors(host: string, at: string): FieldError[] {
   const rule = host.includes("*") ? wildcardSubdomain : dns1123Subdomain;
-  return rule(host).map((detail) => refused(at, host, detail));
+  return rule(host).map((detail) => invalidValue(at, host, detail));
 }
 
 const ingressRule: Check = (rule, at) => {
@@ -98,7 +100,7 @@ const ingressRule: Check = (rule, at) => {
   const field = `${at}.host`;
   const isAddress = host !== "" && parseAddress(host) !== undefined;
   return [
-    ...(isAddress ? [refused(field, host, "must be a DNS name, not an IP address")] : []),
+    ...(isAddress ? [invalidValue(field, host, "must be a DNS name, not an IP address")] : []),
     ...(host === "" ? [] : hostErrors(host, field)),
     ...inside("http", required("paths"), each("paths", httpPath))(rule, at),
   ];
@@ -109,7 +111,7 @@ function ingressErrors({ spec }: KubernetesObject): FieldError[] {
   const isEmpty = objectsAt(own, "rules").length === 0 && valueAt(own, "defaultBackend") === undefined;
   const detail = "either `defaultBackend` or `rules` must be specified";
   return [
-    ...(isEmpty ? [refused("spec", null, detail)] : []),
+    ...(isEmpty ? [invalidValue("spec", null, detail)] : []),
     ...inside("defaultBackend", backend)(own, "spec"),
     ...each("rules", ingressRule)(own, "spec"),
     ...each("tls", (tls, at) => [
@@ -118,7 +120,7 @@ function ingressErrors({ spec }: KubernetesObject): FieldError[] {
     ])(own, "spec"),
     ...(typeof own.ingressClassName === "string"
       ? dns1123Subdomain(own.ingressClassName).map((why) =>
-          refused("spec.ingressClassName", own.ingressClassName ?? "", why),
+          invalidValue("spec.ingressClassName", own.ingressClassName ?? "", why),
         )
       : []),
   ];
@@ -130,7 +132,7 @@ const oldClass = "kubernetes.io/ingress.class";
 function oldClassErrors(ingress: KubernetesObject): FieldError[] {
   const [annotation, name] = [ingress.metadata.annotations?.[oldClass], textAt(ingress, "spec", "ingressClassName")];
   if (annotation === undefined || name === "" || annotation === name) return [];
-  return [refused(`annotations.${oldClass}`, annotation, "must match `ingressClassName` when both are specified")];
+  return [invalidValue(`annotations.${oldClass}`, annotation, "must match `ingressClassName` when both are specified")];
 }
 
 const policyPort: Check = (value, at) => {
@@ -140,17 +142,17 @@ const policyPort: Check = (value, at) => {
   const field = `${at}.endPort`;
   const errors = protocol === "" || known.includes(protocol) ? [] : [unsupported(`${at}.protocol`, protocol, known)];
   if (typeof port === "string") {
-    if (end !== undefined) errors.push(refused(field, end, "may not be specified when `port` is non-numeric"));
-    return [...errors, ...portName(port).map((detail) => refused(`${at}.port`, port, detail))];
+    if (end !== undefined) errors.push(invalidValue(field, end, "may not be specified when `port` is non-numeric"));
+    return [...errors, ...portName(port).map((detail) => invalidValue(`${at}.port`, port, detail))];
   }
   if (typeof port !== "number") {
-    if (end !== undefined) errors.push(refused(field, end, "may not be specified when `port` is not specified"));
+    if (end !== undefined) errors.push(invalidValue(field, end, "may not be specified when `port` is not specified"));
     return errors;
   }
-  errors.push(...portNumber(port).map((detail) => refused(`${at}.port`, port, detail)));
+  errors.push(...portNumber(port).map((detail) => invalidValue(`${at}.port`, port, detail)));
   if (end === undefined) return errors;
-  if (end < port) errors.push(refused(field, port, "must be greater than or equal to `port`"));
-  return [...errors, ...portNumber(end).map((detail) => refused(field, end, detail))];
+  if (end < port) errors.push(invalidValue(field, port, "must be greater than or equal to `port`"));
+  return [...errors, ...portNumber(end).map((detail) => invalidValue(field, end, detail))];
 };
 
 const ipBlock: Check = (block, at) => {
@@ -166,7 +168,7 @@ const ipBlock: Check = (block, at) => {
       const part = parseNetwork(except);
       const isInside = part !== undefined && prefixContains(network, part.address) && part.length > network.length;
       const outside =
-        part === undefined || isInside ? [] : [refused(field, except, "must be a strict subset of `cidr`")];
+        part === undefined || isInside ? [] : [invalidValue(field, except, "must be a strict subset of `cidr`")];
       return [...networkErrors(except, field), ...outside];
     }),
   ];
@@ -213,9 +215,9 @@ export function domainPathErrors(text: string, at: string): FieldError[] {
   if (text === "") return [missing(at)];
   const [host = "", path = ""] = [text.split("/", 1)[0], text.slice(text.indexOf("/") + 1)];
   if (!text.includes("/") || host === "" || path === "") {
-    return [refused(at, text, 'must be a domain-prefixed path (such as "acme.io/foo")')];
+    return [invalidValue(at, text, 'must be a domain-prefixed path (such as "acme.io/foo")')];
   }
-  return dns1123Subdomain(host).map((detail) => refused(at, host, detail));
+  return dns1123Subdomain(host).map((detail) => invalidValue(at, host, detail));
 }
 
 const specOf = (object: JsonObject): JsonObject => objectAt(object, "spec");
@@ -234,7 +236,7 @@ function serviceRangeErrors(object: KubernetesObject): FieldError[] {
   const detail = "may specify no more than one IP for each IP family, i.e 192.168.0.0/24 and 2001:db8::/64";
   return [
     ...ranges.flatMap((range, index) => networkErrors(range, `spec.cidrs[${index}]`)),
-    ...(isTwice ? [refused("spec.cidrs", ranges, detail)] : []),
+    ...(isTwice ? [invalidValue("spec.cidrs", ranges, detail)] : []),
   ];
 }
 
@@ -242,36 +244,36 @@ export const networkingRules: Readonly<Record<string, KindRules>> = {
   "networking.v1.IPAddress": {
     name: (name) =>
       parseAddress(name) === undefined ? ["must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ffff)"] : [],
-    check: (object) => [
+    validate: (object) => [
       ...(valueAt(object, "spec", "parentRef") === undefined ? [missing("spec.parentRef")] : []),
       ...inside("parentRef", required("resource"), required("name"))(specOf(object), "spec"),
     ],
-    checkUpdate: (object, old) => fixed(object, old, "spec", "parentRef"),
+    validateUpdate: (object, old) => immutable(object, old, "spec", "parentRef"),
   },
   "networking.v1.Ingress": {
-    check: (object) => [...ingressErrors(object), ...oldClassErrors(object)],
-    checkUpdate: ingressErrors,
+    validate: (object) => [...ingressErrors(object), ...oldClassErrors(object)],
+    validateUpdate: ingressErrors,
     warnings: ({ metadata }) =>
       metadata.annotations?.[oldClass] === undefined
         ? []
         : [`annotation "${oldClass}" is deprecated, please use 'spec.ingressClassName' instead`],
   },
   "networking.v1.IngressClass": {
-    check: ingressClassErrors,
-    checkUpdate: (object, old) => {
+    validate: ingressClassErrors,
+    validateUpdate: (object, old) => {
       const [controller, before] = [textAt(object, "spec", "controller"), textAt(old, "spec", "controller")];
-      const change = refused("spec.controller", controller, "field is immutable");
+      const change = invalidValue("spec.controller", controller, "field is immutable");
       return [...(controller === before ? [] : [change]), ...ingressClassErrors(object)];
     },
   },
-  "networking.v1.NetworkPolicy": { check: (object) => networkPolicy(specOf(object), "spec") },
+  "networking.v1.NetworkPolicy": { validate: (object) => networkPolicy(specOf(object), "spec") },
   "networking.v1.ServiceCIDR": {
-    check: serviceRangeErrors,
-    checkUpdate: (object, old) => {
+    validate: serviceRangeErrors,
+    validateUpdate: (object, old) => {
       const [ranges, before] = [textsAt(object, "spec", "cidrs"), textsAt(old, "spec", "cidrs")];
       const changes = before.flatMap((range, index) => {
         const given = ranges[index] ?? null;
-        return given === range ? [] : [refused(`spec.cidrs[${index}]`, given, "field is immutable")];
+        return given === range ? [] : [invalidValue(`spec.cidrs[${index}]`, given, "field is immutable")];
       });
       return changes.length > 0 ? changes : serviceRangeErrors(object);
     },

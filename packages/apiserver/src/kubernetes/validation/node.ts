@@ -6,7 +6,7 @@ import {
   textMapAt,
   validateLabels,
 } from "@slipway/objects";
-import { each, fixed, inside, namedRequired } from "./checks.ts";
+import { each, immutable, inside, namedRequired } from "./checks.ts";
 import { toleration } from "./core/pod-scheduling.ts";
 import { requirementErrors } from "./core/resource-requirements.ts";
 import type { KindRules } from "./kind-rules.ts";
@@ -23,7 +23,7 @@ function runtimeErrors(object: KubernetesObject): FieldError[] {
 
 export const runtimeClassRules: Readonly<Record<string, KindRules>> = {
   "node.v1.RuntimeClass": {
-    check: runtimeErrors,
-    checkUpdate: (object, old) => [...runtimeErrors(object), ...fixed(object, old, "handler")],
+    validate: runtimeErrors,
+    validateUpdate: (object, old) => [...runtimeErrors(object), ...immutable(object, old, "handler")],
   },
 };

@@ -22,11 +22,11 @@ import { configMapRules } from "./core/config-map.ts";
 import { endpointsRules } from "./core/endpoints.ts";
 import { eventRules } from "./core/event.ts";
 import { limitRangeRules } from "./core/limit-range.ts";
-import { finalizerErrors, finalizersOf, namespaceRules } from "./core/namespace.ts";
+import { finalizerErrors, namespaceRules } from "./core/namespace.ts";
 import { nodeRules } from "./core/node.ts";
 import { persistentVolumeRules } from "./core/persistent-volume.ts";
 import { persistentVolumeClaimRules } from "./core/persistent-volume-claim.ts";
-import { podGrace, podRules } from "./core/pod.ts";
+import { podRules } from "./core/pod.ts";
 import { podTemplateRules } from "./core/pod-template.ts";
 import { podWarnings } from "./core/pod-warnings.ts";
 import { replicationControllerRules } from "./core/replication-controller.ts";
@@ -92,20 +92,19 @@ export function kindRules(type: string): KindRules {
 
 /** Derives the rules for a version by converting its objects to the storage version. */
 function rulesOf({ storedAs, toStored, fromStored }: OtherVersion): KindRules {
-  const { check = nothing, checkUpdate = check } = rules[storedAs] ?? {};
+  const { validate: check = nothing, validateUpdate: checkUpdate = check } = rules[storedAs] ?? {};
   return {
     accept: (object) => fromStored(toStored(object)),
-    check: (object) => check(toStored(object)),
-    checkUpdate: (object, old) => checkUpdate(toStored(object), toStored(old)),
+    validate: (object) => check(toStored(object)),
+    validateUpdate: (object, old) => checkUpdate(toStored(object), toStored(old)),
   };
 }
 
 /** Combines generated and hand-written rules for a kind's main resource. */
 export function objectRules(kind: KubernetesKind, own: KindRules): ObjectRules {
   const { type, subresources, resetFields, namespaced } = kind;
-  const { name = dns1123Subdomain, check = nothing, checkUpdate = check } = own;
+  const { name = dns1123Subdomain, validate: check = nothing, validateUpdate: checkUpdate = check } = own;
   const hasStatus = subresources.some((below) => below.name === "status");
-  const isNamespace = type === "core.v1.Namespace";
   const fill = (object: KubernetesObject): KubernetesObject => withKubernetesDefaults(object, type) as KubernetesObject;
   const dropGated = gatedFieldFilter(type);
   const finalizers: (object: KubernetesObject) => FieldError[] =
@@ -114,23 +113,23 @@ export function objectRules(kind: KubernetesKind, own: KindRules): ObjectRules {
     name,
     unconditionalUpdate: kind.unconditionalUpdate,
     generation: kind.generation,
-    countsAnnotations: type === "apps.v1.Deployment",
+    countsAnnotations: own.countsAnnotations ?? false,
     prepareForCreate: (object, user) => {
       const fresh = fill(
         hasStatus && own.keepsStatus !== true
           ? (withValueAt(object, ["status"], undefined) as KubernetesObject)
           : object,
       );
-      return dropGated(own.create?.(fresh, user) ?? fresh);
+      return dropGated(own.prepareForCreate?.(fresh, user) ?? fresh);
     },
     prepareForUpdate: (object, old) => {
       const kept = restored(fill(object), old, resetFields);
-      return dropGated(own.update?.(kept, old) ?? kept, old);
+      return dropGated(own.prepareForUpdate?.(kept, old) ?? kept, old);
     },
-    isHeld: isNamespace ? (object) => finalizersOf(object).length > 0 : (own.isHeld ?? (() => false)),
-    prepareForDeletion: isNamespace ? terminating : (own.end ?? ((object) => object)),
-    ...(type === "core.v1.Pod" ? { graceOf: podGrace } : {}),
-    orphansByDefault: type === "batch.v1.Job" || type === "core.v1.ReplicationController",
+    isHeld: own.isHeld ?? (() => false),
+    prepareForDeletion: own.prepareForDeletion ?? ((object) => object),
+    ...(own.graceOf === undefined ? {} : { graceOf: own.graceOf }),
+    orphansByDefault: own.orphansByDefault ?? false,
     accept: (object, budget) => {
       limitLists(object, budget);
       const filled = fill(object);
@@ -148,7 +147,10 @@ export function objectRules(kind: KubernetesKind, own: KindRules): ObjectRules {
         : []),
       ...checkUpdate(object, old),
     ],
-    validateStatusUpdate: (object, old) => [...finalizers(object), ...(own.checkStatus ?? nothing)(object, old)],
+    validateStatusUpdate: (object, old) => [
+      ...finalizers(object),
+      ...(own.validateStatusUpdate ?? nothing)(object, old),
+    ],
   };
 }
 
@@ -212,10 +214,4 @@ export function restored(object: KubernetesObject, old: KubernetesObject, paths:
   const { resourceVersion, managedFields } = object.metadata;
   if (!paths.includes("metadata")) return next;
   return { ...next, metadata: { ...next.metadata, resourceVersion, managedFields } };
-}
-
-/** Marks a namespace as `Terminating`. Namespaces have no deletion grace period. */
-function terminating(namespace: KubernetesObject): KubernetesObject {
-  const { deletionGracePeriodSeconds: _, ...metadata } = namespace.metadata;
-  return withValueAt({ ...namespace, metadata }, ["status", "phase"], "Terminating") as KubernetesObject;
 }

@@ -1,7 +1,7 @@
 import { type FieldError, type JsonObject, type KubernetesObject, objectAt, valueAt } from "@slipway/objects";
 import { goObject } from "../../generic/go/internal-object.ts";
 import { pathSegmentProblems } from "../../generic/registry/metadata.ts";
-import { all, inside, oneOf, refused } from "./checks.ts";
+import { all, inside, invalidValue, oneOf } from "./checks.ts";
 import { intOrPercent, notAboveAll } from "./int-or-percent.ts";
 import type { KindRules } from "./kind-rules.ts";
 import { labelSelector } from "./label-selector.ts";
@@ -12,7 +12,7 @@ function budgetErrors({ spec }: KubernetesObject): FieldError[] {
   const shown = (): JsonObject => goObject(own, "policy.PodDisruptionBudgetSpec");
   const amounts = ["minAvailable", "maxUnavailable"].flatMap((name) => [intOrPercent(name), notAboveAll(name)]);
   return [
-    ...(hasBoth ? [refused("spec", shown(), "minAvailable and maxUnavailable cannot be both set")] : []),
+    ...(hasBoth ? [invalidValue("spec", shown(), "minAvailable and maxUnavailable cannot be both set")] : []),
     ...all(
       ...amounts,
       inside("selector", labelSelector),
@@ -22,5 +22,5 @@ function budgetErrors({ spec }: KubernetesObject): FieldError[] {
 }
 
 export const policyRules: Readonly<Record<string, KindRules>> = {
-  "policy.v1.PodDisruptionBudget": { name: pathSegmentProblems, check: budgetErrors },
+  "policy.v1.PodDisruptionBudget": { name: pathSegmentProblems, validate: budgetErrors },
 };

@@ -9,7 +9,7 @@ import {
 } from "@slipway/objects";
 import { goObject } from "../../generic/go/internal-object.ts";
 import { pathSegmentProblems } from "../../generic/registry/metadata.ts";
-import { all, type Check, each, inside, missing, refused, required, unsupported } from "./checks.ts";
+import { all, type Check, each, inside, invalidValue, missing, required, unsupported } from "./checks.ts";
 import type { KindRules } from "./kind-rules.ts";
 import { isUsableSelector, labelSelector } from "./label-selector.ts";
 
@@ -25,9 +25,9 @@ const policyRule =
     if (urls.length > 0) {
       const field = `${at}.nonResourceURLs`;
       const isMixed = groups.length + resources.length + textsAt(rule, "resourceNames").length > 0;
-      if (isNamespaced) errors.push(refused(field, urls, "namespaced rules cannot apply to non-resource URLs"));
+      if (isNamespaced) errors.push(invalidValue(field, urls, "namespaced rules cannot apply to non-resource URLs"));
       if (isMixed)
-        errors.push(refused(field, urls, "rules cannot apply to both regular resources and non-resource URLs"));
+        errors.push(invalidValue(field, urls, "rules cannot apply to both regular resources and non-resource URLs"));
       return errors;
     }
     if (groups.length === 0)
@@ -43,7 +43,9 @@ const subject =
     const [kind, name, group] = [textAt(value, "kind"), textAt(value, "name"), textAt(value, "apiGroup")];
     const errors = name === "" ? [missing(`${at}.name`)] : [];
     if (kind === "ServiceAccount") {
-      errors.push(...(name === "" ? [] : dns1123Subdomain(name).map((detail) => refused(`${at}.name`, name, detail))));
+      errors.push(
+        ...(name === "" ? [] : dns1123Subdomain(name).map((detail) => invalidValue(`${at}.name`, name, detail))),
+      );
       if (group !== "") errors.push(unsupported(`${at}.apiGroup`, group, [""]));
       const isMissing = !isNamespaced && textAt(value, "namespace") === "";
       return isMissing ? [...errors, missing(`${at}.namespace`)] : errors;
@@ -62,18 +64,18 @@ function bindingErrors(binding: KubernetesObject, kinds: readonly string[]): Fie
     ...(kinds.includes(kind) ? [] : [unsupported("roleRef.kind", kind, kinds)]),
     ...(name === ""
       ? [missing("roleRef.name")]
-      : pathSegmentProblems(name).map((detail) => refused("roleRef.name", name, detail))),
+      : pathSegmentProblems(name).map((detail) => invalidValue("roleRef.name", name, detail))),
     ...each("subjects", subject(kinds.length > 1))(binding, ""),
   ];
 }
 
 const bindingRules = (kinds: readonly string[]): KindRules => ({
   name: pathSegmentProblems,
-  check: (object) => bindingErrors(object, kinds),
-  checkUpdate: (object, old) => {
+  validate: (object) => bindingErrors(object, kinds),
+  validateUpdate: (object, old) => {
     const role = objectAt(object, "roleRef");
     const isSame = jsonEquals(role, objectAt(old, "roleRef"));
-    const change = (): FieldError => refused("roleRef", goObject(role, "rbac.RoleRef"), "cannot change roleRef");
+    const change = (): FieldError => invalidValue("roleRef", goObject(role, "rbac.RoleRef"), "cannot change roleRef");
     return [...bindingErrors(object, kinds), ...(isSame ? [] : [change()])];
   },
 });
@@ -81,13 +83,13 @@ const bindingRules = (kinds: readonly string[]): KindRules => ({
 const aggregationRule: Check = all(
   required("clusterRoleSelectors", "at least one clusterRoleSelector required if aggregationRule is non-nil"),
   each("clusterRoleSelectors", labelSelector, (selector, at) =>
-    isUsableSelector(selector) ? [] : [refused(at, null, "invalid label selector.")],
+    isUsableSelector(selector) ? [] : [invalidValue(at, null, "invalid label selector.")],
   ),
 );
 
 const roleRules = (isNamespaced: boolean): KindRules => ({
   name: pathSegmentProblems,
-  check: (object) =>
+  validate: (object) =>
     all(each("rules", policyRule(isNamespaced)), inside("aggregationRule", aggregationRule))(object, ""),
 });
 

@@ -4,14 +4,14 @@ import {
   type Check,
   duplicates,
   each,
-  fixedStruct,
+  immutableStruct,
   inside,
+  invalidValue,
   missing,
   named,
   namedRequired,
   numberIs,
   oneOf,
-  refused,
   required,
   struct,
   when,
@@ -43,14 +43,14 @@ const claimSpec: Check = struct(
   each(
     "requests",
     (request, at) =>
-      dns1123Label(textAt(request, "name")).map((why) => refused(`${at}.name`, textAt(request, "name"), why)),
+      dns1123Label(textAt(request, "name")).map((why) => invalidValue(`${at}.name`, textAt(request, "name"), why)),
     (request, at) => {
       const given = ["exactly", "firstAvailable"].filter((name) => valueAt(request, name) !== undefined);
       const detail = "exactly one of `exactly` or `firstAvailable` is required";
       if (given.length === 0) return [missing(at, detail)];
       return given.length === 1
         ? requestedDevices(request, at)
-        : [refused(at, null, `${detail}, but multiple fields are set`)];
+        : [invalidValue(at, null, `${detail}, but multiple fields are set`)];
     },
   ),
   (devices, at) =>
@@ -74,18 +74,18 @@ const deviceClassSpec: Check = all(
 export const resourceRules: Readonly<Record<string, KindRules>> = {
   "resource.v1.DeviceClass": {
     name: (name) => dns1123Subdomain(name).map((detail) => detail.replace("253 characters", "253 bytes")),
-    check: ({ spec }) => deviceClassSpec(objectAt(spec), "spec"),
+    validate: ({ spec }) => deviceClassSpec(objectAt(spec), "spec"),
   },
   "resource.v1.ResourceClaim": {
-    check: ({ spec }) => claimSpec(objectAt(spec), "spec"),
-    checkUpdate: (object, old) => fixedStruct("resource.ResourceClaimSpec", object, old, "spec"),
+    validate: ({ spec }) => claimSpec(objectAt(spec), "spec"),
+    validateUpdate: (object, old) => immutableStruct("resource.ResourceClaimSpec", object, old, "spec"),
   },
   "resource.v1.ResourceClaimTemplate": {
-    check: ({ spec }) => claimSpec(objectAt(spec, "spec"), "spec.spec"),
-    checkUpdate: (object, old) => [
+    validate: ({ spec }) => claimSpec(objectAt(spec, "spec"), "spec.spec"),
+    validateUpdate: (object, old) => [
       ...claimSpec(objectAt(object, "spec", "spec"), "spec.spec"),
-      ...fixedStruct("resource.ResourceClaimTemplateSpec", object, old, "spec"),
+      ...immutableStruct("resource.ResourceClaimTemplateSpec", object, old, "spec"),
     ],
   },
-  "resource.v1.ResourceSlice": { check: ({ spec }) => named("driver", dns1123Subdomain)(objectAt(spec), "spec") },
+  "resource.v1.ResourceSlice": { validate: ({ spec }) => named("driver", dns1123Subdomain)(objectAt(spec), "spec") },
 };

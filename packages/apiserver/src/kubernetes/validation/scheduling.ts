@@ -1,5 +1,5 @@
 import { type FieldError, jsonEquals, type KubernetesObject, numberAt } from "@slipway/objects";
-import { fixed, forbidden, oneOfRequired } from "./checks.ts";
+import { forbidden, immutable, oneOfRequired } from "./checks.ts";
 import type { KindRules } from "./kind-rules.ts";
 
 function priorityErrors(object: KubernetesObject): FieldError[] {
@@ -35,11 +35,11 @@ export const systemPriorities: ReadonlyMap<string, { readonly value: number; rea
 
 export const schedulingRules: Readonly<Record<string, KindRules>> = {
   "scheduling.v1.PriorityClass": {
-    check: priorityErrors,
-    checkUpdate: (object, old) => {
+    validate: priorityErrors,
+    validateUpdate: (object, old) => {
       const keeps = jsonEquals(object.value ?? 0, old.value ?? 0);
       const change = forbidden("value", "may not be changed in an update.");
-      return [...(keeps ? [] : [change]), ...fixed(object, old, "preemptionPolicy")];
+      return [...(keeps ? [] : [change]), ...immutable(object, old, "preemptionPolicy")];
     },
   },
 };

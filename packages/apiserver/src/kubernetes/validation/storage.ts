@@ -16,16 +16,16 @@ import {
   all,
   type Check,
   duplicates,
+  duplicateValue,
   each,
-  fixed,
-  fixedStruct,
   forbidden,
+  immutable,
+  immutableStruct,
   inside,
+  invalidValue,
   missing,
   named,
   oneOf,
-  refused,
-  repeated,
   required,
   unsupported,
   when,
@@ -43,7 +43,7 @@ const repeatedTopologies: Check = (object) => {
     const shown = JSON.stringify(objectsAt(term, "matchLabelExpressions"));
     const isKnown = seen.has(shown) || shown === "[]";
     seen.add(shown);
-    return isKnown ? [repeated(`allowedTopologies[${index}].matchLabelExpressions`, "")] : [];
+    return isKnown ? [duplicateValue(`allowedTopologies[${index}].matchLabelExpressions`, "")] : [];
   });
 };
 
@@ -80,7 +80,7 @@ const csiDriverSpec: Check = all(
     const detail = "serviceAccountTokenInSecrets is set but no tokenRequests are specified";
     return inSecrets === undefined || tokenRequests !== undefined
       ? []
-      : [refused(`${at}.serviceAccountTokenInSecrets`, inSecrets, detail)];
+      : [invalidValue(`${at}.serviceAccountTokenInSecrets`, inSecrets, detail)];
   },
   each(
     "tokenRequests",
@@ -91,7 +91,7 @@ const csiDriverSpec: Check = all(
     const seconds = numberAt(spec, "nodeAllocatableUpdatePeriodSeconds");
     const isFine = seconds === undefined || seconds >= 10;
     const detail = "must be greater than or equal to 10 seconds";
-    return isFine ? [] : [refused(`${at}.nodeAllocatableUpdatePeriodSeconds`, seconds, detail)];
+    return isFine ? [] : [invalidValue(`${at}.nodeAllocatableUpdatePeriodSeconds`, seconds, detail)];
   },
 );
 
@@ -99,7 +99,7 @@ function storageCapacityErrors(object: KubernetesObject): FieldError[] {
   const [name, capacity] = [textAt(object, "storageClassName"), valueAt(object, "capacity")];
   return [
     ...inside("nodeTopology", labelSelector)(object, ""),
-    ...dns1123Subdomain(name).map((detail) => refused("storageClassName", name, detail)),
+    ...dns1123Subdomain(name).map((detail) => invalidValue("storageClassName", name, detail)),
     ...(capacity === undefined ? [] : resourceValueErrors("storage", capacity, "capacity")),
   ];
 }
@@ -117,9 +117,9 @@ function csiNodeErrors(node: KubernetesObject): FieldError[] {
       ...(id === "" ? [missing(`${field}.nodeID`)] : []),
       ...textsAt(driver, "topologyKeys").flatMap((key) => [
         ...(key === "" ? [missing(field)] : []),
-        ...qualifiedName(key).map((detail) => refused(field, key, detail)),
+        ...qualifiedName(key).map((detail) => invalidValue(field, key, detail)),
       ]),
-      ...(isRepeated ? [repeated(`${field}.name`, name)] : []),
+      ...(isRepeated ? [duplicateValue(`${field}.name`, name)] : []),
     ];
   });
 }
@@ -136,7 +136,7 @@ const attachmentSpec: Check = all(
   },
   (spec, at) => {
     const name = textAt(spec, "nodeName");
-    return dns1123Subdomain(name).map((detail) => refused(`${at}.nodeName`, name, detail));
+    return dns1123Subdomain(name).map((detail) => invalidValue(`${at}.nodeName`, name, detail));
   },
   inside("source", named("persistentVolumeName", dns1123Subdomain)),
 );
@@ -150,7 +150,7 @@ function csiNodeChangeErrors(node: KubernetesObject, old: KubernetesObject): Fie
   return [
     ...csiNodeErrors(node),
     ...changed.map((driver) =>
-      refused("spec.drivers", goObject(driver, "storage.CSINodeDriver"), "field is immutable"),
+      invalidValue("spec.drivers", goObject(driver, "storage.CSINodeDriver"), "field is immutable"),
     ),
   ];
 }
@@ -163,39 +163,42 @@ const attributesClass: Check = all(
 
 export const storageRules: Readonly<Record<string, KindRules>> = {
   "storage.v1.CSIDriver": {
-    check: ({ spec }) => csiDriverSpec(objectAt(spec), "spec"),
-    checkUpdate: (object, old) => [
+    validate: ({ spec }) => csiDriverSpec(objectAt(spec), "spec"),
+    validateUpdate: (object, old) => [
       ...csiDriverSpec(objectAt(object, "spec"), "spec"),
-      ...fixed(object, old, "spec", "attachRequired").map((found) => ({ ...found, field: "spec.attachedRequired" })),
-      ...fixed(object, old, "spec", "volumeLifecycleModes"),
+      ...immutable(object, old, "spec", "attachRequired").map((found) => ({
+        ...found,
+        field: "spec.attachedRequired",
+      })),
+      ...immutable(object, old, "spec", "volumeLifecycleModes"),
     ],
   },
-  "storage.v1.CSINode": { check: csiNodeErrors, checkUpdate: csiNodeChangeErrors },
+  "storage.v1.CSINode": { validate: csiNodeErrors, validateUpdate: csiNodeChangeErrors },
   "storage.v1.CSIStorageCapacity": {
-    check: storageCapacityErrors,
-    checkUpdate: (object, old) => [
+    validate: storageCapacityErrors,
+    validateUpdate: (object, old) => [
       ...storageCapacityErrors(object),
-      ...fixed(object, old, "nodeTopology"),
-      ...fixed(object, old, "storageClassName"),
+      ...immutable(object, old, "nodeTopology"),
+      ...immutable(object, old, "storageClassName"),
     ],
   },
   "storage.v1.StorageClass": {
-    check: (object) => storageClassFields(object, ""),
-    checkUpdate: (object, old) => [
+    validate: (object) => storageClassFields(object, ""),
+    validateUpdate: (object, old) => [
       ...storageClassFields(object, ""),
-      ...classFields.flatMap((name) => fixed(object, old, name)),
+      ...classFields.flatMap((name) => immutable(object, old, name)),
     ],
   },
   "storage.v1.VolumeAttachment": {
-    check: ({ spec }) => attachmentSpec(objectAt(spec), "spec"),
-    checkUpdate: (object, old) => [
+    validate: ({ spec }) => attachmentSpec(objectAt(spec), "spec"),
+    validateUpdate: (object, old) => [
       ...attachmentSpec(objectAt(object, "spec"), "spec"),
-      ...fixedStruct("storage.VolumeAttachmentSpec", object, old, "spec"),
+      ...immutableStruct("storage.VolumeAttachmentSpec", object, old, "spec"),
     ],
   },
   "storage.v1.VolumeAttributesClass": {
-    check: (object) => attributesClass(object, ""),
-    checkUpdate: (object, old) => [
+    validate: (object) => attributesClass(object, ""),
+    validateUpdate: (object, old) => [
       ...["driverName", "parameters"]
         .filter((name) => !jsonEquals(object[name], old[name]))
         .map((name) => forbidden(name, `updates to ${name} are forbidden.`)),

@@ -8,7 +8,7 @@ import {
   textAt,
   valueAt,
 } from "@slipway/objects";
-import { below, type Check, missing, refused } from "./checks.ts";
+import { below, type Check, invalidValue, missing } from "./checks.ts";
 
 /** Validation shared by admission and conversion webhooks. */
 
@@ -29,13 +29,13 @@ function urlErrors(url: string, at: string): FieldError[] {
     /^(?:([a-z][a-z\d+.-]*):)?(?:\/\/([^/?#]*))?([^?#]*)(?:\?([^#]*))?(?:#(.*))?$/is.exec(url) ?? [];
   const userEnd = authority.lastIndexOf("@");
   const errors: FieldError[] = [];
-  if (scheme !== "https") errors.push(refused(at, scheme, `'https' is the only allowed URL scheme; ${form}`));
-  if (authority.slice(userEnd + 1) === "") errors.push(refused(at, "", `host must be specified; ${form}`));
+  if (scheme !== "https") errors.push(invalidValue(at, scheme, `'https' is the only allowed URL scheme; ${form}`));
+  if (authority.slice(userEnd + 1) === "") errors.push(invalidValue(at, "", `host must be specified; ${form}`));
   if (userEnd !== -1) {
-    errors.push(refused(at, authority.slice(0, userEnd), "user information is not permitted in the URL"));
+    errors.push(invalidValue(at, authority.slice(0, userEnd), "user information is not permitted in the URL"));
   }
-  if ((fragment ?? "") !== "") errors.push(refused(at, fragment ?? "", "fragments are not permitted in the URL"));
-  if ((query ?? "") !== "") errors.push(refused(at, query ?? "", "query parameters are not permitted in the URL"));
+  if ((fragment ?? "") !== "") errors.push(invalidValue(at, fragment ?? "", "fragments are not permitted in the URL"));
+  if ((query ?? "") !== "") errors.push(invalidValue(at, query ?? "", "query parameters are not permitted in the URL"));
   return errors;
 }
 
@@ -47,21 +47,21 @@ function serviceErrors(service: JsonObject, at: string): FieldError[] {
     ...(textAt(service, "name") === "" ? [missing(`${at}.namespace`)] : []),
     ...(port >= 1 && port <= 65_535
       ? []
-      : [refused(`${at}.port`, port, "port is not valid: must be between 1 and 65535, inclusive")]),
+      : [invalidValue(`${at}.port`, port, "port is not valid: must be between 1 and 65535, inclusive")]),
     ...pathErrors(textAt(service, "path"), `${at}.path`),
   ];
 }
 
 function pathErrors(path: string, at: string): FieldError[] {
   if (path === "" || path === "/") return [];
-  if (path === "//") return [refused(at, path, "segment[0] may not be empty")];
+  if (path === "//") return [invalidValue(at, path, "segment[0] may not be empty")];
   const segments = path.slice(1).replace(/\/$/, "").split("/");
   return [
-    ...(path.startsWith("/") ? [] : [refused(at, path, "must start with a '/'")]),
+    ...(path.startsWith("/") ? [] : [invalidValue(at, path, "must start with a '/'")]),
     ...segments.flatMap((segment, index) =>
       segment === ""
-        ? [refused(at, path, `segment[${index}] may not be empty`)]
-        : dns1123Subdomain(segment).map((why) => refused(at, path, `segment[${index}]: ${why}`)),
+        ? [invalidValue(at, path, `segment[${index}] may not be empty`)]
+        : dns1123Subdomain(segment).map((why) => invalidValue(at, path, `segment[${index}]: ${why}`)),
     ),
   ];
 }
@@ -73,9 +73,9 @@ export function reviewVersionErrors(versions: readonly string[], at: string, whe
   return [
     ...versions.flatMap((version, index) =>
       versions.indexOf(version) === index
-        ? dns1035Label(version).map((why) => refused(`${at}[${index}]`, version, why))
-        : [refused(`${at}[${index}]`, version, "duplicate version")],
+        ? dns1035Label(version).map((why) => invalidValue(`${at}[${index}]`, version, why))
+        : [invalidValue(`${at}[${index}]`, version, "duplicate version")],
     ),
-    ...(isKnown ? [] : [refused(at, versions, "must include at least one of v1, v1beta1")]),
+    ...(isKnown ? [] : [invalidValue(at, versions, "must include at least one of v1, v1beta1")]),
   ];
 }

@@ -5,12 +5,12 @@ import { markedForCleanup, withStoredVersions } from "./crd-status.ts";
 /** Rules for CustomResourceDefinitions. A controller writes the rest of their status and serves their kinds. */
 export const definitionRules: Readonly<Record<string, KindRules>> = {
   "apiextensions.v1.CustomResourceDefinition": {
-    create: withStoredVersions,
-    update: withStoredVersions,
-    check: definitionErrors,
-    checkUpdate: definitionUpdateErrors,
-    checkStatus: storedVersionErrors,
+    prepareForCreate: withStoredVersions,
+    prepareForUpdate: withStoredVersions,
+    validate: definitionErrors,
+    validateUpdate: definitionUpdateErrors,
+    validateStatusUpdate: storedVersionErrors,
     isHeld: ({ metadata }) => metadata.deletionTimestamp === undefined,
-    end: markedForCleanup,
+    prepareForDeletion: markedForCleanup,
   },
 };

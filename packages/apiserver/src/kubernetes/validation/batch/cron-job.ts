@@ -1,5 +1,5 @@
 import { type FieldError, type JsonObject, type KubernetesObject, objectAt, textAt, valueAt } from "@slipway/objects";
-import { notNegative, oneOfRequired, refused, required, unsupported } from "../checks.ts";
+import { invalidValue, notNegative, oneOfRequired, required, unsupported } from "../checks.ts";
 import type { KindRules } from "../kind-rules.ts";
 import { parseSchedule } from "./cron-schedule.ts";
 import { jobSpecErrors } from "./job.ts";
@@ -7,7 +7,7 @@ import { jobSpecErrors } from "./job.ts";
 function timeZoneErrors(spec: JsonObject): FieldError[] {
   const zone = valueAt(spec, "timeZone");
   if (typeof zone !== "string") return [];
-  const refuse = (detail: string): FieldError[] => [refused("spec.timeZone", zone, detail)];
+  const refuse = (detail: string): FieldError[] => [invalidValue("spec.timeZone", zone, detail)];
   if (zone === "") return refuse("timeZone must be nil or non-empty string");
   if (zone.toLowerCase() === "local") {
     return refuse("timeZone must be an explicit time zone as defined in https://www.iana.org/time-zones");
@@ -30,9 +30,11 @@ function cronJobErrors({ spec }: KubernetesObject, old?: KubernetesObject): Fiel
   const schedule = textAt(own, "schedule");
   const parsed = parseSchedule(schedule);
   const errors = [...required("schedule")(own, "spec")];
-  if (schedule !== "" && typeof parsed === "string") errors.push(refused("spec.schedule", schedule, parsed));
+  if (schedule !== "" && typeof parsed === "string") errors.push(invalidValue("spec.schedule", schedule, parsed));
   if (schedule.includes("TZ") && !textAt(old, "spec", "schedule").includes("TZ")) {
-    errors.push(refused("spec.schedule", schedule, "cannot use TZ or CRON_TZ in schedule, use timeZone field instead"));
+    errors.push(
+      invalidValue("spec.schedule", schedule, "cannot use TZ or CRON_TZ in schedule, use timeZone field instead"),
+    );
   }
   const template = objectAt(own, "jobTemplate", "spec");
   const selector = valueAt(template, "selector");
@@ -43,22 +45,24 @@ function cronJobErrors({ spec }: KubernetesObject, old?: KubernetesObject): Fiel
     ...(valueAt(old, "spec", "timeZone") === valueAt(own, "timeZone") && old !== undefined ? [] : timeZoneErrors(own)),
     ...oneOfRequired("concurrencyPolicy", ["Allow", "Forbid", "Replace"])(own, "spec"),
     ...jobSpecErrors(template, field),
-    ...(selector === undefined ? [] : [refused(`${field}.selector`, selector, "`selector` will be auto-generated")]),
+    ...(selector === undefined
+      ? []
+      : [invalidValue(`${field}.selector`, selector, "`selector` will be auto-generated")]),
     ...(template.manualSelector === true ? [unsupported(`${field}.manualSelector`, true, ["nil", "false"])] : []),
     ...notNegative("successfulJobsHistoryLimit", "failedJobsHistoryLimit")(own, "spec"),
   ];
 }
 
 const cronJob: KindRules = {
-  check: (object) => {
+  validate: (object) => {
     const { name = "" } = object.metadata;
     const isLong = name.length > 52;
     return [
       ...cronJobErrors(object),
-      ...(isLong ? [refused("metadata.name", name, "must be no more than 52 characters")] : []),
+      ...(isLong ? [invalidValue("metadata.name", name, "must be no more than 52 characters")] : []),
     ];
   },
-  checkUpdate: cronJobErrors,
+  validateUpdate: cronJobErrors,
 };
 
 export const cronJobRules: Readonly<Record<string, KindRules>> = {

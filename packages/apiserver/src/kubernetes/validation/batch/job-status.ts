@@ -8,7 +8,7 @@ import {
   shorten,
   textAt,
 } from "@slipway/objects";
-import { missing, notNegative, refused, refusedUnquoted } from "../checks.ts";
+import { invalidUnquoted, invalidValue, missing, notNegative } from "../checks.ts";
 
 /** Validates the counters, the conditions and the lists of indexes in the status of a Job. */
 export function jobStatusErrors(job: KubernetesObject, old: KubernetesObject): FieldError[] {
@@ -22,7 +22,7 @@ export function jobStatusErrors(job: KubernetesObject, old: KubernetesObject): F
       ...(problem === undefined ? [] : [`error parsing ${name}: ${problem}`]),
       ...(isAllowed ? [] : [otherwise]),
     ];
-    return details.map((detail) => refused(`status.${name}`, text, detail));
+    return details.map((detail) => invalidValue(`status.${name}`, text, detail));
   };
   return [
     ...notNegative("active", "succeeded", "failed", "ready", "terminating")(status, "status"),
@@ -48,7 +48,7 @@ function has(job: KubernetesObject, wanted: string): boolean {
 }
 
 function badConditions(detail: string): FieldError {
-  return refusedUnquoted("status.conditions", detail);
+  return invalidUnquoted("status.conditions", detail);
 }
 
 /** Rejects a status that is inconsistent about whether and how the Job finished. */
@@ -65,16 +65,16 @@ function endErrors(job: KubernetesObject): FieldError[] {
       badConditions("cannot set Complete=True and FailureTarget=true conditions"),
     !isComplete &&
       end !== "" &&
-      refused(endField, end, "cannot set completionTime when there is no Complete=True condition"),
+      invalidValue(endField, end, "cannot set completionTime when there is no Complete=True condition"),
     isComplete && end === "" && missing(endField, "completionTime is required for Complete jobs"),
-    end !== "" && end < start && refused(endField, end, "must be equal to or after `startTime`"),
+    end !== "" && end < start && invalidValue(endField, end, "must be equal to or after `startTime`"),
     isFailed &&
       !has(job, "FailureTarget") &&
       badConditions("cannot set Failed=True condition without the FailureTarget=true condition"),
     isComplete &&
       !has(job, "SuccessCriteriaMet") &&
       badConditions("cannot set Complete=True condition without the SuccessCriteriaMet=true condition"),
-    isFinished && active > 0 && refused("status.active", active, "active>0 is invalid for finished job"),
+    isFinished && active > 0 && invalidValue("status.active", active, "active>0 is invalid for finished job"),
     isFinished &&
       start === "" &&
       objectAt(job, "spec").suspend !== true &&

@@ -26,18 +26,18 @@ import {
   all,
   append,
   type Check,
+  duplicateValue,
   each,
-  fixed,
-  fixedStruct,
+  immutable,
+  immutableStruct,
   inside,
+  invalidUnquoted,
+  invalidValue,
   missing,
   named,
   namedIfSet,
   notNegative,
   oneOf,
-  refused,
-  refusedUnquoted,
-  repeated,
   required,
   unsupported,
   when,
@@ -77,10 +77,10 @@ function ownLabelErrors(job: KubernetesObject): FieldError[] {
   const wrong = Object.entries(own).flatMap(([label, value]) => {
     const field = `spec.template.metadata.labels[${label}]`;
     if (labels[label] === undefined) return [missing(field, `must be '${value}'`)];
-    return labels[label] === value ? [] : [refused(field, labels, `must be '${value}'`)];
+    return labels[label] === value ? [] : [invalidValue(field, labels, `must be '${value}'`)];
   });
   if (selectorMatches(objectAt(selector), own)) return wrong;
-  return [...wrong, refused("spec.selector", selector, "`selector` not auto-generated")];
+  return [...wrong, invalidValue("spec.selector", selector, "`selector` not auto-generated")];
 }
 
 const validValue = (name: string, words: readonly string[]): Check =>
@@ -93,20 +93,21 @@ const exitCodes: Check = (requirement, at) => {
   const values = listAt(requirement, "values").map(Number);
   const isIn = textAt(requirement, "operator") === "In";
   const errors = [...validValue("operator", ["In", "NotIn"])(requirement, at)];
-  if (values.length === 0) errors.push(refused(`${at}.values`, null, "at least one value is required"));
+  if (values.length === 0) errors.push(invalidValue(`${at}.values`, null, "at least one value is required"));
   const seen = new Set<number>();
   for (const [index, value] of values.entries()) {
-    if (isIn && value === 0) errors.push(refused(`${at}.values[${index}]`, 0, "must not be 0 for the In operator"));
-    if (seen.has(value)) errors.push(repeated(`${at}.values[${index}]`, value));
+    if (isIn && value === 0)
+      errors.push(invalidValue(`${at}.values[${index}]`, 0, "must not be 0 for the In operator"));
+    if (seen.has(value)) errors.push(duplicateValue(`${at}.values[${index}]`, value));
     seen.add(value);
   }
   const isOrdered = values.every((value, index) => index === 0 || (values[index - 1] ?? 0) <= value);
-  return isOrdered ? errors : [...errors, refused(`${at}.values`, values, "must be ordered")];
+  return isOrdered ? errors : [...errors, invalidValue(`${at}.values`, values, "must be ordered")];
 };
 
 const podCondition: Check = (pattern, at) => {
   const type = textAt(pattern, "type");
-  return qualifiedName(type).map((detail) => refused(`${at}.type`, type, detail));
+  return qualifiedName(type).map((detail) => invalidValue(`${at}.type`, type, detail));
 };
 
 function failureRule(spec: JsonObject): Check {
@@ -127,7 +128,7 @@ function failureRule(spec: JsonObject): Check {
       const hasCodes = valueAt(rule, "onExitCodes") !== undefined;
       if (hasCodes !== objectsAt(rule, "onPodConditions").length > 0) return [];
       const both = "specifying both OnExitCodes and OnPodConditions is not supported";
-      return [refusedUnquoted(at, hasCodes ? both : "specifying one of OnExitCodes and OnPodConditions is required")];
+      return [invalidUnquoted(at, hasCodes ? both : "specifying one of OnExitCodes and OnPodConditions is required")];
     },
   );
 }
@@ -149,7 +150,7 @@ function indexErrors(spec: JsonObject, at: string): FieldError[] {
   }
   return ["backoffLimitPerIndex", "maxFailedIndexes"].flatMap((name) => {
     const value = valueAt(spec, name);
-    return value === undefined ? [] : [refused(`${at}.${name}`, value, "requires indexed completion mode")];
+    return value === undefined ? [] : [invalidValue(`${at}.${name}`, value, "requires indexed completion mode")];
   });
 }
 
@@ -173,7 +174,7 @@ export function jobSpecErrors(spec: JsonObject, at: string): FieldError[] {
   const success = valueAt(spec, "successPolicy");
   if (isJsonObject(success) && mode !== "Indexed") {
     errors.push(
-      refused(`${at}.successPolicy`, goObject(success, "batch.SuccessPolicy"), "requires indexed completion mode"),
+      invalidValue(`${at}.successPolicy`, goObject(success, "batch.SuccessPolicy"), "requires indexed completion mode"),
     );
   } else {
     const detail = "at least one rules must be specified when the successPolicy is specified";
@@ -185,7 +186,7 @@ export function jobSpecErrors(spec: JsonObject, at: string): FieldError[] {
   if (policy === "Always" || policy === "") errors.push(missing(field, 'valid values: "OnFailure", "Never"'));
   else if (policy !== "OnFailure" && policy !== "Never") errors.push(unsupported(field, policy, restarts));
   else if (hasPolicy && policy !== "Never") {
-    errors.push(refused(field, policy, 'only "Never" is supported when podFailurePolicy is specified'));
+    errors.push(invalidValue(field, policy, 'only "Never" is supported when podFailurePolicy is specified'));
   }
   return errors;
 }
@@ -201,7 +202,7 @@ function specErrors({ spec }: KubernetesObject): FieldError[] {
     ...(selector === undefined ? [missing("spec.selector")] : invalid),
     ...(matches || invalid.length > 0
       ? []
-      : [refused("spec.template.metadata.labels", labels ?? null, "`selector` does not match template `labels`")]),
+      : [invalidValue("spec.template.metadata.labels", labels ?? null, "`selector` does not match template `labels`")]),
   ];
 }
 
@@ -212,15 +213,17 @@ function hostNameErrors(job: KubernetesObject): FieldError[] {
   const last = `${name}-${completions - 1}`;
   const isTold =
     textAt(job, "spec", "completionMode") === "Indexed" && completions > 0 && dns1123Label(last).length > 0;
-  return isTold ? [refused("metadata.name", name, `will not able to create pod with invalid DNS label: ${last}`)] : [];
+  return isTold
+    ? [invalidValue("metadata.name", name, `will not able to create pod with invalid DNS label: ${last}`)]
+    : [];
 }
 
 function completionErrors(job: KubernetesObject, old: KubernetesObject): FieldError[] {
-  if (textAt(job, "spec", "completionMode") !== "Indexed") return fixed(job, old, "spec", "completions");
+  if (textAt(job, "spec", "completionMode") !== "Indexed") return immutable(job, old, "spec", "completions");
   const [completions, parallelism] = [valueAt(job, "spec", "completions"), valueAt(job, "spec", "parallelism")];
   if (completions === undefined || completions === valueAt(old, "spec", "completions")) return [];
   const detail = "can only be modified in tandem with spec.parallelism";
-  return completions === parallelism ? [] : [refused("spec.completions", completions, detail)];
+  return completions === parallelism ? [] : [invalidValue("spec.completions", completions, detail)];
 }
 
 /** Fields of the template that may change while the job is suspended. */
@@ -250,7 +253,7 @@ function templateChangeErrors(job: KubernetesObject, old: KubernetesObject): Fie
   const before = objectAt(old, "spec", "template");
   if (!isWaiting(old)) {
     if (semanticEquals(template, before, "core.v1.PodTemplateSpec")) return [];
-    return [refused("spec.template", goObject(template, "core.PodTemplateSpec"), "field is immutable")];
+    return [invalidValue("spec.template", goObject(template, "core.PodTemplateSpec"), "field is immutable")];
   }
   let allowed = before;
   for (const path of openFields) {
@@ -271,7 +274,7 @@ function templateChangeErrors(job: KubernetesObject, old: KubernetesObject): Fie
     allowed = withValueAt(allowed, ["spec", list], tuned as JsonValue);
   }
   if (semanticEquals(spec, objectAt(allowed, "spec"), "core.v1.PodSpec")) return [];
-  return [refused("spec.template.spec", goObject(spec, "core.PodSpec"), "field is immutable")];
+  return [invalidValue("spec.template.spec", goObject(spec, "core.PodSpec"), "field is immutable")];
 }
 
 const jobErrors = (object: KubernetesObject): FieldError[] => [
@@ -281,19 +284,20 @@ const jobErrors = (object: KubernetesObject): FieldError[] => [
 ];
 
 const job: KindRules = {
-  create: withSelector,
-  check: jobErrors,
-  checkStatus: jobStatusErrors,
-  checkUpdate: (object, old) => [
+  orphansByDefault: true,
+  prepareForCreate: withSelector,
+  validate: jobErrors,
+  validateStatusUpdate: jobStatusErrors,
+  validateUpdate: (object, old) => [
     ...jobErrors(object),
     ...specErrors(object),
     ...completionErrors(object, old),
-    ...fixed(object, old, "spec", "selector"),
+    ...immutable(object, old, "spec", "selector"),
     ...templateChangeErrors(object, old),
-    ...fixed(object, old, "spec", "completionMode"),
-    ...fixedStruct("batch.PodFailurePolicy", object, old, "spec", "podFailurePolicy"),
-    ...["backoffLimitPerIndex", "managedBy"].flatMap((name) => fixed(object, old, "spec", name)),
-    ...fixedStruct("batch.SuccessPolicy", object, old, "spec", "successPolicy"),
+    ...immutable(object, old, "spec", "completionMode"),
+    ...immutableStruct("batch.PodFailurePolicy", object, old, "spec", "podFailurePolicy"),
+    ...["backoffLimitPerIndex", "managedBy"].flatMap((name) => immutable(object, old, "spec", name)),
+    ...immutableStruct("batch.SuccessPolicy", object, old, "spec", "successPolicy"),
   ],
   warnings: ({ metadata: { name = "" } }, old) => {
     const problems = old === undefined ? dns1123Label(name) : [];

@@ -9,7 +9,10 @@ const configMapErrors = (object: KubernetesObject): FieldError[] => [
 
 export const configMapRules: Readonly<Record<string, KindRules>> = {
   "core.v1.ConfigMap": {
-    check: configMapErrors,
-    checkUpdate: (object, old) => [...immutableErrors(object, old, ["data", "binaryData"]), ...configMapErrors(object)],
+    validate: configMapErrors,
+    validateUpdate: (object, old) => [
+      ...immutableErrors(object, old, ["data", "binaryData"]),
+      ...configMapErrors(object),
+    ],
   },
 };

@@ -18,9 +18,11 @@ import {
   all,
   below,
   type Check,
+  duplicateValue,
   each,
   forbidden,
   inside,
+  invalidValue,
   missing,
   named,
   namedRequired,
@@ -28,8 +30,6 @@ import {
   notNegative,
   oneOf,
   oneOfRequired,
-  refused,
-  repeated,
   required,
   unsupported,
   when,
@@ -47,9 +47,9 @@ export interface PodSurroundings {
 }
 
 export function portErrors(port: JsonValue | undefined, at: string): FieldError[] {
-  if (typeof port === "string") return portName(port).map((detail) => refused(at, port, detail));
+  if (typeof port === "string") return portName(port).map((detail) => invalidValue(at, port, detail));
   const number = typeof port === "number" ? port : 0;
-  return portNumber(number).map((detail) => refused(at, number, detail));
+  return portNumber(number).map((detail) => invalidValue(at, number, detail));
 }
 
 const protocols = ["SCTP", "TCP", "UDP"] as const;
@@ -60,8 +60,8 @@ const ports: Check = (container, at) => {
     const field = `${at}.ports[${index}]`;
     const name = textAt(port, "name");
     const problems = name === "" ? [] : portName(name);
-    const errors = problems.map((detail) => refused(`${field}.name`, name, detail));
-    if (problems.length === 0 && names.has(name)) errors.push(repeated(`${field}.name`, name));
+    const errors = problems.map((detail) => invalidValue(`${field}.name`, name, detail));
+    if (problems.length === 0 && names.has(name)) errors.push(duplicateValue(`${field}.name`, name));
     if (problems.length === 0 && name !== "") names.add(name);
     const number = numberAt(port, "containerPort") ?? 0;
     errors.push(...(number === 0 ? [missing(`${field}.containerPort`)] : portErrors(number, `${field}.containerPort`)));
@@ -96,7 +96,7 @@ const variable: Check = (value, at) => {
     ...inside("configMapKeyRef", keySelector)(source, field),
     ...inside("secretKeyRef", keySelector)(source, field),
     ...inside("fileKeyRef", required("key"), required("volumeName"), required("path"))(source, field),
-    ...(problem === undefined ? [] : [refused(field, "", problem)]),
+    ...(problem === undefined ? [] : [invalidValue(field, "", problem)]),
   ];
 };
 
@@ -109,10 +109,10 @@ const variablesFrom: Check = (container, at) =>
       ...named("prefix", variableName)(source, field),
       ...given.flatMap((name) => namedRequired("name", dns1123Subdomain)(objectAt(source, name), `${field}.${name}`)),
       ...(given.length === 0
-        ? [refused(`${at}.envFrom`, "", "must specify one of: `configMapRef` or `secretRef`")]
+        ? [invalidValue(`${at}.envFrom`, "", "must specify one of: `configMapRef` or `secretRef`")]
         : []),
       ...(given.length > 1
-        ? [refused(`${at}.envFrom`, "", "may not have more than one field specified at a time")]
+        ? [invalidValue(`${at}.envFrom`, "", "may not have more than one field specified at a time")]
         : []),
     ];
   });
@@ -130,18 +130,18 @@ function mountErrors(container: JsonObject, at: string, volumes: PodSurroundings
     if (name === "") errors.push(missing(`${field}.name`));
     if (!volumes.has(name)) errors.push(notFound(`${field}.name`, name));
     if (path === "") errors.push(missing(`${field}.mountPath`));
-    if (paths.has(path)) errors.push(refused(`${field}.mountPath`, path, "must be unique"));
+    if (paths.has(path)) errors.push(invalidValue(`${field}.mountPath`, path, "must be unique"));
     paths.add(path);
     if (devices.some((device) => textAt(device, "name") === name)) {
-      errors.push(refused(`${field}.name`, name, "must not already exist in volumeDevices"));
+      errors.push(invalidValue(`${field}.name`, name, "must not already exist in volumeDevices"));
     }
     if (devices.some((device) => textAt(device, "devicePath") === path)) {
-      errors.push(refused(`${field}.mountPath`, path, "must not already exist as a path in volumeDevices"));
+      errors.push(invalidValue(`${field}.mountPath`, path, "must not already exist as a path in volumeDevices"));
     }
     if (subPath !== "") errors.push(...subPathErrors(subPath, `${list}.subPath`));
     if (expression !== "") {
       const both = "subPathExpr and subPath are mutually exclusive";
-      if (subPath !== "") errors.push(refused(`${field}.subPathExpr`, expression, both));
+      if (subPath !== "") errors.push(invalidValue(`${field}.subPathExpr`, expression, both));
       errors.push(...subPathErrors(expression, `${list}.subPathExpr`));
     }
     return [...errors, ...propagationErrors(mount, container, list)];
@@ -177,12 +177,12 @@ function deviceErrors(container: JsonObject, at: string, volumes: PodSurrounding
     const volume = volumes.get(name);
     const errors: FieldError[] = [];
     if (name === "") errors.push(missing(`${field}.name`));
-    if (names.has(name)) errors.push(refused(`${field}.name`, name, "must be unique"));
+    if (names.has(name)) errors.push(invalidValue(`${field}.name`, name, "must be unique"));
     names.add(name);
     const isBlock = valueAt(volume, "persistentVolumeClaim") ?? valueAt(volume, "ephemeral");
     const detail = "can only use volume source type of PersistentVolumeClaim or Ephemeral for block mode";
     if (volume === undefined) errors.push(notFound(`${field}.name`, name));
-    else if (isBlock === undefined) errors.push(refused(`${field}.name`, name, detail));
+    else if (isBlock === undefined) errors.push(invalidValue(`${field}.name`, name, detail));
     return [...errors, ...required("devicePath")(device, field)];
   });
 }
@@ -197,7 +197,7 @@ const httpGet: Check = all(
   (value, at) =>
     objectsAt(value, "httpHeaders").flatMap((header) => {
       const name = textAt(header, "name");
-      return headerName(name).map((detail) => refused(`${at}.httpHeaders`, name, detail));
+      return headerName(name).map((detail) => invalidValue(`${at}.httpHeaders`, name, detail));
     }),
 );
 
@@ -210,7 +210,7 @@ const handler =
       const seconds = numberAt(action, "seconds") ?? 0;
       if (gracePeriod === undefined || (seconds >= 0 && seconds <= gracePeriod)) return [];
       const detail = `must be non-negative and less than terminationGracePeriodSeconds (${gracePeriod})`;
-      return [refused(place, seconds, detail)];
+      return [invalidValue(place, seconds, detail)];
     };
     const actions = { exec: required("command"), httpGet, tcpSocket: port, grpc: port, sleep };
     const given = Object.entries(actions).filter(([name]) => isJsonObject(valueAt(value, name)));
@@ -240,11 +240,11 @@ const probe =
       )(value, at),
     ];
     const field = `${at}.terminationGracePeriodSeconds`;
-    if (grace !== undefined && grace <= 0) errors.push(refused(field, grace, "must be greater than 0"));
+    if (grace !== undefined && grace <= 0) errors.push(invalidValue(field, grace, "must be greater than 0"));
     if (name === "readinessProbe") {
-      if (grace !== undefined) errors.push(refused(field, grace, "must not be set for readinessProbes"));
+      if (grace !== undefined) errors.push(invalidValue(field, grace, "must not be set for readinessProbes"));
     } else if (successes !== 1) {
-      errors.push(refused(`${at}.successThreshold`, successes, "must be 1"));
+      errors.push(invalidValue(`${at}.successThreshold`, successes, "must be 1"));
     }
     return errors;
   };
@@ -257,7 +257,7 @@ export const userId =
   (value, at) => {
     const id = numberAt(value, name);
     if (id === undefined || (id >= 0 && id <= 2_147_483_647)) return [];
-    return [refused(below(at, name), id, "must be between 0 and 2147483647, inclusive")];
+    return [invalidValue(below(at, name), id, "must be between 0 and 2147483647, inclusive")];
   };
 
 export const seccompProfile: Check = (value, at) => {
@@ -272,7 +272,7 @@ export const seccompProfile: Check = (value, at) => {
     if (profile === undefined) return errors;
     return [
       ...errors,
-      refused(field, goObject(value, "core.SeccompProfile"), "can only be set when seccomp type is Localhost"),
+      invalidValue(field, goObject(value, "core.SeccompProfile"), "can only be set when seccomp type is Localhost"),
     ];
   }
   if (typeof profile !== "string") return [...errors, missing(field, "must be set when seccomp type is Localhost")];
@@ -288,11 +288,11 @@ export const appArmorProfile: Check = (value, at) => {
     if (typeof profile !== "string" || profile === "") {
       return [missing(field, "must be set when AppArmor type is Localhost")];
     }
-    return profile.trim() === profile ? [] : [refused(field, profile, "must not be padded with whitespace")];
+    return profile.trim() === profile ? [] : [invalidValue(field, profile, "must not be padded with whitespace")];
   }
   const errors = oneOf("type", ["Localhost", "RuntimeDefault", "Unconfined"])(value, at);
   const detail = "can only be set when AppArmor type is Localhost";
-  return profile === undefined || errors.length > 0 ? errors : [refused(field, profile, detail)];
+  return profile === undefined || errors.length > 0 ? errors : [invalidValue(field, profile, detail)];
 };
 
 const securityContext: Check = all(
@@ -307,8 +307,8 @@ const securityContext: Check = all(
       const start = "cannot set `allowPrivilegeEscalation` to false and";
       const addsAdmin = textsAt(context, "capabilities", "add").includes("CAP_SYS_ADMIN");
       return [
-        ...(context.privileged === true ? [refused(at, shown(), `${start} \`privileged\` to true`)] : []),
-        ...(addsAdmin ? [refused(at, shown(), `${start} \`capabilities.Add\` CAP_SYS_ADMIN`)] : []),
+        ...(context.privileged === true ? [invalidValue(at, shown(), `${start} \`privileged\` to true`)] : []),
+        ...(addsAdmin ? [invalidValue(at, shown(), `${start} \`capabilities.Add\` CAP_SYS_ADMIN`)] : []),
       ];
     },
   ),
@@ -320,7 +320,7 @@ const resizePolicy = (container: JsonObject, at: string, pod: PodSurroundings): 
   const list = `${at}.resizePolicy`;
   return objectsAt(container, "resizePolicy").flatMap((policy, index) => {
     const name = textAt(policy, "resourceName");
-    const errors = seen.has(name) ? [repeated(`${list}[${index}]`, name)] : [];
+    const errors = seen.has(name) ? [duplicateValue(`${list}[${index}]`, name)] : [];
     seen.add(name);
     if (name === "") errors.push(missing(list));
     else if (name !== "cpu" && name !== "memory") errors.push(unsupported(list, name, ["cpu", "memory"]));
@@ -329,7 +329,7 @@ const resizePolicy = (container: JsonObject, at: string, pod: PodSurroundings): 
     if (restart === "") errors.push(missing(list));
     else if (!known.includes(restart)) errors.push(unsupported(list, restart, known));
     if (pod.restartPolicy === "Never" && restart !== "NotRequired") {
-      errors.push(refused(list, restart, "must be 'NotRequired' when pod `restartPolicy` is 'Never'"));
+      errors.push(invalidValue(list, restart, "must be 'NotRequired' when pod `restartPolicy` is 'Never'"));
     }
     return errors;
   });
@@ -394,7 +394,7 @@ function hostPortErrors(containers: readonly (readonly [container: JsonObject, a
       const number = numberAt(port, "hostPort") ?? 0;
       if (number === 0) return [];
       const place = `${textAt(port, "protocol")}/${textAt(port, "hostIP")}/${number}`;
-      if (taken.has(place)) return [repeated(`${at}.ports[${index}].hostPort`, place)];
+      if (taken.has(place)) return [duplicateValue(`${at}.ports[${index}].hostPort`, place)];
       taken.add(place);
       return [];
     }),
@@ -413,7 +413,7 @@ export function containersErrors(spec: JsonObject, at: string, pod: PodSurroundi
     names.add(name);
     return [
       ...commonErrors(container, field, pod),
-      ...(isRepeated ? [repeated(`${field}.name`, name)] : []),
+      ...(isRepeated ? [duplicateValue(`${field}.name`, name)] : []),
       ...runningErrors(container, field, pod),
       ...restartPolicy(container, field),
     ];
@@ -435,7 +435,7 @@ export function initContainersErrors(spec: JsonObject, at: string, pod: PodSurro
     return [
       ...commonErrors(container, field, pod),
       ...restartPolicy(container, field),
-      ...(isRepeated ? [repeated(`${field}.name`, name)] : []),
+      ...(isRepeated ? [duplicateValue(`${field}.name`, name)] : []),
       // Kubernetes checks each container alone, and reports it as the first one.
       ...hostPortErrors([[container, `${list}[0]`]]),
       ...(isSidecar
@@ -467,7 +467,7 @@ export function ephemeralContainersErrors(spec: JsonObject, at: string, pod: Pod
     );
     return [
       ...commonErrors(container, field, pod),
-      ...(isRepeated ? [repeated(`${field}.name`, textAt(container, "name"))] : []),
+      ...(isRepeated ? [duplicateValue(`${field}.name`, textAt(container, "name"))] : []),
       ...(target === "" || others.includes(target) ? [] : [notFound(`${field}.targetContainerName`, target)]),
       ...unusual.map((name) => forbidden(`${field}.${name}`, "cannot be set for an Ephemeral Container")),
       ...objectsAt(container, "volumeMounts").flatMap((mount, place) => {

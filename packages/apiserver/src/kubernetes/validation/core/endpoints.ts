@@ -8,7 +8,7 @@ import {
   textAt,
 } from "@slipway/objects";
 import { parseAddress } from "@slipway/objects/go";
-import { type Check, each, missing, named, namedIfSet, oneOfRequired, refused, required } from "../checks.ts";
+import { type Check, each, invalidValue, missing, named, namedIfSet, oneOfRequired, required } from "../checks.ts";
 import { addressErrors } from "../ip-addresses.ts";
 import type { KindRules } from "../kind-rules.ts";
 import { portErrors } from "./container.ts";
@@ -21,7 +21,7 @@ const endpointAddress: Check = (address, at) => {
     ...named("hostname", dns1123Label)(address, at),
     ...namedIfSet("nodeName", dns1123Subdomain)(address, at),
     ...(parseAddress(ip) === undefined
-      ? [refused(`${at}.ip`, ip, "must be a valid IP address")]
+      ? [invalidValue(`${at}.ip`, ip, "must be a valid IP address")]
       : specialAddressErrors(ip, `${at}.ip`)),
   ];
 };
@@ -32,14 +32,16 @@ export function specialAddressErrors(ip: string, at: string): FieldError[] {
   if (address === undefined) return [];
   const isV4 = address.bits === 32;
   const top = isV4 ? address.value >> 24n : undefined;
-  if (address.value === 0n) return [refused(at, ip, `may not be unspecified (${isV4 ? "0.0.0.0" : "::"})`)];
+  if (address.value === 0n) return [invalidValue(at, ip, `may not be unspecified (${isV4 ? "0.0.0.0" : "::"})`)];
   if (top === 127n || (!isV4 && address.value === 1n)) {
-    return [refused(at, ip, "may not be in the loopback range (127.0.0.0/8, ::1/128)")];
+    return [invalidValue(at, ip, "may not be in the loopback range (127.0.0.0/8, ::1/128)")];
   }
   const isLinkLocal = isV4 ? address.value >> 16n === 0xa9fen : address.value >> 118n === 0x3fan;
-  if (isLinkLocal) return [refused(at, ip, "may not be in the link-local range (169.254.0.0/16, fe80::/10)")];
+  if (isLinkLocal) return [invalidValue(at, ip, "may not be in the link-local range (169.254.0.0/16, fe80::/10)")];
   const isMulticast = isV4 ? address.value >> 8n === 0xe00000n : address.value >> 112n === 0xff02n;
-  return isMulticast ? [refused(at, ip, "may not be in the link-local multicast range (224.0.0.0/24, ff02::/10)")] : [];
+  return isMulticast
+    ? [invalidValue(at, ip, "may not be in the link-local multicast range (224.0.0.0/24, ff02::/10)")]
+    : [];
 }
 
 const subset: Check = (value, at) => {
@@ -61,6 +63,6 @@ const subset: Check = (value, at) => {
 
 export const endpointsRules: Readonly<Record<string, KindRules>> = {
   "core.v1.Endpoints": {
-    check: (object) => each("subsets", subset)(object, ""),
+    validate: (object) => each("subsets", subset)(object, ""),
   },
 };

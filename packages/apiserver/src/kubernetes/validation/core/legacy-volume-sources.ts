@@ -4,13 +4,13 @@ import {
   between,
   type Check,
   inside,
+  invalidValue,
   missing,
   named,
   namedIfSet,
   namedRequired,
   numberIs,
   oneOf,
-  refused,
   required,
   unsupported,
   when,
@@ -42,7 +42,7 @@ const fibreChannel: Check = (source, at) => {
   if (targets.length === 0)
     return hasIds ? [] : [missing(field, "must specify either targetWWNs or wwids, but not both")];
   return [
-    ...(hasIds ? [refused(field, targets, "targetWWNs and wwids can not be specified simultaneously")] : []),
+    ...(hasIds ? [invalidValue(field, targets, "targetWWNs and wwids can not be specified simultaneously")] : []),
     ...(valueAt(source, "lun") === undefined
       ? [missing(`${at}.lun`, "lun is required if targetWWNs is specified")]
       : []),
@@ -53,11 +53,11 @@ const fibreChannel: Check = (source, at) => {
 const flexOptions: Check = (source, at) =>
   Object.keys(objectAt(source, "options"))
     .filter((key) => /^(?:[^/]*\.)?(?:kubernetes|k8s)\.io(?:\/|$)/i.test(key))
-    .map((key) => refused(`${at}.options[${key}]`, key, "kubernetes.io and k8s.io namespaces are reserved"));
+    .map((key) => invalidValue(`${at}.options[${key}]`, key, "kubernetes.io and k8s.io namespaces are reserved"));
 
 const flockerDataset: Check = ({ datasetName, datasetUUID }, at) => {
   if (datasetName && datasetUUID)
-    return [refused(at, "resource", "datasetName and datasetUUID can not be specified simultaneously")];
+    return [invalidValue(at, "resource", "datasetName and datasetUUID can not be specified simultaneously")];
   return datasetName || datasetUUID ? [] : [missing(at, "one of datasetName and datasetUUID is required")];
 };
 

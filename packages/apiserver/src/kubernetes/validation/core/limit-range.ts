@@ -9,7 +9,7 @@ import {
   textAt,
   valueAt,
 } from "@slipway/objects";
-import { append, type Check, forbidden, missing, refused, repeated } from "../checks.ts";
+import { append, type Check, duplicateValue, forbidden, invalidValue, missing } from "../checks.ts";
 import type { KindRules } from "../kind-rules.ts";
 import { containerResourceNameErrors, quantityOf, resourceNameErrors, toNumber } from "./resource-requirements.ts";
 
@@ -53,9 +53,9 @@ const rangeTypes: ReadonlySet<string> = new Set(["Container", "PersistentVolumeC
 
 const rangeType: Check = (item, at) => {
   const type = textAt(item, "type");
-  const errors = qualifiedName(type).map((detail) => refused(`${at}.type`, type, detail));
+  const errors = qualifiedName(type).map((detail) => invalidValue(`${at}.type`, type, detail));
   if (errors.length === 0 && !type.includes("/") && !rangeTypes.has(type)) {
-    errors.push(refused(`${at}.type`, type, "must be a standard limit type or fully qualified"));
+    errors.push(invalidValue(`${at}.type`, type, "must be a standard limit type or fully qualified"));
   }
   return errors;
 };
@@ -88,7 +88,7 @@ const rangeItem: Check = (item, at) => {
       if (small === undefined || large === undefined) continue;
       if (compareQuantities(quantityOf(small), quantityOf(large)) <= 0) continue;
       const detail = `${words[0]} ${small} is greater than ${words[1]} ${large}`;
-      errors.push(refused(`${at}.${place}[${resource}]`, valueAt(item, shown, resource) ?? null, detail));
+      errors.push(invalidValue(`${at}.${place}[${resource}]`, valueAt(item, shown, resource) ?? null, detail));
     }
   }
   const sizes = [valueAt(item, "min", "storage"), valueAt(item, "max", "storage")];
@@ -106,8 +106,10 @@ function ratioErrors(item: JsonObject, at: string): FieldError[] {
     const widest = toNumber(quantityOf(most)) / toNumber(quantityOf(least));
     const isTooWide = least !== undefined && most !== undefined && toNumber(quantityOf(ratio)) > widest;
     return [
-      ...(toNumber(quantityOf(ratio)) < 1 ? [refused(field, ratio, `ratio ${ratio} is less than 1`)] : []),
-      ...(isTooWide ? [refused(field, ratio, `ratio ${ratio} is greater than max/min = ${widest.toFixed(6)}`)] : []),
+      ...(toNumber(quantityOf(ratio)) < 1 ? [invalidValue(field, ratio, `ratio ${ratio} is less than 1`)] : []),
+      ...(isTooWide
+        ? [invalidValue(field, ratio, `ratio ${ratio} is greater than max/min = ${widest.toFixed(6)}`)]
+        : []),
     ];
   });
 }
@@ -121,7 +123,7 @@ function limitRangeErrors(range: KubernetesObject): FieldError[] {
     types.add(type);
     return [
       ...rangeType(item, field),
-      ...(isRepeated ? [repeated(`${field}.type`, type)] : []),
+      ...(isRepeated ? [duplicateValue(`${field}.type`, type)] : []),
       ...rangeItem(item, field),
     ];
   });
@@ -129,10 +131,10 @@ function limitRangeErrors(range: KubernetesObject): FieldError[] {
 
 export const limitRangeRules: Readonly<Record<string, KindRules>> = {
   "core.v1.LimitRange": {
-    create: (range) => {
+    prepareForCreate: (range) => {
       const { name = "", uid = "" } = range.metadata;
       return name === "" ? { ...range, metadata: { ...range.metadata, name: uid } } : range;
     },
-    check: limitRangeErrors,
+    validate: limitRangeErrors,
   },
 };

@@ -8,7 +8,7 @@ import {
   valueAt,
   withValueAt,
 } from "@slipway/objects";
-import { refused } from "../checks.ts";
+import { invalidValue } from "../checks.ts";
 import type { KindRules } from "../kind-rules.ts";
 
 /** Keeps a namespace until its contents are deleted. */
@@ -33,12 +33,12 @@ export function finalizerErrors({ metadata: { finalizers = [] } }: KubernetesObj
 
 function unknownFinalizer(finalizer: string, field: string): FieldError[] {
   if (finalizer.includes("/") || standardFinalizers.has(finalizer)) return [];
-  return [refused(field, finalizer, "name is neither a standard finalizer name nor is it fully qualified")];
+  return [invalidValue(field, finalizer, "name is neither a standard finalizer name nor is it fully qualified")];
 }
 
 export function specFinalizerErrors(finalizer: string, field: string): FieldError[] {
   return [
-    ...qualifiedName(finalizer).map((detail) => refused(field, finalizer, detail)),
+    ...qualifiedName(finalizer).map((detail) => invalidValue(field, finalizer, detail)),
     ...unknownFinalizer(finalizer, field),
   ];
 }
@@ -56,21 +56,30 @@ function phaseErrors(namespace: KubernetesObject): FieldError[] {
   const [phase, condition] = isGoing ? ["Terminating", "is not empty"] : ["Active", "is empty"];
   const value = textAt(namespace, "status", "phase");
   const detail = `may only be '${phase}' if \`deletionTimestamp\` ${condition}`;
-  return value === phase ? [] : [refused("status.Phase", value, detail)];
+  return value === phase ? [] : [invalidValue("status.Phase", value, detail)];
+}
+
+/** Marks a namespace as `Terminating`. Namespaces have no deletion grace period. */
+function terminating(namespace: KubernetesObject): KubernetesObject {
+  const { deletionGracePeriodSeconds: _, ...metadata } = namespace.metadata;
+  return withValueAt({ ...namespace, metadata }, ["status", "phase"], "Terminating") as KubernetesObject;
 }
 
 const namespace: KindRules = {
   name: dns1123Label,
   accept: withNameLabel,
-  create: (object) => {
+  isHeld: (object) => finalizersOf(object).length > 0,
+  prepareForDeletion: terminating,
+  prepareForCreate: (object) => {
     const own = finalizersOf(object);
     const finalizers = own.includes(namespaceFinalizer) ? own : [...own, namespaceFinalizer];
     return { ...withNameLabel(object), spec: { finalizers }, status: { phase: "Active" } };
   },
-  update: (object, old) => withNameLabel(withValueAt(object, ["spec"], valueAt(old, "spec")) as KubernetesObject),
-  check: (object) => finalizersOf(object).flatMap((name) => specFinalizerErrors(name, "spec.finalizers")),
-  checkUpdate: () => [],
-  checkStatus: phaseErrors,
+  prepareForUpdate: (object, old) =>
+    withNameLabel(withValueAt(object, ["spec"], valueAt(old, "spec")) as KubernetesObject),
+  validate: (object) => finalizersOf(object).flatMap((name) => specFinalizerErrors(name, "spec.finalizers")),
+  validateUpdate: () => [],
+  validateStatusUpdate: phaseErrors,
 };
 
 export const namespaceRules: Readonly<Record<string, KindRules>> = {

@@ -11,7 +11,7 @@ import {
   withValueAt,
 } from "@slipway/objects";
 import { goObject } from "../../../generic/go/internal-object.ts";
-import { fixed, forbidden, missing, named, refused, repeated } from "../checks.ts";
+import { duplicateValue, forbidden, immutable, invalidValue, missing, named } from "../checks.ts";
 import { networkErrors } from "../ip-addresses.ts";
 import type { KindRules } from "../kind-rules.ts";
 import { taintEffectErrors } from "./pod-scheduling.ts";
@@ -43,11 +43,11 @@ function nodeErrors(node: KubernetesObject): FieldError[] {
     const isRepeated = seen.has(pair);
     seen.add(pair);
     return [
-      ...qualifiedName(key).map((detail) => refused(`${field}.key`, key, detail)),
+      ...qualifiedName(key).map((detail) => invalidValue(`${field}.key`, key, detail)),
       ...named("value", labelValue)(taint, field),
       ...(effect === "" ? [missing(`${field}.effect`)] : taintEffectErrors(effect, `${field}.effect`)),
       ...(isRepeated
-        ? [repeated(field, goObject(taint, "core.Taint"), "taints must be unique by key and effect pair")]
+        ? [duplicateValue(field, goObject(taint, "core.Taint"), "taints must be unique by key and effect pair")]
         : []),
     ];
   });
@@ -58,7 +58,7 @@ function nodeErrors(node: KubernetesObject): FieldError[] {
 }
 
 function nodeChangeErrors(node: KubernetesObject, old: KubernetesObject): FieldError[] {
-  const isChanged = (name: string): boolean => fixed(node, old, "spec", name).length > 0;
+  const isChanged = (name: string): boolean => immutable(node, old, "spec", name).length > 0;
   const setOnce = Object.entries({ podCIDRs: "podCIDR", providerID: "providerID" })
     .filter(([name]) => valueAt(old, "spec", name) !== undefined && isChanged(name))
     .map(([name, word]) => forbidden(`spec.${name}`, `node updates may not change ${word} except from "" to valid`));
@@ -73,9 +73,9 @@ export const nodeRules: Readonly<Record<string, KindRules>> = {
   "core.v1.Node": {
     keepsStatus: true,
     accept: withNetworks,
-    create: newNode,
-    update: withNetworks,
-    check: nodeErrors,
-    checkUpdate: nodeChangeErrors,
+    prepareForCreate: newNode,
+    prepareForUpdate: withNetworks,
+    validate: nodeErrors,
+    validateUpdate: nodeChangeErrors,
   },
 };

@@ -18,13 +18,13 @@ import {
   all,
   below,
   type Check,
-  fixed,
   forbidden,
+  immutable,
   inside,
+  invalidValue,
   missing,
   named,
   oneOf,
-  refused,
   required,
   unsupported,
 } from "../checks.ts";
@@ -57,13 +57,13 @@ export const modesAndSelector: Check = all(
 function storageErrors(amount: JsonObject, field: string): FieldError[] {
   const { storage } = amount;
   if (storage === undefined || storage === null) return [missing(field)];
-  return quantityOf(storage).unscaled > 0n ? [] : [refused(field, storage, "must be greater than zero")];
+  return quantityOf(storage).unscaled > 0n ? [] : [invalidValue(field, storage, "must be greater than zero")];
 }
 
 function sourceGroup(source: JsonObject, at: string): FieldError[] {
   const isForeign = textAt(source, "apiGroup") === "" && textAt(source, "kind") !== "PersistentVolumeClaim";
   const detail = "must be 'PersistentVolumeClaim' when referencing the default apiGroup";
-  return isForeign ? [refused(at, textAt(source, "kind"), detail)] : [];
+  return isForeign ? [invalidValue(at, textAt(source, "kind"), detail)] : [];
 }
 
 /** @see Kubernetes, ValidatePersistentVolumeClaimSpec in pkg/apis/core/validation */
@@ -79,7 +79,7 @@ export const claimSpec: Check = all(
     const differs = ["apiGroup", "kind", "name"].some(
       (name) => valueAt(dataSource, name) !== valueAt(dataSourceRef, name),
     );
-    return dataSource && dataSourceRef && differs ? [refused(at, {}, "must match dataSourceRef")] : [];
+    return dataSource && dataSourceRef && differs ? [invalidValue(at, {}, "must match dataSourceRef")] : [];
   },
 );
 
@@ -115,7 +115,7 @@ function shrinkErrors(claim: KubernetesObject, old: KubernetesObject): FieldErro
 }
 
 export function fixedVolumeMode(object: KubernetesObject, old: KubernetesObject): FieldError[] {
-  return fixed(object, old, "spec", "volumeMode").map((found) => ({ ...found, field: "volumeMode" }));
+  return immutable(object, old, "spec", "volumeMode").map((found) => ({ ...found, field: "volumeMode" }));
 }
 
 function claimChangeErrors(claim: KubernetesObject, old: KubernetesObject): FieldError[] {
@@ -150,10 +150,10 @@ function withDataSource(claim: KubernetesObject, old?: KubernetesObject): Kubern
 }
 
 const persistentVolumeClaim: KindRules = {
-  create: (claim) => withDataSource(withValueAt(claim, ["status"], { phase: "Pending" }) as KubernetesObject),
-  update: withDataSource,
-  check: (claim) => [...claimSpec(objectAt(claim, "spec"), "spec")],
-  checkUpdate: (claim, old) => [...claimSpec(objectAt(claim, "spec"), "spec"), ...claimChangeErrors(claim, old)],
+  prepareForCreate: (claim) => withDataSource(withValueAt(claim, ["status"], { phase: "Pending" }) as KubernetesObject),
+  prepareForUpdate: withDataSource,
+  validate: (claim) => [...claimSpec(objectAt(claim, "spec"), "spec")],
+  validateUpdate: (claim, old) => [...claimSpec(objectAt(claim, "spec"), "spec"), ...claimChangeErrors(claim, old)],
 };
 
 export const persistentVolumeClaimRules: Readonly<Record<string, KindRules>> = {

@@ -15,13 +15,13 @@ import { goObject } from "../../../generic/go/internal-object.ts";
 import { unifiedDiff } from "../../../generic/go/unified-diff.ts";
 import {
   all,
-  fixedStruct,
   forbidden,
+  immutableStruct,
   inside,
+  invalidValue,
   missing,
   named,
   oneOf,
-  refused,
   required,
   unsupported,
 } from "../checks.ts";
@@ -47,8 +47,8 @@ function volumeErrors(volume: KubernetesObject): FieldError[] {
     const field = `spec.capacity[${name}]`;
     const amount = quantityOf(value);
     if (amount.unscaled < 0n)
-      errors.push(refused(field, Math.floor(toNumber(amount)), "must be a valid resource quantity"));
-    if (amount.unscaled <= 0n) errors.push(refused(field, value, "must be greater than zero"));
+      errors.push(invalidValue(field, Math.floor(toNumber(amount)), "must be a valid resource quantity"));
+    if (amount.unscaled <= 0n) errors.push(invalidValue(field, value, "must be greater than zero"));
   }
   errors.push(...oneOf("persistentVolumeReclaimPolicy", ["Delete", "Recycle", "Retain"])(spec, "spec"));
   errors.push(
@@ -114,7 +114,7 @@ function volumeChangeErrors(volume: KubernetesObject, old: KubernetesObject): Fi
   }
   const [affinity, oldAffinity] = [volume, old].map((each) => valueAt(each, "spec", "nodeAffinity"));
   const hasMoved = oldAffinity !== undefined && !isSameAffinity(affinity, oldAffinity);
-  const moved = hasMoved ? fixedStruct("core.VolumeNodeAffinity", volume, old, "spec", "nodeAffinity") : [];
+  const moved = hasMoved ? immutableStruct("core.VolumeNodeAffinity", volume, old, "spec", "nodeAffinity") : [];
   const detail = "field is immutable, except for updating from beta label to GA";
   return [
     ...errors,
@@ -125,19 +125,19 @@ function volumeChangeErrors(volume: KubernetesObject, old: KubernetesObject): Fi
 
 export const persistentVolumeRules: Readonly<Record<string, KindRules>> = {
   "core.v1.PersistentVolume": {
-    create: (volume) => {
+    prepareForCreate: (volume) => {
       const status = { phase: "Pending", lastPhaseTransitionTime: volume.metadata.creationTimestamp };
       return withValueAt(volume, ["status"], status) as KubernetesObject;
     },
-    updateStatus: (volume, old, now) => {
+    prepareForStatusUpdate: (volume, old, now) => {
       const isSame = textAt(volume, "status", "phase") === textAt(old, "status", "phase");
       const time = valueAt(volume, "status", "lastPhaseTransitionTime");
       const isGiven = time !== valueAt(old, "status", "lastPhaseTransitionTime");
       if (isSame || isGiven) return volume;
       return withValueAt(volume, ["status", "lastPhaseTransitionTime"], now) as KubernetesObject;
     },
-    check: volumeErrors,
+    validate: volumeErrors,
     // Kubernetes validates a changed volume twice.
-    checkUpdate: (volume, old) => [...volumeErrors(volume), ...volumeChangeErrors(volume, old)],
+    validateUpdate: (volume, old) => [...volumeErrors(volume), ...volumeChangeErrors(volume, old)],
   },
 };

@@ -16,12 +16,12 @@ import {
   append,
   below,
   type Check,
+  duplicateValue,
   each,
   forbidden,
   inside,
+  invalidValue,
   missing,
-  refused,
-  repeated,
   required,
   unsupported,
 } from "../checks.ts";
@@ -46,13 +46,13 @@ const nodeFieldRequirement: Check = (requirement, at) => {
   const isKnown = operator === "In" || operator === "NotIn";
   const count = "must be only one value when `operator` is 'In' or 'NotIn' for node field selector";
   return [
-    ...(isKnown ? [] : [refused(`${at}.operator`, operator, "not a valid selector operator")]),
+    ...(isKnown ? [] : [invalidValue(`${at}.operator`, operator, "not a valid selector operator")]),
     ...(isKnown && values.length !== 1 ? [missing(`${at}.values`, count)] : []),
     ...(key === "metadata.name"
       ? values.flatMap((value, index) =>
-          dns1123Subdomain(value).map((detail) => refused(`${at}.values[${index}]`, value, detail)),
+          dns1123Subdomain(value).map((detail) => invalidValue(`${at}.values[${index}]`, value, detail)),
         )
-      : [refused(`${at}.key`, key, "not a valid field selector key")]),
+      : [invalidValue(`${at}.key`, key, "not a valid field selector key")]),
   ];
 };
 
@@ -68,7 +68,7 @@ export const nodeSelector: Check = all(
 
 const weight: Check = (term, at) => {
   const value = numberAt(term, "weight") ?? 0;
-  return value >= 1 && value <= 100 ? [] : [refused(`${at}.weight`, value, "must be in the range 1-100")];
+  return value >= 1 && value <= 100 ? [] : [invalidValue(`${at}.weight`, value, "must be in the range 1-100")];
 };
 
 const podAffinityTerm: Check = all(
@@ -76,7 +76,7 @@ const podAffinityTerm: Check = all(
   inside("namespaceSelector", labelSelector),
   (term, at) =>
     textsAt(term, "namespaces").flatMap((name) =>
-      dns1123Label(name).map((detail) => refused(`${at}.namespace`, name, detail)),
+      dns1123Label(name).map((detail) => invalidValue(`${at}.namespace`, name, detail)),
     ),
   (term, at) => labelKeysErrors(term, at, ["matchLabelKeys", "mismatchLabelKeys"]),
   required("topologyKey", "can not be empty"),
@@ -95,7 +95,7 @@ function labelKeysErrors(term: JsonObject, at: string, names: readonly string[])
   const mismatched = new Set(textsAt(term, "mismatchLabelKeys"));
   const both = textsAt(term, "matchLabelKeys").flatMap((key, index) => {
     const detail = "exists in both matchLabelKeys and mismatchLabelKeys";
-    return mismatched.has(key) ? [refused(`${at}.matchLabelKeys[${index}]`, key, detail)] : [];
+    return mismatched.has(key) ? [invalidValue(`${at}.matchLabelKeys[${index}]`, key, detail)] : [];
   });
   return [...errors, ...both];
 }
@@ -133,16 +133,17 @@ export const toleration: Check = (value, at) => {
   const errors = key === "" ? [] : labelKeyErrors(key, `${at}.key`);
   if (key === "" && operator !== "Exists") {
     const detail = 'operator must be Exists when `key` is empty, which means "match all values and all keys"';
-    errors.push(refused(`${at}.operator`, operator, detail));
+    errors.push(invalidValue(`${at}.operator`, operator, detail));
   }
   if (valueAt(value, "tolerationSeconds") !== undefined && effect !== "NoExecute") {
-    errors.push(refused(`${at}.effect`, effect, "effect must be 'NoExecute' when `tolerationSeconds` is set"));
+    errors.push(invalidValue(`${at}.effect`, effect, "effect must be 'NoExecute' when `tolerationSeconds` is set"));
   }
   if (operator === "Equal" || operator === "") {
     const problems = labelValue(text);
-    if (problems.length > 0) errors.push(refused(`${at}.operator`, text, problems.join(";")));
+    if (problems.length > 0) errors.push(invalidValue(`${at}.operator`, text, problems.join(";")));
   } else if (operator === "Exists") {
-    if (text !== "") errors.push(refused(`${at}.operator`, text, "value must be empty when `operator` is 'Exists'"));
+    if (text !== "")
+      errors.push(invalidValue(`${at}.operator`, text, "value must be empty when `operator` is 'Exists'"));
   } else {
     const known = operator === "Lt" || operator === "Gt" ? ["Equal", "Exists", "Lt", "Gt"] : ["Equal", "Exists"];
     errors.push(unsupported(`${at}.operator`, operator, known));
@@ -157,15 +158,15 @@ const spreadConstraint: Check = (constraint, at) => {
   const action = textAt(constraint, "whenUnsatisfiable");
   const domains = numberAt(constraint, "minDomains");
   const errors: FieldError[] = [];
-  if (skew <= 0) errors.push(refused(`${at}.maxSkew`, skew, "must be greater than zero"));
+  if (skew <= 0) errors.push(invalidValue(`${at}.maxSkew`, skew, "must be greater than zero"));
   if (textAt(constraint, "topologyKey") === "") errors.push(missing(`${at}.topologyKey`, "can not be empty"));
   if (!(spreadActions as readonly string[]).includes(action)) {
     errors.push(unsupported(`${at}.whenUnsatisfiable`, action, spreadActions));
   }
   if (domains !== undefined) {
-    if (domains <= 0) errors.push(refused(`${at}.minDomains`, domains, "must be greater than zero"));
+    if (domains <= 0) errors.push(invalidValue(`${at}.minDomains`, domains, "must be greater than zero"));
     const detail = `can only use minDomains if whenUnsatisfiable=DoNotSchedule, not ${action}`;
-    if (action !== "DoNotSchedule") errors.push(refused(`${at}.minDomains`, domains, detail));
+    if (action !== "DoNotSchedule") errors.push(invalidValue(`${at}.minDomains`, domains, detail));
   }
   for (const name of ["nodeAffinityPolicy", "nodeTaintsPolicy"]) {
     const policy = valueAt(constraint, name);
@@ -186,7 +187,7 @@ export const spreadConstraints: Check = (spec, at) => {
     const again = lastIndex.get(identity(constraint)) !== index;
     return [
       ...spreadConstraint(constraint, field),
-      ...(again ? [repeated(`${field}.{topologyKey, whenUnsatisfiable}`, identity(constraint))] : []),
+      ...(again ? [duplicateValue(`${field}.{topologyKey, whenUnsatisfiable}`, identity(constraint))] : []),
     ];
   });
 };

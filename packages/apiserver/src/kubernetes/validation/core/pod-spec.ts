@@ -21,17 +21,17 @@ import {
   below,
   between,
   type Check,
+  duplicateValue,
   each,
   forbidden,
   inside,
+  invalidValue,
   missing,
   named,
   namedIfSet,
   notFound,
   oneOf,
   oneOfRequired,
-  refused,
-  repeated,
   required,
   tooLong,
   unsupported,
@@ -65,12 +65,12 @@ const resourceClaims: Check = (spec, at) => {
     );
     const errors: FieldError[] = [];
     if (name === "") errors.push(missing(`${field}.name`));
-    else if (names.has(name)) errors.push(repeated(`${field}.name`, name));
-    else errors.push(...dns1123Label(name).map((detail) => refused(`${field}.name`, name, detail)));
+    else if (names.has(name)) errors.push(duplicateValue(`${field}.name`, name));
+    else errors.push(...dns1123Label(name).map((detail) => invalidValue(`${field}.name`, name, detail)));
     names.add(name);
     if (given.length === 2) {
       errors.push(
-        refused(
+        invalidValue(
           field,
           goObject(claim, "core.PodResourceClaim"),
           "at most one of `resourceClaimName` or `resourceClaimTemplateName` may be specified",
@@ -79,7 +79,7 @@ const resourceClaims: Check = (spec, at) => {
     }
     if (given.length === 0) {
       errors.push(
-        refused(
+        invalidValue(
           field,
           goObject(claim, "core.PodResourceClaim"),
           "must specify one of: `resourceClaimName`, `resourceClaimTemplateName`",
@@ -99,7 +99,7 @@ const hostPorts =
         const [host, own] = [numberAt(port, "hostPort") ?? 0, numberAt(port, "containerPort") ?? 0];
         if (host === own || (host === 0 && !isPod)) return [];
         const field = `${below(at, "containers")}[${index}].ports[${place}].hostPort`;
-        return [refused(field, host, "must match `containerPort` when `hostNetwork` is true")];
+        return [invalidValue(field, host, "must match `containerPort` when `hostNetwork` is true")];
       }),
     );
   };
@@ -121,9 +121,9 @@ const sysctls: Check = (context, at) => {
     const name = textAt(sysctl, "name");
     if (name === "") return [missing(field)];
     if (name.length > 253 || !new RegExp(pattern).test(name)) {
-      return [refused(field, name, `must have at most 253 characters and match regex ${pattern}`)];
+      return [invalidValue(field, name, `must have at most 253 characters and match regex ${pattern}`)];
     }
-    if (names.has(name)) return [repeated(field, name)];
+    if (names.has(name)) return [duplicateValue(field, name)];
     names.add(name);
     return [];
   });
@@ -138,13 +138,13 @@ const securityContext: Check = (spec, at) => {
       listAt(context, "supplementalGroups").flatMap((id, index) => {
         const isValid = typeof id === "number" && id >= 0 && id <= MAX_INT32;
         const detail = `must be between 0 and ${MAX_INT32}, inclusive`;
-        return isValid ? [] : [refused(`${place}.supplementalGroups[${index}]`, id, detail)];
+        return isValid ? [] : [invalidValue(`${place}.supplementalGroups[${index}]`, id, detail)];
       }),
     when(
       () => spec.shareProcessNamespace === true && spec.hostPID === true,
       (_, place) => {
         const detail = "ShareProcessNamespace and HostPID cannot both be enabled";
-        return [refused(`${place}.shareProcessNamespace`, true, detail)];
+        return [invalidValue(`${place}.shareProcessNamespace`, true, detail)];
       },
     ),
     sysctls,
@@ -169,21 +169,21 @@ const dnsConfig: Check = (spec, at) => {
   const searches = textsAt(config, "searches");
   const errors: FieldError[] = [];
   if (servers.length > 3)
-    errors.push(refused(`${field}.nameservers`, servers, "must not have more than 3 nameservers"));
+    errors.push(invalidValue(`${field}.nameservers`, servers, "must not have more than 3 nameservers"));
   append(
     errors,
     servers.flatMap((server, index) => addressErrors(server, `${field}.nameservers[${index}]`)),
   );
   if (searches.length > 32)
-    errors.push(refused(`${field}.searches`, searches, "must not have more than 32 search paths"));
+    errors.push(invalidValue(`${field}.searches`, searches, "must not have more than 32 search paths"));
   if (searches.join(" ").length > 2048) {
     const detail = "must not have more than 2048 characters (including spaces) in the search list";
-    errors.push(refused(`${field}.searches`, searches, detail));
+    errors.push(invalidValue(`${field}.searches`, searches, detail));
   }
   for (const [index, search] of searches.entries()) {
     const name = search.replace(/\.$/, "");
     if (search !== ".")
-      errors.push(...searchDomain(name).map((detail) => refused(`${field}.searches[${index}]`, name, detail)));
+      errors.push(...searchDomain(name).map((detail) => invalidValue(`${field}.searches[${index}]`, name, detail)));
   }
   for (const [index, option] of objectsAt(config, "options").entries()) {
     if (textAt(option, "name") === "") errors.push(missing(`${field}.options[${index}]`, "must not be empty"));
@@ -198,14 +198,14 @@ const schedulingGates: Check = (spec, at) => {
     const name = textAt(gate, "name");
     const isRepeated = seen.has(name);
     seen.add(name);
-    return [...labelKeyErrors(name, field), ...(isRepeated ? [repeated(field, name)] : [])];
+    return [...labelKeyErrors(name, field), ...(isRepeated ? [duplicateValue(field, name)] : [])];
   });
 };
 
 const hostAliases: Check = each("hostAliases", (alias, at) => [
   ...addressErrors(textAt(alias, "ip"), `${at}.ip`),
   ...textsAt(alias, "hostnames").flatMap((name, index) =>
-    dns1123Subdomain(name).map((detail) => refused(`${at}.hostnames[${index}]`, name, detail)),
+    dns1123Subdomain(name).map((detail) => invalidValue(`${at}.hostnames[${index}]`, name, detail)),
   ),
 ]);
 
@@ -221,7 +221,7 @@ const variableFiles: Check = (spec, at) => {
   const reference: Check = (value, place) => {
     const [name, field] = [textAt(value, "volumeName"), `${place}.volumeName`];
     if (!volumes.has(name)) return [notFound(field, name)];
-    return volumes.get(name)?.emptyDir ? [] : [refused(field, name, "referenced volume must be of type emptyDir")];
+    return volumes.get(name)?.emptyDir ? [] : [invalidValue(field, name, "referenced volume must be of type emptyDir")];
   };
   const variables = each("env", inside("valueFrom", inside("fileKeyRef", reference)));
   return ["initContainers", "containers", "ephemeralContainers"].flatMap((list) => each(list, variables)(spec, at));
@@ -254,7 +254,7 @@ export function podSpecErrors(spec: JsonObject, at: string, { isPod }: { readonl
     dnsConfig,
     each("readinessGates", (gate, place) => {
       const type = textAt(gate, "conditionType");
-      return qualifiedName(type).map((detail) => refused(`${place}.conditionType`, type, detail));
+      return qualifiedName(type).map((detail) => invalidValue(`${place}.conditionType`, type, detail));
     }),
     schedulingGates,
     spreadConstraints,
@@ -272,7 +272,7 @@ export function podSpecErrors(spec: JsonObject, at: string, { isPod }: { readonl
           .filter((other) => value[other] === true)
           .map((other) => forbidden(field, `may not be specified when ${other} is true`)),
         ...(name.length > 64 ? [tooLong(field, 64)] : []),
-        ...dns1123Subdomain(name).map((detail) => refused(field, name, detail)),
+        ...dns1123Subdomain(name).map((detail) => invalidValue(field, name, detail)),
       ];
     },
     named("subdomain", dns1123Label),
@@ -319,7 +319,7 @@ export function podOnlyErrors(spec: JsonObject): FieldError[] {
     objectsAt(spec, list).flatMap((container, index) => {
       const image = textAt(container, "image");
       const detail = "must not have leading or trailing whitespace";
-      return image.trim() === image ? [] : [refused(`spec.${list}[${index}].image`, image, detail)];
+      return image.trim() === image ? [] : [invalidValue(`spec.${list}[${index}].image`, image, detail)];
     }),
   );
   return [...each("volumes", inside("image", required("reference")))(spec, "spec"), ...tokens, ...images];

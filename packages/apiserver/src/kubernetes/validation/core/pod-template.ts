@@ -11,7 +11,7 @@ import {
   validateLabels,
   valueAt,
 } from "@slipway/objects";
-import { forbidden, refused, unsupported } from "../checks.ts";
+import { forbidden, invalidValue, unsupported } from "../checks.ts";
 import type { KindRules } from "../kind-rules.ts";
 import { podSpecErrors } from "./pod-spec.ts";
 
@@ -45,9 +45,9 @@ export function alwaysRunning(template: JsonObject, at: string, kind: string): F
 export function mismatch(selector: JsonValue | undefined, template: JsonObject): FieldError[] {
   const labels = valueAt(template, "metadata", "labels");
   const matches = selector !== undefined && selectorMatches(objectAt(selector), textMapAt(labels));
-  return matches ? [] : [refused("spec.template.metadata.labels", labels ?? null, notMatching)];
+  return matches ? [] : [invalidValue("spec.template.metadata.labels", labels ?? null, notMatching)];
 }
 
 export const podTemplateRules: Readonly<Record<string, KindRules>> = {
-  "core.v1.PodTemplate": { check: (object) => templateErrors(objectAt(object, "template"), "template") },
+  "core.v1.PodTemplate": { validate: (object) => templateErrors(objectAt(object, "template"), "template") },
 };

@@ -13,7 +13,7 @@ import {
 import { goObject } from "../../../generic/go/internal-object.ts";
 import { semanticEquals } from "../../../generic/go/semantic-equals.ts";
 import { unifiedDiff } from "../../../generic/go/unified-diff.ts";
-import { append, between, forbidden, missing, refused } from "../checks.ts";
+import { append, between, forbidden, invalidValue, missing } from "../checks.ts";
 import type { KindRules } from "../kind-rules.ts";
 import { withLabelKeysMerged } from "./match-label-keys.ts";
 import { toleration } from "./pod-scheduling.ts";
@@ -110,12 +110,14 @@ function deadlineErrors(spec: JsonObject, old: JsonObject): FieldError[] {
   const [deadline, before] = [numberAt(spec, "activeDeadlineSeconds"), numberAt(old, "activeDeadlineSeconds")];
   const field = "spec.activeDeadlineSeconds";
   if (deadline === undefined) {
-    return before === undefined ? [] : [refused(field, null, "must not update from a positive integer to nil value")];
+    return before === undefined
+      ? []
+      : [invalidValue(field, null, "must not update from a positive integer to nil value")];
   }
   const range = between("activeDeadlineSeconds", 0, 2 ** 31 - 1)(spec, "spec");
   if (range.length > 0) return [...range];
   const isLonger = before !== undefined && before < deadline;
-  return isLonger ? [refused(field, deadline, "must be less than or equal to previous value")] : [];
+  return isLonger ? [invalidValue(field, deadline, "must be less than or equal to previous value")] : [];
 }
 
 function tolerationErrors(spec: JsonObject, old: JsonObject): FieldError[] {
@@ -146,7 +148,7 @@ function nodeSelectorChangeErrors(spec: JsonObject, old: JsonObject): FieldError
     ([key, value]) => valueAt(selector, key) === value,
   );
   const detail = "only additions to spec.nodeSelector are allowed (no mutations or deletions)";
-  return isKept ? [] : [refused("spec.nodeSelector", selector, detail)];
+  return isKept ? [] : [invalidValue("spec.nodeSelector", selector, detail)];
 }
 
 /** Whether `term` only appends requirements. An empty term matches no node, so it must stay empty. */
@@ -167,11 +169,11 @@ function nodeAffinityChangeErrors(spec: JsonObject, old: JsonObject): FieldError
   const shown = (term: JsonObject): JsonObject => goObject(term, "core.NodeSelectorTerm");
   if (terms.length !== before.length) {
     const detail = "no additions/deletions to non-empty NodeSelectorTerms list are allowed";
-    return [refused(field, terms.length === 0 ? null : terms.map(shown), detail)];
+    return [invalidValue(field, terms.length === 0 ? null : terms.map(shown), detail)];
   }
   const detail = "only additions are allowed (no mutations or deletions)";
   return terms.flatMap((term, index) =>
-    narrows(term, before[index]) ? [] : [refused(`${field}[${index}]`, shown(term), detail)],
+    narrows(term, before[index]) ? [] : [invalidValue(`${field}[${index}]`, shown(term), detail)],
   );
 }
 
@@ -246,7 +248,7 @@ export function ephemeralContainerErrors(pod: KubernetesObject, oldPod: Kubernet
  *
  * @see Kubernetes, CheckGracefulDelete in pkg/registry/core/pod
  */
-export function podGrace(pod: KubernetesObject, asked: number | undefined): number {
+function podGrace(pod: KubernetesObject, asked: number | undefined): number {
   const isRunning =
     textAt(pod, "spec", "nodeName") !== "" && !["Failed", "Succeeded"].includes(textAt(pod, "status", "phase"));
   const seconds = asked ?? numberAt(pod, "spec", "terminationGracePeriodSeconds") ?? 0;
@@ -256,10 +258,11 @@ export function podGrace(pod: KubernetesObject, asked: number | undefined): numb
 
 export const podRules: Readonly<Record<string, KindRules>> = {
   "core.v1.Pod": {
-    create: (pod) => newPod(withValidGrace(pod)),
-    update: withValidGrace,
-    check: newPodErrors,
-    checkUpdate: podChangeErrors,
+    graceOf: podGrace,
+    prepareForCreate: (pod) => newPod(withValidGrace(pod)),
+    prepareForUpdate: withValidGrace,
+    validate: newPodErrors,
+    validateUpdate: podChangeErrors,
     // Warn only on create, because pod updates usually come from controllers.
     warnings: (pod, old) => (old === undefined ? podWarnings(pod) : []),
   },

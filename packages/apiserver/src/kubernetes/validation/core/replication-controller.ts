@@ -1,5 +1,5 @@
 import { type FieldError, type KubernetesObject, numberAt, objectAt, textMapAt, valueAt } from "@slipway/objects";
-import { all, type Check, missing, notNegative, refused } from "../checks.ts";
+import { all, type Check, invalidValue, missing, notNegative } from "../checks.ts";
 import type { KindRules } from "../kind-rules.ts";
 import { alwaysRunning, mismatch, templateErrors } from "./pod-template.ts";
 
@@ -7,7 +7,7 @@ const atMost = (names: readonly string[], most: string, detail: string): Check =
   return (status, at) =>
     names.flatMap((name) => {
       const value = numberAt(status, name) ?? 0;
-      return value > (numberAt(status, most) ?? 0) ? [refused(`${at}.${name}`, value, detail)] : [];
+      return value > (numberAt(status, most) ?? 0) ? [invalidValue(`${at}.${name}`, value, detail)] : [];
     });
 };
 
@@ -15,7 +15,7 @@ export function statusRules(
   counts: string,
   bounded: string,
   ready = "cannot be greater than readyReplicas",
-): NonNullable<KindRules["checkStatus"]> {
+): NonNullable<KindRules["validateStatusUpdate"]> {
   const check = all(
     notNegative(...counts.split(" ")),
     atMost(bounded.split(" "), "replicas", "cannot be greater than status.replicas"),
@@ -46,8 +46,9 @@ function replicationControllerErrors({ spec }: KubernetesObject): FieldError[] {
 
 export const replicationControllerRules: Readonly<Record<string, KindRules>> = {
   "core.v1.ReplicationController": {
-    check: replicationControllerErrors,
-    checkStatus: statusRules(
+    orphansByDefault: true,
+    validate: replicationControllerErrors,
+    validateStatusUpdate: statusRules(
       "replicas fullyLabeledReplicas readyReplicas availableReplicas observedGeneration",
       "fullyLabeledReplicas readyReplicas availableReplicas",
     ),

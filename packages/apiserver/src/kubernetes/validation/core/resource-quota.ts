@@ -9,7 +9,7 @@ import {
   valueAt,
 } from "@slipway/objects";
 import { goObject } from "../../../generic/go/internal-object.ts";
-import { fixed, missing, refused } from "../checks.ts";
+import { immutable, invalidValue, missing } from "../checks.ts";
 import type { KindRules } from "../kind-rules.ts";
 import {
   isExtendedResource,
@@ -34,9 +34,9 @@ function quotaAmountErrors(quota: KubernetesObject, at: string): FieldError[] {
     const isCount = name.startsWith("count/") && !isWhole(quantityOf(value));
     return [
       ...resourceNameErrors(name, field),
-      ...(isForeign ? [] : [refused(field, name, "must be a standard resource for quota")]),
+      ...(isForeign ? [] : [invalidValue(field, name, "must be a standard resource for quota")]),
       ...resourceValueErrors(name, value, field),
-      ...(isCount && !isExtendedResource(name) ? [refused(field, value, "must be an integer")] : []),
+      ...(isCount && !isExtendedResource(name) ? [invalidValue(field, value, "must be an integer")] : []),
     ];
   });
 }
@@ -65,7 +65,7 @@ const plainScopes = ["Terminating", "NotTerminating", "BestEffort", "NotBestEffo
 function scopeErrors(quota: KubernetesObject): FieldError[] {
   const given = textsAt(quota, "spec", "scopes");
   const errors = given.flatMap((scope) => [
-    ...(scopes.includes(scope) ? [] : [refused("spec.scopes", given, "unsupported scope")]),
+    ...(scopes.includes(scope) ? [] : [invalidValue("spec.scopes", given, "unsupported scope")]),
     ...misfitErrors(quota, scope, "spec.scopes", given),
   ]);
   return [...errors, ...conflictErrors(quota, given, "spec.scopes"), ...scopeSelectorErrors(quota)];
@@ -74,7 +74,7 @@ function scopeErrors(quota: KubernetesObject): FieldError[] {
 function misfitErrors(quota: KubernetesObject, scope: string, at: string, shown: JsonValue): FieldError[] {
   const amounts = Object.keys(objectAt(quota, "spec", "hard"));
   const fits = amounts.every((name) => name.includes("/") || fitsScope(scope, name));
-  return fits ? [] : [refused(at, shown, "unsupported scope applied to resource")];
+  return fits ? [] : [invalidValue(at, shown, "unsupported scope applied to resource")];
 }
 
 function conflictErrors(quota: KubernetesObject, given: readonly string[], at: string): FieldError[] {
@@ -82,7 +82,7 @@ function conflictErrors(quota: KubernetesObject, given: readonly string[], at: s
     ["BestEffort", "NotBestEffort"],
     ["Terminating", "NotTerminating"],
   ].some((pair) => pair.every((scope) => given.includes(scope)));
-  return conflicts ? [refused(at, valueAt(quota, "spec", "scopes") ?? null, "conflicting scopes")] : [];
+  return conflicts ? [invalidValue(at, valueAt(quota, "spec", "scopes") ?? null, "conflicting scopes")] : [];
 }
 
 function scopeSelectorErrors(quota: KubernetesObject): FieldError[] {
@@ -97,9 +97,9 @@ function scopeSelectorErrors(quota: KubernetesObject): FieldError[] {
       "must be 'Exists' when scope is any of ResourceQuotaScopeTerminating, ResourceQuotaScopeNotTerminating, " +
       "ResourceQuotaScopeBestEffort, ResourceQuotaScopeNotBestEffort or ResourceQuotaScopeCrossNamespacePodAffinity";
     return [
-      ...(scopes.includes(scope) ? [] : [refused(`${at}.scopeName`, scope, "unsupported scope")]),
+      ...(scopes.includes(scope) ? [] : [invalidValue(`${at}.scopeName`, scope, "unsupported scope")]),
       ...misfitErrors(quota, scope, at, shown),
-      ...(plainScopes.includes(scope) && operator !== "Exists" ? [refused(`${at}.operator`, operator, only)] : []),
+      ...(plainScopes.includes(scope) && operator !== "Exists" ? [invalidValue(`${at}.operator`, operator, only)] : []),
       ...selectorValueErrors(operator, values, at),
     ];
   });
@@ -116,10 +116,10 @@ function selectorValueErrors(operator: string, values: readonly string[], at: st
     case "Exists":
     case "DoesNotExist": {
       const detail = "must be no value when `operator` is 'Exist' or 'DoesNotExist' for scope selector";
-      return values.length === 0 ? [] : [refused(`${at}.values`, values, detail)];
+      return values.length === 0 ? [] : [invalidValue(`${at}.values`, values, detail)];
     }
     default:
-      return [refused(`${at}.operator`, operator, "not a valid selector operator")];
+      return [invalidValue(`${at}.operator`, operator, "not a valid selector operator")];
   }
 }
 
@@ -127,15 +127,18 @@ const sameSet = (a: readonly string[], b: readonly string[]): boolean =>
   a.every((item) => b.includes(item)) && b.every((item) => a.includes(item));
 
 const quota: KindRules = {
-  check: (object) => [...quotaAmountErrors(object, "spec.hard"), ...scopeErrors(object)],
-  checkUpdate: (object, old) => [
+  validate: (object) => [...quotaAmountErrors(object, "spec.hard"), ...scopeErrors(object)],
+  validateUpdate: (object, old) => [
     ...quotaAmountErrors(object, "spec.hard"),
     ...scopeErrors(object),
     ...(sameSet(textsAt(object, "spec", "scopes"), textsAt(old, "spec", "scopes"))
       ? []
-      : fixed(object, old, "spec", "scopes")),
+      : immutable(object, old, "spec", "scopes")),
   ],
-  checkStatus: (object) => [...quotaAmountErrors(object, "status.hard"), ...quotaAmountErrors(object, "status.used")],
+  validateStatusUpdate: (object) => [
+    ...quotaAmountErrors(object, "status.hard"),
+    ...quotaAmountErrors(object, "status.used"),
+  ],
 };
 
 export const resourceQuotaRules: Readonly<Record<string, KindRules>> = {

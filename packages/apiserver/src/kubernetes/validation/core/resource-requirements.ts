@@ -16,7 +16,7 @@ import {
   valueAt,
 } from "@slipway/objects";
 import { podResources } from "@slipway/objects/kubernetes";
-import { append, below, forbidden, missing, notFound, refused, unsupported } from "../checks.ts";
+import { append, below, forbidden, invalidValue, missing, notFound, unsupported } from "../checks.ts";
 
 /** Validates names and amounts of resources. */
 
@@ -50,10 +50,10 @@ const integerResources: ReadonlySet<string> = new Set(
 );
 
 export function resourceNameErrors(name: string, at: string): FieldError[] {
-  const problems = qualifiedName(name).map((detail) => refused(at, name, detail));
+  const problems = qualifiedName(name).map((detail) => invalidValue(at, name, detail));
   if (problems.length > 0 || name.includes("/")) return problems;
   const isStandard = standardResources.has(name) || isHugePages(name) || /^requests\.hugepages-/.test(name);
-  return isStandard ? [] : [refused(at, name, "must be a standard resource type or fully qualified")];
+  return isStandard ? [] : [invalidValue(at, name, "must be a standard resource type or fully qualified")];
 }
 
 /** Whether the resource has a domain other than kubernetes.io. */
@@ -65,18 +65,18 @@ export function containerResourceNameErrors(name: string, at: string): FieldErro
   const errors = resourceNameErrors(name, at);
   if (!name.includes("/")) {
     const isStandard = containerResources.includes(name) || isHugePages(name);
-    return isStandard ? errors : [...errors, refused(at, name, "must be a standard resource for containers")];
+    return isStandard ? errors : [...errors, invalidValue(at, name, "must be a standard resource for containers")];
   }
   if (isExtendedResource(name) || /(?:^|\.)kubernetes\.io\//.test(name)) return errors;
-  return [...errors, refused(at, name, "doesn't follow extended resource name standard")];
+  return [...errors, invalidValue(at, name, "doesn't follow extended resource name standard")];
 }
 
 export function resourceValueErrors(name: string, value: JsonValue, at: string): FieldError[] {
   const amount = quantityOf(value);
   const errors: FieldError[] = [];
-  if (compareQuantities(amount, zero) < 0) errors.push(refused(at, value, "must be greater than or equal to 0"));
+  if (compareQuantities(amount, zero) < 0) errors.push(invalidValue(at, value, "must be greater than or equal to 0"));
   const countsWhole = integerResources.has(name) || isExtendedResource(name);
-  if (countsWhole && !isWhole(amount)) errors.push(refused(at, value, "must be an integer"));
+  if (countsWhole && !isWhole(amount)) errors.push(invalidValue(at, value, "must be an integer"));
   return errors;
 }
 
@@ -94,7 +94,7 @@ function hugePagesErrors(name: string, value: JsonValue, at: string): FieldError
   if (!isHugePages(name)) return [];
   const page = pageSize(name);
   if (page > 0n && toInteger(quantityOf(value)) % page === 0n) return [];
-  return [refused(at, value, `${formatQuantity(quantityOf(value))} is not positive integer multiple of ${name}`)];
+  return [invalidValue(at, value, `${formatQuantity(quantityOf(value))} is not positive integer multiple of ${name}`)];
 }
 
 /** Zero if the name does not end in a quantity. */
@@ -152,7 +152,7 @@ function limitErrors(name: string, request: JsonValue, limit: JsonValue | undefi
   const order = compareQuantities(quantityOf(request), quantityOf(limit));
   if (order === 0 || (order < 0 && overcommits)) return [];
   const relation = overcommits ? "must be less than or equal to" : "must be equal to";
-  return [refused(`${at}.requests`, request, `${relation} ${name} limit of ${limit}`)];
+  return [invalidValue(`${at}.requests`, request, `${relation} ${name} limit of ${limit}`)];
 }
 
 function claimErrors(requirements: JsonObject, at: string, claims: ReadonlySet<string>): FieldError[] {
@@ -198,7 +198,7 @@ export function podRequirementErrors(spec: JsonObject, at: string, claims: Reado
     const request = requests[name];
     if (request === undefined || compareQuantities(quantityOf(used), quantityOf(request)) <= 0) continue;
     const detail = `must be greater than or equal to aggregate container requests of ${used}`;
-    errors.push(refused(`${field}.requests[${name}]`, request, detail));
+    errors.push(invalidValue(`${field}.requests[${name}]`, request, detail));
   }
   return errors;
 }

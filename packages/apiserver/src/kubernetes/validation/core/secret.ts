@@ -1,5 +1,5 @@
 import { type FieldError, isJsonObject, type KubernetesObject, objectAt, textAt, textMapAt } from "@slipway/objects";
-import { fixed } from "../checks.ts";
+import { immutable } from "../checks.ts";
 import type { KindRules } from "../kind-rules.ts";
 import { base64Errors, dataErrors, immutableErrors, secretTypeErrors, textToBase64 } from "./config-data.ts";
 
@@ -32,11 +32,11 @@ export const secretRules: Readonly<Record<string, KindRules>> = {
   "core.v1.Secret": {
     warnings: certificateWarnings,
     accept: withTexts,
-    create: withTexts,
-    update: withTexts,
-    check: secretErrors,
-    checkUpdate: (object, old) => [
-      ...fixed(object, old, "type"),
+    prepareForCreate: withTexts,
+    prepareForUpdate: withTexts,
+    validate: secretErrors,
+    validateUpdate: (object, old) => [
+      ...immutable(object, old, "type"),
       ...immutableErrors(object, old, ["data"]),
       ...secretErrors(object),
     ],

@@ -19,14 +19,14 @@ import { goObject } from "../../../generic/go/internal-object.ts";
 import {
   append,
   type Check,
+  duplicateValue,
   forbidden,
   inside,
+  invalidValue,
   missing,
   namedIfSet,
   oneOf,
   oneOfRequired,
-  refused,
-  repeated,
   unsupported,
 } from "../checks.ts";
 import { addressErrors, networkErrors } from "../ip-addresses.ts";
@@ -46,8 +46,8 @@ function servicePortErrors(spec: JsonObject): FieldError[] {
     const errors: FieldError[] = [];
     if (name === "") errors.push(...(ports.length > 1 ? [missing(`${field}.name`)] : []));
     else {
-      errors.push(...dns1123Label(name).map((detail) => refused(`${field}.name`, name, detail)));
-      if (names.has(name)) errors.push(repeated(`${field}.name`, name));
+      errors.push(...dns1123Label(name).map((detail) => invalidValue(`${field}.name`, name, detail)));
+      if (names.has(name)) errors.push(duplicateValue(`${field}.name`, name));
       names.add(name);
     }
     return [
@@ -65,7 +65,7 @@ function repeatedNodePorts(ports: readonly JsonObject[]): FieldError[] {
   return ports.flatMap(({ protocol, nodePort }, index) => {
     const isRepeated = seen.has(`${protocol}/${nodePort}`);
     seen.add(`${protocol}/${nodePort}`);
-    return nodePort && isRepeated ? [repeated(`spec.ports[${index}].nodePort`, nodePort)] : [];
+    return nodePort && isRepeated ? [duplicateValue(`spec.ports[${index}].nodePort`, nodePort)] : [];
   });
 }
 
@@ -75,7 +75,7 @@ function repeatedPorts(spec: JsonObject): FieldError[] {
     const [protocol, number] = [textAt(port, "protocol"), numberAt(port, "port") ?? 0];
     const key = `${protocol}/${number}`;
     if (seen.has(key)) {
-      return [repeated(`spec.ports[${index}]`, goObject({ protocol, port: number }, "core.ServicePort"))];
+      return [duplicateValue(`spec.ports[${index}]`, goObject({ protocol, port: number }, "core.ServicePort"))];
     }
     seen.add(key);
     return [];
@@ -99,11 +99,11 @@ function typeErrors(spec: JsonObject): FieldError[] {
     return [
       ...given.map((each) => forbidden(`spec.${each}`, "may not be set for ExternalName services")),
       ...(name === "" ? [missing("spec.externalName")] : []),
-      ...(name === "" ? [] : dns1123Subdomain(name).map((detail) => refused("spec.externalName", name, detail))),
+      ...(name === "" ? [] : dns1123Subdomain(name).map((detail) => invalidValue("spec.externalName", name, detail))),
     ];
   }
   return (type === "NodePort" || type === "LoadBalancer") && isHeadless(spec)
-    ? [refused(field, "None", `may not be set to 'None' for ${type} services`)]
+    ? [invalidValue(field, "None", `may not be set to 'None' for ${type} services`)]
     : [];
 }
 
@@ -112,14 +112,14 @@ const affinityConfig: Check = (config, at) => {
   const field = `${at}.clientIP.timeoutSeconds`;
   if (seconds === undefined) return [missing(field)];
   if (seconds > 0 && seconds <= 86_400) return [];
-  return [refused(field, seconds, "must be greater than 0 and less than 86400")];
+  return [invalidValue(field, seconds, "must be greater than 0 and less than 86400")];
 };
 
 export function addressFieldErrors(spec: JsonObject): FieldError[] {
   if (spec.type === "ExternalName") return [];
   const all = textsAt(spec, "clusterIPs");
   const isOther = textAt(spec, "clusterIP") !== "" && all.length > 0 && all[0] !== spec.clusterIP;
-  const errors = isOther ? [refused("spec.clusterIPs", all, "first value must match `clusterIP`")] : [];
+  const errors = isOther ? [invalidValue("spec.clusterIPs", all, "first value must match `clusterIP`")] : [];
   for (const [index, family] of textsAt(spec, "ipFamilies").entries()) {
     if (!["IPv4", "IPv6"].includes(family))
       errors.push(unsupported(`spec.ipFamilies[${index}]`, family, ["IPv4", "IPv6"]));
@@ -134,11 +134,12 @@ export function addressFieldErrors(spec: JsonObject): FieldError[] {
   if (isHeadless(spec) && Object.keys(objectAt(spec, "selector")).length === 0) return [];
   if (spec.ipFamilyPolicy === "RequireDualStack") {
     errors.push(
-      refused("spec.ipFamilyPolicy", "RequireDualStack", "this cluster is not configured for dual-stack services"),
+      invalidValue("spec.ipFamilyPolicy", "RequireDualStack", "this cluster is not configured for dual-stack services"),
     );
   }
   for (const [index, family] of textsAt(spec, "ipFamilies").entries()) {
-    if (family !== "IPv4") errors.push(refused(`spec.ipFamilies[${index}]`, family, "not configured on this cluster"));
+    if (family !== "IPv4")
+      errors.push(invalidValue(`spec.ipFamilies[${index}]`, family, "not configured on this cluster"));
   }
   return errors;
 }
@@ -153,7 +154,7 @@ function trafficErrors(spec: JsonObject): FieldError[] {
   const check = numberAt(spec, "healthCheckNodePort") ?? 0;
   if (check !== 0 && !(isBalanced && textAt(spec, "externalTrafficPolicy") === "Local")) {
     const detail = "may only be set when `type` is 'LoadBalancer' and `externalTrafficPolicy` is 'Local'";
-    errors.push(refused("spec.healthCheckNodePort", check, detail));
+    errors.push(invalidValue("spec.healthCheckNodePort", check, detail));
   }
   const onlyBalanced = "may only be used when `type` is 'LoadBalancer'";
   const ranges = textsAt(spec, "loadBalancerSourceRanges");
@@ -170,7 +171,9 @@ function trafficErrors(spec: JsonObject): FieldError[] {
   if (isBalanced) errors.push(...namedIfSet("loadBalancerClass", qualifiedName)(spec, "spec"));
   const policy = textAt(spec, "externalTrafficPolicy");
   if (policy !== "" && !isReachable(spec)) {
-    errors.push(refused("spec.externalTrafficPolicy", policy, "may only be set for externally-accessible services"));
+    errors.push(
+      invalidValue("spec.externalTrafficPolicy", policy, "may only be set for externally-accessible services"),
+    );
   } else {
     errors.push(...oneOf("externalTrafficPolicy", ["Cluster", "Local"])(spec, "spec"));
   }
@@ -210,12 +213,12 @@ function serviceChangeErrors(service: KubernetesObject, old: KubernetesObject): 
   const keeps = textAt(spec, "type") !== "ExternalName" && textAt(before, "type") !== "ExternalName";
   const [addresses, oldAddresses] = [textsAt(spec, "clusterIPs"), textsAt(before, "clusterIPs")];
   if (keeps && oldAddresses[0] !== undefined && addresses[0] !== oldAddresses[0]) {
-    errors.push(refused("spec.clusterIPs[0]", addresses, "may not change once set"));
+    errors.push(invalidValue("spec.clusterIPs[0]", addresses, "may not change once set"));
   }
   const [balancer, oldBalancer] = [valueAt(spec, "loadBalancerClass"), valueAt(before, "loadBalancerClass")];
   const isBalanced = textAt(spec, "type") === "LoadBalancer" && textAt(before, "type") === "LoadBalancer";
   if (isBalanced && balancer !== oldBalancer) {
-    errors.push(refused("spec.loadBalancerClass", balancer ?? null, "may not change once set"));
+    errors.push(invalidValue("spec.loadBalancerClass", balancer ?? null, "may not change once set"));
   }
   return [...errors, ...serviceErrors(service)];
 }
@@ -240,14 +243,14 @@ function withoutBalancer(service: KubernetesObject): KubernetesObject {
 export const serviceRules: Readonly<Record<string, KindRules>> = {
   "core.v1.Service": {
     name: dns1123Label,
-    create: withoutBalancer,
-    update: (service) =>
+    prepareForCreate: withoutBalancer,
+    prepareForUpdate: (service) =>
       textAt(service, "spec", "type") === "LoadBalancer"
         ? service
         : (withValueAt(service, ["status", "loadBalancer"], {}) as KubernetesObject),
-    check: serviceErrors,
-    checkUpdate: serviceChangeErrors,
-    checkStatus: balancerStatusErrors,
+    validate: serviceErrors,
+    validateUpdate: serviceChangeErrors,
+    validateStatusUpdate: balancerStatusErrors,
     warnings: ({ spec }) =>
       textsAt(spec, "externalIPs").length === 0
         ? []

@@ -15,14 +15,14 @@ import {
   all,
   below,
   type Check,
+  duplicateValue,
   each,
   forbidden,
   inside,
+  invalidValue,
   missing,
   namedRequired,
   oneOf,
-  refused,
-  repeated,
   required,
   unsupported,
 } from "../checks.ts";
@@ -36,11 +36,14 @@ import { quantityOf } from "./resource-requirements.ts";
 /** Volumes of pods, and the sources that persistent volumes share with them. */
 
 function relativePathErrors(path: string, at: string): FieldError[] {
-  return [...(path.startsWith("/") ? [refused(at, path, "must be a relative path")] : []), ...backstepErrors(path, at)];
+  return [
+    ...(path.startsWith("/") ? [invalidValue(at, path, "must be a relative path")] : []),
+    ...backstepErrors(path, at),
+  ];
 }
 
 function backstepErrors(path: string, at: string): FieldError[] {
-  return path.split("/").includes("..") ? [refused(at, path, "must not contain '..'")] : [];
+  return path.split("/").includes("..") ? [invalidValue(at, path, "must not contain '..'")] : [];
 }
 
 /** Validates the sub path of a mount. */
@@ -48,7 +51,7 @@ export const subPathErrors: (path: string, at: string) => FieldError[] = relativ
 
 function filePathErrors(path: string, at: string): FieldError[] {
   const isReserved = path.startsWith("..") && !path.startsWith("../");
-  return [...relativePathErrors(path, at), ...(isReserved ? [refused(at, path, "must not start with '..'")] : [])];
+  return [...relativePathErrors(path, at), ...(isReserved ? [invalidValue(at, path, "must not start with '..'")] : [])];
 }
 
 const fileMode =
@@ -56,7 +59,7 @@ const fileMode =
   (value, at) => {
     const mode = numberAt(value, name);
     if (mode === undefined || (mode >= 0 && mode <= 0o777)) return [];
-    return [refused(below(at, name), mode, "must be a number between 0 and 0777 (octal), both inclusive")];
+    return [invalidValue(below(at, name), mode, "must be a number between 0 and 0777 (octal), both inclusive")];
   };
 
 const keyToPath: Check = all(
@@ -84,7 +87,7 @@ export const podFieldRef =
     if (version === "") return [missing(`${at}.apiVersion`)];
     if (path === "") return [missing(`${at}.fieldPath`)];
     const refusePath = (why: string): FieldError[] => [
-      refused(`${at}.fieldPath`, path, `error converting fieldPath: ${why}`),
+      invalidValue(`${at}.fieldPath`, path, `error converting fieldPath: ${why}`),
     ];
     if (version !== "v1") return refusePath(`unsupported pod version: ${version}`);
     const [, map, key = ""] = /^(.*?)\['(.*)'\]$/.exec(path) ?? [];
@@ -128,7 +131,7 @@ export const containerFieldRef =
     if (divisor === "" || divisor === "0" || allowed.includes(divisor) || errors.length > 0) return errors;
     const word = name === "cpu" ? "cpu" : (resourceWords[name] ?? "hugepages");
     const detail = `only divisor's values ${name === "cpu" ? "1m and 1" : allowed.join(", ")} are supported with the ${word} resource`;
-    return [refused(`${at}.divisor`, resource, detail)];
+    return [invalidValue(`${at}.divisor`, resource, detail)];
   };
 
 const downwardFile: Check = (file, at) => {
@@ -138,7 +141,7 @@ const downwardFile: Check = (file, at) => {
     ...required("path")(file, at),
     ...filePathErrors(textAt(file, "path"), `${at}.path`),
     ...inside("fieldRef", podFieldRef("file"))(file, at),
-    ...(field !== undefined && resource !== undefined ? [refused(at, "resource", both)] : []),
+    ...(field !== undefined && resource !== undefined ? [invalidValue(at, "resource", both)] : []),
     ...(field === undefined ? inside("resourceFieldRef", containerFieldRef("file"))(file, at) : []),
     ...(field === undefined && resource === undefined
       ? [missing(at, "one of fieldRef and resourceFieldRef is required")]
@@ -153,8 +156,8 @@ const downwardFiles: Check = (value, at) => objectsAt(value, "items").flatMap((f
 export function tokenLifetimeErrors(value: JsonObject, at: string): FieldError[] {
   const seconds = numberAt(value, "expirationSeconds") ?? 0;
   const field = `${at}.expirationSeconds`;
-  if (seconds < 600) return [refused(field, seconds, "may not specify a duration less than 10 minutes")];
-  return seconds > 2 ** 32 ? [refused(field, seconds, "may not specify a duration larger than 2^32 seconds")] : [];
+  if (seconds < 600) return [invalidValue(field, seconds, "may not specify a duration less than 10 minutes")];
+  return seconds > 2 ** 32 ? [invalidValue(field, seconds, "may not specify a duration larger than 2^32 seconds")] : [];
 }
 
 const projection: Check = (source, at) => {
@@ -184,7 +187,7 @@ const projectedPaths: Check = (volume, at) => {
     );
     return [...named, ...others].flatMap(([path, shown]) => {
       if (path === "") return [];
-      if (seen.has(path)) return [refused(at, shown, "conflicting duplicate paths")];
+      if (seen.has(path)) return [invalidValue(at, shown, "conflicting duplicate paths")];
       seen.add(path);
       return [];
     });
@@ -216,7 +219,7 @@ const csiDriver: Check = (value, at) => driverNameErrors(textAt(value, "driver")
 
 const nfs: Check = all(required("server"), required("path"), (value, at) => {
   const path = textAt(value, "path");
-  return path.startsWith("/") ? [] : [refused(`${at}.path`, path, "must be an absolute path")];
+  return path.startsWith("/") ? [] : [invalidValue(`${at}.path`, path, "must be an absolute path")];
 });
 
 export function driverNameErrors(name: string, at: string): FieldError[] {
@@ -225,7 +228,7 @@ export function driverNameErrors(name: string, at: string): FieldError[] {
     ...(name.length > 63
       ? [{ type: "FieldValueTooLong", field: at, detail: "may not be more than 63 bytes" } as const]
       : []),
-    ...caselessSubdomain(name).map((detail) => refused(at, name, detail)),
+    ...caselessSubdomain(name).map((detail) => invalidValue(at, name, detail)),
   ];
 }
 
@@ -318,7 +321,7 @@ export function checkVolumes(spec: JsonObject, at: string): Volumes {
   const errors = objectsAt(spec, "volumes").flatMap((value, index) => {
     const field = `${below(at, "volumes")}[${index}]`;
     const name = textAt(value, "name");
-    const own = [...volume(value, field), ...(usable.has(name) ? [repeated(`${field}.name`, name)] : [])];
+    const own = [...volume(value, field), ...(usable.has(name) ? [duplicateValue(`${field}.name`, name)] : [])];
     if (own.length === 0) usable.set(name, value);
     return own;
   });
@@ -329,7 +332,7 @@ export function checkVolumes(spec: JsonObject, at: string): Volumes {
 export const keySelector: Check = (value, at) => {
   const [name, key] = [textAt(value, "name"), textAt(value, "key")];
   return [
-    ...dns1123Subdomain(name).map((detail) => refused(`${at}.name`, name, detail)),
-    ...(key === "" ? [missing(`${at}.key`)] : configKey(key).map((detail) => refused(`${at}.key`, key, detail))),
+    ...dns1123Subdomain(name).map((detail) => invalidValue(`${at}.name`, name, detail)),
+    ...(key === "" ? [missing(`${at}.key`)] : configKey(key).map((detail) => invalidValue(`${at}.key`, key, detail))),
   ];
 };

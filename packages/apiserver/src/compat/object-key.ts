@@ -1,0 +1,4 @@
+import type { NamespacedName } from "@slipway/objects";
+
+/** @deprecated Use `NamespacedName` from the objects package. */
+export type ObjectKey = NamespacedName;
