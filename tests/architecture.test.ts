@@ -37,6 +37,7 @@ const tiers: Readonly<Record<string, Tier>> = {
   controller: { ours: ["objects"], others: [] },
   core: { ours: ["objects"], others: ["yaml"], peers: ["constructs"], callsNode: true },
   deploy: { ours: ["objects"], others: ["undici"], onlyUnderNode: ["undici"] },
+  kinds: { ours: ["cel", "controller", "core", "deploy", "objects"], others: [] },
   objects: { ours: [], others: ["re2js", "yaml"] },
 };
 

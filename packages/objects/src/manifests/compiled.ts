@@ -34,6 +34,8 @@ export interface Compiled {
   readonly transformer: string;
   /** Where it was made, when that is known. */
   readonly location?: SourceLocation | undefined;
+  /** The objects of the same input that have to be ready before this one is applied, from `addDependency`. */
+  readonly dependsOn?: readonly Compiled[] | undefined;
 }
 
 /** Wraps existing JSON as a Value, without copying it. */

@@ -1,0 +1,67 @@
+import type { GroupVersionKind, JsonObject, KubernetesObject } from "@slipway/objects";
+
+/** A CRD's group needs a dot, so this one extends the prefix of Slipway's annotations. */
+export const kindDefinitionKind: GroupVersionKind = {
+  group: "kinds.slipway",
+  version: "v1alpha1",
+  kind: "KindDefinition",
+};
+
+/** Holds the controller, each kind's ServiceAccount and its revisions. */
+export const kindsNamespace = "slipway-kinds";
+
+/** The version of the stored format: of {@link KindSpec}, of revisions, and of how a bundle is called. */
+export const kindFormat = 1;
+
+/** A kind module as the cluster stores it. It is cluster-scoped and named like its CRD: `webapps.acme.example`. */
+export interface KindDefinition extends KubernetesObject {
+  readonly spec: KindSpec;
+}
+
+export interface KindSpec extends KindCode {
+  readonly format: number;
+  readonly group: string;
+  readonly version: string;
+  readonly kind: string;
+  readonly plural: string;
+  readonly scope: "Namespaced" | "Cluster";
+  /** Structural schemas. `status` has only the author's fields; the controller adds its own. */
+  readonly schema: { readonly spec: JsonObject; readonly status?: JsonObject | undefined };
+  /** As `additionalPrinterColumns` of a CRD. Ready and Age are added. */
+  readonly columns?: readonly JsonObject[] | undefined;
+  /** The resources of the children, as kubectl names them: `deployments.apps`, `services`. */
+  readonly creates: readonly string[];
+  /** The resources that `lookup` may read. */
+  readonly reads?: readonly string[] | undefined;
+  readonly rollout?: RolloutSettings | undefined;
+  /** Description, category and icon. */
+  readonly catalog?: JsonObject | undefined;
+  /** The child Secrets that an instance's users may see. */
+  readonly credentials?: readonly string[] | undefined;
+}
+
+/** What belongs to a revision, and so reaches instances in waves. */
+export interface KindCode extends JsonObject {
+  /** The bundled module: JavaScript, gzipped, in base64. */
+  readonly bundle: string;
+  /** The source map of the author's own files: JSON, gzipped, in base64. */
+  readonly sourceMap?: string | undefined;
+  /** The values of the module's `config` schema, validated and defaulted. */
+  readonly config?: JsonObject | undefined;
+  /** CEL readiness rules for children, each in the form of one entry of `slipway apply --readiness`. */
+  readonly readiness?: readonly JsonObject[] | undefined;
+}
+
+export interface RolloutSettings extends JsonObject {
+  /** The most instances that move at once. @default 50 */
+  readonly maxWave?: number | undefined;
+  /** Namespaces whose instances stay on their revision. @default none */
+  readonly hold?: readonly string[] | undefined;
+  /** The largest fraction of an instance's children that a new revision may prune. @default 0.5 */
+  readonly pruneLimit?: number | undefined;
+}
+
+/** The user that a kind writes as. Its ServiceAccount has the name of the definition. */
+export function kindUser(definitionName: string): string {
+  return `system:serviceaccount:${kindsNamespace}:${definitionName}`;
+}

@@ -1,0 +1,1 @@
+export type { KindDefinition } from "./definition/kind-definition.ts";

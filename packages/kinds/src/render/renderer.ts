@@ -1,0 +1,51 @@
+import type { Compiled, JsonObject, KubernetesObject } from "@slipway/objects";
+import type { KindCode } from "../definition/kind-definition.ts";
+
+/** Runs the render functions of kinds, each render in a fresh state and within limits. */
+export interface Renderer extends AsyncDisposable {
+  /**
+   * Never rejects because of the module or the instance: that is the outcome `failed`.
+   *
+   * @param revision a name that differs whenever `code` does; loaded code is cached under it
+   */
+  render(revision: string, code: KindCode, input: RenderInput): Promise<RenderResult>;
+}
+
+export interface RenderInput {
+  readonly name: string;
+  /** `""` for a cluster-scoped instance. */
+  readonly namespace: string;
+  /** As stored: validated and defaulted by the API server. */
+  readonly spec: JsonObject;
+  /** The values that `secret(key)` has generated before. A key that is missing or empty gets a new value. */
+  readonly secrets: Readonly<Record<string, string>>;
+  /** The live children, for `observed(child)`. They are matched by group, kind, namespace and name. */
+  readonly observed: readonly KubernetesObject[];
+  /** The answers to `lookup` so far. */
+  readonly lookups: readonly (Lookup & { readonly object: KubernetesObject | undefined })[];
+}
+
+export interface Lookup {
+  /** As in `reads`: `configmaps`, `ingressclasses.networking.k8s.io`. */
+  readonly resource: string;
+  readonly name: string;
+  /** Only if the render named one, which only a cluster-scoped instance may. */
+  readonly namespace?: string | undefined;
+}
+
+export type RenderResult =
+  | {
+      readonly outcome: "rendered";
+      /** With `location` and `dependsOn`. A child that names no namespace may be left without one. */
+      readonly children: readonly Compiled[];
+      /** What `render` returned, as JSON and not yet validated. */
+      readonly status: JsonObject;
+      /** The values that `secret(key)` made in this render. They must be saved before any child is written. */
+      readonly generated: Readonly<Record<string, string>>;
+      /** Whether the render called `observed`. If not, a change of a child needs no new render. */
+      readonly observes: boolean;
+    }
+  /** The render asked for an object that `lookups` does not answer. Read it, and render again. */
+  | { readonly outcome: "needs"; readonly lookup: Lookup }
+  /** The message starts with the author's file and line where they are known. Generated values are masked. */
+  | { readonly outcome: "failed"; readonly message: string };
