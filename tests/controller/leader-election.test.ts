@@ -40,3 +40,23 @@ test("a leader that is cut off stops before another starts; one that leaves hand
   await b[Symbol.asyncDispose]();
   expect(await pass(3)).toEqual(["b stops", "a starts"]);
 });
+
+test("a Lease lasts as long as its holder says", async () => {
+  await using cluster = await startTestCluster();
+  const lease = { namespace: "default", name: "work" };
+  const spec = { holderIdentity: "other", leaseDurationSeconds: 137 };
+  await cluster.client.create({ apiVersion: "coordination.k8s.io/v1", kind: "Lease", metadata: lease, spec });
+  let seconds = 0;
+  let startedAt: number | undefined;
+  const start = () => {
+    startedAt = seconds;
+    return { [Symbol.asyncDispose]: async () => {} };
+  };
+  const host = { ...cluster.clock, logError: () => {} };
+  await using _ = runAsLeader(start, { identity: "a", lease, host, client: cluster.client });
+  for (; seconds < 145; seconds++) {
+    await new Promise((resolve) => setTimeout(resolve, 0));
+    cluster.clock.advance(1000);
+  }
+  expect(startedAt).toBeGreaterThanOrEqual(137);
+});

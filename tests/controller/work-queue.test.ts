@@ -50,3 +50,14 @@ test("after a failure a key is tried again, each time after twice as long", asyn
   expect(times).toEqual([0, 5, 15, 35]);
   await queue.stop();
 });
+
+test("namespaces take turns", async () => {
+  const worked: string[] = [];
+  const work = async (key: string): Promise<undefined> => void worked.push(key);
+  const queue = new WorkQueue({ host: createTestClock(new Date()), work, onError: () => {}, workers: 1 });
+  for (const key of ["busy/1", "busy/2", "busy/3", "quiet/1", "other/1", "quiet/2"]) queue.add(key);
+  expect(queue.length).toBe(6);
+  queue.start();
+  await settled();
+  expect(worked).toEqual(["busy/1", "quiet/1", "other/1", "busy/2", "quiet/2", "busy/3"]);
+});

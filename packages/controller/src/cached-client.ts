@@ -9,6 +9,7 @@ import {
   jsonEquals,
   type KubeClient,
   type KubernetesObject,
+  type ObjectSelection,
 } from "@slipway/objects";
 import { followObjects, isKindAbsent, refOf } from "@slipway/objects/cluster";
 import type { ControllerHost } from "./controller-host.ts";
@@ -21,7 +22,11 @@ export interface CachedClientOptions {
   readonly signal: AbortSignal;
   /** The manager recorded in managedFields, such as `kube-controller-manager`. */
   readonly fieldManager: string;
+  /** Limits the cache of a kind to a namespace or to labels. @default all objects */
+  readonly selectionOf?: ((kind: GroupVersionKind) => Selection | undefined) | undefined;
 }
+
+type Selection = Pick<ObjectSelection, "namespace" | "labelSelector">;
 
 /** The content of an Event. */
 export interface EventDetails {
@@ -43,17 +48,19 @@ export class CachedClient {
   readonly host: ControllerHost;
   readonly signal: AbortSignal;
   readonly #fieldManager: string;
+  readonly #selectionOf: CachedClientOptions["selectionOf"];
   readonly #kinds = new Map<string, InformerStore>();
   readonly #watches: Promise<void>[] = [];
   /** Recent Events, keyed by object and content so that repeats can be counted. */
   readonly #events = new Map<string, KubernetesObject>();
   #eventCount = 0;
 
-  constructor({ client, host, signal, fieldManager }: CachedClientOptions) {
+  constructor({ client, host, signal, fieldManager, selectionOf }: CachedClientOptions) {
     this.client = client;
     this.host = host;
     this.signal = signal;
     this.#fieldManager = fieldManager;
+    this.#selectionOf = selectionOf;
   }
 
   objects(kind: GroupVersionKind): InformerStore {
@@ -63,9 +70,10 @@ export class CachedClient {
     const objects = new InformerStore();
     this.#kinds.set(key, objects);
     const onError = (error: unknown): void => {
-      if (!isKindAbsent(error)) this.host.logError(`watch of ${key}`, error);
+      if (objects.failed(error) && !isKindAbsent(error)) this.host.logError(`watch of ${key}`, error);
     };
-    this.#watches.push(followObjects(this.client, kind, objects, { signal: this.signal, onError }));
+    const selection = this.#selectionOf?.(kind);
+    this.#watches.push(followObjects(this.client, kind, objects, { signal: this.signal, onError, selection }));
     return objects;
   }
 

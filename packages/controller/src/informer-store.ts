@@ -21,6 +21,34 @@ export class InformerStore implements ObjectFollower {
     this.#tellComplete = resolve;
   });
 
+  #failure: string | undefined;
+  #isComplete = false;
+  readonly #stateListeners: (() => void)[] = [];
+
+  /** Whether the initial list is in the cache. */
+  get isComplete(): boolean {
+    return this.#isComplete;
+  }
+
+  /** Why the watch does not work, until it works again. */
+  get failure(): string | undefined {
+    return this.#failure;
+  }
+
+  /** Calls `listener` when {@link isComplete} or {@link failure} changes. */
+  onStateChange(listener: () => void): void {
+    this.#stateListeners.push(listener);
+  }
+
+  /** Notes that the watch has failed. Returns `false` if it has failed in the same way since it last worked. */
+  failed(error: unknown): boolean {
+    const message = error instanceof Error ? error.message : String(error);
+    if (message === this.#failure) return false;
+    this.#failure = message;
+    for (const listener of this.#stateListeners) listener();
+    return true;
+  }
+
   get(namespace: string, name: string): KubernetesObject | undefined {
     return this.#objects.get(namespace)?.get(name);
   }
@@ -75,7 +103,11 @@ export class InformerStore implements ObjectFollower {
   }
 
   complete(): void {
+    if (this.#isComplete && this.#failure === undefined) return;
+    this.#isComplete = true;
+    this.#failure = undefined;
     this.#tellComplete();
+    for (const listener of this.#stateListeners) listener();
   }
 
   #tell(object: KubernetesObject): void {

@@ -107,9 +107,12 @@ class Candidate implements AsyncDisposable {
     return client.update({ ...present, spec: { ...spec, leaseTransitions } }, how);
   }
 
-  #hasExpired({ metadata: { resourceVersion: version = "" } }: KubernetesObject): boolean {
+  /** The holder says how long its Lease lasts. */
+  #hasExpired(lease: KubernetesObject): boolean {
+    const { resourceVersion: version = "" } = lease.metadata;
+    const durationMs = (numberAt(lease, "spec", "leaseDurationSeconds") ?? timing.leaseMs / 1000) * 1000;
     const atMs = this.#options.host.now().getTime();
     if (version !== this.#observed.version) this.#observed = { version, atMs };
-    return atMs - this.#observed.atMs >= timing.leaseMs;
+    return atMs - this.#observed.atMs >= durationMs;
   }
 }

@@ -23,13 +23,15 @@ const lastRetryMs = 60_000;
 
 /**
  * A queue of keys to process. Only one worker handles a key at a time, and a key that is added in the meantime is
- * processed again. Failures are retried with exponential backoff.
+ * processed again. Failures are retried with exponential backoff. Namespaces, the part of a key before its first slash,
+ * take turns, so that a burst in one does not delay the others.
  *
  * @see Kubernetes, client-go's util/workqueue
  */
 export class WorkQueue {
   readonly #options: WorkQueueOptions;
-  readonly #waiting = new Set<string>();
+  /** By namespace, in the order of their turns. */
+  readonly #waiting = new Map<string, Set<string>>();
   readonly #working = new Map<string, Promise<void>>();
   readonly #failures = new Map<string, number>();
   readonly #timers = new Map<string, () => void>();
@@ -40,8 +42,14 @@ export class WorkQueue {
   }
 
   add(key: string): void {
-    this.#waiting.add(key);
+    const namespace = key.slice(0, key.indexOf("/") + 1);
+    this.#waiting.set(namespace, (this.#waiting.get(namespace) ?? new Set<string>()).add(key));
     this.#next();
+  }
+
+  /** The number of keys that wait for a worker. */
+  get length(): number {
+    return [...this.#waiting.values()].reduce((sum, keys) => sum + keys.size, 0);
   }
 
   /** Replaces an earlier `addAfter` of the same key. */
@@ -70,11 +78,17 @@ export class WorkQueue {
 
   #next(): void {
     const { workers = 4 } = this.#options;
-    for (const key of this.#waiting) {
+    // A namespace that has had its turn moves to the end, where this loop meets it again.
+    for (const [namespace, keys] of this.#waiting) {
       if (!this.#isRunning || this.#working.size >= workers) return;
-      if (this.#working.has(key)) continue;
-      this.#waiting.delete(key);
-      this.#working.set(key, this.#work(key));
+      for (const key of keys) {
+        if (this.#working.has(key)) continue;
+        keys.delete(key);
+        this.#waiting.delete(namespace);
+        if (keys.size > 0) this.#waiting.set(namespace, keys);
+        this.#working.set(key, this.#work(key));
+        break;
+      }
     }
   }
 
