@@ -1,85 +1,183 @@
-import { type ChildProcess, spawn, spawnSync } from "node:child_process";
-import { readFileSync } from "node:fs";
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
-import { join, resolve } from "node:path";
-import { afterAll, beforeAll, expect, test, vi } from "vitest";
+import { existsSync, readFileSync } from "node:fs";
+import { cp, readdir, writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
+import { HttpsClient } from "../support/control-plane-process.ts";
+import { repository, User } from "./user.ts";
 
-const repository = resolve(import.meta.dirname, "../..");
-const readme = readFileSync(join(repository, "README.md"), "utf8");
+vi.setConfig({ testTimeout: 1_200_000 });
 
-/** The commands of the README, and what it says that the last of them prints. */
-const blocks = [...readme.matchAll(/^```bash\n(.*?)^```$(?:\n\n```text\n(.*?)^```$)?/gms)].map(
-  ([, text = "", printed = ""]) => ({ text, printed }),
-);
+const read = (...path: string[]): string => readFileSync(join(...path), "utf8");
+const root = JSON.parse(read(repository, "package.json"));
+const isLong = process.env.SLIPWAY_LONG !== undefined;
+const devIsReady = /kubectl get/;
 
-let home: string;
-let controlPlane: ChildProcess | undefined;
+let user: User;
+let gitUrl: string;
+let tarball: string;
 beforeAll(async () => {
-  home = await mkdtemp(join(tmpdir(), "slipway-install-"));
+  user = await User.create();
+  gitUrl = `git+file://${user.clone}`;
+  tarball = join(user.home, `slipway-${root.version}.tgz`);
 });
-afterAll(async () => {
-  const group = -(controlPlane?.pid ?? 0);
-  if (group !== 0) {
-    process.kill(group, "SIGTERM");
-    // Until its last process has ended it writes to the folder.
-    await vi.waitFor(() => expect(() => process.kill(group, 0)).toThrow("ESRCH"), { timeout: 60_000 });
-  }
-  await rm(home, { recursive: true, force: true });
-});
+afterAll(() => user.remove());
 
-const stays = "npx slipway dev\n";
-
-/** What stays is left running, on a port that is free. */
-async function startControlPlane(cwd: string, env: NodeJS.ProcessEnv): Promise<void> {
-  const child = spawn("sh", ["-c", `${stays.trim()} --port 0`], {
-    cwd,
-    env,
-    stdio: ["ignore", "pipe", "inherit"],
-    detached: true,
-  });
-  controlPlane = child;
-  let output = "";
-  for await (const chunk of child.stdout) {
-    output += chunk;
-    if (output.includes("kubectl get")) return;
-  }
-  throw new Error(`ended: ${output}`);
+/** The README's commands leave the tarball there, unless a test runs alone. */
+async function ensurePacked(): Promise<void> {
+  if (!existsSync(tarball)) await user.run("npm pack --silent --pack-destination ~", user.clone);
 }
 
-test("the commands of the README lead from an empty folder to a program that runs, without a registry", {
-  timeout: 900_000,
-}, async () => {
-  const env = {
-    ...process.env,
-    HOME: home,
-    npm_config_registry: "http://127.0.0.1:9",
-    npm_config_fetch_retries: "0",
-    npm_config_cache: join(home, "cache"),
-  };
+const sourceIn = (project: string): string => JSON.parse(read(project, "package.json")).dependencies.slipway;
+
+/** Takes a project from `init` through its installation, type check and test, and then `dev`, `apply` and `delete`. */
+async function useProject(project: string, manager: string, slipway: string): Promise<void> {
+  await user.run(`${manager} install && ${manager} run typecheck && ${manager} test`, project);
+  await user.start(`${slipway} dev --port 0`, project, devIsReady);
+  const run = (args: string) => user.run(`KUBECONFIG=.slipway/kubeconfig ${slipway} ${args}`, project);
+  const client = await HttpsClient.fromKubeconfig(join(project, ".slipway/kubeconfig"));
+  const getDeployment = () => client.send("GET", "/apis/apps/v1/namespaces/shop/deployments/web");
+  await run("apply main.ts --yes");
+  expect((await getDeployment()).body.status.readyReplicas).toBe(2);
+  await run("delete main.ts --yes");
+  expect((await getDeployment()).status).toBe(404);
+  client.close();
+}
+
+test("the commands of the README lead from an empty folder to a program that runs", async () => {
+  const blocks = [...read(repository, "README.md").matchAll(/^```bash\n(.*?)^```$(?:\n\n```text\n(.*?)^```$)?/gms)];
+  const stays = "npx slipway dev\n";
   expect(blocks.length).toBe(4);
-  let cwd = repository;
-  for (const { text, printed } of blocks) {
-    const script = `${text.replace(stays, "")}\npwd > ~/cwd`;
-    const { stdout, stderr } = spawnSync("sh", ["-c", script], { cwd, env, encoding: "utf8" });
-    expect(stdout + stderr).toContain(printed);
-    cwd = readFileSync(join(home, "cwd"), "utf8").trim();
-    if (text.endsWith(stays)) await startControlPlane(cwd, env);
+  let cwd = user.clone;
+  for (const [, text = "", printed = ""] of blocks) {
+    const { code, output } = await user.attempt(`${text.replace(stays, "")}\npwd > ~/cwd`, cwd);
+    expect(code !== 0, output).toBe(printed.startsWith("error:"));
+    expect(output).toContain(printed);
+    cwd = read(user.home, "cwd").trim();
+    if (text.endsWith(stays)) await user.start(`${stays.trim()} --port 0`, cwd, devIsReady);
   }
-  const { status, stdout } = spawnSync(process.execPath, ["--test"], { cwd, env, encoding: "utf8" });
-  expect({ status, stdout }).toMatchObject({ status: 0 });
+  await user.run("npm run typecheck && npm test", cwd);
+  expect(await user.run("KUBECONFIG=.slipway/kubeconfig npx slipway delete main.ts --yes", cwd)).toContain("3 deleted");
 });
 
-test("the Dockerfile installs the same packages, and an ordinary user can run the server", { timeout: 900_000 }, () => {
-  const target = join(home, "image");
-  const dockerfile = readFileSync(join(repository, "Dockerfile"), "utf8");
-  const inHere = (text: string): string =>
-    text.replaceAll("/packages", join(home, "slipway-packages")).replaceAll("/slipway/", `${target}/`);
-  const install = [...dockerfile.matchAll(/^RUN (.*)$/gm)].at(-1)?.[1] ?? "";
-  const env = { ...process.env, HOME: home, npm_config_cache: join(home, "cache") };
-  const script = `mkdir ${target} && cd ${target} && ${inHere(install)}`;
-  expect(spawnSync("sh", ["-ec", script], { env, encoding: "utf8" })).toMatchObject({ status: 0 });
-  const [, command = "", ...args] = JSON.parse(/^ENTRYPOINT (.*)$/m.exec(dockerfile)?.[1] ?? "[]");
-  const ran = spawnSync(process.execPath, [inHere(command), ...args, "--help"], { encoding: "utf8" });
-  expect(ran.stdout).toContain("aggregated API server");
+test("npm installs it from git", async () => {
+  const project = await user.folder("npm-git");
+  await user.run(`npm init -y && npm install ${gitUrl} && npx slipway init && npx slipway init other`, project);
+  expect(sourceIn(join(project, "other"))).toBe(sourceIn(project));
+  await useProject(project, "npm", "npx slipway");
+});
+
+describe("the tarball", () => {
+  let project: string;
+  beforeAll(async () => {
+    await ensurePacked();
+    await user.run("npm run --silent pack -- ~/separate", repository);
+    project = await user.folder("mixed");
+    await writeFile(join(project, "package.json"), '{ "type": "module" }');
+    const separate = "~/separate/slipway-core-* ~/separate/slipway-objects-* ~/separate/slipway-deploy-*";
+    const plus = JSON.parse(read(repository, "tests/package.json")).devDependencies["cdk8s-plus-33"];
+    const others = `cdk8s-plus-33@${plus} @types/node@${root.devDependencies["@types/node"]}`;
+    await user.run(`npm install ${tarball} ${separate} cdk8s@file:$(ls ~/separate/slipway-cdk8s-*) ${others}`, project);
+  }, 900_000);
+
+  test("holds no binaries, sources or tests, and every tarball has its papers", async () => {
+    const list = async (file: string) => (await user.run(`tar -tzf ${file}`, user.home)).trim().split("\n");
+    expect((await list(tarball)).filter((file) => /\.node$|node_modules|\/src\/|\.test\.|\.map$/.test(file))).toEqual(
+      [],
+    );
+    const separate = (await readdir(join(user.home, "separate"))).filter((name) => name.startsWith("slipway-"));
+    for (const file of [tarball, ...separate.map((name) => join("separate", name))])
+      expect(await list(file), file).toEqual(expect.arrayContaining(["package/LICENSE", "package/NOTICE"]));
+  });
+
+  test("has entries that load and have types, with no other package of ours installed", async () => {
+    const alone = await user.folder("alone");
+    await user.run(`npm init -y && npm install ${tarball} @types/node@${root.devDependencies["@types/node"]}`, alone);
+    const entries = Object.keys(root.exports).filter((subpath) => subpath !== "./package.json");
+    const imports = entries.map((subpath, index) => `export * as entry${index} from "slipway${subpath.slice(1)}";\n`);
+    for (const file of ["all.mts", "load.mjs"]) await writeFile(join(alone, file), imports.join(""));
+    await user.run("node load.mjs", alone);
+    for (const module of ["node16", "nodenext", "preserve"]) await typeCheck(`--module ${module} all.mts`, alone);
+  });
+
+  test("mixes with the separate packages, the drop-in and cdk8s-plus, on one constructs", async () => {
+    await cp(join(import.meta.dirname, "mixed-program.ts"), join(project, "main.ts"));
+    await typeCheck("--module nodenext --skipLibCheck main.ts", project);
+    expect(await user.run("npx slipway synth main.ts --stdout", project)).toContain("mixed: 6 applied, 6 found");
+    expect((await user.run("find node_modules -type d -name constructs", project)).trim()).toBe(
+      "node_modules/constructs",
+    );
+  });
+});
+
+function typeCheck(args: string, cwd: string): Promise<string> {
+  const tsc = join(repository, "node_modules/typescript/bin/tsc");
+  return user.run(
+    `node ${tsc} --noEmit --strict --target es2023 --lib es2023,esnext.disposable --types node ${args}`,
+    cwd,
+  );
+}
+
+test("the commands of the Dockerfile build an image whose server starts", async () => {
+  const image = await user.folder("image");
+  const inImage = (text: string): string => text.replace(/(?<=^|[\s"])\/(?=src|packages|slipway)/g, `${image}/`);
+  const dockerfile = read(repository, "Dockerfile");
+  let cwd = image;
+  // The stages share one folder here, so nothing has to be copied between them.
+  for (const [, instruction, text = ""] of dockerfile.matchAll(/^(WORKDIR|COPY|RUN) (?!--from)(.*)$/gm)) {
+    if (instruction === "WORKDIR") cwd = await user.folder(join("image", text));
+    else await user.run(instruction === "RUN" ? inImage(text) : `git -C ${user.clone} archive HEAD | tar -x`, cwd);
+  }
+  await user.run("rm -r src packages", image);
+  const [node, bin, ...args] = JSON.parse(inImage(/^ENTRYPOINT (.*)$/m.exec(dockerfile)?.[1] ?? ""));
+  await user.start(`${node} ${bin} dev --port 0`, image, devIsReady);
+  const flags = "--kubeconfig .slipway/kubeconfig --bind-address 127.0.0.1 --secure-port 0 --cert-dir certificates";
+  const command = `${node} ${bin} ${args.join(" ")} ${flags} --authentication-skip-lookup`;
+  const [url] = await user.start(command, image, /https:\/\/127\.0\.0\.1:\d+(?=\D)/);
+  const client = await HttpsClient.fromKubeconfig(join(image, ".slipway/kubeconfig"), url);
+  await expect.poll(async () => (await client.send("GET", "/readyz")).status, { timeout: 60_000 }).toBe(200);
+  client.close();
+});
+
+describe.runIf(isLong)("the other routes", () => {
+  beforeAll(async () => {
+    await user.run("npm install --prefix ~/tools --ignore-scripts pnpm@12.30.1", user.home);
+    const pnpm = join(await user.folder("bin"), "pnpm");
+    const script = '#!/bin/sh\nexec node ~/tools/node_modules/pnpm/bin/pnpm.mjs "$@"\n';
+    await writeFile(pnpm, script, { mode: 0o755 });
+  }, 900_000);
+
+  async function argumentsFor(manager: string, source: string): Promise<string> {
+    if (source === "git") return manager === "pnpm" ? `--allow-build=slipway@${gitUrl} ${gitUrl}` : gitUrl;
+    await ensurePacked();
+    return tarball;
+  }
+
+  test.for(["tarball", "git"])("pnpm installs it from %s", async (source) => {
+    const project = await user.folder(`pnpm-${source}`);
+    await writeFile(join(project, "package.json"), "{}");
+    await user.run(`pnpm add ${await argumentsFor("pnpm", source)} && pnpm exec slipway init`, project);
+    await user.run("pnpm install --no-frozen-lockfile", project); // where CI is set, pnpm would refuse what init added
+    await useProject(project, "pnpm", "pnpm exec slipway");
+  });
+
+  test.for([
+    { manager: "npm", source: "tarball", written: /^file:slipway-[\d.]+tgz$/ },
+    { manager: "npm", source: "git", written: /^git\+file:.*\/clone#[0-9a-f]{40}$/ },
+    { manager: "pnpm", source: "tarball", written: /^file:\/.*\/slipway-[\d.]+tgz$/ },
+    { manager: "pnpm", source: "git", written: /^git\+file:.*\/clone/ },
+  ])("$manager installs it globally from $source", async ({ manager, source, written }) => {
+    const prefix = await user.folder(`global-${manager}-${source}`);
+    const install =
+      manager === "npm"
+        ? `npm install --global --prefix ${prefix}`
+        : `PNPM_HOME=${prefix} PATH=${prefix}/bin:$PATH pnpm add --global`;
+    await user.run(`${install} ${await argumentsFor(manager, source)}`, user.home);
+    const slipway = join(prefix, "bin/slipway");
+    const project = await user.folder(`shop-${manager}-${source}`);
+    expect(await user.run(`${slipway} init && ${slipway} synth main.ts --stdout`, project)).toContain(
+      "kind: Deployment",
+    );
+    expect(sourceIn(project)).toMatch(written);
+    await useProject(project, "npm", slipway);
+  });
 });

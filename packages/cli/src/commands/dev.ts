@@ -174,7 +174,8 @@ ${firstSteps(surroundings)
 
 /** Only what works as it stands. */
 function firstSteps({ hasExample, cwd }: Surroundings): string[] {
-  const program = existsSync(join(cwd, "main.ts")) ? ["npx slipway apply main.ts"] : [];
+  const command = existsSync(join(cwd, "node_modules/.bin/slipway")) ? "npx slipway" : "slipway";
+  const program = existsSync(join(cwd, "main.ts")) ? [`${command} apply main.ts`] : [];
   if (!hasExample) return [...program, "kubectl create deployment web --image nginx", "kubectl get deployments,pods"];
   const inRepository = "examples/platform/postgres.yaml";
   const application = existsSync(join(cwd, inRepository))

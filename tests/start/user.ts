@@ -1,0 +1,97 @@
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { existsSync } from "node:fs";
+import { cp, mkdir, mkdtemp, realpath, rm } from "node:fs/promises";
+import { homedir, tmpdir } from "node:os";
+import { delimiter, join, resolve } from "node:path";
+import { text } from "node:stream/consumers";
+import { expect, onTestFinished, vi } from "vitest";
+
+export const repository = resolve(import.meta.dirname, "../..");
+
+/** Somebody with an empty home folder and a clone of the working tree. Their global packages go below that folder. */
+export class User {
+  readonly home: string;
+  readonly clone: string;
+
+  private constructor(home: string) {
+    this.home = home;
+    this.clone = join(home, "clone");
+  }
+
+  static async create(): Promise<User> {
+    const user = new User(await realpath(await mkdtemp(join(tmpdir(), "slipway-install-"))));
+    const listed = await user.run("git ls-files -z --cached --others --exclude-standard", repository);
+    const files = listed.split("\0").filter((file) => file !== "" && existsSync(join(repository, file)));
+    for (const file of files)
+      await cp(join(repository, file), join(user.clone, file), { recursive: true, verbatimSymlinks: true });
+    const commit = "git -c user.name=test -c user.email=test@example.com commit -qm test";
+    await user.run(`git init -q && git add -A && ${commit}`, user.clone);
+    return user;
+  }
+
+  /** Creates a folder in the home folder. */
+  async folder(name: string): Promise<string> {
+    await mkdir(join(this.home, name), { recursive: true });
+    return join(this.home, name);
+  }
+
+  /** Runs shell commands until one fails, and returns what they printed. */
+  async attempt(script: string, cwd: string): Promise<{ readonly code: number | null; readonly output: string }> {
+    const child = this.#spawn(script, cwd);
+    const [output, [code]] = await Promise.all([text(child.stdout), once(child, "close")]);
+    return { code, output };
+  }
+
+  /** As {@link attempt}, for commands that must succeed. */
+  async run(script: string, cwd: string): Promise<string> {
+    const { code, output } = await this.attempt(script, cwd);
+    expect(code, `${script}\n${output}`).toBe(0);
+    return output;
+  }
+
+  /** Starts a server, which runs until the test ends. Resolves to the match once its output matches `ready`. */
+  start(script: string, cwd: string, ready: RegExp): Promise<RegExpExecArray> {
+    const child = this.#spawn(script, cwd, true);
+    onTestFinished(async () => {
+      if (child.pid === undefined || child.exitCode !== null) return;
+      const group = -child.pid;
+      process.kill(group, "SIGTERM");
+      // Until its last process has ended it writes to the folder.
+      await vi.waitFor(() => expect(() => process.kill(group, 0)).toThrow("ESRCH"), { timeout: 60_000 });
+    });
+    let output = "";
+    return new Promise((done, reject) => {
+      child.stdout.setEncoding("utf8").on("data", (chunk: string) => {
+        output += chunk;
+        const match = ready.exec(output);
+        if (match !== null) done(match);
+      });
+      child.once("close", () => reject(new Error(`${script} has ended:\n${output}`)));
+    });
+  }
+
+  remove(): Promise<void> {
+    return rm(this.home, { recursive: true, force: true });
+  }
+
+  #spawn(script: string, cwd: string, detached = false) {
+    // Of what npm and the test runner set, only the way to the registry and its cache are kept.
+    const inherited = Object.entries(process.env).filter(
+      ([name]) => !/^(?:npm_(?!config_registry)|VITEST|NODE_OPTIONS|NODE_ENV|INIT_CWD|KUBECONFIG|XDG_)/.test(name),
+    );
+    const paths = (process.env.PATH ?? "").split(delimiter).filter((path) => !path.includes("node_modules"));
+    const env = {
+      ...Object.fromEntries(inherited),
+      HOME: this.home,
+      PATH: [join(this.home, "bin"), ...paths].join(delimiter),
+      NO_COLOR: "1",
+      npm_config_userconfig: process.env.npm_config_userconfig ?? join(homedir(), ".npmrc"),
+      npm_config_cache: process.env.npm_config_cache ?? join(homedir(), ".npm"),
+      npm_config_prefer_offline: "true",
+      npm_config_prefix: join(this.home, "global"),
+      npm_config_yes: "false", // npx must not fetch a command that is missing
+    };
+    return spawn("sh", ["-ec", `exec 2>&1\n${script}`], { cwd, env, detached, stdio: ["ignore", "pipe", "inherit"] });
+  }
+}
