@@ -1,16 +1,31 @@
 import { type Compiled, createValue, type JsonValue, parseApiVersion, sort } from "@slipway/objects/compose";
 import { hooksOf } from "./helm-hooks.ts";
+import { objectDependencies } from "./object-dependencies.ts";
 import { locationOf } from "./origin.ts";
 import type { SynthDocument } from "./render.ts";
 import { transformerOf } from "./transformer.ts";
 import { findChart } from "./tree.ts";
 
-/** Returns `documents` with their origins in apply order, stably sorted by weight. Helm hooks are omitted. */
+type Mutable<Type> = { -readonly [Name in keyof Type]: Type[Name] };
+
+/** Returns `documents` with their origins in apply order, stably sorted by weight. Helm hooks are set aside. */
 export function compileDocuments(documents: readonly SynthDocument[], instance: string): Compiled[] {
-  const objects = documents.filter(({ value }) => value !== undefined && hooksOf(value).length === 0);
-  const compiled = objects.map((document) => ({ document, compiled: compileDocument(document, instance) }));
-  sort(compiled, ({ document }) => kindOf(document.value), "ascending");
-  return compiled.map((each) => each.compiled);
+  const objects: { readonly document: SynthDocument; readonly compiled: Mutable<Compiled> }[] = [];
+  const hooks: Compiled[] = [];
+  for (const document of documents) {
+    if (document.value === undefined) continue;
+    const compiled = compileDocument(document, instance);
+    if (hooksOf(document.value).length === 0) objects.push({ document, compiled });
+    else hooks.push(compiled);
+  }
+  const dependenciesOf = objectDependencies(objects.map(({ document, compiled }) => [document.construct, compiled]));
+  for (const { document, compiled } of objects) {
+    const dependsOn = dependenciesOf(document.construct);
+    if (dependsOn.length > 0) compiled.dependsOn = dependsOn;
+    if (hooks.length > 0) compiled.hooks = hooks;
+  }
+  sort(objects, ({ document }) => kindOf(document.value), "ascending");
+  return objects.map(({ compiled }) => compiled);
 }
 
 function compileDocument({ value, construct }: SynthDocument, instance: string): Compiled {

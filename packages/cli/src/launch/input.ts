@@ -1,18 +1,10 @@
 import { readdir, readFile, stat } from "node:fs/promises";
 import { basename, dirname, join, relative, resolve } from "node:path";
-import {
-  byCodeUnit,
-  type Compiled,
-  createValue,
-  isJsonObject,
-  type JsonObject,
-  parseJson,
-  SlipwayError,
-  type SourceLocation,
-} from "@slipway/objects";
+import { byCodeUnit, type Compiled, SlipwayError } from "@slipway/objects";
 import { compileManifests } from "@slipway/objects/yaml";
 import type { CliHost } from "../host.ts";
 import { defaultProgram } from "../program/default-program.ts";
+import { parseCompiledLines } from "../synth/compiled-lines.ts";
 
 interface InputOptions {
   readonly isRecursive?: boolean | undefined;
@@ -117,25 +109,10 @@ async function runProgram(path: string, allow: readonly string[], host: CliHost)
   ]);
   if (exitCode !== 0)
     throw new SlipwayError(`${path}: synthesis failed, so the cluster was not changed`, { code: "READ_FAILED" });
-  return stdout
-    .split("\n")
-    .filter((line) => line !== "")
-    .map((line) => readCompiled(parseJson(line), host.cwd));
-}
-
-function readCompiled(value: unknown, cwd: string): Compiled {
-  const { object, instance, component, transformer, location } = value as {
-    readonly object: JsonObject;
-    readonly instance: string;
-    readonly component: string;
-    readonly transformer: string;
-    readonly location?: SourceLocation; // as `synth` has written it
-  };
-  if (!isJsonObject(object)) throw new TypeError("slipway synth wrote something else than an object");
-  const made = { value: createValue(object), instance, component, transformer };
-  if (location === undefined) return made;
-  const file = relative(cwd, location.file);
-  return { ...made, location: { file: file.startsWith("..") ? location.file : file, line: location.line } };
+  return parseCompiledLines(stdout, (file) => {
+    const inside = relative(host.cwd, file);
+    return inside.startsWith("..") ? file : inside;
+  });
 }
 
 function usage(message: string): SlipwayError {

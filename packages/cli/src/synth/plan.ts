@@ -1,4 +1,5 @@
-import { type Compiled, createYamlFormatter, formatJson, type JsonValue, newResource, sort } from "@slipway/objects";
+import { type Compiled, createYamlFormatter, type JsonValue, newResource, sort } from "@slipway/objects";
+import { formatCompiledLines } from "./compiled-lines.ts";
 import { formatList } from "./json-text.ts";
 import type { OutputFile, Synthesis } from "./synthesis.ts";
 
@@ -33,11 +34,7 @@ export function planFiles(syntheses: readonly Synthesis[], { format, order }: Pl
 
 /** Concatenates all output, skipping files without objects. */
 export function planStream(syntheses: readonly Synthesis[], { format, order }: PlanOptions): string {
-  if (format === "compiled")
-    return syntheses
-      .flatMap((synthesis) => synthesis.compile())
-      .map(formatCompiled)
-      .join("");
+  if (format === "compiled") return formatCompiledLines(syntheses.flatMap((synthesis) => synthesis.compile()));
   const files = order === "apply" ? inApplyOrder(syntheses) : syntheses.flatMap((synthesis) => synthesis.files);
   const ofObjects = files.filter(({ documents }) => documents !== undefined);
   if (format === "json")
@@ -46,11 +43,6 @@ export function planStream(syntheses: readonly Synthesis[], { format, order }: P
     .map((file) => file.text())
     .filter((text) => text !== "")
     .join("---\n");
-}
-
-function formatCompiled({ value, instance, component, transformer, location }: Compiled): string {
-  const made = location === undefined ? {} : { location: { ...location } };
-  return `${formatJson({ object: value.toJSON(), instance, component, transformer, ...made })}\n`;
 }
 
 function inApplyOrder(syntheses: readonly Synthesis[]): Omit<OutputFile, "originOf">[] {

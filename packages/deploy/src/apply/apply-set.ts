@@ -1,19 +1,19 @@
 import type { Compiled, KubernetesObject, ObjectKey, Stage } from "@slipway/objects";
-import { fingerprintOf } from "../inventory/fingerprint.ts";
-import { type RecordEntry, recordedUid } from "../inventory/record.ts";
+import { entryOf } from "../inventory/entry.ts";
+import type { RecordEntry } from "../inventory/record.ts";
 import type { StoredRecord } from "../inventory/record-store.ts";
 import { type DefinedVersion, definedVersions, findVersion } from "../live/definitions.ts";
 import { workAlong } from "../live/timing.ts";
 import { explain } from "../live/verdict.ts";
 import { type Change, isWrite } from "../model/change.ts";
 import { formatOrigin, isDefinition, isNamespace } from "../model/target.ts";
+import { nameWebhookBackend } from "../model/webhook-backends.ts";
 import { changesOf, isEmptyPlan, maskPlan, obstaclesOf, planRun, type RunPlan } from "../plan/plan.ts";
 import { applyChange } from "./apply-change.ts";
 import { forgetRelease } from "./forget-release.ts";
 import { removeObjects } from "./remove-objects.ts";
 import type { Run } from "./run.ts";
 import { type Awaited, waitUntilReady } from "./wait.ts";
-import { nameWebhookBackend } from "./webhook-backends.ts";
 
 /** In milliseconds. */
 const intervals = {
@@ -77,9 +77,7 @@ class Rollout {
     this.#run = run;
     this.#hasWork = !isEmptyPlan(plan);
     this.#stored = plan.stored;
-    this.#redefined = changesOf(plan).flatMap((change) =>
-      "differences" in change ? definedVersions(change.body) : [],
-    );
+    this.#redefined = changesOf(plan).flatMap((change) => ("body" in change ? definedVersions(change.body) : []));
     this.#entries = new Map(plan.stored.record);
     // Everything that the run may touch is recorded first, so that the next run finds it if this one is killed.
     for (const { target } of changesOf(plan).filter(isWrite)) {
@@ -166,11 +164,10 @@ class Rollout {
     const { target } = change;
     const { uid, generation } = live.metadata;
     this.#unconfirmed.set(target.key, { target, uid, generation, isFresh: isWrite(change) });
-    if (change.action === "unchanged" && change.isProven === true) return;
-    // If fields were left to other managers, a run with another conflict policy could still change the object.
-    const isPartial = "left" in change && (change.left ?? []).length > 0;
-    const fingerprint = isPartial ? undefined : await fingerprintOf(target.body, live, this.#run.context.manager);
-    this.#entries.set(target.key, { ref: target.ref, uid: recordedUid(live), generation, fingerprint });
+    this.#entries.set(
+      target.key,
+      await entryOf(change, live, this.#entries.get(target.key), this.#run.context.manager),
+    );
   }
 
   async #awaitDefinitions(definitions: readonly Change[]): Promise<void> {

@@ -1,8 +1,7 @@
-import { builtInScope, formatObjectKey, type ObjectKey, type ObjectRef, weightOf } from "@slipway/objects";
+import { builtInScope, formatObjectKey, type ObjectKey, type ObjectRef } from "@slipway/objects";
 import { mapBounded } from "../live/timing.ts";
 import { explain } from "../live/verdict.ts";
 import type { Removal } from "../model/change.ts";
-import { groupBy } from "../model/group-by.ts";
 import { forgetPatch } from "../model/take-over.ts";
 import { createTarget, type Target } from "../model/target.ts";
 import { orderDeletions } from "../plan/order.ts";
@@ -11,8 +10,8 @@ import type { RunContext } from "./run-context.ts";
 import { waitUntilGone } from "./wait-until-gone.ts";
 
 /**
- * Deletes objects in the reverse order of applying. Each rank starts when the previous one is gone. If an object cannot be
- * deleted, the later ranks stay, because they may include the controller that has to finalize it.
+ * Deletes objects, users before what they use. Each wave starts when the previous one is gone. If an object cannot be
+ * deleted, the later waves stay, because they may include the controller that has to finalize it.
  *
  * @returns the objects that are no longer members of the set
  */
@@ -42,10 +41,12 @@ export async function removeObjects(
     if (removal.live !== undefined) await patchLive(removal.ref, (live) => forgetPatch(live, manager), context);
     remove(removal.ref, "forgotten");
   });
-  const deletions = removals.flatMap((removal) => (removal.action === "delete" ? [createTarget(removal.live)] : []));
-  for (const rank of orderDeletions(deletions).flatMap(splitIntoRanks)) {
+  const deletions = removals.flatMap((removal) =>
+    removal.action === "delete" ? [{ ...createTarget(removal.live), dependsOn: removal.dependsOn }] : [],
+  );
+  for (const wave of orderDeletions(deletions)) {
     const held: Target[] = [];
-    await forEach(rank, async (target) => {
+    await forEach(wave, async (target) => {
       const state = await deleteObject(client, target.ref, target.body.metadata.uid, "Background", signal);
       // Aggregated servers may report success while the object is still being finalized.
       if (state === "held" || builtInScope(target.ref) === undefined) held.push(target);
@@ -55,25 +56,7 @@ export async function removeObjects(
       await waitUntilGone(ref, body.metadata.uid, context);
       remove(ref, "deleted");
     });
-    if (!rank.every(({ key }) => gone.has(key))) break;
+    if (!wave.every(({ key }) => gone.has(key))) break;
   }
   return gone;
-}
-
-function splitIntoRanks(targets: readonly Target[]): readonly (readonly Target[])[] {
-  const ranks = groupBy(
-    targets,
-    ({ ref }) => deletionRank(ref, builtInScope(ref) === undefined) * 10_000 - weightOf(ref),
-  );
-  return [...ranks].sort(([a], [b]) => a - b).map(([, rank]) => rank);
-}
-
-/** Lower goes first; those of one rank go in the reverse order of applying. */
-function deletionRank({ group, kind }: Pick<ObjectRef, "group" | "kind">, isCustom: boolean): number {
-  if (group === "admissionregistration.k8s.io") return 0; // a webhook whose server is gone would refuse the rest
-  if (isCustom) return 1; // while their controllers run
-  if (group === "apiregistration.k8s.io") return 3; // after the objects that it serves, before its Service
-  if (group === "apiextensions.k8s.io") return 5;
-  if (group === "" && kind === "Namespace") return 6;
-  return 4;
 }

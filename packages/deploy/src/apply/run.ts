@@ -6,10 +6,10 @@ import { patient } from "../live/retrying-client.ts";
 import { CONCURRENCY, deployHost } from "../live/timing.ts";
 import { fieldManagerOf } from "../model/set.ts";
 import type { Target } from "../model/target.ts";
+import { nameWebhookBackend } from "../model/webhook-backends.ts";
 import type { DeployEvent, EventQueue } from "./events.ts";
 import type { DeployOptions } from "./options.ts";
 import type { RunContext } from "./run-context.ts";
-import { nameWebhookBackend } from "./webhook-backends.ts";
 
 const defaults = { timeoutMs: 600_000, holder: "slipway", version: "0.0.0" } as const satisfies Partial<DeployOptions>;
 

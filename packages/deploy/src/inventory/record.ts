@@ -7,6 +7,7 @@ import {
   isSecret,
   type JsonValue,
   type KubernetesObject,
+  memberAt,
   type ObjectKey,
   type ObjectRef,
   parseJson,
@@ -24,6 +25,12 @@ export interface RecordEntry {
   readonly generation?: number | undefined;
   /** Proves that another apply would change nothing; see `fingerprint.ts`. */
   readonly fingerprint?: string | undefined;
+  /** From `addDependency`, which leaves no trace in the objects. Entries with the same dependencies share one array. */
+  readonly dependsOn?: readonly ObjectKey[] | undefined;
+  /** A hash of the spec of a Job that has a time to live. It tells whether the input has changed once the Job is gone. */
+  readonly jobSpec?: string | undefined;
+  /** That Job has completed. */
+  readonly isComplete?: boolean | undefined;
 }
 
 export type SetRecord = ReadonlyMap<ObjectKey, RecordEntry>;
@@ -68,8 +75,7 @@ export async function formatRecord(
   record: SetRecord,
   version: string,
 ): Promise<{ readonly parent: KubernetesObject; readonly shards: readonly KubernetesObject[] }> {
-  const lines = [...record].sort(([a], [b]) => byCodeUnit(a, b)).map(([, entry]) => formatEntry(entry));
-  const pages = paginate(lines);
+  const pages = paginate(formatEntries(record));
   const annotations = { [TOOLING]: `${OURS}v${version}` };
   const shards =
     pages.length < 2
@@ -149,11 +155,23 @@ function paginate(lines: readonly string[]): readonly string[] {
   return [...pages, page.join("")];
 }
 
-/** One JSON list a line: names of RBAC objects may hold spaces, colons and any letter. */
-function formatEntry({ ref, uid, generation, fingerprint }: RecordEntry): string {
-  const { group, version, kind, namespace, name } = ref;
-  const proof = fingerprint === undefined ? [] : [generation ?? null, fingerprint];
-  return `${JSON.stringify([group, version, kind, namespace, name, uid, ...proof])}\n`;
+/**
+ * One JSON list a line: names of RBAC objects may hold spaces, colons and any letter. The ninth item is an object of
+ * optional details, which older versions ignore. Its `dependsOn` has the indexes of other lines, or is the index of an
+ * earlier line with the same dependencies.
+ */
+export function formatEntries(record: SetRecord): readonly string[] {
+  const sorted = [...record].sort(([a], [b]) => byCodeUnit(a, b));
+  const indexes = new Map(sorted.map(([key], index) => [key, index]));
+  const firstUses = new Map<readonly ObjectKey[], number>();
+  return sorted.map(([, { ref, uid, generation, fingerprint, dependsOn: keys, jobSpec, isComplete }], index) => {
+    const { group, version, kind, namespace, name } = ref;
+    const dependsOn = keys && (firstUses.get(keys) ?? keys.flatMap((key) => indexes.get(key) ?? []));
+    if (keys !== undefined && !firstUses.has(keys)) firstUses.set(keys, index);
+    const details = dependsOn === undefined && jobSpec === undefined ? [] : [{ dependsOn, jobSpec, isComplete }];
+    const proof = fingerprint === undefined && details.length === 0 ? [] : [generation ?? null, fingerprint ?? null];
+    return `${JSON.stringify([group, version, kind, namespace, name, uid, ...proof, ...details])}\n`;
+  });
 }
 
 /** The names of the ConfigMaps that hold the rest of a record; empty when `parent` holds it all. */
@@ -164,7 +182,7 @@ export function shardNames(parent: KubernetesObject): readonly string[] {
 
 /** @throws {SlipwayError} `INVALID_OBJECT` when a ConfigMap holds no entries of a format that is known. */
 export function parseRecord(configMaps: readonly KubernetesObject[]): SetRecord {
-  const entries = configMaps.flatMap((configMap) => {
+  const lines = configMaps.flatMap((configMap) => {
     const data = isJsonObject(configMap.data) ? configMap.data : {};
     if (data.format !== undefined && data.format !== FORMAT) {
       throw unreadable(configMap, `its format is ${JSON.stringify(data.format)}. Use a newer version of slipway.`);
@@ -175,6 +193,13 @@ export function parseRecord(configMaps: readonly KubernetesObject[]): SetRecord 
       .filter((line) => line !== "")
       .map((line, index) => parseEntry(line) ?? unreadableLine(configMap, index));
   });
+  const keys = lines.map(({ entry }) => formatObjectKey(entry.ref));
+  const entries: RecordEntry[] = [];
+  for (const { entry, needs } of lines) {
+    const listed = isJsonArray(needs) ? needs.flatMap((index) => keys[Number(index)] ?? []) : undefined;
+    const dependsOn = typeof needs === "number" ? entries[needs]?.dependsOn : listed;
+    entries.push(dependsOn === undefined ? entry : { ...entry, dependsOn });
+  }
   return createRecord(entries);
 }
 
@@ -192,7 +217,7 @@ function unreadable({ metadata }: KubernetesObject, fact: string): SlipwayError 
   });
 }
 
-function parseEntry(line: string): RecordEntry | undefined {
+function parseEntry(line: string): { readonly entry: RecordEntry; readonly needs: JsonValue | undefined } | undefined {
   let value: JsonValue;
   try {
     value = parseJson(line);
@@ -203,11 +228,15 @@ function parseEntry(line: string): RecordEntry | undefined {
   const texts = value.slice(0, 6);
   if (texts.length < 6 || !texts.every((text) => typeof text === "string")) return undefined;
   const [group, version, kind, namespace, name, uid] = texts as [string, string, string, string, string, string];
-  const [generation, fingerprint] = value.slice(6);
-  return {
+  const [generation, fingerprint, details] = value.slice(6);
+  const jobSpec = memberAt(details, "jobSpec");
+  const entry = {
     ref: { group, version, kind, namespace, name },
     uid,
     ...(typeof generation === "number" ? { generation } : {}),
     ...(typeof fingerprint === "string" ? { fingerprint } : {}),
+    ...(typeof jobSpec === "string" ? { jobSpec } : {}),
+    ...(memberAt(details, "isComplete") === true ? { isComplete: true } : {}),
   };
+  return { entry, needs: memberAt(details, "dependsOn") };
 }

@@ -1,4 +1,4 @@
-import type { Difference, KubernetesObject, ObjectRef } from "@slipway/objects";
+import type { Difference, KubernetesObject, ObjectKey, ObjectRef } from "@slipway/objects";
 import type { Conflict } from "./conflicts.ts";
 import type { Target } from "./target.ts";
 
@@ -39,6 +39,8 @@ export type Change =
       /** Fields that cannot be changed, with the server's reason. */
       readonly fields: readonly string[];
       readonly consented: boolean;
+      /** All that differs in the new object, including fields that could have been changed in place. */
+      readonly differences: readonly Difference[];
     }
   | {
       readonly action: "unchanged";
@@ -47,6 +49,8 @@ export type Change =
       readonly live?: KubernetesObject | undefined;
       /** The fingerprint in the record has shown this, without a dry run. */
       readonly isProven?: boolean;
+      /** It is a Job that has completed, and its time to live has removed it. It counts as ready. */
+      readonly isComplete?: boolean;
       /** The mark that says to leave it alone. */
       readonly reason?: string;
       /** Fields of the input that stay as other managers have set them: another policy may change them. */
@@ -63,7 +67,14 @@ export type Change =
 
 /** The planned action for an object that the set applied earlier but that is no longer in the input. */
 export type Removal =
-  | { readonly action: "delete"; readonly ref: ObjectRef; readonly live: KubernetesObject; readonly reason: string }
+  | {
+      readonly action: "delete";
+      readonly ref: ObjectRef;
+      readonly live: KubernetesObject;
+      readonly reason: string;
+      /** As recorded. It is deleted before them. */
+      readonly dependsOn?: readonly ObjectKey[] | undefined;
+    }
   /** It leaves the record. With `live` it stays in the cluster, and still has our entry in its managed fields. */
   | {
       readonly action: "forget";

@@ -1,10 +1,12 @@
 import {
   type Compiled,
+  formatReference,
   type KubernetesObject,
   type ObjectKey,
   type ObjectRef,
   objectKey,
   parseApiVersion,
+  type Reference,
   type SourceLocation,
 } from "@slipway/objects";
 
@@ -18,6 +20,12 @@ export interface Target {
   readonly location: SourceLocation | undefined;
   /** Path of the construct within its chart, if a program made the object. */
   readonly construct: string | undefined;
+  /** From `addDependency`. Targets with the same dependencies share one array. */
+  readonly dependsOn?: readonly ObjectKey[] | undefined;
+  /** An autoscaler of the input sets its replicas. */
+  readonly isAutoscaled?: boolean | undefined;
+  /** The cluster does not serve its kind yet. Its namespace is a guess until an operator has registered the kind. */
+  readonly awaitsKind?: boolean | undefined;
 }
 
 /** `object` must have a name, and a namespace when its kind needs one. */
@@ -67,4 +75,11 @@ const holders: ReadonlySet<string> = new Set([
 /** Whether deleting the object also deletes data or other objects. It is never recreated, and deleted only with consent. */
 export function holdsOthers({ group, kind }: Pick<ObjectRef, "group" | "kind">): boolean {
   return holders.has(`${group}/${kind}`);
+}
+
+/** `main.ts:3: Service/shop/web: ` and what is wrong with it. */
+export function describeProblem(origin: Origin, object: Reference, fact: string): string {
+  const where = formatOrigin(origin)?.concat(": ") ?? "";
+  const name = object.kind === "" && object.name === "" ? "an object" : formatReference(object);
+  return `${where}${name}: ${fact}`;
 }

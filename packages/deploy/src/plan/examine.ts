@@ -11,6 +11,7 @@ import {
   type ObjectKey,
   SlipwayError,
 } from "@slipway/objects";
+import { jobSpecOf } from "../inventory/entry.ts";
 import { fingerprintOf } from "../inventory/fingerprint.ts";
 import { ignoreMark, isMember, NOOP, ownerOf, withKappLabels } from "../inventory/owners.ts";
 import type { RecordEntry } from "../inventory/record.ts";
@@ -36,6 +37,8 @@ import {
   versionPatch,
 } from "../model/take-over.ts";
 import { holdsOthers, type Target } from "../model/target.ts";
+import { outcomeFromEvents } from "../readiness/jobs.ts";
+import { hasMark, REPLACE_ON_CHANGE } from "./marks.ts";
 import { probe } from "./probe.ts";
 
 export interface ExamineContext {
@@ -75,17 +78,37 @@ export async function examine(
 ): Promise<Change> {
   if (target.body.metadata.annotations?.[NOOP] !== undefined)
     return { action: "unchanged", target, live, reason: NOOP };
+  const isLeaving = live === undefined || live.metadata.deletionTimestamp !== undefined;
+  if (isLeaving && (await isDone(target, entry, context))) return { action: "unchanged", target, isComplete: true };
   if (live === undefined) return examineCreation(target, context);
-  if (live.metadata.deletionTimestamp !== undefined) return { action: "create", target, after: live };
+  if (isLeaving) return { action: "create", target, after: live };
   const ignored = ignoreMark(live) ?? ignoreMark(target.body);
   if (ignored !== undefined) return { action: "unchanged", target, live, reason: ignored };
   if (!isMember(live, entry, context.manager)) return examineAdoption(target, live, context);
   const takeOver = { manager: context.manager, from: context.takesFrom, isMember: true };
   const isSettled =
     formerEntries(live, takeOver).length === 0 && (await isProven(target, live, entry, context.manager));
-  return isSettled
-    ? { action: "unchanged", target, live, isProven: true }
-    : examineChange(target, live, takeOver, context);
+  if (isSettled) return { action: "unchanged", target, live, isProven: true };
+  const change = await examineChange(target, live, takeOver, context);
+  if (change.action !== "change" || !hasMark(target, REPLACE_ON_CHANGE)) return change;
+  const { differences } = change;
+  if (!differences.some(({ path }) => path.startsWith("spec"))) return change;
+  return {
+    action: "recreate",
+    target,
+    live,
+    fields: [`it is marked ${REPLACE_ON_CHANGE}`],
+    consented: true,
+    differences,
+  };
+}
+
+/** Whether the target is a Job that has completed with this spec, and that its time to live has removed. */
+async function isDone(target: Target, entry: RecordEntry | undefined, context: ExamineContext): Promise<boolean> {
+  if (entry?.jobSpec === undefined || entry.jobSpec !== (await jobSpecOf(target))) return false;
+  return (
+    entry.isComplete ?? (await outcomeFromEvents(target.ref, entry.uid, context.client, context))?.state === "ready"
+  );
 }
 
 async function isProven(
@@ -297,7 +320,14 @@ async function explainRefusal(
   const fields = causes.map(({ field = "", message = "" }) =>
     withoutSecretValues(describeImmutable(field, message), body),
   );
-  return { action: "recreate", target, live, fields, consented: context.mayRecreate(target) };
+  return {
+    action: "recreate",
+    target,
+    live,
+    fields,
+    differences: [],
+    consented: hasMark(target, REPLACE_ON_CHANGE) || context.mayRecreate(target),
+  };
 }
 
 function describeImmutable(field: string, message: string): string {

@@ -21,12 +21,12 @@ import { defaultPolicy } from "../model/conflicts.ts";
 import { groupBy } from "../model/group-by.ts";
 import { masked } from "../model/secret-values.ts";
 import { checkSet, type DeploySet, fieldManagerOf } from "../model/set.ts";
-import { createTarget, isDefinition, isNamespace, type Target } from "../model/target.ts";
+import { createTarget, describeProblem, isDefinition, isNamespace, type Target } from "../model/target.ts";
 import { type ExamineContext, examine } from "./examine.ts";
 import { findReleases, type HelmRelease } from "./helm-releases.ts";
 import type { PlanOptions } from "./options.ts";
 import { type Order, orderTargets } from "./order.ts";
-import { describeProblem, type Note, type Prepared, prepare } from "./prepare.ts";
+import { type Note, type Prepared, prepare } from "./prepare.ts";
 import { confirmRemovals, planRemovals } from "./prune.ts";
 import { readSubstitutions, type Substitution, substitute } from "./substitutions.ts";
 
@@ -78,13 +78,14 @@ export async function planRun(
   checkSet(set);
   const kinds = await client.kinds({ signal });
   const stored = await readRecord(client, set, { signal });
-  const { targets: given, notes } = await prepareInput(compiled, client, kinds, options);
+  const { targets: given, hooks, ...prepared } = await prepareInput(compiled, client, kinds, options);
   if (options.isNameImplicit === true) refuseNamesake(given, stored, set);
   const home = createHome(set);
   const all =
     options.createsNamespace === true && given.every(({ key }) => key !== home.key) ? [home, ...given] : given;
   const substitutions = await readSubstitutions(all);
   const order = orderTargets(all, substitutions, options.weights);
+  const notes = [...prepared.notes, ...order.notes];
 
   const desired = new Map(all.map(({ key, ref }) => [key, ref]));
   const recorded = [...stored.record].filter(([key]) => !desired.has(key)).map(([, { ref }]) => ref);
@@ -107,7 +108,7 @@ export async function planRun(
   await refuseMissingNamespaces(changes, present, context);
 
   const byKey = new Map(changes.map((change) => [change.target.key, change]));
-  const pruning = { ...options, manager, client, kinds, desired, isDeletion: false };
+  const pruning = { ...options, manager, client, kinds, desired, hooks, isDeletion: false };
   return {
     ...order,
     set,

@@ -13,7 +13,6 @@ import {
   formatReference,
   type GroupKind,
   type GroupVersionKind,
-  getMember,
   groupOf,
   isJsonObject,
   isSecret,
@@ -24,20 +23,25 @@ import {
   maskSecretKey,
   memberAt,
   normalizeSecret,
+  type ObjectKey,
   openList,
   parseApiVersion,
-  type Reference,
   referenceOf,
   resources,
   type Scope,
   SlipwayError,
 } from "@slipway/objects";
-import { isRecord } from "../inventory/record.ts";
+import { isRecord, recordName } from "../inventory/record.ts";
 import { aggregatedApiVersion, type DefinedVersion, definedVersions, findVersion } from "../live/definitions.ts";
 import { replaceField } from "../model/field-path.ts";
+import { groupBy } from "../model/group-by.ts";
 import { decodeBase64 } from "../model/secret-values.ts";
 import type { DeploySet } from "../model/set.ts";
-import { createTarget, formatOrigin, type Origin, originOf, type Target } from "../model/target.ts";
+import { createTarget, describeProblem, keyOf, originOf, type Target } from "../model/target.ts";
+import { scaleTargetOf } from "../model/workloads.ts";
+import { declaresOrder } from "./edges.ts";
+import { once } from "./graph.ts";
+import { findMarkProblem, withConfigChecksums } from "./marks.ts";
 
 /** A message for the user about something that was changed or omitted. */
 export interface Note {
@@ -50,6 +54,8 @@ export interface Prepared {
   /** One for each object, in input order. */
   readonly targets: readonly Target[];
   readonly notes: readonly Note[];
+  /** Helm hooks. They are not applied, but they are in the input, so they are not pruned either. */
+  readonly hooks: ReadonlySet<ObjectKey>;
   /** Custom kinds whose status was dropped because their definition is unknown. It may be ordinary data. */
   readonly statusKinds: readonly GroupKind[];
 }
@@ -60,6 +66,8 @@ export interface PrepareOptions {
   readonly kinds: readonly ApiResource[];
   /** Definitions that are in the cluster. Those in the input take precedence. @default none */
   readonly definitions?: readonly JsonObject[] | undefined;
+  /** Accept an unknown custom kind in an object that has dependencies; see `Target.awaitsKind`. @default false */
+  readonly awaitsKinds?: boolean | undefined;
   /** Added to the metadata of every object. @default none */
   readonly labels?: Readonly<Record<string, string>> | undefined;
 }
@@ -76,15 +84,30 @@ export function prepare(compiled: readonly Compiled[], options: PrepareOptions):
   const scopeOf = createScopes([...definedScopes(objects), ...options.kinds.map(toScope)]);
   const defined = [...objects, ...(options.definitions ?? [])].flatMap(definedVersions);
   const aggregated = new Set(objects.flatMap((object) => aggregatedApiVersion(object) ?? []));
-  const context: Context = { ...options, scopeOf, defined, aggregated, notes: [], statusKinds: new Map() };
+  const context: Context = {
+    ...options,
+    scopeOf,
+    defined,
+    aggregated,
+    notes: [],
+    hooks: new Set(),
+    statusKinds: new Map(),
+  };
   const problems: string[] = [];
   const targets = new Map<string, Target>();
+  const accepted: Accepted[] = [];
   let hasClash = false;
   for (const source of sources) {
     try {
       const body = prepareObject(source, context);
       if (body === undefined) continue;
-      const target = createTarget(body, source.compiled);
+      const target = {
+        ...createTarget(body, source.compiled),
+        ...(awaitsKind(body, source.compiled, context) && { awaitsKind: true }),
+      };
+      const problem = findMarkProblem(target);
+      if (problem !== undefined) throw new InputProblem(problem);
+      accepted.push({ compiled: source.compiled, key: target.key });
       const first = targets.get(target.key);
       if (first === undefined) targets.set(target.key, target);
       else if (jsonEquals(first.body, body)) note(context, body, "given twice with the same content, applied once");
@@ -96,7 +119,41 @@ export function prepare(compiled: readonly Compiled[], options: PrepareOptions):
   }
   if (problems.length > 0) throw new SlipwayError(problems.join("\n"), { code: "INVALID_OBJECT" });
   if (hasClash) throw new DuplicateIdentitiesError(findClashes(sources, context));
-  return { targets: [...targets.values()], notes: context.notes, statusKinds: [...context.statusKinds.values()] };
+  const related = withConfigChecksums(withAutoscalers(withDependencies([...targets.values()], accepted)), options.set);
+  return {
+    targets: related,
+    notes: context.notes,
+    hooks: context.hooks,
+    statusKinds: [...context.statusKinds.values()],
+  };
+}
+
+interface Accepted {
+  readonly compiled: Compiled;
+  readonly key: ObjectKey;
+}
+
+/** Dependencies on anything that is not applied are dropped. */
+function withDependencies(targets: readonly Target[], accepted: readonly Accepted[]): readonly Target[] {
+  const byCompiled = groupBy(accepted, ({ compiled }) => compiled);
+  const keysOf = once((some: readonly Compiled[]) => [
+    ...new Set(some.flatMap((each) => byCompiled.get(each)?.map(({ key }) => key) ?? [])),
+  ]);
+  const found = new Map<ObjectKey, readonly ObjectKey[]>();
+  for (const { compiled, key } of accepted) {
+    if (compiled.dependsOn === undefined) continue;
+    const [known, keys] = [found.get(key), keysOf(compiled.dependsOn)];
+    found.set(key, known === undefined ? keys : [...new Set([...known, ...keys])]);
+  }
+  return targets.map((target) => (found.has(target.key) ? { ...target, dependsOn: found.get(target.key) } : target));
+}
+
+function withAutoscalers(targets: readonly Target[]): readonly Target[] {
+  const scaled = new Set(targets.map(({ ref, body }) => `${ref.namespace}/${scaleTargetOf(body)}`));
+  return targets.map((target) => {
+    const { namespace, kind, name } = target.ref;
+    return scaled.has(`${namespace}/${kind}/${name}`) ? { ...target, isAutoscaled: true } : target;
+  });
 }
 
 interface Source {
@@ -106,7 +163,8 @@ interface Source {
 
 /** Every object of the input; items of lists are objects of their own, empty documents are dropped. */
 function readSources(compiled: readonly Compiled[]): Source[] {
-  const present = compiled.filter(({ value }) => value.exists() && value.toJSON() !== null);
+  const hooks = [...new Set(compiled.map(({ hooks }) => hooks))].flatMap((some) => some ?? []);
+  const present = [...compiled, ...hooks].filter(({ value }) => value.exists() && value.toJSON() !== null);
   return exportResources(resources(present)).flatMap(({ object }, index) => {
     const source = present[index];
     if (source === undefined) return [];
@@ -124,16 +182,10 @@ interface Context extends PrepareOptions {
   readonly aggregated: ReadonlySet<string>;
   readonly statusKinds: Map<string, GroupKind>;
   readonly notes: Note[];
+  readonly hooks: Set<ObjectKey>;
 }
 
 class InputProblem extends Error {}
-
-/** `main.ts:3: Service/shop/web: ` and what is wrong with it. */
-export function describeProblem(origin: Origin, object: Reference, fact: string): string {
-  const where = formatOrigin(origin)?.concat(": ") ?? "";
-  const name = object.kind === "" && object.name === "" ? "an object" : formatReference(object);
-  return `${where}${name}: ${fact}`;
-}
 
 function note({ notes }: Context, object: JsonObject, text: string): void {
   notes.push({ object: formatReference(referenceOf(object)), text });
@@ -141,16 +193,22 @@ function note({ notes }: Context, object: JsonObject, text: string): void {
 
 /** `undefined` for an object that is not applied. */
 function prepareObject({ compiled, object }: Source, context: Context): KubernetesObject | undefined {
-  const identified = readIdentity(object);
-  if (getMember(identified.metadata.annotations ?? {}, "helm.sh/hook") !== undefined) {
-    note(context, identified, "skipped because it is a Helm hook");
+  if (memberAt(object, "metadata", "annotations", "helm.sh/hook") !== undefined) {
+    note(context, object, "skipped because it is a Helm hook");
+    try {
+      context.hooks.add(keyOf(withNamespace(readIdentity(object), compiled, context)));
+    } catch (error) {
+      if (!(error instanceof InputProblem)) throw error; // without a name or a known kind, it cannot be a member
+    }
     return undefined;
   }
+  const identified = readIdentity(object);
   if (isRecord(identified)) {
     throw new InputProblem("is the record of a set. Remove it from the input; slipway maintains it.");
   }
   const placed = withNamespace(identified, compiled, context);
-  checkVersion(placed, context);
+  if (!awaitsKind(placed, compiled, context)) checkVersion(placed, context);
+  checkName(placed, context);
   const cleaned = withLabels(dropPlaceholderBundle(dropServerFields(placed, context), context), context);
   if (isSecret(cleaned)) checkSecretKeys(cleaned);
   const body = withOwnField(normalizeSecret(dropAggregatedRules(cleaned)) as KubernetesObject); // only `data` changes
@@ -174,10 +232,29 @@ function readIdentity(object: JsonObject): KubernetesObject {
   return object as KubernetesObject; // checked above
 }
 
-function withNamespace(object: KubernetesObject, { transformer }: Compiled, context: Context): KubernetesObject {
+function checkName(object: KubernetesObject, { set }: Context): void {
+  const { name, namespace } = object.metadata;
+  if (name !== recordName(set) || namespace !== set.namespace) return;
+  if (!["/ConfigMap", "coordination.k8s.io/Lease"].includes(groupKindOf(object))) return;
+  throw new InputProblem(`set ${set.name} needs this name for its own ${object.kind}. Rename the object or the set.`);
+}
+
+/** Whether the kind is unknown, but may be registered by something that the object depends on. */
+function awaitsKind(object: KubernetesObject, { dependsOn = [] }: Compiled, context: Context): boolean {
+  if (context.awaitsKinds !== true || (dependsOn.length === 0 && !declaresOrder(object))) return false;
+  const kind = gvkOf(object);
+  const known = [...context.kinds, ...context.defined];
+  const isBuiltIn = known.some((each) => each.group === kind.group && builtInScope(each) !== undefined);
+  return (
+    kind.group.includes(".") && !isBuiltIn && !findVersion(known, kind) && !context.aggregated.has(object.apiVersion)
+  );
+}
+
+function withNamespace(object: KubernetesObject, compiled: Compiled, context: Context): KubernetesObject {
   const { namespace = "", ...metadata } = object.metadata;
   const { group } = parseApiVersion(object.apiVersion);
-  const scope = context.scopeOf({ group, kind: object.kind });
+  const scope =
+    context.scopeOf({ group, kind: object.kind }) ?? (awaitsKind(object, compiled, context) ? "Namespaced" : undefined);
   // Discovery cannot tell the scope before the APIService exists, so the object is sent as it was written.
   if (scope === undefined && context.aggregated.has(object.apiVersion)) return object;
   if (scope === undefined) {
@@ -192,7 +269,7 @@ function withNamespace(object: KubernetesObject, { transformer }: Compiled, cont
   }
   if (namespace === "") return object;
   // No note for programs, because charts set their namespace on every object.
-  if (transformer === "manifest")
+  if (compiled.transformer === "manifest")
     note(context, object, `${object.kind} is cluster-scoped, so its namespace is ignored`);
   return { ...object, metadata };
 }

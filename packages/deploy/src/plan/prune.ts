@@ -29,6 +29,8 @@ export interface PruneOptions extends Pick<PlanOptions, "set" | "mayDelete" | "a
   readonly kinds: readonly ApiResource[];
   /** The objects that stay. */
   readonly desired: ReadonlyMap<ObjectKey, ObjectRef>;
+  /** Objects that are in the input as Helm hooks. @default none */
+  readonly hooks?: ReadonlySet<ObjectKey> | undefined;
   /** The whole set is being deleted. Some tools use different annotations for deleting and for pruning. */
   readonly isDeletion: boolean;
 }
@@ -66,7 +68,8 @@ export async function confirmRemovals(
   const kinds = await client.kinds({ signal });
   const keys = new Set(refs.map(formatObjectKey));
   const doomed = new Map([...record].filter(([key]) => keys.has(key)));
-  const present = await readLive(refs, client, kinds, signal);
+  // The order of deletion depends on what the objects use.
+  const present = await readLive(refs, client, kinds, signal, ({ kind }) => kind !== "Secret" && kind !== "ConfigMap");
   const current = await planRemovals(doomed, present, { ...options, kinds, pruneLimit: 1 });
   return [...planned.filter(({ action }) => action !== "delete"), ...current];
 }
@@ -110,6 +113,8 @@ function planRemoval(entry: RecordEntry, live: KubernetesObject | undefined, opt
   const other = otherSetOf(live, manager);
   if (other !== undefined) return forget(`it moved to set ${other.namespace}/${other.name}`);
   if (!isMember(live, entry, manager)) return forget("someone else created the current object");
+  if (options.hooks?.has(formatObjectKey(ref)))
+    return { action: "keep", ref, reason: "still in the input, as a Helm hook" };
   const mark = keepMark(live, isDeletion);
   if (mark !== undefined) return forget(`it is marked ${mark}`);
   if (isNamespace(ref) && systemNamespaces.has(ref.name)) return forget("it is a system namespace");
@@ -118,7 +123,13 @@ function planRemoval(entry: RecordEntry, live: KubernetesObject | undefined, opt
   if ((holdsOthers(ref) || asksForConsent(live, isDeletion)) && mayDelete?.(ref) !== true) {
     return { action: "blocked", ref, reason: `it is only deleted with --delete ${ref.kind}/${ref.name}` };
   }
-  return { action: "delete", ref, live, reason: isDeletion ? "the set is deleted" : "no longer in the input" };
+  return {
+    action: "delete",
+    ref,
+    live,
+    reason: isDeletion ? "the set is deleted" : "no longer in the input",
+    dependsOn: entry.dependsOn,
+  };
 }
 
 /** Names a desired object that needs this namespace or definition. */

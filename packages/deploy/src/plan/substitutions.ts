@@ -14,8 +14,7 @@ import {
 } from "@slipway/objects";
 import { survey } from "../live/survey.ts";
 import { locateField, readField, replaceField } from "../model/field-path.ts";
-import type { Target } from "../model/target.ts";
-import { describeProblem } from "./prepare.ts";
+import { describeProblem, type Target } from "../model/target.ts";
 
 const ANNOTATION = "config.kubernetes.io/apply-time-mutation";
 

@@ -34,8 +34,13 @@ export interface Compiled {
   readonly transformer: string;
   /** Where it was made, when that is known. */
   readonly location?: SourceLocation | undefined;
-  /** The objects of the same input that have to be ready before this one is applied, from `addDependency`. */
+  /**
+   * The objects of the same input that have to be ready before this one is applied, from `addDependency`. Objects with
+   * the same dependencies share one array, which keeps a dependency between two large charts small.
+   */
   readonly dependsOn?: readonly Compiled[] | undefined;
+  /** The Helm hooks of the same input, shared by all its objects. They are neither applied nor pruned. */
+  readonly hooks?: readonly Compiled[] | undefined;
 }
 
 /** Wraps existing JSON as a Value, without copying it. */

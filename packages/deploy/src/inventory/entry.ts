@@ -1,0 +1,46 @@
+import { formatJson, type KubernetesObject, memberAt, sortMembers } from "@slipway/objects";
+import type { Change } from "../model/change.ts";
+import type { Target } from "../model/target.ts";
+import { isJob } from "../model/workloads.ts";
+import { fingerprintOf } from "./fingerprint.ts";
+import { type RecordEntry, recordedUid, sha256 } from "./record.ts";
+
+/**
+ * What to record about an object that has been applied, or found unchanged. Once a Job is seen to complete, the caller
+ * adds `isComplete`.
+ *
+ * @param live the server's answer; for an unchanged object, its metadata is enough
+ */
+export async function entryOf(
+  change: Change,
+  live: KubernetesObject,
+  previous: RecordEntry | undefined,
+  manager: string,
+): Promise<RecordEntry> {
+  const { target } = change;
+  const uid = recordedUid(live);
+  const isProven = change.action === "unchanged" && change.isProven === true;
+  // If fields were left to other managers, a run with another conflict policy could still change the object.
+  const isPartial = "left" in change && (change.left ?? []).length > 0;
+  const fingerprint = isProven
+    ? previous?.fingerprint
+    : isPartial
+      ? undefined
+      : await fingerprintOf(target.body, live, manager);
+  const entry = {
+    ref: target.ref,
+    uid,
+    generation: live.metadata.generation,
+    fingerprint,
+    dependsOn: target.dependsOn,
+  };
+  const same = previous?.uid === uid ? previous : undefined;
+  // Admission may have added the time to live.
+  const expires = [target.body, live].some((job) => memberAt(job, "spec", "ttlSecondsAfterFinished") !== undefined);
+  if (!isJob(target.ref) || !(expires || (isProven && same?.jobSpec !== undefined))) return entry;
+  return { ...entry, jobSpec: await jobSpecOf(target), isComplete: same?.isComplete };
+}
+
+export async function jobSpecOf({ body }: Target): Promise<string> {
+  return (await sha256(formatJson(sortMembers(body.spec ?? null)))).slice(0, 22);
+}

@@ -1,0 +1,84 @@
+import { formatJson, isJsonObject, type KubernetesObject, memberAt, sortMembers } from "@slipway/objects";
+import { replaceField } from "../model/field-path.ts";
+import { groupBy } from "../model/group-by.ts";
+import type { DeploySet } from "../model/set.ts";
+import type { Target } from "../model/target.ts";
+import { isJob, podTemplatePath, rollsOut } from "../model/workloads.ts";
+import { type Edges, useEdges } from "./edges.ts";
+import { once } from "./graph.ts";
+
+/** On a Job: delete and create it when its spec changes. */
+export const REPLACE_ON_CHANGE = "slipway/replace-on-change";
+/** On a workload: replace its pods when a ConfigMap or Secret of the set that they use changes. */
+export const RESTART_ON_CONFIG_CHANGE = "slipway/restart-on-config-change";
+/** In the pod template of such a workload. */
+const CONFIG_CHECKSUM = "slipway/config-checksum";
+
+export function hasMark({ body }: Target, mark: string): boolean {
+  return body.metadata.annotations?.[mark] === "true";
+}
+
+/** A mark that would have no effect is refused, because its author relies on it. */
+export function findMarkProblem(target: Target): string | undefined {
+  const { ref, body } = target;
+  for (const mark of [REPLACE_ON_CHANGE, RESTART_ON_CONFIG_CHANGE]) {
+    const value = body.metadata.annotations?.[mark];
+    if (value !== undefined && value !== "true" && value !== "false") {
+      return `the annotation ${mark} must be the string "true" or "false"`;
+    }
+  }
+  const isReplaced = hasMark(target, REPLACE_ON_CHANGE);
+  if (isReplaced && !isJob(ref)) return `the annotation ${REPLACE_ON_CHANGE} only works on Jobs. Remove it.`;
+  if (!hasMark(target, RESTART_ON_CONFIG_CHANGE) || rollsOut(ref) || isReplaced) return undefined;
+  return (
+    `the annotation ${RESTART_ON_CONFIG_CHANGE} only works on Deployments, StatefulSets, DaemonSets, ` +
+    `and Jobs that have ${REPLACE_ON_CHANGE}. Remove it.`
+  );
+}
+
+/** From each workload to the ConfigMaps and Secrets that its containers read. */
+export function configEdges(targets: readonly Target[]): Edges {
+  return useEdges(targets).filter(
+    ({ before: { ref }, after, reason = "" }) =>
+      ref.group === "" &&
+      (ref.kind === "ConfigMap" || ref.kind === "Secret") &&
+      podTemplatePath(after.ref) !== undefined &&
+      !reason.includes("imagePullSecrets"),
+  );
+}
+
+/** Writes a checksum of their configuration into the pod templates of marked workloads, so that both change together. */
+export function withConfigChecksums(targets: readonly Target[], set: DeploySet): readonly Target[] {
+  if (!targets.some((target) => hasMark(target, RESTART_ON_CONFIG_CHANGE))) return targets;
+  const byWorkload = groupBy(configEdges(targets), ({ after }) => after);
+  const sumOf = once(({ key, body: { data = {}, binaryData = {} } }: Target) =>
+    checksum(formatJson([set.name, key, sortMembers(data), sortMembers(binaryData)])),
+  );
+  return targets.map((target) => {
+    const edges = byWorkload.get(target);
+    if (edges === undefined || !hasMark(target, RESTART_ON_CONFIG_CHANGE)) return target;
+    const sum = checksum(
+      edges
+        .map(({ before }) => sumOf(before))
+        .sort()
+        .join(),
+    );
+    const path = [...(podTemplatePath(target.ref) ?? []), "metadata"];
+    const [metadata, annotations] = [path, [...path, "annotations"]].map((steps) => {
+      const value = memberAt(target.body, ...steps);
+      return isJsonObject(value) ? value : {};
+    });
+    const body = replaceField(target.body, path, {
+      ...metadata,
+      annotations: { ...annotations, [CONFIG_CHECKSUM]: sum },
+    });
+    return { ...target, body: body as KubernetesObject }; // only its pod template differs
+  });
+}
+
+/** FNV-1a. It is short on purpose: 32 bits notice a change, but cannot identify a strong secret. */
+function checksum(text: string): string {
+  let hash = 0x811c9dc5;
+  for (let index = 0; index < text.length; index += 1) hash = Math.imul(hash ^ text.charCodeAt(index), 0x01000193);
+  return (hash >>> 0).toString(16).padStart(8, "0");
+}
