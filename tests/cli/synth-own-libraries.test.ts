@@ -11,11 +11,11 @@ beforeAll(async () => {
 afterAll(() => installation[Symbol.asyncDispose]());
 
 /** Runs a program in a folder that has no packages, as a global `slipway` does. */
-async function synthElsewhere(main: string, files: Files) {
+async function synthElsewhere(main: string, files: Files, env = {}) {
   const project = new Project(await mkdtemp(join(tmpdir(), "slipway-elsewhere-")), installation);
   onTestFinished(() => rm(project.path, { recursive: true }));
   await project.write(files);
-  return project.synth([main, "--stdout"]);
+  return project.synth([main, "--stdout"], env);
 }
 
 const program = (core: string): string => `import { ApiObject, App, Chart } from "${core}";
@@ -32,6 +32,11 @@ test.for([
 ] as const)("%s gets %s from the running installation if its project has none", async ([main, core]) => {
   const outcome = await synthElsewhere(main, { [main]: program(core) });
   expect(outcome).toMatchObject({ code: 0, stdout: expect.stringContaining("kind: ConfigMap") });
+});
+
+test("NODE_PATH, which pnpm sets for a global command, does not hide the running installation", async () => {
+  const env = { NODE_PATH: join(installation.path, "node_modules") };
+  expect(await synthElsewhere("main.ts", { "main.ts": program("@slipway/core") }, env)).toMatchObject({ code: 0 });
 });
 
 test("Slipway's other dependencies are not lent to a program", async () => {

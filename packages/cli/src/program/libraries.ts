@@ -1,5 +1,6 @@
+import { existsSync } from "node:fs";
 import { createRequire } from "node:module";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 
 /** Resolves a package's entry as the module `from` would. Returns `undefined` if it is not installed there. */
 export function findInstalled(specifier: string, from: string): string | undefined {
@@ -8,6 +9,16 @@ export function findInstalled(specifier: string, from: string): string | undefin
   } catch {
     return undefined;
   }
+}
+
+/**
+ * Whether the package of `specifier` is in a node_modules of `folder` or above. Unlike `require`, this ignores NODE_PATH,
+ * which pnpm sets for its commands and `import` does not read.
+ */
+export function hasPackage(folder: string, specifier: string): boolean {
+  const name = specifier.split("/", specifier.startsWith("@") ? 2 : 1);
+  if (existsSync(join(folder, "node_modules", ...name))) return true;
+  return dirname(folder) !== folder && hasPackage(dirname(folder), specifier);
 }
 
 /**
@@ -26,6 +37,6 @@ const require = createRequire(import.meta.url);
 /** The name by which generated code in `folder` imports core: that of the project, or else that of this installation. */
 export function coreSpecifier(folder: string): string {
   const names = ["slipway/core", "@slipway/core"];
-  const places = [join(folder, "package.json"), import.meta.url];
-  return places.flatMap((from) => names.filter((name) => findInstalled(name, from)))[0] ?? "slipway/core";
+  const ofProject = names.find((name) => hasPackage(folder, name));
+  return ofProject ?? names.find((name) => findInstalled(name, import.meta.url)) ?? "slipway/core";
 }

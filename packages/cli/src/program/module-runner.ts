@@ -7,7 +7,7 @@ import { suggest } from "@slipway/objects/check";
 import { CompilerSettingsReader } from "./compiler-settings.ts";
 import { findFile, formatOf, hasModuleSyntax, isTypeScript, type ModuleFormat } from "./find-file.ts";
 import { namespaceOf, nativeNamespace } from "./interop.ts";
-import { findOwnLibrary } from "./libraries.ts";
+import { findOwnLibrary, hasPackage } from "./libraries.ts";
 import { quietly } from "./quietly.ts";
 import { placeOf, placeOfImport, SourceProblem } from "./source-problem.ts";
 import { type TransformedSource, transformSource } from "./transform.ts";
@@ -248,21 +248,17 @@ function waitsFor(target: UserModule, other: UserModule): boolean {
 }
 
 function resolvePackage(specifier: string, from: UserModule): Target {
+  const own = hasPackage(dirname(from.file), specifier) ? undefined : findOwnLibrary(specifier);
+  if (own !== undefined) return { kind: "native", specifier: pathToFileURL(own).href };
   let file: string;
   try {
     file = createRequire(from.file).resolve(specifier);
-  } catch (error) {
-    const own = isNotInstalled(error) ? findOwnLibrary(specifier) : undefined;
-    if (own !== undefined) return { kind: "native", specifier: pathToFileURL(own).href };
+  } catch {
     return { kind: "native", specifier }; // an ES module only, or not there: Node says which
   }
   if (isTypeScript(file)) return { kind: "user", file };
   if (file.endsWith(".json")) return { kind: "commonjs", file };
   return from.format === "module" || isModule(file) ? { kind: "native", specifier } : { kind: "commonjs", file };
-}
-
-function isNotInstalled(error: unknown): boolean {
-  return (error as NodeJS.ErrnoException).code === "MODULE_NOT_FOUND";
 }
 
 /** Decides how to load a local file. */
