@@ -37,7 +37,11 @@ const tiers: Readonly<Record<string, Tier>> = {
   controller: { ours: ["objects"], others: [] },
   core: { ours: ["objects"], others: ["yaml"], peers: ["constructs"], callsNode: true },
   deploy: { ours: ["objects"], others: ["undici"], onlyUnderNode: ["undici"] },
-  kinds: { ours: ["cel", "controller", "core", "deploy", "objects"], others: [] },
+  kinds: {
+    ours: ["cel", "controller", "core", "deploy", "objects"],
+    others: ["@jitl/quickjs-wasmfile-release-sync", "@jridgewell/sourcemap-codec", "rolldown", "zod"],
+    onlyUnderNode: ["rolldown"],
+  },
   objects: { ours: [], others: ["re2js", "yaml"] },
 };
 

@@ -1,0 +1,65 @@
+import { formatApiVersion, type JsonObject, type KubernetesObject, objectAt, parseApiVersion } from "@slipway/objects";
+import { type KindCode, type KindDefinition, kindDefinitionKind, kindFormat } from "../definition/kind-definition.ts";
+import type { Description } from "../guest/protocol.ts";
+import { admitMember } from "../schema/admit.ts";
+import { convertSchema } from "../schema/convert.ts";
+import type { KindSettings } from "./define-kind.ts";
+import { rbacObjects } from "./rbac.ts";
+import { columnOf, findSettingProblems, pluralOf } from "./settings.ts";
+
+const controllersFields = ["conditions", "observedGeneration", "revision", "children", "reconciled"];
+
+type Assembled =
+  | { readonly definition: KindDefinition; readonly objects: KubernetesObject[] }
+  | { readonly problems: readonly string[] };
+
+/** Makes the objects that publish a kind from what its module says about itself. */
+export function assembleKind(description: Description, code: KindCode, values: JsonObject | undefined): Assembled {
+  const problems = [...description.problems, ...findSettingProblems(description.settings)];
+  const [spec, status, configSchema] = (["spec", "status", "config"] as const).map((name) => {
+    const schema = description.schemas[name];
+    const converted = schema && convertSchema(schema, name);
+    problems.push(...(converted?.problems ?? []));
+    return converted?.schema;
+  });
+  if (status !== undefined) problems.push(...findStatusProblems(status));
+  if (problems.length > 0) return { problems };
+
+  const settings = description.settings as unknown as KindSettings;
+  const config = configSchema && admitMember("config", values ?? {}, configSchema);
+  problems.push(...(config?.problems ?? []).map((problem) => `${problem}. The values come from --config FILE.`));
+  if (config === undefined && Object.keys(values ?? {}).length > 0) {
+    problems.push("config: values were given, but the kind has no config schema.");
+  }
+  const schema = { spec: spec as JsonObject, ...(status && { status }) };
+  const columns =
+    settings.columns && Object.entries(settings.columns).map(([name, path]) => columnOf(name, path, schema));
+  problems.push(...(columns ?? []).filter((column) => typeof column === "string"));
+  if (problems.length > 0) return { problems };
+
+  const { group, version } = parseApiVersion(settings.apiVersion);
+  const { kind, scope = "Namespaced", creates, reads, readiness, rollout, catalog, credentials } = settings;
+  const plural = pluralOf(settings);
+  // The way through JSON drops the settings that are undefined.
+  const definition: KindDefinition = JSON.parse(
+    JSON.stringify({
+      apiVersion: formatApiVersion(kindDefinitionKind.group, kindDefinitionKind.version),
+      kind: kindDefinitionKind.kind,
+      metadata: { name: `${plural}.${group}` },
+      spec: {
+        ...{ format: kindFormat, group, version, kind, plural, scope, schema, columns },
+        ...{ creates: [...new Set(creates)], reads, readiness, rollout, catalog, credentials },
+        config: config?.value,
+        ...code,
+      },
+    }),
+  );
+  return { definition, objects: [...rbacObjects(definition, settings), definition] };
+}
+
+function findStatusProblems(status: JsonObject): string[] {
+  if (status.additionalProperties !== undefined) return ["status: must have named fields. Move the map into one."];
+  return controllersFields
+    .filter((name) => objectAt(status, "properties", name) !== undefined)
+    .map((name) => `status.${name}: the controller writes this field. Choose another name.`);
+}

@@ -1,0 +1,109 @@
+import type { Chart } from "@slipway/core";
+import type { KubernetesObject } from "@slipway/objects";
+import type { RolloutSettings } from "../definition/kind-definition.ts";
+
+/** A Standard JSON Schema, such as those of zod 4 and ArkType, or a plain JSON Schema. */
+export type Schema = object;
+
+type TypeOf<S, Side extends "input" | "output"> = S extends { readonly "~standard": { readonly types?: infer Types } }
+  ? NonNullable<Types> extends Record<Side, infer Value>
+    ? Value
+    : Untyped
+  : S extends { readonly static: infer Value }
+    ? Value
+    : S extends undefined
+      ? Record<string, never>
+      : Untyped;
+
+// biome-ignore lint/suspicious/noExplicitAny: without a type, every field is the author's to know
+type Untyped = Record<string, any>;
+
+/** An object as the cluster has it. */
+export type LiveObject = Pick<KubernetesObject, "apiVersion" | "kind" | "metadata"> & Untyped;
+
+/** The classes of `slipway import` declare the type of their live objects. */
+type Observed<Child> = Child extends { readonly "~observed": infer Live } ? Live : LiveObject;
+
+/** What `render` knows about an instance. */
+export interface RenderContext<Spec = Untyped, Config = Untyped> {
+  readonly name: string;
+  /** `""` for a cluster-scoped kind. */
+  readonly namespace: string;
+  /** Validated, with its defaults. */
+  readonly spec: Spec;
+  /** The values given with `--config`. */
+  readonly config: Config;
+  /** 32 random letters and digits, generated once for each instance and key. */
+  secret(key: string): string;
+  /** The child as it is in the cluster, or `undefined` until it exists. When it changes, `render` runs again. */
+  observed<Child extends Chart["node"]["root"]>(child: Child): Observed<Child> | undefined;
+  /** Reads an object of a resource in `reads`. Only a cluster-scoped kind may name a namespace. */
+  lookup<Live = LiveObject>(resource: string, name: string, namespace?: string): Live | undefined;
+}
+
+export interface PolicyRule {
+  readonly apiGroups: readonly string[];
+  readonly resources: readonly string[];
+  readonly verbs: readonly string[];
+  readonly resourceNames?: readonly string[];
+}
+
+/** CEL expressions over a child, as in `slipway apply --readiness`. */
+export interface ReadinessExpressions {
+  readonly apiVersion: string;
+  readonly kind: string;
+  readonly current: string;
+  readonly inProgress?: string;
+  readonly failed?: string;
+}
+
+export interface KindSettings {
+  /** Your own API group and a version: `acme.example/v1`. */
+  readonly apiVersion: string;
+  readonly kind: string;
+  /** @default - the kind in lower case, with an English plural ending */
+  readonly plural?: string;
+  /** @default "Namespaced" */
+  readonly scope?: "Namespaced" | "Cluster";
+  /** The resources of the children, as kubectl names them: `deployments.apps`, `services`. */
+  readonly creates: readonly string[];
+  /** The resources that `lookup` may read. */
+  readonly reads?: readonly string[];
+  /** Further rights of the kind, such as `bind` on a ClusterRole. */
+  readonly rules?: readonly PolicyRule[];
+  /** Columns of `kubectl get`, beside Ready and Age: `{ Address: ".status.address" }`. */
+  readonly columns?: Readonly<Record<string, string>>;
+  readonly readiness?: readonly ReadinessExpressions[];
+  readonly rollout?: Pick<RolloutSettings, "maxWave" | "hold" | "pruneLimit">;
+  readonly catalog?: { readonly description?: string; readonly category?: string; readonly icon?: string };
+  /** The construct ids of the child Secrets that an instance's users may see. */
+  readonly credentials?: readonly string[];
+  /** Whether the kind joins the roles `admin`, `edit` and `view`. @default true */
+  readonly tenantRoles?: boolean;
+}
+
+export interface Kind<
+  Spec extends Schema = Schema,
+  Status extends Schema | undefined = Schema | undefined,
+  Config extends Schema | undefined = Schema | undefined,
+> extends KindSettings {
+  readonly spec: Spec;
+  /** The fields that `render` returns. */
+  readonly status?: Status;
+  /** What differs between clusters, such as a domain. */
+  readonly config?: Config;
+  /** Adds an instance's children to `chart` and returns its status. It is synchronous and runs in a sandbox. */
+  render(
+    chart: Chart,
+    context: RenderContext<TypeOf<Spec, "output">, TypeOf<Config, "output">>,
+  ): NoInfer<Status extends undefined ? void : TypeOf<Status, "input">>;
+}
+
+/** Declares a kind. Make the result the module's default export. */
+export function defineKind<
+  Spec extends Schema,
+  Status extends Schema | undefined = undefined,
+  Config extends Schema | undefined = undefined,
+>(kind: Kind<Spec, Status, Config>): Kind<Spec, Status, Config> {
+  return kind;
+}

@@ -1,0 +1,74 @@
+import type { JsonObject, KubernetesObject } from "@slipway/objects";
+import { type KindDefinition, kindsNamespace } from "../definition/kind-definition.ts";
+import type { KindSettings } from "./define-kind.ts";
+import { parseResource } from "./settings.ts";
+
+const RBAC = "rbac.authorization.k8s.io";
+const read = ["get", "list", "watch"];
+const write = ["create", "update", "patch", "delete"];
+
+/** A kind's identity and rights, the controller's rights on its instances, and those of tenants. */
+export function rbacObjects({ metadata, spec }: KindDefinition, settings: KindSettings): KubernetesObject[] {
+  const account = metadata.name as string;
+  const name = `slipway:kind:${account}`;
+  const onInstances = (subresource: string, verbs: readonly string[]): JsonObject => ({
+    apiGroups: [spec.group],
+    resources: [`${spec.plural}${subresource}`],
+    verbs,
+  });
+  const tenantRoles = [
+    role(`${name}:edit`, [onInstances("", [...read, ...write, "deletecollection"])], ["admin", "edit"]),
+    role(`${name}:view`, [onInstances("", read), onInstances("/status", ["get"])], ["view"]),
+  ];
+  return [
+    {
+      apiVersion: "v1",
+      kind: "ServiceAccount",
+      metadata: { name: account, namespace: kindsNamespace },
+      automountServiceAccountToken: false,
+    },
+    role(name, [
+      ...rulesFor(spec.creates, [...read, ...write]),
+      ...rulesFor(spec.reads ?? [], read),
+      // An owner reference that blocks its owner's deletion needs this.
+      onInstances("/finalizers", ["update"]),
+      ...(settings.rules ?? []).map((rule) => ({ ...rule })),
+    ]),
+    binding(name, account),
+    role(`${name}:controller`, [
+      onInstances("", [...read, "patch"]),
+      onInstances("/status", ["get", "patch", "update"]),
+    ]),
+    binding(`${name}:controller`, "slipway-controller"),
+    ...(settings.tenantRoles === false ? [] : tenantRoles),
+  ];
+}
+
+function rulesFor(names: readonly string[], verbs: readonly string[]): JsonObject[] {
+  const resources = names.map(parseResource);
+  return [...new Set(resources.map(({ group }) => group))].map((group) => ({
+    apiGroups: [group],
+    resources: resources.filter((each) => each.group === group).map(({ resource }) => resource),
+    verbs,
+  }));
+}
+
+function role(name: string, rules: readonly JsonObject[], joins: readonly string[] = []): KubernetesObject {
+  const labels = Object.fromEntries(joins.map((other) => [`${RBAC}/aggregate-to-${other}`, "true"]));
+  return {
+    apiVersion: `${RBAC}/v1`,
+    kind: "ClusterRole",
+    metadata: joins.length > 0 ? { name, labels } : { name },
+    rules,
+  };
+}
+
+function binding(name: string, account: string): KubernetesObject {
+  return {
+    apiVersion: `${RBAC}/v1`,
+    kind: "ClusterRoleBinding",
+    metadata: { name },
+    roleRef: { apiGroup: RBAC, kind: "ClusterRole", name },
+    subjects: [{ kind: "ServiceAccount", name: account, namespace: kindsNamespace }],
+  };
+}

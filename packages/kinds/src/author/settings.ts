@@ -1,0 +1,134 @@
+import { compilePredicate } from "@slipway/cel";
+import { dns1035Label, dns1123Subdomain, type JsonObject, objectAt, textAt } from "@slipway/objects";
+import { kubernetesKinds } from "@slipway/objects/kubernetes";
+import { admit } from "../schema/admit.ts";
+import type { KindSettings } from "./define-kind.ts";
+
+const text = { type: "string", minLength: 1 };
+const texts = { type: "array", items: text };
+const object = (properties: JsonObject, required: string[] = []): JsonObject => ({
+  type: "object",
+  properties,
+  required,
+});
+
+const settingsSchema = object(
+  {
+    apiVersion: text,
+    kind: text,
+    plural: text,
+    scope: { type: "string", enum: ["Namespaced", "Cluster"] },
+    creates: texts,
+    reads: texts,
+    rules: {
+      type: "array",
+      items: object(
+        {
+          apiGroups: { type: "array", items: { type: "string" } },
+          resources: texts,
+          verbs: texts,
+          resourceNames: texts,
+        },
+        ["apiGroups", "resources", "verbs"],
+      ),
+    },
+    columns: { type: "object", additionalProperties: text },
+    readiness: {
+      type: "array",
+      items: object({ apiVersion: text, kind: text, current: text, inProgress: text, failed: text }, [
+        "apiVersion",
+        "kind",
+        "current",
+      ]),
+    },
+    rollout: object({
+      maxWave: { type: "integer", minimum: 1 },
+      hold: texts,
+      pruneLimit: { type: "number", minimum: 0, maximum: 1 },
+    }),
+    catalog: object({ description: text, category: text, icon: text }),
+    credentials: texts,
+    tenantRoles: { type: "boolean" },
+  },
+  ["apiVersion", "kind", "creates"],
+);
+
+/** Checks what a module says beside its schemas and `render`. Each problem starts with the name of its setting. */
+export function findSettingProblems(raw: JsonObject): string[] {
+  const { problems } = admit(raw, settingsSchema);
+  if (problems.length > 0) return [...problems];
+  const settings = raw as unknown as KindSettings;
+  return [
+    ...findNameProblems(settings),
+    ...(["creates", "reads"] as const).flatMap((setting) =>
+      (settings[setting] ?? []).flatMap((name) => findResourceProblem(name)?.replace(/^/, `${setting}: `) ?? []),
+    ),
+    ...(settings.readiness ?? []).flatMap(({ apiVersion: _, kind, ...expressions }) =>
+      Object.entries(expressions).flatMap(([name, expression]) => {
+        try {
+          compilePredicate(expression);
+          return [];
+        } catch (error) {
+          return [`readiness.${name}: the rule for ${kind} is invalid: ${(error as Error).message}`];
+        }
+      }),
+    ),
+  ];
+}
+
+export function pluralOf({ kind, plural }: KindSettings): string {
+  const singular = kind.toLowerCase();
+  if (/[^aeiou]y$/.test(singular)) return plural ?? `${singular.slice(0, -1)}ies`;
+  return plural ?? (/(?:s|x|z|ch|sh)$/.test(singular) ? `${singular}es` : `${singular}s`);
+}
+
+/** Splits `deployments.apps`. */
+export function parseResource(name: string): { readonly resource: string; readonly group: string } {
+  const [resource = "", ...group] = name.split(".");
+  return { resource, group: group.join(".") };
+}
+
+function* findNameProblems(settings: KindSettings): Generator<string> {
+  const [group = "", version = "", ...more] = settings.apiVersion.split("/");
+  if (more.length > 0 || !group.includes(".") || dns1123Subdomain(group).length + dns1035Label(version).length > 0) {
+    yield `apiVersion: ${JSON.stringify(settings.apiVersion)} must be a domain of yours and a version, such as "acme.example/v1".`;
+  } else if (/(?:^|\.)(?:k8s|kubernetes)\.io$|^kinds\.slipway$/.test(group)) {
+    yield `apiVersion: the group ${group} is reserved. Use a domain of yours.`;
+  }
+  if (!/^[A-Z][A-Za-z0-9]{0,58}$/.test(settings.kind)) {
+    yield `kind: ${JSON.stringify(settings.kind)} must be up to 59 letters and digits and start with a capital, such as "WebApp".`;
+  } else if (dns1035Label(pluralOf(settings)).length > 0) {
+    yield `plural: ${JSON.stringify(settings.plural)} must be in lower case, such as "webapps".`;
+  }
+}
+
+function findResourceProblem(name: string): string | undefined {
+  const { resource, group } = parseResource(name);
+  const builtIn = kubernetesKinds();
+  const ofGroup = builtIn.filter((kind) => kind.group === group);
+  if (ofGroup.some((kind) => kind.plural === resource)) return undefined;
+  if (group.includes(".") && dns1123Subdomain(name).length === 0) return undefined;
+  const lower = resource.toLowerCase();
+  const meant = builtIn.find((kind) => kind.plural === lower || kind.kind.toLowerCase() === lower);
+  const advice =
+    meant === undefined
+      ? 'Write the plural and the API group, such as "deployments.apps".'
+      : `Did you mean "${[meant.plural, meant.group].filter(Boolean).join(".")}"?`;
+  return `${JSON.stringify(name)} is not a resource. ${advice}`;
+}
+
+/** Returns the printer column, or a problem. Its type comes from the schemas. */
+export function columnOf(name: string, path: string, schemas: JsonObject): JsonObject | string {
+  const jsonPath = path.startsWith(".") ? path : `.${path}`;
+  if (/^(?:name|ready|age)$/i.test(name)) return `columns.${name}: every kind has this column already. Remove it.`;
+  let schema: JsonObject | undefined = { properties: schemas };
+  if (/^\.metadata\.|[[\\]|^\.status\.(?:revision|observedGeneration)$/.test(jsonPath)) schema = {};
+  for (const step of jsonPath.split(".").slice(1)) {
+    if (schema?.properties === undefined) schema = schema && (objectAt(schema, "additionalProperties") ?? {});
+    else schema = objectAt(schema, "properties", step);
+  }
+  if (schema === undefined) return `columns.${name}: the schemas have no field ${path}.`;
+  const type = textAt(schema, "type") ?? "";
+  if (schema.format === "date-time") return { name, jsonPath, type: "date" };
+  return { name, jsonPath, type: /^(?:integer|number|boolean)$/.test(type) ? type : "string" };
+}

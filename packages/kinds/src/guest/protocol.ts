@@ -1,0 +1,60 @@
+/**
+ * How a bundle and the sandbox call each other: one global function each way, with JSON text in and out. Stored bundles
+ * depend on this, so it may only grow while `kindFormat` stays the same.
+ */
+import type { JsonObject, KubernetesObject, SourceLocation } from "@slipway/objects";
+
+export const HOST_FUNCTION = "slipwayHost";
+export const GUEST_FUNCTION = "slipwayGuest";
+
+/** What a bundle may ask for. Bytes are strings in latin1. */
+export interface HostCalls {
+  hash(algorithm: string, bytes: string, key: string | null): string;
+  hashText(algorithm: string, text: string, encoding: string): string;
+  recode(text: string, from: string, to: string): string;
+  url(href: string, base: string | null, change: readonly [string, string] | null): Record<string, string>;
+  parseQuery(query: string): [string, string][];
+  formatQuery(pairs: [string, string][]): string;
+  /** Rewrites a stack trace to the author's files, in the format of V8. */
+  stack(stack: string): string;
+  log(text: string): void;
+  secret(key: string): string;
+  observed(group: string, kind: string, namespace: string, name: string): KubernetesObject | undefined;
+  lookup(resource: string, name: string, namespace: string | null): KubernetesObject | undefined;
+}
+
+export type GuestRequest =
+  | { readonly call: "describe" }
+  | {
+      readonly call: "render";
+      readonly name: string;
+      readonly namespace: string;
+      readonly spec: JsonObject;
+      readonly config: JsonObject;
+    };
+
+export interface Description {
+  /** The module's members other than `render` and the schemas. Not yet checked. */
+  readonly settings: JsonObject;
+  /** As JSON Schema. */
+  readonly schemas: { readonly spec?: JsonObject; readonly status?: JsonObject; readonly config?: JsonObject };
+  readonly problems: readonly string[];
+}
+
+export interface Rendering {
+  readonly children: readonly {
+    readonly value: JsonObject;
+    readonly component: string;
+    readonly transformer: string;
+    readonly location?: SourceLocation | undefined;
+    /** Indexes into `children`. */
+    readonly dependsOn?: readonly number[] | undefined;
+  }[];
+  readonly status: JsonObject;
+}
+
+export interface Thrown {
+  readonly name?: string | undefined;
+  readonly message?: string | undefined;
+  readonly stack?: string | undefined;
+}

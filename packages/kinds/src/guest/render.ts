@@ -1,0 +1,67 @@
+import { ApiObject, App, Chart } from "@slipway/core";
+import type { JsonObject } from "@slipway/objects";
+import type { Kind, RenderContext } from "../author/define-kind.ts";
+import { callHost } from "./host.ts";
+import type { GuestRequest, Rendering } from "./protocol.ts";
+
+const MAX_OBJECTS = 1000;
+
+/** Returns a {@link Rendering} as JSON. */
+export function render(kind: Kind, request: GuestRequest & { readonly call: "render" }): string {
+  const { name, namespace } = request;
+  const app = new App({ trace: true });
+  // Generated names and cdk8s-plus's selectors come from this id, and instances of two kinds may share a name.
+  const chart = new Chart(app, `${name}-${kind.kind.toLowerCase()}`, namespace === "" ? {} : { namespace });
+  const status: unknown = kind.render(chart, contextOf(kind, request)) ?? {};
+  if (status instanceof Promise) throw new Error("render returned a promise. It must be synchronous: remove async.");
+  if (typeof status !== "object" || Object.getPrototypeOf(status) !== Object.prototype) {
+    throw new Error("render must return the status as a plain object, or nothing.");
+  }
+  const count = app.node.findAll().filter(ApiObject.isApiObject).length;
+  if (count > MAX_OBJECTS) throw new Error(`render created ${count} objects. The limit is ${MAX_OBJECTS}.`);
+  const compiled = app.compile();
+  const children = compiled.map(({ value, component, transformer, location, dependsOn }) => ({
+    value: value.toJSON() as JsonObject,
+    component,
+    transformer,
+    location,
+    dependsOn: dependsOn?.map((other) => compiled.indexOf(other)),
+  }));
+  const text = JSON.stringify({ children, status: status as JsonObject } satisfies Rendering);
+  // JSON turns NaN and Infinity into null. Searching for them is slow, and most results have no null.
+  if (/[:,[]null/.test(text)) {
+    refuseNonFinite(status, "status");
+    for (const { value, component, location } of children) {
+      refuseNonFinite(value, location === undefined ? component : `${location.file}:${location.line}: ${component}`);
+    }
+  }
+  return text;
+}
+
+function refuseNonFinite(value: unknown, owner: string, path = ""): void {
+  if (typeof value === "number" && !Number.isFinite(value)) throw new Error(`${owner}: ${path} is ${value}.`);
+  if (typeof value !== "object" || value === null) return;
+  for (const [key, member] of Object.entries(value)) refuseNonFinite(member, owner, path ? `${path}.${key}` : key);
+}
+
+function contextOf(kind: Kind, request: GuestRequest & { readonly call: "render" }): RenderContext {
+  const { name, namespace, spec, config } = request;
+  return {
+    name,
+    namespace,
+    spec,
+    config,
+    secret: (key) => callHost("secret", key),
+    observed(child) {
+      const object = ApiObject.of(child);
+      const group = object.apiGroup === "core" ? "" : object.apiGroup;
+      return callHost("observed", group, object.kind, object.metadata.namespace ?? namespace, object.name) as never;
+    },
+    lookup(resource, target, where) {
+      if (kind.reads?.includes(resource) !== true) {
+        throw new Error(`lookup cannot read ${resource}. Add ${JSON.stringify(resource)} to the kind's reads.`);
+      }
+      return callHost("lookup", resource, target, where ?? null) as never;
+    },
+  };
+}

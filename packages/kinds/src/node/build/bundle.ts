@@ -1,0 +1,158 @@
+import { isBuiltin } from "node:module";
+import { dirname, extname, join, relative, resolve, sep } from "node:path";
+import { fileURLToPath } from "node:url";
+import { stripVTControlCharacters } from "node:util";
+import { gzipSync } from "node:zlib";
+import { decode, encode, type SourceMapSegment } from "@jridgewell/sourcemap-codec";
+import { build, type OutputChunk, type Plugin, type RolldownLog } from "rolldown";
+import { KindError } from "./kind-error.ts";
+
+/** In base64 this stays under 1 MiB, and so within what etcd stores for one object. */
+const MAX_GZIPPED_KIB = 700;
+
+const here = fileURLToPath(import.meta.url);
+/** `src` or `dist` of this package. */
+const ownCode = resolve(here, "../../..");
+const ownFile = (path: string): string => join(ownCode, path + extname(here));
+
+export interface Bundle {
+  readonly bundle: string;
+  readonly sourceMap: string;
+  readonly files: string[];
+}
+
+/** Bundles a kind module with its libraries and the code that talks to the sandbox. No path of this machine is in it. */
+export async function bundleModule(module: string): Promise<Bundle> {
+  const folder = dirname(module);
+  const files = new Set([module]);
+  const problems: RolldownLog[] = [];
+  const chunk = await build({
+    input: ENTRY,
+    cwd: folder,
+    platform: "browser",
+    resolve: extname(here) === ".ts" ? { conditionNames: ["slipway-source", "browser", "default"] } : {},
+    transform: { target: "es2023", define: { "import.meta": '{"url":""}', "process.env.NODE_ENV": '"production"' } },
+    plugins: [sandboxModules(module), { name: "files", load: (id) => void (isAuthors(id, folder) && files.add(id)) }],
+    onLog: (_, log) => void (log.code === "UNRESOLVED_IMPORT" && isAuthors(log.id ?? "", folder) && problems.push(log)),
+    write: false,
+    output: {
+      format: "iife",
+      dir: folder,
+      minify: true,
+      keepNames: true,
+      comments: false,
+      sourcemap: "hidden",
+      sourcemapExcludeSources: true,
+    },
+  }).then(
+    ({ output }) => output[0],
+    (error) => void problems.push(...(error.errors ?? [error])),
+  );
+  if (chunk === undefined || problems.length > 0) {
+    throw new KindError(problems.map((problem) => describeProblem(problem, module)).join("\n"), [...files]);
+  }
+  const [bundle, sourceMap] = [pack(chunk.code), pack(authorsMap(chunk, folder))];
+  const size = Math.ceil((bundle.length + sourceMap.length) / 1024);
+  if (size > MAX_GZIPPED_KIB) {
+    const fact = `the bundle is ${size} KiB gzipped, and the limit is ${MAX_GZIPPED_KIB} KiB. Remove a large import. The largest, before minifying:`;
+    throw new KindError([`${relative(folder, module)}: ${fact}`, ...largestPackages(chunk, folder)].join("\n"), [
+      ...files,
+    ]);
+  }
+  return { bundle: bundle.toString("base64"), sourceMap: sourceMap.toString("base64"), files: [...files].sort() };
+}
+
+const ENTRY = "\0entry";
+const BUILTIN = "\0builtin:";
+
+/** Supplies the entry, and the modules that are different in the sandbox. */
+function sandboxModules(module: string): Plugin {
+  const globals = ownFile("guest/globals");
+  return {
+    name: "sandbox",
+    async resolveId(specifier, importer = "", { kind }) {
+      if (specifier === ENTRY) return ENTRY;
+      if (specifier === globals) return { id: globals, moduleSideEffects: true };
+      if (/^(?:node:)?crypto$/.test(specifier)) return ownFile("guest/crypto");
+      if (isBuiltin(specifier)) return { id: `${BUILTIN}${specifier}.cjs`, moduleSideEffects: false };
+      if (/^@?slipway\/kinds$/.test(specifier)) return ownFile("index");
+      if (
+        /^(?:@?slipway\/core|(?:@slipway\/)?cdk8s)$/.test(specifier) &&
+        !importer.startsWith(join(ownCode, "guest"))
+      ) {
+        return ownFile("guest/core");
+      }
+      if (!/^(?:constructs$|yaml$|zod(?:\/|$))/.test(specifier)) return null;
+      // A project that has not installed these gets Slipway's.
+      const from = specifier === "constructs" ? module : importer;
+      return (await this.resolve(specifier, from, { kind })) ?? this.resolve(specifier, here, { kind });
+    },
+    load(id) {
+      if (id.startsWith(BUILTIN)) {
+        return `module.exports = process.getBuiltinModule(${JSON.stringify(id.slice(BUILTIN.length, -".cjs".length))});`;
+      }
+      if (id !== ENTRY) return null;
+      const [first, kind, main] = [globals, module, ownFile("guest/main")].map((file) => JSON.stringify(file));
+      return `import ${first}; import * as kind from ${kind}; import { serve } from ${main}; serve(kind);`;
+    },
+  };
+}
+
+function isAuthors(file: string, folder: string): boolean {
+  if (file.includes("\0") || file === "") return false;
+  const [, part = ""] = relative(resolve(ownCode, "../.."), file).split(sep);
+  const isSlipways = file.startsWith(resolve(ownCode, "../..") + sep) && /^(?:src|dist)$/.test(part);
+  return !isSlipways && [undefined, packageOf(folder)].includes(packageOf(file));
+}
+
+/** The installed package that holds `path`, if any. */
+function packageOf(path: string): string | undefined {
+  return /.*\/node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(path.replaceAll(sep, "/"))?.[1];
+}
+
+function describeProblem({ code, message, loc, id, exporter }: RolldownLog, module: string): string {
+  const text = stripVTControlCharacters(message);
+  const [, line = loc?.line] = /─\[ ?.*:(\d+):\d+ ?\]/.exec(text) ?? [];
+  const file = relative(dirname(module), loc?.file ?? id ?? module);
+  const [first = ""] = text.replace(/^\[\w+\] (?:Error: |Warning: )?/, "").split("\n");
+  const fact =
+    code === "UNRESOLVED_IMPORT" && exporter !== undefined
+      ? `"${exporter}" cannot be found. ${exporter.includes("imports/") ? "Run slipway import." : "Install it, or correct the import."}`
+      : first.replace(/ with the 'iife' output format/, " in a kind");
+  return `${file}${line === undefined ? "" : `:${line}`}: ${fact}`;
+}
+
+function pack(text: string): Buffer {
+  const packed = gzipSync(text, { level: 9 });
+  packed[9] = 255; // the operating system
+  return packed;
+}
+
+/** The chunk's source map with only the author's files. A segment without a source marks where a library begins. */
+function authorsMap({ map }: OutputChunk, folder: string): string {
+  const all = map?.sources ?? [];
+  const sources = all.filter(
+    (source) => /\.\w+$/.test(source) && !source.includes("builtin:") && isAuthors(resolve(folder, source), folder),
+  );
+  const indexes = all.map((source) => sources.indexOf(source));
+  const lines = decode(map?.mappings ?? "").map((segments) => {
+    const kept: SourceMapSegment[] = [];
+    for (const segment of segments) {
+      const index = segment.length === 1 ? -1 : (indexes[segment[1]] as number);
+      if (segment.length !== 1 && index !== -1) kept.push([segment[0], index, segment[2], segment[3]]);
+      else if (kept.at(-1)?.length === 4) kept.push([segment[0]]);
+    }
+    return kept;
+  });
+  return JSON.stringify({ version: 3, sources, names: [], mappings: encode(lines) });
+}
+
+function largestPackages({ modules }: OutputChunk, folder: string): string[] {
+  const sizes = new Map<string, number>();
+  for (const [id, { renderedLength }] of Object.entries(modules)) {
+    const name = isAuthors(id, folder) ? relative(folder, id) : (packageOf(id) ?? "slipway");
+    sizes.set(name, (sizes.get(name) ?? 0) + renderedLength);
+  }
+  const largest = [...sizes].sort(([, a], [, b]) => b - a).slice(0, 5);
+  return largest.map(([name, size]) => `  ${name}: ${Math.ceil(size / 1024)} KiB`);
+}

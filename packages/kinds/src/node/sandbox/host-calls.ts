@@ -1,0 +1,118 @@
+import { Buffer } from "node:buffer";
+import { createHash, createHmac, randomInt } from "node:crypto";
+import type { HostCalls } from "../../guest/protocol.ts";
+import type { Lookup, RenderInput } from "../../render/renderer.ts";
+import type { Frame } from "./author-frames.ts";
+
+const ALPHABET = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789";
+const MAX_SECRETS = 1000;
+const MAX_LOG_LINES = 100;
+const urlParts = "href origin protocol username password host hostname port pathname search hash".split(" ");
+
+/** What a render did, apart from its result. */
+export interface Effects {
+  readonly generated: Map<string, string>;
+  readonly logs: string[];
+  observes: boolean;
+  needs?: Lookup;
+}
+
+/** Answers a bundle's calls. Arguments are whatever the bundle sent, so each call must be safe with any JSON. */
+export function createAnswerer(
+  input: RenderInput | undefined,
+  effects: Effects,
+  findFrames: (stack: string) => Frame[],
+): (request: string) => string {
+  const calls: HostCalls = {
+    hash: (algorithm, bytes, key) =>
+      (key === null ? createHash(algorithm) : createHmac(algorithm, Buffer.from(String(key), "latin1")))
+        .update(bytes, "latin1")
+        .digest("binary"),
+    hashText: (algorithm, text, encoding) =>
+      createHash(algorithm)
+        .update(text)
+        .digest()
+        .toString(encoding as BufferEncoding),
+    recode: (text, from, to) => Buffer.from(String(text), from as BufferEncoding).toString(to as BufferEncoding),
+    url(href, base, change) {
+      const url = new URL(href, base ?? undefined);
+      if (change !== null && urlParts.includes(change[0])) Reflect.set(url, change[0], change[1]);
+      return Object.fromEntries(urlParts.map((part) => [part, Reflect.get(url, part)]));
+    },
+    parseQuery: (query) => [...new URLSearchParams(query)],
+    formatQuery: (pairs) => new URLSearchParams(pairs).toString(),
+    // QuickJS does not mark constructors. Core skips a frame only if it is named after the object's own class.
+    stack: (stack) =>
+      ["Error", ...findFrames(stack).map(({ name, place }) => `    at new ${name} (${place})`)].join("\n"),
+    log(text) {
+      if (effects.logs.length < MAX_LOG_LINES) effects.logs.push(String(text));
+    },
+    ...(input === undefined ? ({} as InstanceCalls) : instanceCalls(input, effects)),
+  };
+  return (request) => {
+    try {
+      const [name, ...args] = JSON.parse(request) as [keyof HostCalls, ...never[]];
+      if (!Object.hasOwn(calls, name)) throw new Error(`This controller does not know ${name}. Upgrade it.`);
+      return toJson({ value: (calls[name] as (...args: never[]) => unknown)(...args) });
+    } catch (error) {
+      return JSON.stringify({ error: (error as Error).message });
+    }
+  };
+}
+
+/** Integers beyond 2^53 are rounded, as `JSON.parse` would round them. */
+export function toJson(value: unknown): string {
+  try {
+    return JSON.stringify(value);
+  } catch {
+    return JSON.stringify(value, (_, member) => (typeof member === "bigint" ? Number(member) : member));
+  }
+}
+
+type InstanceCalls = Pick<HostCalls, "secret" | "observed" | "lookup">;
+
+function instanceCalls(input: RenderInput, effects: Effects): InstanceCalls {
+  return {
+    secret(key) {
+      if (typeof key !== "string" || !/^(?!\.$|\.\.|__proto__$)[-.\w]{1,253}$/.test(key)) {
+        throw new Error(`secret(${JSON.stringify(key)}): a key consists of letters, digits, "-", "_" and ".".`);
+      }
+      const known = (Object.hasOwn(input.secrets, key) && input.secrets[key]) || effects.generated.get(key);
+      if (known) return known;
+      if (effects.generated.size === MAX_SECRETS) throw new Error(`An instance has at most ${MAX_SECRETS} secrets.`);
+      const value = Array.from({ length: 32 }, () => ALPHABET[randomInt(ALPHABET.length)]).join("");
+      effects.generated.set(key, value);
+      return value;
+    },
+    observed(group, kind, namespace, name) {
+      effects.observes = true;
+      return input.observed.find(
+        (live) =>
+          live.kind === kind &&
+          live.metadata.name === name &&
+          (live.metadata.namespace || namespace) === namespace &&
+          (live.apiVersion.split("/").at(-2) ?? "") === group,
+      );
+    },
+    lookup(resource, name, where) {
+      const isName = (text: unknown): boolean => typeof text === "string" && /^(?!\.\.?$)[^/%]{1,253}$/.test(text);
+      if (![resource, name, where ?? "default"].every(isName)) {
+        throw new Error(
+          `lookup: ${JSON.stringify(where === null ? name : [where, name].join("/"))} is not a valid name.`,
+        );
+      }
+      if (input.namespace !== "" && where !== null && where !== input.namespace) {
+        throw new Error(
+          `lookup cannot read in ${where}: an instance sees only its own namespace. Use scope: "Cluster".`,
+        );
+      }
+      const namespace = input.namespace === "" ? (where ?? undefined) : undefined;
+      const known = input.lookups.find(
+        (each) => each.resource === resource && each.name === name && each.namespace === namespace,
+      );
+      if (known !== undefined) return known.object;
+      effects.needs ??= namespace === undefined ? { resource, name } : { resource, name, namespace };
+      throw new Error("The object has not been read yet.");
+    },
+  };
+}

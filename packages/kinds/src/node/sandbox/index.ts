@@ -1,0 +1,62 @@
+import { Buffer } from "node:buffer";
+import { type Compiled, createValue, isJsonObject, MASK, nestsDeeperThan, shorten } from "@slipway/objects";
+import type { Rendering } from "../../guest/protocol.ts";
+import type { Renderer, RenderResult } from "../../render/renderer.ts";
+import type { Effects } from "./host-calls.ts";
+import { Threads } from "./threads.ts";
+
+export type { Renderer, RenderInput, RenderResult } from "../../render/renderer.ts";
+
+const MAX_MESSAGE_LENGTH = 2000;
+
+export interface RendererOptions {
+  /** Receives what a render prints with `console`, with generated values masked. @default - it is dropped */
+  readonly log?: ((line: string) => void) | undefined;
+}
+
+/** Returns a renderer that runs kinds in QuickJS, on worker threads. While idle, it does not keep the process alive. */
+export function createRenderer({ log }: RendererOptions = {}): Renderer {
+  const threads = new Threads();
+  return {
+    async render(revision, { bundle, sourceMap, config }, input) {
+      const outcome = await threads.run({ revision, code: { bundle, sourceMap, config }, input });
+      const { effects } = outcome;
+      if (effects?.needs !== undefined) return { outcome: "needs", lookup: effects.needs };
+      const mask = (text: string): string =>
+        shorten(
+          masked(text, [...Object.values(input.secrets), ...(effects?.generated.values() ?? [])]),
+          MAX_MESSAGE_LENGTH,
+        );
+      for (const line of effects?.logs ?? []) log?.(mask(line));
+      if ("failure" in outcome) return { outcome: "failed", message: mask(outcome.failure) };
+      try {
+        return resultOf(JSON.parse(outcome.text), input.name, effects as Effects);
+      } catch {
+        return { outcome: "failed", message: "the render's result is not a list of objects and a status." };
+      }
+    },
+    [Symbol.asyncDispose]: () => threads[Symbol.asyncDispose](),
+  };
+}
+
+function masked(text: string, secrets: readonly string[]): string {
+  return secrets
+    .filter((secret) => secret !== "")
+    .flatMap((secret) => [Buffer.from(secret).toString("base64"), secret])
+    .reduce((rest, secret) => rest.replaceAll(secret, MASK), text);
+}
+
+/** @throws if the module has changed the built-in objects that its result is made with. */
+function resultOf({ children, status }: Rendering, instance: string, effects: Effects): RenderResult {
+  const isUnusable = (value: Rendering["status"]): boolean => !isJsonObject(value) || nestsDeeperThan(value, 200);
+  if (isUnusable(status) || children.some(({ value }) => isUnusable(value))) throw new TypeError();
+  const compiled = children.map(({ value, component, transformer, location }): Compiled => {
+    return { value: createValue(value), instance, component: String(component), transformer, location };
+  });
+  for (const [index, { dependsOn }] of children.entries()) {
+    if (dependsOn === undefined) continue;
+    Object.assign(compiled[index] as Compiled, { dependsOn: dependsOn.flatMap((other) => compiled[other] ?? []) });
+  }
+  const generated = Object.fromEntries(effects.generated);
+  return { outcome: "rendered", children: compiled, status, generated, observes: effects.observes };
+}

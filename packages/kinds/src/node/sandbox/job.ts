@@ -1,0 +1,15 @@
+import type { KindCode } from "../../definition/kind-definition.ts";
+import type { RenderInput } from "../../render/renderer.ts";
+import type { Effects } from "./host-calls.ts";
+
+/** A message to a sandbox thread. Without `input`, it asks for the module's description. */
+export interface Job {
+  readonly revision: string;
+  readonly code: KindCode;
+  readonly input?: RenderInput | undefined;
+}
+
+export type Outcome = { readonly effects?: Effects } & (
+  | { readonly text: string }
+  | { readonly failure: string; readonly isOverLimit: boolean }
+);

@@ -1,0 +1,73 @@
+import { readFile } from "node:fs/promises";
+import { createRequire } from "node:module";
+import { fileURLToPath } from "node:url";
+import { Worker } from "node:worker_threads";
+import type { Job, Outcome } from "./job.ts";
+import type { Engine } from "./machine.ts";
+
+declare const WebAssembly: { compile(bytes: Uint8Array): Promise<object> };
+
+/** Ends work that the engine does not count, such as a loop of huge string operations. */
+const MAX_SECONDS = 30;
+
+let prepared: Promise<readonly [URL, Engine]> | undefined;
+
+/** A worker thread that runs one job at a time. It starts on demand, and keeps the process alive only while it works. */
+export class Thread {
+  #worker: Promise<Worker> | undefined;
+
+  async run(job: Job): Promise<Outcome> {
+    this.#worker ??= start();
+    const worker = await this.#worker;
+    return new Promise((resolve) => {
+      const finish = (outcome: Outcome): void => {
+        clearTimeout(timer);
+        worker.off("message", finish).off("error", fail).off("exit", onExit).unref();
+        resolve(outcome);
+      };
+      const end = (failure: string): void => {
+        void this.stop();
+        finish({ failure, isOverLimit: true });
+      };
+      const fail = (error: Error): void => end(`the sandbox failed: ${error.message}`);
+      const onExit = (): void => end("the sandbox was stopped.");
+      const timer = setTimeout(
+        () => end(`the render exceeded its limit of work and was ended after ${MAX_SECONDS} seconds.`),
+        MAX_SECONDS * 1000,
+      );
+      worker.on("message", finish).on("error", fail).on("exit", onExit).ref();
+      worker.postMessage(job);
+    });
+  }
+
+  async stop(): Promise<void> {
+    const worker = this.#worker;
+    this.#worker = undefined;
+    await worker?.then(
+      (started) => started.terminate(),
+      () => {},
+    );
+  }
+}
+
+async function start(): Promise<Worker> {
+  prepared ??= Promise.all([findEntry(), compileEngine()]);
+  const [entry, workerData] = await prepared;
+  // The stack must hold the engine's frames until the engine's own limit stops a recursion.
+  const resourceLimits = { stackSizeMb: 32, maxYoungGenerationSizeMb: 8 };
+  return new Worker(entry, { workerData, env: {}, execArgv: [], resourceLimits }).on("error", () => {});
+}
+
+async function compileEngine(): Promise<Engine> {
+  const file = createRequire(import.meta.url).resolve("@jitl/quickjs-wasmfile-release-sync/wasm");
+  return { module: await WebAssembly.compile(await readFile(file)), from: import.meta.url };
+}
+
+/** Where Slipway itself runs from its sources, the thread has no TypeScript loader, so its code is bundled first. */
+async function findEntry(): Promise<URL> {
+  if (!import.meta.url.endsWith(".ts")) return new URL("worker.js", import.meta.url);
+  const { build } = await import("rolldown");
+  const input = fileURLToPath(new URL("worker.ts", import.meta.url));
+  const { output } = await build({ input, platform: "node", write: false });
+  return new URL(`data:text/javascript,${encodeURIComponent(output[0].code)}`);
+}

@@ -1,0 +1,94 @@
+/** The sandbox's thread: loads revisions, keeps their snapshots, and runs one job at a time. */
+import { Buffer } from "node:buffer";
+import { parentPort, workerData } from "node:worker_threads";
+import { gunzipSync } from "node:zlib";
+import type { GuestRequest } from "../../guest/protocol.ts";
+import { createFrameFinder, type Frame } from "./author-frames.ts";
+import { createAnswerer, type Effects, toJson } from "./host-calls.ts";
+import type { Job, Outcome } from "./job.ts";
+import { type Ending, type Engine, HEAP_MIB, Machine, type Snapshot } from "./machine.ts";
+
+/** About a second of ordinary code. */
+const RENDER_CHECKS = 2000;
+const LOAD_CHECKS = 5000;
+const MAX_CACHED_BYTES = 64 * 1024 * 1024;
+const MAX_UNPACKED_BYTES = 16 * 1024 * 1024;
+
+type FrameFinder = (stack: string) => Frame[];
+type Loaded = { readonly size: number } & (
+  | { readonly snapshot: Snapshot; readonly findFrames: FrameFinder }
+  | { readonly refusal: Outcome }
+);
+
+// The engine takes its time zone from here, and a render must not depend on the machine.
+Date.prototype.getTimezoneOffset = () => 0;
+
+const engine = workerData as Engine;
+/** The most recently used is last. */
+const revisions = new Map<string, Loaded>();
+let machine: Machine | undefined;
+
+parentPort?.on("message", async (job: Job) => {
+  const outcome = await run(job).catch((error) => ({
+    failure: `the code cannot be loaded: ${(error as Error).message}`,
+    isOverLimit: false,
+  }));
+  parentPort?.postMessage(outcome);
+});
+
+async function run(job: Job): Promise<Outcome> {
+  const { revision, code, input } = job;
+  const effects: Effects = { generated: new Map(), logs: [], observes: false };
+  const loaded = revisions.get(revision) ?? (await load(job, effects));
+  keep(revision, loaded);
+  if ("refusal" in loaded) return loaded.refusal;
+  if (machine === undefined || machine.isSpent) machine = await Machine.create(engine);
+  const request: GuestRequest =
+    input === undefined
+      ? { call: "describe" }
+      : { call: "render", name: input.name, namespace: input.namespace, spec: input.spec, config: code.config ?? {} };
+  const ending = machine.call(loaded.snapshot, toJson(request), {
+    checks: input === undefined ? LOAD_CHECKS : RENDER_CHECKS,
+    answer: createAnswerer(input, effects, loaded.findFrames),
+  });
+  return { ...outcomeOf(ending, "the render", loaded.findFrames), effects };
+}
+
+async function load({ code }: Job, effects: Effects): Promise<Loaded> {
+  const findFrames = createFrameFinder(code.sourceMap === undefined ? undefined : unpack(code.sourceMap));
+  machine = await Machine.create(engine);
+  const answer = createAnswerer(undefined, effects, findFrames);
+  const ending = machine.load(unpack(code.bundle), { checks: LOAD_CHECKS, answer });
+  if (ending.ended !== "returned") {
+    return { refusal: { ...outcomeOf(ending, "loading the module", findFrames), effects }, size: 1024 * 1024 };
+  }
+  const snapshot = machine.snapshot();
+  return { snapshot, findFrames, size: snapshot.parts.reduce((sum, { bytes }) => sum + bytes.length, 0) };
+}
+
+function keep(revision: string, loaded: Loaded): void {
+  revisions.delete(revision);
+  let size = [...revisions.values()].reduce((sum, each) => sum + each.size, loaded.size);
+  for (const [oldest, each] of revisions) {
+    if (size <= MAX_CACHED_BYTES) break;
+    revisions.delete(oldest);
+    size -= each.size;
+  }
+  revisions.set(revision, loaded);
+}
+
+function unpack(packed: string): string {
+  return gunzipSync(Buffer.from(packed, "base64"), { maxOutputLength: MAX_UNPACKED_BYTES }).toString();
+}
+
+function outcomeOf(ending: Ending, activity: string, findFrames: FrameFinder): Outcome {
+  if (ending.ended === "returned") return { text: ending.text };
+  const { name = "Error", message = "", stack = "" } = ending.thrown;
+  const fact = {
+    work: `${activity} exceeded its limit of about a second of work. Look for a loop that does not end.`,
+    memory: `${activity} exceeded its limit of ${HEAP_MIB} MiB of memory.`,
+    threw: /^(?:Slipway|Internal)?Error$/.test(name) ? message : `${name}: ${message}`,
+  }[ending.ended];
+  const [frame] = findFrames(stack);
+  return { failure: frame === undefined ? fact : `${frame.place}: ${fact}`, isOverLimit: ending.ended !== "threw" };
+}

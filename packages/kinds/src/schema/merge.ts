@@ -1,0 +1,152 @@
+/** A structural schema has one type for each field, so unions and intersections become one schema. */
+import {
+  byCodeUnit,
+  type JsonObject,
+  type JsonValue,
+  jsonEquals,
+  listAt,
+  objectAt,
+  textsAt,
+  valueAt,
+} from "@slipway/objects";
+
+/** A schema that Kubernetes cannot express. */
+export class Unsupported extends Error {}
+
+const RULES = "x-kubernetes-validations";
+
+/** @param all converted schemas, and `{ type: "null" }` */
+export function mergeUnion(all: readonly JsonObject[]): JsonObject {
+  const members = all.filter(({ type }) => type !== "null");
+  const merged = mergeValues(members);
+  if (members.length === all.length) return merged;
+  const { enum: values, ...rest } = merged;
+  if (values === undefined) return { ...merged, nullable: true };
+  // Kubernetes checks null against an enum and never finds it there. Rules skip null.
+  const list = JSON.stringify(values);
+  const longest = Math.max(...listAt(merged, "enum").map((value) => String(value).length));
+  return mergeIntersection([
+    { ...rest, nullable: true, ...(rest.type === "string" && { maxLength: longest }) },
+    { [RULES]: [{ rule: `self in ${list}`, message: `must be null or one of ${list}` }] },
+  ]);
+}
+
+function mergeValues(members: readonly JsonObject[]): JsonObject {
+  const [first] = members;
+  if (first === undefined) throw new Unsupported("a field needs a type other than null.");
+  if (members.length === 1) return first;
+  const types = [...new Set(members.map(({ type }) => String(type ?? "")))].sort(byCodeUnit).join();
+  if (types === "object") return mergeTagged(members);
+  if (members.every((member) => member.enum !== undefined) && /^(?:\w+|integer,number)$/.test(types)) {
+    const values = [...new Set(members.flatMap((member) => listAt(member, "enum")))];
+    return { type: types.replace("integer,", ""), enum: values };
+  }
+  const isWhole = (member: JsonObject): boolean =>
+    member.type === "integer" || (member.enum !== undefined && listAt(member, "enum").every(Number.isInteger));
+  const [numbers, texts] = [members.filter(isWhole), members.filter(({ type }) => type === "string")];
+  if (numbers.length > 0 && texts.length > 0 && numbers.length + texts.length === members.length) {
+    const { type: _, enum: numberValues, ...number } = mergeValues(numbers);
+    const { type: __, enum: textValues, ...text } = mergeValues(texts);
+    const either = { ...number, ...text, "x-kubernetes-int-or-string": true };
+    if (numberValues === undefined) {
+      const words = (textValues as string[] | undefined)?.map((word) => word.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&"));
+      return words === undefined ? either : { ...either, pattern: `^(?:${words.join("|")})$` };
+    }
+    if (textValues !== undefined) return { ...either, enum: [numberValues, textValues].flat() as JsonValue[] };
+  }
+  throw new Unsupported(
+    "Kubernetes supports only unions of constants, of an integer and a string, and of objects with a tag. Use separate optional fields.",
+  );
+}
+
+/** The result has the fields of all members, and rules for which of them each tag requires and allows. */
+function mergeTagged(members: readonly JsonObject[]): JsonObject {
+  const fieldsOf = (member: JsonObject): JsonObject => objectAt(member, "properties") ?? {};
+  const names = [...new Set(members.flatMap((member) => Object.keys(fieldsOf(member))))];
+  const tagsOf = (some: readonly JsonObject[], name: string): JsonValue[] =>
+    some.flatMap((member) => listAt(member, "properties", name, "enum"));
+  const tag = names.find(
+    (name) =>
+      members.every((member) => tagsOf([member], name).length > 0) &&
+      new Set(tagsOf(members, name)).size === tagsOf(members, name).length,
+  );
+  if (tag === undefined) {
+    throw new Unsupported(
+      "a union of objects needs a tag: a field with a different constant in each. Use z.discriminatedUnion.",
+    );
+  }
+  const rules: JsonObject[] = [];
+  const isOneOf = (some: readonly JsonObject[]): string => `${celField(tag)} in ${JSON.stringify(tagsOf(some, tag))}`;
+  const when = (some: readonly JsonObject[]): string => `when ${tag} is ${tagsOf(some, tag).join(" or ")}`;
+  const required = [tag];
+  const properties = names.map((name) => {
+    const having = members.filter((member) => Object.hasOwn(fieldsOf(member), name));
+    const schemas = having.map((member) => fieldsOf(member)[name] as JsonObject);
+    if (name === tag) return [name, { ...Object.assign({}, ...schemas), ...mergeValues(schemas) }];
+    const schema = schemas[0] as JsonObject;
+    if (!schemas.every((other) => jsonEquals({ ...other, description: "" }, { ...schema, description: "" }))) {
+      throw new Unsupported(
+        `the members of this union give ${name} different schemas. Use one schema, or different names.`,
+      );
+    }
+    const requiring = having.filter((member) => textsAt(member, "required").includes(name));
+    if (requiring.length === members.length) required.push(name);
+    else if (requiring.length > 0 && schema.nullable !== true) {
+      rules.push({
+        rule: `has(${celField(name)}) || !(${isOneOf(requiring)})`,
+        message: `${name} is required ${when(requiring)}`,
+      });
+    }
+    // The API server adds a default whatever the tag is.
+    if (having.length < members.length && schema.default === undefined) {
+      rules.push({
+        rule: `!has(${celField(name)}) || ${isOneOf(having)}`,
+        message: `${name} is allowed only ${when(having)}`,
+      });
+    }
+    return [name, schema];
+  });
+  for (const member of members) {
+    for (const own of listAt(member, RULES) as JsonObject[]) {
+      rules.push({ ...own, rule: `!(${isOneOf([member])}) || (${valueAt(own, "rule")})` });
+    }
+  }
+  const isOpen = members.some((member) => member["x-kubernetes-preserve-unknown-fields"] === true);
+  return {
+    type: "object",
+    properties: Object.fromEntries(properties),
+    required,
+    ...(isOpen && { "x-kubernetes-preserve-unknown-fields": true }),
+    ...(rules.length > 0 && { [RULES]: rules }),
+  };
+}
+
+const reserved =
+  /^(?:true|false|null|in|as|break|const|continue|else|for|function|if|import|let|loop|package|namespace|return|var|void|while)$/;
+const escapes: Readonly<Record<string, string>> = { __: "underscores", ".": "dot", "-": "dash", "/": "slash" };
+
+function celField(name: string): string {
+  return `self.${reserved.test(name) ? `__${name}__` : name.replace(/__|[./-]/g, (text) => `__${escapes[text]}__`)}`;
+}
+
+export function mergeIntersection(parts: readonly JsonObject[]): JsonObject {
+  const merged = new Map<string, JsonValue>();
+  for (const [keyword, value] of parts.flatMap((part) => Object.entries(part))) {
+    if (value === undefined) continue;
+    const known = merged.get(keyword);
+    if (known === undefined || jsonEquals(known, value) || /^(?:description|title|default)$/.test(keyword)) {
+      merged.set(keyword, value);
+    } else if (keyword === "required" || keyword === "allOf" || keyword === RULES) {
+      merged.set(keyword, [...new Set([known, value].flat() as JsonValue[])]);
+    } else if (keyword === "pattern") {
+      merged.set("allOf", [...((merged.get("allOf") ?? []) as JsonValue[]), { pattern: value }]);
+    } else if (keyword === "properties") {
+      const fields = new Map(Object.entries(known as JsonObject));
+      for (const [name, field] of Object.entries(value as JsonObject)) {
+        fields.set(name, mergeIntersection([fields.get(name) ?? {}, field] as JsonObject[]));
+      }
+      merged.set(keyword, Object.fromEntries(fields));
+    } else throw new Unsupported(`the parts of this intersection disagree about ${keyword}. Write it as one schema.`);
+  }
+  return Object.fromEntries(merged);
+}
