@@ -201,9 +201,7 @@ export class GarbageCollector {
   async #standingOf(owner: OwnerReference, dependent: KubernetesObject): Promise<Claim["standing"]> {
     const known = this.#objects.get(this.#keysByUid.get(owner.uid) ?? "");
     const { namespace = "" } = dependent.metadata;
-    if (known !== undefined && (known.metadata.namespace ?? namespace) === namespace) {
-      return isWaiting(known) ? "waiting" : "solid";
-    }
+    if (known !== undefined && refersTo(owner, known, namespace)) return isWaiting(known) ? "waiting" : "solid";
     const { group, version } = parseApiVersion(owner.apiVersion);
     const kind = this.#kinds.find(
       (each) => each.kind === owner.kind && each.group === group && each.version === version,
@@ -242,6 +240,16 @@ export class GarbageCollector {
     const operation: JsonPatchOperation = { op: "replace", path: "/metadata/finalizers", value };
     await this.#cluster.patch(object, [operation]);
   }
+}
+
+/** An owner is found by group, kind and name in its dependent's namespace. A matching uid alone is not enough. */
+function refersTo(owner: OwnerReference, object: KubernetesObject, namespace: string): boolean {
+  return (
+    parseApiVersion(owner.apiVersion).group === parseApiVersion(object.apiVersion).group &&
+    owner.kind === object.kind &&
+    owner.name === object.metadata.name &&
+    (object.metadata.namespace ?? namespace) === namespace
+  );
 }
 
 function isWaiting(object: KubernetesObject | undefined): boolean {

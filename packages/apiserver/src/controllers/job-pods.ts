@@ -1,7 +1,7 @@
 import type { KubernetesObject } from "@slipway/objects";
 import { numberAt, objectAt, objectsAt, textAt } from "@slipway/objects";
 import { failureAction } from "./job-policies.ts";
-import { createdAt, isOver, podFromTemplate } from "./pods.ts";
+import { containerStatusesOf, createdAt, isOver, podFromTemplate } from "./pods.ts";
 
 /** Keeps a terminated pod until its Job has counted it. */
 export const trackingFinalizer = "batch.kubernetes.io/job-tracking";
@@ -54,7 +54,7 @@ export function backOffEnd(failed: readonly KubernetesObject[], succeeded: reado
 }
 
 function finishedAt(pod: KubernetesObject): number {
-  const containers = objectsAt(pod, "status", "containerStatuses");
+  const containers = containerStatusesOf(pod);
   return Math.max(
     createdAt(pod),
     ...containers.map((each) => Date.parse(textAt(each, "state", "terminated", "finishedAt")) || 0),

@@ -8,7 +8,7 @@ import {
   textAt,
 } from "@slipway/objects";
 import { IndexSet } from "./indexes.ts";
-import { isActive } from "./pods.ts";
+import { containerStatusesOf, isActive } from "./pods.ts";
 
 /** Pure functions that decide when a Job succeeds or fails. */
 
@@ -78,7 +78,7 @@ function podFailure(job: KubernetesObject, pods: readonly KubernetesObject[], { 
   if (fatal !== undefined) return ["PodFailurePolicy", fatal.message];
   const restarts = pods
     .filter((pod) => textAt(pod, "spec", "restartPolicy") === "OnFailure")
-    .flatMap((pod) => objectsAt(pod, "status", "containerStatuses"))
+    .flatMap(containerStatusesOf)
     .reduce((sum, container) => sum + (numberAt(container, "restartCount") ?? 0), 0);
   const limit = numberAt(job, "spec", "backoffLimit") ?? 6;
   const isExceeded = failed > limit || (restarts > 0 && restarts >= limit);

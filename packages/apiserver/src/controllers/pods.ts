@@ -1,6 +1,15 @@
 import type { CachedClient } from "@slipway/controller";
 import { controllerRef, isTrue } from "@slipway/controller";
-import { conditionOf, type JsonObject, type KubernetesObject, objectAt, textAt } from "@slipway/objects";
+import { pods } from "@slipway/controller/kinds";
+import {
+  conditionOf,
+  forbidden,
+  type JsonObject,
+  type KubernetesObject,
+  objectAt,
+  objectsAt,
+  textAt,
+} from "@slipway/objects";
 
 /** Whether a pod is neither terminated nor being deleted. */
 export function isActive(pod: KubernetesObject): boolean {
@@ -15,6 +24,11 @@ export function isReady(pod: KubernetesObject): boolean {
   return isTrue(pod, "Ready");
 }
 
+/** The statuses of a pod's init containers and containers. */
+export function containerStatusesOf(pod: KubernetesObject): JsonObject[] {
+  return [...objectsAt(pod, "status", "initContainerStatuses"), ...objectsAt(pod, "status", "containerStatuses")];
+}
+
 /** Milliseconds until the pod is available: 0 if it already is, infinite if it is not ready. */
 export function untilAvailable(pod: KubernetesObject, minReadySeconds: number, now: Date): number {
   if (!isReady(pod)) return Number.POSITIVE_INFINITY;
@@ -25,11 +39,11 @@ export function untilAvailable(pod: KubernetesObject, minReadySeconds: number, n
 
 /** Counts the available pods. `nextMs` is the time until the next one becomes available. */
 export function countAvailable(
-  pods: readonly KubernetesObject[],
+  candidates: readonly KubernetesObject[],
   minReadySeconds: number,
   now: Date,
 ): { readonly available: number; readonly nextMs: number | undefined } {
-  const waits = pods.map((pod) => untilAvailable(pod, minReadySeconds, now));
+  const waits = candidates.map((pod) => untilAvailable(pod, minReadySeconds, now));
   const coming = waits.filter((ms) => ms > 0 && Number.isFinite(ms));
   return {
     available: waits.filter((ms) => ms === 0).length,
@@ -86,6 +100,36 @@ export function createdAt({ metadata }: KubernetesObject): number {
 /** After creating this many pods, a controller rechecks their owner, which may have been scaled down or deleted. */
 export const podsPerRound = 50;
 
+/** Every pod is an object in this process, so `replicas: 1000000` would exhaust its memory. */
+const maxPodsPerWorkload = 1000;
+
+/** Rejects with `Forbidden`, like an exceeded quota, if the workload has all the pods that it can get. */
+export async function assertRoomForPod(
+  cluster: CachedClient,
+  owner: KubernetesObject,
+  component: string,
+): Promise<void> {
+  const { namespace = "", uid } = owner.metadata;
+  const own = cluster
+    .objects(pods)
+    .in(namespace)
+    .filter(({ metadata }) => metadata.ownerReferences?.some((reference) => reference.uid === uid));
+  if (own.length < maxPodsPerWorkload) return;
+  const why = `this simulated cluster stops at ${maxPodsPerWorkload} pods for one workload`;
+  await failCreation(cluster, owner, component, forbidden({ group: "", resource: "pods" }, "", why));
+}
+
+async function failCreation(
+  cluster: CachedClient,
+  owner: KubernetesObject,
+  component: string,
+  error: Error,
+): Promise<never> {
+  const message = `Error creating: ${error.message}`;
+  await cluster.recordEvent(owner, { type: "Warning", reason: "FailedCreate", message, component });
+  throw error;
+}
+
 /** Creates a pod, and records the success or the failure as an Event of its owner. */
 export async function createPod(
   cluster: CachedClient,
@@ -93,15 +137,8 @@ export async function createPod(
   pod: KubernetesObject,
   component: string,
 ): Promise<KubernetesObject> {
-  const created = await cluster.create(pod).catch(async (error: Error) => {
-    await cluster.recordEvent(owner, {
-      type: "Warning",
-      reason: "FailedCreate",
-      message: `Error creating: ${error.message}`,
-      component,
-    });
-    throw error;
-  });
+  await assertRoomForPod(cluster, owner, component);
+  const created = await cluster.create(pod).catch((error: Error) => failCreation(cluster, owner, component, error));
   await cluster.recordEvent(owner, {
     reason: "SuccessfulCreate",
     message: `Created pod: ${created.metadata.name}`,

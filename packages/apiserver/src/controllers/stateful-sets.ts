@@ -3,7 +3,7 @@ import { claimObjects, controllerOf, controllerRef, owns, withoutOwner } from "@
 import { controllerRevisions, persistentVolumeClaims, pods, statefulSets } from "@slipway/controller/kinds";
 import type { JsonObject, KubernetesObject } from "@slipway/objects";
 import { numberAt, objectAt, objectsAt, textAt, withValueAt } from "@slipway/objects";
-import { countAvailable, isOver, isReady, podFromTemplate, podsPerRound } from "./pods.ts";
+import { assertRoomForPod, countAvailable, isOver, isReady, podFromTemplate, podsPerRound } from "./pods.ts";
 import { positive } from "./replica-sets.ts";
 import { forgetRevisions, type Revisions, syncRevisions, templateOf } from "./revisions.ts";
 
@@ -27,7 +27,8 @@ export const statefulSetController: Controller = {
     const mine = claimed.filter((pod) => ordinalOf(set, pod) !== undefined);
     const update = revisions.latest.metadata.name ?? "";
     const current = textAt(set, "status", "currentRevision") || update;
-    await new Round(cluster, set, mine, { ...revisions, current, update }).step();
+    // The status must keep counting pods while a further one is refused.
+    const [round] = await Promise.allSettled([new Round(cluster, set, mine, { ...revisions, current, update }).step()]);
     const isUsed = ({ metadata }: KubernetesObject): boolean => metadata.name === current || metadata.name === update;
     await forgetRevisions(cluster, set, revisions, isUsed);
     const after = cluster
@@ -40,6 +41,7 @@ export const statefulSetController: Controller = {
       cluster.host.now(),
     );
     await cluster.writeStatus(set, statusOf(set, after, { current, update, available }));
+    if (round.status === "rejected") throw round.reason;
     return nextMs;
   },
 };
@@ -128,6 +130,7 @@ class Round {
         : current !== update && ordinal < start + (numberAt(set, "status", "currentReplicas") ?? 0);
     const wanted = isKept ? current : update;
     const revision = all.find(({ metadata }) => metadata.name === wanted) ?? this.#revisions.latest;
+    await assertRoomForPod(this.#cluster, set, component);
     const pod = podFromTemplate(set, templateOf(revision), name);
     const claims = objectsAt(set, "spec", "volumeClaimTemplates");
     for (const claim of claims) await this.#createClaim(claim, name);

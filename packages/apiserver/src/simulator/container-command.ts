@@ -9,7 +9,7 @@ export interface CommandLife {
 }
 
 const seconds = { s: 1, m: 60, h: 3600, d: 86_400 } as const;
-const quiet = /^(?::|true|echo\b[^&|<>`$]*)$/;
+const quiet = /^(?::|(?:\/bin\/)?true|echo\b[^&|<>`$]*)$/;
 
 /**
  * Predicts the outcome of a command that only sleeps and exits, such as `sleep 30; exit 1`. Returns `undefined` for
@@ -28,7 +28,7 @@ export function commandLife(container: JsonObject): CommandLife | undefined {
     const [, amount, unit = "s"] = /^(?:\/bin\/)?sleep (\d+|infinity)([smhd])?$/.exec(statement) ?? [];
     const [, code] = /^exit (\d{1,3})$/.exec(statement) ?? [];
     if (code !== undefined) return { runsMs, exitCode: Number(code) & 255 };
-    if (statement === "false") return { runsMs, exitCode: 1 };
+    if (/^(?:\/bin\/)?false$/.test(statement)) return { runsMs, exitCode: 1 };
     if (amount === "infinity") return { runsMs: Number.POSITIVE_INFINITY, exitCode: 0 };
     if (amount !== undefined) runsMs += Number(amount) * seconds[unit as keyof typeof seconds] * 1000;
     else if (!quiet.test(statement)) return undefined;

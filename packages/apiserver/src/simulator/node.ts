@@ -8,6 +8,7 @@ import {
   type JsonObject,
   type KubeClient,
   type KubernetesObject,
+  type NamespacedName,
   objectAt,
   objectsAt,
   textAt,
@@ -16,6 +17,8 @@ import {
 } from "@slipway/objects";
 import { leaseNamespace } from "../controllers/nodes.ts";
 import { isOver } from "../controllers/pods.ts";
+import { configurationKinds, missingConfiguration } from "./configuration.ts";
+import { simulatedLoadBalancer } from "./load-balancer.ts";
 import { failureAnnotation, nextStep, stoppedStatus, whyUnschedulable } from "./pod.ts";
 import { claimsOf, simulatedClass, simulatedProvisioner, volumesMissing } from "./provisioner.ts";
 
@@ -35,16 +38,20 @@ const hostIp = "10.244.0.1";
 
 /**
  * Runs a simulated node and scheduler. It binds unscheduled pods, marks them ready after a delay and terminates them on
- * deletion, without running containers. It works on any cluster, even alongside a real kube-controller-manager.
+ * deletion, without running containers. Claims get volumes and LoadBalancers get addresses.
+ * It works on any cluster, even alongside a real kube-controller-manager.
  * Disposing stops it but leaves the Node object.
  */
 export function runSimulatedNode(options: SimulatedNodeOptions): AsyncDisposable {
   const { client, host, name = simulatedNodeName, startMs = 1000 } = options;
   const stop = new AbortController();
   const cluster = new CachedClient({ client, host, signal: stop.signal, fieldManager: "kubelet" });
-  const queues: readonly WorkQueue[] = [nodeController(name), podController(name, startMs), simulatedProvisioner].map(
-    (controller) => runController(controller, cluster),
-  );
+  const queues: readonly WorkQueue[] = [
+    nodeController(name),
+    podController(name, startMs),
+    simulatedProvisioner,
+    simulatedLoadBalancer,
+  ].map((controller) => runController(controller, cluster));
   queues[0]?.add(`/${name}`);
   return {
     async [Symbol.asyncDispose]() {
@@ -186,6 +193,7 @@ function podController(name: string, startMs: number): Controller {
         },
       },
       { kind: storageClasses, mapToKeys: () => [] },
+      ...configurationKinds.map((kind) => ({ kind, mapToKeys: pendingPodsBeside })),
     ],
     async reconcile({ namespace, name: podName }, cluster) {
       const pod = cluster.objects(pods).get(namespace, podName);
@@ -205,7 +213,8 @@ function podController(name: string, startMs: number): Controller {
       const waitMs = (due.get(uid) ?? 0) - now.getTime();
       if (waitMs > 0) return waitMs;
       const podIp = (): string => freeAddress(cluster.objects(pods).all());
-      const step = nextStep(pod, { now: formatTime(now), startMs, hostIp, podIp });
+      const missing = missingConfiguration(cluster, pod);
+      const step = nextStep(pod, { now: formatTime(now), startMs, hostIp, podIp, missing });
       if (step === undefined) {
         due.delete(uid);
         return undefined;
@@ -217,6 +226,12 @@ function podController(name: string, startMs: number): Controller {
       return step.nextMs;
     },
   };
+}
+
+/** The pods that may be waiting for an object: those of its namespace, or all if it has none. */
+function pendingPodsBeside({ metadata: { namespace } }: KubernetesObject, cluster: CachedClient): NamespacedName[] {
+  const candidates = namespace === undefined ? cluster.objects(pods).all() : cluster.objects(pods).in(namespace);
+  return candidates.filter((pod) => textAt(pod, "status", "phase") === "Pending").map(keyOf);
 }
 
 async function end(cluster: CachedClient, pod: KubernetesObject): Promise<KubernetesObject> {

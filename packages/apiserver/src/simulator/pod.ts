@@ -2,8 +2,8 @@ import { isTrue } from "@slipway/controller";
 import {
   conditionOf,
   type JsonObject,
+  jsonEquals,
   type KubernetesObject,
-  numberAt,
   objectAt,
   objectsAt,
   textAt,
@@ -12,7 +12,10 @@ import {
 } from "@slipway/objects";
 import { findNodeMismatch } from "../controllers/node-matching.ts";
 import { isOver } from "../controllers/pods.ts";
+import type { MissingConfiguration } from "./configuration.ts";
 import { type CommandLife, commandLife } from "./container-command.ts";
+import { backOffStatus, nextRestart, runningStatus, terminatedStatus, waitingStatus } from "./container-status.ts";
+import { type Initialization, initialize, initStatuses, stoppedInitStatuses } from "./init-containers.ts";
 
 /** Pure functions that compute the lifecycle of a simulated pod. */
 
@@ -44,6 +47,7 @@ export interface PodSurroundings {
   readonly hostIp: string;
   /** Allocates the pod's IP address. */
   readonly podIp: () => string;
+  readonly missing: MissingConfiguration;
 }
 
 /** Returns the scheduler's message if the pod cannot run on the node. */
@@ -58,15 +62,40 @@ export function whyUnschedulable(pod: KubernetesObject, node: KubernetesObject):
 /** Returns the next state of a scheduled pod; `undefined` once it has reached a steady state. */
 export function nextStep(pod: KubernetesObject, surroundings: PodSurroundings): PodStep | undefined {
   if (isOver(pod)) return undefined;
-  const before = objectsAt(pod, "status", "containerStatuses");
-  if (before.length === 0) return created(pod, surroundings);
+  if (objectsAt(pod, "status", "containerStatuses").length === 0) return created(pod, surroundings);
+  if (textAt(pod, "status", "phase") === "Running" && failureOf(pod) !== "ImagePullBackOff") {
+    return run(pod, surroundings);
+  }
+  const { now, missing } = surroundings;
+  const unmounted = textAt(pod, "status", "podIP") === "" ? missing.ofVolumes() : undefined;
+  if (unmounted !== undefined) return unlessReported(pod, unmountable(pod, unmounted, now));
+  const initialization = initialize(pod, now, missing);
+  const initialized = withInitStatuses(pod, initialization.statuses, now);
+  if (initialization.obstacle !== undefined) {
+    return unlessReported(pod, initializing(initialized, initialization.obstacle, surroundings));
+  }
+  const blocked = unstartable(initialized, surroundings);
+  return blocked === undefined ? run(initialized, surroundings) : unlessReported(pod, blocked);
+}
+
+/** A pod that still waits for the same thing needs no new status and no further Event. */
+function unlessReported(pod: KubernetesObject, step: PodStep): PodStep | undefined {
+  const states = (status: JsonObject): JsonObject[] =>
+    ["initContainerStatuses", "containerStatuses"]
+      .flatMap((list) => objectsAt(status, list))
+      .map((container) => objectAt(container, "state"));
+  const isSame = jsonEquals(states(objectAt(pod, "status")), states(step.status));
+  return isSame && step.nextMs === undefined ? undefined : step;
+}
+
+/** The next step of a pod whose containers can run. */
+function run(pod: KubernetesObject, surroundings: PodSurroundings): PodStep | undefined {
   const failure = failureOf(pod);
-  const isRunning = textAt(pod, "status", "phase") === "Running";
-  if (failure === "ImagePullBackOff")
-    return isWaitingFor("ImagePullBackOff", before) ? undefined : unpulled(pod, surroundings);
+  const [before] = objectsAt(pod, "status", "containerStatuses");
   const life = failure === "CrashLoopBackOff" ? { runsMs: 0, exitCode: 1 } : lifeOf(pod, surroundings);
-  if (!isRunning && failure === "") return started(pod, life.runsMs, surroundings);
-  const sinceMs = Date.parse(textAt(before[0], "state", "running", "startedAt"));
+  const isRunning = textAt(pod, "status", "phase") === "Running";
+  if (!isRunning && failure !== "CrashLoopBackOff") return started(pod, life.runsMs, surroundings);
+  const sinceMs = Date.parse(textAt(before, "state", "running", "startedAt"));
   const leftMs = sinceMs + life.runsMs - Date.parse(surroundings.now);
   if (leftMs > 0) return readyAgain(pod, leftMs, surroundings);
   const policy = textAt(pod, "spec", "restartPolicy");
@@ -107,40 +136,20 @@ function finite(ms: number): number | undefined {
   return Number.isFinite(ms) ? ms : undefined;
 }
 
-function isWaitingFor(reason: string, containers: readonly JsonObject[]): boolean {
-  return containers.some((container) => textAt(container, "state", "waiting", "reason") === reason);
+function containersOf(pod: KubernetesObject, status: (container: JsonObject) => JsonObject): JsonObject[] {
+  return objectsAt(pod, "spec", "containers").map(status);
 }
 
-/** Builds the container statuses by merging `state` over common defaults. */
-function containersOf(
-  pod: KubernetesObject,
-  state: (container: JsonObject, index: number) => JsonObject,
-): JsonObject[] {
-  return objectsAt(pod, "spec", "containers").map((container, index) => {
-    const [name, image] = [textAt(container, "name"), textAt(container, "image")];
-    const common = { name, lastState: {}, ready: false, restartCount: 0, image, imageID: "", started: false };
-    return { ...common, ...state(container, index) };
-  });
-}
-
-function initContainersOf(pod: KubernetesObject, now: string): JsonObject {
-  const containers = objectsAt(pod, "spec", "initContainers");
-  if (containers.length === 0) return {};
+/** Records the statuses of the init containers, and the condition that follows from them. */
+function withInitStatuses(pod: KubernetesObject, statuses: readonly JsonObject[], now: string): KubernetesObject {
+  const names = statuses.filter(({ ready }) => ready !== true).map(({ name }) => name);
+  const message = `containers with incomplete status: [${names.join(" ")}]`;
+  const incomplete = { status: "False", reason: "ContainersNotInitialized", message } as const;
+  const rest = statuses.length === 0 ? {} : { initContainerStatuses: statuses };
   return {
-    initContainerStatuses: containers.map((container) => {
-      const [name, image] = [textAt(container, "name"), textAt(container, "image")];
-      const isSidecar = container.restartPolicy === "Always";
-      const state = isSidecar
-        ? { running: { startedAt: now } }
-        : { terminated: { exitCode: 0, reason: "Completed", startedAt: now, finishedAt: now } };
-      const id = { imageID: `simulated://${image}`, containerID: containerId(pod, name) };
-      return { name, state, lastState: {}, ready: true, restartCount: 0, image, ...id, started: isSidecar };
-    }),
+    ...pod,
+    status: statusOf(pod, "Pending", { Initialized: names.length === 0 ? yes : incomplete }, now, rest),
   };
-}
-
-function containerId({ metadata }: KubernetesObject, container: string): string {
-  return `simulated://${metadata.uid}/${container}`;
 }
 
 function statusOf(
@@ -161,23 +170,98 @@ function statusOf(
 const yes = { status: "True" } as const;
 const notReady = { status: "False", reason: "ContainersNotReady" } as const;
 
+function uncreatedContainers(pod: KubernetesObject, message?: string): JsonObject[] {
+  const reason = objectsAt(pod, "spec", "initContainers").length === 0 ? "ContainerCreating" : "PodInitializing";
+  return containersOf(pod, (container) => waitingStatus(container, reason, message));
+}
+
 function created(pod: KubernetesObject, { now, startMs, hostIp }: PodSurroundings): PodStep {
   const conditions = {
     PodReadyToStartContainers: { status: "False" },
-    Initialized: yes,
     Ready: notReady,
     ContainersReady: notReady,
     PodScheduled: yes,
   } as const;
-  const containerStatuses = containersOf(pod, () => ({ state: { waiting: { reason: "ContainerCreating" } } }));
-  const addresses = { hostIP: hostIp, hostIPs: [{ ip: hostIp }], startTime: now };
+  const rest = {
+    hostIP: hostIp,
+    hostIPs: [{ ip: hostIp }],
+    startTime: now,
+    containerStatuses: uncreatedContainers(pod),
+  };
   return {
-    status: statusOf(pod, "Pending", conditions, now, { ...addresses, containerStatuses }),
+    status: statusOf(withInitStatuses(pod, initStatuses(pod), now), "Pending", conditions, now, rest),
     nextMs: startMs,
   };
 }
 
-function addressesOf(pod: KubernetesObject, { hostIp, podIp }: PodSurroundings): JsonObject {
+function unmountable(pod: KubernetesObject, message: string, now: string): PodStep {
+  return {
+    status: statusOf(pod, "Pending", {}, now, { containerStatuses: uncreatedContainers(pod, message) }),
+    event: { type: "Warning", reason: "FailedMount", message },
+  };
+}
+
+/** The status of a pod that has its sandbox, while its containers wait. */
+function pending(pod: KubernetesObject, containerStatuses: JsonObject[], surroundings: PodSurroundings): JsonObject {
+  const rest = { ...addressesOf(pod, surroundings), containerStatuses };
+  return statusOf(pod, "Pending", { PodReadyToStartContainers: yes }, surroundings.now, rest);
+}
+
+const backOffEvent = {
+  type: "Warning",
+  reason: "BackOff",
+  message: "Back-off restarting failed container (simulated)",
+} as const;
+
+const failedEvent = (why: string): PodStep["event"] => ({
+  type: "Warning",
+  reason: "Failed",
+  message: `Error: ${why}`,
+});
+
+function initializing(
+  pod: KubernetesObject,
+  obstacle: NonNullable<Initialization["obstacle"]>,
+  surroundings: PodSurroundings,
+): PodStep {
+  const status = pending(pod, uncreatedContainers(pod), surroundings);
+  switch (obstacle.type) {
+    case "running":
+      return { status, nextMs: finite(obstacle.waitMs) };
+    case "backOff":
+      return { status, nextMs: obstacle.waitMs, event: backOffEvent };
+    case "configuration":
+      return { status, event: failedEvent(obstacle.message) };
+    case "failed":
+      return ended({ ...pod, status }, 1, surroundings);
+  }
+}
+
+/** The step of an initialized pod that lacks an image or a part of its environment; `undefined` if it lacks neither. */
+function unstartable(pod: KubernetesObject, surroundings: PodSurroundings): PodStep | undefined {
+  if (failureOf(pod) === "ImagePullBackOff") {
+    const statuses = containersOf(pod, (container) => {
+      const message = `Back-off pulling image "${container.image}" (simulated, as ${failureAnnotation} asks)`;
+      return waitingStatus(container, "ImagePullBackOff", message);
+    });
+    return { status: pending(pod, statuses, surroundings), event: failedEvent("ImagePullBackOff") };
+  }
+  const containers = objectsAt(pod, "spec", "containers");
+  const problems = containers.map((container) => surroundings.missing.ofEnvironment(container));
+  const first = problems.find((problem) => problem !== undefined);
+  if (first === undefined) return undefined;
+  const statuses = containers.map((container, index) => {
+    const problem = problems[index];
+    return waitingStatus(
+      container,
+      problem === undefined ? "ContainerCreating" : "CreateContainerConfigError",
+      problem,
+    );
+  });
+  return { status: pending(pod, statuses, surroundings), event: failedEvent(first) };
+}
+
+function addressesOf(pod: KubernetesObject, { hostIp, podIp }: Pick<PodSurroundings, "hostIp" | "podIp">): JsonObject {
   const present = textAt(pod, "status", "podIP");
   const ip = present !== "" ? present : valueAt(pod, "spec", "hostNetwork") === true ? hostIp : podIp();
   return ip === "" ? {} : { podIP: ip, podIPs: [{ ip }] };
@@ -186,14 +270,8 @@ function addressesOf(pod: KubernetesObject, { hostIp, podIp }: PodSurroundings):
 function started(pod: KubernetesObject, runsMs: number, surroundings: PodSurroundings): PodStep {
   const { now } = surroundings;
   const conditions = { PodReadyToStartContainers: yes, Ready: readiness(pod), ContainersReady: yes };
-  const containerStatuses = containersOf(pod, (container) => ({
-    state: { running: { startedAt: now } },
-    ready: true,
-    started: true,
-    imageID: `simulated://${textAt(container, "image")}`,
-    containerID: containerId(pod, textAt(container, "name")),
-  }));
-  const rest = { ...addressesOf(pod, surroundings), ...initContainersOf(pod, now), containerStatuses };
+  const containerStatuses = containersOf(pod, (container) => runningStatus(pod, container, now));
+  const rest = { ...addressesOf(pod, surroundings), containerStatuses };
   return {
     status: statusOf(pod, "Running", conditions, now, rest),
     nextMs: finite(runsMs),
@@ -201,90 +279,48 @@ function started(pod: KubernetesObject, runsMs: number, surroundings: PodSurroun
   };
 }
 
-function ended(pod: KubernetesObject, exitCode: number, surroundings: PodSurroundings): PodStep {
+function ended(
+  pod: KubernetesObject,
+  exitCode: number,
+  surroundings: Pick<PodSurroundings, "now" | "hostIp" | "podIp">,
+): PodStep {
   const { now } = surroundings;
-  const reason = exitCode === 0 ? "Completed" : "Error";
   const over = { status: "False", reason: exitCode === 0 ? "PodCompleted" : "PodFailed" } as const;
   const startedAt = textAt(objectsAt(pod, "status", "containerStatuses")[0], "state", "running", "startedAt") || now;
-  const containerStatuses = containersOf(pod, (container) => {
-    const containerID = containerId(pod, textAt(container, "name"));
-    const imageID = `simulated://${textAt(container, "image")}`;
-    return {
-      state: { terminated: { exitCode, reason, startedAt, finishedAt: now, containerID } },
-      imageID,
-      containerID,
-    };
-  });
+  const containerStatuses =
+    conditionOf(pod, "Initialized")?.status === "False"
+      ? uncreatedContainers(pod)
+      : containersOf(pod, (container) => terminatedStatus(pod, container, { exitCode, startedAt, finishedAt: now }));
+  const initContainerStatuses = stoppedInitStatuses(pod, now);
   const conditions = { PodReadyToStartContainers: { status: "False" }, Ready: over, ContainersReady: over } as const;
-  const rest = { ...addressesOf(pod, surroundings), containerStatuses };
+  const rest = {
+    ...addressesOf(pod, surroundings),
+    ...(initContainerStatuses.length === 0 ? {} : { initContainerStatuses }),
+    containerStatuses,
+  };
   return { status: statusOf(pod, exitCode === 0 ? "Succeeded" : "Failed", conditions, now, rest) };
 }
 
 /** The status of a pod that was deleted while it ran. */
 export function stoppedStatus(pod: KubernetesObject, now: string): JsonObject {
   const present = textAt(pod, "status", "podIP");
-  return ended(pod, 1, { now, startMs: 0, hostIp: "", podIp: () => present }).status;
+  return ended(pod, 1, { now, hostIp: "", podIp: () => present }).status;
 }
-
-function unpulled(pod: KubernetesObject, surroundings: PodSurroundings): PodStep {
-  const { now } = surroundings;
-  const image = textAt(objectsAt(pod, "spec", "containers")[0], "image");
-  const message = `Back-off pulling image "${image}" (simulated, as ${failureAnnotation} asks)`;
-  const containerStatuses = containersOf(pod, () => ({ state: { waiting: { reason: "ImagePullBackOff", message } } }));
-  const rest = { ...addressesOf(pod, surroundings), containerStatuses };
-  return {
-    status: statusOf(pod, "Pending", { PodReadyToStartContainers: yes }, now, rest),
-    event: { type: "Warning", reason: "Failed", message: "Error: ImagePullBackOff" },
-  };
-}
-
-const firstBackOffMs = 10_000;
-const lastBackOffMs = 300_000;
 
 function crashed(
   pod: KubernetesObject,
-  before: readonly JsonObject[],
+  before: JsonObject | undefined,
   exitCode: number,
   surroundings: PodSurroundings,
 ): PodStep {
   const { now } = surroundings;
-  const restarts = isWaitingFor("CrashLoopBackOff", before) ? (numberAt(before[0], "restartCount") ?? 0) + 1 : 1;
-  const waitMs = Math.min(firstBackOffMs * 2 ** (restarts - 1), lastBackOffMs);
-  const { namespace, name, uid } = pod.metadata;
-  const containerStatuses = containersOf(pod, (container) => {
-    const containerName = textAt(container, "name");
-    const message = `back-off ${goSeconds(waitMs / 1000)} restarting failed container=${containerName} pod=${name}_${namespace}(${uid})`;
-    const containerID = containerId(pod, containerName);
-    return {
-      state: { waiting: { reason: "CrashLoopBackOff", message } },
-      lastState: {
-        terminated: {
-          exitCode,
-          reason: exitCode === 0 ? "Completed" : "Error",
-          startedAt: now,
-          finishedAt: now,
-          containerID,
-        },
-      },
-      restartCount: restarts,
-      imageID: `simulated://${textAt(container, "image")}`,
-      containerID,
-    };
-  });
-  const rest = { ...addressesOf(pod, surroundings), ...initContainersOf(pod, now), containerStatuses };
+  const restart = nextRestart(before);
+  const exit = { exitCode, startedAt: now, finishedAt: now };
+  const containerStatuses = containersOf(pod, (container) => backOffStatus(pod, container, exit, restart));
+  const rest = { ...addressesOf(pod, surroundings), containerStatuses };
   return {
     status: statusOf(pod, "Running", { PodReadyToStartContainers: yes }, now, rest),
-    nextMs: waitMs,
-    event: {
-      type: "Warning",
-      reason: "BackOff",
-      message: "Back-off restarting failed container (simulated)",
-    },
+    nextMs: restart.waitMs,
+    event: backOffEvent,
   };
-}
-
-/** Formats seconds as a Go duration: `10s`, `1m20s`. */
-function goSeconds(seconds: number): string {
-  const minutes = Math.floor(seconds / 60);
-  return minutes === 0 ? `${seconds}s` : `${minutes}m${seconds % 60}s`;
 }

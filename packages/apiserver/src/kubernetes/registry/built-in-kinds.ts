@@ -175,15 +175,21 @@ const changers: Readonly<Record<string, (main: ObjectRules, now: () => Date) => 
   finalize: finalizeRules,
   ephemeralcontainers: (main) => ({
     ...main,
-    prepareForUpdate: (pod, old) => onlyDebuggers(withKubernetesDefaults(pod, "core.v1.Pod") as KubernetesObject, old),
+    prepareForUpdate: (pod, old) => onlyDebuggers(podChange(pod, old), old),
     validateUpdate: ephemeralContainerErrors,
   }),
   resize: (main) => ({
     ...main,
-    prepareForUpdate: (pod, old) => onlyResources(withKubernetesDefaults(pod, "core.v1.Pod") as KubernetesObject, old),
+    prepareForUpdate: (pod, old) => onlyResources(podChange(pod, old), old),
     validateUpdate: (pod, old) => resizeErrors(pod, old, qualityOfService),
   }),
 };
+
+/** The right to debug or resize a pod does not include the right to change its metadata. */
+function podChange(pod: KubernetesObject, old: KubernetesObject): KubernetesObject {
+  const kept = ["labels", "annotations", "finalizers", "ownerReferences"].map((field) => `metadata.${field}`);
+  return restored(withKubernetesDefaults(pod, "core.v1.Pod") as KubernetesObject, old, kept);
+}
 
 /** Writes that the server makes itself skip validation. */
 function taskRules(main: ObjectRules): ObjectRules {

@@ -1,0 +1,135 @@
+import type { CachedClient } from "@slipway/controller";
+import { configMaps, secrets } from "@slipway/controller/kinds";
+import {
+  type GroupVersionKind,
+  type JsonObject,
+  type KubernetesObject,
+  objectAt,
+  objectsAt,
+  textAt,
+  textsAt,
+} from "@slipway/objects";
+
+/** Finds the ConfigMaps, Secrets and keys that a pod requires and lacks. The messages are the kubelet's. */
+
+const rbac = (kind: string): GroupVersionKind => ({ group: "rbac.authorization.k8s.io", version: "v1", kind });
+const [roleBindings, roles, clusterRoles] = [rbac("RoleBinding"), rbac("Role"), rbac("ClusterRole")];
+
+/** The kinds whose changes can end a pod's wait. */
+export const configurationKinds: readonly GroupVersionKind[] = [configMaps, secrets, roleBindings, roles, clusterRoles];
+
+export interface MissingConfiguration {
+  /** Why a volume cannot be mounted. No container starts until all are. */
+  ofVolumes(): string | undefined;
+  /** Why a container's environment cannot be built. */
+  ofEnvironment(container: JsonObject): string | undefined;
+}
+
+interface Reference {
+  readonly kind: GroupVersionKind;
+  /** A selector such as `secretKeyRef`; empty if the pod has none here. */
+  readonly source: JsonObject;
+  readonly keys: readonly string[];
+  readonly isVolume: boolean;
+}
+
+export function missingConfiguration(cluster: CachedClient, pod: KubernetesObject): MissingConfiguration {
+  const { namespace = "" } = pod.metadata;
+  const first = (references: readonly Reference[]): string | undefined =>
+    references.map((reference) => problemOf(cluster, namespace, reference)).find((problem) => problem !== undefined);
+  return {
+    ofVolumes() {
+      for (const volume of mountedVolumes(pod)) {
+        const problem = first(volumeReferences(volume));
+        if (problem !== undefined) return `MountVolume.SetUp failed for volume "${volume.name}" : ${problem}`;
+      }
+      return undefined;
+    },
+    ofEnvironment: (container) => first(environmentReferences(container)),
+  };
+}
+
+/** The kubelet ignores a volume that no container uses. */
+function mountedVolumes(pod: KubernetesObject): readonly JsonObject[] {
+  const mounts = ["initContainers", "containers"]
+    .flatMap((list) => objectsAt(pod, "spec", list))
+    .flatMap((container) => objectsAt(container, "volumeMounts"));
+  return objectsAt(pod, "spec", "volumes").filter((volume) => mounts.some(({ name }) => name === volume.name));
+}
+
+function volumeReferences(volume: JsonObject): Reference[] {
+  const reference = (kind: GroupVersionKind, source: JsonObject): Reference => {
+    return { kind, source, keys: objectsAt(source, "items").map((item) => textAt(item, "key")), isVolume: true };
+  };
+  return [volume, ...objectsAt(volume, "projected", "sources")].flatMap((each) => [
+    reference(configMaps, objectAt(each, "configMap")),
+    reference(secrets, objectAt(each, "secret")),
+  ]);
+}
+
+function environmentReferences(container: JsonObject): Reference[] {
+  const reference = (kind: GroupVersionKind, source: JsonObject): Reference => {
+    return { kind, source, keys: typeof source.key === "string" ? [source.key] : [], isVolume: false };
+  };
+  return [
+    ...objectsAt(container, "envFrom").flatMap((each) => [
+      reference(configMaps, objectAt(each, "configMapRef")),
+      reference(secrets, objectAt(each, "secretRef")),
+    ]),
+    ...objectsAt(container, "env").flatMap((each) => [
+      reference(configMaps, objectAt(each, "valueFrom", "configMapKeyRef")),
+      reference(secrets, objectAt(each, "valueFrom", "secretKeyRef")),
+    ]),
+  ];
+}
+
+function problemOf(cluster: CachedClient, namespace: string, reference: Reference): string | undefined {
+  const { kind, source, keys, isVolume } = reference;
+  const name = textAt(source, "name") || textAt(source, "secretName");
+  // Every pod mounts kube-root-ca.crt, and an API server without a controller manager never gets one.
+  if (name === "" || source.optional === true || (kind === configMaps && name === "kube-root-ca.crt")) return undefined;
+  const object = cluster.objects(kind).get(namespace, name);
+  if (object === undefined) {
+    const isExcused = podsMay(["create"], cluster, { kind, namespace, name });
+    return isExcused ? undefined : `${kind.kind.toLowerCase()} "${name}" not found`;
+  }
+  const data = { ...objectAt(object, "data"), ...(isVolume ? objectAt(object, "binaryData") : {}) };
+  const key = keys.find((each) => !Object.hasOwn(data, each));
+  if (key === undefined || podsMay(["update", "patch"], cluster, { kind, namespace, name })) return undefined;
+  if (!isVolume) return `couldn't find key ${key} in ${kind.kind} ${namespace}/${name}`;
+  return kind === secrets
+    ? `references non-existent secret key: ${key}`
+    : `configmap references non-existent config key: ${key}`;
+}
+
+/**
+ * Whether a RoleBinding lets a ServiceAccount write the object. On a real cluster a container may then provide it, as the
+ * Job of ingress-nginx does with its certificate. Here no container runs, so a pod would wait forever.
+ */
+function podsMay(
+  verbs: readonly string[],
+  cluster: CachedClient,
+  { kind, namespace, name }: { readonly kind: GroupVersionKind; readonly namespace: string; readonly name: string },
+): boolean {
+  const allows = (rule: JsonObject): boolean => {
+    const lists = (field: string, values: readonly string[]): boolean =>
+      textsAt(rule, field).some((value) => value === "*" || values.includes(value));
+    const names = textsAt(rule, "resourceNames");
+    return (
+      lists("verbs", verbs) &&
+      lists("apiGroups", [""]) &&
+      lists("resources", [`${kind.kind.toLowerCase()}s`]) &&
+      (names.length === 0 || names.includes(name))
+    );
+  };
+  return cluster
+    .objects(roleBindings)
+    .in(namespace)
+    .filter((binding) => objectsAt(binding, "subjects").some((subject) => subject.kind === "ServiceAccount"))
+    .map((binding) =>
+      textAt(binding, "roleRef", "kind") === "Role"
+        ? cluster.objects(roles).get(namespace, textAt(binding, "roleRef", "name"))
+        : cluster.objects(clusterRoles).get("", textAt(binding, "roleRef", "name")),
+    )
+    .some((role) => objectsAt(role, "rules").some(allows));
+}
