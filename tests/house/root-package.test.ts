@@ -14,6 +14,8 @@ const internal = [
   "controller",
   "core/internal",
   "core/output-path",
+  "kinds/build",
+  "kinds/sandbox",
   "objects/compose",
   "objects/go",
   "objects/yaml-reader",
