@@ -199,7 +199,7 @@ const layers: Readonly<Record<string, readonly string[]>> = {
   "deploy/src": [
     "index.ts node",
     "client",
-    "deploy.ts status.ts",
+    "deploy.ts status.ts reconcile",
     "apply",
     "plan",
     "readiness",

@@ -11,6 +11,7 @@ export type { PlanOptions } from "./plan/options.ts";
 export type { Plan } from "./plan/plan.ts";
 export { changesOf, createPlan, findUnrelatedMember, isEmptyPlan, obstaclesOf } from "./plan/plan.ts";
 export type { Note } from "./plan/prepare.ts";
+export { compileReadinessRules } from "./readiness/expression-rules.ts";
 export type {
   Readiness,
   ReadinessContext,

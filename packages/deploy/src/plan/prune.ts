@@ -77,14 +77,18 @@ export async function confirmRemovals(
 /** The prune limit applies to sets of at least this size. */
 const MIN_LIMITED_SIZE = 10;
 
+export function exceedsPruneLimit(deletions: number, members: number, pruneLimit = 0.5): boolean {
+  return members >= MIN_LIMITED_SIZE && deletions > members * pruneLimit;
+}
+
 /** When a set loses most of its members, the cause is usually a broken renderer. */
 function refuseAtOnce(deletions: number, members: number, options: PruneOptions): string | undefined {
-  const { desired, set, allowEmpty = false, pruneLimit = 0.5 } = options;
+  const { desired, set, allowEmpty = false, pruneLimit } = options;
   // `createsNamespace` adds the home namespace even to an empty input.
   if ([...desired.values()].every((ref) => isNamespace(ref) && ref.name === set.namespace)) {
     return allowEmpty ? undefined : "the input is empty. Pass --allow-empty to delete everything.";
   }
-  if (members < MIN_LIMITED_SIZE || deletions <= members * pruneLimit) return undefined;
+  if (!exceedsPruneLimit(deletions, members, pruneLimit)) return undefined;
   return `this would delete ${deletions} of ${members} objects. Pass a higher --prune-limit to allow it.`;
 }
 

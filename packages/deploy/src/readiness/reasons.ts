@@ -6,8 +6,11 @@ import {
   type KubeClient,
   type KubernetesObject,
   memberAt,
+  objectAt,
   type RequestOptions,
+  selectorMatches,
 } from "@slipway/objects";
+import { hasStatusCode } from "../live/verdict.ts";
 import { type Readiness, readinessOf } from "./readiness.ts";
 
 const pods = { group: "", version: "v1", kind: "Pod" } as const;
@@ -69,13 +72,17 @@ export async function findReason(
   if (!withPods.has(kind)) return warningOf(object, client, options);
   const { namespace = "" } = metadata;
   const owners = kind === "Deployment" ? await currentReplicaSets(object, client, options) : [object];
-  const uids = new Set(owners.map((owner) => owner.metadata.uid));
+  const uids = new Set(owners?.map((owner) => owner.metadata.uid));
   const { items } = await client.list(pods, { namespace, signal: options.signal });
-  const own = items.filter((pod) => (pod.metadata.ownerReferences ?? []).some(({ uid }) => uids.has(uid)));
+  const own = items.filter(({ metadata: { labels = {}, ownerReferences = [] } }) =>
+    owners === undefined
+      ? selectorMatches(objectAt(object, "spec", "selector"), labels)
+      : ownerReferences.some(({ uid }) => uids.has(uid)),
+  );
   const unready = own.filter((pod) => readinessOf(pod).state !== "ready");
   const trouble = worstOf(unready);
   if (trouble !== undefined) return trouble;
-  for (const subject of [...unready, ...owners, object]) {
+  for (const subject of [...unready, ...(owners ?? []), object]) {
     const warning = await warningOf(subject, client, options);
     if (warning !== undefined) return warning;
   }
@@ -108,13 +115,16 @@ export async function podsUsing(
 
 const REVISION = "deployment.kubernetes.io/revision";
 
+/** `undefined` without the right to list them. */
 async function currentReplicaSets(
   { metadata }: KubernetesObject,
   client: Reader,
   { signal }: RequestOptions,
-): Promise<readonly KubernetesObject[]> {
-  const { items } = await client.list(replicaSets, { namespace: metadata.namespace, signal });
-  return items.filter(
+): Promise<readonly KubernetesObject[] | undefined> {
+  const list = await client.list(replicaSets, { namespace: metadata.namespace, signal }).catch((error: unknown) => {
+    if (!hasStatusCode(error, 403)) throw error;
+  });
+  return list?.items.filter(
     (set) =>
       (set.metadata.ownerReferences ?? []).some(({ uid }) => uid === metadata.uid) &&
       set.metadata.annotations?.[REVISION] === metadata.annotations?.[REVISION],

@@ -1,0 +1,89 @@
+import {
+  formatApiVersion,
+  formatObjectKey,
+  type GroupKind,
+  groupOf,
+  type JsonObject,
+  type KubernetesObject,
+  type ObjectKey,
+  type ObjectRef,
+  parseApiVersion,
+} from "@slipway/objects";
+import { keepMark } from "../inventory/owners.ts";
+import type { RecordEntry } from "../inventory/record.ts";
+import { managedFieldsOf } from "../model/managed-fields.ts";
+import { holdsOthers } from "../model/target.ts";
+
+/** The object that a reconciled set belongs to, and how its children are marked. */
+export interface Parent {
+  /** It becomes the controller of the children. Its namespace, if it has one, is their default. */
+  readonly object: KubernetesObject;
+  /** Together they identify the parent, and outlast its uid. */
+  readonly labels: Readonly<Record<string, string>>;
+  readonly fieldManager: string;
+}
+
+/** When a child that is no longer wanted is deleted. */
+export type PruneTime = "Now" | "WhenReady" | "AfterNextChange";
+
+/** What a parent remembers about a child, in its status. If that is lost, the next pass rebuilds it. */
+export interface ChildRecord extends JsonObject {
+  readonly apiVersion: string;
+  readonly kind: string;
+  readonly namespace?: string | undefined;
+  readonly name: string;
+  /** The length of the longest chain of children that it waits for. @default 0 */
+  readonly order?: number | undefined;
+  /** Present if it is no longer wanted. */
+  readonly prune?: PruneTime | undefined;
+}
+
+export function refOfChild({ apiVersion, kind, namespace = "", name }: ChildRecord): ObjectRef {
+  return { ...parseApiVersion(apiVersion), kind, namespace, name };
+}
+
+export function indexChildren(children: readonly ChildRecord[]): ReadonlyMap<ObjectKey, ChildRecord> {
+  return new Map(children.map((child) => [formatObjectKey(refOfChild(child)), child]));
+}
+
+export function toEntry(child: ChildRecord): RecordEntry {
+  const { apiVersion: _a, kind: _k, namespace: _s, name: _n, order: _o, prune: _p, ...entry } = child;
+  return { uid: "", ...entry, ref: refOfChild(child) };
+}
+
+export function toChild(
+  { ref, dependsOn: _, ...entry }: RecordEntry,
+  more: Pick<ChildRecord, "order" | "prune">,
+): ChildRecord {
+  const { group, version, kind, namespace, name } = ref;
+  const all = { apiVersion: formatApiVersion(group, version), kind, namespace, name, ...entry, ...more };
+  // Empty values are left out, as the server would do.
+  return Object.fromEntries(Object.entries(all).filter(([, value]) => Boolean(value))) as ChildRecord;
+}
+
+export function hasLabelsOf({ labels }: Parent, { metadata }: KubernetesObject): boolean {
+  return Object.entries(labels).every(([name, value]) => metadata.labels?.[name] === value);
+}
+
+export function isManagedBy({ fieldManager }: Parent, live: KubernetesObject): boolean {
+  return managedFieldsOf(live).some(({ manager }) => manager === fieldManager);
+}
+
+/** Whether a child survives pruning and its parent's deletion: it holds data, or is marked to be kept. */
+export function isKept(object: KubernetesObject): boolean {
+  if (object.metadata.annotations?.["slipway/prune"] === "true") return false;
+  const kind: GroupKind = { group: groupOf(object.apiVersion), kind: object.kind };
+  return holdsOthers(kind) || keepMark(object, false) !== undefined || keepMark(object, true) !== undefined;
+}
+
+/** Adds the owner reference that lets Kubernetes collect the child. */
+export function withOwner(body: KubernetesObject, { object: parent }: Parent): KubernetesObject {
+  if (isKept(body)) return body;
+  const { apiVersion, kind, metadata } = parent;
+  const { name = "", uid = "" } = metadata;
+  const owner = { apiVersion, kind, name, uid, controller: true, blockOwnerDeletion: true };
+  return {
+    ...body,
+    metadata: { ...body.metadata, ownerReferences: [...(body.metadata.ownerReferences ?? []), owner] },
+  };
+}

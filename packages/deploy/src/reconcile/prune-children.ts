@@ -1,0 +1,104 @@
+import {
+  findUses,
+  formatObjectKey,
+  type KubeClient,
+  type KubernetesObject,
+  type ObjectKey,
+  type RequestOptions,
+  textAt,
+} from "@slipway/objects";
+import { deleteObject } from "../apply/apply-change.ts";
+import { createRecord, recordedUid } from "../inventory/record.ts";
+import { groupBy } from "../model/group-by.ts";
+import { keyOf, type Target } from "../model/target.ts";
+import { planRemovals } from "../plan/prune.ts";
+import type { Reader } from "../readiness/reasons.ts";
+import { type ChildRecord, refOfChild } from "./children.ts";
+import type { ReconcileOptions } from "./options.ts";
+import { type Dropped, setOf } from "./plan-pass.ts";
+
+/** Deletes dropped children, except what running pods still use or the planner protects. Returns the deleted ones. */
+export async function pruneChildren(
+  due: readonly Dropped[],
+  targets: readonly Target[],
+  client: KubeClient,
+  options: ReconcileOptions,
+): Promise<ReadonlySet<ObjectKey>> {
+  const pruned = new Set<ObjectKey>();
+  if (due.length === 0) return pruned;
+  const { parent, kinds, reader, signal } = options;
+  const used = await findUsedByPods(due, reader, { signal });
+  const free = due.filter(({ live }) => !used.has(live));
+  const removals = await planRemovals(
+    createRecord(free.map(({ ref, live }) => ({ ref, uid: recordedUid(live) }))),
+    { live: new Map(free.map(({ live }) => [keyOf(live), live])), unserved: new Set() },
+    {
+      client,
+      kinds,
+      signal,
+      set: setOf(options),
+      manager: parent.fieldManager,
+      desired: new Map(targets.map(({ key, ref }) => [key, ref])),
+      isDeletion: false,
+      // The plan has applied the limits, and what holds data is only dropped with its author's consent.
+      mayDelete: () => true,
+      allowEmpty: true,
+      pruneLimit: 1,
+    },
+  );
+  for (const removal of removals) {
+    if (removal.action !== "delete") continue;
+    await deleteObject(client, removal.ref, removal.live.metadata.uid, "Background", signal);
+    pruned.add(formatObjectKey(removal.ref));
+  }
+  return pruned;
+}
+
+const pods = { group: "", version: "v1", kind: "Pod" } as const;
+const usedByPods: ReadonlySet<string> = new Set(["ConfigMap", "PersistentVolumeClaim", "Secret", "ServiceAccount"]);
+
+async function findUsedByPods(
+  dropped: readonly Dropped[],
+  reader: Reader,
+  { signal }: RequestOptions,
+): Promise<ReadonlySet<unknown>> {
+  const used = new Set<unknown>();
+  const candidates = dropped.filter(({ ref }) => ref.group === "" && usedByPods.has(ref.kind));
+  for (const [namespace, some] of groupBy(candidates, ({ ref }) => ref.namespace)) {
+    const running = (await reader.list(pods, { namespace, signal })).items.filter(
+      (pod) => !["Succeeded", "Failed"].includes(textAt(pod, "status", "phase")),
+    );
+    for (const { before } of findUses([...some.map(({ live }) => live), ...running])) used.add(before);
+  }
+  return used;
+}
+
+/**
+ * Takes one step in deleting the children of a parent that is being deleted: those that wait for others go first, each
+ * with its own dependents. Only what the parent controls is deleted, so kept and orphaned children stay.
+ *
+ * @returns the children that it is waiting for; none once the garbage collector can do the rest
+ */
+export async function deleteChildren(
+  parent: KubernetesObject,
+  recorded: readonly ChildRecord[],
+  cached: readonly KubernetesObject[],
+  client: KubeClient,
+  { signal }: RequestOptions = {},
+): Promise<readonly ChildRecord[]> {
+  const isOwned = ({ metadata }: KubernetesObject): boolean =>
+    metadata.ownerReferences?.some(({ uid }) => uid === parent.metadata.uid) ?? false;
+  const live = new Map(cached.filter(isOwned).map((object) => [keyOf(object), object]));
+  const present = recorded.filter((child) => live.has(formatObjectKey(refOfChild(child))));
+  const last = Math.max(0, ...present.map(({ order = 0 }) => order));
+  const going = present.filter(({ order = 0 }) => order === last);
+  for (const ref of going.map(refOfChild)) {
+    // The cache may not show yet that the garbage collector has orphaned it.
+    const isDeleted = live.get(formatObjectKey(ref))?.metadata.deletionTimestamp !== undefined;
+    const current = isDeleted ? undefined : await client.get(ref, { signal });
+    if (current !== undefined && isOwned(current)) {
+      await deleteObject(client, ref, current.metadata.uid, "Foreground", signal);
+    }
+  }
+  return going;
+}

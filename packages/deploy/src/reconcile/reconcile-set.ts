@@ -1,0 +1,215 @@
+import {
+  ApiStatusError,
+  builtInScope,
+  type Compiled,
+  conditionOf,
+  formatGroupKind,
+  formatObjectKey,
+  formatReference,
+  type KubeClient,
+  type KubernetesObject,
+  type ObjectKey,
+  textAt,
+} from "@slipway/objects";
+import { applyChange, deleteObject } from "../apply/apply-change.ts";
+import { entryOf } from "../inventory/entry.ts";
+import { type RecordEntry, recordedUid } from "../inventory/record.ts";
+import { CONCURRENCY, deployHost, workAlong } from "../live/timing.ts";
+import { explain, hasStatusCode } from "../live/verdict.ts";
+import type { Change } from "../model/change.ts";
+import { describeProblem, type Target } from "../model/target.ts";
+import { type Readiness, readinessOf } from "../readiness/readiness.ts";
+import { diagnose } from "../readiness/reasons.ts";
+import { type ChildRecord, toChild } from "./children.ts";
+import type { ReconcileOptions } from "./options.ts";
+import { type Drift, type PassPlan, planPass, type Refusal } from "./plan-pass.ts";
+import { pruneChildren } from "./prune-children.ts";
+
+export interface PassOptions extends ReconcileOptions {
+  /** Called before the first write if some children wait for others, because they then have to be deleted in order. */
+  readonly onOrdered?: (() => Promise<void>) | undefined;
+  /** Called with the server's answer to each write, for the cache. */
+  readonly onWritten?: ((object: KubernetesObject) => void) | undefined;
+  /** Whether to read pods and events to say why a child is not ready. @default false */
+  readonly diagnoses?: boolean | undefined;
+}
+
+export interface PassResult {
+  /** The record for the next pass. `undefined` if the plan was refused, so that the old one still holds. */
+  readonly children: readonly ChildRecord[] | undefined;
+  readonly refusal: Refusal | undefined;
+  /** The child that keeps the set from being ready. A failed one will not recover by itself. */
+  readonly waitingFor: { readonly message: string; readonly hasFailed: boolean } | undefined;
+  readonly drift: readonly Drift[];
+}
+
+/**
+ * Moves the children of one parent a step toward `compiled`, and returns what it is waiting for. Unlike `deploy`, it
+ * never waits, takes no Lease, adopts nothing and sets back what others have changed. Call it again whenever the parent
+ * or a child changes.
+ *
+ * @throws if the server cannot be reached, or a write has lost a race
+ */
+export async function reconcileSet(
+  compiled: readonly Compiled[],
+  client: KubeClient,
+  options: PassOptions,
+): Promise<PassResult> {
+  const plan = await planPass(compiled, client, options);
+  if (plan.refusal !== undefined)
+    return { children: undefined, refusal: plan.refusal, waitingFor: undefined, drift: [] };
+  if (plan.changes.some(({ target }) => plan.order.awaits(target.key).length > 0)) await options.onOrdered?.();
+  return new Pass(plan, client, options).run();
+}
+
+/** How long a controller may take to write the first condition of a custom resource, in milliseconds. */
+const firstConditionMs = 10_000;
+
+class Pass {
+  readonly #plan: PassPlan;
+  readonly #client: KubeClient;
+  readonly #options: PassOptions;
+  readonly #entries = new Map<ObjectKey, RecordEntry>();
+  /** Of the children that are in their wanted state. The others have to wait for another child, or were rejected. */
+  readonly #readiness = new Map<ObjectKey, Readiness>();
+  readonly #objects = new Map<ObjectKey, KubernetesObject>();
+  readonly #deferred = new Set<ObjectKey>();
+  readonly #leaving: Target[] = [];
+  readonly #rejections: string[] = [];
+  readonly #errors: unknown[] = [];
+
+  constructor(plan: PassPlan, client: KubeClient, options: PassOptions) {
+    this.#plan = plan;
+    this.#client = client;
+    this.#options = options;
+  }
+
+  async run(): Promise<PassResult> {
+    const { changes, order, dropped, drift } = this.#plan;
+    const byKey = new Map(changes.map((change) => [change.target.key, change]));
+    const targets = order.stages.flatMap(({ items }) => items);
+    for (const { items } of order.stages) {
+      const stage = new Map(items.map((target) => [target.key, target]));
+      const needsOf = ({ key }: Target): Target[] => order.uses(key).flatMap((used) => stage.get(used) ?? []);
+      await workAlong(items, needsOf, CONCURRENCY, async ({ key }) => {
+        const change = byKey.get(key);
+        if (change !== undefined) await this.#advance(change).catch((error) => this.#fail(change.target, error));
+      });
+      if (this.#errors.length > 0) throw this.#errors[0];
+    }
+    const refusal =
+      this.#rejections.length === 0
+        ? undefined
+        : { reason: "ApplyFailed" as const, message: this.#rejections.join("; ") };
+    const waitingFor = await this.#findWait(targets);
+    const due = dropped.filter(
+      ({ prune }) => refusal === undefined && (prune === "Now" || (prune === "WhenReady" && waitingFor === undefined)),
+    );
+    const pruned = await pruneChildren(due, targets, this.#client, this.#options);
+    const left = dropped
+      .filter(({ ref }) => !pruned.has(formatObjectKey(ref)))
+      .map(({ ref, live, prune }) => toChild({ ref, uid: recordedUid(live) }, { prune }));
+    const reverted = drift.filter(({ ref }) => this.#readiness.has(formatObjectKey(ref)));
+    return { children: [...this.#record(targets), ...left], refusal, waitingFor, drift: reverted };
+  }
+
+  async #advance(change: Change): Promise<void> {
+    const { key, ref } = change.target;
+    const { order, live } = this.#plan;
+    if (change.action === "unchanged") return this.#settle(change, change.isComplete ? undefined : live.get(key));
+    const isBlocked =
+      order.awaits(key).some((other) => this.#readiness.get(other)?.state !== "ready") ||
+      order.uses(key).some((other) => this.#deferred.has(other));
+    this.#deferred.add(key);
+    if (isBlocked || this.#rejections.length > 0) return;
+    const { parent, host = deployHost, signal, onWritten } = this.#options;
+    // A successor is created by a later pass, which the deletion of its predecessor triggers.
+    if (change.action === "recreate")
+      await deleteObject(this.#client, ref, change.live.metadata.uid, "Foreground", signal);
+    if (change.action === "recreate" || (change.action === "create" && change.after !== undefined)) {
+      this.#leaving.push(change.target);
+      return;
+    }
+    const applied = await applyChange(withPrecondition(change), {
+      client: this.#client,
+      host,
+      signal,
+      manager: parent.fieldManager,
+      concurrency: CONCURRENCY,
+      remainingMs: () => 0,
+      isStopping: () => false,
+      emit: () => {},
+      takesFrom: [],
+      hasNewSchema: false,
+    });
+    this.#deferred.delete(key);
+    if (applied !== undefined) onWritten?.(applied.object);
+    await this.#settle(change, applied?.object);
+  }
+
+  #fail(target: Target, error: unknown): void {
+    if (!ApiStatusError.isApiStatusError(error) || hasStatusCode(error, 409, 429)) this.#errors.push(error);
+    else this.#rejections.push(describeProblem(target, target.ref, explain(error, target.body)));
+  }
+
+  /** Notes a child that is in its wanted state. It is absent if it is a Job that was cleaned up, or is marked not to be created. */
+  async #settle(change: Change, live: KubernetesObject | undefined): Promise<void> {
+    const { key, ref } = change.target;
+    const { parent, readinessRules, host = deployHost } = this.#options;
+    if (live === undefined) {
+      this.#readiness.set(key, { state: "ready", message: "" });
+      return;
+    }
+    const ageMs = host.now().getTime() - Date.parse(live.metadata.creationTimestamp ?? "");
+    const reportsConditions = builtInScope(ref) === undefined && ageMs < firstConditionMs;
+    this.#objects.set(key, live);
+    const readiness = readinessOf(live, { rule: readinessRules?.get(formatGroupKind(ref)), reportsConditions });
+    this.#readiness.set(key, readiness);
+    const entry = await entryOf(change, live, this.#plan.entries.get(key), parent.fieldManager);
+    const isComplete = entry.jobSpec !== undefined && readiness.state === "ready";
+    this.#entries.set(key, isComplete ? { ...entry, isComplete } : entry);
+  }
+
+  async #findWait(targets: readonly Target[]): Promise<PassResult["waitingFor"]> {
+    const { reader, diagnoses = false, signal } = this.#options;
+    const stateOf = ({ key }: Target): string | undefined => this.#readiness.get(key)?.state;
+    const unready = targets.filter((target) => stateOf(target) !== undefined && stateOf(target) !== "ready");
+    for (const target of [...unready.filter((each) => stateOf(each) === "failed"), ...unready]) {
+      const live = this.#objects.get(target.key);
+      const known = this.#readiness.get(target.key);
+      if (live === undefined || known === undefined) continue;
+      const hasFailed = known.state === "failed";
+      const { state, message } = diagnoses || hasFailed ? await diagnose(live, known, reader, { signal }) : known;
+      if (state === "ready") continue;
+      const reason = builtInScope(target.ref) === undefined ? textAt(conditionOf(live, "Ready"), "reason") : "";
+      return { message: [formatReference(target.ref), reason, message].filter(Boolean).join(": "), hasFailed };
+    }
+    const [leaving] = this.#leaving;
+    const absent = leaving ?? targets.find((target) => stateOf(target) === undefined);
+    const fact = leaving === undefined ? "not applied yet" : "the old one is being deleted";
+    return absent && { message: `${formatReference(absent.ref)}: ${fact}`, hasFailed: false };
+  }
+
+  /** In apply order. A child that was never created has no record. */
+  #record(targets: readonly Target[]): readonly ChildRecord[] {
+    const { order, live, entries } = this.#plan;
+    const depths = new Map<ObjectKey, number>();
+    const depthOf = (key: ObjectKey): number => depths.get(key) ?? 0;
+    return targets.flatMap(({ key, ref }) => {
+      const depth = Math.max(
+        0,
+        ...order.awaits(key).map((other) => depthOf(other) + 1),
+        ...order.uses(key).map(depthOf),
+      );
+      depths.set(key, depth);
+      const entry = this.#entries.get(key) ?? entries.get(key) ?? (live.has(key) ? { ref, uid: "" } : undefined);
+      return entry === undefined ? [] : [toChild(entry, { order: depth })];
+    });
+  }
+}
+
+/** With its uid, an apply fails instead of changing or creating another object of the same name. */
+function withPrecondition(change: Change): Change {
+  if (change.action !== "change" && change.action !== "adopt") return change;
+  return { ...change, body: { ...change.body, metadata: { ...change.body.metadata, uid: change.live.metadata.uid } } };
+}

@@ -1,0 +1,80 @@
+import { type CachedClient, isTrue } from "@slipway/controller";
+import { customResourceDefinitions } from "@slipway/controller/kinds";
+import { ApiStatusError, conditionOf, formatJson, type KubernetesObject, textAt } from "@slipway/objects";
+import { instanceCrd, servedBy } from "../definition/instance-crd.ts";
+import { type KindDefinition, kindDefinitionKind, kindFormat } from "../definition/kind-definition.ts";
+import { changesSchema, findCycle, findIncompatibility, findTakenCrd } from "./compatibility.ts";
+import { type Outcome, reconciling, stalled } from "./conditions.ts";
+import { controllerManager, hashOf } from "./names.ts";
+import { readinessRulesOf } from "./pass-options.ts";
+import { type Revision, saveRevision } from "./revisions.ts";
+
+/** On a CRD: a hash of what the controller has applied, so that a restart writes nothing. */
+const appliedAnnotation = "slipway/applied";
+
+/**
+ * Checks a definition, and brings its CRD and its stored revision up to date.
+ *
+ * @returns what keeps it from being accepted, if anything does
+ */
+export async function acceptDefinition(
+  definition: KindDefinition,
+  revision: Revision,
+  cluster: CachedClient,
+): Promise<Outcome | undefined> {
+  const { metadata, spec } = definition;
+  if (spec.format !== kindFormat) {
+    return stalled(
+      "InvalidDefinition",
+      `it has format ${spec.format}, and this controller reads ${kindFormat}. Upgrade the controller.`,
+    );
+  }
+  if (metadata.name !== `${spec.plural}.${spec.group}`) {
+    return stalled("InvalidDefinition", `its name must be ${spec.plural}.${spec.group}.`);
+  }
+  try {
+    readinessRulesOf(revision.code);
+  } catch (error) {
+    return stalled("InvalidDefinition", `readiness: ${error instanceof Error ? error.message : error}`);
+  }
+  // Of the kinds in a circle, the one that closes it is refused.
+  const isNew = textAt(definition, "status", "revision") !== revision.name;
+  const cycle = isNew ? findCycle(definition, cluster.objects(kindDefinitionKind).all()) : undefined;
+  if (cycle !== undefined) return stalled("InvalidDefinition", cycle);
+  const obstacle = await applyCrd(definition, cluster);
+  if (obstacle === undefined) await saveRevision(revision, definition, cluster);
+  return obstacle;
+}
+
+async function applyCrd({ metadata, spec }: KindDefinition, cluster: CachedClient): Promise<Outcome | undefined> {
+  const { client, signal } = cluster;
+  const name = metadata.name ?? "";
+  const crds = cluster.objects(customResourceDefinitions);
+  let crd = crds.get("", name) ?? (await client.get({ ...customResourceDefinitions, namespace: "", name }, { signal }));
+  const taken = findTakenCrd(crd);
+  if (taken !== undefined) return stalled("NotOwned", taken);
+  if (crd?.metadata.deletionTimestamp !== undefined) return reconciling("Waiting", `the CRD ${name} is being deleted`);
+  const hash = await hashOf(formatJson(instanceCrd(spec)));
+  if (crd?.metadata.annotations?.[appliedAnnotation] !== hash) {
+    if (crd !== undefined && changesSchema(spec, crd)) {
+      const instances = isTrue(crd, "Established") ? (await client.list(servedBy(crd).kind, { signal })).items : [];
+      const problem = findIncompatibility(spec, crd, instances);
+      if (problem !== undefined) return stalled("IncompatibleSchema", problem);
+    }
+    const wanted = instanceCrd(spec, crd);
+    const body: KubernetesObject = {
+      ...wanted,
+      metadata: { ...wanted.metadata, annotations: { [appliedAnnotation]: hash } },
+    };
+    try {
+      crd = await client.apply(body, { fieldManager: controllerManager, force: true, signal });
+    } catch (error) {
+      if (!ApiStatusError.isApiStatusError(error) || ![400, 403, 422].includes(error.status.code)) throw error;
+      return stalled("InvalidDefinition", error.message);
+    }
+    crds.wrote(crd);
+  }
+  const names = conditionOf(crd, "NamesAccepted");
+  if (names?.status === "False") return stalled("InvalidDefinition", textAt(names, "message"));
+  return isTrue(crd, "Established") ? undefined : reconciling("Waiting", `the CRD ${name} is not established yet`);
+}

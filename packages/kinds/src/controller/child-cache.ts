@@ -1,0 +1,88 @@
+import type { CachedClient, InformerStore } from "@slipway/controller";
+import type { ApiResource, KubernetesObject } from "@slipway/objects";
+import { instanceLabel, secretLabel } from "./names.ts";
+
+/** `deployments.apps`, as `creates` and `reads` name a resource. */
+export function resourceName({ resource, group }: Pick<ApiResource, "resource" | "group">): string {
+  return group === "" ? resource : `${resource}.${group}`;
+}
+
+export interface ChildListener {
+  /** @param deleted the last state of the object, if the change is its deletion */
+  changed(instanceId: string, deleted: KubernetesObject | undefined): void;
+  /** A watch has begun to work, or has failed. */
+  stateChanged(): void;
+}
+
+/** The objects that carry one kind's label, by the instance that they belong to. */
+export class ChildCache {
+  readonly #stores = new Map<string, { readonly resource: string; readonly store: InformerStore }>();
+  /** By instance id, then by place: how to read the object's present state. */
+  readonly #byInstance = new Map<string, Map<string, () => KubernetesObject | undefined>>();
+  readonly #instanceAt = new Map<string, string>();
+
+  /** @param cluster selects by the kind's label */
+  constructor(cluster: CachedClient, resources: readonly ApiResource[], listener: ChildListener) {
+    for (const resource of resources) {
+      const { group, version, kind } = resource;
+      const store = cluster.objects({ group, version, kind });
+      this.#stores.set(`${group === "" ? "" : `${group}/`}${version}/${kind}`, {
+        resource: resourceName(resource),
+        store,
+      });
+      store.onStateChange(() => listener.stateChanged());
+      store.onChange((object) => {
+        const { namespace = "", name = "", uid } = object.metadata;
+        const deleted = store.get(namespace, name)?.metadata.uid === uid ? undefined : object;
+        for (const id of this.#index(store, object)) listener.changed(id, deleted);
+      });
+    }
+  }
+
+  /** Why the cache cannot be trusted, such as a missing right to watch. */
+  get failure(): string | undefined {
+    for (const { resource, store } of this.#stores.values()) {
+      if (store.failure !== undefined) return `cannot watch ${resource}: ${store.failure}`;
+    }
+    return undefined;
+  }
+
+  get isComplete(): boolean {
+    return [...this.#stores.values()].every(({ store }) => store.isComplete);
+  }
+
+  /** The instance's children and its generated Secret. */
+  of(instanceId: string): readonly KubernetesObject[] {
+    return [...(this.#byInstance.get(instanceId)?.values() ?? [])].flatMap((read) => read() ?? []);
+  }
+
+  /** Caches the answer to a write, which the watch reports only later. */
+  wrote(object: KubernetesObject): void {
+    const store = this.#stores.get(`${object.apiVersion}/${object.kind}`)?.store;
+    store?.wrote(object);
+    if (store !== undefined) this.#index(store, object);
+  }
+
+  /** Files the object's present state. Returns the instances that it belonged to before and belongs to now. */
+  #index(store: InformerStore, { apiVersion, kind, metadata }: KubernetesObject): readonly string[] {
+    const { namespace = "", name = "" } = metadata;
+    const place = `${apiVersion}/${kind}/${namespace}/${name}`;
+    const labels = store.get(namespace, name)?.metadata.labels;
+    const [before, now] = [this.#instanceAt.get(place), labels?.[instanceLabel] ?? labels?.[secretLabel]];
+    if (before !== undefined && before !== now) {
+      const places = this.#byInstance.get(before);
+      places?.delete(place);
+      if (places?.size === 0) this.#byInstance.delete(before);
+      this.#instanceAt.delete(place);
+    }
+    if (now !== undefined && before !== now) {
+      const places = this.#byInstance.get(now) ?? new Map();
+      this.#byInstance.set(
+        now,
+        places.set(place, () => store.get(namespace, name)),
+      );
+      this.#instanceAt.set(place, now);
+    }
+    return [...new Set([before, now])].filter((id) => id !== undefined);
+  }
+}

@@ -1,0 +1,97 @@
+import { hasReason } from "@slipway/controller";
+import {
+  type Condition,
+  type JsonObject,
+  jsonEquals,
+  type KubeClient,
+  type KubernetesObject,
+  objectsAt,
+  type RequestOptions,
+  removeCondition,
+  setConditions,
+  shorten,
+  textsAt,
+} from "@slipway/objects";
+import { refOf } from "@slipway/objects/cluster";
+import { controllerManager } from "./names.ts";
+
+/** What the conditions `Ready`, `Reconciling` and `Stalled` say, in the convention of kstatus. */
+export interface Outcome {
+  readonly state: "ready" | "reconciling" | "stalled" | "paused";
+  readonly reason: string;
+  readonly message: string;
+}
+
+export function stalled(reason: string, message: string): Outcome {
+  return { state: "stalled", reason, message };
+}
+
+export function reconciling(reason: string, message: string): Outcome {
+  return { state: "reconciling", reason, message };
+}
+
+const maxMessageLength = 4_000;
+
+/** @param restarts whether the work begins anew, so that `Reconciling` counts its time from now */
+export function conditionsFor(
+  object: KubernetesObject,
+  { state, reason, message }: Outcome,
+  now: string,
+  restarts = false,
+): readonly Condition[] {
+  const { generation: observedGeneration } = object.metadata;
+  const present = objectsAt(object, "status", "conditions") as readonly Condition[]; // only this controller writes them
+  const said = { reason, message: shorten(message, maxMessageLength), observedGeneration };
+  const flag = (type: string, isTrue: boolean): Condition =>
+    isTrue ? { type, status: "True", ...said } : { type, status: "False", reason, message: "", observedGeneration };
+  const ready: Condition = {
+    type: "Ready",
+    status: state === "paused" ? "Unknown" : state === "ready" ? "True" : "False",
+    ...said,
+  };
+  const changes = [ready, flag("Reconciling", state === "reconciling"), flag("Stalled", state === "stalled")];
+  return setConditions(restarts ? removeCondition(present, "Reconciling") : present, changes, now);
+}
+
+/**
+ * Writes a status if it differs. Returns `undefined` if the object is gone.
+ *
+ * @param guard what must not have changed: the object's incarnation, or all of it
+ */
+export async function writeStatus(
+  object: KubernetesObject,
+  status: JsonObject,
+  client: KubeClient,
+  { signal, guard }: RequestOptions & { readonly guard: "uid" | "resourceVersion" },
+): Promise<KubernetesObject | undefined> {
+  if (jsonEquals(object.status, status)) return object;
+  const operations = [
+    { op: guard === "uid" ? "test" : "replace", path: `/metadata/${guard}`, value: object.metadata[guard] ?? "" },
+    { op: "add", path: "/status", value: status },
+  ] as const;
+  try {
+    const ref = { ...refOf(object), subresource: "status" };
+    return await client.patch(ref, operations, { fieldManager: controllerManager, signal });
+  } catch (error) {
+    if (hasReason(error, "NotFound")) return undefined;
+    throw error;
+  }
+}
+
+/** Adds or removes a finalizer. Rejects with a conflict if the object has changed since it was read. */
+export async function setFinalizer(
+  object: KubernetesObject,
+  finalizer: string,
+  isWanted: boolean,
+  client: KubeClient,
+  { signal }: RequestOptions,
+): Promise<KubernetesObject> {
+  const present = textsAt(object, "metadata", "finalizers");
+  if (present.includes(finalizer) === isWanted) return object;
+  const value = isWanted ? [...present, finalizer] : present.filter((each) => each !== finalizer);
+  const operations = [
+    { op: "replace", path: "/metadata/resourceVersion", value: object.metadata.resourceVersion ?? "" },
+    { op: "add", path: "/metadata/finalizers", value },
+  ] as const;
+  return client.patch(refOf(object), operations, { fieldManager: controllerManager, signal });
+}

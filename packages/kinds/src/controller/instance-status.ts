@@ -1,0 +1,98 @@
+import { hasReason } from "@slipway/controller";
+import {
+  type Condition,
+  conditionOf,
+  formatTime,
+  type JsonObject,
+  type KubernetesObject,
+  objectAt,
+  objectsAt,
+  setCondition,
+  textAt,
+} from "@slipway/objects";
+import { controllerStatusFields } from "../definition/status-schema.ts";
+import { conditionsFor, stalled, writeStatus } from "./conditions.ts";
+import { controllerManager } from "./names.ts";
+import type { Report } from "./reconcile-instance.ts";
+import type { Revision } from "./revisions.ts";
+import type { RunningKind } from "./running-kind.ts";
+
+interface Standing {
+  readonly revision: Revision | undefined;
+  readonly latest: string;
+  /** Whether the spec or the revision has changed since the last report. @default false */
+  readonly isNew?: boolean | undefined;
+}
+
+/**
+ * Writes an instance's status if it has changed, and records an Event when the instance stalls or recovers.
+ *
+ * @param report without one, only `UpToDate` is renewed
+ * @returns the instance as it is now
+ */
+export async function reportInstance(
+  instance: KubernetesObject,
+  report: Report | undefined,
+  standing: Standing,
+  kind: RunningKind,
+): Promise<KubernetesObject> {
+  const { client, host, signal } = kind.options;
+  const status = statusOf(instance, report, standing, formatTime(host.now()));
+  let written: KubernetesObject | undefined;
+  try {
+    written = await writeStatus(instance, status, client, { signal, guard: "uid" });
+  } catch (error) {
+    // Only the server evaluates the CEL rules of a status.
+    if (!hasReason(error, "Invalid") || report?.own === undefined) throw error;
+    const outcome = stalled("RenderFailed", `the status that render returns is invalid: ${(error as Error).message}`); // checked
+    return reportInstance(instance, { ...report, outcome, own: undefined }, standing, kind);
+  }
+  if (written === undefined || written === instance) return instance;
+  kind.instances.wrote(written);
+  const [before, after] = [instance, written].map((each) => conditionOf(each, "Stalled"));
+  const [reason, message] = [textAt(after, "reason"), textAt(conditionOf(written, "Ready"), "message")];
+  const isStalled = after?.status === "True";
+  if (isStalled ? before?.status !== "True" || before.reason !== reason : before?.status === "True") {
+    const type = isStalled ? "Warning" : "Normal";
+    await kind.cluster.recordEvent(written, { type, reason, message, component: controllerManager });
+  }
+  return written;
+}
+
+function statusOf(
+  instance: KubernetesObject,
+  report: Report | undefined,
+  { revision, latest, isNew = false }: Standing,
+  now: string,
+): JsonObject {
+  const present = objectAt(instance, "status");
+  const kept = Object.entries(present).filter(
+    ([name]) => report?.own === undefined || Object.hasOwn(controllerStatusFields, name),
+  );
+  const { generation: observedGeneration } = instance.metadata;
+  // An instance that is paused or being deleted runs no code, so it does not move.
+  const isIdle = report === undefined || ["Paused", "Deleting"].includes(report.outcome.reason);
+  const runs = isIdle ? textAt(present, "revision") : (revision?.name ?? "");
+  const upToDate: Condition =
+    runs === latest
+      ? { type: "UpToDate", status: "True", reason: "LatestRevision", message: "", observedGeneration }
+      : {
+          type: "UpToDate",
+          status: "False",
+          reason: "OlderRevision",
+          message: `The latest revision is ${latest}`,
+          observedGeneration,
+        };
+  const conditions =
+    report === undefined
+      ? (objectsAt(present, "conditions") as readonly Condition[]) // only this controller writes them
+      : conditionsFor(instance, report.outcome, now, isNew);
+  return {
+    ...Object.fromEntries(kept),
+    ...report?.own,
+    ...report?.record,
+    ...(runs !== "" && { revision: runs }),
+    observedGeneration,
+    conditions: setCondition(conditions, upToDate, now),
+  };
+}

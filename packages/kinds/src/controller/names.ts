@@ -1,0 +1,47 @@
+import type { Parent } from "@slipway/deploy/reconcile";
+import type { KubernetesObject, NamespacedName } from "@slipway/objects";
+
+/** On every object of a kind's instances; watches select by it. */
+export const kindLabel = "slipway/kind";
+/** On the children of one instance. */
+export const instanceLabel = "slipway/instance";
+/** On the Secret with an instance's generated values. It is no child, so that nothing prunes it. */
+export const secretLabel = "slipway/secrets-of";
+
+/** The manager of what the controller writes as itself. */
+export const controllerManager = "slipway-controller";
+
+/** Returns 24 hexadecimal digits, which fit into a label whatever the parts are. */
+export async function hashOf(...parts: readonly string[]): Promise<string> {
+  const digest = await crypto.subtle.digest("SHA-256", new TextEncoder().encode(JSON.stringify(parts)));
+  return Array.from(new Uint8Array(digest, 0, 12), (byte) => byte.toString(16).padStart(2, "0")).join("");
+}
+
+/** The marks depend only on names, so they survive a restore and fit an instance that is ordered again. */
+export async function parentOf(instance: KubernetesObject, definitionName: string): Promise<Parent> {
+  const { namespace = "", name = "" } = instance.metadata;
+  const id = await hashOf(definitionName, namespace, name);
+  return {
+    object: instance,
+    labels: { [kindLabel]: await hashOf(definitionName), [instanceLabel]: id },
+    fieldManager: `slipway:${instance.kind.toLowerCase()}:${id}`,
+  };
+}
+
+/** `shop/web`, or `web` for a cluster-scoped instance. */
+export function formatKey({
+  namespace = "",
+  name = "",
+}: Partial<Record<keyof NamespacedName, string | undefined>>): string {
+  return namespace === "" ? name : `${namespace}/${name}`;
+}
+
+export function parseKey(key: string): NamespacedName {
+  const slash = key.indexOf("/");
+  return { namespace: key.slice(0, Math.max(slash, 0)), name: key.slice(slash + 1) };
+}
+
+/** Lists the first few of many: `a, b, c and 7 more`. */
+export function listSome(items: readonly string[], separator = ", ", most = 10): string {
+  return items.slice(0, most).join(separator) + (items.length > most ? ` and ${items.length - most} more` : "");
+}

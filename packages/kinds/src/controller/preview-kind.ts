@@ -1,0 +1,129 @@
+import { hostWithTimers } from "@slipway/controller";
+import { customResourceDefinitions } from "@slipway/controller/kinds";
+import { mapBounded, readingOnce, refOfChild } from "@slipway/deploy/reconcile";
+import {
+  type ApiResource,
+  formatReference,
+  type KubeClient,
+  type KubernetesObject,
+  objectAt,
+  type RequestOptions,
+  SlipwayError,
+  textsAt,
+} from "@slipway/objects";
+import { isKindAbsent } from "@slipway/objects/cluster";
+import { applyDefaults, parseStructuralSchema } from "@slipway/objects/schema";
+import { instanceCrd, servedBy } from "../definition/instance-crd.ts";
+import { type KindDefinition, kindDefinitionKind } from "../definition/kind-definition.ts";
+import type { Renderer } from "../render/renderer.ts";
+import { resourceName } from "./child-cache.ts";
+import { changesSchema, findCycle, findIncompatibility, findTakenCrd } from "./compatibility.ts";
+import { hashOf, listSome } from "./names.ts";
+import { recordedChildren } from "./pass-options.ts";
+import { type InstancePreview, previewInstance } from "./preview.ts";
+import { revisionOf } from "./revisions.ts";
+import { findLagging, withdrawnMessage, withdrawnOf } from "./rollout.ts";
+import { RunningKind } from "./running-kind.ts";
+
+/** What publishing a definition would do. */
+export interface KindPreview {
+  readonly revision: string;
+  /** Why the definition must not be published. Failures of single instances are not among them. */
+  readonly refusals: readonly string[];
+  /** The number of instances, including those that are held or run this revision already. */
+  readonly total: number;
+  /** The instances that would move to the revision. */
+  readonly moving: readonly InstancePreview[];
+}
+
+/**
+ * Renders every instance that would move, and dry-runs the changes with the caller's rights. It writes nothing.
+ *
+ * @throws {SlipwayError} `READ_FAILED` if the instances or their children cannot be read.
+ */
+export async function previewKind(
+  definition: KindDefinition,
+  client: KubeClient,
+  renderer: Renderer,
+  { signal = new AbortController().signal }: RequestOptions = {},
+): Promise<KindPreview> {
+  const name = definition.metadata.name ?? "";
+  const revision = await revisionOf(definition);
+  const definitions = await client.list(kindDefinitionKind, { signal }).then(
+    ({ items }) => items,
+    (error: unknown) => (isKindAbsent(error) ? [] : Promise.reject(error)),
+  );
+  const present = definitions.find(({ metadata }) => metadata.name === name);
+  const crd = await client.get({ ...customResourceDefinitions, namespace: "", name }, { signal });
+  const taken = findTakenCrd(crd);
+  const isServed = crd !== undefined && taken === undefined;
+  const instances = isServed ? (await client.list(servedBy(crd).kind, { signal })).items : [];
+  const kinds = await client.kinds({ signal });
+  const refusals = [
+    taken,
+    findCycle(definition, definitions),
+    isServed && changesSchema(definition.spec, crd) ? findIncompatibility(definition.spec, crd, instances) : undefined,
+    present !== undefined && withdrawnOf(present).includes(revision.name)
+      ? withdrawnMessage(definition, revision.name)
+      : undefined,
+    ...findStranded(definition, instances, kinds),
+  ].filter((refusal) => refusal !== undefined);
+  const rollout = objectAt(present, "status", "rollout");
+  const skipped = rollout.revision === revision.name ? textsAt(rollout, "skipped") : [];
+  const stable = textsAt(present, "status", "completedRevisions").at(-1) ?? "";
+  const lagging = findLagging(instances, definition, { revision: revision.name, skipped }, stable);
+  const preview = { revision: revision.name, refusals, total: instances.length };
+  if (refusals.length > 0 || lagging.length === 0) return { ...preview, moving: [] };
+
+  const state = {
+    definition: { ...definition, status: { revision: revision.name } },
+    crd: instanceCrd(definition.spec),
+    kinds,
+  };
+  const host = hostWithTimers({ now: () => new Date(), logError: () => {} });
+  let onState = (): void => {};
+  const listener = { changed: () => {}, lookupChanged: () => {}, stateChanged: () => onState() };
+  const options = { client, childClient: client, host, renderer, signal, kindId: await hashOf(name) };
+  await using kind = new RunningKind(state, options, listener);
+  await new Promise<void>((resolve, reject) => {
+    signal.throwIfAborted();
+    signal.addEventListener("abort", () => reject(signal.reason), { once: true });
+    onState = () => {
+      if (kind.failure !== undefined) reject(new SlipwayError(`${name}: ${kind.failure}`, { code: "READ_FAILED" }));
+      else if (kind.isComplete) resolve();
+    };
+    onState();
+  });
+  const reader = readingOnce(client);
+  const moving = await mapBounded(lagging, 8, (instance) =>
+    previewInstance(withNewDefaults(instance, definition), revision, kind, reader),
+  );
+  return { ...preview, moving };
+}
+
+/** The new schema is not served yet, so its defaults are not in what the server has sent. */
+function withNewDefaults(instance: KubernetesObject, { spec }: KindDefinition): KubernetesObject {
+  const { schema } = parseStructuralSchema(spec.schema.spec, { rules: "lenient" });
+  return schema === undefined ? instance : { ...instance, spec: applyDefaults(objectAt(instance, "spec"), schema) };
+}
+
+/** Without its resource in `creates`, the kind could neither see nor delete a child. */
+function findStranded(
+  { spec }: KindDefinition,
+  instances: readonly KubernetesObject[],
+  kinds: readonly ApiResource[],
+): readonly string[] {
+  const stranded = new Map<string, string[]>();
+  for (const child of instances.flatMap(recordedChildren).map(refOfChild)) {
+    const resource = kinds.find(({ group, kind }) => group === child.group && kind === child.kind);
+    if (resource === undefined || spec.creates.includes(resourceName(resource))) continue;
+    const names = stranded.get(resourceName(resource)) ?? [];
+    stranded.set(resourceName(resource), names);
+    names.push(formatReference(child));
+  }
+  return [...stranded].map(
+    ([resource, names]) =>
+      `"${resource}" must stay in \`creates\` while such children exist: ${listSome(names)}. ` +
+      "First publish code that no longer makes them.",
+  );
+}

@@ -1,0 +1,79 @@
+import type { Change } from "@slipway/deploy";
+import { planPass, type Reader } from "@slipway/deploy/reconcile";
+import {
+  conditionOf,
+  type Difference,
+  formatJson,
+  type KubernetesObject,
+  type ObjectRef,
+  parseJson,
+} from "@slipway/objects";
+import { formatKey, instanceLabel, parentOf } from "./names.ts";
+import { passOptions } from "./pass-options.ts";
+import { renderInstance } from "./render-instance.ts";
+import type { Revision } from "./revisions.ts";
+import type { RunningKind } from "./running-kind.ts";
+import { SecretValues } from "./secret-values.ts";
+
+/** What a revision would do to one instance. Secret values are masked. */
+export interface InstancePreview {
+  /** `namespace/name` */
+  readonly instance: string;
+  /** Why it would stall. `isNew` unless it is stalled for that reason already. */
+  readonly failure?: { readonly reason: string; readonly message: string; readonly isNew: boolean } | undefined;
+  /** Empty if its children stay as they are. */
+  readonly changes: readonly ChildChange[];
+}
+
+export interface ChildChange {
+  readonly action: "create" | "change" | "recreate" | "delete";
+  readonly ref: ObjectRef;
+  readonly differences: readonly Difference[];
+  /** Whether the change replaces running pods. */
+  readonly restarts: boolean;
+}
+
+/** Renders an instance with other code and dry-runs the result. It writes nothing. */
+export async function previewInstance(
+  instance: KubernetesObject,
+  revision: Revision,
+  kind: RunningKind,
+  reader: Reader,
+): Promise<InstancePreview> {
+  const parent = await parentOf(instance, kind.name);
+  const secrets = new SecretValues();
+  const request = { parent, revision, secrets, cached: kind.children.of(parent.labels[instanceLabel] ?? "") };
+  const key = formatKey(instance.metadata);
+  const fail = ({ reason, message }: { reason: string; message: string }): InstancePreview => {
+    const present = conditionOf(instance, "Stalled");
+    const isNew = present?.status !== "True" || present.reason !== reason;
+    return { instance: key, failure: { reason, message: secrets.mask(message), isNew }, changes: [] };
+  };
+  const rendered = await renderInstance(request, kind);
+  if ("state" in rendered) return rendered.state === "stalled" ? fail(rendered) : { instance: key, changes: [] };
+  const plan = await planPass(
+    rendered.children,
+    kind.options.childClient,
+    passOptions(request, rendered, kind, reader),
+  );
+  if (plan.refusal !== undefined) return fail(plan.refusal);
+  const deletions = plan.dropped
+    .filter(({ prune }) => prune !== "AfterNextChange")
+    .map(({ ref }): ChildChange => ({ action: "delete", ref, differences: [], restarts: false }));
+  return { instance: key, changes: [...plan.changes.flatMap((change) => describe(change, secrets)), ...deletions] };
+}
+
+const workloads: ReadonlySet<string> = new Set(["DaemonSet", "Deployment", "StatefulSet"]);
+
+function describe(change: Change, secrets: SecretValues): readonly ChildChange[] {
+  if (change.action === "unchanged" || change.action === "blocked") return [];
+  const { ref } = change.target;
+  if (change.action === "create" || change.action === "recreate") {
+    return [{ action: change.action, ref, differences: [], restarts: false }];
+  }
+  // Masking replaces parts of strings, so the result has the same shape.
+  const differences = parseJson(secrets.mask(formatJson(change.differences))) as readonly Difference[];
+  const restarts =
+    ref.group === "apps" && workloads.has(ref.kind) && differences.some(({ path }) => path.startsWith("spec.template"));
+  return differences.length === 0 ? [] : [{ action: "change", ref, differences, restarts }];
+}

@@ -1,0 +1,169 @@
+import { isManagedBy, type Parent } from "@slipway/deploy/reconcile";
+import {
+  type Compiled,
+  formatFieldError,
+  formatReference,
+  isJsonObject,
+  type JsonObject,
+  type JsonValue,
+  jsonEquals,
+  type KubernetesObject,
+  objectAt,
+  textAt,
+} from "@slipway/objects";
+import { applyDefaults, dropNulls, prune, validate } from "@slipway/objects/schema";
+import type { RenderInput, RenderResult } from "../render/renderer.ts";
+import { type Bounds, judgeChild, judgeLookup } from "./allowed.ts";
+import { type Outcome, reconciling, stalled } from "./conditions.ts";
+import { generatedAnnotation, isSecretOf, secretRefOf, valuesOf } from "./generated-secret.ts";
+import { formatKey, listSome } from "./names.ts";
+import type { Revision } from "./revisions.ts";
+import type { RunningKind } from "./running-kind.ts";
+import type { SecretValues } from "./secret-values.ts";
+
+export interface Rendered {
+  /** Without those that cannot be applied before a CRD is installed. */
+  readonly children: readonly Compiled[];
+  /** Names the first child whose kind is not served yet. */
+  readonly unserved: string | undefined;
+  /** The author's fields, as the server will store them. */
+  readonly status: JsonObject;
+  readonly secret: KubernetesObject | undefined;
+  /** Values that are not in `secret` yet. */
+  readonly generated: Readonly<Record<string, string>>;
+  readonly observes: boolean;
+}
+
+export interface RenderRequest {
+  readonly parent: Parent;
+  readonly revision: Revision;
+  /** The instance's objects in the cache. */
+  readonly cached: readonly KubernetesObject[];
+  /** Collects what must be masked in anything that is said about this render. */
+  readonly secrets: SecretValues;
+}
+
+/** Each lookup costs a render, so their number is limited. */
+const maxLookups = 50;
+
+/** Renders an instance with its Secret, its live children and its lookups, and checks the result. It writes nothing. */
+export async function renderInstance(request: RenderRequest, kind: RunningKind): Promise<Rendered | Outcome> {
+  const { parent, cached, secrets } = request;
+  const { definition, kinds } = kind.state;
+  const { creates, reads = [] } = definition.spec;
+  const bounds = { creates, reads, kinds, namespace: parent.object.metadata.namespace ?? "" };
+  secrets.addObjects(cached);
+  let secret = cached.find((object) => isSecretOf(parent, object));
+  let result = await renderWithLookups(request, valuesOf(secret), bounds, kind);
+  if ("state" in result) return result;
+
+  // New values are made only for what the cluster itself lacks, whatever the cache says.
+  if (Object.keys(result.generated).length > 0) {
+    const live = await readSecret(parent, bounds, kind);
+    if ("state" in live) return live;
+    const values = valuesOf(live.secret);
+    if (!jsonEquals(values, valuesOf(secret))) result = await renderWithLookups(request, values, bounds, kind);
+    if ("state" in result) return result;
+    secret = live.secret;
+  }
+
+  secrets.addObjects(result.children.map(({ value }) => value.toJSON()));
+  const verdicts = result.children.map((child) => ({ child, ...judgeChild(child, bounds) }));
+  const refusals = verdicts.flatMap((verdict) => (verdict.is === "refused" ? [verdict.message] : []));
+  if (refusals.length > 0) return stalled("NotAllowed", listSome(refusals, " ", 3));
+  const status = checkStatus(result.status, request, kind);
+  if (typeof status === "string")
+    return stalled("RenderFailed", `the status that render returns is invalid: ${status}`);
+  const unserved = verdicts.filter((verdict) => verdict.is === "unserved");
+  const children = withoutDependents(result.children, new Set(unserved.map(({ child }) => child)));
+  const { generated, observes } = result;
+  return { children, unserved: unserved[0]?.message, status, secret, generated, observes };
+}
+
+async function renderWithLookups(
+  { parent, revision, cached, secrets }: RenderRequest,
+  values: Readonly<Record<string, string>>,
+  bounds: Bounds,
+  kind: RunningKind,
+): Promise<Extract<RenderResult, { outcome: "rendered" }> | Outcome> {
+  const { renderer, childClient, signal } = kind.options;
+  const { metadata } = parent.object;
+  const lookups: RenderInput["lookups"][number][] = [];
+  const observed = cached.filter((object) => isManagedBy(parent, object)).map(withoutManagedFields);
+  const input = {
+    name: metadata.name ?? "",
+    namespace: bounds.namespace,
+    spec: objectAt(parent.object, "spec"),
+    observed,
+  };
+  secrets.addGenerated(values);
+  while (lookups.length <= maxLookups) {
+    const result = await renderer.render(revision.name, revision.code, { ...input, secrets: values, lookups });
+    if (result.outcome === "failed") return stalled("RenderFailed", result.message);
+    if (result.outcome === "rendered") {
+      secrets.addGenerated(result.generated);
+      return result;
+    }
+    const verdict = judgeLookup(result.lookup, bounds);
+    if (verdict.is === "refused") return stalled("NotAllowed", verdict.message);
+    if (verdict.is === "unserved") return reconciling("Waiting", verdict.message);
+    kind.lookups.add(formatKey(metadata), verdict.ref);
+    const object = await childClient.get(verdict.ref, { signal });
+    secrets.addObjects([object]);
+    lookups.push({ ...result.lookup, object: object && withoutManagedFields(object) });
+  }
+  return stalled("RenderFailed", `render looks up more than ${maxLookups} objects.`);
+}
+
+function withoutManagedFields(object: KubernetesObject): KubernetesObject {
+  const { managedFields: _, ...metadata } = object.metadata;
+  return { ...object, metadata };
+}
+
+async function readSecret(
+  parent: Parent,
+  { creates }: Bounds,
+  { options: { childClient, signal } }: RunningKind,
+): Promise<{ readonly secret: KubernetesObject | undefined } | Outcome> {
+  if (!creates.includes("secrets")) {
+    return stalled("NotAllowed", 'secret() saves its values in a Secret: add "secrets" to `creates`.');
+  }
+  const ref = secretRefOf(parent);
+  const secret = await childClient.get(ref, { signal });
+  if (secret !== undefined && !isSecretOf(parent, secret)) {
+    return stalled("NotOwned", `${formatReference(ref)} already exists, and was not generated for this instance.`);
+  }
+  if (secret === undefined && parent.object.metadata.annotations?.[generatedAnnotation] === ref.name) {
+    const remedy = `Restore it, or remove the annotation ${generatedAnnotation} to have new values generated.`;
+    return stalled(
+      "SecretLost",
+      `${formatReference(ref)} held this instance's generated values, and is gone. ${remedy}`,
+    );
+  }
+  return { secret };
+}
+
+/** Returns the status as the server will store it, or what is wrong with it. */
+function checkStatus(status: JsonObject, { revision, secrets }: RenderRequest, kind: RunningKind): JsonObject | string {
+  const { statusSchema: schema, state } = kind;
+  if (schema === undefined) return {};
+  const { value, unknown } = prune(dropNulls(status, schema), schema, { path: "status" });
+  // Older code may write a field that the schema has lost since.
+  const isLatest = revision.name === textAt(state.definition, "status", "revision");
+  if (unknown.length > 0 && isLatest) return `${unknown[0]} is not in the status schema`;
+  const filled = applyDefaults(value, schema);
+  const [error] = validate(filled, schema, "status");
+  if (error !== undefined) return formatFieldError(error);
+  if (textsIn(filled).some((text) => secrets.isRevealedBy(text))) return "it contains a secret value";
+  return isJsonObject(filled) ? filled : {};
+}
+
+function textsIn(value: JsonValue | undefined): readonly string[] {
+  if (typeof value === "string") return [value];
+  return typeof value === "object" && value !== null ? Object.entries(value).flat().flatMap(textsIn) : [];
+}
+
+function withoutDependents(children: readonly Compiled[], absent: Set<Compiled>): readonly Compiled[] {
+  for (const each of absent) for (const child of children) if (child.dependsOn?.includes(each)) absent.add(child);
+  return children.filter((child) => !absent.has(child));
+}

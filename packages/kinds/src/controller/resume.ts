@@ -1,0 +1,91 @@
+import {
+  type JsonPatchOperation,
+  type KubeClient,
+  type KubernetesObject,
+  objectAt,
+  type RequestOptions,
+  SlipwayError,
+  textAt,
+  textsAt,
+} from "@slipway/objects";
+import { refOf } from "@slipway/objects/cluster";
+import { keptRevisions } from "./revisions.ts";
+import { type Rollout, withdrawnAnnotation, withdrawnOf } from "./rollout.ts";
+
+const fieldManager = "slipway-kinds";
+
+/**
+ * Withdraws the latest revision, so that its instances return to the last completed one.
+ *
+ * @param definition as read from the cluster
+ * @returns both revisions
+ * @throws {SlipwayError} `USAGE` if there is nothing to go back to; a conflict if the definition has changed.
+ */
+export async function undoRollout(
+  definition: KubernetesObject,
+  client: KubeClient,
+  { signal }: RequestOptions = {},
+): Promise<{ readonly withdrawn: string; readonly restored: string }> {
+  const latest = textAt(definition, "status", "revision");
+  const withdrawn = [...withdrawnOf(definition).filter((name) => name !== latest), latest].slice(-keptRevisions);
+  const restored = textsAt(definition, "status", "completedRevisions").findLast((name) => !withdrawn.includes(name));
+  if (restored === undefined) {
+    const fact = "no earlier revision was ever rolled out completely, so there is nothing to go back to";
+    throw new SlipwayError(`${describe(definition)}: ${fact}. Apply corrected code instead.`, { code: "USAGE" });
+  }
+  await client.patch(refOf(definition), setWithdrawn(definition, withdrawn), { fieldManager, signal });
+  return { withdrawn: latest, restored };
+}
+
+/**
+ * Lets a stopped or withdrawn rollout go on. The instances of a stalled wave keep the new code and no longer hold it up.
+ *
+ * @param skip instances, as `namespace/name`, that stay on or return to the last completed revision
+ * @throws {SlipwayError} `USAGE` if no rollout is stopped; a conflict if the definition has changed.
+ */
+export async function resumeRollout(
+  definition: KubernetesObject,
+  client: KubeClient,
+  { skip = [], signal }: RequestOptions & { readonly skip?: readonly string[] | undefined } = {},
+): Promise<void> {
+  const revision = textAt(definition, "status", "revision");
+  const withdrawn = withdrawnOf(definition);
+  const present = objectAt(definition, "status", "rollout") as Partial<Rollout>; // its schema is in the CRD
+  if (!withdrawn.includes(revision) && (present.revision !== revision || (!present.stopped && skip.length === 0))) {
+    throw new SlipwayError(`${describe(definition)}: no rollout is stopped or withdrawn.`, { code: "USAGE" });
+  }
+  const {
+    stopped,
+    wave = [],
+    skipped = [],
+    ...kept
+  } = withdrawn.includes(revision) ? ({} as Partial<Rollout>) : present;
+  const rollout = {
+    ...kept,
+    revision,
+    wave: stopped === undefined ? wave.filter((key) => !skip.includes(key)) : [],
+    skipped: [...new Set([...skipped, ...skip])],
+  };
+  const operations = [unchanged(definition), { op: "add", path: "/status/rollout", value: rollout } as const];
+  const resumed = await client.patch({ ...refOf(definition), subresource: "status" }, operations, {
+    fieldManager,
+    signal,
+  });
+  if (!withdrawn.includes(revision)) return;
+  const others = withdrawn.filter((name) => name !== revision);
+  await client.patch(refOf(definition), setWithdrawn(resumed, others), { fieldManager, signal });
+}
+
+function setWithdrawn(definition: KubernetesObject, names: readonly string[]): readonly JsonPatchOperation[] {
+  const { [withdrawnAnnotation]: _, ...others } = definition.metadata.annotations ?? {};
+  const value = names.length === 0 ? others : { ...others, [withdrawnAnnotation]: names.join(",") };
+  return [unchanged(definition), { op: "add", path: "/metadata/annotations", value }];
+}
+
+function unchanged({ metadata }: KubernetesObject): JsonPatchOperation {
+  return { op: "replace", path: "/metadata/resourceVersion", value: metadata.resourceVersion ?? "" };
+}
+
+function describe(definition: KubernetesObject): string {
+  return `KindDefinition/${definition.metadata.name}`;
+}

@@ -1,0 +1,75 @@
+import { type CachedClient, controllerRef } from "@slipway/controller";
+import { controllerRevisions } from "@slipway/controller/kinds";
+import { formatJson, type KubernetesObject, numberAt, objectAt, sortMembers } from "@slipway/objects";
+import { type KindCode, type KindDefinition, kindFormat, kindsNamespace } from "../definition/kind-definition.ts";
+import { hashOf, kindLabel } from "./names.ts";
+
+/** One version of a kind's code. It is stored as a ControllerRevision. */
+export interface Revision {
+  /** `webapps-3f9c0a17be`, from a hash of the code. */
+  readonly name: string;
+  readonly code: KindCode;
+}
+
+/** Revisions beyond these are kept only while they are in use. */
+export const keptRevisions = 10;
+
+export async function revisionOf({ metadata, spec }: KindDefinition): Promise<Revision> {
+  const { bundle, sourceMap, config, readiness } = spec;
+  const present = Object.entries({ bundle, sourceMap, config, readiness }).filter(([, value]) => value !== undefined);
+  const code = Object.fromEntries(present) as KindCode; // `bundle` is always among them
+  const hash = await hashOf(metadata.name ?? "", formatJson(sortMembers(code)));
+  return { name: `${spec.plural}-${hash.slice(0, 10)}`, code };
+}
+
+/** Returns `undefined` for a revision that a newer controller has stored in another format. */
+export function readRevision(stored: KubernetesObject): Revision | undefined {
+  const { format, ...code } = objectAt(stored, "data");
+  return format === kindFormat ? { name: stored.metadata.name ?? "", code: code as KindCode } : undefined; // as written below
+}
+
+/** The stored revisions of a definition, the newest last. */
+export async function storedRevisions(
+  definitionName: string,
+  cluster: CachedClient,
+): Promise<readonly KubernetesObject[]> {
+  const id = await hashOf(definitionName);
+  const all = cluster.objects(controllerRevisions).in(kindsNamespace);
+  return all.filter(({ metadata }) => metadata.labels?.[kindLabel] === id).sort((a, b) => numberOf(a) - numberOf(b));
+}
+
+function numberOf(revision: KubernetesObject): number {
+  return numberAt(revision, "revision") ?? 0;
+}
+
+/** Stores the revision unless it exists, and makes sure that it belongs to this incarnation of the definition. */
+export async function saveRevision(
+  revision: Revision,
+  definition: KindDefinition,
+  cluster: CachedClient,
+): Promise<void> {
+  const { name = "", uid } = definition.metadata;
+  const stored = await storedRevisions(name, cluster);
+  const ownerReferences = [{ ...controllerRef(definition), blockOwnerDeletion: false }];
+  for (const each of stored.filter(({ metadata }) => metadata.ownerReferences?.[0]?.uid !== uid)) {
+    await cluster.patch(each, [{ op: "add", path: "/metadata/ownerReferences", value: ownerReferences }]);
+  }
+  if (stored.some(({ metadata }) => metadata.name === revision.name)) return;
+  const labels = { [kindLabel]: await hashOf(name) };
+  await cluster.create({
+    apiVersion: "apps/v1",
+    kind: "ControllerRevision",
+    metadata: { namespace: kindsNamespace, name: revision.name, labels, ownerReferences },
+    revision: Math.max(0, ...stored.map(numberOf)) + 1,
+    data: { format: kindFormat, ...revision.code },
+  });
+}
+
+export async function forgetRevisions(
+  definitionName: string,
+  inUse: ReadonlySet<string>,
+  cluster: CachedClient,
+): Promise<void> {
+  const old = (await storedRevisions(definitionName, cluster)).slice(0, -keptRevisions);
+  for (const each of old) if (!inUse.has(each.metadata.name ?? "")) await cluster.delete(each);
+}

@@ -1,0 +1,49 @@
+import type { JsonObject, KubernetesObject } from "@slipway/objects";
+import { kindDefinitionKind, kindsNamespace } from "../definition/kind-definition.ts";
+import { kindDefinitionCrd } from "../definition/kind-definition-crd.ts";
+
+/** Names the controller's ServiceAccount, its roles and its Lease. */
+export const controllerName = "slipway-controller";
+
+const rbac = "rbac.authorization.k8s.io";
+
+function rule(group: string, resources: readonly string[], verbs: readonly string[]): JsonObject {
+  return { apiGroups: [group], resources, verbs };
+}
+
+function roleAndBinding(kind: "Role" | "ClusterRole", rules: readonly JsonObject[]): readonly KubernetesObject[] {
+  const metadata = { name: controllerName, ...(kind === "Role" && { namespace: kindsNamespace }) };
+  const subjects = [{ kind: "ServiceAccount", namespace: kindsNamespace, name: controllerName }];
+  return [
+    { apiVersion: `${rbac}/v1`, kind, metadata, rules },
+    {
+      apiVersion: `${rbac}/v1`,
+      kind: `${kind}Binding`,
+      metadata,
+      roleRef: { apiGroup: rbac, kind, name: controllerName },
+      subjects,
+    },
+  ];
+}
+
+/**
+ * What a cluster needs before a controller can run: the CRD of definitions, the namespace, and the controller's account
+ * with its rights. Its rights on each kind's instances come with that kind.
+ */
+export const controllerObjects: readonly KubernetesObject[] = [
+  kindDefinitionCrd,
+  { apiVersion: "v1", kind: "Namespace", metadata: { name: kindsNamespace } },
+  { apiVersion: "v1", kind: "ServiceAccount", metadata: { namespace: kindsNamespace, name: controllerName } },
+  ...roleAndBinding("ClusterRole", [
+    rule("apiextensions.k8s.io", ["customresourcedefinitions"], ["get", "list", "watch", "create", "patch"]),
+    rule(kindDefinitionKind.group, ["kinddefinitions"], ["get", "list", "watch", "patch"]),
+    rule(kindDefinitionKind.group, ["kinddefinitions/status"], ["patch"]),
+    rule("", ["events"], ["list", "create", "patch"]),
+    rule("", ["pods"], ["list"]),
+  ]),
+  ...roleAndBinding("Role", [
+    rule("apps", ["controllerrevisions"], ["list", "watch", "create", "patch", "delete"]),
+    rule("coordination.k8s.io", ["leases"], ["get", "create", "update"]),
+    rule("", ["serviceaccounts"], ["impersonate"]),
+  ]),
+];

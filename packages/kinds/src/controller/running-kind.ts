@@ -1,0 +1,121 @@
+import { CachedClient, type ControllerHost, type InformerStore } from "@slipway/controller";
+import type { ApiResource, KubeClient, KubernetesObject } from "@slipway/objects";
+import { abortScope } from "@slipway/objects/cluster";
+import { parseStructuralSchema, type StructuralSchema } from "@slipway/objects/schema";
+import { authorStatusSchema, type ServedInstances, servedBy } from "../definition/instance-crd.ts";
+import type { KindDefinition } from "../definition/kind-definition.ts";
+import type { Renderer } from "../render/renderer.ts";
+import { ChildCache, type ChildListener, resourceName } from "./child-cache.ts";
+import { LookupWatches } from "./lookup-watches.ts";
+import { controllerManager, kindLabel } from "./names.ts";
+
+export interface KindOptions {
+  /** Reads and writes instances, and reads pods and events. */
+  readonly client: KubeClient;
+  /** Reads and writes children, and looks objects up. */
+  readonly childClient: KubeClient;
+  readonly host: ControllerHost;
+  readonly renderer: Renderer;
+  readonly signal: AbortSignal;
+  /** The value of the kind's label. */
+  readonly kindId: string;
+}
+
+/** What the cluster says about a kind at one moment. */
+export interface KindState {
+  readonly definition: KindDefinition;
+  readonly crd: KubernetesObject;
+  readonly kinds: readonly ApiResource[];
+}
+
+export interface KindListener extends ChildListener {
+  lookupChanged(instanceKey: string): void;
+}
+
+/** The served resources among `names`, each in its preferred version. */
+export function servedAmong(
+  names: readonly string[] | undefined,
+  kinds: readonly ApiResource[],
+): readonly ApiResource[] {
+  return (names ?? []).flatMap((name) => kinds.find((each) => resourceName(each) === name) ?? []);
+}
+
+/** The watches of one kind. They are made anew when {@link watchedBy} changes. */
+export class RunningKind implements AsyncDisposable {
+  readonly options: KindOptions;
+  readonly served: ServedInstances;
+  readonly children: ChildCache;
+  readonly lookups: LookupWatches;
+  /** Has the instances. */
+  readonly cluster: CachedClient;
+  readonly #childCluster: CachedClient;
+  readonly #stop: () => void;
+  #statusSchema: { readonly crd: KubernetesObject; readonly schema: StructuralSchema | undefined } | undefined;
+  state: KindState;
+
+  constructor(state: KindState, options: KindOptions, listener: KindListener) {
+    const { client, childClient, host, kindId } = options;
+    const { signal, end } = abortScope(options.signal);
+    const { creates, reads } = state.definition.spec;
+    const shared = { host, signal, fieldManager: controllerManager };
+    const selectionOf = (): { labelSelector: string } => ({ labelSelector: `${kindLabel}=${kindId}` });
+    this.state = state;
+    this.options = { ...options, signal };
+    this.served = servedBy(state.crd);
+    this.#stop = end;
+    // The conditions report a watch that fails, so it needs no line in the log.
+    const quiet = { ...shared, host: { ...host, logError: () => {} } };
+    this.cluster = new CachedClient({ ...quiet, client });
+    this.#childCluster = new CachedClient({ ...quiet, client: childClient, selectionOf });
+    this.children = new ChildCache(this.#childCluster, servedAmong(creates, state.kinds), listener);
+    this.lookups = new LookupWatches(childClient, servedAmong(reads, state.kinds), signal, {
+      changed: (key) => listener.lookupChanged(key),
+      stateChanged: () => listener.stateChanged(),
+    });
+    this.instances.onStateChange(() => listener.stateChanged());
+  }
+
+  get name(): string {
+    return this.state.definition.metadata.name ?? "";
+  }
+
+  get instances(): InformerStore {
+    return this.cluster.objects(this.served.kind);
+  }
+
+  get failure(): string | undefined {
+    const own = this.instances.failure;
+    return own === undefined ? (this.children.failure ?? this.lookups.failure) : `cannot watch ${this.name}: ${own}`;
+  }
+
+  /** Whether the failure is a missing right, which does not pass by itself. */
+  get isForbidden(): boolean {
+    return / is forbidden: /.test(this.failure ?? "");
+  }
+
+  get isComplete(): boolean {
+    return this.instances.isComplete && this.children.isComplete;
+  }
+
+  /** The status fields that the kind's code may write. */
+  get statusSchema(): StructuralSchema | undefined {
+    const { crd } = this.state;
+    if (this.#statusSchema?.crd !== crd) {
+      this.#statusSchema = { crd, schema: parseStructuralSchema(authorStatusSchema(crd), { rules: "lenient" }).schema };
+    }
+    return this.#statusSchema.schema;
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.#stop();
+    await Promise.all([this.cluster.ended(), this.#childCluster.ended(), this.lookups.ended()]);
+  }
+}
+
+/** A text that differs whenever a kind needs other watches. */
+export function watchedBy({ definition: { metadata, spec }, crd, kinds }: KindState): string {
+  const resources = [spec.creates, spec.reads].map((names) =>
+    servedAmong(names, kinds).map((each) => `${resourceName(each)}/${each.version}`),
+  );
+  return JSON.stringify([metadata.uid, crd.metadata.uid, servedBy(crd).kind, resources]);
+}

@@ -1,0 +1,102 @@
+import type { JsonObject, KubernetesObject } from "@slipway/objects";
+import { kindDefinitionKind } from "./kind-definition.ts";
+import { conditionsSchema, readyColumns } from "./status-schema.ts";
+
+const text = { type: "string" } as const;
+const texts = { type: "array", items: text } as const;
+const open = { type: "object", "x-kubernetes-preserve-unknown-fields": true } as const;
+
+function described(description: string, schema: JsonObject): JsonObject {
+  return { description, ...schema };
+}
+
+const spec: JsonObject = {
+  type: "object",
+  required: ["format", "group", "version", "kind", "plural", "scope", "schema", "creates", "bundle"],
+  properties: {
+    format: described("The version of this format.", { type: "integer" }),
+    group: text,
+    version: text,
+    kind: text,
+    plural: text,
+    scope: { type: "string", enum: ["Namespaced", "Cluster"] },
+    schema: { type: "object", required: ["spec"], properties: { spec: open, status: open } },
+    columns: { type: "array", items: open },
+    creates: described("The resources of the children, such as deployments.apps.", texts),
+    reads: described("The resources that the code may look up.", texts),
+    rollout: {
+      type: "object",
+      properties: {
+        maxWave: described("The most instances that move at once.", { type: "integer", minimum: 1 }),
+        hold: described("Namespaces whose instances stay on their revision.", texts),
+        pruneLimit: { type: "number", minimum: 0, maximum: 1 },
+      },
+    },
+    catalog: open,
+    credentials: texts,
+    bundle: described("The module: JavaScript, gzipped, in base64.", text),
+    sourceMap: text,
+    config: open,
+    readiness: { type: "array", items: open },
+  },
+};
+
+const status: JsonObject = {
+  type: "object",
+  default: { observedGeneration: -1 },
+  properties: {
+    observedGeneration: { type: "integer", format: "int64" },
+    conditions: conditionsSchema,
+    revision: described("The latest revision that was accepted.", text),
+    completedRevisions: described("The revisions whose rollout was completed, the newest last.", texts),
+    instances: { type: "integer" },
+    updatedInstances: { type: "integer" },
+    rollout: {
+      type: "object",
+      properties: {
+        revision: text,
+        isChecked: { type: "boolean" },
+        waves: { type: "integer" },
+        wave: texts,
+        isWatched: { type: "boolean" },
+        skipped: texts,
+        stopped: { type: "object", properties: { reason: text, message: text } },
+      },
+    },
+  },
+};
+
+const { group, version, kind } = kindDefinitionKind;
+
+/** The CRD of KindDefinition itself. */
+export const kindDefinitionCrd: KubernetesObject = {
+  apiVersion: "apiextensions.k8s.io/v1",
+  kind: "CustomResourceDefinition",
+  metadata: { name: `kinddefinitions.${group}` },
+  spec: {
+    group,
+    scope: "Cluster",
+    names: { kind, plural: "kinddefinitions", singular: "kinddefinition", listKind: `${kind}List` },
+    versions: [
+      {
+        name: version,
+        served: true,
+        storage: true,
+        subresources: { status: {} },
+        additionalPrinterColumns: readyColumns([
+          { name: "Revision", type: "string", jsonPath: ".status.revision" },
+          { name: "Instances", type: "integer", jsonPath: ".status.instances" },
+          { name: "Up-to-date", type: "integer", jsonPath: ".status.updatedInstances" },
+        ]),
+        schema: {
+          openAPIV3Schema: {
+            description: "A kind written in TypeScript. `slipway apply` and `slipway synth` make one from a module.",
+            type: "object",
+            required: ["spec"],
+            properties: { spec, status },
+          },
+        },
+      },
+    ],
+  },
+};
