@@ -1,6 +1,7 @@
 export type { AppliedAction, DeployEvent, Summary } from "./apply/events.ts";
 export type { DeleteOptions, DeployOptions } from "./apply/options.ts";
 export { deleteSet, deploy } from "./deploy.ts";
+export { hasRecord } from "./inventory/record-store.ts";
 export type { DeployHost } from "./live/timing.ts";
 export type { Change, Removal } from "./model/change.ts";
 export type { Conflict, ConflictPolicy } from "./model/conflicts.ts";

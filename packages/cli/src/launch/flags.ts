@@ -9,6 +9,7 @@ import type { CliHost } from "../host.ts";
 import { slipwayVersion } from "../version.ts";
 import { type ConflictRule, collectConflictRule } from "./conflict-rules.ts";
 import { nameOfInput } from "./input.ts";
+import { setNamespace } from "./set-namespace.ts";
 
 /** Which cluster. */
 export interface ConnectionFlags {
@@ -173,12 +174,13 @@ export async function openCluster(
       code: "USAGE",
     });
   }
-  const { namespace, server } = await readContext(flags, host);
+  const settings = await readContext(flags, host);
+  const { server } = settings;
   if (host.isInteractive === true) host.stderr.write(`Cluster: ${server}\n`);
   const client = await connect(connectOptions(flags, host));
   return {
     client,
-    set: { name, namespace: flags.namespace ?? namespace },
+    set: { name, namespace: flags.namespace ?? (await setNamespace(name, settings, client, host)) },
     holder: `${host.env.USER ?? host.env.LOGNAME ?? `uid-${process.getuid?.()}`}@${hostname()}/${process.pid}`,
     version: slipwayVersion,
     [Symbol.asyncDispose]: () => client[Symbol.asyncDispose](),

@@ -23,7 +23,9 @@ export async function readAdmissionConfig(path: string, env: CliHost["env"]): Pr
     checkFields(plugin, `${path}: plugins[${index}]`, ["name", "path", "configuration"]);
   const usersOf = async (name: string) => {
     const file = textAt(await configOf(plugins.find((each) => each.name === name) ?? {}, path), "kubeConfigFile");
-    return file === "" ? undefined : readUsers(await readKubeconfig({ kubeconfig: resolve(dirname(path), file) }), env);
+    if (file === "") return undefined;
+    // Without an environment, an empty file cannot stand for the pod's own token.
+    return readUsers(await readKubeconfig({ kubeconfig: resolve(dirname(path), file), env: {} }), env);
   };
   const mutating = await usersOf("MutatingAdmissionWebhook");
   const validating = await usersOf("ValidatingAdmissionWebhook");

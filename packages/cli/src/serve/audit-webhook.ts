@@ -39,7 +39,7 @@ export async function openAuditWebhook(
   tell: (line: string) => void,
 ): Promise<AuditSink> {
   const { kubeconfig, egressSelectorFile } = options;
-  const settings = await selectConnection(await readKubeconfig({ kubeconfig }), {
+  const settings = await selectConnection(await readKubeconfig({ kubeconfig, env: {} }), {
     readFile: readKubeconfigFile,
     allowsBasicAuth: true,
   });

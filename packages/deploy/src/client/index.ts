@@ -6,6 +6,7 @@ export type {
   Kubeconfig,
   KubeconfigEntry,
   KubeconfigSelection,
+  OidcProvider,
   TlsSettings,
 } from "./kubeconfig.ts";
 export { mergeKubeconfigs, parseKubeconfig, selectConnection } from "./kubeconfig.ts";

@@ -514,7 +514,9 @@ test("a JSON patch and an apply say what they are; a list of metadata has the ki
     "GET /apis/g.example/v1/widgets",
   ]);
   expect(sent[0]?.body).toBe('[{"op":"remove","path":"/data"}]');
-  expect(sent[2]?.headers.accept).toBe("application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1");
+  expect(sent[2]?.headers.accept).toBe(
+    "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1,application/json",
+  );
 });
 
 test("pageSize asks for pages", async () => {
@@ -548,4 +550,22 @@ test("a server without the WatchList feature is listed, and watched from there",
     events.push(event);
   expect(events).toMatchObject([{ type: "ADDED" }, { type: "BOOKMARK", initialEventsEnd: true }]);
   expect(sent.at(-1)?.path).toBe("/api/v1/nodes?watch=true&allowWatchBookmarks=true&resourceVersion=7");
+});
+
+test("a list starts over when its continue token expires, and in the end asks for everything at once", async () => {
+  const page = (name: string, next: string) => ({
+    body: { metadata: { continue: next }, items: [{ metadata: { name } }] },
+  });
+  const expired = { status: 410, body: { kind: "Status", status: "Failure", reason: "Expired" } };
+  const { client, sent } = wire([page("old", "x"), expired, page("old", "y"), expired, page("new", "")], {
+    pageSize: 1,
+  });
+  expect((await client.list(widgets)).items.map(({ metadata }) => metadata.name)).toEqual(["new"]);
+  expect(sent.map(({ path }) => path.split("?")[1])).toEqual([
+    "limit=1",
+    "limit=1&continue=x",
+    "limit=1",
+    "limit=1&continue=y",
+    undefined,
+  ]);
 });

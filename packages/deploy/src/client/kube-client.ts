@@ -19,7 +19,7 @@ import {
 import { abortScope } from "@slipway/objects/cluster";
 import { deployHost } from "../live/timing.ts";
 import { actingAs } from "./acting-as.ts";
-import { isKindMissing, isObjectMissing } from "./answers.ts";
+import { isKindMissing, isObjectMissing, isRefusal } from "./answers.ts";
 import { Api, type Sleep } from "./api.ts";
 import { createDiscovery } from "./discovery.ts";
 import { noUsableAnswer } from "./errors.ts";
@@ -207,13 +207,32 @@ function kindOf({ apiVersion, kind }: KubernetesObject): GroupVersionKind {
   return { ...parseApiVersion(apiVersion), kind };
 }
 
-const METADATA_ONLY = "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1";
+/** Some aggregated servers have no metadata lists. They send whole objects. */
+const METADATA_ONLY = "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1,application/json";
 
-/** Follows continue tokens, also when a server paginates without being asked to. */
+type PagedListOptions = ListOptions & Pick<KubeClientOptions, "pageSize">;
+
+/** Starts over when a continue token expires: once more in pages, and then in one response, which needs no token. */
 async function listAll(
   api: Api,
   resource: ApiResource,
-  options: ListOptions & Pick<KubeClientOptions, "pageSize">,
+  options: PagedListOptions,
+  accept?: string,
+): Promise<ObjectList> {
+  for (let attempt = 1; ; attempt++) {
+    try {
+      return await listPages(api, resource, attempt < 3 ? options : { ...options, pageSize: undefined }, accept);
+    } catch (error) {
+      if (attempt === 3 || !isRefusal(error, 410) || options.resourceVersionMatch === "Exact") throw error;
+    }
+  }
+}
+
+/** Follows continue tokens, also when a server paginates without being asked to. */
+async function listPages(
+  api: Api,
+  resource: ApiResource,
+  options: PagedListOptions,
   accept?: string,
 ): Promise<ObjectList> {
   const path = collectionPath(resource, options.namespace ?? "");

@@ -119,7 +119,7 @@ describe("connection settings:", () => {
       config(`{${server}}`, "{as: jane, as-groups: [dev], as-user-extra: {scopes: [a]}}"),
       { ...plain, actAs: { name: "jane", groups: ["dev"], extra: { scopes: ["a"] } } },
     ],
-    ["what changes nothing for us", config(`{${server}, disable-compression: true, extensions: []}`), plain],
+    ["what changes nothing for us", config(`{${server}, disable-compression: false, extensions: []}`), plain],
   ] as const)("%s", async ([, text, expected]) => {
     expect(await select(text)).toEqual(expected);
   });
@@ -144,18 +144,18 @@ describe("refused, with file and field:", () => {
     ],
     [
       "an auth provider",
-      config(`{${server}}`, "{auth-provider: {name: oidc}}"),
+      config(`{${server}}`, "{auth-provider: {name: gcp}}"),
       "USAGE",
-      /users\[0\]\.user\.auth-provider \(oidc\): /,
+      /users\[0\]\.user\.auth-provider \(gcp\): /,
     ],
     ["a password", config(`{${server}}`, "{username: a, password: b}"), "USAGE", /\.username: .*\n.*\.password: /],
     ["a group without a user", config(`{${server}}`, "{as-groups: [dev]}"), "INVALID_OBJECT", /user\.as: is missing/],
     ["no server", config("{}"), "INVALID_OBJECT", /clusters\[0\]\.cluster\.server: is missing/],
     [
-      "a server without scheme",
-      config("{server: 'host:6443'}"),
+      "a server with a path and no scheme",
+      config("{server: 'host:6443/k8s'}"),
       "INVALID_OBJECT",
-      /clusters\[0\]\.cluster\.server: "host:6443"/,
+      /clusters\[0\]\.cluster\.server: "host:6443\/k8s"/,
     ],
     [
       "a server with a password",

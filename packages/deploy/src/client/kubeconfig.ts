@@ -7,6 +7,7 @@ import {
   type MutableJsonObject,
   SlipwayError,
   setMember,
+  textAt,
   type UserInfo,
 } from "@slipway/objects";
 import { readYamlDocuments, type YamlDocument } from "@slipway/objects/yaml";
@@ -19,6 +20,8 @@ export interface Kubeconfig {
   readonly clusters: ReadonlyMap<string, KubeconfigEntry>;
   readonly contexts: ReadonlyMap<string, KubeconfigEntry>;
   readonly users: ReadonlyMap<string, KubeconfigEntry>;
+  /** In a pod, its namespace, which is the default for a context that names none. */
+  readonly podNamespace?: string | undefined;
 }
 
 export interface KubeconfigEntry {
@@ -33,8 +36,10 @@ export interface KubeconfigEntry {
 export interface ConnectionSettings {
   /** `https://host:port`, with a path when the API is below one, without a slash at its end. */
   readonly server: string;
-  /** The context's namespace, or `default` if it has none. */
+  /** The context's namespace, or else the pod's, or else `default`. */
   readonly namespace: string;
+  /** Whether `namespace` is the pod's, because the context names none. @default false */
+  readonly isPodNamespace?: boolean | undefined;
   readonly tls: TlsSettings;
   /** `username:password`; see {@link KubeconfigSelection.allowsBasicAuth}. */
   readonly basicAuth?: string | undefined;
@@ -43,10 +48,28 @@ export interface ConnectionSettings {
   readonly tokenFile?: string | undefined;
   /** Hands out the credentials, when the kubeconfig has none itself. */
   readonly exec?: ExecPlugin | undefined;
+  /** Provides the token, when the kubeconfig has none itself. */
+  readonly oidc?: OidcProvider | undefined;
   /** The user to impersonate. */
   readonly actAs?: UserInfo | undefined;
   /** The URL of the proxy in front of the server. Absent: that of the environment, if any. */
   readonly proxy?: string | undefined;
+  /** Whether to ask for uncompressed responses. @default false */
+  readonly disableCompression?: boolean | undefined;
+}
+
+/** A user's `auth-provider: oidc`. */
+export interface OidcProvider {
+  /** The kubeconfig file that has the refresh token, and in which renewed tokens are saved. */
+  readonly source: string;
+  /** The user's name in that file. */
+  readonly user: string;
+  readonly issuerUrl: string;
+  readonly clientId: string;
+  readonly clientSecret?: string | undefined;
+  /** PEM, for the issuer. Absent: the authorities that the system trusts. */
+  readonly ca?: string | undefined;
+  readonly idToken?: string | undefined;
 }
 
 /** A program that hands out credentials. */
@@ -172,7 +195,10 @@ export async function selectConnection(
   problems.throwAny();
   const cluster = new Stanza(clusterEntry ?? nobody, problems);
   const user = new Stanza(userEntry ?? nobody, problems);
-  refuseUnsupported(user, allowsBasicAuth ? ["username", "password"] : []);
+  refuseUnsupported(user, [
+    ...(allowsBasicAuth ? ["username", "password"] : []),
+    ...(textAt(user.value, "auth-provider", "name") === "oidc" ? ["auth-provider"] : []),
+  ]);
   const server = readServer(cluster);
   const ca = await cluster.content("certificate-authority", readFile);
   const insecureSkipVerify = cluster.flag("insecure-skip-tls-verify");
@@ -191,18 +217,40 @@ export async function selectConnection(
   const { "proxy-url": proxy } = cluster.texts("proxy-url");
   const exec = readExecPlugin(user, cluster, { server, ca, serverName, insecureSkipVerify, proxy });
   const actAs = readActAs(user);
+  const oidc = await readOidcProvider(user, { source: userEntry?.source ?? "", user: userName ?? "" }, readFile);
+  const disableCompression = cluster.flag("disable-compression");
   problems.throwAny();
-  return {
+  const anonymous = {
     server,
-    namespace: namespace ?? "default",
-    tls: { ca, clientCertificate, clientKey, serverName, insecureSkipVerify },
-    basicAuth: username && `${username}:${password}`,
-    token,
-    tokenFile,
-    exec,
+    namespace: namespace ?? config.podNamespace ?? "default",
+    ...(namespace === undefined && config.podNamespace !== undefined ? { isPodNamespace: true } : {}),
+    tls: { ca, serverName, insecureSkipVerify },
     actAs,
     proxy,
+    ...(disableCompression ? { disableCompression } : {}),
   };
+  // As in kubectl, credentials are never sent in the clear.
+  if (server.startsWith("http:")) return anonymous;
+  const tls = { ...anonymous.tls, clientCertificate, clientKey };
+  return { ...anonymous, tls, basicAuth: username && `${username}:${password}`, token, tokenFile, exec, oidc };
+}
+
+async function readOidcProvider(
+  user: Stanza,
+  origin: Pick<OidcProvider, "source" | "user">,
+  readFile: KubeconfigSelection["readFile"],
+): Promise<OidcProvider | undefined> {
+  const provider = user.below("auth-provider");
+  if (provider === undefined) return undefined;
+  const config = provider.below("config");
+  const fields = config?.texts("idp-issuer-url", "client-id", "client-secret", "id-token");
+  const [issuerUrl, clientId] = [fields?.["idp-issuer-url"], fields?.["client-id"]];
+  if (issuerUrl === undefined || clientId === undefined) {
+    provider.problem("config", "needs idp-issuer-url and client-id.");
+    return undefined;
+  }
+  const ca = await config?.content("idp-certificate-authority", readFile);
+  return { ...origin, issuerUrl, clientId, clientSecret: fields?.["client-secret"], ca, idToken: fields?.["id-token"] };
 }
 
 const EXEC_GROUP = "client.authentication.k8s.io";
@@ -235,7 +283,7 @@ function readExecPlugin(
     server,
     ...(serverName === undefined ? {} : { "tls-server-name": serverName }),
     ...(insecureSkipVerify ? { "insecure-skip-tls-verify": true } : {}),
-    ...(ca === undefined ? {} : { "certificate-authority-data": btoa(ca) }),
+    ...(ca === undefined ? {} : { "certificate-authority-data": toBase64(ca) }),
     ...(proxy === undefined ? {} : { "proxy-url": proxy }),
     ...(isJsonObject(config) ? { config: config.extension ?? null } : {}),
   };
@@ -313,7 +361,9 @@ function readServer(cluster: Stanza): string {
     cluster.problem("server", "is missing. Give the URL of the API server.");
     return "";
   }
-  const url = URL.canParse(server) ? new URL(server) : undefined;
+  // To kubectl, a bare `host:port` means plain HTTP, even beside a certificate authority.
+  const address = /^[^/]+\/?$/.test(server) ? `http://${server}` : server;
+  const url = URL.canParse(address) ? new URL(address) : undefined;
   if (url === undefined || (url.protocol !== "https:" && url.protocol !== "http:")) {
     cluster.problem("server", `${show(server)} is no URL that begins with https:// or http://.`);
     return "";
@@ -327,7 +377,7 @@ function readServer(cluster: Stanza): string {
 const useOthers = "Use a user with a token or a client certificate";
 /** Unsupported fields that affect the user's identity. Ignoring them would be worse than failing to connect. */
 const unsupportedUserFields: Readonly<Record<string, string>> = {
-  "auth-provider": `kubectl itself no longer has auth providers. ${useOthers}.`,
+  "auth-provider": "the only auth provider is oidc. Use your provider's credential plugin, under exec.",
   username: `API servers no longer take passwords. ${useOthers}.`,
   password: `API servers no longer take passwords. ${useOthers}.`,
 };
@@ -420,12 +470,16 @@ class Stanza {
 
   #decode(name: string, data: string): string | undefined {
     try {
-      return atob(data);
+      return new TextDecoder().decode(Uint8Array.from(atob(data), (character) => character.charCodeAt(0)));
     } catch {
       this.problem(name, `is no base64. Give the text of a PEM file in base64, or its path as ${name.slice(0, -5)}.`);
       return undefined;
     }
   }
+}
+
+function toBase64(text: string): string {
+  return btoa(Array.from(new TextEncoder().encode(text), (byte) => String.fromCharCode(byte)).join(""));
 }
 
 function getText(texts: Readonly<Record<string, string | undefined>>, name: string): string | undefined {

@@ -23,7 +23,7 @@ export interface TransportResponse {
 /** Sends requests to one server as one user. All of the client's I/O goes through it. */
 export interface Transport {
   /**
-   * Sends one request and streams the response. Resolves for any status, without retries or redirects.
+   * Sends one request and streams the response. Resolves for any status, without retries.
    *
    * Rejects with the signal's reason on abort, and with `READ_FAILED` if there is no response. The body throws the same
    * errors if it is cut short.

@@ -25,6 +25,12 @@ function refOf(set: DeploySet, name: string): ObjectRef {
   return { ...configMap, namespace: set.namespace, name };
 }
 
+/** Whether the set has been applied in its namespace. */
+export async function hasRecord(client: KubeClient, set: DeploySet, options: RequestOptions = {}): Promise<boolean> {
+  const parent = await client.get(refOf(set, recordName(set)), options);
+  return parent !== undefined && isRecord(parent);
+}
+
 /** @throws {SlipwayError} `INVALID_OBJECT` when a ConfigMap of that name is not ours, or its content is damaged. */
 export async function readRecord(
   client: KubeClient,

@@ -1,7 +1,8 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { text } from "node:stream/consumers";
-import { formatJson, isJsonObject, type JsonObject, parseJson, SlipwayError } from "@slipway/objects";
+import { formatJson, isJsonObject, type JsonObject, SlipwayError } from "@slipway/objects";
+import { readYamlDocuments } from "@slipway/objects/yaml";
 import type { ExecPlugin } from "../client/kubeconfig.ts";
 import type { Environment } from "./proxy.ts";
 
@@ -83,7 +84,9 @@ async function ask(
 function readCredentials(output: string, wanted: string): Granted | undefined {
   let value: unknown;
   try {
-    value = parseJson(output);
+    value = output.trimStart().startsWith("{")
+      ? JSON.parse(output)
+      : readYamlDocuments(output, { source: "" })[0]?.value;
   } catch {
     return undefined;
   }

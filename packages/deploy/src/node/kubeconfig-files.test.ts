@@ -99,3 +99,24 @@ test("a kubeconfig is suggested only if it exists", async () => {
   const path = await write("local", "");
   await expect(readKubeconfig(options)).rejects.toThrow(`Did you mean --kubeconfig ${path}?`);
 });
+
+test("in a pod its namespace is the default, and an empty kubeconfig stands for its account", async () => {
+  for (const [name, text] of Object.entries({ "ca.crt": "CA", token: "t", namespace: "shop\n" }))
+    await write(`pod/${name}`, text);
+  const inPod = { KUBERNETES_SERVICE_HOST: "127.0.0.1", KUBERNETES_SERVICE_PORT: "6443", HOME: folder };
+  const select = async (text: string, env = {}) => {
+    const options = {
+      kubeconfig: await write("config", text),
+      env: { ...inPod, ...env },
+      podFolder: join(folder, "pod"),
+    };
+    return selectConnection(await readKubeconfig(options), { readFile: readKubeconfigFile });
+  };
+  const naming = (namespace: string) =>
+    `{current-context: c, contexts: [{name: c, context: {cluster: c, namespace: "${namespace}"}}], clusters: [{name: c, cluster: {server: "https://other"}}]}`;
+  expect(await select("")).toMatchObject({ server: "https://127.0.0.1:6443", namespace: "shop", isPodNamespace: true });
+  expect(await select(naming(""))).toMatchObject({ server: "https://other", namespace: "shop" });
+  expect(await select(naming(""), { POD_NAMESPACE: "bank" })).toMatchObject({ namespace: "bank" });
+  expect(await select(naming("default"))).toMatchObject({ namespace: "default" });
+  expect(await select(naming(""), { KUBERNETES_SERVICE_HOST: "" })).toMatchObject({ namespace: "default" });
+});

@@ -29,17 +29,32 @@ export interface KubeconfigFilesOptions {
 const usualPodFolder = "/var/run/secrets/kubernetes.io/serviceaccount";
 
 /**
- * Loads the kubeconfig that kubectl would use. In a pod, falls back to the service account.
+ * Loads the kubeconfig that kubectl would use. In a pod, falls back to the service account if there is none or it is
+ * empty, and to the pod's namespace.
  *
  * @throws {SlipwayError} `READ_FAILED` if a file is unreadable or none exists, and any error from `parseKubeconfig`.
  */
 export async function readKubeconfig(options: KubeconfigFilesOptions = {}): Promise<Kubeconfig> {
   const env = options.env ?? process.env;
+  const folder = options.podFolder ?? usualPodFolder;
+  const pod = podKubeconfig(env, folder);
+  const files = await readFiles(options, env, pod);
+  if (pod === undefined || !existsSync(join(folder, "token"))) return files;
+  const isEmpty =
+    files.currentContext === undefined && files.clusters.size + files.contexts.size + files.users.size === 0;
+  const podNamespace = env.POD_NAMESPACE || (await readIfPresent(join(folder, "namespace")))?.trim() || undefined;
+  return { ...(isEmpty ? pod : files), podNamespace };
+}
+
+async function readFiles(
+  options: KubeconfigFilesOptions,
+  env: Environment,
+  pod: Kubeconfig | undefined,
+): Promise<Kubeconfig> {
   if (options.kubeconfig !== undefined && options.kubeconfig !== "") {
     const path = resolve(options.kubeconfig);
     return parseKubeconfig(await readKubeconfigFile(path), path);
   }
-  const pod = podKubeconfig(env, options.podFolder ?? usualPodFolder);
   if (pod !== undefined && options.prefersPod === true && listedPaths(env).length === 0) return pod;
   const paths = pathsOf(env);
   const texts = await Promise.all(paths.map(readIfPresent));
@@ -59,7 +74,7 @@ export async function readKubeconfig(options: KubeconfigFilesOptions = {}): Prom
 /** Reads a kubeconfig or a file that it references. @throws {SlipwayError} `READ_FAILED` */
 export async function readKubeconfigFile(path: string): Promise<string> {
   try {
-    return await readFile(path, "utf8");
+    return decodeText(await readFile(path));
   } catch (cause) {
     throw unreadable(path, cause);
   }
@@ -91,11 +106,17 @@ function pathsOf(env: Environment): string[] {
 
 async function readIfPresent(path: string): Promise<string | undefined> {
   try {
-    return await readFile(path, "utf8");
+    return decodeText(await readFile(path));
   } catch (cause) {
     if (cause instanceof Error && "code" in cause && cause.code === "ENOENT") return undefined;
     throw unreadable(path, cause);
   }
+}
+
+/** PowerShell saves redirected output as UTF-16 with a byte order mark. */
+function decodeText(bytes: Buffer): string {
+  const mark = bytes.toString("hex", 0, 2);
+  return new TextDecoder(mark === "fffe" ? "utf-16le" : mark === "feff" ? "utf-16be" : "utf-8").decode(bytes);
 }
 
 function unreadable(path: string, cause: unknown): SlipwayError {

@@ -18,13 +18,13 @@ export function proxyFromEnvironment(server: URL, env: Environment): string | un
   return readProxyUrl(/^\w+:\/\//.test(value) ? value : `http://${value}`, name);
 }
 
-const protocols: ReadonlySet<string> = new Set(["http:", "https:", "socks5:"]);
+const protocols: ReadonlySet<string> = new Set(["http:", "https:", "socks5:", "socks5h:"]);
 
 /** @param where the source of the URL, for error messages */
 export function readProxyUrl(text: string, where: string): string {
   if (URL.canParse(text) && protocols.has(new URL(text).protocol)) return text;
   // It may hold a password, so it is not shown.
-  throw new SlipwayError(`${where}: is no URL of a proxy. It begins with http://, https:// or socks5://.`, {
+  throw new SlipwayError(`${where}: is no URL of a proxy. It begins with http://, https://, socks5:// or socks5h://.`, {
     code: "USAGE",
   });
 }

@@ -87,11 +87,17 @@ test("connections are kept and shared", async () => {
   expect(ports.size).toBeLessThan(3); // the next request may come before the connection is seen to be free
 });
 
-test("a redirect is an answer like others", async () => {
-  const { url } = await listen((_, response) => {
-    response.writeHead(302, { location: "/elsewhere" }).end();
+test("a redirect is followed with the method and the body, but not forever, and not to a stranger", async () => {
+  const { url } = await listen(async (request, response) => {
+    const [, status, location] = /^\/(\d+)\?(.*)/.exec(request.url ?? "") ?? [];
+    if (status === undefined) response.end(`${request.method} ${await readBody(request)}`);
+    else response.writeHead(Number(status), { location: location === "again" ? request.url : location }).end();
   });
-  expect(await open({ server: url }).send(get)).toMatchObject({ status: 302, headers: { location: "/elsewhere" } });
+  const put = (path: string) => open({ server: url }).send({ method: "PUT", path, headers: {}, body: "x" });
+  expect(await readText(await put("/307?/there"))).toBe("PUT x");
+  expect(await put("/302?/there")).toMatchObject({ status: 302, headers: { location: "/there" } });
+  await expect(put("/308?again")).rejects.toThrow("the server redirects too often");
+  await expect(put(`/307?${url.replace("127.0.0.1", "localhost")}`)).rejects.toThrow("no reason to trust");
 });
 
 describe("who asks:", () => {

@@ -1,11 +1,14 @@
-import { X509Certificate } from "node:crypto";
 import { readFile } from "node:fs/promises";
-import { createSecureContext, type SecureContext } from "node:tls";
+import { pipeline } from "node:stream";
+import { createGunzip } from "node:zlib";
 import { SlipwayError } from "@slipway/objects";
-import { type Dispatcher, Pool, ProxyAgent } from "undici";
-import type { ConnectionSettings, TlsSettings } from "../client/kubeconfig.ts";
+import type { Dispatcher } from "undici";
+import type { ConnectionSettings } from "../client/kubeconfig.ts";
 import type { Transport, TransportRequest, TransportResponse } from "../client/transport.ts";
+import { connectTo, type Route, type Tunnel } from "./connections.ts";
 import { type Credentials, ExecCredentials } from "./exec-plugin.ts";
+import { codeIn, describeFailure } from "./failures.ts";
+import { OidcCredentials } from "./oidc.ts";
 import { type Environment, proxyFromEnvironment, readProxyUrl } from "./proxy.ts";
 
 export interface TransportOptions {
@@ -25,19 +28,16 @@ export interface TransportOptions {
   readonly tunnel?: Tunnel | undefined;
 }
 
-/** An HTTP CONNECT proxy. */
-export interface Tunnel {
-  readonly url: string;
-  /** A Unix socket to connect to instead of the host of `url`. */
-  readonly socketPath?: string | undefined;
-  readonly tls?: TlsSettings | undefined;
-}
-
 const transportDefaults = { connectTimeoutMs: 10_000, answerTimeoutMs: 75_000 } as const satisfies TransportOptions;
 
-/** Close idle connections before load balancers (60 s) or API servers (90 s) do. */
-const KEEP_ALIVE_MS = 30_000;
-const KEEP_ALIVE_PROBE_MS = 30_000;
+const MAX_REDIRECTS = 10;
+
+/** Where a request goes. */
+interface Hop {
+  readonly origin: string;
+  readonly path: string;
+  readonly proxy: Tunnel | undefined;
+}
 
 /**
  * Creates an HTTP/1.1 transport over TLS, with one keep-alive connection per concurrent request. Disposing closes all
@@ -49,66 +49,126 @@ export function createTransport(
   settings: ConnectionSettings,
   options: TransportOptions = {},
 ): Transport & AsyncDisposable {
-  const url = new URL(settings.server);
-  const env = options.env ?? process.env;
-  const proxy =
-    options.tunnel?.url ??
-    (settings.proxy === undefined
-      ? proxyFromEnvironment(url, env)
-      : readProxyUrl(settings.proxy, `${settings.server}: proxy-url`));
-  const route: Route = { server: settings.server, proxy };
-  const answerTimeoutMs = options.answerTimeoutMs ?? transportDefaults.answerTimeoutMs;
-  const { tls } = settings;
-  const plugin = pluginOf(settings, env);
-  const prefix = url.pathname.replace(/\/+$/, "");
+  const server = new URL(settings.server);
+  const prefix = server.pathname.replace(/\/+$/, "");
+  const surroundings = {
+    env: options.env ?? process.env,
+    connectTimeoutMs: options.connectTimeoutMs ?? transportDefaults.connectTimeoutMs,
+    answerTimeoutMs: options.answerTimeoutMs ?? transportDefaults.answerTimeoutMs,
+  };
+  const source = credentialSource(settings, surroundings);
 
-  let connections = { certificate: tls.clientCertificate, dispatcher: connectTo(url, tls, proxy, options) };
-  /** A connection is tied to its client certificate, so a new certificate needs new connections. */
-  function dispatcherFor({ clientCertificate, clientKey }: Credentials): Dispatcher {
-    if (clientCertificate !== undefined && clientCertificate !== connections.certificate) {
-      void connections.dispatcher.close(); // once its requests are over
-      const dispatcher = connectTo(url, { ...tls, clientCertificate, clientKey }, proxy, options);
-      connections = { certificate: clientCertificate, dispatcher };
-    }
-    return connections.dispatcher;
+  function proxyFor(url: URL): Tunnel | undefined {
+    if (options.tunnel !== undefined) return options.tunnel;
+    const proxy =
+      settings.proxy === undefined
+        ? proxyFromEnvironment(url, surroundings.env)
+        : readProxyUrl(settings.proxy, `${settings.server}: proxy-url`);
+    return proxy === undefined ? undefined : { url: proxy };
   }
 
-  async function send(request: TransportRequest, credentials: Credentials): Promise<Dispatcher.ResponseData> {
-    const { method, path, body, isOpenEnded, signal } = request;
+  const pools = new Map<string, { readonly certificate: string | undefined; readonly pool: Dispatcher }>();
+  /** A connection is tied to its client certificate, so a new certificate needs new connections. */
+  function poolFor({ origin, proxy }: Hop, { clientCertificate, clientKey }: Credentials): Dispatcher {
+    const known = pools.get(origin);
+    if (known !== undefined && (clientCertificate ?? known.certificate) === known.certificate) return known.pool;
+    const tls = clientCertificate === undefined ? settings.tls : { ...settings.tls, clientCertificate, clientKey };
+    const pool = connectTo(new URL(origin), { ...surroundings, tls, proxy });
+    void known?.pool.close(); // once its requests are over
+    pools.set(origin, { certificate: tls.clientCertificate, pool });
+    return pool;
+  }
+  const home = { origin: server.origin, path: prefix, proxy: proxyFor(server) };
+  poolFor(home, {}); // reports invalid TLS settings at once
+
+  async function sendOnce(
+    request: TransportRequest,
+    hop: Hop,
+    credentials: Credentials,
+  ): Promise<Dispatcher.ResponseData> {
+    const { method, body, isOpenEnded, signal } = request;
     signal?.throwIfAborted();
+    const encoding = isOpenEnded === true || settings.disableCompression === true ? {} : { "accept-encoding": "gzip" };
     try {
-      return await dispatcherFor(credentials).request({
-        origin: url.origin,
+      return await poolFor(hop, credentials).request({
         method,
-        path: `${prefix}${path}`,
-        headers: { ...request.headers, ...authorization(credentials, settings) },
+        path: hop.path,
+        headers: { ...encoding, ...request.headers, ...authorization(credentials, settings) },
         body: body ?? null,
         signal: signal ?? null,
-        bodyTimeout: isOpenEnded === true ? 0 : answerTimeoutMs,
+        bodyTimeout: isOpenEnded === true ? 0 : surroundings.answerTimeoutMs,
       });
     } catch (cause) {
-      throw failureOf(cause, request, route);
+      throw failureOf(cause, request, hop);
+    }
+  }
+
+  async function follow(request: TransportRequest, credentials: Credentials): Promise<TransportResponse> {
+    let hop: Hop = { ...home, path: `${prefix}${request.path}` };
+    for (let redirects = 0; ; redirects++) {
+      const answer = await sendOnce(request, hop, credentials);
+      const target = redirectOf(answer, request, hop);
+      if (target === undefined) return responseOf(answer, request, hop);
+      await answer.body.dump();
+      if (redirects === MAX_REDIRECTS || !mayFollow(target, server, settings)) {
+        const fact =
+          redirects === MAX_REDIRECTS
+            ? "too often"
+            : `to ${target.origin}, which the kubeconfig gives no reason to trust`;
+        const message = `${request.method} ${settings.server}${request.path}: the server redirects ${fact}. Check its address.`;
+        throw new SlipwayError(message, { code: "READ_FAILED" });
+      }
+      hop = { origin: target.origin, path: `${target.pathname}${target.search}`, proxy: proxyFor(target) };
     }
   }
 
   return {
     async send(request) {
-      const credentials = (await plugin?.get()) ?? { token: await readToken(settings) };
-      let answer = await send(request, credentials);
-      if (answer.statusCode === 401 && plugin !== undefined) {
-        plugin.refuse(credentials); // nothing has been done, so it may be asked again
-        await answer.body.dump();
-        answer = await send(request, await plugin.get());
-      }
-      return {
-        status: answer.statusCode,
-        headers: joinHeaders(answer.headers),
-        body: bytes(answer, request, route),
-      };
+      const credentials = await source.get();
+      const response = await follow(request, credentials);
+      if (response.status !== 401 || source.refuse === undefined) return response;
+      source.refuse(credentials); // nothing has been done, so it may be asked again
+      for await (const _ of response.body); // frees the connection
+      return follow(request, await source.get());
     },
     async [Symbol.asyncDispose]() {
-      await connections.dispatcher.destroy();
+      await Promise.all([...pools.values()].map(({ pool }) => pool.destroy()));
     },
+  };
+}
+
+/** Only 307 and 308 keep the method. A write that went on as a GET would seem to have succeeded. */
+function redirectOf(
+  { statusCode, headers: { location } }: Dispatcher.ResponseData,
+  { method }: TransportRequest,
+  { origin, path }: Hop,
+): URL | undefined {
+  const codes = method === "GET" ? [301, 302, 303, 307, 308] : [307, 308];
+  if (!codes.includes(statusCode) || typeof location !== "string") return undefined;
+  return URL.canParse(location, `${origin}${path}`) ? new URL(location, `${origin}${path}`) : undefined;
+}
+
+/** Credentials and objects go only to the server's own host, or to one that the kubeconfig's CA vouches for. */
+function mayFollow(target: URL, server: URL, { tls }: ConnectionSettings): boolean {
+  const isSameHost = target.hostname === server.hostname;
+  if (target.protocol === "https:") return isSameHost || tls.ca !== undefined;
+  return isSameHost && target.protocol === server.protocol;
+}
+
+function responseOf(answer: Dispatcher.ResponseData, request: TransportRequest, hop: Hop): TransportResponse {
+  const { statusCode: status, body } = answer;
+  const headers = joinHeaders(answer.headers);
+  const { "content-encoding": encoding, "content-length": _, ...decoded } = headers;
+  if (encoding !== "gzip") return { status, headers, body: bytes(body, request, hop) };
+  // The pipeline passes an error on to the reader, and ends the request when the reader leaves.
+  return {
+    status,
+    headers: decoded,
+    body: bytes(
+      pipeline(body, createGunzip(), () => {}),
+      request,
+      hop,
+    ),
   };
 }
 
@@ -119,59 +179,39 @@ export interface PresentedCredentials extends Omit<Credentials, "token"> {
 
 /** Returns a function that yields the user's current credentials, for callers that have their own HTTP client. */
 export function credentialsOf(settings: ConnectionSettings, env: Environment): () => Promise<PresentedCredentials> {
-  const plugin = pluginOf(settings, env);
+  const source = credentialSource(settings, { ...transportDefaults, env });
   return async () => {
-    const credentials = (await plugin?.get()) ?? { ...settings.tls, token: await readToken(settings) };
-    const { clientCertificate, clientKey } = credentials;
+    const credentials = await source.get();
+    const { clientCertificate, clientKey } = { ...settings.tls, ...credentials };
     return { clientCertificate, clientKey, ...authorization(credentials, settings) };
   };
 }
 
+interface CredentialSource {
+  get(): Promise<Credentials>;
+  /** Present if asking again after a 401 can yield other credentials. */
+  refuse?(credentials: Credentials): void;
+}
+
 /** Credentials in the kubeconfig take precedence over its plugin. */
-function pluginOf(settings: ConnectionSettings, env: Environment): ExecCredentials | undefined {
-  const { token, tokenFile, basicAuth, tls, exec } = settings;
-  const isKnown = (token ?? tokenFile ?? basicAuth ?? tls.clientCertificate) !== undefined;
-  return exec === undefined || isKnown ? undefined : new ExecCredentials(exec, env);
-}
-
-/** The way to a server. */
-interface Route {
-  readonly server: string;
-  readonly proxy: string | undefined;
-}
-
-function connectTo(url: URL, tls: TlsSettings, proxy: string | undefined, options: TransportOptions): Dispatcher {
-  const answerTimeoutMs = options.answerTimeoutMs ?? transportDefaults.answerTimeoutMs;
-  const connect = {
-    ...(url.protocol === "https:" ? tlsOptions(tls, url.origin) : {}),
-    timeout: options.connectTimeoutMs ?? transportDefaults.connectTimeoutMs,
-    keepAliveInitialDelay: KEEP_ALIVE_PROBE_MS,
-  };
-  const limits = {
-    keepAliveTimeout: KEEP_ALIVE_MS,
-    keepAliveMaxTimeout: KEEP_ALIVE_MS,
-    headersTimeout: answerTimeoutMs,
-    bodyTimeout: answerTimeoutMs,
-  };
-  if (proxy === undefined) return new Pool(url.origin, { connect, ...limits });
-  const { tunnel } = options;
-  const proxyTls = {
-    ...(tunnel?.tls && tlsOptions(tunnel.tls, new URL(proxy).origin)),
-    socketPath: tunnel?.socketPath ?? null,
-    timeout: connect.timeout,
-  };
-  return new ProxyAgent({ uri: proxy, requestTls: connect, proxyTls, ...limits });
+function credentialSource(settings: ConnectionSettings, surroundings: Omit<Route, "tls" | "proxy">): CredentialSource {
+  const { token, tokenFile, basicAuth, tls, exec, oidc } = settings;
+  if ((token ?? tokenFile ?? basicAuth) === undefined) {
+    if (oidc !== undefined) return new OidcCredentials(oidc, surroundings);
+    if (exec !== undefined && tls.clientCertificate === undefined) return new ExecCredentials(exec, surroundings.env);
+  }
+  return { get: async () => ({ token: await readToken(settings) }) };
 }
 
 async function* bytes(
-  { body }: Dispatcher.ResponseData,
+  body: AsyncIterable<Uint8Array>,
   request: TransportRequest,
-  route: Route,
+  hop: Hop,
 ): AsyncGenerator<Uint8Array> {
   try {
     for await (const chunk of body) yield chunk;
   } catch (cause) {
-    throw failureOf(cause, request, route);
+    throw failureOf(cause, request, hop);
   }
 }
 
@@ -204,97 +244,12 @@ async function readTokenFile(path: string): Promise<string> {
   }
 }
 
-interface TlsOptions {
-  /** Shared by all connections, which would otherwise each parse the certificates and the key. */
-  readonly secureContext: SecureContext;
-  readonly servername?: string;
-  readonly rejectUnauthorized: boolean;
-}
-
-function tlsOptions(
-  { ca, clientCertificate, clientKey, serverName, insecureSkipVerify }: TlsSettings,
-  server: string,
-): TlsOptions {
-  if (ca !== undefined) {
-    usable(server, "the certificate authority is no PEM certificate. Correct certificate-authority.", () => {
-      new X509Certificate(ca);
-    });
-  }
-  const identity =
-    clientCertificate === undefined || clientKey === undefined ? {} : { cert: clientCertificate, key: clientKey };
-  const secureContext = usable(
-    server,
-    "the client certificate and its key do not fit, or are no PEM. Correct the user.",
-    () => createSecureContext({ ...identity, ca }),
-  );
-  return {
-    secureContext,
-    ...(serverName === undefined ? {} : { servername: serverName }),
-    rejectUnauthorized: !insecureSkipVerify,
-  };
-}
-
-function usable<T>(server: string, problem: string, check: () => T): T {
-  try {
-    return check();
-  } catch (cause) {
-    throw new SlipwayError(`${server}: ${problem}`, { code: "USAGE", cause });
-  }
-}
-
 /** Passes aborts through, and wraps other errors with the request, the cause and a remedy. */
-function failureOf(cause: unknown, { method, path, signal }: TransportRequest, { server, proxy }: Route): unknown {
+function failureOf(cause: unknown, { method, signal }: TransportRequest, { origin, path, proxy }: Hop): unknown {
   if (signal?.aborted === true) return signal.reason;
-  const way = proxy === undefined ? "" : ` through the proxy ${new URL(proxy).host}`;
-  return new SlipwayError(`${method} ${server}${path}${way}: ${describe(cause)}`, { code: "READ_FAILED", cause });
-}
-
-const remedies: Readonly<Record<string, string>> = {
-  ECONNREFUSED: "connection refused. Check that the server is running and that the address is correct.",
-  ENOTFOUND: "host not found. Check the server's address.",
-  EAI_AGAIN: "the DNS lookup failed. Check the network.",
-  ECONNRESET: "the connection was lost. Try again.",
-  EPIPE: "the connection was lost. Try again.",
-  UND_ERR_SOCKET: "the connection was lost. Try again.",
-  UND_ERR_CONNECT_TIMEOUT: "the connection timed out. Check the address and the network.",
-  UND_ERR_HEADERS_TIMEOUT: "the server did not respond in time. Check its load and try again.",
-  UND_ERR_BODY_TIMEOUT: "timed out while reading the response. Try again.",
-  UND_ERR_ABORTED: "the proxy refused the connection. Check HTTPS_PROXY, or proxy-url in the kubeconfig.",
-  UND_ERR_DESTROYED: "the client was closed during the request.",
-  UND_ERR_CLOSED: "the client was closed before the request was sent.",
-  ERR_TLS_CERT_ALTNAME_INVALID:
-    "the server's certificate does not match its host name. Check the address, or set tls-server-name.",
-  CERT_HAS_EXPIRED: "the server's certificate has expired. Ask the cluster administrator to renew it.",
-};
-
-/** OpenSSL's error codes for an untrusted certificate. */
-const untrusted: ReadonlySet<string> = new Set([
-  "DEPTH_ZERO_SELF_SIGNED_CERT",
-  "SELF_SIGNED_CERT_IN_CHAIN",
-  "UNABLE_TO_GET_ISSUER_CERT",
-  "UNABLE_TO_GET_ISSUER_CERT_LOCALLY",
-  "UNABLE_TO_VERIFY_LEAF_SIGNATURE",
-  "CERT_SIGNATURE_FAILURE",
-]);
-
-function describe(cause: unknown): string {
-  const code = codeOf(cause);
-  const remedy =
-    code !== undefined && untrusted.has(code)
-      ? "the server's certificate is signed by an unknown authority. Check certificate-authority in the kubeconfig."
-      : remedies[code ?? ""];
-  const reason = code ?? (cause instanceof Error ? cause.message : String(cause));
-  return remedy === undefined ? `the request failed (${reason}).` : `${remedy} (${reason})`;
-}
-
-/** Returns the error's code, or the first attempt's if several addresses were tried. */
-function codeOf(error: unknown): string | undefined {
-  if (!(error instanceof Error)) return undefined;
-  if ("code" in error && typeof error.code === "string") return error.code;
-  return error instanceof AggregateError ? codeOf(error.errors[0]) : undefined;
-}
-
-function codeIn(error: unknown): string {
-  const code = codeOf(error);
-  return code === undefined ? "" : ` (${code})`;
+  const way = proxy === undefined ? "" : ` through the proxy ${new URL(proxy.url).host}`;
+  return new SlipwayError(`${method} ${origin}${path}${way}: ${describeFailure(cause)}`, {
+    code: "READ_FAILED",
+    cause,
+  });
 }

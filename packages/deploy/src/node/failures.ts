@@ -1,0 +1,54 @@
+import { ProxyRefusal } from "./tunnels.ts";
+
+const remedies: Readonly<Record<string, string>> = {
+  ECONNREFUSED: "connection refused. Check that the server is running and that the address is correct.",
+  ENOTFOUND: "host not found. Check the server's address.",
+  EAI_AGAIN: "the DNS lookup failed. Check the network.",
+  ECONNRESET: "the connection was lost. Try again.",
+  EPIPE: "the connection was lost. Try again.",
+  UND_ERR_SOCKET: "the connection was lost. Try again.",
+  UND_ERR_CONNECT_TIMEOUT: "the connection timed out. Check the address and the network.",
+  UND_ERR_HEADERS_TIMEOUT: "the server did not respond in time. Check its load and try again.",
+  UND_ERR_BODY_TIMEOUT: "timed out while reading the response. Try again.",
+  UND_ERR_DESTROYED: "the client was closed during the request.",
+  UND_ERR_CLOSED: "the client was closed before the request was sent.",
+  ERR_TLS_CERT_ALTNAME_INVALID:
+    "the server's certificate does not match its host name. Check the address, or set tls-server-name.",
+  CERT_HAS_EXPIRED: "the server's certificate has expired. Ask the cluster administrator to renew it.",
+};
+
+/** OpenSSL's error codes for an untrusted certificate. */
+const untrusted: ReadonlySet<string> = new Set([
+  "DEPTH_ZERO_SELF_SIGNED_CERT",
+  "SELF_SIGNED_CERT_IN_CHAIN",
+  "UNABLE_TO_GET_ISSUER_CERT",
+  "UNABLE_TO_GET_ISSUER_CERT_LOCALLY",
+  "UNABLE_TO_VERIFY_LEAF_SIGNATURE",
+  "CERT_SIGNATURE_FAILURE",
+]);
+
+/** Says why a request got no answer, and what to do about it. */
+export function describeFailure(cause: unknown): string {
+  if (cause instanceof ProxyRefusal) {
+    return `the proxy refused the connection. Check HTTPS_PROXY, or proxy-url in the kubeconfig. (${cause.message})`;
+  }
+  const code = codeOf(cause);
+  const remedy =
+    code !== undefined && untrusted.has(code)
+      ? "the server's certificate is signed by an unknown authority. Check certificate-authority in the kubeconfig."
+      : remedies[code ?? ""];
+  const reason = code ?? (cause instanceof Error ? cause.message : String(cause));
+  return remedy === undefined ? `the request failed (${reason}).` : `${remedy} (${reason})`;
+}
+
+/** Returns the error's code, or the first attempt's if several addresses were tried. */
+function codeOf(error: unknown): string | undefined {
+  if (!(error instanceof Error)) return undefined;
+  if ("code" in error && typeof error.code === "string") return error.code;
+  return error instanceof AggregateError ? codeOf(error.errors[0]) : undefined;
+}
+
+export function codeIn(error: unknown): string {
+  const code = codeOf(error);
+  return code === undefined ? "" : ` (${code})`;
+}

@@ -1,0 +1,3 @@
+import { kubeconfigTable, slipway } from "./kubeconfigs.ts";
+
+await kubeconfigTable({ slipway });
