@@ -14,7 +14,11 @@ type Assembled =
   | { readonly problems: readonly string[] };
 
 /** Makes the objects that publish a kind from what its module says about itself. */
-export function assembleKind(description: Description, code: KindCode, values: JsonObject | undefined): Assembled {
+export function assembleKind(
+  description: Description,
+  code: KindCode,
+  values: JsonObject | "skipped" | undefined,
+): Assembled {
   const problems = [...description.problems, ...findSettingProblems(description.settings)];
   const [spec, status, configSchema] = (["spec", "status", "config"] as const).map((name) => {
     const schema = description.schemas[name];
@@ -26,7 +30,10 @@ export function assembleKind(description: Description, code: KindCode, values: J
   if (problems.length > 0) return { problems };
 
   const settings = description.settings as unknown as KindSettings;
-  const config = configSchema && admitMember("config", values ?? {}, configSchema);
+  const config =
+    values === "skipped"
+      ? { value: undefined, problems: [] }
+      : configSchema && admitMember("config", values ?? {}, configSchema);
   problems.push(...(config?.problems ?? []).map((problem) => `${problem}. The values come from --config FILE.`));
   if (config === undefined && Object.keys(values ?? {}).length > 0) {
     problems.push("config: values were given, but the kind has no config schema.");
@@ -60,6 +67,6 @@ export function assembleKind(description: Description, code: KindCode, values: J
 function findStatusProblems(status: JsonObject): string[] {
   if (status.additionalProperties !== undefined) return ["status: must have named fields. Move the map into one."];
   return controllersFields
-    .filter((name) => objectAt(status, "properties", name) !== undefined)
+    .filter((name) => Object.hasOwn(objectAt(status, "properties"), name))
     .map((name) => `status.${name}: the controller writes this field. Choose another name.`);
 }

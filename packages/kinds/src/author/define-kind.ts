@@ -22,7 +22,7 @@ type Untyped = Record<string, any>;
 export type LiveObject = Pick<KubernetesObject, "apiVersion" | "kind" | "metadata"> & Untyped;
 
 /** The classes of `slipway import` declare the type of their live objects. */
-type Observed<Child> = Child extends { readonly "~observed": infer Live } ? Live : LiveObject;
+type Observed<Child> = "~observed" extends keyof Child ? NonNullable<Child["~observed"]> : LiveObject;
 
 /** What `render` knows about an instance. */
 export interface RenderContext<Spec = Untyped, Config = Untyped> {

@@ -76,7 +76,7 @@ export function findSettingProblems(raw: JsonObject): string[] {
   ];
 }
 
-export function pluralOf({ kind, plural }: KindSettings): string {
+export function pluralOf({ kind, plural }: Pick<KindSettings, "kind" | "plural">): string {
   const singular = kind.toLowerCase();
   if (/[^aeiou]y$/.test(singular)) return plural ?? `${singular.slice(0, -1)}ies`;
   return plural ?? (/(?:s|x|z|ch|sh)$/.test(singular) ? `${singular}es` : `${singular}s`);
@@ -121,14 +121,14 @@ function findResourceProblem(name: string): string | undefined {
 export function columnOf(name: string, path: string, schemas: JsonObject): JsonObject | string {
   const jsonPath = path.startsWith(".") ? path : `.${path}`;
   if (/^(?:name|ready|age)$/i.test(name)) return `columns.${name}: every kind has this column already. Remove it.`;
-  let schema: JsonObject | undefined = { properties: schemas };
-  if (/^\.metadata\.|[[\\]|^\.status\.(?:revision|observedGeneration)$/.test(jsonPath)) schema = {};
+  const isOpaque = /^\.metadata\.|[[\\]|^\.status\.(?:revision|observedGeneration)$/.test(jsonPath);
+  let schema: JsonObject = isOpaque ? {} : { properties: schemas };
   for (const step of jsonPath.split(".").slice(1)) {
-    if (schema?.properties === undefined) schema = schema && (objectAt(schema, "additionalProperties") ?? {});
-    else schema = objectAt(schema, "properties", step);
+    if (schema.properties === undefined) schema = objectAt(schema, "additionalProperties");
+    else if (Object.hasOwn(objectAt(schema, "properties"), step)) schema = objectAt(schema, "properties", step);
+    else return `columns.${name}: the schemas have no field ${path}.`;
   }
-  if (schema === undefined) return `columns.${name}: the schemas have no field ${path}.`;
-  const type = textAt(schema, "type") ?? "";
+  const type = textAt(schema, "type");
   if (schema.format === "date-time") return { name, jsonPath, type: "date" };
   return { name, jsonPath, type: /^(?:integer|number|boolean)$/.test(type) ? type : "string" };
 }

@@ -7,7 +7,7 @@ export function callHost<Name extends keyof HostCalls>(
   ...args: Parameters<HostCalls[Name]>
 ): ReturnType<HostCalls[Name]> {
   const { value, error } = JSON.parse(send(JSON.stringify([name, ...args])));
-  if (error !== undefined) throw new TypeError(error);
+  if (error !== undefined) throw new Error(error);
   return value;
 }
 

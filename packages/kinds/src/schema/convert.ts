@@ -29,6 +29,8 @@ const dropped = new Set(
   discriminator`.split(/\s+/),
 );
 
+const anything = { nullable: true, "x-kubernetes-preserve-unknown-fields": true };
+
 export interface Converted {
   readonly schema: JsonObject;
   /** Each starts with the path of its field. */
@@ -67,7 +69,7 @@ interface Place {
 }
 
 function convertNode(node: JsonValue, place: Place): JsonObject {
-  if (node === true) return { "x-kubernetes-preserve-unknown-fields": true };
+  if (node === true) return anything;
   if (!isJsonObject(node)) throw new Unsupported("expected a schema.");
   const { $ref, anyOf, oneOf, allOf, ...rest } = node;
   if (typeof $ref === "string") {
@@ -102,6 +104,11 @@ function convertNode(node: JsonValue, place: Place): JsonObject {
   if (allOf === undefined || !isJsonArray(allOf)) return convertPlain(rest, place);
   const type = rest.type === undefined ? {} : { type: rest.type };
   const parts = allOf.map((part) => convertNode(isJsonObject(part) ? { ...type, ...part } : part, place));
+  // zod names the last of several patterns as the format.
+  if (rest.format !== undefined && parts.some(({ pattern }) => pattern !== undefined)) {
+    const { format: _, ...unformatted } = rest;
+    return mergeIntersection([convertPlain(unformatted, place), ...parts]);
+  }
   const isBare = rest.type === undefined || (rest.type === "object" && rest.properties === undefined);
   return mergeIntersection([isBare ? keywordsOf(rest) : convertPlain(rest, place), ...parts]);
 }
@@ -145,7 +152,7 @@ function convertPlain(node: JsonObject, place: Place): JsonObject {
   if (node.type === "array") Object.assign(schema, convertList(node, place));
   else if (node.type === "object" || node.properties !== undefined) Object.assign(schema, convertObject(node, place));
   else if (node.type === undefined && !node["x-kubernetes-int-or-string"]) {
-    schema["x-kubernetes-preserve-unknown-fields"] = true;
+    Object.assign(schema, anything);
   } else if (node.type === "Date") throw new Unsupported("Kubernetes has no dates. Use a string of format date-time.");
   return schema;
 }
@@ -167,7 +174,8 @@ function convertText({ pattern, format, type }: JsonObject): JsonObject {
     (short ?? long) === undefined ? all : `\\x{${short ?? long}}`,
   );
   if (parseStructuralSchema({ type: "object", properties: { text: { type: "string", pattern: source } } }).schema) {
-    return { ...known, pattern: source };
+    // The pattern is the more exact. The formats of times stay, since CEL and kubectl treat such fields as times.
+    return { ...(/^date/.test(String(name)) && known), pattern: source };
   }
   if (isKnown) return known;
   throw new Unsupported(
@@ -185,8 +193,8 @@ function convertList({ items = true, uniqueItems }: JsonObject, { path, refs, co
 }
 
 function convertObject(node: JsonObject, { path, refs, convert }: Place): JsonObject {
-  const patterns = Object.entries(objectAt(node, "patternProperties") ?? {});
-  const { type: _, enum: keys, ...keyRules } = objectAt(node, "propertyNames") ?? {};
+  const patterns = Object.entries(objectAt(node, "patternProperties"));
+  const { type: _, enum: keys, ...keyRules } = objectAt(node, "propertyNames");
   if (Object.keys(keyRules).length > 0 || patterns.some(([pattern]) => !/^\^?\(?\.\*\)?\$?$/.test(pattern))) {
     throw new Unsupported(
       "a schema cannot restrict the keys of a map. Allow any string, and write the rule in CEL, in x-kubernetes-validations.",
@@ -195,7 +203,7 @@ function convertObject(node: JsonObject, { path, refs, convert }: Place): JsonOb
   const values = patterns[0]?.[1] ?? node.additionalProperties;
   const declared =
     keys === undefined
-      ? Object.entries(objectAt(node, "properties") ?? {})
+      ? Object.entries(objectAt(node, "properties"))
       : textsAt(node, "propertyNames", "enum").map((key) => [key, values ?? true] as const);
   const fields = declared.map(([name, field]) => [name, convert(field ?? true, `${path}.${name}`, refs)] as const);
   const object = { type: "object", ...(fields.length > 0 && { properties: Object.fromEntries(fields) }) };

@@ -61,7 +61,7 @@ function mergeValues(members: readonly JsonObject[]): JsonObject {
 
 /** The result has the fields of all members, and rules for which of them each tag requires and allows. */
 function mergeTagged(members: readonly JsonObject[]): JsonObject {
-  const fieldsOf = (member: JsonObject): JsonObject => objectAt(member, "properties") ?? {};
+  const fieldsOf = (member: JsonObject): JsonObject => objectAt(member, "properties");
   const names = [...new Set(members.flatMap((member) => Object.keys(fieldsOf(member))))];
   const tagsOf = (some: readonly JsonObject[], name: string): JsonValue[] =>
     some.flatMap((member) => listAt(member, "properties", name, "enum"));

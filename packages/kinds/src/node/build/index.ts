@@ -7,11 +7,14 @@ import { Thread } from "../sandbox/thread.ts";
 import { bundleModule } from "./bundle.ts";
 import { KindError } from "./kind-error.ts";
 
+export { describeChild, renderOffline } from "../../render/offline.ts";
 export { KindError } from "./kind-error.ts";
 
 export interface BuildOptions {
   /** The values for the module's `config` schema. */
   readonly config?: JsonObject | undefined;
+  /** Leaves the config out of the definition, which then only serves to learn names and schemas. @default false */
+  readonly skipsConfig?: boolean | undefined;
 }
 
 export interface BuiltKind {
@@ -29,7 +32,7 @@ export interface BuiltKind {
  * @throws {KindError} `INVALID_KIND` with one problem per line.
  * @throws {SlipwayError} `READ_FAILED` if there is no such file.
  */
-export async function buildKind(modulePath: string, { config }: BuildOptions = {}): Promise<BuiltKind> {
+export async function buildKind(modulePath: string, { config, skipsConfig }: BuildOptions = {}): Promise<BuiltKind> {
   const [module, source] = await Promise.all([realpath(modulePath), readFile(modulePath, "utf8")]).catch((cause) => {
     const fact = cause.code === "ENOENT" ? "there is no such file." : `cannot be read: ${cause.message}`;
     throw new SlipwayError(`${modulePath}: ${fact}`, { code: "READ_FAILED" });
@@ -44,7 +47,7 @@ export async function buildKind(modulePath: string, { config }: BuildOptions = {
       files,
     );
   }
-  const assembled = assembleKind(JSON.parse(outcome.text), code, config);
+  const assembled = assembleKind(JSON.parse(outcome.text), code, skipsConfig === true ? "skipped" : config);
   if (!("problems" in assembled)) return { ...assembled, files };
   throw new KindError(assembled.problems.map((text) => `${name}${lineOf(text, source)}: ${text}`).join("\n"), files);
 }

@@ -1,0 +1,168 @@
+import {
+  builtInScope,
+  type Compiled,
+  dns1123Label,
+  dns1123Subdomain,
+  formatApiVersion,
+  formatGroupKind,
+  formatReference,
+  groupOf,
+  type JsonObject,
+  type KubernetesObject,
+  referenceOf,
+  SlipwayError,
+  textAt,
+} from "@slipway/objects";
+import { kubernetesKinds } from "@slipway/objects/kubernetes";
+import { parseResource, pluralOf } from "../author/settings.ts";
+import type { KindSpec } from "../definition/kind-definition.ts";
+import { admit, admitMember } from "../schema/admit.ts";
+import type { Lookup, Renderer, RenderInput } from "./renderer.ts";
+
+const MAX_LOOKUPS = 100;
+
+export interface OfflineOptions {
+  readonly renderer: Renderer;
+  readonly revision: string;
+  /** Stands for the cluster: `observed` and `lookup` find these. */
+  readonly observed: readonly JsonObject[];
+}
+
+export interface OfflineRendering {
+  readonly children: readonly Compiled[];
+  readonly status: JsonObject;
+  /** Why the controller would refuse the result. */
+  readonly problems: readonly string[];
+}
+
+/**
+ * Does for one instance what the API server and the controller would do before any child is written.
+ *
+ * @throws {SlipwayError} `RENDER_FAILED` if the instance is invalid or the render fails.
+ */
+export async function renderOffline(
+  kind: KindSpec,
+  instance: JsonObject,
+  options: OfflineOptions,
+): Promise<OfflineRendering> {
+  const observed = options.observed.map((object) => ({ apiVersion: "", metadata: {}, ...object }) as KubernetesObject);
+  let input: RenderInput = { ...admitInstance(kind, instance), secrets: {}, observed, lookups: [] };
+  for (let round = 0; round < MAX_LOOKUPS; round++) {
+    const result = await options.renderer.render(options.revision, kind, input);
+    if (result.outcome === "failed") throw failure(result.message);
+    if (result.outcome === "needs") {
+      const object = observed.find((each) => answers(each, result.lookup, input.namespace));
+      input = { ...input, lookups: [...input.lookups, { ...result.lookup, object }] };
+    } else if (Object.keys(result.generated).length > 0) {
+      const placeholders = Object.keys(result.generated).map((key) => [key, placeholderFor(key)]);
+      input = { ...input, secrets: { ...input.secrets, ...Object.fromEntries(placeholders) } };
+    } else {
+      const { children, status } = result;
+      const secrets = Object.values(input.secrets);
+      const problems = [
+        ...findStatusProblems(kind, status, secrets),
+        ...findForbidden(kind, input.namespace, children),
+      ];
+      return { children, status, problems };
+    }
+  }
+  throw failure(`render looks up more than ${MAX_LOOKUPS} objects.`);
+}
+
+/** `web-app.ts:12: Service/web`. */
+export function describeChild({ value, location, component }: Compiled): string {
+  const reference = formatReference({ ...referenceOf(value.toJSON() as JsonObject), namespace: "" });
+  return `${location === undefined ? component : `${location.file}:${location.line}`}: ${reference}`;
+}
+
+function failure(message: string): SlipwayError {
+  return new SlipwayError(message, { code: "RENDER_FAILED" });
+}
+
+function admitInstance(kind: KindSpec, instance: JsonObject): Pick<RenderInput, "name" | "namespace" | "spec"> {
+  const open = { type: "object", "x-kubernetes-preserve-unknown-fields": true };
+  const properties = {
+    apiVersion: { type: "string", enum: [formatApiVersion(kind.group, kind.version)] },
+    kind: { type: "string", enum: [kind.kind] },
+    metadata: open,
+    spec: { default: {}, ...kind.schema.spec },
+    status: open,
+  };
+  const { value, problems } = admit(instance, { type: "object", properties });
+  const name = textAt(instance, "metadata", "name");
+  const namespace = kind.scope === "Cluster" ? "" : textAt(instance, "metadata", "namespace") || "default";
+  const all = [
+    ...(name === "" ? ["Required value"] : dns1123Subdomain(name)).map((fact) => `metadata.name: ${fact}`),
+    ...(namespace === "" ? [] : dns1123Label(namespace)).map((fact) => `metadata.namespace: ${fact}`),
+    ...problems,
+  ];
+  if (all.length > 0) throw failure([`${kind.kind} ${JSON.stringify(name)} is invalid:`, ...all].join("\n  "));
+  return { name, namespace, spec: value.spec as JsonObject };
+}
+
+/** The same on every run, so that the output can be compared. It has the length and alphabet of a real value. */
+function placeholderFor(key: string): string {
+  const hash = [...key].reduce((sum, character) => (sum * 31 + character.charCodeAt(0)) >>> 0, 0);
+  return (
+    `placeholder${key.replace(/[^A-Za-z0-9]/g, "")}`.slice(0, 24).padEnd(24, "0") + hash.toString(16).padStart(8, "0")
+  );
+}
+
+/** Only a cluster knows the plural of a custom kind for certain, so this accepts any that starts like it. */
+function isOfResource(object: JsonObject, name: string): boolean {
+  const { resource, group } = parseResource(name);
+  if (groupOf(textAt(object, "apiVersion")) !== group) return false;
+  const builtIn = kubernetesKinds().find((kind) => kind.group === group && kind.kind === object.kind);
+  if (builtIn !== undefined) return builtIn.plural === resource;
+  const singular = textAt(object, "kind").toLowerCase();
+  return (
+    resource.startsWith(singular.slice(0, Math.max(1, singular.length - 3))) && resource.length <= singular.length + 3
+  );
+}
+
+function answers(object: KubernetesObject, { resource, name, namespace }: Lookup, own: string): boolean {
+  const wanted = namespace ?? own;
+  return (
+    object.metadata.name === name && (object.metadata.namespace ?? wanted) === wanted && isOfResource(object, resource)
+  );
+}
+
+function findStatusProblems({ schema }: KindSpec, status: JsonObject, secrets: readonly string[]): readonly string[] {
+  const text = JSON.stringify(status);
+  if (secrets.some((secret) => text.includes(secret) || text.includes(btoa(secret)))) {
+    return ["render returned a generated secret in the status, which every viewer can read. Keep it in a Secret."];
+  }
+  const { problems } = admitMember("status", status, schema.status ?? { type: "object" });
+  return problems.map((problem) => `render returned an invalid status: ${problem}`);
+}
+
+function* findForbidden({ creates }: KindSpec, namespace: string, children: readonly Compiled[]): Generator<string> {
+  const seen = new Map<string, Compiled>();
+  for (const child of children) {
+    const object = child.value.toJSON() as JsonObject;
+    const [group, kind] = [groupOf(textAt(object, "apiVersion")), textAt(object, "kind")];
+    const own = textAt(object, "metadata", "namespace");
+    const scope = builtInScope({ group, kind });
+    const subject = describeChild(child);
+    if (!creates.some((name) => isOfResource(object, name))) {
+      const plural = kubernetesKinds().find((each) => each.group === group && each.kind === kind)?.plural;
+      const resource = [plural ?? pluralOf({ kind }), group].filter(Boolean).join(".");
+      yield `${subject}: the kind may not create this. Add ${JSON.stringify(resource)} to creates.`;
+    }
+    if (namespace === "") {
+      if (own === "" && scope === "Namespaced")
+        yield `${subject}: a child of a cluster-scoped kind needs metadata.namespace.`;
+    } else if (scope === "Cluster" || (own !== "" && own !== namespace)) {
+      const place = scope === "Cluster" ? "is cluster-scoped" : `is in namespace ${own}`;
+      yield `${subject}: ${place}, and an instance creates objects only in its own namespace. Anything wider needs scope: "Cluster".`;
+    }
+    const key = JSON.stringify([
+      formatGroupKind({ group, kind }),
+      own || namespace,
+      textAt(object, "metadata", "name"),
+    ]);
+    const first = seen.get(key);
+    if (first === undefined) seen.set(key, child);
+    else yield `${subject}: the construct ${first.component} has this name already. Rename one of them.`;
+  }
+}
