@@ -13,6 +13,7 @@ import { checkNode, ensureBuilt, ensureInstalled, SetupError } from "./setup.mjs
  */
 const suites = {
   install: () => runVitest(["--config", "vitest.e2e.config.ts", "tests/start/install"]),
+  sandbox: () => runVitest(["tests/kinds/soak"]),
 };
 
 const names = process.argv.length > 2 ? process.argv.slice(2) : Object.keys(suites);

@@ -30,7 +30,7 @@ const tiers: Readonly<Record<string, Tier>> = {
   cdk8s: { ours: [], bundles: ["core"], others: [], peers: ["constructs"] },
   cel: { ours: ["objects"], others: ["re2js"] },
   cli: {
-    ours: ["apiserver", "applications", "core", "deploy", "objects"],
+    ours: ["apiserver", "applications", "core", "deploy", "kinds", "objects"],
     others: ["@oxc-project/runtime", "commander", "diff", "get-tsconfig", "oxc-transform"],
     isWiring: true,
   },

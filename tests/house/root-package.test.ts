@@ -11,6 +11,7 @@ const internal = [
   "applications/explain",
   "applications/serve",
   "cel",
+  "cli/testing",
   "controller",
   "core/internal",
   "core/output-path",
@@ -24,7 +25,7 @@ const internal = [
 ];
 
 /** Names of `slipway` that differ from those of the entries behind them. */
-const aliases: Readonly<Record<string, string>> = { testing: "apiserver/testing" };
+const aliases: Readonly<Record<string, string>> = { testing: "cli/testing" };
 
 const read = (...path: string[]) => JSON.parse(readFileSync(join(repository, ...path, "package.json"), "utf8"));
 const root = read();

@@ -14,6 +14,7 @@ const commands: Readonly<Record<string, () => Promise<CliCommand>>> = {
   delete: async () => (await import("./commands/delete.ts")).deleteCommand,
   status: async () => (await import("./commands/status.ts")).statusCommand,
   explain: async () => (await import("./commands/explain.ts")).explainCommand,
+  kinds: async () => (await import("./commands/kinds.ts")).kindsCommand,
   definitions: async () => (await import("./commands/definitions.ts")).definitionsCommand,
   dev: async () => (await import("./commands/dev.ts")).devCommand,
   serve: async () => (await import("./commands/serve.ts")).serveCommand,

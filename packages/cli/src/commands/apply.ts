@@ -46,7 +46,11 @@ async function apply(
   host: CliHost,
 ): Promise<ExitCode> {
   const paths = [...(flags.filename ?? []), ...input];
-  const compiled = await readInput(paths, host, { isRecursive: flags.recursive, allow: flags.allow });
+  const compiled = await readInput(paths, host, {
+    isRecursive: flags.recursive,
+    allow: flags.allow,
+    config: flags.config,
+  });
   await using cluster = await openCluster(flags, paths, host);
   return await launch(compiled, { cluster, flags, options, question, host });
 }

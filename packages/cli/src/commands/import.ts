@@ -10,8 +10,10 @@ import type { CliCommand } from "../command.ts";
 import { exitCodes } from "../exit-codes.ts";
 import type { CliHost } from "../host.ts";
 import { customTypes, mergeTypeFile } from "../import/custom-types.ts";
+import { definitionsOfModules, kindModulesAt } from "../import/kind-modules.ts";
 import { kubernetesTypeFiles } from "../import/kubernetes-types.ts";
 import { writeTypes } from "../import/write-types.ts";
+import { isKindModule } from "../kinds/kind-input.ts";
 import { addConnectionFlags, type ConnectionFlags, connectOptions } from "../launch/flags.ts";
 import { coreSpecifier } from "../program/libraries.ts";
 import { findDefinitions } from "../synth/find-definitions.ts";
@@ -25,7 +27,10 @@ export const importCommand: CliCommand = {
   register(program, host, run) {
     addConnectionFlags(program.command("import"))
       .description("Generate TypeScript types and classes for built-in or custom kinds.")
-      .argument("[paths...]", "files and folders with CustomResourceDefinitions or ApplicationDefinitions")
+      .argument(
+        "[paths...]",
+        "files and folders with kind modules, CustomResourceDefinitions or ApplicationDefinitions",
+      )
       .option("--cluster", "import the custom kinds of the cluster; implied by --context and --kubeconfig")
       .option("-o, --output <folder>", "the output folder", "imports")
       .addHelpText(
@@ -54,9 +59,13 @@ async function importTypes(given: readonly string[], flags: Flags, host: CliHost
 
 async function customTypeFiles(paths: readonly string[], flags: Flags, host: CliHost): Promise<Map<string, string>> {
   const named = paths.map((path) => resolve(host.cwd, path));
-  const warn = (message: string): void => void host.stderr.write(`warning: ${message}\n`);
+  const warn = (message: string): void => {
+    const isOfModules = named.some((path) => message.startsWith(`${path}: no `) && kindModulesAt(path).length > 0);
+    if (!isOfModules) host.stderr.write(`warning: ${message}\n`);
+  };
   const types = customTypes([
-    ...findDefinitions({ named }, { readManifests, warn }),
+    ...(await definitionsOfModules(named, host)),
+    ...findDefinitions({ named: named.filter((path) => !isKindModule(path)) }, { readManifests, warn }),
     ...(flags.cluster === true ? await definitionsOfCluster(flags, host) : []),
   ]);
   if (types.size === 0) {

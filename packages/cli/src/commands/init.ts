@@ -16,31 +16,38 @@ export const initCommand: CliCommand = {
       .command("init")
       .description("Create a TypeScript project with a typed program and a test. Existing files are kept.")
       .argument("[folder]", "the project folder, created if missing", ".")
-      .action((folder: string) => run(() => init(resolve(host.cwd, folder), host)));
+      .option("--kind", "start with a Kubernetes kind of your own instead of a program", false)
+      .action((folder: string, flags: { readonly kind: boolean }) =>
+        run(() => init(resolve(host.cwd, folder), flags.kind, host)),
+      );
   },
 };
 
-async function init(folder: string, host: CliHost): Promise<0> {
+async function init(folder: string, isKind: boolean, host: CliHost): Promise<0> {
   const { stdout } = host;
   await mkdir(folder, { recursive: true });
-  const { core, command } = await writeManifest(folder, host);
-  for (const [file, text] of projectFiles(core, command))
+  const { core, command } = await writeManifest(folder, isKind, host);
+  for (const [file, text] of projectFiles(core, command, isKind))
     stdout.write((await writeNew(join(folder, file), text)) ? `${file}\n` : `${file} exists and is kept\n`);
   await writeTypes(join(folder, "imports"), kubernetesTypeFiles(await loadDescriptions(), core));
   stdout.write("imports/ (types for all built-in kinds)\n");
   const manager = existsSync(join(folder, "pnpm-lock.yaml")) ? "pnpm" : "npm";
-  stdout.write(`\nNext, in the project folder: ${manager} install && ${manager} run synth\n`);
+  stdout.write(`\nNext, in the project folder: ${manager} install && ${manager} run ${isKind ? "render" : "synth"}\n`);
   return exitCodes.success;
 }
 
-async function writeManifest(folder: string, { stdout }: CliHost): Promise<CompletedManifest["imports"]> {
+async function writeManifest(
+  folder: string,
+  isKind: boolean,
+  { stdout }: CliHost,
+): Promise<CompletedManifest["imports"]> {
   const path = join(folder, "package.json");
   const name = basename(folder)
     .toLowerCase()
     .replace(/[^a-z0-9-]+/g, "-");
   const isNew = !existsSync(path);
   const before = isNew ? JSON.stringify({ name, private: true, type: "module" }) : await readFile(path, "utf8");
-  const { text, added, imports } = await completeManifest(before, folder);
+  const { text, added, imports } = await completeManifest(before, folder, isKind);
   if (added.length > 0) await writeFile(path, text);
   if (isNew) stdout.write("package.json\n");
   else

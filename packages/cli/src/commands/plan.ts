@@ -68,7 +68,11 @@ export async function plan(
 }
 
 async function readPlan(paths: readonly string[], flags: Flags, host: CliHost): Promise<Plan> {
-  const compiled = await readInput(paths, host, { isRecursive: flags.recursive, allow: flags.allow });
+  const compiled = await readInput(paths, host, {
+    isRecursive: flags.recursive,
+    allow: flags.allow,
+    config: flags.config,
+  });
   await using cluster = await openCluster(flags, paths, host);
   return await createPlan(compiled, cluster.client, {
     ...toPlanOptions(flags),

@@ -39,12 +39,13 @@ export function mergeTypeFile(existing: string, kinds: KindTexts, core: string):
 
 function textOf({ group, kind }: DefinedKind, version: string, schema: JsonValue | undefined): string {
   const root = isJsonObject(schema) ? schema : {};
-  const { apiVersion: _a, kind: _k, metadata: _m, status: _s, ...properties } = memberObject(root, "properties");
+  const { apiVersion: _a, kind: _k, metadata: _m, status: state, ...properties } = memberObject(root, "properties");
   const required = requiredOf(root).filter((name) => Object.hasOwn(properties, name));
   const description = textAt(root, "description");
   const members = membersOf({ properties, required }, "  ");
   const apiVersion = formatApiVersion(group, version);
-  return `${kindClass({ kind, apiVersion, description, hasOptionalProps: required.length === 0 })}
+  const status = isJsonObject(state) ? typeOf(state, "  ") : undefined;
+  return `${kindClass({ kind, apiVersion, description, status, hasOptionalProps: required.length === 0 })}
 export interface ${kind}Props {
   readonly metadata?: ApiObjectMetadata;
 ${members}}

@@ -35,7 +35,9 @@ export function kubernetesTypeFiles(descriptions: Descriptions, core: string): R
     if (type === undefined || seen.has(name)) continue;
     seen.add(name);
     const own = fileOf(name);
-    const used = [...fieldsOf(type)].map(([, field]) => field.type).filter((each) => findType(each) !== undefined);
+    const used = [...fieldsOf(type).map(([, field]) => field.type), statusOf(name)?.type ?? ""].filter(
+      (each) => findType(each) !== undefined,
+    );
     left.push(...used);
     files.set(own, [...(files.get(own) ?? []), interfaceOf(type, own, descriptions)]);
     const others = used.map(fileOf).filter((file) => file !== own);
@@ -44,7 +46,9 @@ export function kubernetesTypeFiles(descriptions: Descriptions, core: string): R
   for (const { type, kind, group, version } of kinds) {
     const hasOptionalProps = (structOf(type)?.required.length ?? 0) === 0;
     const apiVersion = formatApiVersion(group, version);
-    const text = kindClass({ kind, apiVersion, description: descriptions.of(type), hasOptionalProps });
+    const field = statusOf(type);
+    const status = field && typeOfField(field, fileOf(type));
+    const text = kindClass({ kind, apiVersion, description: descriptions.of(type), hasOptionalProps, status });
     files.get(fileOf(type))?.unshift(text);
   }
   return new Map(
@@ -60,6 +64,11 @@ export function kubernetesTypeFiles(descriptions: Descriptions, core: string): R
 /** Returns the fields that a program sets. Omits status (set by the cluster) and metadata (common to all kinds). */
 function fieldsOf(type: KubernetesType): [string, TypeField][] {
   return [...type.fields].filter(([name]) => !type.isObject || (name !== "status" && name !== "metadata"));
+}
+
+function statusOf(name: string): TypeField | undefined {
+  const type = findType(name);
+  return type?.isObject === true ? type.fields.get("status") : undefined;
 }
 
 function interfaceOf(type: KubernetesType, own: string, descriptions: Descriptions): string {

@@ -17,12 +17,17 @@ export interface KindClass {
   readonly description: string;
   /** Whether an object may be made without any properties. */
   readonly hasOptionalProps: boolean;
+  /** The type of the kind's status, if it has one. */
+  readonly status: string | undefined;
 }
 
 /** Generates the class for a kind. Its constructor takes `<kind>Props`. */
-export function kindClass({ kind, apiVersion, description, hasOptionalProps }: KindClass): string {
+export function kindClass({ kind, apiVersion, description, hasOptionalProps, status }: KindClass): string {
   const identity = `apiVersion: ${JSON.stringify(apiVersion)}, kind: ${JSON.stringify(kind)}`;
   return `${docComment(description, "")}export class ${kind} extends ApiObject {
+  /** Only a type: what \`observed\` returns for this object in a kind. */
+  declare readonly "~observed"?: ${kind}Props & { readonly metadata: ApiObjectMetadata${status === undefined ? "" : `; readonly status?: ${status}`} };
+
   constructor(scope: Construct, id: string, props: ${kind}Props${hasOptionalProps ? " = {}" : ""}) {
     super(scope, id, { ...props, ${identity} });
   }

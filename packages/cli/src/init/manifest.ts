@@ -2,9 +2,15 @@ import { isJsonObject, type JsonObject, type JsonValue, SlipwayError } from "@sl
 import { constructsVersion, ownPackages, sourceOf } from "./installation.ts";
 
 const scripts = { synth: "slipway synth main.ts", typecheck: "tsc", test: "node --test" };
+const kindScripts = {
+  ...scripts,
+  synth: "slipway synth web-app.ts",
+  render: "slipway kinds render web-app.ts shop.yaml",
+};
 
 /** The versions that Slipway itself is tested with. */
 const tools = { "@types/node": "20.19.43", typescript: "7.0.2" };
+const zodVersion = "4.6.7";
 
 /** The test script that `npm init` writes. */
 const placeholder = 'echo "Error: no test specified" && exit 1';
@@ -23,7 +29,7 @@ export interface CompletedManifest {
  * Adds the scripts and dependencies that a project needs to the text of its package.json, and changes nothing else.
  * @throws {SlipwayError} `INVALID_JSON`.
  */
-export async function completeManifest(text: string, folder: string): Promise<CompletedManifest> {
+export async function completeManifest(text: string, folder: string, isKind = false): Promise<CompletedManifest> {
   const manifest: Record<string, JsonValue | undefined> = { ...parseManifest(text, folder) };
   const field = (name: string): JsonObject => {
     const value = manifest[name];
@@ -35,9 +41,10 @@ export async function completeManifest(text: string, folder: string): Promise<Co
     manifest[place] = { ...field(place), [name]: value };
     added.push(place === "scripts" ? `the ${name} script` : name);
   };
-  for (const [name, command] of Object.entries(scripts))
+  for (const [name, command] of Object.entries(isKind ? kindScripts : scripts))
     if ((field("scripts")[name] ?? placeholder) === placeholder) add("scripts", name, command);
   if (!has("constructs")) add("dependencies", "constructs", constructsVersion());
+  if (isKind && !has("zod")) add("dependencies", "zod", zodVersion);
   if (!has("slipway") && !(has("@slipway/cli") && has("@slipway/core"))) {
     for (const [name, installed] of ownPackages())
       if (!has(name)) add("dependencies", name, await sourceOf(name, installed, folder));

@@ -1,4 +1,5 @@
 import { importLine } from "../import/type-text.ts";
+import { kindFiles } from "./kind-files.ts";
 
 const main = `import { Deployment } from "./imports/apps-v1.ts";
 import { Namespace, Service } from "./imports/core-v1.ts";
@@ -61,10 +62,13 @@ const compilerOptions = {
 const ignored = "node_modules/\ndist/\n.slipway/\n";
 
 /** The files of a new project, by name, except package.json. `core` and `command` name the library and the command's package. */
-export function projectFiles(core: string, command: string): ReadonlyMap<string, string> {
-  return new Map([
+export function projectFiles(core: string, command: string, isKind: boolean): ReadonlyMap<string, string> {
+  const program: [string, string][] = [
     ["main.ts", importLine("{ App, Chart }", core) + main],
     ["main.test.mjs", test(command)],
+  ];
+  return new Map([
+    ...(isKind ? kindFiles(core, command) : program),
     ["tsconfig.json", `${JSON.stringify({ compilerOptions, include: ["*.ts"] }, undefined, 2)}\n`],
     [".gitignore", ignored],
   ]);

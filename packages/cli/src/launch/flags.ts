@@ -6,6 +6,7 @@ import { type ConnectOptions, connect, readKubeconfig, readKubeconfigFile } from
 import { type KubeClient, type ObjectRef, SlipwayError } from "@slipway/objects";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import type { CliHost } from "../host.ts";
+import { configOption } from "../kinds/kind-input.ts";
 import { slipwayVersion } from "../version.ts";
 import { type ConflictRule, collectConflictRule } from "./conflict-rules.ts";
 import { nameOfInput } from "./input.ts";
@@ -73,6 +74,7 @@ export function addSetFlags(command: Command): Command {
   return addClusterFlags(command)
     .argument("[input]", "the program, manifest or folder that the set was applied from; not needed with --set")
     .option("-f, --filename <path>", "the input, as in kubectl", collect)
+    .addOption(configOption().hideHelp()) // not needed, but the arguments of apply should work
     .addOption(outputOption());
 }
 
@@ -85,6 +87,7 @@ export interface InputFlags extends ClusterFlags {
   readonly filename?: readonly string[];
   readonly recursive?: boolean;
   readonly allow?: readonly string[];
+  readonly config?: string;
   readonly createNamespace?: boolean;
   readonly selector?: string;
   readonly take?: readonly string[];
@@ -101,6 +104,7 @@ export function addInputFlags(command: Command): Command {
     .option("-f, --filename <path>", "an input, as in kubectl; may be repeated", collect)
     .option("-R, --recursive", "also read subfolders")
     .option("--allow <code>", "accept problems with this code in a program, as in slipway synth", collect)
+    .addOption(configOption())
     .option("--create-namespace", "create the namespace of the set if it is missing")
     .option("-l, --selector <labels>", "only include objects with these labels; turns off pruning")
     .option("--take <manager>", "take over the fields of this manager; may be repeated", collect)
@@ -168,7 +172,7 @@ export async function openCluster(
   paths: readonly string[],
   host: CliHost,
 ): Promise<ClusterAccess> {
-  const name = flags.set ?? (await nameOfInput(paths, host.cwd));
+  const name = flags.set ?? (await nameOfInput(paths, host));
   if (name === undefined || name === "") {
     throw new SlipwayError("the set needs a name. Pass --set <name>, or a single file or folder to name it after.", {
       code: "USAGE",

@@ -1,8 +1,9 @@
 import { readdir, readFile, stat } from "node:fs/promises";
 import { basename, dirname, join, relative, resolve } from "node:path";
-import { byCodeUnit, type Compiled, SlipwayError } from "@slipway/objects";
+import { byCodeUnit, type Compiled, createValue, SlipwayError } from "@slipway/objects";
 import { compileManifests } from "@slipway/objects/yaml";
 import type { CliHost } from "../host.ts";
+import { describeKind, isKindModule, loadKind, setNameOf, unusedConfig } from "../kinds/kind-input.ts";
 import { defaultProgram } from "../program/default-program.ts";
 import { parseCompiledLines } from "../synth/compiled-lines.ts";
 
@@ -10,6 +11,10 @@ interface InputOptions {
   readonly isRecursive?: boolean | undefined;
   /** Problem codes that are passed on to `slipway synth`. */
   readonly allow?: readonly string[] | undefined;
+  /** The file with the values for a kind module. */
+  readonly config?: string | undefined;
+  /** The caller reads only the names of the objects, so a kind module needs no config. */
+  readonly onlyNames?: boolean | undefined;
 }
 
 /** Objects from programs, files, folders and standard input, each with the place where it was made. */
@@ -18,6 +23,8 @@ export async function readInput(
   host: CliHost,
   options: InputOptions = {},
 ): Promise<readonly Compiled[]> {
+  if (options.config !== undefined && !paths.some((path) => isKindModule(resolve(host.cwd, path))))
+    throw unusedConfig();
   if (paths.length === 0) {
     if (defaultProgram(host.cwd) !== undefined) return readInput(["."], host, options);
     throw usage("no input given. Pass a program, a file or a folder of manifests, or - for standard input.");
@@ -32,10 +39,12 @@ export async function readInput(
 }
 
 /** `shop` for `shop/main.ts`, `shop/` and `shop.yaml`; `undefined` for standard input. */
-export async function nameOfInput(paths: readonly string[], cwd: string): Promise<string | undefined> {
+export async function nameOfInput(paths: readonly string[], host: CliHost): Promise<string | undefined> {
+  const { cwd } = host;
   const [path = defaultProgram(cwd) ?? "-", ...others] = paths;
   if (path === "-" || others.length > 0) return undefined;
   const file = resolve(cwd, path);
+  if (isKindModule(file)) return setNameOf((await describeKind(file, host)).definition.metadata.name ?? "");
   const isFolder = (await stat(file).catch(() => undefined))?.isDirectory() === true;
   const name = isFolder
     ? basename(file)
@@ -56,13 +65,18 @@ function isProgram(path: string): boolean {
 async function readPath(
   path: string,
   host: CliHost,
-  { isRecursive = false, allow = [] }: InputOptions,
+  { isRecursive = false, allow = [], config, onlyNames }: InputOptions,
 ): Promise<readonly Compiled[]> {
   if (path === "-") {
     if (host.readInput === undefined) throw usage("standard input is not available");
     return parseManifests(await host.readInput(), "stdin");
   }
   const file = resolve(host.cwd, path);
+  if (isKindModule(file)) {
+    const { definition, objects } = await (onlyNames ? describeKind(path, host) : loadKind(path, config, host));
+    const origin = { instance: path, component: definition.spec.kind, transformer: "defineKind" };
+    return objects.map((object) => ({ value: createValue(object), ...origin }));
+  }
   if (isProgram(file) || defaultProgram(file) !== undefined) return runProgram(path, allow, host);
   const found = await stat(file).catch((cause: unknown) => {
     throw new SlipwayError(`${path}: no such file or folder`, { code: "READ_FAILED", cause });

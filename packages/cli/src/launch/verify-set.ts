@@ -25,7 +25,7 @@ export async function verifySet(
   const name = `set ${set.name} in namespace ${set.namespace}`;
   const remedy = `If you mean that set, pass --set ${set.name}.`;
   // Only the objects' names matter, so accept anything that apply could have accepted.
-  const options = { allow: Object.keys(allowable) };
+  const options = { allow: Object.keys(allowable), onlyNames: true };
   const compiled = await readInput(paths, host, options).catch((cause: unknown) => {
     throw new SlipwayError(`cannot check that ${input} matches ${name}. ${remedy}`, { code: "READ_FAILED", cause });
   });

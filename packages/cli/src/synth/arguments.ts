@@ -1,5 +1,6 @@
 import { SlipwayError } from "@slipway/objects";
 import { type Command, InvalidArgumentError, Option } from "commander";
+import { configOption } from "../kinds/kind-input.ts";
 import { helpDetails } from "./help.ts";
 import { type Format, formats, type Order, orders } from "./plan.ts";
 import { allowable } from "./problems.ts";
@@ -15,6 +16,7 @@ interface SynthFlags {
   readonly watch: boolean;
   /** Files and folders with definitions of custom kinds. */
   readonly schemas: readonly string[];
+  readonly config?: string;
 }
 
 export interface SynthArguments extends SynthFlags {
@@ -42,6 +44,7 @@ export function addSynthFlags(command: Command): Command {
     .option("--check", "write nothing and show what would change; values of Secrets are hidden", false)
     .option("-w, --watch", "run again whenever a file in the program's folder changes", false)
     .option("--schemas <path>", "file or folder with definitions of custom kinds; may be repeated", collect, [])
+    .addOption(configOption())
     .option("--allow <code>", "accept problems with this code; may be repeated", collectAllowable, [])
     .addHelpText("after", helpDetails);
 }

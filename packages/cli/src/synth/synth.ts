@@ -1,8 +1,9 @@
 import { mkdtempSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
-import { SlipwayError } from "@slipway/objects";
+import { formatYamlStream, SlipwayError } from "@slipway/objects";
 import { type ExitCode, exitCodes } from "../exit-codes.ts";
+import { isKindModule, loadKind, unusedConfig } from "../kinds/kind-input.ts";
 import { formatError } from "../output/error.ts";
 import { defaultProgram } from "../program/default-program.ts";
 import { describeFailure, shortPath } from "../program/describe-failure.ts";
@@ -14,7 +15,7 @@ import { childHostUrl, DEFINITIONS_VARIABLE, RUNS_VARIABLE } from "./child-host.
 import { DEFAULT_OUTDIR, deliver } from "./deliver.ts";
 import { SynthFailure } from "./failure.ts";
 import type { DefinitionPlaces } from "./find-definitions.ts";
-import { synthesisOfFolder } from "./from-files.ts";
+import { synthesisOfFiles, synthesisOfFolder } from "./from-files.ts";
 import { ProgramHost } from "./program-host.ts";
 import { RunFolder } from "./run-folder.ts";
 import type { SynthHost } from "./synth-host.ts";
@@ -47,6 +48,8 @@ function run(args: SynthArguments, host: SynthHost): Promise<ExitCode> {
     );
   }
   const path = resolve(host.cwd, args.program ?? ".");
+  if (isKindModule(path)) return runKind(path, args, host);
+  if (args.config !== undefined) throw unusedConfig();
   const cdk8sFile = findCdk8sFile(path);
   return cdk8sFile === undefined ? runFile(findProgram(path, args.program), args, host) : runApp(cdk8sFile, args, host);
 }
@@ -89,6 +92,16 @@ async function runFile(file: string, args: SynthArguments, host: SynthHost): Pro
     }
   });
   return exitCode as ExitCode;
+}
+
+async function runKind(file: string, args: SynthArguments, host: SynthHost): Promise<ExitCode> {
+  if (args.programArgs.length > 0) throw usage("a kind module takes no arguments. Pass its values with --config.");
+  const { definition, objects } = await loadKind(file, args.config, host);
+  const synthesis = synthesisOfFiles([
+    { name: `${definition.metadata.name}.k8s.yaml`, text: formatYamlStream(objects) },
+  ]);
+  const defaultOutdir = resolve(host.cwd, host.env.CDK8S_OUTDIR ?? DEFAULT_OUTDIR);
+  return deliver([synthesis], { ...args, defaultOutdir, definitions: { named: [] }, source: file }, host);
 }
 
 function placesOfDefinitions(folder: string, { schemas }: SynthArguments, { cwd }: SynthHost): DefinitionPlaces {

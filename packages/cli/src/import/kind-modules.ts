@@ -1,0 +1,43 @@
+import { readdirSync, statSync } from "node:fs";
+import { join } from "node:path";
+import { byCodeUnit, type JsonObject, objectAt, SlipwayError } from "@slipway/objects";
+import type { CliHost } from "../host.ts";
+import { describeKind, isKindModule } from "../kinds/kind-input.ts";
+
+/** The kind modules that `path` is or directly holds. */
+export function kindModulesAt(path: string): string[] {
+  if (statSync(path, { throwIfNoEntry: false })?.isDirectory() !== true) return [path].filter(isKindModule);
+  return readdirSync(path)
+    .sort(byCodeUnit)
+    .map((name) => join(path, name))
+    .filter(isKindModule);
+}
+
+/** The kinds of modules, as CustomResourceDefinitions. A module in a folder may need the types that this run writes. */
+export async function definitionsOfModules(paths: readonly string[], host: CliHost): Promise<JsonObject[]> {
+  const definitions: JsonObject[] = [];
+  for (const module of paths.flatMap(kindModulesAt)) {
+    try {
+      const { group, version, kind, scope, schema } = (await describeKind(module, host)).definition.spec;
+      const status = { type: "object", properties: { ...objectAt(schema.status, "properties"), conditions } };
+      const required = schema.spec.required === undefined ? [] : ["spec"];
+      const openAPIV3Schema = { type: "object", required, properties: { spec: schema.spec, status } };
+      const versions = [{ name: version, served: true, schema: { openAPIV3Schema } }];
+      definitions.push({ kind: "CustomResourceDefinition", spec: { group, scope, names: { kind }, versions } });
+    } catch (error) {
+      if (paths.includes(module) || !SlipwayError.isSlipwayError(error)) throw error;
+      host.stderr.write(`warning: skipped a kind module: ${error.message}\n`);
+    }
+  }
+  return definitions;
+}
+
+const text = { type: "string" };
+const conditions = {
+  type: "array",
+  items: {
+    type: "object",
+    required: ["type", "status"],
+    properties: { type: text, status: text, reason: text, message: text },
+  },
+};

@@ -1,0 +1,41 @@
+import { resolve } from "node:path";
+import { createRenderer } from "@slipway/kinds/sandbox";
+import { formatYamlStream, type JsonObject, SlipwayError } from "@slipway/objects";
+import { readManifests } from "@slipway/objects/yaml";
+import { type ExitCode, exitCodes } from "../exit-codes.ts";
+import type { CliHost } from "../host.ts";
+import { formatData } from "../output/data.ts";
+import { loadKind, readText } from "./kind-input.ts";
+import { renderInstance } from "./render-kind.ts";
+
+export interface RenderFlags {
+  readonly config?: string;
+  readonly observed?: string;
+  readonly output: "yaml" | "json";
+}
+
+/** Runs `slipway kinds render`. The children go to stdout, all or none, and everything else to stderr. */
+export async function renderFile(module: string, file: string, flags: RenderFlags, host: CliHost): Promise<ExitCode> {
+  const instances = await readObjects(file, host);
+  if (instances.length === 0) throw new SlipwayError(`${file}: there is no instance in it.`, { code: "USAGE" });
+  const observed = flags.observed === undefined ? [] : await readObjects(flags.observed, host);
+  const kind = await loadKind(module, flags.config, host);
+  await using renderer = createRenderer({ log: (line) => host.stderr.write(`${line}\n`) });
+  const items: JsonObject[] = [];
+  for (const instance of instances) {
+    const rendering = { renderer, module: resolve(host.cwd, module), observed };
+    const { children, status, warnings } = await renderInstance(kind, instance, rendering);
+    items.push(...children);
+    for (const warning of warnings) host.stderr.write(`warning: ${warning}\n`);
+    if (Object.keys(status).length > 0) host.stderr.write(formatData({ status }, "yaml"));
+  }
+  host.stdout.write(
+    flags.output === "json" ? formatData({ apiVersion: "v1", kind: "List", items }, "json") : formatYamlStream(items),
+  );
+  return exitCodes.success;
+}
+
+async function readObjects(path: string, host: CliHost): Promise<JsonObject[]> {
+  const text = path === "-" ? ((await host.readInput?.()) ?? "") : readText(path, host.cwd);
+  return readManifests(text, { source: path === "-" ? "stdin" : path, skipEmpty: true }).map(({ object }) => object);
+}
