@@ -1,10 +1,17 @@
-import { once } from "node:events";
+import { spawn } from "node:child_process";
+import { EventEmitter, once } from "node:events";
+import { mkdtemp, rm } from "node:fs/promises";
+import { createServer as createHttpServer } from "node:http";
 import { type AddressInfo, connect, createServer, type Socket } from "node:net";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { createServer as createTlsServer, type TlsOptions } from "node:tls";
+import { startCluster, systemHost } from "@slipway/apiserver";
 import { type EtcdStorageOptions, openEtcdStorage } from "@slipway/apiserver/node";
 import { afterAll, expect, test, vi } from "vitest";
 import { storageContract } from "../../packages/apiserver/src/generic/storage/storage-contract.ts";
-import { createAuthority, startEtcd } from "../../testbed/src/index.ts";
+import { createAuthority, ensurePrograms, startEtcd } from "../../testbed/src/index.ts";
+import { findFreePorts } from "../../testbed/src/ports.ts";
 
 const etcd = await startEtcd();
 afterAll(() => etcd[Symbol.asyncDispose]());
@@ -130,6 +137,136 @@ test("the storage outlives one of three members", async () => {
   process.kill(Number(three.programs[0]?.pid), "SIGKILL");
   await vi.waitFor(() => storage.create(`/${crypto.randomUUID()}`, value), patiently);
   expect(await vi.waitFor(() => storage.get("/a"), patiently)).toEqual(stored);
+});
+
+test("a frozen member is left long before a request to it would time out, and that is reported once", async () => {
+  await using three = await startEtcd({ members: 3 });
+  const warnings: string[] = [];
+  await using storage = await open("/frozen", {
+    ...three,
+    timeoutMs: 600_000,
+    onWarning: (text) => warnings.push(text),
+  });
+  await using other = await openEtcdStorage({ endpoints: three.endpoints.slice(1), prefix: "/frozen" });
+  const next = storage
+    .watch("", { after: await storage.revision() })
+    [Symbol.asyncIterator]()
+    .next();
+  const pid = Number(three.programs[0]?.pid);
+  process.kill(pid, "SIGSTOP");
+  try {
+    const read = storage.get("/none");
+    await vi.waitFor(() => other.create(`/${crypto.randomUUID()}`, value), patiently);
+    expect((await next).value).toMatchObject({ type: "put" });
+    expect(await read).toBeUndefined();
+    expect(warnings.filter((text) => text.startsWith(`etcd at ${three.endpoints[0]}:`))).toHaveLength(1);
+  } finally {
+    process.kill(pid, "SIGCONT");
+  }
+});
+
+/** Adds a learner to an etcd that has one member. */
+async function startLearner(endpoint: string) {
+  const [client, peer] = (await findFreePorts(2)).map((port) => `http://127.0.0.1:${port}`);
+  const body = JSON.stringify({ peerURLs: [peer], isLearner: true });
+  const added = await fetch(`http://${endpoint}/v3/cluster/member/add`, { method: "POST", body });
+  const { members } = (await added.json()) as { members: { name?: string; peerURLs: string[] }[] };
+  const folder = await mkdtemp(join(tmpdir(), "slipway-learner-"));
+  const settings = {
+    name: "learner",
+    "data-dir": folder,
+    "listen-client-urls": client,
+    "advertise-client-urls": client,
+    "listen-peer-urls": peer,
+    "initial-advertise-peer-urls": peer,
+    "initial-cluster": members.map(({ name = "learner", peerURLs }) => `${name}=${peerURLs[0]}`).join(),
+    "initial-cluster-state": "existing",
+  };
+  const flags = Object.entries(settings).map(([name, setting]) => `--${name}=${setting}`);
+  const child = spawn((await ensurePrograms(["etcd"])).etcd, flags, { stdio: "ignore" });
+  const ended = once(child, "exit");
+  await vi.waitFor(() => fetch(`${client}/version`), patiently);
+  return {
+    endpoint: new URL(`${client}`).host,
+    async [Symbol.asyncDispose]() {
+      child.kill("SIGKILL");
+      await ended;
+      await rm(folder, { recursive: true });
+    },
+  };
+}
+
+test("a learner is skipped, at the start and in a failover", async () => {
+  await using voter = await startEtcd();
+  await using learner = await startLearner(`${voter.endpoints[0]}`);
+  using link = await startLink();
+  link.lead(voter.endpoints[0]);
+  const warnings: string[] = [];
+  const endpoints = [learner.endpoint, ...link.endpoints, learner.endpoint, ...voter.endpoints];
+  await using storage = await open("/learner", { endpoints, onWarning: (text) => warnings.push(text) });
+  expect(warnings[0]).toBe(`etcd at ${learner.endpoint}: it is a learner. Trying ${link.endpoints[0]}.`);
+  const stored = await storage.create("/a", value);
+  link.lead(undefined);
+  expect(await storage.get("/a")).toEqual(stored);
+  await storage.create("/b", value);
+});
+
+test("an error of the gateway is shown whole", async () => {
+  const message = 'connection error: desc = "error reading server preface: remote error: tls: bad certificate"';
+  await using gateway = createHttpServer((_, response) => response.writeHead(503).end(JSON.stringify({ message })));
+  await once(gateway.listen(0, "127.0.0.1"), "listening");
+  const endpoints = [`127.0.0.1:${(gateway.address() as AddressInfo).port}`];
+  await expect(open("/whole", { endpoints })).rejects.toThrow(message);
+});
+
+test("large values are replayed from the history, and read in pages", { timeout: 600_000 }, async () => {
+  const count = Number(process.env.SLIPWAY_ETCD_MEGABYTES ?? 40);
+  await using own = await startEtcd();
+  const large = new Uint8Array(1_000_000).fill(7);
+  {
+    await using writer = await open("/large", own);
+    for (let index = 0; index < 300; index++) await writer.create(`/a/${index}`, value);
+    for (let index = 0; index < count; index++) await writer.create(`/b/${index}`, large);
+  }
+  for (const _source of ["history", "pages"]) {
+    await using storage = await openEtcdStorage({ endpoints: own.endpoints, prefix: "/large" });
+    const { items, revision } = await storage.list("/b/");
+    expect(items.filter((item) => Buffer.compare(item.value, large) === 0).length).toBe(count);
+    await storage.compact(revision);
+  }
+});
+
+test("a server that stalls and loses the lock does not give a Service an address that is taken", async () => {
+  await using shared = await open("/fence");
+  const steps = new EventEmitter();
+  const stalling: typeof shared = {
+    ...shared,
+    async create(key, ...rest) {
+      if (key.endsWith("/shop/slow")) {
+        steps.emit("arrived");
+        await once(steps, "resumed");
+      }
+      return shared.create(key, ...rest);
+    },
+  };
+  const options = { host: systemHost(() => {}), authenticate: async () => undefined, version: {} };
+  await using slow = startCluster({ ...options, storage: stalling });
+  await slow.ready;
+  await using fast = startCluster({ ...options, storage: shared });
+  await fast.ready;
+  await fast.client.create({ apiVersion: "v1", kind: "Namespace", metadata: { name: "shop" } });
+  const spec = { type: "NodePort", ports: [{ port: 80, nodePort: 30080 }] };
+  const service = (name: string) => ({
+    apiVersion: "v1",
+    kind: "Service",
+    metadata: { name, namespace: "shop" },
+    spec,
+  });
+  const late = slow.client.create(service("slow"));
+  await once(steps, "arrived");
+  await fast.client.create(service("fast")); // takes the lock over once it counts as abandoned
+  steps.emit("resumed");
+  await expect(late).rejects.toThrow("already allocated");
 });
 
 test("TLS verifies both sides", async () => {

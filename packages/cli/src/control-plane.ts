@@ -109,7 +109,7 @@ async function start(options: ControlPlaneOptions, stack: CleanUp): Promise<Cont
   const { host, dataFolder } = options;
   const folder = stack.use(await openDataFolder(dataFolder));
   const files = await readFiles(options.definitionsFolder);
-  const state = await openState(folder.path, { ...options, now: host.now }, stack);
+  const state = await openState(folder.path, options, stack);
   const { storage, certificates, isNew } = state;
   const flags = defaultReleaseFlags;
   const cluster: Cluster = stack.use(

@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { mkdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
-import { internalPrefix, type ObjectStorage, StorageError } from "@slipway/apiserver";
+import { internalPrefix, type ObjectStorage, type ServerHost, StorageError } from "@slipway/apiserver";
 import {
   type Certificates,
   type EncryptionRule,
@@ -44,11 +44,12 @@ interface TextRecord {
 }
 
 interface StateOptions extends StorageOptions {
-  readonly now: () => Date;
+  readonly host: Pick<ServerHost, "now" | "logError">;
 }
 
 export async function openState(folder: string, options: StateOptions, stack: CleanUp): Promise<State> {
-  const { etcd, encryption = [], now } = options;
+  const { etcd, encryption = [], host } = options;
+  const { now } = host;
   const path = join(folder, "objects.db");
   if (etcd === undefined) {
     const files = { path, recordPath: join(folder, "last-revision"), reservePath: join(folder, "reserve") };
@@ -67,7 +68,9 @@ export async function openState(folder: string, options: StateOptions, stack: Cl
       { code: "STORAGE_FAILED" },
     );
   }
-  const shared = stack.use(await openEtcdStorage(etcd));
+  const shared = stack.use(
+    await openEtcdStorage({ ...etcd, onWarning: (message) => host.logError("storage", message) }),
+  );
   const failure = new AbortController();
   shared.closed.addEventListener("abort", () => failure.abort(shared.closed.reason));
   const storage = await encryptAtRest(shared, encryption, (error) => failure.abort(error));

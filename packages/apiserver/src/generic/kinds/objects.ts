@@ -10,6 +10,7 @@ import type {
   UserInfo,
 } from "@slipway/objects";
 import type { Verb } from "../request/request-info.ts";
+import type { Fence } from "../storage/storage.ts";
 
 /** The context of a request: its user, lifetime and work budget. */
 export interface Caller {
@@ -100,6 +101,8 @@ export interface WriteHow {
   /** Runs all checks and responds as usual, but stores nothing and emits no event. */
   readonly dryRun: boolean;
   readonly fieldManager: string;
+  /** The lock under which the object is written. @default none */
+  readonly fence?: Fence | undefined;
   /** Whether the object was derived from the current one, as in a PATCH, rather than sent in full. @default false */
   readonly patch?: boolean | undefined;
   /**

@@ -44,7 +44,7 @@ export function storedObjects(
       budget.count((stored?.value.byteLength ?? 0) / bytesPerStep);
       return stored === undefined ? undefined : new StoredObject(storage, codec, stored, form);
     },
-    async create(_caller: Caller, object: KubernetesObject, { dryRun }: WriteHow): Promise<KubernetesObject> {
+    async create(_caller: Caller, object: KubernetesObject, { dryRun, fence }: WriteHow): Promise<KubernetesObject> {
       const key = { namespace: object.metadata.namespace ?? "", name: object.metadata.name ?? "" };
       const bytes = codec.encode(object);
       refuseTooLarge(bytes);
@@ -55,7 +55,7 @@ export function storedObjects(
         return { ...tried, metadata };
       }
       try {
-        return readStored(codec, await storage.create(keyOf(key), bytes));
+        return readStored(codec, await storage.create(keyOf(key), bytes, fence));
       } catch (error) {
         if (StorageError.isStorageError(error) && error.reason === "exists") throw await exists(key);
         throw error;
@@ -86,14 +86,14 @@ class StoredObject implements LiveObject {
   }
 
   /** A no-op update keeps its resourceVersion. */
-  async replace(next: KubernetesObject, { dryRun }: WriteHow): Promise<KubernetesObject | undefined> {
+  async replace(next: KubernetesObject, { dryRun, fence }: WriteHow): Promise<KubernetesObject | undefined> {
     const { key, value, revision } = this.#stored;
     const bytes = this.#codec.encode(next);
     // An oversized object must still be deletable.
     const isMarked = next.metadata.deletionTimestamp !== this.object.metadata.deletionTimestamp;
     if (!isMarked) refuseTooLarge(bytes, value);
     if (dryRun || sameBytes(bytes, value)) return this.#codec.decode(bytes, revision);
-    const written = await ifUnchanged(() => this.#storage.update(key, bytes, revision));
+    const written = await ifUnchanged(() => this.#storage.update(key, bytes, revision, fence));
     return written && this.#codec.decode(written.value, written.revision);
   }
 

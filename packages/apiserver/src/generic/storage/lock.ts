@@ -1,8 +1,11 @@
 import { pause } from "@slipway/objects/cluster";
-import { type ObjectStorage, StorageError } from "./storage.ts";
+import { type Fence, type ObjectStorage, StorageError } from "./storage.ts";
 
-/** Runs `work` when no other work holds the lock. */
-export type Lock = <Result>(work: () => Promise<Result>, signal: AbortSignal) => Promise<Result>;
+/**
+ * Runs `work` when no other work holds the lock. A process that stalls can lose the lock without noticing, so `work` must
+ * pass the fence, if it gets one, to its writes.
+ */
+export type Lock = <Result>(work: (fence?: Fence) => Promise<Result>, signal: AbortSignal) => Promise<Result>;
 
 const pollMs = 20;
 /** A lock that has not changed for this many polls, at least 15 seconds, was left behind by a process that died. */
@@ -14,7 +17,7 @@ export function createLock(storage: ObjectStorage, key: string): Lock {
   const acrossProcesses: Lock = async (work, signal) => {
     const revision = await acquire(storage, key, signal);
     try {
-      return await work();
+      return await work({ key, revision });
     } finally {
       await storage.delete(key, revision).catch(() => {}); // it will count as abandoned
     }

@@ -90,6 +90,12 @@ export class StorageError extends Error {
   }
 }
 
+/** A lock that a write depends on: the write is refused unless the lock's key is still at this revision. */
+export interface Fence {
+  readonly key: string;
+  readonly revision: number;
+}
+
 /** The subscription returned by {@link ObjectStorage.follow}. */
 export interface Following {
   /** The newest revision of the storage, now. The listener has been called for every change up to it. */
@@ -139,14 +145,17 @@ export interface ObjectStorage extends ChangeSource, AsyncDisposable {
   /** Resolves to `undefined` when the key does not exist. */
   get(key: string): Promise<StoredValue | undefined>;
 
-  /** Rejects with `exists` when the key exists. */
-  create(key: string, value: Uint8Array): Promise<StoredValue>;
+  /**
+   * Rejects with `exists` when the key exists, and with `conflict` when the fence no longer holds. Only a storage with
+   * {@link catchUp} is given a fence, which it must check atomically with the write.
+   */
+  create(key: string, value: Uint8Array, fence?: Fence): Promise<StoredValue>;
 
   /**
    * Replaces the value. Rejects with `missing` when the key does not exist and with `conflict` when its revision
-   * is not `expected`; then nothing is written.
+   * is not `expected` or the fence no longer holds; then nothing is written.
    */
-  update(key: string, value: Uint8Array, expected: number): Promise<StoredValue>;
+  update(key: string, value: Uint8Array, expected: number, fence?: Fence): Promise<StoredValue>;
 
   /** Deletes the key at a new revision, which it resolves to. Rejects like {@link update}. */
   delete(key: string, expected: number): Promise<number>;

@@ -3,6 +3,7 @@ import { numberAt, objectsAt, textAt } from "@slipway/objects";
 import type { Caller, ObjectStore } from "../../generic/kinds/objects.ts";
 import { StaleAdmission } from "../../generic/registry/write-object.ts";
 import type { Lock } from "../../generic/storage/lock.ts";
+import { type Fence, StorageError } from "../../generic/storage/storage.ts";
 
 /**
  * Guards the store of Services. Admission allocates addresses from what is stored at that moment, so concurrent writes can
@@ -13,11 +14,11 @@ export function withUniqueAddresses(
   lock: Lock,
   services: () => Promise<readonly KubernetesObject[]>,
 ): ObjectStore {
-  /** Resolves to `undefined`, without writing, if an address that `next` adds is taken. */
+  /** Resolves to `undefined`, without writing, if an address that `next` adds is taken or the lock was lost. */
   async function ifFree<Result>(
     { signal }: Caller,
     [old, next]: readonly [KubernetesObject | undefined, KubernetesObject],
-    write: () => Promise<Result>,
+    write: (fence?: Fence) => Promise<Result>,
   ): Promise<Result | undefined> {
     const own = addressesOf(old);
     const added = new Set(addressesOf(next).filter((address) => !own.includes(address)));
@@ -26,11 +27,16 @@ export function withUniqueAddresses(
     const clashes = (other: KubernetesObject): boolean =>
       (other.metadata.name !== name || other.metadata.namespace !== namespace) &&
       addressesOf(other).some((address) => added.has(address));
-    return lock(async () => ((await services()).some(clashes) ? undefined : write()), signal);
+    try {
+      return await lock(async (fence) => ((await services()).some(clashes) ? undefined : write(fence)), signal);
+    } catch (error) {
+      if (StorageError.isStorageError(error) && error.reason === "conflict") return undefined;
+      throw error;
+    }
   }
   return {
     async create(caller, object, how) {
-      const write = () => store.create(caller, object, how);
+      const write = (fence?: Fence) => store.create(caller, object, { ...how, fence });
       const created = await (how.dryRun ? write() : ifFree(caller, [undefined, object], write));
       if (created === undefined) throw new StaleAdmission();
       return created;
@@ -43,7 +49,9 @@ export function withUniqueAddresses(
         damage: live.damage,
         remove: (how, last) => live.remove(how, last),
         replace: (next, how) =>
-          how.dryRun ? live.replace(next, how) : ifFree(caller, [live.object, next], () => live.replace(next, how)),
+          how.dryRun
+            ? live.replace(next, how)
+            : ifFree(caller, [live.object, next], (fence) => live.replace(next, { ...how, fence })),
       };
     },
   };

@@ -73,8 +73,14 @@ function withKeyring(storage: ObjectStorage, keyring: Keyring): ObjectStorage {
     revision: () => storage.revision(),
     get: (key) => storage.get(key).then((stored) => stored && readStored(stored)),
     list: (prefix, page) => storage.list(prefix, page).then((list) => ({ ...list, items: list.items.map(readStored) })),
-    create: async (key, value) => ({ ...(await storage.create(key, keyring.encrypt(key, value))), value }),
-    update: async (key, value, at) => ({ ...(await storage.update(key, keyring.encrypt(key, value), at)), value }),
+    create: async (key, value, fence) => ({
+      ...(await storage.create(key, keyring.encrypt(key, value), fence)),
+      value,
+    }),
+    update: async (key, value, at, fence) => ({
+      ...(await storage.update(key, keyring.encrypt(key, value), at, fence)),
+      value,
+    }),
     delete: (key, expected) => storage.delete(key, expected),
     watch: (prefix, range) => mapEvents(storage.watch(prefix, range), readEvent),
     follow: (prefix, listener) => storage.follow(prefix, (event) => listener(readEvent(event))),

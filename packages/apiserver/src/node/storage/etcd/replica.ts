@@ -3,16 +3,18 @@ import { SlipwayError } from "@slipway/objects";
 import { abortScope, pause } from "@slipway/objects/cluster";
 import type { StoredValue } from "../../../generic/storage/storage.ts";
 import { defaultHistorySize, VersionedMap } from "../../../generic/storage/versioned-map.ts";
-import { type EtcdGateway, type EtcdResponse, isEtcdError, type KeyValue, toBase64 } from "./gateway.ts";
+import { type EtcdEvent, type EtcdGateway, isEtcdError, type KeyValue, probe, toBase64 } from "./gateway.ts";
 
 const replacedData = "its data was replaced or restored from a backup";
 const missedChanges = "it has compacted changes that this server has not seen";
 
-const pageSize = 200;
 const reconnectMs = 100;
 
-/** A range request that returns nothing but the header. */
-const probe = { key: toBase64("\0"), count_only: true };
+/** etcd limits a page by its number of keys only, so that number follows from the size of the page before. */
+const page = { bytes: 8 * 2 ** 20, firstKeys: 8, maxKeys: 200 } as const;
+
+/** etcd reads all of the history that a watch asks for before it sends the first change. This many timeouts may pass. */
+const replayTimeouts = 24;
 
 /**
  * A copy in memory of the keys below a prefix, with their recent history, kept up to date by one watch.
@@ -52,6 +54,11 @@ export class EtcdReplica {
       }
     }
     void this.#follow();
+    const newest = await this.#askRevision();
+    for (let timeouts = 0; this.map.newest() < newest; ) {
+      timeouts = (await this.#progress()) ? 0 : timeouts + 1;
+      if (timeouts === replayTimeouts) throw this.#gateway.unavailable("its watch delivers no changes");
+    }
     await this.catchUp();
   }
 
@@ -122,11 +129,23 @@ export class EtcdReplica {
 
   async #readAll(revision: number): Promise<StoredValue[]> {
     const items: StoredValue[] = [];
-    const range = { range_end: toBase64(`${this.#prefix};`), revision, limit: pageSize }; // ";" follows ":"
-    for (let from = ""; ; from = `${items.at(-1)?.key}\0`) {
-      const { kvs = [], more } = await this.#gateway.call("range", { ...range, key: this.encodeKey(from) });
-      items.push(...kvs.flatMap((kv) => this.#decode(kv) ?? []));
-      if (more !== true) return items;
+    const range = { range_end: toBase64(`${this.#prefix};`), revision }; // ";" follows ":"
+    for (let limit: number = page.firstKeys; ; ) {
+      const key = this.encodeKey(items.length === 0 ? "" : `${items.at(-1)?.key}\0`);
+      const response = await this.#gateway.call("range", { ...range, key, limit }).catch((error: SlipwayError) => {
+        // Where large values follow small ones, a page can be too large to arrive in time.
+        if (error.code !== "STORAGE_UNAVAILABLE" || limit <= page.firstKeys) throw error;
+        return undefined;
+      });
+      if (response === undefined) {
+        limit = page.firstKeys;
+        continue;
+      }
+      const read = (response.kvs ?? []).flatMap((kv) => this.#decode(kv) ?? []);
+      items.push(...read);
+      if (response.more !== true) return items;
+      const largest = Math.max(1, ...read.map(({ value }) => value.byteLength));
+      limit = Math.min(Math.ceil(page.bytes / largest), limit * 2, page.maxKeys);
     }
   }
 
@@ -153,21 +172,25 @@ export class EtcdReplica {
 
   async #watch(signal: AbortSignal): Promise<void> {
     const all = { key: probe.key, range_end: probe.key, start_revision: this.map.newest() + 1, fragment: true };
-    const fragments: EtcdResponse[] = [];
+    let held: EtcdEvent[] = [];
     for await (const response of this.#gateway.watch(all, signal)) {
       if (response.compact_revision !== undefined) this.#fail(missedChanges);
       if (response.canceled === true) return;
-      fragments.push(response);
+      const events = [...held, ...(response.events ?? [])];
+      // The last revision of a fragment may go on in the next one, and must be applied as a whole.
+      const open = response.fragment === true ? events.at(-1)?.kv.mod_revision : undefined;
+      held = events.filter(({ kv }) => kv.mod_revision === open);
       try {
-        if (response.fragment !== true) this.#apply(fragments.splice(0));
+        this.#apply(events.slice(0, events.length - held.length));
       } catch (error) {
         this.#fail(`one of its changes could not be applied (${error})`);
       }
     }
   }
 
-  #apply(responses: readonly EtcdResponse[]): void {
-    for (const { type, kv } of responses.flatMap(({ events = [] }) => events)) {
+  #apply(events: readonly EtcdEvent[]): void {
+    if (events.length === 0) return;
+    for (const { type, kv } of events) {
       const own = this.#decode(kv);
       if (own === undefined) this.map.advance(Number(kv.mod_revision));
       else this.map.set(own.key, type === "DELETE" ? undefined : own.value, own.revision);

@@ -1,7 +1,7 @@
 import { SlipwayError, unclassified } from "@slipway/objects";
 import { assertStorableKey, isStorableKey } from "../../../generic/storage/keys.ts";
 import { refusalOf, type Write } from "../../../generic/storage/refusals.ts";
-import type { ObjectStorage } from "../../../generic/storage/storage.ts";
+import { type Fence, type ObjectStorage, StorageError } from "../../../generic/storage/storage.ts";
 import { compactRegularly } from "../compaction.ts";
 import { type EtcdConnection, EtcdGateway, isEtcdError, toBase64 } from "./gateway.ts";
 import { EtcdReplica } from "./replica.ts";
@@ -47,12 +47,12 @@ export async function openEtcdStorage(options: EtcdStorageOptions): Promise<Etcd
     revision: () => replica.catchUp().then(() => map.newest()),
     get: (key) => replica.catchUp().then(() => map.get(key)),
     list: (below, page) => replica.catchUp().then(() => map.list(below, page)),
-    async create(key, value) {
+    async create(key, value, fence) {
       assertStorableKey(key);
-      return { key, revision: await writer.write({ action: "create", key, value }), value };
+      return { key, revision: await writer.write({ action: "create", key, value }, fence), value };
     },
-    async update(key, value, expected) {
-      return { key, revision: await writer.write({ action: "update", key, value, expected }), value };
+    async update(key, value, expected, fence) {
+      return { key, revision: await writer.write({ action: "update", key, value, expected }, fence), value };
     },
     delete: (key, expected) => writer.write({ action: "delete", key, expected }),
     watch: (below, range) => map.events.watch(below, range),
@@ -86,8 +86,8 @@ class EtcdWriter {
   }
 
   /** Resolves to the revision of the write once the replica has it. */
-  async write(write: Write): Promise<number> {
-    const commit = (): Promise<number> => this.#commit(write);
+  async write(write: Write, fence?: Fence): Promise<number> {
+    const commit = (): Promise<number> => this.#commit(write, fence);
     const result = this.#lastWrites.get(write.key)?.then(commit, commit) ?? commit();
     this.#lastWrites.set(write.key, result);
     try {
@@ -101,26 +101,33 @@ class EtcdWriter {
     await Promise.allSettled(this.#lastWrites.values());
   }
 
-  async #commit(write: Write): Promise<number> {
+  async #commit(write: Write, fence: Fence | undefined): Promise<number> {
     const { map } = this.#replica;
     const known = map.get(write.key)?.revision;
     // Revisions only grow, so a write that is stale here is stale in etcd too. To etcd, 0 would mean "does not exist".
     const isStale = write.action !== "create" && write.expected < (known ?? 1);
     if (isStale || !isStorableKey(write.key)) throw refusalOf(write, known, map.newest());
 
-    const request = transaction(write, this.#replica.encodeKey(write.key));
+    const request = transaction(write, fence, (key) => this.#replica.encodeKey(key));
     const { header, succeeded, responses } = await this.#gateway.call("txn", request).catch(tellClient);
     const revision = Number(header.revision);
     await this.#replica.reach(revision);
     if (succeeded === true) return revision;
     const present = responses?.[0]?.response_range?.kvs?.[0];
-    throw refusalOf(write, present && Number(present.mod_revision), revision);
+    throw (
+      refusalOf(write, present && Number(present.mod_revision), revision) ??
+      new StorageError("conflict", `${write.key}: the lock ${fence?.key} was lost. Take it again.`, revision)
+    );
   }
 }
 
-function transaction(write: Write, key: string): object {
+function transaction(write: Write, fence: Fence | undefined, encodeKey: (key: string) => string): object {
+  const key = encodeKey(write.key);
   return {
-    compare: [{ key, target: "MOD", mod_revision: write.action === "create" ? 0 : write.expected }],
+    compare: [
+      { key, target: "MOD", mod_revision: write.action === "create" ? 0 : write.expected },
+      ...(fence === undefined ? [] : [{ key: encodeKey(fence.key), target: "MOD", mod_revision: fence.revision }]),
+    ],
     success: [
       write.action === "delete"
         ? { request_delete_range: { key } }
