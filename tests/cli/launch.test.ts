@@ -1,6 +1,6 @@
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
+import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { startTestCluster, type TestCluster } from "@slipway/apiserver/testing";
 import { type CliHost, main } from "@slipway/cli";
 import type { JsonObject } from "@slipway/objects";
@@ -49,7 +49,13 @@ test.for<[string, JsonObject[], number, string]>([
   ["plan -", [twice], 1, "stdin:1: Service/ns/web: spec.ports[0] and [1]"],
   ["plan - -o name", [configMap("b")], 0, "configmap/b\nconfigmap/a\n"],
   ["plan - --on-conflict steal", [], 2, "fail, take, share, give-up"],
-  ["apply -", [configMap("b", { "?": "" })], 1, "\n  at stdin:1\nwarning: nothing was pruned"],
+  ["apply -", [configMap("b", { "?": "" })], 1, "at stdin:1\n- ConfigMap/ns/a"],
+  ["plan -", [configMap("a")], 0, "\nCluster: http"],
+  ["plan - -o yaml", [configMap("a")], 0, "cluster:\n  context: "],
+  ["diff -", [configMap("a", { a: "1\n\u001b2\n" })], 1, "+\\u001b2\n"],
+  ["plan -", [configMap("a", { a: "1\n2\n" })], 0, "data.a: changed (lines: +2 -1)"],
+  ["plan - --recreate configmap/a", [configMap("a")], 0, "recreate: as requested"],
+  ["apply - --recreate Job/a", [configMap("b")], 2, "--recreate Job/a: this run applies no such object"],
   ["apply - -o yaml", [configMap("a")], 0, "failures: []\nsummary:\n  created: 0"],
   [
     "apply -",
@@ -156,4 +162,19 @@ test("apply --dry-run shows the plan and changes nothing", async () => {
   expect(result.out).toContain("1 to create");
   expect(result).toEqual(await slipway("plan -", [configMap("b")]));
   expect(await cluster.storage.revision()).toBe(revision);
+});
+
+test("a folder of manifests does not delete the set of another folder with the same name", async () => {
+  await shop.apply([configMap("mine")]);
+  const run = async (project: string, file: string): Promise<number> => {
+    const path = join(folder, project, "shop", file);
+    await mkdir(dirname(path), { recursive: true });
+    await writeFile(path, JSON.stringify(configMap(project)));
+    const args = ["delete", `${project}/shop`, "--yes", "--kubeconfig", server.kubeconfig, "-n", shop.namespace];
+    return main(args, streams(folder).host);
+  };
+  expect(await run("theirs", "all.json")).toBe(2);
+  expect(await shop.get("v1", "ConfigMap", "mine")).toBeDefined();
+  expect(await run("mine", "below/all.json")).toBe(0);
+  expect(await shop.get("v1", "ConfigMap", "mine")).toBeUndefined();
 });

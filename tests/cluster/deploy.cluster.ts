@@ -7,6 +7,7 @@ import { badConnection } from "../deploy/bad-connection.ts";
 import { deployContract } from "../deploy/deploy-contract.ts";
 import { randomSets } from "../deploy/random-sets.ts";
 import { rollouts } from "../deploy/rollouts.ts";
+import { engineRules } from "../deploy/rules/index.ts";
 import { deployVectors } from "../deploy/vectors.ts";
 
 const toClose: AsyncDisposable[] = [];
@@ -32,5 +33,6 @@ const name = "a real kube-apiserver";
 deployContract(name, async () => ({ client: (await open()).client, hasControllers: true }));
 deployVectors(name, async () => (await open()).client);
 rollouts(name, async () => (await open()).client);
+engineRules(name, async () => (await open()).client, Number(process.env.SLIPWAY_RANDOM_EDITS ?? "5"));
 badConnection(name, async () => (await open()).cluster.kubeconfig);
 randomSets(name, async () => (await open()).client, Number(process.env.SLIPWAY_RANDOM_SETS ?? "100"));

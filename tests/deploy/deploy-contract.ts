@@ -247,7 +247,7 @@ export function deployContract(name: string, open: () => Promise<DeployCluster>)
       expect((await shop.get("apps/v1", "Deployment", "web"))?.metadata.uid).not.toBe(uid);
     });
 
-    test("a removal that needs consent does not hold up the changes", async () => {
+    test("a removal that needs consent stops the run, unless it does not prune", async () => {
       const shop = await home();
       const claim = {
         apiVersion: "v1",
@@ -257,8 +257,10 @@ export function deployContract(name: string, open: () => Promise<DeployCluster>)
       };
       await shop.apply([claim, configMap("a")]);
       const { summary, failures } = await shop.apply([configMap("a", { a: "2" })]);
-      expect(summary).toMatchObject({ changed: 1, failed: 1 });
+      expect(summary).toMatchObject({ changed: 0, failed: 1 });
       expect(failures.join()).toContain("--delete PersistentVolumeClaim/data");
+      expect(shop.writes).toEqual([]);
+      await shop.apply([configMap("a", { a: "2" })], { prunes: false });
       expect(member(await shop.get("v1", "ConfigMap", "a"), "data")).toEqual({ a: "2" });
     });
 
@@ -423,9 +425,16 @@ export function deployContract(name: string, open: () => Promise<DeployCluster>)
       expect((await shop.apply(changed)).plan).toEqual(["delete ConfigMap/b"]);
     });
 
-    test("replicas stay with whoever scales, and the plan says so", async () => {
+    test("replicas stay with an autoscaler that is not in the set, and the plan says so", async () => {
       const shop = await home();
       await shop.apply([deployment()]);
+      const scaleTargetRef = { apiVersion: "apps/v1", kind: "Deployment", name: "web" };
+      await shop.client.create({
+        apiVersion: "autoscaling/v2",
+        kind: "HorizontalPodAutoscaler",
+        metadata: { name: "web", namespace: shop.namespace },
+        spec: { scaleTargetRef, maxReplicas: 9 },
+      });
       await shop.client.patch(
         { ...shop.ref("apps/v1", "Deployment", "web"), subresource: "scale" },
         [{ op: "replace", path: "/spec/replicas", value: 5 }],

@@ -20,11 +20,12 @@ export function blocksOf(markdown: string, language: "sh" | "bash" = "sh"): Bloc
     }));
 }
 
-/** Columns are as wide as their content, and ages pass. */
+/** Columns are as wide as their content, ages pass, and each cluster has its own address. */
 function comparable(line: string): string {
   return line
     .trim()
     .replaceAll(/\s+/g, " ")
+    .replace(/^Cluster: https:\S+ \(context \S+\)$/, "CLUSTER")
     .replaceAll(/\b\d+s\b/g, "AGE");
 }
 

@@ -3,15 +3,14 @@ export type { DeleteOptions, DeployOptions } from "./apply/options.ts";
 export { deleteSet, deploy } from "./deploy.ts";
 export { hasRecord } from "./inventory/record-store.ts";
 export type { DeployHost } from "./live/timing.ts";
-export type { Change, Removal } from "./model/change.ts";
+export type { Change, Note, Removal } from "./model/change.ts";
 export type { Conflict, ConflictPolicy } from "./model/conflicts.ts";
 export type { DeploySet } from "./model/set.ts";
 export { formatOrigin, type Target } from "./model/target.ts";
 export type { HelmRelease } from "./plan/helm-releases.ts";
 export type { PlanOptions } from "./plan/options.ts";
 export type { Plan } from "./plan/plan.ts";
-export { changesOf, createPlan, findUnrelatedMember, isEmptyPlan, obstaclesOf } from "./plan/plan.ts";
-export type { Note } from "./plan/prepare.ts";
+export { changesOf, createPlan, findUnrelatedMember, isBlockedPlan, isEmptyPlan, obstaclesOf } from "./plan/plan.ts";
 export { compileReadinessRules } from "./readiness/expression-rules.ts";
 export type {
   Readiness,

@@ -44,7 +44,7 @@ export async function removeSet(paths: readonly string[], flags: RemovalFlags, h
     timeoutMs: Math.round(flags.timeout * 1000),
     stop: host.interrupted,
     async confirm(removals) {
-      host.stdout.write(printRemovals(cluster.set, removals, flags.output ?? "text"));
+      host.stdout.write(printRemovals(cluster, removals, flags.output ?? "text"));
       if (removals.length === 0) host.stderr.write(`warning: ${describeMissingSet(cluster.set)}\n`);
       return confirmed(`Delete set ${cluster.set.name}?`, flags.yes === true || removals.length === 0, host);
     },

@@ -1,4 +1,4 @@
-import { createPlan, isEmptyPlan, obstaclesOf, type Plan, type PlanOptions } from "@slipway/deploy";
+import { createPlan, isBlockedPlan, isEmptyPlan, type Plan, type PlanOptions } from "@slipway/deploy";
 import { parseLabelSelector, SlipwayError } from "@slipway/objects";
 import type { CliCommand } from "../command.ts";
 import { type ExitCode, exitCodes } from "../exit-codes.ts";
@@ -6,6 +6,8 @@ import type { CliHost } from "../host.ts";
 import { findPolicy } from "../launch/conflict-rules.ts";
 import {
   addPlanFlags,
+  checkRecreated,
+  type Destination,
   type InputFlags,
   matchesAny,
   type OutputFormat,
@@ -54,11 +56,11 @@ export async function plan(
 ): Promise<ExitCode> {
   const failure = flags.exitCode === true ? exitCodes.comparisonFailed : exitCodes.failure;
   try {
-    const found = await readPlan([...(flags.filename ?? []), ...input], flags, host);
+    const { found, destination } = await readPlan([...(flags.filename ?? []), ...input], flags, host);
     host.stdout.write(
-      printPlan(found, flags.output, { isComplete, hasColors: host.hasColors, now: host.server.now() }),
+      printPlan(found, flags.output, { isComplete, hasColors: host.hasColors, now: host.server.now(), destination }),
     );
-    if (obstaclesOf(found).length > 0 || found.removals.some(({ action }) => action === "blocked")) return failure;
+    if (isBlockedPlan(found)) return failure;
     return flags.exitCode === true && !isEmptyPlan(found) ? exitCodes.failure : exitCodes.success;
   } catch (error) {
     if (host.interrupted.aborted || (SlipwayError.isSlipwayError(error) && error.code === "USAGE")) throw error;
@@ -67,19 +69,25 @@ export async function plan(
   }
 }
 
-async function readPlan(paths: readonly string[], flags: Flags, host: CliHost): Promise<Plan> {
+async function readPlan(
+  paths: readonly string[],
+  flags: Flags,
+  host: CliHost,
+): Promise<{ readonly found: Plan; readonly destination: Destination }> {
   const compiled = await readInput(paths, host, {
     isRecursive: flags.recursive,
     allow: flags.allow,
     config: flags.config,
   });
   await using cluster = await openCluster(flags, paths, host);
-  return await createPlan(compiled, cluster.client, {
+  const found = await createPlan(compiled, cluster.client, {
     ...toPlanOptions(flags),
     set: cluster.set,
     signal: host.interrupted,
     onWarning: (message) => host.stderr.write(`warning: ${message}\n`),
   });
+  checkRecreated(flags.recreate, found);
+  return { found, destination: cluster.destination };
 }
 
 /** What the flags allow. */
@@ -101,7 +109,7 @@ export function toInputOptions(flags: InputFlags): Omit<PlanOptions, "set"> {
     isNameImplicit: flags.set === undefined,
     createsNamespace: createNamespace,
     takesFrom: take,
-    mayRecreate: matchesAny(recreate),
+    recreates: matchesAny(recreate),
     policyOf: (conflict, ref) => findPolicy(onConflict, conflict, ref) ?? (forceConflicts ? "take" : undefined),
     applySetLabels: flags.applysetLabels,
     concurrency: flags.concurrency,

@@ -1,6 +1,6 @@
 import { hostname } from "node:os";
 import { join } from "node:path";
-import type { DeploySet } from "@slipway/deploy";
+import { changesOf, type DeploySet, type Plan } from "@slipway/deploy";
 import { selectConnection } from "@slipway/deploy/client";
 import { type ConnectOptions, connect, readKubeconfig, readKubeconfigFile } from "@slipway/deploy/node";
 import { type KubeClient, type ObjectRef, SlipwayError } from "@slipway/objects";
@@ -40,9 +40,13 @@ export async function contextNamespace(flags: ConnectionFlags, host: CliHost): P
   return (await readContext(flags, host)).namespace;
 }
 
-async function readContext(flags: ConnectionFlags, host: CliHost): ReturnType<typeof selectConnection> {
+async function readContext(
+  flags: ConnectionFlags,
+  host: CliHost,
+): Promise<Awaited<ReturnType<typeof selectConnection>> & Destination> {
   const kubeconfig = await readKubeconfig(connectOptions(flags, host));
-  return selectConnection(kubeconfig, { context: flags.context, readFile: readKubeconfigFile });
+  const settings = await selectConnection(kubeconfig, { context: flags.context, readFile: readKubeconfigFile });
+  return { ...settings, context: flags.context ?? kubeconfig.currentContext ?? "" };
 }
 
 /** Flags that select the cluster and the set. */
@@ -108,7 +112,11 @@ export function addInputFlags(command: Command): Command {
     .option("--create-namespace", "create the namespace of the set if it is missing")
     .option("-l, --selector <labels>", "only include objects with these labels; turns off pruning")
     .option("--take <manager>", "take over the fields of this manager; may be repeated", collect)
-    .option("--recreate <kind/name>", "allow deleting and recreating this object to change an immutable field", collect)
+    .option(
+      "--recreate <kind/name>",
+      "delete and create this object: to change an immutable field, or to run a Job again",
+      collect,
+    )
     .option(
       "--on-conflict <rule>",
       "what to do when another manager owns a field: fail, take, share or give-up; for a single field, write Deployment.spec.replicas=give-up",
@@ -152,6 +160,17 @@ function parseShare(text: string): number {
   return share;
 }
 
+/** @throws {SlipwayError} `USAGE` if `--recreate` names an object that the plan does not have. */
+export function checkRecreated(names: readonly string[] = [], plan: Plan): void {
+  const refs = changesOf(plan).map(({ target }) => target.ref);
+  const unknown = names.find((name) => !refs.some(matchesAny([name])));
+  if (unknown === undefined) return;
+  throw new SlipwayError(
+    `--recreate ${unknown}: this run applies no such object. Write Kind/name or Kind/namespace/name, such as Job/migrate.`,
+    { code: "USAGE" },
+  );
+}
+
 /** `Kind/name`, whatever the case, or `Kind/namespace/name`. */
 export function matchesAny(refs: readonly string[] = []): (ref: ObjectRef) => boolean {
   const wanted = new Set(refs.map((ref) => ref.toLowerCase()));
@@ -159,7 +178,14 @@ export function matchesAny(refs: readonly string[] = []): (ref: ObjectRef) => bo
     wanted.has(`${kind}/${name}`.toLowerCase()) || wanted.has(`${kind}/${namespace}/${name}`.toLowerCase());
 }
 
+/** The cluster that a plan is for. */
+export interface Destination {
+  readonly context: string;
+  readonly server: string;
+}
+
 export interface ClusterAccess extends AsyncDisposable {
+  readonly destination: Destination;
   readonly client: KubeClient;
   readonly set: DeploySet;
   readonly holder: string;
@@ -179,11 +205,10 @@ export async function openCluster(
     });
   }
   const settings = await readContext(flags, host);
-  const { server } = settings;
-  if (host.isInteractive === true) host.stderr.write(`Cluster: ${server}\n`);
   const client = await connect(connectOptions(flags, host));
   return {
     client,
+    destination: { context: settings.context, server: settings.server.replace(/(?<=\/\/)[^/]*@/, "") }, // without a password
     set: { name, namespace: flags.namespace ?? (await setNamespace(name, settings, client, host)) },
     holder: `${host.env.USER ?? host.env.LOGNAME ?? `uid-${process.getuid?.()}`}@${hostname()}/${process.pid}`,
     version: slipwayVersion,

@@ -19,7 +19,8 @@ import {
   type ObjectRef,
 } from "@slipway/objects";
 import { formatAge } from "./age.ts";
-import type { OutputFormat } from "./flags.ts";
+import type { Destination, OutputFormat } from "./flags.ts";
+import { formatLines } from "./format-lines.ts";
 import { alignColumns, print } from "./print.ts";
 
 export interface FormatPlanOptions {
@@ -28,6 +29,7 @@ export interface FormatPlanOptions {
   /** @default false */
   readonly hasColors?: boolean | undefined;
   readonly now: Date;
+  readonly destination: Destination;
 }
 
 /** How many differences a plan shows per object. `slipway diff` shows them all. */
@@ -55,7 +57,13 @@ export function formatPlan(plan: Plan, options: FormatPlanOptions): string {
   const notes = plan.notes.map(({ object, text }) => `  note: ${object}: ${text}`);
   const head = `Plan for set ${plan.set.name} in namespace ${plan.set.namespace}`;
   const remedies = new Set(changesOf(plan).flatMap((change) => ("remedy" in change ? (change.remedy ?? []) : [])));
-  return [head, ...notes, ...lines, formatSums(plan), ...remedies, ""].join("\n");
+  return [head, formatDestination(options.destination), ...notes, ...lines, formatSums(plan), ...remedies, ""].join(
+    "\n",
+  );
+}
+
+function formatDestination({ server, context }: Destination): string {
+  return `Cluster: ${server} (context ${context})`;
 }
 
 const colors = { "+": "green", "~": "yellow", "±": "magenta", "-": "red", "!": "red", o: "dim" } as const;
@@ -119,7 +127,9 @@ function describeChange(change: Change, options: FormatPlanOptions): Row | undef
       return {
         sign: "±",
         name,
-        facts: change.fields.map((field) => `recreate: ${field}${consent}`).concat(recreationEffects[kind] ?? []),
+        facts: change.fields
+          .map((field) => `recreate: ${field}${consent}`)
+          .concat(recreationEffects[kind] ?? [], describeDifferences(change.differences, options)),
       };
     }
     case "blocked": {
@@ -137,7 +147,10 @@ function describeChange(change: Change, options: FormatPlanOptions): Row | undef
 function describeDifferences(differences: readonly Difference[], { isComplete = false }: FormatPlanOptions): string[] {
   const shown = isComplete ? differences : differences.slice(0, SHOWN);
   const left = differences.length - shown.length;
-  return [...shown.map(formatDifference), ...(left === 0 ? [] : [`and ${left} more (see slipway diff)`])];
+  return [
+    ...shown.flatMap((difference) => formatLines(difference, isComplete) ?? formatDifference(difference)),
+    ...(left === 0 ? [] : [`and ${left} more (see slipway diff)`]),
+  ];
 }
 
 /** Describes the fields of the input that are not applied because another manager owns them. */
@@ -209,8 +222,9 @@ function formatSums(plan: Plan): string {
 }
 
 /** Returns the plan in machine-readable form, with Secret values masked. */
-export function planToJson(plan: Plan): JsonObject {
+export function planToJson(plan: Plan, destination: Destination): JsonObject {
   return {
+    cluster: { ...destination },
     set: { ...plan.set },
     changes: plan.stages.flatMap(({ items }, stage) =>
       items.map((change) => ({
@@ -248,19 +262,30 @@ export function planToJson(plan: Plan): JsonObject {
 export function printPlan(plan: Plan, format: OutputFormat, options: Parameters<typeof formatPlan>[1]): string {
   const written = changesOf(plan).filter(({ action }) => action !== "unchanged");
   const refs = [...written.map(({ target }) => target.ref), ...deletedRefs(plan.removals)];
-  return print(format, { text: () => formatPlan(plan, options), value: () => planToJson(plan), refs });
+  return print(format, {
+    text: () => formatPlan(plan, options),
+    value: () => planToJson(plan, options.destination),
+    refs,
+  });
 }
 
 /** Prints what deleting a set will do. Only the objects that stay need a reason. */
-export function printRemovals(set: Plan["set"], removals: readonly Removal[], format: OutputFormat): string {
-  const heading = removals.length === 0 ? [] : [`Plan to delete set ${set.name} in namespace ${set.namespace}`];
+export function printRemovals(
+  { set, destination }: { readonly set: Plan["set"]; readonly destination: Destination },
+  removals: readonly Removal[],
+  format: OutputFormat,
+): string {
+  const heading =
+    removals.length === 0
+      ? []
+      : [`Plan to delete set ${set.name} in namespace ${set.namespace}`, formatDestination(destination)];
   const rows = removals.map((removal) => ({
     ...describeRemoval(removal),
     ...(removal.action === "delete" && { facts: [] }),
   }));
   return print(format, {
     text: () => [...heading, ...formatRows(rows), ""].join("\n"),
-    value: () => ({ set: { ...set }, removals: removals.map(removalToJson) }),
+    value: () => ({ cluster: { ...destination }, set: { ...set }, removals: removals.map(removalToJson) }),
     refs: deletedRefs(removals),
   });
 }

@@ -84,7 +84,7 @@ async function readPath(
   if (!found.isDirectory()) return parseManifests(await readFile(file, "utf8"), path);
   const names = (await readdir(file, { recursive: isRecursive })).sort(byCodeUnit);
   const manifests = names.filter(isManifest);
-  if (!isRecursive) await tellUnread(file, path, host);
+  if (!isRecursive && !onlyNames) await tellUnread(file, path, host);
   if (manifests.length === 0) {
     throw usage(`${path}: the folder has no manifests (*.yaml, *.yml, *.json). Pass -R to read subfolders.`);
   }

@@ -1,11 +1,11 @@
-import { changesOf, deploy, isEmptyPlan, obstaclesOf, type PlanOptions } from "@slipway/deploy";
+import { changesOf, deploy, isBlockedPlan, isEmptyPlan, type PlanOptions } from "@slipway/deploy";
 import type { Compiled, JsonObject } from "@slipway/objects";
 import type { Command } from "commander";
 import { type ExitCode, exitCodes } from "../exit-codes.ts";
 import type { CliHost } from "../host.ts";
 import { formatData } from "../output/data.ts";
 import { confirmed } from "./confirm.ts";
-import { type ClusterAccess, type OutputFormat, outputOption } from "./flags.ts";
+import { type ClusterAccess, checkRecreated, type OutputFormat, outputOption } from "./flags.ts";
 import { planToJson, printPlan } from "./format-plan.ts";
 import { formatSummary, Progress } from "./progress.ts";
 import { readReadinessRules } from "./readiness-rules.ts";
@@ -15,7 +15,8 @@ import { parseSeconds } from "./seconds.ts";
 export interface RunFlags {
   readonly output: OutputFormat;
   readonly wait: boolean;
-  readonly timeout: number;
+  readonly timeout?: number;
+  readonly recreate?: readonly string[];
   readonly yes?: boolean;
   readonly readiness?: string;
 }
@@ -26,9 +27,8 @@ export function addRunFlags(command: Command): Command {
     .option("--no-wait", "do not wait until the objects are ready")
     .option(
       "--timeout <duration>",
-      "time limit for the whole run, in seconds or with a unit, such as 5m",
+      "time limit for the whole run, in seconds or with a unit, such as 1m30s (default: 10m)",
       parseSeconds,
-      600,
     )
     .option("-y, --yes", "do not ask for confirmation");
 }
@@ -56,7 +56,7 @@ export async function launch(
     version: cluster.version,
     waits: flags.wait,
     readinessRules: await readReadinessRules(flags.readiness, host.cwd),
-    timeoutMs: Math.round(flags.timeout * 1000),
+    timeoutMs: flags.timeout && Math.round(flags.timeout * 1000),
     stop: host.interrupted,
     confirm: (plan) => confirmed(question, flags.yes === true || isEmptyPlan(plan), host),
   });
@@ -68,13 +68,13 @@ export async function launch(
     progress.show(event);
     if (event.type === "planned") {
       const { plan } = event;
-      const style = { hasColors: host.hasColors, now: host.server.now() };
+      checkRecreated(flags.recreate, plan); // the run has not started: it asks first
+      const style = { hasColors: host.hasColors, now: host.server.now(), destination: cluster.destination };
       if (flags.output !== "text" && host.isInteractive === true) host.stderr.write(printPlan(plan, "text", style));
       if (dataFormat === undefined) host.stdout.write(printPlan(plan, flags.output, style));
-      else planned = planToJson(plan);
+      else planned = planToJson(plan, cluster.destination);
       progress = new Progress(host, changesOf(plan).filter(({ action }) => action !== "unchanged").length);
-      if (obstaclesOf(plan).length > 0)
-        host.stderr.write("error: nothing was changed because some objects are blocked\n");
+      if (isBlockedPlan(plan)) host.stderr.write("error: nothing was changed because some objects are blocked\n");
     } else if (event.type === "failed") {
       failures.push({ object: { ...event.ref }, message: event.message });
     } else if (event.type === "finished") {

@@ -12,7 +12,7 @@ import { withRetries } from "../live/timing.ts";
 import { hasStatusCode } from "../live/verdict.ts";
 import type { Change } from "../model/change.ts";
 import { managedFieldsOf } from "../model/managed-fields.ts";
-import { takeOverPatch, versionPatch } from "../model/take-over.ts";
+import { handOverPatch, takeOverPatch, versionPatch } from "../model/take-over.ts";
 import type { AppliedAction } from "./events.ts";
 import type { RunContext } from "./run-context.ts";
 import { waitUntilGone } from "./wait-until-gone.ts";
@@ -40,17 +40,24 @@ export async function applyChange(change: Change, context: ApplyContext): Promis
       if (change.after !== undefined) await waitUntilGone(change.target.ref, change.after.metadata.uid, context);
       return { action: "created", object: await apply(change.target.body, false, context) };
     case "change":
-      if (context.takesFrom.length > 0) await takeOver(change.target.ref, true, context);
-      await moveVersions(change.target.ref, change.live, change.target.body.apiVersion, context);
-      return { action: "changed", object: await apply(change.body, change.force, context) };
     case "adopt":
-      await takeOver(change.target.ref, false, context);
-      await moveVersions(change.target.ref, change.live, change.target.body.apiVersion, context);
-      return { action: "adopted", object: await apply(change.body, change.force, context) };
+      return { action: change.action === "adopt" ? "adopted" : "changed", object: await update(change, context) };
     case "recreate":
       if (!change.consented) throw new Error(change.fields.join("; "));
       return { action: "recreated", object: await recreate(change, context) };
   }
+}
+
+async function update(
+  change: Extract<Change, { action: "change" | "adopt" }>,
+  context: ApplyContext,
+): Promise<KubernetesObject> {
+  const { action, target, live, body, force, handOver } = change;
+  if (action === "adopt" || context.takesFrom.length > 0) await takeOver(target.ref, action === "change", context);
+  await moveVersions(target.ref, live, target.body.apiVersion, context);
+  if (handOver !== undefined)
+    await patchLive(target.ref, (current) => handOverPatch(current, context.manager, handOver), context);
+  return apply(body, force, context);
 }
 
 async function apply(body: KubernetesObject, force: boolean, context: ApplyContext): Promise<KubernetesObject> {

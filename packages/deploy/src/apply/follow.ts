@@ -47,8 +47,9 @@ async function watchUntilRefused(refs: Refs, namespace: string, options: FollowO
       signal.throwIfAborted();
       for await (const event of client.watch(refs[0], { namespace, resourceVersion, signal })) {
         resourceVersion = event.type === "BOOKMARK" ? event.resourceVersion : event.object.metadata.resourceVersion;
-        if (event.type !== "BOOKMARK")
-          onState(keyOf(event.object), event.type === "DELETED" ? undefined : event.object);
+        if (event.type === "BOOKMARK") continue;
+        onState(keyOf(event.object), event.object); // a deletion carries the last state
+        if (event.type === "DELETED") onState(keyOf(event.object), undefined);
       }
     } catch (error) {
       if (hasStatusCode(error, 403, 405)) return;

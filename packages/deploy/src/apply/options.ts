@@ -15,7 +15,7 @@ export interface DeployOptions extends Omit<PlanOptions, "checksCreations" | "on
   readonly waits?: boolean | undefined;
   /** The time limit for the whole run, in milliseconds. @default 600_000 */
   readonly timeoutMs?: number | undefined;
-  /** Give up on an object that makes no progress for this long, in milliseconds. @default 300_000 */
+  /** Give up on an object that makes no progress for this long, in milliseconds. @default 300_000, or none with `timeoutMs` */
   readonly idleMs?: number | undefined;
   /** Names this run to others that find the set locked: `<user>@<host>/<pid>`. @default "slipway" */
   readonly holder?: string | undefined;

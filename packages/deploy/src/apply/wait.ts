@@ -4,7 +4,9 @@ import { definedVersions, findVersion, readDefinition } from "../live/definition
 import { mapBounded } from "../live/timing.ts";
 import { groupBy } from "../model/group-by.ts";
 import { formatOrigin, type Target } from "../model/target.ts";
-import { hasReadiness, type Readiness, type ReadinessRules, readinessOf } from "../readiness/readiness.ts";
+import { isJob } from "../model/workloads.ts";
+import { cleanedUp, failureOf, isCompleteJob, outcomeFromEvents, outcomeFromHistory } from "../readiness/outcomes.ts";
+import { type Readiness, type ReadinessRules, readinessOf } from "../readiness/readiness.ts";
 import { diagnose, type Reader, readingOnce } from "../readiness/reasons.ts";
 import { follow } from "./follow.ts";
 import type { RunContext } from "./run-context.ts";
@@ -22,6 +24,16 @@ export interface Awaited {
   readonly generation: number | undefined;
   /** This run has written it, so its controller may not have seen it yet. */
   readonly isFresh: boolean;
+  readonly resourceVersion: string | undefined;
+  /** The failure that its status already reported when this run wrote it. */
+  readonly oldFailure: string | undefined;
+  /** @param isComplete whether it is a Job that has completed */
+  readonly onReady?: ((isComplete: boolean) => void) | undefined;
+}
+
+export function awaitedOf(target: Target, live: KubernetesObject, isFresh: boolean): Awaited {
+  const { uid, generation, resourceVersion } = live.metadata;
+  return { target, uid, generation, resourceVersion, isFresh, oldFailure: isFresh ? failureOf(live)?.id : undefined };
 }
 
 interface Pending extends Awaited {
@@ -29,6 +41,9 @@ interface Pending extends Awaited {
   reportsConditions: boolean;
   readiness: Readiness;
   latest?: KubernetesObject;
+  oldFailure: string | undefined;
+  /** It is a Job that has disappeared before its end was seen. */
+  isLost?: boolean;
   progressMs: number;
   reported?: string;
 }
@@ -45,9 +60,8 @@ const intervals = {
 } as const;
 
 /** Watches objects until each one is ready, has failed or has timed out, and emits an event for each outcome. */
-export async function waitUntilReady(all: readonly Awaited[], options: WaitOptions): Promise<void> {
-  const awaited = all.filter(({ target }) => hasReadiness(target.ref, options.rules));
-  if (awaited.length > 0) await new Wait(awaited, await findReportingKinds(awaited, options), options).run();
+export async function waitUntilReady(awaited: readonly Awaited[], options: WaitOptions): Promise<void> {
+  await new Wait(awaited, await findReportingKinds(awaited, options), options).run();
 }
 
 class Wait {
@@ -86,11 +100,13 @@ class Wait {
           for (const entry of this.#pending.values()) await this.#report(entry, reader);
           diagnosedMs = this.#elapsedMs;
         }
+        for (const entry of this.#pending.values()) if (entry.isLost) this.#update(entry, await this.#recall(entry));
         for (const entry of this.#pending.values()) this.#checkTime(entry);
         this.#options.signal?.throwIfAborted();
-        for (const entry of this.#failed) await this.#reportFailure(entry, reader);
-        this.#failed.length = 0;
+        await this.#reportFailures();
       }
+      this.#options.signal?.throwIfAborted();
+      await this.#reportFailures();
     } finally {
       this.#scope.end();
       await following;
@@ -101,12 +117,34 @@ class Wait {
     const entry = this.#pending.get(key);
     if (entry === undefined) return;
     if (object === undefined || object.metadata.uid !== entry.uid) {
-      this.#update(entry, readinessOfDeleted(entry.target.body));
+      if (isJob(entry.target.ref)) entry.isLost = true;
+      else this.#update(entry, { state: "failed", message: "it was deleted before it became ready" });
     } else if ((object.metadata.generation ?? 0) >= (entry.generation ?? 0)) {
+      const failure = failureOf(object);
+      if (entry.latest === undefined && !entry.isFresh && failure?.mayHeal) entry.oldFailure = failure.id;
       entry.latest = object;
-      const rule = this.#options.rules?.get(formatGroupKind(entry.target.ref));
-      this.#update(entry, readinessOf(object, { reportsConditions: entry.reportsConditions, rule }));
+      this.#update(entry, this.#judge(entry, object));
     }
+  }
+
+  /** A failure from before this run counts only once the controller has had the time to try again. */
+  #judge({ target, reportsConditions, oldFailure }: Pending, object: KubernetesObject): Readiness {
+    const rule = this.#options.rules?.get(formatGroupKind(target.ref));
+    const readiness = readinessOf(object, { reportsConditions, rule });
+    const failure = readiness.state === "failed" ? failureOf(object) : undefined;
+    if (failure === undefined || failure.id !== oldFailure || this.#elapsedMs > failure.retryMs) return readiness;
+    return { state: "waiting", message: `an earlier attempt failed (${readiness.message})` };
+  }
+
+  /** Its time to live removes a Job that has failed just like one that has completed. */
+  async #recall({ target: { ref }, uid, resourceVersion }: Pending): Promise<Readiness> {
+    const { client, host, signal } = this.#options;
+    const unknown =
+      "the Job was deleted, and it is unknown whether it completed. A longer ttlSecondsAfterFinished avoids this.";
+    return (
+      (await outcomeFromHistory(ref, { uid, resourceVersion }, client, { host, signal })) ??
+      (await outcomeFromEvents(ref, uid, client, { signal })) ?? { state: "failed", message: unknown }
+    );
   }
 
   #update(entry: Pending, readiness: Readiness): void {
@@ -115,8 +153,10 @@ class Wait {
     entry.readiness = readiness;
     if (state === "waiting" || state === "terminating") return;
     this.#pending.delete(entry.target.key);
-    if (state === "ready") this.#options.emit({ type: "ready", ref: entry.target.ref, message });
-    else this.#failed.push(entry);
+    if (state === "ready") {
+      this.#options.emit({ type: "ready", ref: entry.target.ref, message });
+      entry.onReady?.(readiness === cleanedUp || isCompleteJob(entry.latest));
+    } else this.#failed.push(entry);
     if (this.#pending.size === 0) this.#scope.end();
   }
 
@@ -130,6 +170,8 @@ class Wait {
       entry.reportsConditions = false;
       if (readinessOf(latest).state === "ready")
         this.#update(entry, { state: "ready", message: "ready, reports nothing" });
+    } else if (latest !== undefined && entry.oldFailure !== undefined) {
+      this.#update(entry, this.#judge(entry, latest));
     }
   }
 
@@ -147,17 +189,16 @@ class Wait {
     this.#options.emit({ type: "waiting", ref: entry.target.ref, message: readiness.message });
   }
 
-  async #reportFailure(entry: Pending, reader: Reader): Promise<void> {
-    const { message } = await this.#diagnose(entry, reader);
-    this.#options.emit({ type: "failed", ref: entry.target.ref, message, origin: formatOrigin(entry.target) });
+  async #reportFailures(): Promise<void> {
+    const reader = readingOnce(this.#options.client);
+    for (let entry = this.#failed.shift(); entry !== undefined; entry = this.#failed.shift()) {
+      const { target, latest } = entry;
+      const { message } = await this.#diagnose(entry, reader);
+      const hasEnded = isJob(target.ref) && latest !== undefined && readinessOf(latest).state === "failed";
+      const remedy = hasEnded ? `. To run it again, pass --recreate Job/${target.ref.name}.` : "";
+      this.#options.emit({ type: "failed", ref: target.ref, message: message + remedy, origin: formatOrigin(target) });
+    }
   }
-}
-
-/** A Job with a time to live is expected to disappear. */
-function readinessOfDeleted({ kind, spec }: KubernetesObject): Readiness {
-  return kind === "Job" && memberAt(spec, "ttlSecondsAfterFinished") !== undefined
-    ? { state: "ready", message: "Job has finished and was cleaned up" }
-    : { state: "failed", message: "it was deleted before it became ready" };
 }
 
 /** Finds the custom kinds that may report conditions: all but those whose definition shows that they have none. */

@@ -24,7 +24,7 @@ export interface Discovery {
    * @throws {SlipwayError} `INVALID_OBJECT` if the server has no such kind.
    */
   find(kind: GroupVersionKind, options?: RequestOptions): Promise<ApiResource>;
-  /** All kinds. Groups whose server does not answer are left out. */
+  /** All kinds. Groups whose server does not answer are reported to `onUnavailable`. */
   all(options?: KindsOptions): Promise<readonly ApiResource[]>;
   /** Invalidates the cache for the group of `kind`. */
   forget(kind: GroupVersionKind): void;
@@ -79,18 +79,25 @@ class CachedDiscovery implements Discovery {
     );
   }
 
-  async all({ signal, refresh = false }: KindsOptions = {}): Promise<readonly ApiResource[]> {
+  async all({ signal, refresh = false, onUnavailable = () => {} }: KindsOptions = {}): Promise<readonly ApiResource[]> {
     if (refresh) this.#roots.clear();
-    const halves = ["/api", "/apis"].map((path) => untilAborted(this.#allBelow(path), signal));
+    const halves = ["/api", "/apis"].map((path) => untilAborted(this.#allBelow(path, onUnavailable), signal));
     return (await Promise.all(halves)).flat();
   }
 
-  async #allBelow(path: string): Promise<readonly ApiResource[]> {
+  async #allBelow(path: string, onUnavailable: (apiVersion: string) => void): Promise<readonly ApiResource[]> {
     const root = this.#root(path);
     const index = await root.index;
+    for (const [apiVersion, { isStale }] of index ?? []) if (isStale) onUnavailable(apiVersion);
     if (index !== undefined) return [...index.values()].flatMap(({ resources }) => resources);
     const groupVersions = path === "/api" ? [{ group: "", version: "v1" }] : await this.#listedVersions();
-    const read = groupVersions.map((each) => this.#version(root, { ...each, kind: "" }).catch(() => []));
+    const read = groupVersions.map((each) =>
+      this.#version(root, { ...each, kind: "" }).catch((error: unknown) => {
+        if (each.group === "") throw error; // no aggregated server stands behind the core group
+        onUnavailable(formatApiVersion(each.group, each.version));
+        return [];
+      }),
+    );
     return (await Promise.all(read)).flat();
   }
 

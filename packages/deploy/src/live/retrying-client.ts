@@ -1,6 +1,6 @@
 import { ApiStatusError, formatReference, type KubeClient, type KubernetesObject, referenceOf } from "@slipway/objects";
-import { type DeployHost, type RetryOptions, withRetries } from "./timing.ts";
-import { explain } from "./verdict.ts";
+import { type DeployHost, RETRY_MS, type RetryOptions, withRetries } from "./timing.ts";
+import { explain, judge } from "./verdict.ts";
 
 export interface PatientClientOptions extends Pick<RetryOptions, "stop"> {
   readonly host: DeployHost;
@@ -20,6 +20,8 @@ const NEW_KIND_MS = 30_000;
 export function patient(client: KubeClient, settings: PatientClientOptions): KubeClient {
   const { host, onWarning, remainingMs, stop } = settings;
   let hasAnswered = false;
+  /** A webhook that is down would otherwise be waited for once for each object of a plan. */
+  let hasGivenUp = false;
   async function again<T>(
     work: () => Promise<T>,
     subject: string | KubernetesObject,
@@ -48,9 +50,16 @@ export function patient(client: KubeClient, settings: PatientClientOptions): Kub
     list: (kind, options) => again(() => client.list(kind, options), kind.kind, options?.signal),
     listMetadata: (kind, options) => again(() => client.listMetadata(kind, options), kind.kind, options?.signal),
     kinds: (options) => again(() => client.kinds(options), "API discovery", options?.signal),
-    apply(object, options) {
-      const limits = options.dryRun === true ? {} : { unknownKindMs: NEW_KIND_MS, timeoutMs: remainingMs?.() };
-      return again(() => client.apply(object, options), object, options.signal, limits);
+    async apply(object, options) {
+      const dryRunMs = hasGivenUp ? 0 : Math.min(RETRY_MS, remainingMs?.() ?? RETRY_MS);
+      const limits =
+        options.dryRun === true ? { timeoutMs: dryRunMs } : { unknownKindMs: NEW_KIND_MS, timeoutMs: remainingMs?.() };
+      try {
+        return await again(() => client.apply(object, options), object, options.signal, limits);
+      } catch (error) {
+        hasGivenUp ||= judge(error) === "retry";
+        throw error;
+      }
     },
     create(object, options) {
       const work = (): ReturnType<KubeClient["create"]> => client.create(object, options);

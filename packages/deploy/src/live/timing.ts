@@ -20,7 +20,7 @@ export const deployHost: DeployHost = {
 };
 
 /** How long a transient failure is retried, in milliseconds. */
-const RETRY_MS = 60_000;
+export const RETRY_MS = 60_000;
 
 /** In milliseconds. */
 const backOff = { first: 250, longest: 5_000 } as const;

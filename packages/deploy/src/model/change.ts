@@ -1,5 +1,6 @@
 import type { Difference, KubernetesObject, ObjectKey, ObjectRef } from "@slipway/objects";
 import type { Conflict } from "./conflicts.ts";
+import type { HandOver } from "./take-over.ts";
 import type { Target } from "./target.ts";
 
 interface Update {
@@ -12,6 +13,7 @@ interface Update {
   readonly force: boolean;
   /** Fields of the input that keep the values of other managers. */
   readonly left: readonly Conflict[];
+  readonly handOver?: HandOver | undefined;
   /** Explains what the differences cannot show. */
   readonly remark?: string | undefined;
 }
@@ -60,6 +62,8 @@ export type Change =
       readonly action: "blocked";
       readonly target: Target;
       readonly reason: string;
+      /** The server has refused to create it. */
+      readonly isCreation?: boolean | undefined;
       /** A suggested fix, if it is shared by many objects. */
       readonly remedy?: string | undefined;
       readonly conflicts: readonly Conflict[];
@@ -89,4 +93,11 @@ export type Removal =
 /** Whether a change writes to the cluster. */
 export function isWrite(change: Change): boolean {
   return change.action !== "unchanged" && change.action !== "blocked";
+}
+
+/** A message for the user about something that was changed or omitted. */
+export interface Note {
+  /** `Deployment/shop/web`. */
+  readonly object: string;
+  readonly text: string;
 }

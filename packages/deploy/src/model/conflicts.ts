@@ -14,6 +14,8 @@ export interface Conflict {
   /** Both values are masked in a Secret. */
   readonly theirs: JsonValue | undefined;
   readonly ours: JsonValue | undefined;
+  /** The field was set through `scale`, and no autoscaler is in charge of it. */
+  readonly isScaledByHand?: boolean | undefined;
 }
 
 /**
@@ -61,8 +63,9 @@ function valueAt(object: JsonValue, field: string): JsonValue | undefined {
   return steps === undefined ? undefined : readField(object, steps);
 }
 
-/** Fields that a controller fills in or works with are left to it. */
-export function defaultPolicy({ field, subresource }: Conflict): ConflictPolicy {
+/** Fields that a controller fills in or works with are left to it. Replicas that were scaled by hand are set back. */
+export function defaultPolicy({ field, subresource, isScaledByHand }: Conflict): ConflictPolicy {
+  if (isScaledByHand === true) return "take";
   return subresource === "scale" || field.endsWith(".caBundle") ? "give-up" : "fail";
 }
 

@@ -6,6 +6,7 @@ import {
   type JsonValue,
   type KubernetesObject,
   type MutableJsonObject,
+  memberAt,
   parseJson,
   setMember,
 } from "@slipway/objects";
@@ -51,6 +52,54 @@ function isWhole({ subresource = "" }: ManagedFieldsEntry): boolean {
  * `.` stands for the place itself.
  */
 export type FieldTree = JsonObject;
+
+/** The steps from the root of a {@link FieldTree} to one field. */
+export type TreePath = readonly string[];
+
+/** The fields that are in any of the entries. */
+export function fieldsOf(entries: readonly ManagedFieldsEntry[]): FieldTree {
+  return entries.reduce<FieldTree>((all, { fieldsV1 = {} }) => uniteFields(all, fieldsV1), {});
+}
+
+export function treeAt(tree: FieldTree | undefined, path: TreePath): FieldTree | undefined {
+  const found = memberAt(tree, ...path);
+  return isJsonObject(found) ? found : undefined;
+}
+
+/** The tree that has only this field. */
+export function treeOf(path: TreePath): FieldTree {
+  return path.reduceRight<FieldTree>((below, step) => ({ [step]: below }), {});
+}
+
+/** Removes a field with all that is below it, and the parents that would otherwise become leaves. */
+export function withoutField(tree: FieldTree, [step = "", ...rest]: TreePath): FieldTree {
+  const below = treeAt(tree, [step]);
+  if (below === undefined || treeAt(below, rest) === undefined) return tree;
+  const { [step]: _, ...others } = tree;
+  const left = rest.length === 0 ? {} : withoutField(below, rest);
+  return Object.keys(left).length === 0 ? others : { ...others, [step]: left };
+}
+
+/** The step to an item of a list, with the keys that `list` uses for its items. `undefined` if the list is atomic. */
+export function stepOfItem(item: JsonValue, list: FieldTree | undefined): string | undefined {
+  const steps = Object.keys(list ?? {}).filter((step) => step !== ".");
+  const [example = ""] = steps;
+  if (example.startsWith("v:")) return `v:${JSON.stringify(item)}`;
+  if (!example.startsWith("k:") || !isJsonObject(item)) return undefined;
+  const keys = Object.keys(parseJson(example.slice(2)) ?? {}).map((name) => [
+    name,
+    getMember(item, name) ?? keyDefaults[name],
+  ]);
+  return steps.find((step) => isItem(item, step)) ?? `k:${JSON.stringify(Object.fromEntries(keys))}`;
+}
+
+/** The value of a field in an object. */
+export function valueAtPath(value: JsonValue | undefined, path: TreePath): JsonValue | undefined {
+  return path.reduce((parent, step) => {
+    if (step.startsWith("f:")) return memberAt(parent, step.slice(2));
+    return isJsonArray(parent) ? parent.find((item) => isItem(item, step)) : undefined;
+  }, value);
+}
 
 /** The fields that are in either. */
 export function uniteFields(a: FieldTree, b: FieldTree): FieldTree {
@@ -110,7 +159,7 @@ function removeItems(list: readonly JsonValue[], fields: FieldTree): JsonValue {
   });
 }
 
-function isItem(item: JsonValue, step: string): boolean {
+export function isItem(item: JsonValue, step: string): boolean {
   const wanted = parseJson(step.slice(2));
   if (step.startsWith("v:")) return item === wanted;
   if (!isJsonObject(wanted) || !isJsonObject(item)) return false;
@@ -130,7 +179,10 @@ function removesItem(item: JsonValue, below: FieldTree): boolean {
 export interface SharedItem {
   /** `spec.ports[port=80,protocol="TCP"]` */
   readonly path: string;
+  readonly steps: TreePath;
   readonly holder: string;
+  /** The holder applies the item, instead of having edited it once. */
+  readonly isDeclared: boolean;
 }
 
 /** The items that `manager` has applied, that `body` does not have, and that others hold. */
@@ -138,23 +190,18 @@ export function sharedItems(live: KubernetesObject, manager: string, body: Kuber
   const own = appliedBy(live, manager)?.fieldsV1 ?? {};
   const others = managedFieldsOf(live).filter((entry) => entry.manager !== manager);
   return droppedItems(own, body, []).flatMap((steps) => {
-    const holder = others.find(({ fieldsV1 = {} }) => {
-      const found = steps.reduce<JsonValue | undefined>((tree, step) => treeAt(tree, step), fieldsV1);
-      return found !== undefined;
-    });
-    return holder === undefined ? [] : [{ path: formatSteps(steps), holder: holder.manager }];
+    const holders = others.filter(({ fieldsV1 }) => treeAt(fieldsV1, steps) !== undefined);
+    const holder = holders.find(({ operation }) => operation === "Apply") ?? holders[0];
+    if (holder === undefined) return [];
+    return [{ path: formatSteps(steps), steps, holder: holder.manager, isDeclared: holder.operation === "Apply" }];
   });
-}
-
-function treeAt(tree: JsonValue | undefined, step: string): JsonValue | undefined {
-  return isJsonObject(tree) ? getMember(tree, step) : undefined;
 }
 
 function droppedItems(tree: FieldTree, value: JsonValue | undefined, path: readonly string[]): string[][] {
   return Object.entries(tree).flatMap(([step, below]) => {
     const steps = [...path, step];
     if (!isJsonObject(below)) return [];
-    if (step.startsWith("f:")) return droppedItems(below, treeAt(value, step.slice(2)), steps);
+    if (step.startsWith("f:")) return droppedItems(below, memberAt(value, step.slice(2)), steps);
     if (!step.startsWith("k:")) return [];
     const item = isJsonArray(value) ? value.find((each) => isItem(each, step)) : undefined;
     return item === undefined ? [steps] : droppedItems(below, item, steps);

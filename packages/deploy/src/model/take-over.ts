@@ -9,11 +9,15 @@ import {
 import {
   appliedBy,
   type FieldTree,
+  fieldsOf,
   type ManagedFieldsEntry,
   managedFieldsOf,
   removeFields,
   subtractFields,
+  type TreePath,
+  treeOf,
   uniteFields,
+  withoutField,
 } from "./managed-fields.ts";
 
 const LAST_APPLIED = `f:${lastAppliedAnnotation}`;
@@ -109,15 +113,36 @@ export function afterTakeOver(
 ): KubernetesObject {
   const former = formerEntries(live, options);
   const formerKeys = new Set(former.map(entryKey));
-  const formerFields = former.reduce<FieldTree>((all, { fieldsV1 = {} }) => uniteFields(all, fieldsV1), {});
-  const others = managedFieldsOf(applied)
-    .filter((entry) => !formerKeys.has(entryKey(entry)))
-    .reduce<FieldTree>((all, { fieldsV1 = {} }) => uniteFields(all, fieldsV1), {});
+  const formerFields = fieldsOf(former);
+  const others = fieldsOf(managedFieldsOf(applied).filter((entry) => !formerKeys.has(entryKey(entry))));
   return removeFields(applied, subtractFields(formerFields, others)) as KubernetesObject; // identity is never removed
 }
 
 function entryKey({ manager, operation, subresource = "", apiVersion }: ManagedFieldsEntry): string {
   return [manager, operation, subresource, apiVersion].join("\n");
+}
+
+/** Changes of ownership that let the next apply do what it otherwise cannot. */
+export interface HandOver {
+  /** Defaults and leftovers of others. The set becomes their only owner, so that the apply removes them. */
+  readonly removes: readonly TreePath[];
+  /** Fields that the input has dropped. The set stops owning them, so that the apply leaves their values. */
+  readonly keeps: readonly TreePath[];
+}
+
+export function handOverPatch(
+  object: KubernetesObject,
+  manager: string,
+  { removes, keeps }: HandOver,
+): readonly JsonPatchOperation[] {
+  const applied = appliedBy(object, manager);
+  const own = applied ?? { manager, operation: "Apply", apiVersion: object.apiVersion, fieldsType: "FieldsV1" };
+  const fieldsV1 = removes.map(treeOf).reduce(uniteFields, keeps.reduce(withoutField, own.fieldsV1 ?? {}));
+  const others = managedFieldsOf(object)
+    .filter((entry) => entry !== applied)
+    .map((entry) => ({ ...entry, fieldsV1: removes.reduce(withoutField, entry.fieldsV1 ?? {}) }))
+    .filter((entry) => Object.keys(entry.fieldsV1).length > 0);
+  return replaceManagedFields(object, [{ ...own, fieldsV1 }, ...others]);
 }
 
 /** The JSON patch after which `manager` owns nothing; values stay. `undefined` when it owns nothing. */

@@ -1,4 +1,13 @@
-import { formatJson, isJsonObject, type KubernetesObject, memberAt, sortMembers } from "@slipway/objects";
+import {
+  formatJson,
+  formatReference,
+  isJsonObject,
+  type KubernetesObject,
+  memberAt,
+  type ObjectKey,
+  sortMembers,
+} from "@slipway/objects";
+import type { Change, Note } from "../model/change.ts";
 import { replaceField } from "../model/field-path.ts";
 import { groupBy } from "../model/group-by.ts";
 import type { DeploySet } from "../model/set.ts";
@@ -37,7 +46,7 @@ export function findMarkProblem(target: Target): string | undefined {
 }
 
 /** From each workload to the ConfigMaps and Secrets that its containers read. */
-export function configEdges(targets: readonly Target[]): Edges {
+function configEdges(targets: readonly Target[]): Edges {
   return useEdges(targets).filter(
     ({ before: { ref }, after, reason = "" }) =>
       ref.group === "" &&
@@ -73,6 +82,24 @@ export function withConfigChecksums(targets: readonly Target[], set: DeploySet):
       annotations: { ...annotations, [CONFIG_CHECKSUM]: sum },
     });
     return { ...target, body: body as KubernetesObject }; // only its pod template differs
+  });
+}
+
+/** Names the workloads whose configuration changes while their pods stay. */
+export function noteStalePods(targets: readonly Target[], changes: ReadonlyMap<ObjectKey, Change>): readonly Note[] {
+  const touches = (change: Change | undefined, field: RegExp): boolean =>
+    change !== undefined && "differences" in change && change.differences.some(({ path }) => field.test(path));
+  const data = /^(?:data|binaryData)\b/;
+  if (![...changes.values()].some((change) => touches(change, data))) return [];
+  return configEdges(targets).flatMap(({ before, after }) => {
+    const change = changes.get(after.key);
+    const hasNewPods =
+      change?.action === "create" || change?.action === "recreate" || touches(change, /^spec\.template\b/);
+    if (!rollsOut(after.ref) || hasNewPods || !touches(changes.get(before.key), data)) return [];
+    const text =
+      `its running pods keep the old values of ${formatReference(before.ref)}, unless they reload mounted files. ` +
+      `To restart them, annotate it with ${RESTART_ON_CONFIG_CHANGE}: "true".`;
+    return [{ object: formatReference(after.ref), text }];
   });
 }
 

@@ -14,6 +14,8 @@ export interface PlanOptions {
   readonly takesFrom?: readonly string[] | undefined;
   /** Whether an object may be deleted and recreated to change an immutable field. @default never */
   readonly mayRecreate?: ((ref: ObjectRef) => boolean) | undefined;
+  /** Whether to delete and create an object even if it could stay, for example to run a Job again. @default never */
+  readonly recreates?: ((ref: ObjectRef) => boolean) | undefined;
   /** Whether a Namespace, a definition or a volume may be deleted. @default never */
   readonly mayDelete?: ((ref: ObjectRef) => boolean) | undefined;
   /** What to do about fields of other managers. @default they are left to autoscalers, and reported otherwise */
@@ -32,7 +34,7 @@ export interface PlanOptions {
   readonly createsNamespace?: boolean | undefined;
   /**
    * The name of the set is only a default, such as the name of a folder. An existing set of that name is then refused if it
-   * has nothing in common with the input, because it probably belongs to another project.
+   * seems to belong to another project or environment: if the input drops all its workloads, for example.
    * @default false
    */
   readonly isNameImplicit?: boolean | undefined;

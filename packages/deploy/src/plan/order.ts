@@ -10,6 +10,7 @@ import {
   stages,
   weightOf,
 } from "@slipway/objects";
+import type { Note } from "../model/change.ts";
 import { groupBy } from "../model/group-by.ts";
 import { isNamespace, type Target } from "../model/target.ts";
 import {
@@ -22,7 +23,6 @@ import {
   useEdges,
 } from "./edges.ts";
 import { findComponents, type Keys, type Links, needsOf, once, type Vertex, withoutCycles } from "./graph.ts";
-import type { Note } from "./prepare.ts";
 import type { Substitution } from "./substitutions.ts";
 
 export interface Order {

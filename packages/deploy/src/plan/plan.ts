@@ -16,7 +16,7 @@ import { patient } from "../live/retrying-client.ts";
 import { type Survey, survey } from "../live/survey.ts";
 import { CONCURRENCY, type DeployHost, deployHost, mapBounded } from "../live/timing.ts";
 import { hasStatusCode } from "../live/verdict.ts";
-import { type Change, isWrite, type Removal } from "../model/change.ts";
+import { type Change, isWrite, type Note, type Removal } from "../model/change.ts";
 import { defaultPolicy } from "../model/conflicts.ts";
 import { groupBy } from "../model/group-by.ts";
 import { masked } from "../model/secret-values.ts";
@@ -24,10 +24,14 @@ import { checkSet, type DeploySet, fieldManagerOf } from "../model/set.ts";
 import { createTarget, describeProblem, isDefinition, isNamespace, type Target } from "../model/target.ts";
 import { type ExamineContext, examine } from "./examine.ts";
 import { findReleases, type HelmRelease } from "./helm-releases.ts";
+import { awaitKind, refuseUnknownKinds } from "./late-kinds.ts";
+import { noteStalePods } from "./marks.ts";
+import { findMismatch, refuseNamesake } from "./namesakes.ts";
 import type { PlanOptions } from "./options.ts";
 import { type Order, orderTargets } from "./order.ts";
-import { type Note, type Prepared, prepare } from "./prepare.ts";
+import { type Prepared, prepare } from "./prepare.ts";
 import { confirmRemovals, planRemovals } from "./prune.ts";
+import { type Settled, settleTogether } from "./settle-together.ts";
 import { readSubstitutions, type Substitution, substitute } from "./substitutions.ts";
 
 /** What a run will do. The values of Secrets are masked, so a plan is safe to print or log. */
@@ -45,8 +49,9 @@ export interface Plan {
 export interface RunPlan extends Plan, Pick<Order, "uses" | "awaits"> {
   readonly stored: StoredRecord;
   readonly confirmRemovals: (removals: readonly Removal[]) => Promise<readonly Removal[]>;
-  /** Brings a change up to date if it copies values from other objects. Called once those are ready. */
-  readonly refresh: (change: Change) => Promise<Change>;
+  readonly predecessors: Settled["predecessors"];
+  /** Brings a change up to date if it needs values or a kind from other objects. Called once those are ready. */
+  readonly refresh: (change: Change, mayWait: () => boolean) => Promise<Change>;
 }
 
 /**
@@ -79,13 +84,13 @@ export async function planRun(
   const kinds = await client.kinds({ signal });
   const stored = await readRecord(client, set, { signal });
   const { targets: given, hooks, ...prepared } = await prepareInput(compiled, client, kinds, options);
-  if (options.isNameImplicit === true) refuseNamesake(given, stored, set);
+  if (options.isNameImplicit === true) refuseNamesake({ targets: given, hooks }, stored.record, set);
   const home = createHome(set);
   const all =
     options.createsNamespace === true && given.every(({ key }) => key !== home.key) ? [home, ...given] : given;
   const substitutions = await readSubstitutions(all);
   const order = orderTargets(all, substitutions, options.weights);
-  const notes = [...prepared.notes, ...order.notes];
+  refuseUnknownKinds(all, order);
 
   const desired = new Map(all.map(({ key, ref }) => [key, ref]));
   const recorded = [...stored.record].filter(([key]) => !desired.has(key)).map(([, { ref }]) => ref);
@@ -103,24 +108,29 @@ export async function planRun(
     present.live.has(key) && !present.live.get(key)?.metadata.deletionTimestamp;
   const context = createContext(targets, { ...options, client, kinds, host, isLive });
   const state = { present, stored, substitutions };
-  const changes = await checkSuspects(await examineAll(targets, state, context, concurrency), context);
-  await refuseRepeatedItems(changes);
-  await refuseMissingNamespaces(changes, present, context);
+  const examined = await explainTypeErrors(await examineAll(targets, state, context, concurrency));
+  await refuseRepeatedItems(examined);
+  await refuseMissingNamespaces(examined, present, context);
 
-  const byKey = new Map(changes.map((change) => [change.target.key, change]));
   const pruning = { ...options, manager, client, kinds, desired, hooks, isDeletion: false };
+  const dropped =
+    prunes && !onlyAdopts && selects === undefined ? await planRemovals(stored.record, present, pruning) : [];
+  const { changes, removals, predecessors } = await settleTogether(examined, dropped, context);
+  const byKey = new Map(changes.map((change) => [change.target.key, change]));
+  const notes = [...prepared.notes, ...order.notes, ...noteStalePods(all, byKey)];
   return {
     ...order,
     set,
     stages: order.stages
       .map((stage) => ({ ...stage, items: stage.items.flatMap(({ key }) => byKey.get(key) ?? []) }))
       .filter(({ items }) => items.length > 0),
-    removals: prunes && !onlyAdopts && selects === undefined ? await planRemovals(stored.record, present, pruning) : [],
+    removals,
+    predecessors,
     releases: await findReleases(changes, (key) => desired.has(key), client, { kinds, signal }),
     notes: onlyAdopts ? [...notes, ...given.filter(({ key }) => !present.live.has(key)).map(noteAbsence)] : notes,
     stored,
     confirmRemovals: (removals) => confirmRemovals(removals, stored.record, pruning),
-    refresh: (change) => refresh(change, state, context),
+    refresh: (change, mayWait) => refresh(change, state, context, mayWait),
   };
 }
 
@@ -128,20 +138,8 @@ function noteAbsence({ ref }: Target): Note {
   return { object: formatReference(ref), text: "not found in the cluster, so there is nothing to adopt" };
 }
 
-function refuseNamesake(targets: readonly Target[], stored: StoredRecord, set: DeploySet): void {
-  const other = unrelatedMember(targets, stored);
-  if (other === undefined || targets.every(({ ref }) => isNamespace(ref))) return;
-  throw new SlipwayError(
-    `set ${set.name} already exists in namespace ${set.namespace} with entirely different objects, such as ` +
-      `${formatReference(other)}. To keep them, give this input its own set with --set <new-name>. ` +
-      `To replace them with this input, pass --set ${set.name}.`,
-    { code: "USAGE" },
-  );
-}
-
 /**
- * Returns a member of the set if the set and the input share no objects other than namespaces. Such a set probably
- * belongs to another project.
+ * Returns a member of the set that the input does not have, if the set seems to belong to another project or environment.
  *
  * @throws {SlipwayError} `INVALID_OBJECT` for invalid input.
  */
@@ -151,13 +149,8 @@ export async function findUnrelatedMember(
   { set, signal, host = deployHost }: Pick<PlanOptions, "set" | "signal" | "host">,
 ): Promise<ObjectRef | undefined> {
   const client = patient(cluster, { host });
-  const { targets } = await prepareInput(compiled, client, await client.kinds({ signal }), { set, signal });
-  return unrelatedMember(targets, await readRecord(client, set, { signal }));
-}
-
-function unrelatedMember(targets: readonly Target[], { record }: StoredRecord): ObjectRef | undefined {
-  if (targets.some(({ ref, key }) => !isNamespace(ref) && record.has(key))) return undefined;
-  return [...record.values()].find(({ ref, uid }) => !isNamespace(ref) && uid !== "")?.ref;
+  const prepared = await prepareInput(compiled, client, await client.kinds({ signal }), { set, signal });
+  return findMismatch(prepared, (await readRecord(client, set, { signal })).record)?.member;
 }
 
 async function prepareInput(
@@ -167,12 +160,14 @@ async function prepareInput(
   { set, signal, applySetLabels }: PlanOptions,
 ): Promise<Prepared> {
   const labels = applySetLabels === true ? { "applyset.kubernetes.io/part-of": await applySetId(set) } : undefined;
-  const prepared = prepare(compiled, { set, kinds, labels });
+  const prepared = prepare(compiled, { set, kinds, labels, awaitsKinds: true });
   const found = await mapBounded(prepared.statusKinds, CONCURRENCY, (kind) =>
     readDefinition(kind, client, kinds, signal),
   );
   const definitions = found.filter((definition) => typeof definition !== "string");
-  return definitions.length === 0 ? prepared : prepare(compiled, { set, kinds, labels, definitions });
+  return definitions.length === 0
+    ? prepared
+    : prepare(compiled, { set, kinds, labels, definitions, awaitsKinds: true });
 }
 
 /** The run recreates a terminating namespace of the input, so whatever is still in it counts as absent. */
@@ -211,29 +206,18 @@ async function examineAll(
   ];
 }
 
-/**
- * An apply skips the dry run for new objects, but a typo should stop it before it starts. Objects that look wrong by the
- * built-in schemas get the dry run after all. The server decides, because it may be newer than those schemas.
- */
-async function checkSuspects(changes: readonly Change[], context: ExamineContext): Promise<readonly Change[]> {
-  const candidates = changes.filter(
-    (change) => change.action === "blocked" || (change.action === "create" && !change.after),
+/** The server's message for a field of the wrong type is hard to read, so the built-in schemas explain it. */
+async function explainTypeErrors(changes: readonly Change[]): Promise<readonly Change[]> {
+  const obscure = changes.filter(
+    (change) => change.action === "blocked" && change.reason.startsWith("failed to create typed patch object"),
   );
-  if (candidates.length === 0) return changes;
+  if (obscure.length === 0) return changes;
   const { checkObjects } = await import("@slipway/objects/check");
-  const errors = checkObjects(candidates.map(({ target }) => target.body)).filter(
-    ({ severity }) => severity === "error",
-  );
-  const problems = groupBy(errors, ({ index }) => candidates[index]);
-  return mapBounded(changes, CONCURRENCY, async (change) => {
+  const errors = checkObjects(obscure.map(({ target }) => target.body)).filter(({ severity }) => severity === "error");
+  const problems = groupBy(errors, ({ index }) => obscure[index]);
+  return changes.map((change) => {
     const facts = problems.get(change)?.map(({ field, fact }) => `${field}: ${fact}`);
-    if (facts === undefined || "remark" in change) return change;
-    const tried =
-      change.action === "create"
-        ? await examine(change.target, undefined, undefined, { ...context, checksCreations: true })
-        : change;
-    const isObscure = tried.action === "blocked" && tried.reason.startsWith("failed to create typed patch object");
-    return isObscure ? { ...tried, reason: facts.join(" ") } : tried;
+    return facts === undefined ? change : { ...change, reason: facts.join(" ") };
   });
 }
 
@@ -246,13 +230,18 @@ async function examineTarget(target: Target, state: State, context: ExamineConte
   return { action: "change", target, live, differences: [], body: target.body, force: false, left: [], remark };
 }
 
-async function refresh(change: Change, state: State, planned: ExamineContext): Promise<Change> {
-  const [target, substitutions = []] = [...state.substitutions].find(([{ key }]) => key === change.target.key) ?? [];
-  if (target === undefined) return change;
-  const context = { ...planned, kinds: await planned.client.kinds({ signal: planned.signal }) };
-  const filled = await substitute(target, substitutions, context);
+async function refresh(change: Change, state: State, planned: ExamineContext, mayWait: () => boolean): Promise<Change> {
+  const [given = change.target, substitutions] =
+    [...state.substitutions].find(([{ key }]) => key === change.target.key) ?? [];
+  if (substitutions === undefined && given.awaitsKind !== true) return change;
+  const target = given.awaitsKind === true ? await awaitKind(given, planned, mayWait) : given;
+  if ("action" in target) return target;
+  const { client, signal } = planned;
+  const context = { ...planned, kinds: await client.kinds({ signal }), checksCreations: false };
+  const filled = await substitute(target, substitutions ?? [], context);
   if ("missing" in filled) return { action: "blocked", target, reason: `${filled.missing} is not set`, conflicts: [] };
-  return examine(filled, state.present.live.get(target.key), state.stored.record.get(target.key), context);
+  const live = target === given ? state.present.live.get(target.key) : await client.get(target.ref, { signal });
+  return examine(filled, live, state.stored.record.get(target.key), context);
 }
 
 function createHome({ namespace }: DeploySet): Target {
@@ -283,7 +272,9 @@ async function refuseMissingNamespaces(
   { live }: Survey,
   { client, signal, homeNamespace, newNamespaces }: ExamineContext,
 ): Promise<void> {
-  const creations = changes.filter(({ action }) => action === "create");
+  const creations = changes.filter(
+    (change) => change.action === "create" || (change.action === "blocked" && change.isCreation),
+  );
   if (creations.length === 0) return;
   const inUse = new Set([...live.values()].map(({ metadata }) => metadata.namespace));
   const wanted = new Set([homeNamespace, ...creations.map(({ target }) => target.ref.namespace)]);
@@ -319,7 +310,7 @@ function createContext(
     readonly isLive: (key: ObjectKey) => boolean;
   },
 ): ExamineContext {
-  const { set, client, kinds, host, signal, isLive, mayRecreate, policyOf } = options;
+  const { set, client, kinds, host, signal, isLive, mayRecreate, recreates, policyOf } = options;
   const isNew = ({ ref, key }: Target): boolean => isNamespace(ref) && !isLive(key);
   return {
     client,
@@ -332,6 +323,7 @@ function createContext(
     adopts: options.adopts ?? options.onlyAdopts ?? false,
     takesFrom: new Set(options.takesFrom),
     mayRecreate: ({ ref }) => mayRecreate?.(ref) ?? false,
+    recreates: ({ ref }) => recreates?.(ref) ?? false,
     policyOf: (conflict, { ref }) => policyOf?.(conflict, ref) ?? defaultPolicy(conflict),
     defined: [],
     desired: new Set(targets.map(({ key }) => key)),
@@ -349,6 +341,11 @@ export function obstaclesOf(plan: Plan): readonly Change[] {
   return changesOf(plan).filter(
     (change) => change.action === "blocked" || (change.action === "recreate" && !change.consented),
   );
+}
+
+/** Whether an object cannot be applied or pruned. A run then changes nothing. */
+export function isBlockedPlan(plan: Plan): boolean {
+  return obstaclesOf(plan).length > 0 || plan.removals.some(({ action }) => action === "blocked");
 }
 
 /** Whether a run would change anything in the cluster. */

@@ -33,6 +33,7 @@ import {
 } from "@slipway/objects";
 import { isRecord, recordName } from "../inventory/record.ts";
 import { aggregatedApiVersion, type DefinedVersion, definedVersions, findVersion } from "../live/definitions.ts";
+import type { Note } from "../model/change.ts";
 import { replaceField } from "../model/field-path.ts";
 import { groupBy } from "../model/group-by.ts";
 import { decodeBase64 } from "../model/secret-values.ts";
@@ -42,13 +43,6 @@ import { scaleTargetOf } from "../model/workloads.ts";
 import { declaresOrder } from "./edges.ts";
 import { once } from "./graph.ts";
 import { findMarkProblem, withConfigChecksums } from "./marks.ts";
-
-/** A message for the user about something that was changed or omitted. */
-export interface Note {
-  /** `Deployment/shop/web`. */
-  readonly object: string;
-  readonly text: string;
-}
 
 export interface Prepared {
   /** One for each object, in input order. */
@@ -239,6 +233,13 @@ function checkName(object: KubernetesObject, { set }: Context): void {
   throw new InputProblem(`set ${set.name} needs this name for its own ${object.kind}. Rename the object or the set.`);
 }
 
+export function describeUnknownKind({ group, kind }: GroupKind): string {
+  return (
+    `the cluster has no kind ${kind} in ${group === "" ? "the core group" : `group ${group}`}, and the input does not define it. ` +
+    "Correct apiVersion and kind, add the CustomResourceDefinition, or depend on the operator that registers it."
+  );
+}
+
 /** Whether the kind is unknown, but may be registered by something that the object depends on. */
 function awaitsKind(object: KubernetesObject, { dependsOn = [] }: Compiled, context: Context): boolean {
   if (context.awaitsKinds !== true || (dependsOn.length === 0 && !declaresOrder(object))) return false;
@@ -246,7 +247,10 @@ function awaitsKind(object: KubernetesObject, { dependsOn = [] }: Compiled, cont
   const known = [...context.kinds, ...context.defined];
   const isBuiltIn = known.some((each) => each.group === kind.group && builtInScope(each) !== undefined);
   return (
-    kind.group.includes(".") && !isBuiltIn && !findVersion(known, kind) && !context.aggregated.has(object.apiVersion)
+    kind.group.includes(".") &&
+    !isBuiltIn &&
+    context.scopeOf(kind) === undefined &&
+    !context.aggregated.has(object.apiVersion)
   );
 }
 
@@ -257,13 +261,7 @@ function withNamespace(object: KubernetesObject, compiled: Compiled, context: Co
     context.scopeOf({ group, kind: object.kind }) ?? (awaitsKind(object, compiled, context) ? "Namespaced" : undefined);
   // Discovery cannot tell the scope before the APIService exists, so the object is sent as it was written.
   if (scope === undefined && context.aggregated.has(object.apiVersion)) return object;
-  if (scope === undefined) {
-    const where = group === "" ? "the core group" : `group ${group}`;
-    throw new InputProblem(
-      `the cluster has no kind ${object.kind} in ${where}, and the input does not define it. ` +
-        "Correct apiVersion and kind, or add the CustomResourceDefinition.",
-    );
-  }
+  if (scope === undefined) throw new InputProblem(describeUnknownKind({ group, kind: object.kind }));
   if (scope === "Namespaced") {
     return namespace === "" ? { ...object, metadata: { ...metadata, namespace: context.set.namespace } } : object;
   }

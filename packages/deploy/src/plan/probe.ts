@@ -20,24 +20,31 @@ export interface ProbeOptions extends RequestOptions {
  * Checks whether the server would accept `body` as a new object, using a dry run under an unused name. This
  * distinguishes an invalid object from an invalid update.
  *
- * @returns the error, or `undefined` if it would be accepted
+ * @returns the error, or the object as a first installation would have it
  */
 export async function probe(
   body: KubernetesObject,
   client: KubeClient,
   { fieldManager, host, namespace, signal }: ProbeOptions,
-): Promise<ApiStatusError | undefined> {
+): Promise<ApiStatusError | KubernetesObject> {
   const name = `slipway-probe-${Math.floor(host.random() * 2 ** 32).toString(16)}`;
   const { metadata } = body;
   const inPlace = namespace === undefined || metadata.namespace === undefined ? {} : { namespace };
   const copy = { ...withoutAllocated(body), metadata: { ...metadata, name, ...inPlace } };
   try {
-    await client.apply(copy, { fieldManager, dryRun: true, signal });
-    return undefined;
+    return await client.apply(copy, { fieldManager, dryRun: true, signal });
   } catch (error) {
     if (ApiStatusError.isApiStatusError(error)) return error;
     throw error;
   }
+}
+
+/** Whether only the copy was refused: for its name, or because the original already fills a quota. */
+export function isAboutProbe({ status: { message = "", details } }: ApiStatusError): boolean {
+  const causes = details?.causes ?? [];
+  return (
+    message.includes("exceeded quota") || (causes.length > 0 && causes.every(({ field }) => field === "metadata.name"))
+  );
 }
 
 /** Strips a Service's IP addresses and node ports, which must be unique. */

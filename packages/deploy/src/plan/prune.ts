@@ -18,6 +18,7 @@ import { contentKinds, listContents } from "../live/contents.ts";
 import { findVersion } from "../live/definitions.ts";
 import { survey as readLive, type Survey } from "../live/survey.ts";
 import { CONCURRENCY, mapBounded } from "../live/timing.ts";
+import { findUnavailableApis } from "../live/unavailable.ts";
 import { hasStatusCode } from "../live/verdict.ts";
 import type { Removal } from "../model/change.ts";
 import { holdsOthers, isDefinition, isNamespace, keyOf } from "../model/target.ts";
@@ -42,9 +43,14 @@ export async function planRemovals(
   options: PruneOptions,
 ): Promise<readonly Removal[]> {
   const stale = [...record].filter(([key]) => !options.desired.has(key));
-  const candidates = await mapBounded(stale, CONCURRENCY, async ([key, entry]) =>
-    survey.unserved.has(key) ? planUnserved(entry.ref, options) : planRemoval(entry, survey.live.get(key), options),
-  );
+  // Two groups can serve the same objects, such as Events, so another key may still mean an object of the input.
+  const staying = new Set([...options.desired.keys()].flatMap((key) => survey.live.get(key)?.metadata.uid ?? []));
+  const candidates = await mapBounded(stale, CONCURRENCY, async ([key, entry]): Promise<Removal> => {
+    const live = survey.live.get(key);
+    if (staying.has(live?.metadata.uid ?? ""))
+      return { action: "forget", ref: entry.ref, reason: "the input has it in another API group" };
+    return survey.unserved.has(key) ? planUnserved(entry.ref, options) : planRemoval(entry, live, options);
+  });
   const deleted = new Set(
     candidates.filter(({ action }) => action === "delete").map(({ ref }) => formatObjectKey(ref)),
   );
@@ -65,7 +71,7 @@ export async function confirmRemovals(
   const { client, signal } = options;
   const refs = planned.filter(({ action }) => action === "delete").map(({ ref }) => ref);
   if (refs.length === 0) return planned;
-  const kinds = await client.kinds({ signal });
+  const kinds = await client.kinds({ refresh: refs.some(isNamespace), signal });
   const keys = new Set(refs.map(formatObjectKey));
   const doomed = new Map([...record].filter(([key]) => keys.has(key)));
   // The order of deletion depends on what the objects use.
@@ -94,11 +100,12 @@ function refuseAtOnce(deletions: number, members: number, options: PruneOptions)
 
 /** A kind also disappears from discovery while its aggregated API server is down. Its objects then still exist. */
 async function planUnserved(ref: ObjectRef, { client, kinds, signal }: PruneOptions): Promise<Removal> {
-  const name = `${ref.version}.${ref.group}`;
+  const down = (await findUnavailableApis(client, { signal })).find(({ group }) => group === ref.group);
+  const name = down?.service.name ?? `${ref.version}.${ref.group}`;
   const service = { group: "apiregistration.k8s.io", version: "v1", kind: "APIService", namespace: "", name };
   const mayBeDown = findVersion(kinds, service) !== undefined && !kinds.some(({ group }) => group === ref.group);
   try {
-    if (mayBeDown && memberAt(await client.get(service, { signal }), "spec", "service")) {
+    if (down !== undefined || (mayBeDown && memberAt(await client.get(service, { signal }), "spec", "service"))) {
       return { action: "blocked", ref, reason: `APIService/${name} is unavailable. Try again when it is back.` };
     }
   } catch (error) {
@@ -154,7 +161,14 @@ async function findSurvivor(
   record: SetRecord,
   options: PruneOptions,
 ): Promise<string | undefined> {
-  const { objects, forbidden } = await listContents(ref, options);
+  // Once its APIService is gone, the namespace controller cannot reach the objects of an API either.
+  const unavailable = isNamespace(ref) ? await findUnavailableApis(options.client, options) : [];
+  const down = unavailable.find(({ service }) => !deleted.has(formatObjectKey(service)));
+  if (down !== undefined) {
+    return `${formatReference(down.service)} is unavailable, so it may contain objects of others. Try again when that is back.`;
+  }
+  const reachable = options.kinds.filter((kind) => !unavailable.some(({ group }) => group === kind.group));
+  const { objects, forbidden } = await listContents(ref, { ...options, kinds: reachable });
   for (const object of objects) {
     const contains = `it contains ${formatReference(referenceOf(object))}`;
     if (deleted.has(keyOf(object))) continue;

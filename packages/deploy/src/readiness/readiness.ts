@@ -144,7 +144,9 @@ function objectMember(object: JsonObject, name: string): JsonObject {
 /** What holds for every kind. */
 const generalRules: Rule = (view) => {
   const { metadata, kind } = view.object;
-  if (metadata.deletionTimestamp !== undefined) {
+  // The outcome of a Job still counts while its time to live removes it.
+  const hasEnded = view.groupKind === "batch/Job" && (view.is("Complete") ?? view.is("Failed")) !== undefined;
+  if (metadata.deletionTimestamp !== undefined && !hasEnded) {
     return { state: "terminating", message: "Resource scheduled for deletion" };
   }
   const observed = Number(view.status("observedGeneration") ?? Number.NaN);
@@ -233,15 +235,16 @@ const replicaSet: Rule = (view) => {
 
 const statefulSet: Rule = (view) => {
   const { want } = view;
-  if (view.spec("updateStrategy", "type") === "OnDelete") {
-    return ready("StatefulSet is using the ondelete update strategy");
-  }
   const short =
     shortfall([
       ["Replicas", view.count("replicas"), want],
       ["Ready", view.count("readyReplicas"), want],
+      ["Available", view.count("availableReplicas"), view.spec("minReadySeconds") ? want : 0],
     ]) ?? surplus(view);
   if (short !== undefined) return short;
+  // Its pods are only updated when someone deletes them.
+  if (view.spec("updateStrategy", "type") === "OnDelete")
+    return ready("StatefulSet is using the ondelete update strategy");
   const partition = view.spec("updateStrategy", "rollingUpdate", "partition");
   const updated = view.count("updatedReplicas");
   if (typeof partition === "number") {
@@ -266,7 +269,11 @@ const daemonSet: Rule = (view) => {
   return (
     shortfall([
       ["Current", view.count("currentNumberScheduled"), desired],
-      ["Updated", view.count("updatedNumberScheduled"), desired],
+      [
+        "Updated",
+        view.count("updatedNumberScheduled"),
+        view.spec("updateStrategy", "type") === "OnDelete" ? 0 : desired,
+      ],
       ["Available", view.count("numberAvailable"), desired],
       ["Ready", view.count("numberReady"), desired],
     ]) ?? ready(`All replicas scheduled as expected. Replicas: ${desired}`)
@@ -358,6 +365,32 @@ const horizontalPodAutoscaler: Rule = (view) => {
   return ready(problem === undefined ? "HorizontalPodAutoscaler is ready" : `${problem.reason}: ${problem.message}`);
 };
 
+function describeCondition({ type, status, reason, message }: Condition): string {
+  return [`${type}=${status}`, reason, message].filter(Boolean).join(": ");
+}
+
+/** Its controller may still succeed, for example once a certificate exists, so a refusal is not final. */
+const gateway: Rule = (view) => {
+  const problem = view.is("Accepted", "False") ?? view.is("Programmed", "False") ?? view.is("Programmed", "Unknown");
+  if (problem !== undefined) return waiting(describeCondition(problem));
+  if (view.is("Programmed") !== undefined) return ready("Gateway is programmed");
+  const reported = list(view.status("conditions")).filter(isCondition);
+  return findCondition(reported, "Programmed") === undefined
+    ? undefined
+    : waiting("Programmed is about an older generation");
+};
+
+/** A class, or a route with conditions for each parent. A route that no controller has picked up is not waited for. */
+const gatewayPart: Rule = (view) => {
+  const ofParents = list(view.status("parents")).flatMap((parent) =>
+    list(memberAt(parent, "conditions")).filter(isCondition),
+  );
+  const problem = [...view.conditions, ...ofParents].find(
+    ({ type, status }) => status === "False" && (type === "Accepted" || type === "ResolvedRefs"),
+  );
+  return problem === undefined ? ready("Resource is current") : waiting(describeCondition(problem));
+};
+
 /** Rules by group and kind; versions do not count. */
 const kindRules: ReadonlyMap<string, Rule> = new Map<string, Rule>([
   ["/ConfigMap", always("Resource is always ready")],
@@ -378,6 +411,10 @@ const kindRules: ReadonlyMap<string, Rule> = new Map<string, Rule>([
   ["extensions/DaemonSet", daemonSet],
   ["extensions/Deployment", deployment],
   ["extensions/ReplicaSet", replicaSet],
+  ["gateway.networking.k8s.io/Gateway", gateway],
+  ...["GatewayClass", "GRPCRoute", "HTTPRoute", "TCPRoute", "TLSRoute", "UDPRoute"].map(
+    (kind) => [`gateway.networking.k8s.io/${kind}`, gatewayPart] as const,
+  ),
   ["policy/PodDisruptionBudget", always("AllowedDisruptions has been computed.")],
 ]);
 

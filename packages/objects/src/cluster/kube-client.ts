@@ -130,6 +130,8 @@ export interface ApiResource extends GroupVersionKind {
 export interface KindsOptions extends RequestOptions {
   /** Bypasses the discovery cache. @default false */
   readonly refresh?: boolean | undefined;
+  /** Called with each apiVersion whose server does not answer. Its kinds may be missing, although their objects exist. */
+  readonly onUnavailable?: ((apiVersion: string) => void) | undefined;
 }
 
 /**

@@ -1,0 +1,95 @@
+import type { KubernetesObject, ObjectKey } from "@slipway/objects";
+import { type Change, isWrite } from "../model/change.ts";
+import { hasReadiness } from "../readiness/readiness.ts";
+import type { Run } from "./run.ts";
+import { type Awaited, awaitedOf, waitUntilReady } from "./wait.ts";
+
+/** How long an object may make no progress, in milliseconds, unless the caller has set a time limit. */
+const IDLE_MS = 300_000;
+
+/** Knows which objects of a run are ready, and watches them while the run goes on. */
+export class ReadinessTracker {
+  readonly #run: Run;
+  readonly #onComplete: (key: ObjectKey) => void;
+  readonly #unready: Set<ObjectKey>;
+  /** Applied or unchanged, and not watched yet. */
+  readonly #unwatched = new Map<ObjectKey, Awaited>();
+  readonly #waits: Promise<void>[] = [];
+  #onProgress: () => void = () => {};
+  #isOver = false;
+
+  /** @param onComplete called for each Job that completes */
+  constructor(keys: readonly ObjectKey[], run: Run, onComplete: (key: ObjectKey) => void) {
+    this.#unready = new Set(keys);
+    this.#run = run;
+    this.#onComplete = onComplete;
+  }
+
+  /** Objects that the run does not work on count as ready. */
+  isReady(key: ObjectKey): boolean {
+    return !this.#unready.has(key);
+  }
+
+  /** @param live absent if there is nothing to wait for */
+  add(key: ObjectKey, change: Change, live: KubernetesObject | undefined): void {
+    const { target } = change;
+    if (live === undefined || !hasReadiness(target.ref, this.#run.options.readinessRules)) {
+      this.#markReady(key);
+      return;
+    }
+    const onReady = (isComplete: boolean): void => {
+      if (isComplete) this.#onComplete(target.key);
+      this.#markReady(key);
+    };
+    this.#unwatched.set(key, { ...awaitedOf(target, live, isWrite(change)), onReady });
+  }
+
+  /** Resolves the next time that an object becomes ready or fails, or the run stops. */
+  nextProgress(): Promise<void> {
+    return new Promise((resolve) => {
+      this.#onProgress = resolve;
+    });
+  }
+
+  /** Starts to watch these objects, by default all, as far as they have been added. */
+  watch(keys: readonly ObjectKey[] = [...this.#unwatched.keys()]): void {
+    const { context, options } = this.#run;
+    const awaited = keys.flatMap((key) => this.#unwatched.get(key) ?? []);
+    if (awaited.length === 0) return;
+    for (const key of keys) this.#unwatched.delete(key);
+    const wait = waitUntilReady(awaited, {
+      ...context,
+      idleMs: options.idleMs ?? (options.timeoutMs === undefined ? IDLE_MS : Infinity),
+      rules: options.readinessRules,
+      isStopping: () => this.#isOver || context.isStopping(),
+      emit: (event) => {
+        context.emit(event);
+        if (event.type === "failed") this.#onProgress();
+      },
+    });
+    wait.catch(() => (this.#isOver = true)).finally(() => this.#onProgress()); // `end` reports the error
+    this.#waits.push(wait);
+  }
+
+  /** Whether watching has broken down. */
+  get isOver(): boolean {
+    return this.#isOver;
+  }
+
+  /** Waits until these objects, by default all, are ready or have failed. */
+  async waitFor(keys?: readonly ObjectKey[]): Promise<void> {
+    const earlier = keys === undefined ? 0 : this.#waits.length;
+    this.watch(keys);
+    await Promise.all(this.#waits.slice(earlier));
+  }
+
+  async end(): Promise<void> {
+    this.#isOver = true;
+    await Promise.all(this.#waits);
+  }
+
+  #markReady(key: ObjectKey): void {
+    this.#unready.delete(key);
+    this.#onProgress();
+  }
+}

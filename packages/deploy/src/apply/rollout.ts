@@ -1,0 +1,224 @@
+import { formatObjectKey, formatReference, type KubernetesObject, type ObjectKey } from "@slipway/objects";
+import { entryOf } from "../inventory/entry.ts";
+import { formatEntries, type RecordEntry, type SetRecord } from "../inventory/record.ts";
+import type { StoredRecord } from "../inventory/record-store.ts";
+import { type DefinedVersion, definedVersions, findVersion } from "../live/definitions.ts";
+import { workAlong } from "../live/timing.ts";
+import { explain } from "../live/verdict.ts";
+import { type Change, isWrite, type Removal } from "../model/change.ts";
+import { formatOrigin, isDefinition, isNamespace } from "../model/target.ts";
+import { nameWebhookBackend } from "../model/webhook-backends.ts";
+import { type Keys, once } from "../plan/graph.ts";
+import { changesOf, isEmptyPlan, type RunPlan } from "../plan/plan.ts";
+import { applyChange } from "./apply-change.ts";
+import { forgetRelease } from "./forget-release.ts";
+import { ReadinessTracker } from "./readiness-tracker.ts";
+import { removeObjects } from "./remove-objects.ts";
+import type { Run } from "./run.ts";
+
+/** In milliseconds. */
+const intervals = {
+  /** How often a long run saves its progress in the record. */
+  checkpoint: 10_000,
+  discoveryPause: 250,
+  /** After this, each apply of a new kind waits for it by itself. */
+  discoveryLimit: 10_000,
+} as const;
+
+/** Carries out one plan. It keeps only a record entry for each object, not the server's answers. */
+export class Rollout {
+  readonly #plan: RunPlan;
+  readonly #run: Run;
+  readonly #hasWork: boolean;
+  readonly #entries: Map<ObjectKey, RecordEntry>;
+  readonly #done = new Set<ObjectKey>();
+  readonly #tracker: ReadinessTracker;
+  readonly #redefined: readonly DefinedVersion[];
+  #removals: readonly Removal[];
+  #stored: StoredRecord;
+  #savedMs = 0;
+
+  constructor(plan: RunPlan, run: Run) {
+    const changes = changesOf(plan);
+    this.#plan = plan;
+    this.#run = run;
+    this.#hasWork = !isEmptyPlan(plan);
+    this.#stored = plan.stored;
+    this.#removals = plan.removals;
+    this.#redefined = changes.flatMap((change) => ("body" in change ? definedVersions(change.body) : []));
+    this.#entries = new Map(plan.stored.record);
+    this.#tracker = new ReadinessTracker(
+      changes.map(({ target }) => target.key),
+      run,
+      (key) => this.#noteCompletion(key),
+    );
+    // Everything that the run may touch is recorded first, so that the next run finds it if this one is killed.
+    for (const { action, target } of changes.filter(isWrite)) {
+      const { key, ref, dependsOn } = target;
+      const known = this.#entries.get(key);
+      const isNew = action === "create" || action === "recreate";
+      if (known === undefined || isNew) this.#entries.set(key, { ref, uid: known?.uid ?? "", dependsOn });
+    }
+  }
+
+  /** The lease and the record need their namespace. */
+  async createHome(): Promise<void> {
+    const { namespace } = this.#plan.set;
+    const home = changesOf(this.#plan).find(({ target: { ref } }) => isNamespace(ref) && ref.name === namespace);
+    if (home?.action === "create") await this.#apply(home);
+  }
+
+  async execute(): Promise<void> {
+    const run = this.#run;
+    if (this.#hasWork) await this.#save();
+    try {
+      await this.#applyAll();
+      if (this.#removals.length === 0) await this.#saveChanges();
+      // Old pods may need what is about to be pruned until the new ones are ready.
+      if (run.options.waits !== false && run.mayContinue) await this.#tracker.waitFor();
+    } finally {
+      await this.#tracker.end();
+    }
+    const names = this.#removals.filter(({ action }) => action === "delete").map(({ ref }) => formatReference(ref));
+    if (run.mayContinue) await this.#prune(this.#removals);
+    else if (names.length > 0) {
+      const rest = names.length > 3 ? ` and ${names.length - 3} more` : "";
+      run.warn(
+        `nothing was pruned because the run did not succeed. Still in the cluster: ${names.slice(0, 3).join(", ")}${rest}`,
+      );
+    }
+    await this.#saveChanges();
+  }
+
+  /**
+   * Goes through the stages, and again whenever something becomes ready. An object that has to wait holds up only those
+   * that use it, because the others may be just what its dependencies need.
+   */
+  async #applyAll(): Promise<void> {
+    const { uses, awaits } = this.#plan;
+    const run = this.#run;
+    let stages = this.#plan.stages.map(({ items }) => items);
+    const lists = new Set(changesOf(this.#plan).map(({ target }) => awaits(target.key)));
+    const awaited = run.options.waits === false ? [...new Set([...lists].flat())] : undefined;
+    while (run.mayContinue && !this.#tracker.isOver) {
+      const progress = this.#tracker.nextProgress();
+      const deferred = new Set<ObjectKey>();
+      for (const items of stages) {
+        const areReady = once((keys: Keys) => !this.#hasWork || keys.every((key) => this.#tracker.isReady(key)));
+        for (const {
+          target: { key },
+        } of items) {
+          if (!areReady(awaits(key)) || uses(key).some((used) => deferred.has(used))) deferred.add(key);
+        }
+        if (run.mayContinue) await this.#applyStage(items.filter(({ target }) => !deferred.has(target.key)));
+        if (run.elapsedMs - this.#savedMs >= intervals.checkpoint) await this.#saveChanges();
+      }
+      if (deferred.size === 0 || !run.mayContinue) return;
+      stages = stages
+        .map((items) => items.filter(({ target }) => deferred.has(target.key)))
+        .filter(({ length }) => length > 0);
+      this.#tracker.watch(awaited);
+      await progress;
+    }
+  }
+
+  async #applyStage(items: readonly Change[]): Promise<void> {
+    const byKey = new Map(items.map((change) => [change.target.key, change]));
+    const needsOf = ({ target }: Change): Change[] =>
+      this.#plan.uses(target.key).flatMap((key) => byKey.get(key) ?? []);
+    const predecessors = new Set(items.flatMap(({ target }) => this.#plan.predecessors.get(target.key) ?? []));
+    if (predecessors.size > 0) {
+      await this.#prune(this.#removals.filter(({ ref }) => predecessors.has(formatObjectKey(ref))));
+      if (!this.#run.mayContinue) return;
+    }
+    await workAlong(items, needsOf, this.#run.context.concurrency, (change) => this.#apply(change));
+    await this.#awaitDefinitions(items.filter((change) => isWrite(change) && isDefinition(change.target.ref)));
+  }
+
+  async #apply(planned: Change): Promise<void> {
+    const { context, options, counts, targets } = this.#run;
+    let { target } = planned;
+    if (this.#done.has(target.key) || context.isStopping()) return;
+    this.#done.add(target.key);
+    try {
+      const change = await this.#plan.refresh(planned, () => context.remainingMs() > 0 && !context.isStopping());
+      target = change.target;
+      if (target.key !== planned.target.key) this.#entries.delete(planned.target.key); // its scope was a guess
+      this.#done.add(target.key);
+      if (change.action === "adopt") await this.#forgetReleases(target.key);
+      const hasNewSchema = findVersion(this.#redefined, target.ref) !== undefined;
+      const applied = await applyChange(change, { ...context, hasNewSchema, takesFrom: options.takesFrom ?? [] });
+      // An object that is marked to be left alone does not join the set.
+      const live = change.action === "unchanged" && change.reason === undefined ? change.live : applied?.object;
+      await this.#remember(planned.target.key, change, live);
+      if (applied === undefined) counts.unchanged += 1;
+      else context.emit({ type: "applied", ref: target.ref, action: applied.action });
+    } catch (error) {
+      context.signal?.throwIfAborted();
+      const message = nameWebhookBackend(explain(error, target.body), targets);
+      context.emit({ type: "failed", ref: target.ref, message, origin: formatOrigin(target) });
+    }
+  }
+
+  async #prune(removals: readonly Removal[]): Promise<void> {
+    this.#removals = this.#removals.filter((removal) => !removals.includes(removal));
+    for (const key of await removeObjects(await this.#plan.confirmRemovals(removals), this.#run.context)) {
+      if (!this.#done.has(key)) this.#entries.delete(key);
+    }
+  }
+
+  /**
+   * Deletes the history of a helm release just before its last object is adopted. A run that fails earlier leaves the history
+   * intact, and after a kill the marks on that last object lead the next run to the release.
+   */
+  async #forgetReleases(adopting: ObjectKey): Promise<void> {
+    const { client, signal } = this.#run.context;
+    for (const release of this.#plan.releases) {
+      const isLast = release.adopted.includes(adopting) && release.adopted.every((key) => this.#done.has(key));
+      if (isLast) await forgetRelease(release, client, { signal });
+    }
+  }
+
+  async #remember(plannedKey: ObjectKey, change: Change, live: KubernetesObject | undefined): Promise<void> {
+    const { key, dependsOn } = change.target;
+    const known = this.#entries.get(key);
+    if (live !== undefined) this.#entries.set(key, await entryOf(change, live, known, this.#run.context.manager));
+    else if (known !== undefined) this.#entries.set(key, { ...known, dependsOn });
+    if (change.action === "unchanged" && change.isComplete === true) this.#noteCompletion(key);
+    this.#tracker.add(plannedKey, change, live);
+  }
+
+  #noteCompletion(key: ObjectKey): void {
+    const entry = this.#entries.get(key);
+    if (entry?.jobSpec !== undefined) this.#entries.set(key, { ...entry, isComplete: true });
+  }
+
+  async #awaitDefinitions(definitions: readonly Change[]): Promise<void> {
+    if (definitions.length === 0) return;
+    if (this.#run.mayContinue) await this.#tracker.waitFor(definitions.map(({ target }) => target.key));
+    const { client, host, signal } = this.#run.context;
+    const defined = definitions.flatMap(({ target }) => definedVersions(target.body));
+    // Discovery lists a version a moment after its definition is established.
+    for (let ms = 0; ms < intervals.discoveryLimit && this.#run.mayContinue; ms += intervals.discoveryPause) {
+      const served = await client.kinds({ refresh: true, signal });
+      if (defined.every((version) => findVersion(served, version) !== undefined)) return;
+      await host.sleep(intervals.discoveryPause, signal);
+    }
+  }
+
+  async #saveChanges(): Promise<void> {
+    // A generation that someone else has raised is not worth a write by itself.
+    const textOf = (record: SetRecord): string =>
+      formatEntries(
+        this.#hasWork
+          ? record
+          : new Map(Array.from(record, ([key, entry]) => [key, { ...entry, generation: undefined }])),
+      ).join("");
+    if (textOf(this.#stored.record) !== textOf(this.#entries)) await this.#save();
+  }
+
+  async #save(): Promise<void> {
+    this.#stored = await this.#run.writeRecord(new Map(this.#entries), this.#stored);
+    this.#savedMs = this.#run.elapsedMs;
+  }
+}

@@ -1,0 +1,31 @@
+import {
+  type Difference,
+  diffObjects,
+  isJsonArray,
+  jsonEquals,
+  type KubernetesObject,
+  memberAt,
+} from "@slipway/objects";
+import { replaceField } from "./field-path.ts";
+
+/** The differences between two states of an object, as far as an apply of `body` can cause them. */
+export function compareStates(live: KubernetesObject, next: KubernetesObject, body: KubernetesObject): Difference[] {
+  return diffObjects(comparable(live, body), comparable(next, body));
+}
+
+/** Removes the fields that the server maintains, leaving what an apply of `body` can change. */
+function comparable(object: KubernetesObject, body: KubernetesObject): KubernetesObject {
+  const { managedFields: _m, resourceVersion: _r, generation: _g, ...metadata } = object.metadata;
+  const { status, ...rest } = withoutRepeatedMetrics(object);
+  return { ...rest, metadata, ...(body.status !== undefined && { status }) } as KubernetesObject; // still the same object
+}
+
+/** Before Kubernetes 1.27, a dry run returned empty and duplicate metrics for an autoscaler. */
+function withoutRepeatedMetrics(object: KubernetesObject): KubernetesObject {
+  const metrics = object.kind === "HorizontalPodAutoscaler" ? memberAt(object, "spec", "metrics") : undefined;
+  if (!isJsonArray(metrics)) return object;
+  const kept = metrics.filter(
+    (metric, index) => memberAt(metric, "type") && metrics.findIndex((other) => jsonEquals(other, metric)) === index,
+  );
+  return replaceField(object, ["spec", "metrics"], kept) as KubernetesObject; // still the same object
+}

@@ -1,0 +1,234 @@
+import { ApiStatusError, type Difference, jsonEquals, type KubernetesObject } from "@slipway/objects";
+import { withKappLabels } from "../inventory/owners.ts";
+import { findVersion } from "../live/definitions.ts";
+import { cutValues, explain, hasStatusCode, isDenial, judge } from "../live/verdict.ts";
+import type { Change } from "../model/change.ts";
+import { compareStates } from "../model/compare.ts";
+import { conflictsOf, type Resolution, resolveConflicts } from "../model/conflicts.ts";
+import { replaceField } from "../model/field-path.ts";
+import {
+  appliedBy,
+  type ManagedFieldsEntry,
+  managedFieldsOf,
+  sharedItems,
+  type TreePath,
+} from "../model/managed-fields.ts";
+import { predict } from "../model/predict.ts";
+import { withoutSecretValues } from "../model/secret-values.ts";
+import {
+  afterTakeOver,
+  fieldsOfOtherVersions,
+  formerEntries,
+  type TakeOverOptions,
+  versionPatch,
+} from "../model/take-over.ts";
+import { holdsOthers, type Target } from "../model/target.ts";
+import { isAutoscaled, REPLICAS, replicasToKeep } from "./autoscalers.ts";
+import { asRefusal, blocked, type ExamineContext } from "./examine-context.ts";
+import { checkLocally } from "./examine-creation.ts";
+import { examineRecreation, mayRecreate } from "./examine-recreation.ts";
+import { findStaleDefaults, type Repair, removeLeftovers } from "./leftovers.ts";
+import { isAboutProbe, probe } from "./probe.ts";
+
+/** One state of an existing object, and what is to become of it. */
+interface Update {
+  readonly target: Target;
+  readonly live: KubernetesObject;
+  readonly takeOver: TakeOverOptions;
+  /** The entries of `live` that the set takes over. */
+  readonly former: readonly ManagedFieldsEntry[];
+  /** Those, and the set's own. */
+  readonly replaced: readonly ManagedFieldsEntry[];
+}
+
+/** Finds out what an apply would do to an existing object. */
+export async function examineChange(
+  target: Target,
+  metadata: KubernetesObject,
+  takeOver: TakeOverOptions,
+  context: ExamineContext,
+  triesLeft = 10,
+): Promise<Change> {
+  const { client, signal, kinds, manager } = context;
+  const { ref } = target;
+  const isServed = findVersion(kinds, ref) !== undefined; // or else a definition of the same run adds the version
+  const { version } = isServed
+    ? ref
+    : (kinds.find(({ group, kind }) => group === ref.group && kind === ref.kind) ?? ref);
+  const live = await client.get({ ...ref, version }, { signal });
+  if (live === undefined) return { action: "create", target }; // deleted since the survey
+  const former = formerEntries(live, takeOver);
+  const replaced = managedFieldsOf(live).filter(
+    (entry) => entry === appliedBy(live, manager) || former.includes(entry),
+  );
+  const update: Update = { target, live, takeOver, former, replaced };
+  if (!isServed) return (await checkLocally(target, context)) ?? estimate(update, [versionMove(target.body, live)]);
+
+  const replicas = await replicasToKeep(target, live, replaced, context);
+  const withReplicas = (body: KubernetesObject, value: number | undefined): KubernetesObject =>
+    replicas === undefined ? body : (replaceField(body, ["spec", "replicas"], value) as KubernetesObject); // still the same object
+  const attempt = await tryApply(withReplicas(withKappLabels(target.body, live), replicas), update, context);
+  if ("action" in attempt) return attempt;
+  const { answer, body, force, left } = attempt;
+  // A controller may write between our requests. Its changes must not show up as ours.
+  const startOver = (): Promise<Change> => examineChange(target, metadata, takeOver, context, triesLeft - 1);
+  const outcome = await preview(attempt, update, context).catch(asRefusal);
+  if (ApiStatusError.isApiStatusError(outcome)) {
+    return hasStatusCode(outcome, 409) && triesLeft > 0 ? startOver() : blocked(target, outcome);
+  }
+  if ("action" in outcome) return outcome;
+  const { next, removes } = outcome;
+  const differences = compareStates(live, next, body);
+  const hasMoved = next.metadata.resourceVersion !== live.metadata.resourceVersion;
+  if (hasMoved && differences.length > 0 && triesLeft > 0) return startOver();
+  const keeps = replicas === undefined ? [] : [REPLICAS];
+  const handOver = removes.length + keeps.length === 0 ? undefined : { removes, keeps };
+  const isOwned = !ApiStatusError.isApiStatusError(answer) && ownsTheSame(live, answer, manager);
+  if (differences.length === 0 && former.length === 0 && isOwned && keeps.length === 0) {
+    return { action: "unchanged", target, live: metadata, left };
+  }
+  const kept = fieldsOfOtherVersions(live, former);
+  const remarks = [
+    ...(kept.length === 0 ? [] : [`set through another API version and not removed: ${kept.join(", ")}`]),
+    ...(replicas === undefined ? [] : [`spec.replicas stays ${replicas}, and is left to the autoscaler`]),
+  ];
+  const remark = remarks.join("; ") || undefined;
+  return {
+    action: "change",
+    target,
+    live: metadata,
+    differences,
+    body: withReplicas(body, undefined),
+    force,
+    left,
+    handOver,
+    remark,
+  };
+}
+
+/** A field that already has the desired value must still be applied. Otherwise the set would not notice when it changes. */
+function ownsTheSame(live: KubernetesObject, answer: KubernetesObject, manager: string): boolean {
+  if (managedFieldsOf(live).length === 0) return true; // the server tracks no managers
+  return jsonEquals(appliedBy(live, manager)?.fieldsV1, appliedBy(answer, manager)?.fieldsV1);
+}
+
+interface Attempt extends Resolution {
+  readonly answer: KubernetesObject | ApiStatusError;
+}
+
+/** Dry-runs the apply, resolving conflicts where possible. */
+async function tryApply(
+  body: KubernetesObject,
+  { target, live, former }: Update,
+  context: ExamineContext,
+): Promise<Attempt | Change> {
+  const { client, manager: fieldManager, signal } = context;
+  const send = (sent: KubernetesObject, force: boolean): Promise<KubernetesObject | ApiStatusError> =>
+    client.apply(sent, { fieldManager, dryRun: true, force, signal }).catch(asRefusal);
+  const answer = await send(body, false);
+  if (!ApiStatusError.isApiStatusError(answer) || judge(answer) !== "conflicts")
+    return { answer, body, force: false, left: [] };
+  const all = conflictsOf(answer, body, live);
+  const isScaledByHand =
+    all.some(({ subresource }) => subresource === "scale") && !(await isAutoscaled(target, live, context));
+  const conflicts = all
+    .filter(({ holder, subresource }) => subresource !== "" || !former.some(({ manager }) => manager === holder))
+    .map((conflict) =>
+      isScaledByHand && conflict.subresource === "scale" ? { ...conflict, isScaledByHand } : conflict,
+    );
+  const resolution = resolveConflicts(body, conflicts, live, (conflict) => context.policyOf(conflict, target));
+  if (resolution === undefined) {
+    const reason = "other managers own some of its fields";
+    const remedy =
+      "Remove the conflicting fields from the input, or choose a policy with --on-conflict take|share|give-up.";
+    return { action: "blocked", target, reason, remedy, conflicts };
+  }
+  return { ...resolution, answer: await send(resolution.body, resolution.force || conflicts.length < all.length) };
+}
+
+/**
+ * Finds the state that the whole update leads to. A dry run of the apply shows neither a take-over nor removed leftovers.
+ * @throws {ApiStatusError} if the server refuses the update for good, or the object has changed meanwhile.
+ */
+async function preview({ answer, body }: Attempt, update: Update, context: ExamineContext): Promise<Repair | Change> {
+  const { target, live, former, replaced, takeOver } = update;
+  const stale = findStaleDefaults(target, live, replaced);
+  if (ApiStatusError.isApiStatusError(answer)) return examineRefusal(answer, body, stale, update, context);
+  if (stale.length === 0 && former.length === 0) return { next: answer, removes: [] };
+  const next = former.length === 0 ? answer : afterTakeOver(answer, live, takeOver);
+  const { managedFields: _, ...metadata } = next.metadata;
+  const outcome =
+    stale.length > 0
+      ? await removeLeftovers({ live, body, fresh: answer, replaced }, stale, context)
+      : {
+          next: await context.client.update({ ...next, metadata }, { dryRun: true, signal: context.signal }),
+          removes: [],
+        };
+  if (!ApiStatusError.isApiStatusError(outcome)) return outcome;
+  if (!hasStatusCode(outcome, 422) || isDenial(outcome)) throw outcome;
+  return examineRecreation(target, describeImmutable(outcome, body), context);
+}
+
+/** Tells apart an invalid object, a field that is in the way, and a change to an immutable field. */
+async function examineRefusal(
+  error: ApiStatusError,
+  body: KubernetesObject,
+  stale: readonly TreePath[],
+  update: Update,
+  context: ExamineContext,
+): Promise<Repair | Change> {
+  const { client, host, manager, signal } = context;
+  const { target, live, former, replaced } = update;
+  if (/field not declared in schema/.test(error.message) && versionPatch(live, body.apiVersion) !== undefined) {
+    return (await checkLocally(target, context)) ?? estimate(update, [versionMove(body, live)]);
+  }
+  if (findVersion(context.defined, target.ref) !== undefined && !isDenial(error) && hasStatusCode(error, 422, 500)) {
+    return (await checkLocally(target, context)) ?? estimate(update, []); // the server has judged it by the old schema
+  }
+  if (holdsOthers(target.ref)) return blocked(target, error);
+  if (isDenial(error) && mayRecreate(target, context))
+    return examineRecreation(target, [explain(error, body)], context);
+  if (isDenial(error) || !hasStatusCode(error, 422)) return blocked(target, error);
+  const shared = sharedItems(live, manager, body).filter(
+    ({ holder }) => !former.some((entry) => entry.manager === holder),
+  );
+  if (shared.some(({ isDeclared }) => isDeclared)) {
+    const facts = shared.map(({ path, holder }) => `${path} stays, because "${holder}" holds it as well`);
+    return { action: "blocked", target, reason: `${facts.join("; ")}. ${explain(error, body)}`, conflicts: [] };
+  }
+  const answer = await probe(body, client, { fieldManager: manager, host, signal });
+  if (ApiStatusError.isApiStatusError(answer) && !isAboutProbe(answer)) return blocked(target, error);
+  const fresh = ApiStatusError.isApiStatusError(answer) ? body : answer;
+  const repair = await removeLeftovers(
+    { live, body, fresh, replaced },
+    [...stale, ...shared.map(({ steps }) => steps)],
+    context,
+  );
+  if (!ApiStatusError.isApiStatusError(repair))
+    return repair.removes.length + former.length > 0 ? repair : blocked(target, error);
+  if (hasStatusCode(repair, 409)) throw repair;
+  // The probe leaves out addresses and ports, and a new object could not have a taken one either.
+  if (/already allocated|not in the valid range/.test(error.message)) return blocked(target, error);
+  return examineRecreation(target, describeImmutable(error, body), context);
+}
+
+function describeImmutable({ status }: ApiStatusError, body: KubernetesObject): string[] {
+  return (status.details?.causes ?? []).map(({ field = "", message = "" }) => {
+    const isPlain = /(?:field is immutable|may not change once set|cannot change roleRef)$/.test(message);
+    return isPlain ? `${field} cannot change` : withoutSecretValues(`${field}: ${cutValues(message)}`, body);
+  });
+}
+
+/** A change that the server cannot try out before the definition of its kind has changed. */
+function estimate({ target, live, replaced }: Update, known: readonly Difference[]): Change {
+  const { body } = target;
+  const differences = [...known, ...compareStates(live, predict(live, body, { replaced }), body)];
+  const remark = "not checked by the server: its definition or its version changes";
+  return { action: "change", target, live, differences, body, force: false, left: [], remark };
+}
+
+/** The version under which an object was written so far, and the one from now on. */
+function versionMove({ apiVersion: after }: KubernetesObject, live: KubernetesObject): Difference {
+  const before = managedFieldsOf(live).find(({ apiVersion }) => apiVersion !== after)?.apiVersion ?? live.apiVersion;
+  return { change: "changed", path: "apiVersion", before, after };
+}

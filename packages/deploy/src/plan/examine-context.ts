@@ -1,0 +1,44 @@
+import { type ApiResource, ApiStatusError, type KubeClient, type ObjectKey, SlipwayError } from "@slipway/objects";
+import type { DefinedVersion } from "../live/definitions.ts";
+import type { DeployHost } from "../live/timing.ts";
+import { explain } from "../live/verdict.ts";
+import type { Change } from "../model/change.ts";
+import type { Conflict, ConflictPolicy } from "../model/conflicts.ts";
+import type { Target } from "../model/target.ts";
+
+export interface ExamineContext {
+  readonly client: KubeClient;
+  readonly host: DeployHost;
+  readonly signal?: AbortSignal | undefined;
+  readonly manager: string;
+  readonly homeNamespace: string;
+  readonly kinds: readonly ApiResource[];
+  /** Whether to dry-run new objects too. */
+  readonly checksCreations: boolean;
+  /** Whether to adopt objects from tools that would otherwise reclaim them. */
+  readonly adopts: boolean;
+  /** Field managers whose fields are taken over besides those of kubectl apply. */
+  readonly takesFrom: ReadonlySet<string>;
+  readonly mayRecreate: (target: Target) => boolean;
+  /** Whether to recreate the object even if it could stay. @default never */
+  readonly recreates?: ((target: Target) => boolean) | undefined;
+  readonly policyOf: (conflict: Conflict, target: Target) => ConflictPolicy;
+  /** All objects in the input. A missing dependency may be created by the same run. */
+  readonly desired: ReadonlySet<ObjectKey>;
+  /** Namespaces that the run creates. */
+  readonly newNamespaces: ReadonlySet<string>;
+  /** Versions of the definitions that the run creates or changes. The server cannot check against them yet. */
+  readonly defined: readonly DefinedVersion[];
+}
+
+/** Turns a refusal into a blocked change, and throws any other error. */
+export function blocked(target: Target, error: unknown): Extract<Change, { action: "blocked" }> {
+  if (!ApiStatusError.isApiStatusError(error) && !SlipwayError.isSlipwayError(error)) throw error;
+  return { action: "blocked", target, reason: explain(error, target.body), conflicts: [] };
+}
+
+/** For `catch`: makes a refusal by the server a result. */
+export function asRefusal(error: unknown): ApiStatusError {
+  if (ApiStatusError.isApiStatusError(error)) return error;
+  throw error;
+}

@@ -1,0 +1,52 @@
+import { ApiStatusError } from "@slipway/objects";
+import { explain } from "../live/verdict.ts";
+import type { Change } from "../model/change.ts";
+import { compareStates } from "../model/compare.ts";
+import { managedFieldsOf } from "../model/managed-fields.ts";
+import { predict } from "../model/predict.ts";
+import { holdsOthers, type Target } from "../model/target.ts";
+import { asRefusal, type ExamineContext } from "./examine-context.ts";
+import { hasMark, REPLACE_ON_CHANGE } from "./marks.ts";
+import { isAboutProbe, probe } from "./probe.ts";
+
+export function mayRecreate(target: Target, context: ExamineContext): boolean {
+  return hasMark(target, REPLACE_ON_CHANGE) || context.mayRecreate(target) || context.recreates?.(target) === true;
+}
+
+export function refuseRecreation(target: Target, fact: string): Change {
+  return { action: "blocked", target, reason: `it cannot be recreated: ${fact}`, conflicts: [] };
+}
+
+/**
+ * Checks both halves of a recreation, so that an object is never deleted for a successor that the server refuses.
+ * @param fields why it is recreated
+ */
+export async function examineRecreation(
+  target: Target,
+  fields: readonly string[],
+  context: ExamineContext,
+): Promise<Change> {
+  const { client, host, manager, signal } = context;
+  const { ref, body } = target;
+  if (holdsOthers(ref)) {
+    return refuseRecreation(
+      target,
+      `deleting a ${ref.kind} also deletes what it holds. Delete it yourself if you mean that.`,
+    );
+  }
+  const live = await client.get(ref, { signal });
+  if (live === undefined) return { action: "create", target };
+  const answer = await probe(body, client, { fieldManager: manager, host, signal });
+  if (ApiStatusError.isApiStatusError(answer) && !isAboutProbe(answer))
+    return refuseRecreation(target, explain(answer, body));
+  const consented = mayRecreate(target, context);
+  const refusal = consented ? await client.delete(ref, { dryRun: true, signal }).catch(asRefusal) : undefined;
+  if (ApiStatusError.isApiStatusError(refusal)) return refuseRecreation(target, explain(refusal, body));
+  const fresh = ApiStatusError.isApiStatusError(answer) ? undefined : answer;
+  // What people have added is lost. What controllers have added comes back.
+  const lost = managedFieldsOf(live).filter(
+    (entry) => entry.operation === "Apply" || entry.manager.startsWith("kubectl"),
+  );
+  const next = predict(live, body, { fresh, replaced: lost });
+  return { action: "recreate", target, live, fields, consented, differences: compareStates(live, next, body) };
+}
