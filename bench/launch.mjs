@@ -86,6 +86,8 @@ export async function run({ size, turns, log }) {
     ],
     "diff, nothing changed": [["diff"], ["diff", "--server-side"]],
   };
+  /** What kubectl needs to check everything first, as `slipway apply` does. */
+  const dryRuns = [];
   const figures = new Map(Object.keys(works).map((name) => [name, { ours: [], peer: [] }]));
   try {
     for (let turn = 0; turn < turns; turn++) {
@@ -94,8 +96,12 @@ export async function run({ size, turns, log }) {
         const file = join(folder, `${namespace}.json`);
         await cluster.run(["create", "namespace", namespace]);
         await writeFile(file, JSON.stringify({ apiVersion: "v1", kind: "List", items: manifests(size, namespace) }));
+        const target = ["--kubeconfig", cluster.kubeconfig];
+        if (who === "peer") {
+          const args = ["apply", "--server-side", "--dry-run=server", "-f", file, ...target];
+          dryRuns.push(await measure(cluster.kubectl, [...args, "--cache-dir", join(folder, "cache")], pid));
+        }
         for (const [name, [ours, peer]] of Object.entries(works)) {
-          const target = ["--kubeconfig", cluster.kubeconfig];
           const taken =
             who === "ours"
               ? await measure(process.execPath, [bin, ...ours, file, ...target, "-n", namespace], pid)
@@ -115,7 +121,16 @@ export async function run({ size, turns, log }) {
     await cluster[Symbol.asyncDispose]();
     await rm(folder, { recursive: true, force: true });
   }
-  return [...figures].flatMap(([name, { ours, peer }]) => {
+  const first = figures.get("first apply");
+  const checked = row({
+    name: "first apply, with a dry run before it",
+    size,
+    unit: "ms",
+    peerName: "kubectl apply --server-side --dry-run=server, then without it",
+    ours: first.ours.map(({ time }) => time),
+    peer: first.peer.map(({ time }, turn) => time + dryRuns[turn].time),
+  });
+  const rows = [...figures].flatMap(([name, { ours, peer }]) => {
     const peerName = `kubectl ${works[name][1].join(" ")}`;
     const of = (what, part, unit) =>
       row({
@@ -132,6 +147,7 @@ export async function run({ size, turns, log }) {
       of(`${name}, peak memory`, "memory", "MB"),
     ];
   });
+  return [checked, ...rows];
 }
 
 export const sizes = [1_000];

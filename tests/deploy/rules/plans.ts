@@ -1,5 +1,5 @@
 import { changesOf, type Plan } from "@slipway/deploy";
-import { formatDifference, type JsonObject } from "@slipway/objects";
+import { byCodeUnit, formatDifference, type JsonObject } from "@slipway/objects";
 import { expect } from "vitest";
 import { configMap } from "../deploy-contract.ts";
 import { custom, definition, service, spec, version } from "../vectors.ts";
@@ -53,7 +53,9 @@ export function plans(test: ShopTest): void {
 
   test("a recreation shows every changed field, and no defaults", async ({ shop }) => {
     await shop.launch([patched(job("migrate"), { metadata: { labels: { old: "1" } } })]);
-    expect(differencesOf(await shop.plan([job("migrate", "true", { backoffLimit: 2 })]), "Job").toSorted()).toEqual([
+    expect(
+      differencesOf(await shop.plan([job("migrate", "true", { backoffLimit: 2 })]), "Job").toSorted(byCodeUnit),
+    ).toEqual([
       'metadata.labels: removed {"old":"1"}',
       "spec.backoffLimit: 0 → 2",
       'spec.template.spec.containers[name="main"].command: ["sh","-c","exit 0"] → ["sh","-c","true"]',

@@ -194,3 +194,12 @@ test("all kinds, the preferred version of a group first, with and without aggreg
   });
   expect(await names(old)).toEqual(["/v1 Pod", "g.example/v2 Widget", "g.example/v1 Widget"]);
 });
+
+test.for<[string, Server["documents"]]>([
+  ["is stale", { "/api": index({}), "/apis": index({ "x.io": [] }, "Stale") }],
+  ["answers 503", { "/apis": { groups: [{ name: "x.io", versions: [{ version: "v1" }] }] }, "/apis/x.io/v1": 503 }],
+])("a group that %s is reported as unavailable", async ([, documents]) => {
+  const unavailable: string[] = [];
+  expect(await server(documents).discovery.all({ onUnavailable: (name) => unavailable.push(name) })).toEqual([]);
+  expect(unavailable).toEqual(["x.io/v1"]);
+});

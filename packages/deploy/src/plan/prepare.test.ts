@@ -92,7 +92,7 @@ test("everything that is wrong is told at once, with its line", () => {
       "main.ts:1 (shop/web): ConfigMap/a: apiVersion is missing",
       "main.ts:2 (shop/web): ConfigMap/: cannot use generateName with apply. Give the object a name, so that it can be found again.",
       "main.ts:3 (shop/web): Gadget/g: the cluster has no kind Gadget in group example.dev, and the input does not define it. " +
-        "Correct apiVersion and kind, or add the CustomResourceDefinition.",
+        "Correct apiVersion and kind, add the CustomResourceDefinition, or depend on the operator that registers it.",
       "main.ts:4 (shop/web): ConfigMap/big: data takes 1048577 bytes, and at most 1048576 can be stored",
     ].join("\n"),
   );

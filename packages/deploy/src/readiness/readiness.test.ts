@@ -20,6 +20,55 @@ const replicas = (count: number): JsonObject => ({
 
 test.for<Row>([
   {
+    rule: "a gateway has to be programmed",
+    object: [
+      "gateway.networking.k8s.io/v1",
+      "Gateway",
+      {},
+      { status: { conditions: [{ type: "Programmed", status: "False", reason: "AddressNotAssigned" }] } },
+    ],
+    expect: "waiting: Programmed=False: AddressNotAssigned",
+  },
+  {
+    rule: "a route has to be accepted by its parents",
+    object: [
+      "gateway.networking.k8s.io/v1",
+      "HTTPRoute",
+      {},
+      { status: { parents: [{ conditions: [{ type: "Accepted", status: "False" }] }] } },
+    ],
+    expect: "waiting: Accepted=False",
+  },
+  {
+    rule: "a daemon set that is updated on delete does not wait for new pods",
+    object: [
+      "apps/v1",
+      "DaemonSet",
+      { generation: 2 },
+      {
+        spec: { updateStrategy: { type: "OnDelete" } },
+        status: {
+          observedGeneration: 2,
+          desiredNumberScheduled: 1,
+          currentNumberScheduled: 1,
+          numberAvailable: 1,
+          numberReady: 1,
+        },
+      },
+    ],
+    expect: "ready: All replicas scheduled as expected. Replicas: 1",
+  },
+  {
+    rule: "the pods of a stateful set have to be ready for minReadySeconds",
+    object: [
+      "apps/v1",
+      "StatefulSet",
+      {},
+      { spec: { minReadySeconds: 10 }, status: { ...replicas(1), availableReplicas: 0 } },
+    ],
+    expect: "waiting: Available: 0/1",
+  },
+  {
     rule: "a status about an older generation does not count",
     object: ["apps/v1", "Deployment", { generation: 2 }, { status: { observedGeneration: 1, ...replicas(1) } }],
     expect: "waiting: Deployment generation is 2, but latest observed generation is 1",
