@@ -106,7 +106,7 @@ return { extra: 1 }; }`,
 test("cdk8s-plus works although the project has the real cdk8s, and lookup reads the observed objects", async () => {
   const module = folder.kind(
     "plus/thing.ts",
-    `creates: ["deployments.apps", "services"], reads: ["configmaps"], status: { type: "object" }, render(chart, { lookup, observed }) {
+    `creates: ["deployments.apps", "services"], reads: ["configmaps"], status: { properties: { isLive: {}, size: {} } }, render(chart, { lookup, observed }) {
 const web = new kplus.Deployment(chart, "web", { containers: [{ image: lookup("configmaps", "images").data.web, portNumber: 80 }] });
 web.exposeViaService();
 return { isLive: observed(web) !== undefined, size: Size.gibibytes(1).toMebibytes() }; }`,

@@ -1,6 +1,6 @@
 import { readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { byCodeUnit, type JsonObject, objectAt, SlipwayError } from "@slipway/objects";
+import { byCodeUnit, type JsonObject, SlipwayError } from "@slipway/objects";
 import type { CliHost } from "../host.ts";
 import { describeKind, isKindModule } from "../kinds/kind-input.ts";
 
@@ -18,12 +18,8 @@ export async function definitionsOfModules(paths: readonly string[], host: CliHo
   const definitions: JsonObject[] = [];
   for (const module of paths.flatMap(kindModulesAt)) {
     try {
-      const { group, version, kind, scope, schema } = (await describeKind(module, host)).definition.spec;
-      const status = { type: "object", properties: { ...objectAt(schema.status, "properties"), conditions } };
-      const required = schema.spec.required === undefined ? [] : ["spec"];
-      const openAPIV3Schema = { type: "object", required, properties: { spec: schema.spec, status } };
-      const versions = [{ name: version, served: true, schema: { openAPIV3Schema } }];
-      definitions.push({ kind: "CustomResourceDefinition", spec: { group, scope, names: { kind }, versions } });
+      const { instanceCrd } = await import("@slipway/kinds/build");
+      definitions.push(instanceCrd((await describeKind(module, host)).definition.spec));
     } catch (error) {
       if (paths.includes(module) || !SlipwayError.isSlipwayError(error)) throw error;
       host.stderr.write(`warning: skipped a kind module: ${error.message}\n`);
@@ -31,13 +27,3 @@ export async function definitionsOfModules(paths: readonly string[], host: CliHo
   }
   return definitions;
 }
-
-const text = { type: "string" };
-const conditions = {
-  type: "array",
-  items: {
-    type: "object",
-    required: ["type", "status"],
-    properties: { type: text, status: text, reason: text, message: text },
-  },
-};

@@ -1,13 +1,12 @@
 import { formatApiVersion, type JsonObject, type KubernetesObject, objectAt, parseApiVersion } from "@slipway/objects";
 import { type KindCode, type KindDefinition, kindDefinitionKind, kindFormat } from "../definition/kind-definition.ts";
+import { controllerStatusFields } from "../definition/status-schema.ts";
 import type { Description } from "../guest/protocol.ts";
 import { admitMember } from "../schema/admit.ts";
 import { convertSchema } from "../schema/convert.ts";
 import type { KindSettings } from "./define-kind.ts";
 import { rbacObjects } from "./rbac.ts";
 import { columnOf, findSettingProblems, pluralOf } from "./settings.ts";
-
-const controllersFields = ["conditions", "observedGeneration", "revision", "children", "reconciled"];
 
 type Assembled =
   | { readonly definition: KindDefinition; readonly objects: KubernetesObject[] }
@@ -65,8 +64,10 @@ export function assembleKind(
 }
 
 function findStatusProblems(status: JsonObject): string[] {
-  if (status.additionalProperties !== undefined) return ["status: must have named fields. Move the map into one."];
-  return controllersFields
+  if (status.additionalProperties !== undefined || status["x-kubernetes-preserve-unknown-fields"] === true) {
+    return ["status: must have only named fields. Move the map or the unknown fields into one."];
+  }
+  return Object.keys(controllerStatusFields)
     .filter((name) => Object.hasOwn(objectAt(status, "properties"), name))
     .map((name) => `status.${name}: the controller writes this field. Choose another name.`);
 }

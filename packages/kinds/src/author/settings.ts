@@ -120,7 +120,8 @@ function findResourceProblem(name: string): string | undefined {
 /** Returns the printer column, or a problem. Its type comes from the schemas. */
 export function columnOf(name: string, path: string, schemas: JsonObject): JsonObject | string {
   const jsonPath = path.startsWith(".") ? path : `.${path}`;
-  if (/^(?:name|ready|age)$/i.test(name)) return `columns.${name}: every kind has this column already. Remove it.`;
+  if (/^(?:name|ready|reason|age)$/i.test(name))
+    return `columns.${name}: every kind has this column already. Remove it.`;
   const isOpaque = /^\.metadata\.|[[\\]|^\.status\.(?:revision|observedGeneration)$/.test(jsonPath);
   let schema: JsonObject = isOpaque ? {} : { properties: schemas };
   for (const step of jsonPath.split(".").slice(1)) {

@@ -1,7 +1,9 @@
-import type { JsonObject, JsonValue } from "@slipway/objects";
+import { type JsonObject, type JsonValue, objectAt, objectsAt } from "@slipway/objects";
 import { expect, test } from "vitest";
 import * as z from "zod";
 import type { Kind } from "../author/define-kind.ts";
+import { instanceCrd } from "../definition/instance-crd.ts";
+import type { KindSpec } from "../definition/kind-definition.ts";
 import { describe } from "../guest/describe.ts";
 import { admitMember } from "./admit.ts";
 import { convertSchema } from "./convert.ts";
@@ -102,6 +104,21 @@ test("a known format replaces a pattern that Go cannot compile", () => {
 test("a time keeps its format beside its pattern", () => {
   const { schema } = convert(z.object({ at: z.iso.datetime() }));
   expect(schema.properties).toEqual({ at: { type: "string", format: "date-time", pattern: expect.any(String) } });
+});
+
+test("a spec whose rules refuse an empty object is required, and gets no default", () => {
+  const rules = [{ rule: "has(self.a)" }];
+  const { schema } = convert(z.object({ a: z.int().optional() }).meta({ "x-kubernetes-validations": rules }));
+  const crd = instanceCrd({ schema: { spec: schema } } as KindSpec);
+  const [version] = objectsAt(crd, "spec", "versions");
+  expect(objectAt(version, "schema", "openAPIV3Schema").required).toEqual(["spec"]);
+  expect(objectAt(version, "schema", "openAPIV3Schema", "properties", "spec")).toEqual(schema);
+});
+
+test("whole constants are integers", () => {
+  expect(convert(z.object({ a: z.literal([1, 2]) })).schema.properties).toEqual({
+    a: { type: "integer", enum: [1, 2] },
+  });
 });
 
 const tree: z.ZodType = z.object({ children: z.array(z.lazy(() => tree)) });

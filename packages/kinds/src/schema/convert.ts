@@ -139,6 +139,10 @@ function convertPlain(node: JsonObject, place: Place): JsonObject {
     const members = listAt(schema, "enum").map((value) => ({ type: typeOf(value), enum: [value] }));
     return { ...mergeUnion(members), ...rest };
   }
+  // With the type number, Kubernetes would take 1.5 for the constant 1.
+  if (schema.type === "number" && schema.enum !== undefined && listAt(schema, "enum").every(Number.isInteger)) {
+    schema.type = "integer";
+  }
   for (const [exclusive, bound, sign] of [
     ["exclusiveMinimum", "minimum", 1],
     ["exclusiveMaximum", "maximum", -1],

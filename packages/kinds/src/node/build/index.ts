@@ -7,6 +7,7 @@ import { Thread } from "../sandbox/thread.ts";
 import { bundleModule } from "./bundle.ts";
 import { KindError } from "./kind-error.ts";
 
+export { instanceCrd } from "../../definition/instance-crd.ts";
 export { describeChild, renderOffline } from "../../render/offline.ts";
 export { KindError } from "./kind-error.ts";
 
