@@ -3,7 +3,7 @@ import type { KubernetesObject } from "@slipway/objects";
 import type { RolloutSettings } from "../definition/kind-definition.ts";
 
 /** A Standard JSON Schema, such as those of zod 4 and ArkType, or a plain JSON Schema. */
-export type Schema = object;
+type Schema = object;
 
 type TypeOf<S, Side extends "input" | "output"> = S extends { readonly "~standard": { readonly types?: infer Types } }
   ? NonNullable<Types> extends Record<Side, infer Value>
@@ -41,7 +41,7 @@ export interface RenderContext<Spec = Untyped, Config = Untyped> {
   lookup<Live = LiveObject>(resource: string, name: string, namespace?: string): Live | undefined;
 }
 
-export interface PolicyRule {
+interface PolicyRule {
   readonly apiGroups: readonly string[];
   readonly resources: readonly string[];
   readonly verbs: readonly string[];
@@ -49,7 +49,7 @@ export interface PolicyRule {
 }
 
 /** CEL expressions over a child, as in `slipway apply --readiness`. */
-export interface ReadinessExpressions {
+interface ReadinessExpressions {
   readonly apiVersion: string;
   readonly kind: string;
   readonly current: string;
