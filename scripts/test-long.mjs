@@ -13,6 +13,7 @@ import { checkNode, ensureBuilt, ensureInstalled, SetupError } from "./setup.mjs
  */
 const suites = {
   install: () => runVitest(["--config", "vitest.e2e.config.ts", "tests/start/install"]),
+  "kinds-killed": () => runVitest(["--config", "vitest.slow.config.ts", "tests/kinds/acceptance", "-t", "next leader"]),
   "public-sets": () => runVitest(["--config", "vitest.e2e.config.ts", "tests/start/public-sets"]),
   sandbox: () => runVitest(["tests/kinds/soak"]),
 };

@@ -185,7 +185,7 @@ function createContext(
     mayRecreate: () => false,
     policyOf: (conflict, { ref }) => {
       const policy = defaultPolicy(conflict);
-      if (policy !== "fail") return policy;
+      if (policy === "give-up") return policy;
       drift.push({ ref, field: conflict.field, holder: conflict.holder });
       return "take";
     },

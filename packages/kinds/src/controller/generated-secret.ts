@@ -12,6 +12,7 @@ import {
 } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { kindsNamespace } from "../definition/kind-definition.ts";
+import { toBase64 } from "../render/secret-values.ts";
 import { resourceName } from "./child-cache.ts";
 import { controllerManager, instanceLabel, kindLabel, secretLabel } from "./names.ts";
 
@@ -27,18 +28,6 @@ export function secretRefOf({ object: { kind, metadata }, labels }: Parent): Obj
 
 export function isSecretOf({ labels }: Parent, { kind, metadata }: KubernetesObject): boolean {
   return kind === "Secret" && metadata.labels?.[secretLabel] === labels[instanceLabel];
-}
-
-/** The decoded values of a Secret, without the empty ones. */
-export function valuesOf(secret: KubernetesObject | undefined): Readonly<Record<string, string>> {
-  const decode = (text: string): string =>
-    new TextDecoder().decode(Uint8Array.from(atob(text), (character) => character.charCodeAt(0)));
-  const present = Object.entries(textMapAt(secret, "data")).filter(([, text]) => text !== "");
-  return Object.fromEntries(present.map(([key, text]) => [key, decode(text)]));
-}
-
-export function toBase64(text: string): string {
-  return btoa(Array.from(new TextEncoder().encode(text), (byte) => String.fromCharCode(byte)).join(""));
 }
 
 /**

@@ -1,6 +1,7 @@
 import { hasReason, WorkQueue } from "@slipway/controller";
 import { type Parent, type Reader, readingOnce } from "@slipway/deploy/reconcile";
 import { ApiStatusError, byCodeUnit, conditionOf, formatJson, type KubernetesObject, textAt } from "@slipway/objects";
+import { SecretValues } from "../render/secret-values.ts";
 import { type Outcome, stalled } from "./conditions.ts";
 import { Contest } from "./contested.ts";
 import { isSecretOf } from "./generated-secret.ts";
@@ -11,7 +12,6 @@ import { type Rendered, type RenderRequest, renderInstance } from "./render-inst
 import type { Revision } from "./revisions.ts";
 import { type Assignment, isPaused, pausedAnnotation, revisionFor } from "./rollout.ts";
 import { type KindOptions, type KindState, RunningKind } from "./running-kind.ts";
-import { SecretValues } from "./secret-values.ts";
 
 export interface InstanceControllerOptions extends KindOptions {
   readonly workers: number;

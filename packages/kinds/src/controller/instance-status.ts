@@ -44,7 +44,7 @@ export async function reportInstance(
   } catch (error) {
     // Only the server evaluates the CEL rules of a status.
     if (!hasReason(error, "Invalid") || report?.own === undefined) throw error;
-    const outcome = stalled("RenderFailed", `the status that render returns is invalid: ${(error as Error).message}`); // checked
+    const outcome = stalled("RenderFailed", `render returned an invalid status: ${(error as Error).message}`); // checked
     return reportInstance(instance, { ...report, outcome, own: undefined }, standing, kind);
   }
   if (written === undefined || written === instance) return instance;

@@ -67,7 +67,7 @@ export class KindsController implements AsyncDisposable {
     this.#options = options;
     this.#cluster = new CachedClient({ client, host, signal, fieldManager: controllerManager, selectionOf });
     const onError = (name: string, error: unknown): void => {
-      const isRace = ["Conflict", "AlreadyExists"].some((reason) => hasReason(error, reason));
+      const isRace = ["Conflict", "NotFound", "AlreadyExists"].some((reason) => hasReason(error, reason));
       if (!isRace && !signal.aborted) host.logError(`KindDefinition ${name}`, error);
     };
     this.#queue = new WorkQueue({ host, workers: 16, work: (name) => this.#reconcile(name), onError });
@@ -124,7 +124,9 @@ export class KindsController implements AsyncDisposable {
     const controller = latest === "" ? undefined : await this.#runKind(accepted, definition);
     const { outcome, status } = await this.#assess(accepted, obstacle, controller);
 
-    const written = await this.#report(definition, outcome, status);
+    // A new leader says nothing until it knows more than the last one did.
+    const isPending = obstacle === undefined && outcome.reason === "Waiting" && isReported(definition, latest);
+    const written = isPending ? definition : await this.#report(definition, outcome, status);
     if (written === undefined || controller === undefined) return obstacle && intervals.refused;
     controller.update({ ...controller.kind.state, definition: written }, await this.#codeOf(written));
     if (controller.kind.isComplete) {
@@ -274,4 +276,11 @@ function selectionOf({ kind }: GroupVersionKind): Pick<ObjectSelection, "namespa
 function lacksResources({ definition: { spec }, kinds }: KindState): boolean {
   const names = [...spec.creates, ...(spec.reads ?? [])];
   return servedAmong(names, kinds).length < names.length;
+}
+
+/** Whether the status is about the definition as it is, and says that it was accepted. */
+function isReported(definition: KindDefinition, revision: string): boolean {
+  const ready = conditionOf(definition, "Ready");
+  const isCurrent = ready !== undefined && ready.observedGeneration === definition.metadata.generation;
+  return isCurrent && ready.reason !== "Waiting" && textAt(definition, "status", "revision") === revision;
 }

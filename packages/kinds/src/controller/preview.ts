@@ -8,12 +8,12 @@ import {
   type ObjectRef,
   parseJson,
 } from "@slipway/objects";
+import { SecretValues } from "../render/secret-values.ts";
 import { formatKey, instanceLabel, parentOf } from "./names.ts";
 import { passOptions } from "./pass-options.ts";
 import { renderInstance } from "./render-instance.ts";
 import type { Revision } from "./revisions.ts";
 import type { RunningKind } from "./running-kind.ts";
-import { SecretValues } from "./secret-values.ts";
 
 /** What a revision would do to one instance. Secret values are masked. */
 export interface InstancePreview {

@@ -15,7 +15,7 @@ import type { Rendered, RenderRequest } from "./render-instance.ts";
 import type { RunningKind } from "./running-kind.ts";
 
 /** Only instances whose children wait for each other have it. Kubernetes collects the children of all others. */
-export const childrenFinalizer = "slipway/children";
+const childrenFinalizer = "slipway/children";
 
 /** In milliseconds. */
 export const waiting = {

@@ -5,21 +5,21 @@ import {
   formatReference,
   isJsonObject,
   type JsonObject,
-  type JsonValue,
   jsonEquals,
   type KubernetesObject,
   objectAt,
   textAt,
 } from "@slipway/objects";
 import { applyDefaults, dropNulls, prune, validate } from "@slipway/objects/schema";
-import type { RenderInput, RenderResult } from "../render/renderer.ts";
+import { MAX_LOOKUPS, type RenderInput, type RenderResult } from "../render/renderer.ts";
+import type { SecretValues } from "../render/secret-values.ts";
+import { valuesOf } from "../render/secret-values.ts";
 import { type Bounds, judgeChild, judgeLookup } from "./allowed.ts";
 import { type Outcome, reconciling, stalled } from "./conditions.ts";
-import { generatedAnnotation, isSecretOf, secretRefOf, valuesOf } from "./generated-secret.ts";
+import { generatedAnnotation, isSecretOf, secretRefOf } from "./generated-secret.ts";
 import { formatKey, listSome } from "./names.ts";
 import type { Revision } from "./revisions.ts";
 import type { RunningKind } from "./running-kind.ts";
-import type { SecretValues } from "./secret-values.ts";
 
 export interface Rendered {
   /** Without those that cannot be applied before a CRD is installed. */
@@ -42,9 +42,6 @@ export interface RenderRequest {
   /** Collects what must be masked in anything that is said about this render. */
   readonly secrets: SecretValues;
 }
-
-/** Each lookup costs a render, so their number is limited. */
-const maxLookups = 50;
 
 /** Renders an instance with its Secret, its live children and its lookups, and checks the result. It writes nothing. */
 export async function renderInstance(request: RenderRequest, kind: RunningKind): Promise<Rendered | Outcome> {
@@ -71,9 +68,10 @@ export async function renderInstance(request: RenderRequest, kind: RunningKind):
   const verdicts = result.children.map((child) => ({ child, ...judgeChild(child, bounds) }));
   const refusals = verdicts.flatMap((verdict) => (verdict.is === "refused" ? [verdict.message] : []));
   if (refusals.length > 0) return stalled("NotAllowed", listSome(refusals, " ", 3));
+  const leak = secrets.findLeak(result.status);
+  if (leak !== undefined) return stalled("RenderFailed", leak);
   const status = checkStatus(result.status, request, kind);
-  if (typeof status === "string")
-    return stalled("RenderFailed", `the status that render returns is invalid: ${status}`);
+  if (typeof status === "string") return stalled("RenderFailed", `render returned an invalid status: ${status}`);
   const unserved = verdicts.filter((verdict) => verdict.is === "unserved");
   const children = withoutDependents(result.children, new Set(unserved.map(({ child }) => child)));
   const { generated, observes } = result;
@@ -97,9 +95,10 @@ async function renderWithLookups(
     observed,
   };
   secrets.addGenerated(values);
-  while (lookups.length <= maxLookups) {
+  while (lookups.length <= MAX_LOOKUPS) {
     const result = await renderer.render(revision.name, revision.code, { ...input, secrets: values, lookups });
-    if (result.outcome === "failed") return stalled("RenderFailed", result.message);
+    if (result.outcome === "failed")
+      return stalled(result.isNotAllowed ? "NotAllowed" : "RenderFailed", result.message);
     if (result.outcome === "rendered") {
       secrets.addGenerated(result.generated);
       return result;
@@ -112,7 +111,7 @@ async function renderWithLookups(
     secrets.addObjects([object]);
     lookups.push({ ...result.lookup, object: object && withoutManagedFields(object) });
   }
-  return stalled("RenderFailed", `render looks up more than ${maxLookups} objects.`);
+  return stalled("RenderFailed", `render looks up more than ${MAX_LOOKUPS} objects.`);
 }
 
 function withoutManagedFields(object: KubernetesObject): KubernetesObject {
@@ -144,7 +143,7 @@ async function readSecret(
 }
 
 /** Returns the status as the server will store it, or what is wrong with it. */
-function checkStatus(status: JsonObject, { revision, secrets }: RenderRequest, kind: RunningKind): JsonObject | string {
+function checkStatus(status: JsonObject, { revision }: RenderRequest, kind: RunningKind): JsonObject | string {
   const { statusSchema: schema, state } = kind;
   if (schema === undefined) return {};
   const { value, unknown } = prune(dropNulls(status, schema), schema, { path: "status" });
@@ -154,13 +153,7 @@ function checkStatus(status: JsonObject, { revision, secrets }: RenderRequest, k
   const filled = applyDefaults(value, schema);
   const [error] = validate(filled, schema, "status");
   if (error !== undefined) return formatFieldError(error);
-  if (textsIn(filled).some((text) => secrets.isRevealedBy(text))) return "it contains a secret value";
   return isJsonObject(filled) ? filled : {};
-}
-
-function textsIn(value: JsonValue | undefined): readonly string[] {
-  if (typeof value === "string") return [value];
-  return typeof value === "object" && value !== null ? Object.entries(value).flat().flatMap(textsIn) : [];
 }
 
 function withoutDependents(children: readonly Compiled[], absent: Set<Compiled>): readonly Compiled[] {

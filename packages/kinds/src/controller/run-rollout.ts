@@ -1,5 +1,5 @@
 import { mapBounded } from "@slipway/deploy/reconcile";
-import { type KubernetesObject, textAt } from "@slipway/objects";
+import { type KubernetesObject, numberAt, textAt } from "@slipway/objects";
 import { type Outcome, reconciling, stalled } from "./conditions.ts";
 import type { Code, InstanceController } from "./instance-controller.ts";
 import { listSome } from "./names.ts";
@@ -37,6 +37,9 @@ export async function stepRollout(
       isComplete: false,
     };
   }
+  // Other settings, such as a higher prune limit, may let it pass.
+  const isEdited = numberAt(definition, "status", "observedGeneration") !== definition.metadata.generation;
+  if (isEdited && rollout.stopped !== undefined && rollout.isChecked !== true) rollout = resting;
   const instances = (): readonly KubernetesObject[] => controller.kind.instances.all();
   if (rollout.stopped === undefined && rollout.isChecked !== true) {
     const lagging = findLagging(instances(), definition, rollout, stable);

@@ -5,11 +5,9 @@ import {
   dns1123Subdomain,
   formatApiVersion,
   formatGroupKind,
-  formatReference,
   groupOf,
   type JsonObject,
   type KubernetesObject,
-  referenceOf,
   SlipwayError,
   textAt,
 } from "@slipway/objects";
@@ -17,9 +15,9 @@ import { kubernetesKinds } from "@slipway/objects/kubernetes";
 import { parseResource, pluralOf } from "../author/settings.ts";
 import type { KindSpec } from "../definition/kind-definition.ts";
 import { admit, admitMember } from "../schema/admit.ts";
-import type { Lookup, Renderer, RenderInput } from "./renderer.ts";
-
-const MAX_LOOKUPS = 100;
+import { describeChild, findForbidden } from "./forbidden-child.ts";
+import { type Lookup, MAX_LOOKUPS, type Renderer, type RenderInput } from "./renderer.ts";
+import { SecretValues } from "./secret-values.ts";
 
 export interface OfflineOptions {
   readonly renderer: Renderer;
@@ -58,21 +56,17 @@ export async function renderOffline(
       input = { ...input, secrets: { ...input.secrets, ...Object.fromEntries(placeholders) } };
     } else {
       const { children, status } = result;
-      const secrets = Object.values(input.secrets);
+      const secrets = new SecretValues();
+      secrets.addGenerated(input.secrets);
+      secrets.addObjects([...observed, ...children.map(({ value }) => value.toJSON())]);
       const problems = [
         ...findStatusProblems(kind, status, secrets),
-        ...findForbidden(kind, input.namespace, children),
+        ...findChildProblems(kind, input.namespace, children),
       ];
       return { children, status, problems };
     }
   }
   throw failure(`render looks up more than ${MAX_LOOKUPS} objects.`);
-}
-
-/** `web-app.ts:12: Service/web`. */
-export function describeChild({ value, location, component }: Compiled): string {
-  const reference = formatReference({ ...referenceOf(value.toJSON() as JsonObject), namespace: "" });
-  return `${location === undefined ? component : `${location.file}:${location.line}`}: ${reference}`;
 }
 
 function failure(message: string): SlipwayError {
@@ -127,35 +121,28 @@ function answers(object: KubernetesObject, { resource, name, namespace }: Lookup
   );
 }
 
-function findStatusProblems({ schema }: KindSpec, status: JsonObject, secrets: readonly string[]): readonly string[] {
-  const text = JSON.stringify(status);
-  if (secrets.some((secret) => text.includes(secret) || text.includes(btoa(secret)))) {
-    return ["render returned a generated secret in the status, which every viewer can read. Keep it in a Secret."];
-  }
+function findStatusProblems({ schema }: KindSpec, status: JsonObject, secrets: SecretValues): readonly string[] {
+  const leak = secrets.findLeak(status);
+  if (leak !== undefined) return [leak];
   const { problems } = admitMember("status", status, schema.status ?? { type: "object" });
   return problems.map((problem) => `render returned an invalid status: ${problem}`);
 }
 
-function* findForbidden({ creates }: KindSpec, namespace: string, children: readonly Compiled[]): Generator<string> {
+function* findChildProblems(
+  { creates }: KindSpec,
+  namespace: string,
+  children: readonly Compiled[],
+): Generator<string> {
   const seen = new Map<string, Compiled>();
   for (const child of children) {
     const object = child.value.toJSON() as JsonObject;
     const [group, kind] = [groupOf(textAt(object, "apiVersion")), textAt(object, "kind")];
     const own = textAt(object, "metadata", "namespace");
-    const scope = builtInScope({ group, kind });
-    const subject = describeChild(child);
-    if (!creates.some((name) => isOfResource(object, name))) {
-      const plural = kubernetesKinds().find((each) => each.group === group && each.kind === kind)?.plural;
-      const resource = [plural ?? pluralOf({ kind }), group].filter(Boolean).join(".");
-      yield `${subject}: the kind may not create this. Add ${JSON.stringify(resource)} to creates.`;
-    }
-    if (namespace === "") {
-      if (own === "" && scope === "Namespaced")
-        yield `${subject}: a child of a cluster-scoped kind needs metadata.namespace.`;
-    } else if (scope === "Cluster" || (own !== "" && own !== namespace)) {
-      const place = scope === "Cluster" ? "is cluster-scoped" : `is in namespace ${own}`;
-      yield `${subject}: ${place}, and an instance creates objects only in its own namespace. Anything wider needs scope: "Cluster".`;
-    }
+    const plural = kubernetesKinds().find((each) => each.group === group && each.kind === kind)?.plural;
+    const name =
+      creates.find((each) => isOfResource(object, each)) ??
+      [plural ?? pluralOf({ kind }), group].filter(Boolean).join(".");
+    yield* findForbidden(child, { name, scope: builtInScope({ group, kind }) }, { creates, namespace });
     const key = JSON.stringify([
       formatGroupKind({ group, kind }),
       own || namespace,
@@ -163,6 +150,6 @@ function* findForbidden({ creates }: KindSpec, namespace: string, children: read
     ]);
     const first = seen.get(key);
     if (first === undefined) seen.set(key, child);
-    else yield `${subject}: the construct ${first.component} has this name already. Rename one of them.`;
+    else yield `${describeChild(child)}: the construct ${first.component} has this name already. Rename one of them.`;
   }
 }

@@ -11,6 +11,9 @@ export interface Renderer extends AsyncDisposable {
   render(revision: string, code: KindCode, input: RenderInput): Promise<RenderResult>;
 }
 
+/** Each lookup costs another render, so their number is limited. */
+export const MAX_LOOKUPS = 100;
+
 export interface RenderInput {
   readonly name: string;
   /** `""` for a cluster-scoped instance. */
@@ -48,4 +51,4 @@ export type RenderResult =
   /** The render asked for an object that `lookups` does not answer. Read it, and render again. */
   | { readonly outcome: "needs"; readonly lookup: Lookup }
   /** The message starts with the author's file and line where they are known. Generated values are masked. */
-  | { readonly outcome: "failed"; readonly message: string };
+  | { readonly outcome: "failed"; readonly message: string; readonly isNotAllowed?: true | undefined };

@@ -8,7 +8,8 @@ import { bundleModule } from "./bundle.ts";
 import { KindError } from "./kind-error.ts";
 
 export { instanceCrd } from "../../definition/instance-crd.ts";
-export { describeChild, renderOffline } from "../../render/offline.ts";
+export { describeChild } from "../../render/forbidden-child.ts";
+export { renderOffline } from "../../render/offline.ts";
 export { KindError } from "./kind-error.ts";
 
 export interface BuildOptions {

@@ -28,7 +28,10 @@ export function createRenderer({ log }: RendererOptions = {}): Renderer {
           MAX_MESSAGE_LENGTH,
         );
       for (const line of effects?.logs ?? []) log?.(mask(line));
-      if ("failure" in outcome) return { outcome: "failed", message: mask(outcome.failure) };
+      if ("failure" in outcome) {
+        const isNotAllowed = outcome.failure.includes("Error: lookup cannot read ");
+        return { outcome: "failed", message: mask(outcome.failure), ...(isNotAllowed && { isNotAllowed }) };
+      }
       try {
         return resultOf(JSON.parse(outcome.text), input.name, effects as Effects);
       } catch {

@@ -1,5 +1,4 @@
-import { isSecret, type JsonValue, type KubernetesObject, MASK, normalizeSecret } from "@slipway/objects";
-import { toBase64, valuesOf } from "./generated-secret.ts";
+import { isSecret, type JsonValue, type KubernetesObject, MASK, normalizeSecret, textMapAt } from "@slipway/objects";
 
 /** Shorter values occur in texts by chance. */
 const minLength = 6;
@@ -34,8 +33,12 @@ export class SecretValues {
     return this.#masked.reduce((masked, value) => masked.replaceAll(value, MASK), text);
   }
 
-  isRevealedBy(text: string): boolean {
-    return this.#confidential.some((value) => text.includes(value));
+  /** Says so if a status would show one of the values to everyone who may read the instance. */
+  findLeak(status: JsonValue): string | undefined {
+    const leaks = textsIn(status).some((text) => this.#confidential.some((value) => text.includes(value)));
+    return leaks
+      ? "render returned a secret value in the status, which every viewer can read. Keep it in a Secret."
+      : undefined;
   }
 
   #add(masked: readonly string[], confidential: readonly string[]): void {
@@ -52,4 +55,21 @@ function dataOf(object: JsonValue | undefined): Readonly<Record<string, string>>
   } catch {
     return {}; // data that is not base64: the server refuses it, and the engine masks that message
   }
+}
+
+/** The decoded values of a Secret, without the empty ones. */
+export function valuesOf(secret: KubernetesObject | undefined): Readonly<Record<string, string>> {
+  const decode = (text: string): string =>
+    new TextDecoder().decode(Uint8Array.from(atob(text), (character) => character.charCodeAt(0)));
+  const present = Object.entries(textMapAt(secret, "data")).filter(([, text]) => text !== "");
+  return Object.fromEntries(present.map(([key, text]) => [key, decode(text)]));
+}
+
+export function toBase64(text: string): string {
+  return btoa(Array.from(new TextEncoder().encode(text), (byte) => String.fromCharCode(byte)).join(""));
+}
+
+function textsIn(value: JsonValue | undefined): readonly string[] {
+  if (typeof value === "string") return [value];
+  return typeof value === "object" && value !== null ? Object.entries(value).flat().flatMap(textsIn) : [];
 }

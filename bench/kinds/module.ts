@@ -1,0 +1,15 @@
+import { ApiObject } from "slipway/core";
+import { defineKind } from "slipway/kinds";
+import { childrenOf } from "./children.ts";
+
+// biome-ignore lint/style/noDefaultExport: a kind is its module's default export
+export default defineKind({
+  apiVersion: "kro.run/v1alpha1",
+  kind: "Bundle",
+  spec: { type: "object", properties: { image: { type: "string" } } },
+  creates: ["configmaps", "secrets", "serviceaccounts", "services"],
+  render(chart, { name, spec }) {
+    for (const [index, child] of childrenOf(name, spec.image).entries())
+      new ApiObject(chart, `${index}`, child as never);
+  },
+});

@@ -1,0 +1,38 @@
+import { type Compiled, formatReference, type JsonObject, referenceOf, type Scope, textAt } from "@slipway/objects";
+
+/** `web-app.ts:12: Service/web`. */
+export function describeChild({ value, location, component }: Compiled): string {
+  const reference = formatReference({ ...referenceOf(value.toJSON() as JsonObject), namespace: "" });
+  return `${location === undefined ? component : `${location.file}:${location.line}`}: ${reference}`;
+}
+
+/** What is known about a child's kind. */
+export interface ChildResource {
+  /** As `creates` names it. */
+  readonly name: string;
+  /** Only a cluster knows that of a custom kind. */
+  readonly scope: Scope | undefined;
+}
+
+/**
+ * Says why an instance may not have a child. The kind's role spans all namespaces, so only this check keeps tenants apart.
+ *
+ * @param namespace that of the instance; `""` if it is cluster-scoped
+ */
+export function* findForbidden(
+  child: Compiled,
+  { name, scope }: ChildResource,
+  { creates, namespace }: { readonly creates: readonly string[]; readonly namespace: string },
+): Generator<string> {
+  const own = textAt(child.value.toJSON(), "metadata", "namespace");
+  const say = (fact: string): string => `${describeChild(child)}: ${fact}`;
+  if (!creates.includes(name)) yield say(`the kind may not create this. Add ${JSON.stringify(name)} to creates.`);
+  if (namespace === "") {
+    if (own === "" && scope === "Namespaced") yield say("a child of a cluster-scoped kind needs metadata.namespace.");
+  } else if (scope === "Cluster" || (own !== "" && own !== namespace)) {
+    const place = scope === "Cluster" ? "is cluster-scoped" : `is in namespace ${own}`;
+    yield say(
+      `${place}, and an instance creates objects only in its own namespace. Anything wider needs scope: "Cluster".`,
+    );
+  }
+}

@@ -1,0 +1,312 @@
+import {
+  type KindDefinition,
+  kindsNamespace,
+  previewKind,
+  resumeRollout,
+  undoRollout,
+} from "@slipway/kinds/controller";
+import { conditionOf, type JsonObject, withValueAt } from "@slipway/objects";
+import { refOf } from "@slipway/objects/cluster";
+import { describe, expect, test } from "vitest";
+import { kinds, type Live, type Platform, type PublishedKind, patience, stateOf } from "./platform.ts";
+import { tap } from "./tap.ts";
+
+const { configMap, deployment, job, secret, service } = kinds;
+const noPods = { hasPods: false };
+
+async function orderMany(app: PublishedKind, count: number, specOf: (index: number) => JsonObject): Promise<void> {
+  for (let index = 0; index < count; index++) await app.order(specOf(index), `app-${String(index).padStart(3, "0")}`);
+  await expect
+    .poll(async () => (await app.list(app.kind)).filter((each) => stateOf(each) === "True Ready").length, {
+      ...patience,
+      interval: 500,
+    })
+    .toBe(count);
+}
+
+/** The instances that run the latest revision. */
+async function moved(app: PublishedKind): Promise<string[]> {
+  const { revision } = ((await app.get(app.ref)) as Live).status;
+  return (await app.list(app.kind))
+    .filter(({ status }) => status.revision === revision)
+    .map(({ metadata }) => metadata.name ?? "");
+}
+
+/** Retries, because the controller writes the definition too. */
+async function steer(app: PublishedKind, action: (definition: Live) => Promise<unknown>): Promise<void> {
+  await expect.poll(async () => action((await app.get(app.ref)) as Live).then(() => "done"), patience).toBe("done");
+}
+
+function withSpecSchema(app: PublishedKind, path: string[], value: unknown): JsonObject {
+  const schema = withValueAt(
+    (app.definition as Live).spec.schema,
+    ["spec", "properties", ...path],
+    value as JsonObject,
+  );
+  return { schema };
+}
+
+/** Changes of a kind's code and schema. */
+export function changeCases(open: () => Platform): void {
+  const preview = (app: PublishedKind, settings: JsonObject, client = open().admin) =>
+    previewKind(app.with(settings) as KindDefinition, client, open().renderer);
+
+  describe("a schema", () => {
+    test("gains an enum value, but does not lose one that is in use", async () => {
+      const app = await open().publish();
+      await app.reach(
+        await app.republish(withSpecSchema(app, ["size", "enum"], ["small", "large", "huge"])),
+        "True Ready",
+      );
+      await expect.poll(() => app.order({ ...noPods, size: "huge" }), patience).toBeDefined();
+      await app.ready(noPods, "other");
+      const narrower = withSpecSchema(app, ["size", "enum"], ["small", "large"]);
+      const named = /does not fit 1 of 2 instances.*\/shop: spec\.size: Unsupported value: "huge"/;
+      expect((await preview(app, narrower)).refusals).toEqual([expect.stringMatching(named)]);
+      await app.reach(await app.republish(narrower), "False IncompatibleSchema, stalled", named);
+      await app.ready({ ...noPods, size: "huge", note: "still served" });
+      await app.ready(noPods);
+      await app.reach(app.ref, "True Ready");
+    });
+
+    test("may gain a field with a default, but no stored spec may change otherwise", async () => {
+      const app = await open().publish();
+      await app.ready({ ...noPods, image: "own" });
+      const refusalsOf = async (settings: JsonObject) => (await preview(app, settings)).refusals.join();
+      expect(await refusalsOf(withSpecSchema(app, ["fresh"], { type: "string", default: "x" }))).toBe("");
+      expect(await refusalsOf(withSpecSchema(app, ["image"], undefined))).toContain(
+        "shop: spec.image would be removed",
+      );
+      expect(await refusalsOf(withSpecSchema(app, ["note", "default"], "x"))).toContain(
+        "shop: spec.note would get a new default",
+      );
+      const rule = [{ rule: "self.size() > 5" }];
+      expect(await refusalsOf(withSpecSchema(app, ["image", "x-kubernetes-validations"], rule))).toContain(
+        "shop: spec.image",
+      );
+      expect(await refusalsOf({ version: "v2" })).toMatch(/cannot change from v1 to v2 while instances exist: .*shop/);
+      expect(await refusalsOf({ creates: ["secrets"] })).toMatch(/"configmaps" must stay in `creates`.*shop/);
+    });
+
+    test("never replaces somebody else's CRD", async () => {
+      const app = await open().publish();
+      const crd = { ...kinds.crd, namespace: "", name: app.ref.name };
+      const theirs = await open().admin.patch(crd, [{ op: "remove", path: "/metadata/labels" }]);
+      await app.reach(
+        await app.republish(withSpecSchema(app, ["fresh"], { type: "string" })),
+        "False NotOwned, stalled",
+      );
+      expect((await app.get(crd))?.spec).toEqual(theirs.spec);
+    });
+  });
+
+  describe("a revision", () => {
+    test("is previewed without a write, and with a broken image it reaches one of 100 instances", async () => {
+      const { admin, clock } = open();
+      const app = await open().publish();
+      await orderMany(app, 100, (index) => (index % 40 === 5 ? { note: "special" } : noPods));
+
+      const tapped = tap(admin);
+      const { moving, total } = await preview(app, { config: { release: "2", only: "special" } }, tapped.client);
+      const affected = moving.filter(({ changes }) => changes.length > 0);
+      expect([total, moving.length, tapped.writes]).toEqual([100, 100, []]);
+      expect(affected.map(({ instance }) => instance.split("/")[1])).toEqual(["app-005", "app-045", "app-085"]);
+      expect(affected[0]?.changes.map(({ ref, restarts }) => [ref.kind, restarts])).toEqual([
+        ["ConfigMap", false],
+        ["Deployment", true],
+      ]);
+
+      const first = app.at(app.kind, "app-005");
+      await app.republish({ config: { breaks: true } });
+      await app.reach(first, "False Waiting", "ImagePullBackOff");
+      clock.advance(600_000);
+      await app.reach(app.ref, "False RolloutStopped, stalled", /app-005.*ImagePullBackOff.*kinds undo App/);
+      expect(await moved(app)).toEqual(["app-005"]);
+      const late = await app.ready({}, "late");
+      expect(conditionOf(late, "UpToDate")?.status).toBe("False");
+
+      await steer(app, (definition) => undoRollout(definition, admin));
+      await app.reach(first, "True Ready");
+      await app.reach(await app.republish({}), "False Withdrawn, stalled", "slipway kinds resume App");
+      expect(await moved(app)).toEqual([]);
+      expect((await preview(app, {})).refusals).toEqual([expect.stringContaining("was withdrawn")]);
+
+      await steer(app, (definition) => resumeRollout(definition, admin));
+      await app.reach(first, "False Waiting", "ImagePullBackOff");
+      expect(await moved(app)).toEqual(["app-005"]);
+    });
+
+    test("moves in waves of one, two and four, the unhealthy last, and goes on past a skipped instance", async () => {
+      const { admin } = open();
+      const app = await open().publish();
+      await orderMany(app, 9, () => noPods);
+      await app.reach(await app.order({ misbehaves: "throw" }, "aaa"), "False RenderFailed, stalled");
+      const { resourceVersion } = await admin.list(app.ref);
+      await app.reach(await app.republish({ config: { release: "2" } }), "True Ready", "10 of 10");
+      const waves = new Set<string>();
+      for await (const event of admin.watch(app.ref, {
+        resourceVersion,
+        fieldSelector: `metadata.name=${app.ref.name}`,
+      })) {
+        if (event.type === "BOOKMARK") continue;
+        const { wave } = (event.object as Live).status.rollout;
+        if (wave !== undefined) waves.add(wave.map((key: string) => key.slice(-1)).join(""));
+        else if (waves.size > 0) break;
+      }
+      expect([...waves]).toEqual(["0", "12", "3456", "78", "a"]);
+
+      await app.republish({ config: { release: "3", throwsFor: "app-004" } });
+      await app.reach(
+        app.ref,
+        "False RevisionRejected, stalled",
+        /fails for 1 of 10 instances.*app-004: RenderFailed: .*app\.ts:\d+/,
+      );
+      expect(await moved(app)).toEqual([]);
+      await steer(app, (definition) => resumeRollout(definition, admin, { skip: [`${app.namespace}/app-004`] }));
+      await app.reach(app.ref, "True Ready", "9 of 10");
+      expect((await app.child(configMap, "app-004"))?.data.release).toBe("2");
+    });
+
+    test("can be undone after its rollout is complete", async () => {
+      const app = await open().publish();
+      await expect(undoRollout((await app.get(app.ref)) as Live, open().admin)).rejects.toThrow(
+        "nothing to go back to",
+      );
+      await app.ready(noPods);
+      await app.reach(await app.republish({ config: { release: "2" } }), "True Ready");
+      expect((await app.child(configMap))?.data.release).toBe("2");
+      await steer(app, (definition) => undoRollout(definition, open().admin));
+      await expect.poll(async () => (await app.child(configMap))?.data.release, patience).toBe("1");
+      await app.ready(noPods, "new");
+      expect((await app.child(configMap, "new"))?.data.release).toBe("1");
+    });
+
+    test("stays with a held instance through twelve newer ones, which leave the password alone", async () => {
+      const { admin, logged } = open();
+      const app = await open().publish();
+      const held = await app.ready({ ...noPods, password: true });
+      const password = (await app.child(secret))?.data.password;
+      for (let release = 2; release <= 13; release++) {
+        await app.reach(
+          await app.republish({ rollout: { hold: [app.namespace] }, config: { release: `${release}` } }),
+          "True Ready",
+          "0 of 1",
+        );
+      }
+      const edited = await app.ready({ ...noPods, password: true, note: "edited" });
+      expect([edited.status.revision, conditionOf(edited, "UpToDate")?.status]).toEqual([
+        held.status.revision,
+        "False",
+      ]);
+      expect((await app.child(configMap))?.data).toMatchObject({ note: "edited", release: "1" });
+      const stored = async () =>
+        (await admin.list(kinds.revision, { namespace: kindsNamespace })).items.filter(
+          ({ metadata }) => metadata.ownerReferences?.[0]?.name === app.ref.name,
+        );
+      await expect.poll(stored, patience).toHaveLength(11);
+      await app.reach(await app.republish({ rollout: { hold: [] } }), "True Ready", "1 of 1");
+      expect((await app.child(secret))?.data.password).toBe(password);
+      expect(logged.join()).not.toContain(atob(password));
+    });
+
+    test("prunes once the instance is ready, and is rejected if it renders nothing", async () => {
+      const app = await open().publish();
+      const shop = refOf(await app.ready({ public: true }));
+      await app.republish({ config: { hasNoService: true, breaks: true } });
+      await app.reach(shop, "False Waiting", /ImagePullBackOff.*No longer wanted: Service/);
+      expect(await app.child(service)).toBeDefined();
+      await app.reach(await app.republish({ config: { breaks: false } }), "True Ready");
+      await app.gone(app.at(service, "shop"));
+      await app.reach(
+        await app.republish({ config: { isEmpty: true } }),
+        "False RevisionRejected, stalled",
+        "would delete 2 of 2 children",
+      );
+      expect(await app.child(deployment)).toBeDefined();
+      await app.reach(await app.republish({ rollout: { pruneLimit: 1 } }), "True Ready");
+      await app.gone(app.at(deployment, "shop"));
+    });
+
+    test("runs a changed migration again, once, before the new pods start", async () => {
+      const { admin, tap } = open();
+      const app = await open().publish();
+      await app.ready({ migration: "true" }, "migrated");
+      const before = tap.writes.length;
+      await app.reach(await app.republish({ config: { release: "2" } }), "True Ready");
+      const writes = tap.writes.slice(before).filter((write) => /(Job|Deployment)\/migrated/.test(write));
+      expect(writes).toEqual(["delete Job/migrated", "apply Job/migrated", "apply Deployment/migrated"]);
+      const migration = (await app.child(job, "migrated")) as Live;
+      expect(migration.spec.template.spec.containers[0].image).toBe("migrate:2");
+      const sets = await admin.list({ group: "apps", version: "v1", kind: "ReplicaSet" }, { namespace: app.namespace });
+      const newest = sets.items
+        .map(({ metadata }) => metadata.creationTimestamp ?? "")
+        .reduce((a, b) => (a > b ? a : b));
+      expect(Date.parse(migration.status.completionTime)).toBeLessThanOrEqual(Date.parse(newest));
+    });
+  });
+
+  describe("a definition", () => {
+    test("that is deleted names its instances, which stay deletable, and leaves its CRD", async () => {
+      const { admin } = open();
+      const app = await open().publish();
+      const shop = refOf(await app.ready({ migration: "true" }));
+      await admin.delete(app.ref);
+      await app.reach(app.ref, "False Deleting", `${app.namespace}/shop`);
+      await admin.delete(shop);
+      await app.gone(shop);
+      await app.gone(app.ref);
+      expect(await app.get({ ...kinds.crd, namespace: "", name: app.ref.name })).toBeDefined();
+    });
+
+    test("gives tenants its kind, but not its status or its children's rights", async () => {
+      const { admin } = open();
+      const app = await open().publish();
+      const rbac = "rbac.authorization.k8s.io";
+      await admin.create({
+        apiVersion: `${rbac}/v1`,
+        kind: "RoleBinding",
+        metadata: { name: "jane", namespace: app.namespace },
+        roleRef: { apiGroup: rbac, kind: "ClusterRole", name: `slipway:kind:${app.ref.name}:edit` },
+        subjects: [{ apiGroup: rbac, kind: "User", name: "jane" }],
+      });
+      const jane = admin.as({ name: "jane", groups: ["system:authenticated"] });
+      const instance = {
+        apiVersion: `${app.kind.group}/v1`,
+        kind: "App",
+        metadata: { name: "shop", namespace: app.namespace },
+        spec: noPods,
+      };
+      await expect.poll(() => jane.create(instance), patience).toBeDefined();
+      await app.reach(refOf(instance), "True Ready");
+      await expect(jane.patch({ ...refOf(instance), subresource: "status" }, [])).rejects.toThrow("forbidden");
+      await expect((await open().site.asController()).list(secret, { namespace: app.namespace })).rejects.toThrow(
+        "forbidden",
+      );
+    });
+
+    test("is served without reading 200 large CRDs of others", async () => {
+      const platform = open();
+      const openAPIV3Schema = { type: "object", description: "x".repeat(150_000) };
+      for (let index = 0; index < 200; index++) {
+        await platform.admin.create({
+          apiVersion: "apiextensions.k8s.io/v1",
+          kind: "CustomResourceDefinition",
+          metadata: { name: `large${index}s.other.example` },
+          spec: {
+            group: "other.example",
+            scope: "Cluster",
+            names: { kind: `Large${index}`, plural: `large${index}s` },
+            versions: [{ name: "v1", served: true, storage: true, schema: { openAPIV3Schema } }],
+          },
+        });
+      }
+      await platform.restart();
+      await (await platform.publish()).ready(noPods);
+      expect(platform.tap.receivedBytes).toBeLessThan(5_000_000); // they hold 30 MB
+    });
+  });
+
+  test("the controller has logged no error", () => {
+    expect(open().logged).toEqual([]);
+  });
+}
