@@ -98,6 +98,12 @@ export function dependencies(test: ShopTest): void {
     },
   );
 
+  test("an object that expects its kind to be missing waits for all workloads, and fails if none registers it", async ({ shop }) => {
+    const object = annotated(custom("Never", "n", {}), { "argocd.argoproj.io/sync-options": "SkipDryRunOnMissingResource=true" });
+    const { summary, failures } = await shop.launch([object, workload("operator", { spec: { replicas: 0 } })], { idleMs: 300_000 });
+    expect([summary?.created, failures]).toEqual([1, [expect.stringContaining("has no kind Never")]]);
+  });
+
   test("a renamed Service takes over its node port, and any other holder is named", async ({ shop }) => {
     const front = (name: string): JsonObject =>
       patched(service(80), { metadata: { name }, spec: { type: "NodePort", ports: [{ port: 80, nodePort: 30071 }] } });

@@ -31,6 +31,11 @@ export function pruning(test: ShopTest): void {
     );
   });
 
+  test("an empty input does not empty a set whose name was inferred", async ({ shop }) => {
+    await shop.apply([configMap("a")], inferred);
+    await expect(shop.apply([], { ...inferred, allowEmpty: true })).rejects.toThrow("--set shop");
+  });
+
   test("an inferred name still prunes in its own project", async ({ shop }) => {
     await shop.apply([idle("web"), idle("worker"), configMap("settings-1")], inferred);
     expect((await shop.apply([idle("web"), idle("worker"), configMap("settings-2")], inferred)).summary).toMatchObject({

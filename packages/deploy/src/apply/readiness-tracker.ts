@@ -4,9 +4,6 @@ import { hasReadiness } from "../readiness/readiness.ts";
 import type { Run } from "./run.ts";
 import { type Awaited, awaitedOf, waitUntilReady } from "./wait.ts";
 
-/** How long an object may make no progress, in milliseconds, unless the caller has set a time limit. */
-const IDLE_MS = 300_000;
-
 /** Knows which objects of a run are ready, and watches them while the run goes on. */
 export class ReadinessTracker {
   readonly #run: Run;
@@ -59,7 +56,7 @@ export class ReadinessTracker {
     for (const key of keys) this.#unwatched.delete(key);
     const wait = waitUntilReady(awaited, {
       ...context,
-      idleMs: options.idleMs ?? (options.timeoutMs === undefined ? IDLE_MS : Infinity),
+      idleMs: this.#run.idleMs,
       rules: options.readinessRules,
       isStopping: () => this.#isOver || context.isStopping(),
       emit: (event) => {

@@ -141,7 +141,9 @@ export class Rollout {
     if (this.#done.has(target.key) || context.isStopping()) return;
     this.#done.add(target.key);
     try {
-      const change = await this.#plan.refresh(planned, () => context.remainingMs() > 0 && !context.isStopping());
+      if (target.awaitsKind) context.emit({ type: "waiting", ref: target.ref, message: "waiting for its kind" });
+      const endMs = this.#run.elapsedMs + Math.min(this.#run.idleMs, context.remainingMs());
+      const change = await this.#plan.refresh(planned, () => this.#run.elapsedMs < endMs && !context.isStopping());
       target = change.target;
       if (target.key !== planned.target.key) this.#entries.delete(planned.target.key); // its scope was a guess
       this.#done.add(target.key);

@@ -11,7 +11,7 @@ import type { DeployEvent, EventQueue } from "./events.ts";
 import type { DeployOptions } from "./options.ts";
 import type { RunContext } from "./run-context.ts";
 
-const defaults = { timeoutMs: 600_000, holder: "slipway", version: "0.0.0" } as const satisfies Partial<DeployOptions>;
+const defaults = { timeoutMs: 600_000, idleMs: 300_000, holder: "slipway", version: "0.0.0" } as const satisfies Partial<DeployOptions>;
 
 /** What applying and deleting a set have in common: the clock, the lease, the record and the summary. */
 export class Run {
@@ -44,6 +44,11 @@ export class Run {
 
   get elapsedMs(): number {
     return this.context.host.now().getTime() - this.#startMs;
+  }
+
+  /** How long one object may show no progress, in milliseconds. An explicit time limit replaces the default. */
+  get idleMs(): number {
+    return this.options.idleMs ?? (this.options.timeoutMs === undefined ? defaults.idleMs : Infinity);
   }
 
   /** Whether nothing has failed and the run has not been interrupted. */

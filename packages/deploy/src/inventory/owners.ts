@@ -181,6 +181,11 @@ export function asksForConsent({ metadata }: KubernetesObject, isDeletion: boole
   return hasSyncOption(metadata.annotations?.["argocd.argoproj.io/sync-options"] ?? "", isDeletion, "confirm");
 }
 
+/** Whether the object is annotated so that Argo CD would accept it although its kind does not exist yet. */
+export function expectsMissingKind({ metadata }: KubernetesObject): boolean {
+  return /\bSkipDryRunOnMissingResource=true\b/.test(metadata.annotations?.["argocd.argoproj.io/sync-options"] ?? "");
+}
+
 function hasSyncOption(options: string, isDeletion: boolean, value: string): boolean {
   return options.split(",").some((option) => option.trim() === `${isDeletion ? "Delete" : "Prune"}=${value}`);
 }

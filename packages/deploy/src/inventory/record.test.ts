@@ -49,3 +49,22 @@ test("a damaged record is refused, since pruning by half of it would be wrong", 
   expect(() => parseRecord([damaged])).toThrow("ConfigMap/shop/slipway-shop: the record of the set: line 1");
   expect(() => parseRecord([{ ...parent, data: { format: "2" } }])).toThrow("Use a newer version of slipway");
 });
+
+test("details are optional, follow the items that older versions read, and keep shared dependencies shared", async () => {
+  const ref = (name: string) => ({ group: "batch", version: "v1", kind: "Job", namespace: "shop", name });
+  const dependsOn = [...createRecord([{ ref: ref("c"), uid: "" }]).keys()];
+  const record = createRecord([
+    { ref: ref("a"), uid: "1", dependsOn, jobSpec: "hash", isComplete: true },
+    { ref: ref("b"), uid: "2", generation: 1, fingerprint: "proof", dependsOn },
+    { ref: ref("c"), uid: "3", generation: 1, fingerprint: "proof" },
+  ]);
+  const { parent } = await formatRecord({ name: "shop", namespace: "shop" }, record, "1");
+  expect(parent.data).toEqual({
+    format: "1",
+    objects:
+      '["batch","v1","Job","shop","a","1",null,null,{"dependsOn":[2],"jobSpec":"hash","isComplete":true}]\n' +
+      '["batch","v1","Job","shop","b","2",1,"proof",{"dependsOn":0}]\n' +
+      '["batch","v1","Job","shop","c","3",1,"proof"]\n',
+  });
+  expect(parseRecord([parent])).toEqual(record);
+});

@@ -207,10 +207,12 @@ async function examineRefusal(
   if (!ApiStatusError.isApiStatusError(repair))
     return repair.removes.length + former.length > 0 ? repair : blocked(target, error);
   if (hasStatusCode(repair, 409)) throw repair;
-  // The probe leaves out addresses and ports, and a new object could not have a taken one either.
-  if (/already allocated|not in the valid range/.test(error.message)) return blocked(target, error);
+  if (isMutable.test(error.message)) return blocked(target, error);
   return examineRecreation(target, describeImmutable(error, body), context);
 }
+
+/** Refusals that are not about immutable fields: an address that the probe leaves out, or a leftover that has to stay. */
+const isMutable = /already allocated|not in the valid range|may not be specified when|may not specify more than|Duplicate value/;
 
 function describeImmutable({ status }: ApiStatusError, body: KubernetesObject): string[] {
   return (status.details?.causes ?? []).map(({ field = "", message = "" }) => {

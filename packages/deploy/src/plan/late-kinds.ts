@@ -8,8 +8,8 @@ import { type Keys, once } from "./graph.ts";
 import type { Order } from "./order.ts";
 import { describeUnknownKind } from "./prepare.ts";
 
-/** In milliseconds: how long an operator that is ready may take to register a kind, and how often to look. */
-const intervals = { limit: 120_000, pause: 500 } as const;
+/** How often to look for a kind, in milliseconds. */
+const PAUSE_MS = 500;
 
 /** @throws {SlipwayError} `INVALID_OBJECT` for an unknown kind in an object that does not wait for a possible operator. */
 export function refuseUnknownKinds(targets: readonly Target[], { awaits }: Order): void {
@@ -33,7 +33,6 @@ export async function awaitKind(
   { client, host, signal }: ExamineContext,
   mayWait: () => boolean,
 ): Promise<Target | Change> {
-  const startMs = host.now().getTime();
   for (;;) {
     const served = findVersion(await client.kinds({ refresh: true, signal }), target.ref);
     if (served !== undefined) {
@@ -43,10 +42,10 @@ export async function awaitKind(
         : createTarget({ ...target.body, metadata } as KubernetesObject);
       return { ...target, key, ref, body, awaitsKind: false };
     }
-    if (!mayWait() || host.now().getTime() - startMs >= intervals.limit) {
+    if (!mayWait()) {
       const reason = `its dependencies are ready, but ${describeUnknownKind(target.ref)}`;
       return { action: "blocked", target, reason, conflicts: [] };
     }
-    await host.sleep(intervals.pause, signal);
+    await host.sleep(PAUSE_MS, signal);
   }
 }

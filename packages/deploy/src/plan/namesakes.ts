@@ -53,7 +53,7 @@ export function findMismatch(
 /** @throws {SlipwayError} `USAGE` if a set whose name is only a default seems to belong to another input. */
 export function refuseNamesake(prepared: Pick<Prepared, "targets" | "hooks">, record: SetRecord, set: DeploySet): void {
   const mismatch = findMismatch(prepared, record);
-  if (mismatch === undefined || prepared.targets.length === 0) return; // an empty input has a guard of its own
+  if (mismatch === undefined) return;
   throw new SlipwayError(
     `set ${set.name} already exists in namespace ${set.namespace} with ${mismatch.fact}, such as ` +
       `${formatReference(mismatch.member)}. To keep them, give this input its own set with --set <new-name>. ` +

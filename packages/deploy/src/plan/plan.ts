@@ -84,7 +84,8 @@ export async function planRun(
   const kinds = await client.kinds({ signal });
   const stored = await readRecord(client, set, { signal });
   const { targets: given, hooks, ...prepared } = await prepareInput(compiled, client, kinds, options);
-  if (options.isNameImplicit === true) refuseNamesake({ targets: given, hooks }, stored.record, set);
+  // An empty input is refused for being empty, unless that is allowed.
+  if (options.isNameImplicit === true && (given.length > 0 || options.allowEmpty === true)) refuseNamesake({ targets: given, hooks }, stored.record, set);
   const home = createHome(set);
   const all =
     options.createsNamespace === true && given.every(({ key }) => key !== home.key) ? [home, ...given] : given;

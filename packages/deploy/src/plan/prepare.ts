@@ -31,6 +31,7 @@ import {
   type Scope,
   SlipwayError,
 } from "@slipway/objects";
+import { expectsMissingKind } from "../inventory/owners.ts";
 import { isRecord, recordName } from "../inventory/record.ts";
 import { aggregatedApiVersion, type DefinedVersion, definedVersions, findVersion } from "../live/definitions.ts";
 import type { Note } from "../model/change.ts";
@@ -39,7 +40,7 @@ import { groupBy } from "../model/group-by.ts";
 import { decodeBase64 } from "../model/secret-values.ts";
 import type { DeploySet } from "../model/set.ts";
 import { createTarget, describeProblem, keyOf, originOf, type Target } from "../model/target.ts";
-import { scaleTargetOf } from "../model/workloads.ts";
+import { rollsOut, scaleTargetOf } from "../model/workloads.ts";
 import { declaresOrder } from "./edges.ts";
 import { once } from "./graph.ts";
 import { findMarkProblem, withConfigChecksums } from "./marks.ts";
@@ -138,6 +139,11 @@ function withDependencies(targets: readonly Target[], accepted: readonly Accepte
     if (compiled.dependsOn === undefined) continue;
     const [known, keys] = [found.get(key), keysOf(compiled.dependsOn)];
     found.set(key, known === undefined ? keys : [...new Set([...known, ...keys])]);
+  }
+  // If an object of an unknown kind does not say which operator registers it, any workload may.
+  const workloads = targets.filter(({ ref }) => rollsOut(ref)).map(({ key }) => key);
+  for (const { key, body, awaitsKind } of targets) {
+    if (awaitsKind && !found.has(key) && !declaresOrder(body)) found.set(key, workloads);
   }
   return targets.map((target) => (found.has(target.key) ? { ...target, dependsOn: found.get(target.key) } : target));
 }
@@ -242,7 +248,7 @@ export function describeUnknownKind({ group, kind }: GroupKind): string {
 
 /** Whether the kind is unknown, but may be registered by something that the object depends on. */
 function awaitsKind(object: KubernetesObject, { dependsOn = [] }: Compiled, context: Context): boolean {
-  if (context.awaitsKinds !== true || (dependsOn.length === 0 && !declaresOrder(object))) return false;
+  if (context.awaitsKinds !== true || (dependsOn.length === 0 && !declaresOrder(object) && !expectsMissingKind(object))) return false;
   const kind = gvkOf(object);
   const known = [...context.kinds, ...context.defined];
   const isBuiltIn = known.some((each) => each.group === kind.group && builtInScope(each) !== undefined);
