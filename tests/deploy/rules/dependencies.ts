@@ -98,9 +98,15 @@ export function dependencies(test: ShopTest): void {
     },
   );
 
-  test("an object that expects its kind to be missing waits for all workloads, and fails if none registers it", async ({ shop }) => {
-    const object = annotated(custom("Never", "n", {}), { "argocd.argoproj.io/sync-options": "SkipDryRunOnMissingResource=true" });
-    const { summary, failures } = await shop.launch([object, workload("operator", { spec: { replicas: 0 } })], { idleMs: 300_000 });
+  test("an object that expects its kind to be missing waits for all workloads, and fails if none registers it", async ({
+    shop,
+  }) => {
+    const object = annotated(custom("Never", "n", {}), {
+      "argocd.argoproj.io/sync-options": "SkipDryRunOnMissingResource=true",
+    });
+    const { summary, failures } = await shop.launch([object, workload("operator", { spec: { replicas: 0 } })], {
+      idleMs: 300_000,
+    });
     expect([summary?.created, failures]).toEqual([1, [expect.stringContaining("has no kind Never")]]);
   });
 

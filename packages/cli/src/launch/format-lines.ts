@@ -12,7 +12,8 @@ export function formatLines(difference: Difference, isComplete: boolean): readon
   const before = "before" in difference ? textOf(difference.before) : "";
   const after = "after" in difference ? textOf(difference.after) : "";
   const strings = ["before" in difference && difference.before, "after" in difference && difference.after].flat();
-  if (before === undefined || after === undefined || !strings.some((text) => /\n./.test(String(text)))) return undefined;
+  if (before === undefined || after === undefined || !strings.some((text) => /\n./.test(String(text))))
+    return undefined;
   const lines = diffLines(before, after);
   const [added, removed] = ["+", "-"].map((sign) => lines.filter((line) => line.startsWith(sign)).length);
   const head = `${difference.path}: ${difference.change} (lines: +${added} -${removed})`;

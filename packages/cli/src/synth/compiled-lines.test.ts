@@ -2,7 +2,13 @@ import { type Compiled, createValue } from "@slipway/objects";
 import { expect, test } from "vitest";
 import { formatCompiledLines, parseCompiledLines } from "./compiled-lines.ts";
 
-const made = (component: string, rest: Partial<Compiled> = {}): Compiled => ({ value: createValue({}), instance: "", component, transformer: "", ...rest });
+const made = (component: string, rest: Partial<Compiled> = {}): Compiled => ({
+  value: createValue({}),
+  instance: "",
+  component,
+  transformer: "",
+  ...rest,
+});
 
 test("shared dependencies and hooks are written once, and read back", () => {
   const shared = { dependsOn: [made("c")], hooks: [made("hook")] };

@@ -11,7 +11,12 @@ import type { DeployEvent, EventQueue } from "./events.ts";
 import type { DeployOptions } from "./options.ts";
 import type { RunContext } from "./run-context.ts";
 
-const defaults = { timeoutMs: 600_000, idleMs: 300_000, holder: "slipway", version: "0.0.0" } as const satisfies Partial<DeployOptions>;
+const defaults = {
+  timeoutMs: 600_000,
+  idleMs: 300_000,
+  holder: "slipway",
+  version: "0.0.0",
+} as const satisfies Partial<DeployOptions>;
 
 /** What applying and deleting a set have in common: the clock, the lease, the record and the summary. */
 export class Run {

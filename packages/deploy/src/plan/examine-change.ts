@@ -212,7 +212,8 @@ async function examineRefusal(
 }
 
 /** Refusals that are not about immutable fields: an address that the probe leaves out, or a leftover that has to stay. */
-const isMutable = /already allocated|not in the valid range|may not be specified when|may not specify more than|Duplicate value/;
+const isMutable =
+  /already allocated|not in the valid range|may not be specified when|may not specify more than|Duplicate value/;
 
 function describeImmutable({ status }: ApiStatusError, body: KubernetesObject): string[] {
   return (status.details?.causes ?? []).map(({ field = "", message = "" }) => {

@@ -19,7 +19,7 @@ import { once } from "./graph.ts";
 /** On a Job: delete and create it when its spec changes. */
 export const REPLACE_ON_CHANGE = "slipway/replace-on-change";
 /** On a workload: replace its pods when a ConfigMap or Secret of the set that they use changes. */
-export const RESTART_ON_CONFIG_CHANGE = "slipway/restart-on-config-change";
+const RESTART_ON_CONFIG_CHANGE = "slipway/restart-on-config-change";
 /** In the pod template of such a workload. */
 const CONFIG_CHECKSUM = "slipway/config-checksum";
 

@@ -85,7 +85,8 @@ export async function planRun(
   const stored = await readRecord(client, set, { signal });
   const { targets: given, hooks, ...prepared } = await prepareInput(compiled, client, kinds, options);
   // An empty input is refused for being empty, unless that is allowed.
-  if (options.isNameImplicit === true && (given.length > 0 || options.allowEmpty === true)) refuseNamesake({ targets: given, hooks }, stored.record, set);
+  if (options.isNameImplicit === true && (given.length > 0 || options.allowEmpty === true))
+    refuseNamesake({ targets: given, hooks }, stored.record, set);
   const home = createHome(set);
   const all =
     options.createsNamespace === true && given.every(({ key }) => key !== home.key) ? [home, ...given] : given;

@@ -248,7 +248,8 @@ export function describeUnknownKind({ group, kind }: GroupKind): string {
 
 /** Whether the kind is unknown, but may be registered by something that the object depends on. */
 function awaitsKind(object: KubernetesObject, { dependsOn = [] }: Compiled, context: Context): boolean {
-  if (context.awaitsKinds !== true || (dependsOn.length === 0 && !declaresOrder(object) && !expectsMissingKind(object))) return false;
+  if (context.awaitsKinds !== true || (dependsOn.length === 0 && !declaresOrder(object) && !expectsMissingKind(object)))
+    return false;
   const kind = gvkOf(object);
   const known = [...context.kinds, ...context.defined];
   const isBuiltIn = known.some((each) => each.group === kind.group && builtInScope(each) !== undefined);

@@ -20,6 +20,22 @@ const replicas = (count: number): JsonObject => ({
 
 test.for<Row>([
   {
+    rule: "an APIService is not waited for on a server without aggregation",
+    object: [
+      "apiregistration.k8s.io/v1",
+      "APIService",
+      {},
+      {
+        status: {
+          conditions: [
+            { type: "Available", status: "False", reason: "AggregationNotSupported", message: "nothing is forwarded" },
+          ],
+        },
+      },
+    ],
+    expect: "ready: its Service exists, but nothing is forwarded",
+  },
+  {
     rule: "a gateway has to be programmed",
     object: [
       "gateway.networking.k8s.io/v1",

@@ -349,6 +349,8 @@ const persistentVolumeClaim: Rule = (view) => {
 const apiService: Rule = (view) => {
   const available = findCondition(view.conditions, "Available");
   if (available?.status === "True") return ready("APIService is available");
+  // `slipway dev` reports this once the Service exists, which is as far as an APIService can get there.
+  if (available?.reason === "AggregationNotSupported") return ready(`its Service exists, but ${available.message}`);
   return waiting([available?.reason, available?.message].filter(Boolean).join(": ") || "APIService not available yet");
 };
 
