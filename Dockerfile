@@ -1,4 +1,5 @@
-# An image that runs `slipway serve`. Its arguments are the flags of that command.
+# An image that runs `slipway serve`. Its arguments are the flags of that command. `slipway install --kinds` runs
+# `slipway controller` from the same image.
 FROM node:24-slim AS build
 WORKDIR /src
 COPY . .

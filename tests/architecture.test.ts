@@ -30,8 +30,8 @@ const tiers: Readonly<Record<string, Tier>> = {
   cdk8s: { ours: [], bundles: ["core"], others: [], peers: ["constructs"] },
   cel: { ours: ["objects"], others: ["re2js"] },
   cli: {
-    ours: ["apiserver", "applications", "core", "deploy", "kinds", "objects"],
-    others: ["@oxc-project/runtime", "commander", "diff", "get-tsconfig", "oxc-transform"],
+    ours: ["apiserver", "applications", "controller", "core", "deploy", "kinds", "objects"],
+    others: ["@oxc-project/runtime", "commander", "diff", "get-tsconfig", "oxc-transform", "prom-client"],
     isWiring: true,
   },
   controller: { ours: ["objects"], others: [] },

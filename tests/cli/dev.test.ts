@@ -195,7 +195,7 @@ describe("what is wrong on the command line", () => {
     { args: ["dev", "--port", "abc"], code: 2, stderr: "Expected a port from 0 to 65535." },
     { args: ["dev", "--prot", "1"], code: 2, stderr: "(Did you mean --port?)" },
     { args: ["devel"], code: 2, stderr: "(Did you mean dev?)" },
-    { args: ["dev", "--definitions", "nowhere"], code: 1, stderr: "the folder of definitions cannot be read" },
+    { args: ["dev", "--definitions", "nowhere"], code: 1, stderr: "the file or folder of definitions cannot be read" },
   ])("slipway $args ends with $code", async ({ args, code, stderr }) => {
     const run = streams(folder);
     expect(await main(args, run.host)).toBe(code);
@@ -288,5 +288,5 @@ test("metrics are there for administrators", async () => {
   await using run = await dev("--data", folder);
   const { status, text } = await run.client.send("GET", "/metrics");
   expect(status).toBe(200);
-  expect(text).toContain('apiserver_storage_objects{resource="namespaces"} 5');
+  expect(text).toContain('apiserver_storage_objects{resource="namespaces"} 6');
 });

@@ -8,6 +8,7 @@ import { repository } from "./planted.ts";
 const internal = [
   "apiserver/generic",
   "apiserver/host",
+  "apiserver/read-objects",
   "applications/explain",
   "applications/serve",
   "cel",
@@ -16,8 +17,10 @@ const internal = [
   "core/internal",
   "core/output-path",
   "deploy/reconcile",
+  "deploy/set",
   "kinds/build",
   "kinds/controller",
+  "kinds/definitions",
   "kinds/sandbox",
   "objects/compose",
   "objects/go",
@@ -25,7 +28,7 @@ const internal = [
 ];
 
 /** Names of `slipway` that differ from those of the entries behind them. */
-const aliases: Readonly<Record<string, string>> = { testing: "cli/testing" };
+const aliases: Readonly<Record<string, string>> = { controller: "controller/public", testing: "cli/testing" };
 
 const read = (...path: string[]) => JSON.parse(readFileSync(join(repository, ...path, "package.json"), "utf8"));
 const root = read();

@@ -4,6 +4,7 @@ import { cp, mkdir, mkdtemp, readdir, rm, symlink } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { delimiter, join, resolve } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { findProgram } from "../support/find-program.ts";
 import { type Block, blocksOf, isPrinted } from "../support/guide-blocks.ts";
 
 const repository = resolve(import.meta.dirname, "../..");
@@ -55,13 +56,6 @@ async function linkInstalled(copy: string): Promise<void> {
   }
 }
 
-/** Of `SLIPWAY_KUBECTL` or `SLIPWAY_HELM`, else of the PATH. */
-function findProgram(name: string): string | undefined {
-  const candidate = process.env[`SLIPWAY_${name.toUpperCase()}`] ?? name;
-  const { status } = spawnSync(candidate, ["help"], { stdio: "ignore" });
-  return status === 0 ? candidate : undefined;
-}
-
 test("what is printed is compared, but for widths and ages", () => {
   const printed = "NAME   AGE\na      5s\n...\nz      5s\n";
   expect(isPrinted(printed, "NAME AGE\na    0s\nb 1s\nc 1s\nz    12s\n")).toBe(true);
@@ -89,6 +83,7 @@ function isMissing(text: string): boolean {
 const readGuide = (name: string): string => readFileSync(join(repository, "docs/guide", name), "utf8");
 const guides = (await readdir(join(repository, "docs/guide")))
   .filter((name) => name.endsWith(".md") && blocksOf(readGuide(name)).length > 0)
+  .filter((name) => name !== "write-a-kind.md") // it starts from the tarball: see install.e2e.ts
   .sort();
 
 describe.for(guides)("docs/guide/%s", (guide) => {

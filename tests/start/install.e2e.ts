@@ -3,6 +3,8 @@ import { cp, readdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { HttpsClient } from "../support/control-plane-process.ts";
+import { findProgram } from "../support/find-program.ts";
+import { followKindGuide } from "../support/kind-guide.ts";
 import { repository, User } from "./user.ts";
 
 vi.setConfig({ testTimeout: 1_200_000 });
@@ -57,6 +59,11 @@ test("the commands of the README lead from an empty folder to a program that run
   }
   await user.run("npm run typecheck && npm test", cwd);
   expect(await user.run("KUBECONFIG=.slipway/kubeconfig npx slipway delete main.ts --yes", cwd)).toContain("3 deleted");
+});
+
+test("Write a kind, from an empty folder to its test", async () => {
+  await ensurePacked();
+  await followKindGuide(user, findProgram("kubectl"));
 });
 
 test("npm installs it from git", async () => {
@@ -117,7 +124,7 @@ function typeCheck(args: string, cwd: string): Promise<string> {
   );
 }
 
-test("the commands of the Dockerfile build an image whose server starts", async () => {
+test("the commands of the Dockerfile build an image whose server and controller start", async () => {
   const image = await user.folder("image");
   const inImage = (text: string): string => text.replace(/(?<=^|[\s"])\/(?=src|packages|slipway)/g, `${image}/`);
   const dockerfile = read(repository, "Dockerfile");
@@ -136,6 +143,14 @@ test("the commands of the Dockerfile build an image whose server starts", async 
   const client = await HttpsClient.fromKubeconfig(join(image, ".slipway/kubeconfig"), url);
   await expect.poll(async () => (await client.send("GET", "/readyz")).status, { timeout: 60_000 }).toBe(200);
   client.close();
+
+  const manifests = await user.run(`${node} ${bin} install --kinds --image slipway --export`, image);
+  const installed = [...(/command:\n((?: +- .*\n)+)/.exec(manifests)?.[1] ?? "").matchAll(/- (.*)/g)].map(
+    ([, word]) => word,
+  );
+  const controller = `${inImage(installed.join(" "))} --kubeconfig .slipway/kubeconfig --port 0`;
+  const [probes] = await user.start(controller, image, /http:\/\/127\.0\.0\.1:\d+(?=\D)/);
+  expect((await fetch(`${probes}/readyz`)).status).toBe(200);
 });
 
 describe.runIf(isLong)("the other routes", () => {

@@ -1,3 +1,4 @@
+import { hostname } from "node:os";
 import { join } from "node:path";
 import {
   type Caller,
@@ -25,6 +26,7 @@ import {
   tenantHosts,
 } from "@slipway/applications";
 import { readCustomResourceDefinitions } from "@slipway/applications/node";
+import { hostWithTimers } from "@slipway/controller";
 import {
   Budget,
   builtInScope,
@@ -49,6 +51,7 @@ import {
 } from "./definition-files.ts";
 import { type ControllerChoice, runControllers } from "./dev/controllers.ts";
 import { openState, type State, type StorageOptions } from "./dev/state.ts";
+import { runEmbeddedController } from "./kinds/embedded-controller.ts";
 import { versionInfo } from "./version.ts";
 
 export interface ControlPlaneOptions extends ControllerChoice, StorageOptions {
@@ -57,7 +60,7 @@ export interface ControlPlaneOptions extends ControllerChoice, StorageOptions {
   /** Absolute. Made when it is missing. */
   readonly dataFolder: string;
   /**
-   * Absolute: of ApplicationDefinitions and CustomResourceDefinitions, which are loaded.
+   * Absolute: a file or folder of ApplicationDefinitions and CustomResourceDefinitions, which are loaded.
    * @default none are loaded; those in the data are served
    */
   readonly definitionsFolder?: string | undefined;
@@ -66,6 +69,8 @@ export interface ControlPlaneOptions extends ControllerChoice, StorageOptions {
   readonly signal?: AbortSignal | undefined;
   /** Is told of every request. @default nobody is told */
   readonly requestLog?: RequestLog | undefined;
+  /** Receives what the render functions of kinds print. */
+  readonly log?: ((line: string) => void) | undefined;
 }
 
 /** A whole platform in this process: cluster, kinds, storage and listener. */
@@ -73,6 +78,8 @@ export interface ControlPlane extends AsyncDisposable {
   /** `https://127.0.0.1:6443` */
   readonly url: string;
   readonly kubeconfig: string;
+  /** An administrator's, in this process. */
+  readonly client: KubeClient;
   /** Aborts with the reason when the storage has failed for good, so that the process must be restarted. */
   readonly failed: AbortSignal;
   /** How many kinds of applications are served at the start. */
@@ -131,6 +138,9 @@ async function start(options: ControlPlaneOptions, stack: CleanUp): Promise<Cont
   const mended = await mendNamespaces(cluster);
   const loaded = await load(cluster.client, state, files.definitions);
   const live = stack.use(await serveDefinitions({ ...cluster, flags, host }));
+  const { client } = cluster;
+  const identity = options.etcd && `${hostname()}_${host.uuid()}`;
+  stack.use(await runEmbeddedController({ client, host: hostWithTimers(host), identity, log: options.log }));
   const listener = await listen(cluster.server.handle, {
     port: options.port,
     certificate: certificates.certificate,
@@ -163,6 +173,7 @@ async function start(options: ControlPlaneOptions, stack: CleanUp): Promise<Cont
   return {
     url: listener.url,
     kubeconfig,
+    client,
     failed: state.failed,
     kinds: live.kinds.length,
     customKinds:

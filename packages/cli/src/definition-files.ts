@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { constants } from "node:fs";
 import { open, readdir, stat } from "node:fs/promises";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import { definitionKind } from "@slipway/applications";
 import {
   ApiStatusError,
@@ -19,6 +19,7 @@ import {
   sortMembers,
 } from "@slipway/objects";
 import { readManifests } from "@slipway/objects/yaml";
+import { findKindModules, isSourceFile } from "./kinds/find-modules.ts";
 
 /** Something in a file that keeps a kind from being served. */
 export interface FileProblem {
@@ -41,20 +42,25 @@ export interface DefinitionFolder {
 }
 
 /**
- * The ApplicationDefinitions and CustomResourceDefinitions in the `*.yaml` and `*.yml` files of a folder, by file name. A
+ * The ApplicationDefinitions and CustomResourceDefinitions in a YAML file, or in those of a folder, by file name. A
  * file or document that cannot be used is a problem; the others are read all the same.
  *
  * @throws {SlipwayError} `READ_FAILED` when the folder cannot be read.
  */
-export async function readDefinitionFolder(folder: string): Promise<DefinitionFolder> {
+export async function readDefinitionFolder(path: string): Promise<DefinitionFolder> {
   const definitions: DefinitionFile[] = [];
   const customKinds: DefinitionFile[] = [];
   const problems: FileProblem[] = [];
   const names = new Map<string, string>();
-  for (const name of (await filesOf(folder)).filter((file) => /\.ya?ml$/.test(file)).sort(byCodeUnit)) {
-    const file = join(folder, name);
+  const files = await filesOf(path);
+  // Beside kind modules lie instances and config files.
+  const skipsOthers = findKindModules(path).length > 0;
+  for (const file of files.filter((each) => /\.ya?ml$/.test(each)).sort(byCodeUnit)) {
+    const name = basename(file);
     try {
-      for (const { object: manifest } of readManifests(await readRegularFile(file), { source: file })) {
+      const text = await readRegularFile(file);
+      if (skipsOthers && !/(?:Application|CustomResource)Definition\b/.test(text)) continue;
+      for (const { object: manifest } of readManifests(text, { source: file })) {
         const object = definitionOf(manifest);
         const reference = `${object.kind}/${object.metadata.name}`;
         const other = names.get(reference);
@@ -71,11 +77,12 @@ export async function readDefinitionFolder(folder: string): Promise<DefinitionFo
   return { definitions: [...customKinds, ...definitions], problems };
 }
 
-async function filesOf(folder: string): Promise<string[]> {
+async function filesOf(path: string): Promise<string[]> {
   try {
-    return await readdir(folder);
+    if ((isSourceFile(path) || /\.ya?ml$/.test(path)) && (await stat(path)).isFile()) return [path];
+    return (await readdir(path)).map((name) => join(path, name));
   } catch (cause) {
-    throw new SlipwayError(`${folder}: the folder of definitions cannot be read. Check --definitions.`, {
+    throw new SlipwayError(`${path}: the file or folder of definitions cannot be read. Check --definitions.`, {
       code: "READ_FAILED",
       cause,
     });

@@ -1,3 +1,4 @@
+import { type ChildRecord, refOfChild } from "@slipway/deploy/reconcile";
 import {
   type ApiResource,
   ApiStatusError,
@@ -62,7 +63,8 @@ export class Relatives {
     const owned = neighbours.filter(({ metadata }) =>
       metadata.ownerReferences?.some(({ uid }) => uid === object.metadata.uid),
     );
-    return sorted([...owned.map((each) => each.ref), ...(isRelease(ref) ? await this.#installedBy(object) : [])]);
+    const recorded = isRelease(ref) ? await this.#installedBy(object) : recordedChildren(object);
+    return sorted([...recorded, ...owned.map((each) => each.ref)]);
   }
 
   /** The metadata of a namespaced object; `undefined` if it is missing or its kind cannot be listed. */
@@ -108,6 +110,13 @@ export class Relatives {
       return [];
     }
   }
+}
+
+/** An instance of a kind records all its children, also those that are missing, kept or in other namespaces. */
+function recordedChildren(instance: KubernetesObject): ObjectRef[] {
+  return objectsAt(instance, "status", "children")
+    .filter((child) => ["apiVersion", "kind", "name"].every((field) => textAt(child, field) !== ""))
+    .map((child) => refOfChild(child as ChildRecord));
 }
 
 /** The objects with these labels, except those that will appear below an owner that has them too. */

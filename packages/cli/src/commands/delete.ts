@@ -2,6 +2,7 @@ import { deleteSet } from "@slipway/deploy";
 import type { CliCommand } from "../command.ts";
 import { type ExitCode, exitCodes } from "../exit-codes.ts";
 import type { CliHost } from "../host.ts";
+import { prepareKindDeletion } from "../kinds/delete-kinds.ts";
 import { confirmed } from "../launch/confirm.ts";
 import { addSetFlags, describeMissingSet, openCluster, type SetFlags } from "../launch/flags.ts";
 import { printRemovals } from "../launch/format-plan.ts";
@@ -46,7 +47,11 @@ export async function removeSet(paths: readonly string[], flags: RemovalFlags, h
     async confirm(removals) {
       host.stdout.write(printRemovals(cluster, removals, flags.output ?? "text"));
       if (removals.length === 0) host.stderr.write(`warning: ${describeMissingSet(cluster.set)}\n`);
-      return confirmed(`Delete set ${cluster.set.name}?`, flags.yes === true || removals.length === 0, host);
+      const deleteKinds = await prepareKindDeletion(removals, cluster.client, host);
+      const isSure = flags.yes === true || removals.length === 0;
+      if (!(await confirmed(`Delete set ${cluster.set.name}?`, isSure, host))) return false;
+      await deleteKinds(flags.timeout * 1000);
+      return true;
     },
   });
   for await (const event of events) {

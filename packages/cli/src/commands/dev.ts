@@ -1,20 +1,23 @@
-import { existsSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
-import { basename, isAbsolute, join, relative, resolve } from "node:path";
-import { fileURLToPath } from "node:url";
+import { basename, join, resolve } from "node:path";
 import type { LogFormat } from "@slipway/apiserver";
 import { SlipwayError } from "@slipway/objects";
-import { kubernetesKinds } from "@slipway/objects/kubernetes";
 import { Option } from "commander";
 import type { CliCommand } from "../command.ts";
 import { type ControlPlane, type ControlPlaneOptions, startControlPlane } from "../control-plane.ts";
 import type { FileProblem } from "../definition-files.ts";
+import { describeFirstSteps, describeServer, example } from "../dev/banner.ts";
 import type { ControllerChoice } from "../dev/controllers.ts";
 import { addStorageFlags, readStorageFlags, type StorageFlags } from "../dev/storage-flags.ts";
 import { exitCodes } from "../exit-codes.ts";
 import type { CliHost } from "../host.ts";
+import { printable } from "../kinds/definition-state.ts";
+import { DevKinds } from "../kinds/dev-kinds.ts";
+import { findKindModules } from "../kinds/find-modules.ts";
+import { configOption, readConfig, unusedConfig } from "../kinds/kind-input.ts";
 import { type AuditFlags, openAuditFile } from "../output/audit-file.ts";
 import { serverLog } from "../output/log.ts";
+import { shortPath } from "../output/short-path.ts";
 import { aborted, parseLogFormat, parsePort, parseVerbosity, unlessInterrupted } from "./server-flags.ts";
 
 interface DevFlags extends AuditFlags, ControllerChoice, StorageFlags {
@@ -22,6 +25,7 @@ interface DevFlags extends AuditFlags, ControllerChoice, StorageFlags {
   readonly data: string;
   /** `false`: none. @default those of {@link example} */
   readonly definitions?: string | false;
+  readonly config?: string;
   readonly verbosity: number;
   readonly logFormat: LogFormat;
 }
@@ -34,10 +38,11 @@ export const devCommand: CliCommand = {
       .option("--port <number>", "port on 127.0.0.1; 0 picks a free port", parsePort, 6443)
       .option("--data <folder>", "where objects, certificates and the kubeconfig are kept", ".slipway")
       .option(
-        "--definitions <folder>",
-        "ApplicationDefinitions and CustomResourceDefinitions to load (*.yaml; default: an example platform)",
+        "--definitions <path>",
+        "a file or folder of kind modules, which reload on save, ApplicationDefinitions and CRDs (default: an example platform)",
       )
       .option("--no-definitions", "do not load the example platform")
+      .addOption(configOption())
       .addOption(
         new Option(
           "--workloads <mode>",
@@ -58,24 +63,29 @@ export const devCommand: CliCommand = {
     addStorageFlags(command)
       .addHelpText(
         "after",
-        "\nExamples:\n  slipway dev\n  slipway dev --definitions crds/\n  slipway dev --port 0 --data /tmp/platform --no-definitions\n  slipway dev --storage etcd://127.0.0.1:2379 --data /tmp/server-a",
+        "\nExamples:\n  slipway dev\n  slipway dev --definitions web-app.ts\n  slipway dev --definitions crds/\n  slipway dev --port 0 --data /tmp/platform --no-definitions\n  slipway dev --storage etcd://127.0.0.1:2379 --data /tmp/server-a",
       )
       .action((flags: DevFlags) => run(() => dev(flags, host)));
   },
 };
 
-/** A platform that comes with this package. */
-const example = fileURLToPath(new URL("../../examples/platform", import.meta.url));
-
 async function dev(flags: DevFlags, host: CliHost): Promise<0> {
   const { port, data, definitions, workloads, releases, verbosity, logFormat } = flags;
+  const hasExample = definitions === undefined;
+  const pathOf = (part: string): string | undefined =>
+    definitions === false ? undefined : resolve(host.cwd, definitions ?? join(example, part));
+  const modules = pathOf("kinds");
+  if (flags.config !== undefined && (hasExample || modules === undefined || findKindModules(modules).length === 0)) {
+    throw unusedConfig();
+  }
+  await readConfig(flags.config, host); // fails before anything has started
   await using audit = await openAuditFile(flags, host);
   const { server, requestLog } = serverLog(host, { verbosity, format: logFormat });
   const starting = start({
     port,
     dataFolder: resolve(host.cwd, data),
-    definitionsFolder:
-      definitions === false ? undefined : resolve(host.cwd, definitions ?? join(example, "definitions")),
+    definitionsFolder: pathOf("definitions"),
+    log: (line) => host.stdout.write(`  render: ${printable(line)}\n`),
     workloads,
     releases,
     ...(await readStorageFlags(flags, host.cwd)),
@@ -93,11 +103,17 @@ async function dev(flags: DevFlags, host: CliHost): Promise<0> {
     if (basename(data) === ".slipway") await writeFile(resolve(host.cwd, data, ".gitignore"), "*\n");
     host.stderr.write(describeProblems("recreated", controlPlane.repaired, host.cwd));
     host.stderr.write(describeProblems("not served", controlPlane.problems, host.cwd));
-    const hasExample = definitions === undefined;
-    host.stdout.write(
-      describe(controlPlane, { ...flags, hasExample, dataFolder: resolve(host.cwd, data), cwd: host.cwd }),
-    );
-    await Promise.race([aborted(host.interrupted), aborted(controlPlane.failed)]);
+    const surroundings = { ...flags, hasExample, dataFolder: resolve(host.cwd, data), cwd: host.cwd };
+    const ended = Promise.race([aborted(host.interrupted), aborted(controlPlane.failed)]);
+    const heading = describeServer(controlPlane, surroundings);
+    // Examples do not hold up the start. The user's own kinds are served by the time anything is printed.
+    if (hasExample) host.stdout.write(heading);
+    const configFile = flags.config && resolve(host.cwd, flags.config);
+    const { client } = controlPlane;
+    await using kinds = new DevKinds({ path: modules, areExamples: hasExample, configFile, client, host });
+    const served = await Promise.race([kinds.started, ended]);
+    if (served) host.stdout.write((hasExample ? "" : heading) + describeFirstSteps(served, surroundings));
+    await ended;
     controlPlane.failed.throwIfAborted();
     host.stderr.write("  stopping\n");
   } finally {
@@ -121,12 +137,6 @@ async function start(options: ControlPlaneOptions): Promise<ControlPlane> {
   }
 }
 
-/** As the user would type it: relative below the working directory, absolute elsewhere. */
-function shortPath(path: string, cwd: string): string {
-  const short = relative(cwd, path);
-  return short.startsWith("..") || isAbsolute(short) ? path : short;
-}
-
 function describeProblems(title: string, problems: readonly FileProblem[], cwd: string): string {
   return problems.map(({ file, problem }) => `  ${title}: ${located(file, problem, cwd)}\n`).join("");
 }
@@ -136,55 +146,4 @@ function located(file: string | undefined, problem: string, cwd: string): string
   if (file === undefined) return problem;
   const short = shortPath(file, cwd);
   return problem.startsWith(`${file}:`) ? short + problem.slice(file.length) : `${short}: ${problem}`;
-}
-
-function describeControllers({ workloads, releases }: ControllerChoice): string {
-  if (workloads === "none") return "No controller runs here: Deployments get no pods, and READY stays Unknown.";
-  if (workloads === "external")
-    return "No controller runs here: start a kube-controller-manager, and slipway node for pods.";
-  return releases === "external"
-    ? "Workloads are simulated: pods become ready, but no container runs. HelmReleases wait for Flux."
-    : "Workloads are simulated: pods and releases become ready, but no container runs.";
-}
-
-interface Surroundings extends ControllerChoice, StorageFlags {
-  /** Whether the example platform is loaded. */
-  readonly hasExample: boolean;
-  readonly dataFolder: string;
-  readonly cwd: string;
-}
-
-function describe({ url, kubeconfig, kinds, customKinds }: ControlPlane, surroundings: Surroundings): string {
-  const { storage, dataFolder, cwd } = surroundings;
-  const data = storage === "sqlite" ? `${shortPath(dataFolder, cwd)}/` : `etcd at ${storage.endpoints.join(", ")}`;
-  const config = shortPath(kubeconfig, cwd);
-  const shown = isAbsolute(config) ? config : `$PWD/${config}`;
-  const platform = kinds === 0 ? "" : `, and ${kinds} kinds in apps.cozystack.io/v1alpha1`;
-  const builtIn = new Set(kubernetesKinds().map(({ group, kind }) => `${group}/${kind}`)).size;
-  return `  Slipway control plane on ${url}   data in ${data}
-  ${builtIn} built-in kinds, ${customKinds} custom kinds${platform}
-
-  export KUBECONFIG=${shown}
-${firstSteps(surroundings)
-  .map((step) => `  ${step}\n`)
-  .join("")}
-  ${describeControllers(surroundings)}
-`;
-}
-
-/** Only what works as it stands. */
-function firstSteps({ hasExample, cwd }: Surroundings): string[] {
-  const command = existsSync(join(cwd, "node_modules/.bin/slipway")) ? "npx slipway" : "slipway";
-  const program = existsSync(join(cwd, "main.ts")) ? [`${command} apply main.ts`] : [];
-  if (!hasExample) return [...program, "kubectl create deployment web --image nginx", "kubectl get deployments,pods"];
-  const inRepository = "examples/platform/postgres.yaml";
-  const application = existsSync(join(cwd, inRepository))
-    ? inRepository
-    : shortPath(join(example, "postgres.yaml"), cwd);
-  return [
-    ...program,
-    "kubectl api-resources --api-group apps.cozystack.io",
-    `kubectl apply -f ${application}`,
-    "kubectl get postgreses -n tenant-root",
-  ];
 }

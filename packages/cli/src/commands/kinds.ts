@@ -1,7 +1,10 @@
-import { Option } from "commander";
+import { type Command, Option } from "commander";
 import type { CliCommand } from "../command.ts";
 import { configOption } from "../kinds/kind-input.ts";
 import type { RenderFlags } from "../kinds/render-command.ts";
+import type { SteerFlags } from "../kinds/steer-command.ts";
+import { addConnectionFlags } from "../launch/flags.ts";
+import { parseSeconds } from "../launch/seconds.ts";
 
 export const kindsCommand: CliCommand = {
   register(program, host, run) {
@@ -21,5 +24,37 @@ export const kindsCommand: CliCommand = {
       .action((module: string, instance: string, flags: RenderFlags) =>
         run(async () => (await import("../kinds/render-command.ts")).renderFile(module, instance, flags, host)),
       );
+    addSteerFlags(kinds.command("undo"))
+      .description("Withdraw a kind's latest revision, and return its instances to the code before it.")
+      .addHelpText(
+        "after",
+        "\nThe schema, the rights and data are not restored.\n\nExample:\n  slipway kinds undo WebApp",
+      )
+      .action((kind: string, flags: SteerFlags) =>
+        run(async () => (await import("../kinds/steer-command.ts")).undoKind(kind, flags, host)),
+      );
+    addSteerFlags(kinds.command("resume"))
+      .description("Let a stopped or withdrawn rollout go on.")
+      .option(
+        "--skip <namespace/name>",
+        "leave this instance on the code before; may be repeated",
+        (key: string, before: readonly string[] = []) => [...before, key],
+      )
+      .addHelpText("after", "\nExample:\n  slipway kinds resume WebApp --skip shop/legacy")
+      .action((kind: string, flags: SteerFlags) =>
+        run(async () => (await import("../kinds/steer-command.ts")).resumeKind(kind, flags, host)),
+      );
   },
 };
+
+function addSteerFlags(command: Command): Command {
+  return addConnectionFlags(command)
+    .argument("<kind>", "such as WebApp, or WebApp.acme.example")
+    .option("--no-wait", "do not follow the instances")
+    .option(
+      "--timeout <duration>",
+      "how long to follow them, in seconds or with a unit, such as 5m",
+      parseSeconds,
+      600,
+    );
+}

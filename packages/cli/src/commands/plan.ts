@@ -3,6 +3,7 @@ import { parseLabelSelector, SlipwayError } from "@slipway/objects";
 import type { CliCommand } from "../command.ts";
 import { type ExitCode, exitCodes } from "../exit-codes.ts";
 import type { CliHost } from "../host.ts";
+import { type KindChanges, previewKinds } from "../kinds/kind-changes.ts";
 import { findPolicy } from "../launch/conflict-rules.ts";
 import {
   addPlanFlags,
@@ -56,11 +57,17 @@ export async function plan(
 ): Promise<ExitCode> {
   const failure = flags.exitCode === true ? exitCodes.comparisonFailed : exitCodes.failure;
   try {
-    const { found, destination } = await readPlan([...(flags.filename ?? []), ...input], flags, host);
+    const { found, destination, kinds } = await readPlan([...(flags.filename ?? []), ...input], flags, host);
     host.stdout.write(
-      printPlan(found, flags.output, { isComplete, hasColors: host.hasColors, now: host.server.now(), destination }),
+      printPlan(found, flags.output, {
+        isComplete,
+        hasColors: host.hasColors,
+        now: host.server.now(),
+        destination,
+        section: kinds?.section,
+      }),
     );
-    if (isBlockedPlan(found)) return failure;
+    if (isBlockedPlan(found) || kinds?.isBlocked === true) return failure;
     return flags.exitCode === true && !isEmptyPlan(found) ? exitCodes.failure : exitCodes.success;
   } catch (error) {
     if (host.interrupted.aborted || (SlipwayError.isSlipwayError(error) && error.code === "USAGE")) throw error;
@@ -73,13 +80,14 @@ async function readPlan(
   paths: readonly string[],
   flags: Flags,
   host: CliHost,
-): Promise<{ readonly found: Plan; readonly destination: Destination }> {
+): Promise<{ readonly found: Plan; readonly destination: Destination; readonly kinds: KindChanges | undefined }> {
   const compiled = await readInput(paths, host, {
     isRecursive: flags.recursive,
     allow: flags.allow,
     config: flags.config,
   });
   await using cluster = await openCluster(flags, paths, host);
+  const kinds = await previewKinds(compiled, cluster.client, host);
   const found = await createPlan(compiled, cluster.client, {
     ...toPlanOptions(flags),
     set: cluster.set,
@@ -87,7 +95,7 @@ async function readPlan(
     onWarning: (message) => host.stderr.write(`warning: ${message}\n`),
   });
   checkRecreated(flags.recreate, found);
-  return { found, destination: cluster.destination };
+  return { found, destination: cluster.destination, kinds };
 }
 
 /** What the flags allow. */

@@ -12,7 +12,7 @@ import { addServeFlags, describeIgnoredFlags, type ServeFlags } from "../serve/f
 import { readSettings } from "../serve/settings.ts";
 import { unknownUser, whoAmI } from "../serve/who-am-i.ts";
 import { versionInfo } from "../version.ts";
-import { aborted, unlessInterrupted } from "./server-flags.ts";
+import { aborted, unlessInterrupted, watchIdleMs } from "./server-flags.ts";
 
 export const serveCommand: CliCommand = {
   register(program, host, run) {
@@ -26,9 +26,6 @@ export const serveCommand: CliCommand = {
       .action((flags: ServeFlags) => run(() => serve(flags, host)));
   },
 };
-
-/** One and a half times the interval of bookmarks. */
-const watchIdleMs = 90_000;
 
 async function serve(flags: ServeFlags, host: CliHost): Promise<0> {
   const { access, shutdownDelayMs, admissionConfigFile, audit: auditing, ...settings } = readSettings(flags, host.cwd);

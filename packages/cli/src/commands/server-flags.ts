@@ -1,6 +1,9 @@
 import type { LogFormat } from "@slipway/apiserver/generic";
 import { InvalidArgumentError } from "commander";
 
+/** A watch that is silent for this long is reopened: one and a half times the interval of bookmarks. */
+export const watchIdleMs = 90_000;
+
 export function parsePort(text: string): number {
   const port = Number(text);
   if (!/^\d+$/.test(text) || port > 65_535) throw new InvalidArgumentError("Expected a port from 0 to 65535.");

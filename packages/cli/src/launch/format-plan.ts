@@ -23,7 +23,16 @@ import type { Destination, OutputFormat } from "./flags.ts";
 import { formatLines } from "./format-lines.ts";
 import { alignColumns, print } from "./print.ts";
 
+/** What the kinds of the input add to a printed plan. */
+export interface PlanSection {
+  text(options: FormatPlanOptions): string;
+  readonly data: JsonObject;
+  /** Returns the plan without what nobody can read. */
+  show(plan: Plan): Plan;
+}
+
 export interface FormatPlanOptions {
+  readonly section?: PlanSection | undefined;
   /** Show every difference instead of the first few of each object. @default false */
   readonly isComplete?: boolean | undefined;
   /** @default false */
@@ -37,7 +46,7 @@ const SHOWN = 3;
 /** Names are padded to the longest one, up to this width. */
 const MAX_WIDTH = 48;
 
-interface Row {
+export interface Row {
   readonly sign: keyof typeof colors;
   readonly name: string;
   /** The first is printed next to the name, and the others below it. */
@@ -68,7 +77,7 @@ function formatDestination({ server, context }: Destination): string {
 
 const colors = { "+": "green", "~": "yellow", "±": "magenta", "-": "red", "!": "red", o: "dim" } as const;
 
-function formatRows(rows: readonly Row[], hasColors = false): string[] {
+export function formatRows(rows: readonly Row[], hasColors = false): string[] {
   const width = Math.min(
     rows.reduce((max, { name }) => Math.max(max, name.length), 0),
     MAX_WIDTH,
@@ -222,8 +231,10 @@ function formatSums(plan: Plan): string {
 }
 
 /** Returns the plan in machine-readable form, with Secret values masked. */
-export function planToJson(plan: Plan, destination: Destination): JsonObject {
+export function planToJson(whole: Plan, destination: Destination, section?: PlanSection): JsonObject {
+  const plan = section?.show(whole) ?? whole;
   return {
+    ...section?.data,
     cluster: { ...destination },
     set: { ...plan.set },
     changes: plan.stages.flatMap(({ items }, stage) =>
@@ -262,9 +273,10 @@ export function planToJson(plan: Plan, destination: Destination): JsonObject {
 export function printPlan(plan: Plan, format: OutputFormat, options: Parameters<typeof formatPlan>[1]): string {
   const written = changesOf(plan).filter(({ action }) => action !== "unchanged");
   const refs = [...written.map(({ target }) => target.ref), ...deletedRefs(plan.removals)];
+  const { destination, section } = options;
   return print(format, {
-    text: () => formatPlan(plan, options),
-    value: () => planToJson(plan, options.destination),
+    text: () => formatPlan(section?.show(plan) ?? plan, options) + (section?.text(options) ?? ""),
+    value: () => planToJson(plan, destination, section),
     refs,
   });
 }

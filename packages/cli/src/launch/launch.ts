@@ -3,6 +3,7 @@ import type { Compiled, JsonObject } from "@slipway/objects";
 import type { Command } from "commander";
 import { type ExitCode, exitCodes } from "../exit-codes.ts";
 import type { CliHost } from "../host.ts";
+import { previewKinds } from "../kinds/kind-changes.ts";
 import { formatData } from "../output/data.ts";
 import { confirmed } from "./confirm.ts";
 import { type ClusterAccess, checkRecreated, type OutputFormat, outputOption } from "./flags.ts";
@@ -49,16 +50,22 @@ export async function launch(
 ): Promise<ExitCode> {
   let progress = new Progress(host, 0);
   let exitCode: ExitCode = exitCodes.interrupted;
+  const kinds = await previewKinds(compiled, cluster.client, host);
+  let isConfirmed = false;
   const events = deploy(compiled, cluster.client, {
     ...options,
     set: cluster.set,
     holder: cluster.holder,
     version: cluster.version,
-    waits: flags.wait,
+    waits: flags.wait && kinds?.areAlone !== true,
     readinessRules: await readReadinessRules(flags.readiness, host.cwd),
     timeoutMs: flags.timeout && Math.round(flags.timeout * 1000),
     stop: host.interrupted,
-    confirm: (plan) => confirmed(question, flags.yes === true || isEmptyPlan(plan), host),
+    async confirm(plan) {
+      isConfirmed =
+        kinds?.isBlocked !== true && (await confirmed(question, flags.yes === true || isEmptyPlan(plan), host));
+      return isConfirmed;
+    },
   });
   // JSON and YAML are one document with the plan and its outcome, so they are printed at the end.
   const dataFormat = flags.output === "json" || flags.output === "yaml" ? flags.output : undefined;
@@ -69,20 +76,34 @@ export async function launch(
     if (event.type === "planned") {
       const { plan } = event;
       checkRecreated(flags.recreate, plan); // the run has not started: it asks first
-      const style = { hasColors: host.hasColors, now: host.server.now(), destination: cluster.destination };
+      const style = {
+        hasColors: host.hasColors,
+        now: host.server.now(),
+        destination: cluster.destination,
+        section: kinds?.section,
+      };
       if (flags.output !== "text" && host.isInteractive === true) host.stderr.write(printPlan(plan, "text", style));
       if (dataFormat === undefined) host.stdout.write(printPlan(plan, flags.output, style));
-      else planned = planToJson(plan, cluster.destination);
+      else planned = planToJson(plan, cluster.destination, kinds?.section);
       progress = new Progress(host, changesOf(plan).filter(({ action }) => action !== "unchanged").length);
       if (isBlockedPlan(plan)) host.stderr.write("error: nothing was changed because some objects are blocked\n");
+      else if (kinds?.isBlocked === true) {
+        host.stderr.write("error: nothing was changed because the kind is refused, or would fail for some instances\n");
+        if (dataFormat !== undefined) host.stdout.write(formatData(planned, dataFormat));
+        return exitCodes.failure;
+      }
     } else if (event.type === "failed") {
       failures.push({ object: { ...event.ref }, message: event.message });
     } else if (event.type === "finished") {
       const { summary } = event;
+      host.stderr.write(formatSummary(summary));
+      const follows = kinds !== undefined && isConfirmed && flags.wait && summary.failed === 0;
+      const stalls = follows ? await kinds.follow((flags.timeout ?? 600) * 1000 - summary.durationMs) : [];
+      failures.push(...stalls);
       if (dataFormat !== undefined)
         host.stdout.write(formatData({ ...planned, failures, summary: { ...summary } }, dataFormat));
-      host.stderr.write(formatSummary(summary));
-      if (!host.interrupted.aborted) exitCode = summary.failed > 0 ? exitCodes.failure : exitCodes.success;
+      if (!host.interrupted.aborted)
+        exitCode = summary.failed + stalls.length > 0 ? exitCodes.failure : exitCodes.success;
     }
   }
   return exitCode;

@@ -5,6 +5,13 @@ import { kindDefinitionCrd } from "../definition/kind-definition-crd.ts";
 /** Names the controller's ServiceAccount, its roles and its Lease. */
 export const controllerName = "slipway-controller";
 
+type Place = { readonly namespace: string; readonly name: string };
+
+export const controllerLease: Place = { namespace: kindsNamespace, name: controllerName };
+
+/** The set of `slipway install --kinds`. */
+export const controllerSet: Place = { namespace: kindsNamespace, name: controllerName };
+
 const rbac = "rbac.authorization.k8s.io";
 
 function rule(group: string, resources: readonly string[], verbs: readonly string[]): JsonObject {

@@ -18,6 +18,8 @@ export type SlipwayErrorCode =
   | "INVALID_DEFINITION"
   | "INVALID_JSON"
   | "INVALID_KIND"
+  | "KIND_IN_USE"
+  | "NO_CONTROLLER"
   | "INVALID_LABEL"
   | "INVALID_NAME"
   | "INVALID_OBJECT"

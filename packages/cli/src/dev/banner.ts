@@ -1,0 +1,87 @@
+/** What `slipway dev` prints when it has started. */
+import { existsSync } from "node:fs";
+import { isAbsolute, join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { type KubernetesObject, textAt } from "@slipway/objects";
+import { kubernetesKinds } from "@slipway/objects/kubernetes";
+import type { ControlPlane } from "../control-plane.ts";
+import { printable } from "../kinds/definition-state.ts";
+import { shortPath } from "../output/short-path.ts";
+import type { ControllerChoice } from "./controllers.ts";
+import type { StorageFlags } from "./storage-flags.ts";
+
+/** A platform that comes with this package. */
+export const example: string = fileURLToPath(new URL("../../examples/platform", import.meta.url));
+
+interface Surroundings extends ControllerChoice, StorageFlags {
+  /** Whether the example platform is loaded. */
+  readonly hasExample: boolean;
+  readonly dataFolder: string;
+  readonly cwd: string;
+}
+
+export function describeServer(
+  { url, kubeconfig, kinds, customKinds }: ControlPlane,
+  surroundings: Surroundings,
+): string {
+  const { storage, dataFolder, cwd } = surroundings;
+  const data = storage === "sqlite" ? `${shortPath(dataFolder, cwd)}/` : `etcd at ${storage.endpoints.join(", ")}`;
+  const config = shortPath(kubeconfig, cwd);
+  const platform = kinds === 0 ? "" : `, and ${kinds} kinds in apps.cozystack.io/v1alpha1`;
+  const builtIn = new Set(kubernetesKinds().map(({ group, kind }) => `${group}/${kind}`)).size;
+  return `  Slipway control plane on ${url}   data in ${data}
+  ${builtIn} built-in kinds, ${customKinds} custom kinds${platform}
+
+  export KUBECONFIG=${isAbsolute(config) ? config : `$PWD/${config}`}
+`;
+}
+
+/** @param definitions the KindDefinitions of the cluster */
+export function describeFirstSteps(definitions: readonly KubernetesObject[], surroundings: Surroundings): string {
+  const served = definitions.filter((each) => textAt(each, "status", "revision") !== "");
+  const names = served.map(({ metadata }) => metadata.name ?? "");
+  const kinds = printable(served.map((each) => textAt(each, "spec", "kind")).join(", "));
+  const source = surroundings.hasExample ? ` The examples are in ${examplePath("kinds", surroundings.cwd)}.` : "";
+  const notes = [
+    ...(kinds === "" ? [] : [`Written in TypeScript: ${kinds}.${source}`]),
+    describeControllers(surroundings),
+  ];
+  return [firstSteps(names, surroundings), notes]
+    .map((lines) => lines.map((line) => `  ${line}\n`).join(""))
+    .join("\n");
+}
+
+function describeControllers({ workloads, releases }: ControllerChoice): string {
+  if (workloads === "none") return "No controller runs here: Deployments get no pods, and READY stays Unknown.";
+  if (workloads === "external")
+    return "No controller runs here: start a kube-controller-manager, and slipway node for pods.";
+  return releases === "external"
+    ? "Workloads are simulated: pods become ready, but no container runs. HelmReleases wait for Flux."
+    : "Workloads are simulated: pods and releases become ready, but no container runs.";
+}
+
+/** Only what works as it stands. */
+function firstSteps(definitions: readonly string[], { hasExample, cwd }: Surroundings): string[] {
+  const command = existsSync(join(cwd, "node_modules/.bin/slipway")) ? "npx slipway" : "slipway";
+  const program = existsSync(join(cwd, "main.ts")) ? [`${command} apply main.ts`] : [];
+  const [first] = definitions;
+  if (!hasExample) {
+    return first === undefined
+      ? [...program, "kubectl create deployment web --image nginx", "kubectl get deployments,pods"]
+      : [...program, `kubectl explain ${first.split(".", 1)[0]}.spec`, `kubectl get ${definitions.join(",")}`];
+  }
+  const hasSites = ["databases", "sites", "webapps"].every((name) => definitions.includes(`${name}.platform.example`));
+  const site = [`kubectl apply -f ${examplePath("shop.yaml", cwd)}`, "kubectl get sites,webapps,databases,pods"];
+  return [
+    ...program,
+    ...(hasSites ? site : []),
+    "kubectl api-resources --api-group apps.cozystack.io",
+    `kubectl apply -f ${examplePath("postgres.yaml", cwd)}`,
+    "kubectl get postgreses -n tenant-root",
+  ];
+}
+
+function examplePath(name: string, cwd: string): string {
+  const inRepository = `examples/platform/${name}`;
+  return existsSync(join(cwd, inRepository)) ? inRepository : shortPath(join(example, name), cwd);
+}

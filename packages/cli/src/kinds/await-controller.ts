@@ -1,0 +1,69 @@
+/** Commands that depend on the controller say so when there is none, instead of running into their time limit. */
+import { leases } from "@slipway/controller/kinds";
+import { controllerLease, kindDefinitionKind } from "@slipway/kinds/definitions";
+import { type KubeClient, type KubernetesObject, numberAt, SlipwayError, textAt } from "@slipway/objects";
+import { abortScope, pause } from "@slipway/objects/cluster";
+import type { CliHost } from "../host.ts";
+
+const remedy = "Install it with: slipway install --kinds --image IMAGE, or run one here with: slipway controller";
+
+/** @throws {SlipwayError} `NO_CONTROLLER` if the cluster has never had one. */
+export async function assertKindsServed(client: KubeClient, signal: AbortSignal): Promise<void> {
+  if ((await client.kinds({ signal })).some(({ group }) => group === kindDefinitionKind.group)) return;
+  throw new SlipwayError(`this cluster cannot run kinds, because it lacks Slipway's controller. ${remedy}`, {
+    code: "NO_CONTROLLER",
+  });
+}
+
+export interface Waiting {
+  readonly client: KubeClient;
+  readonly host: CliHost;
+  readonly timeoutMs: number;
+}
+
+/** More than two renewals of the Lease, and enough for a standby to take an expired one. */
+const LOOK_MS = 5_000;
+
+/**
+ * Runs `wait` for as long as a controller runs. Resolves to `undefined` at the time limit.
+ *
+ * @throws {SlipwayError} `NO_CONTROLLER`; at Ctrl-C, the signal's reason.
+ */
+export async function whileControllerRuns<Result>(
+  { client, host, timeoutMs }: Waiting,
+  wait: (signal: AbortSignal) => Promise<Result>,
+): Promise<Result | undefined> {
+  const { signal, end } = abortScope(host.interrupted, Math.min(Math.max(timeoutMs, 0), 2 ** 31 - 1));
+  let isAbsent = false;
+  const looking = (async () => {
+    for (let idleVersion: string | undefined; !signal.aborted; await pause(LOOK_MS, signal)) {
+      // A user who may not read the Lease gets only the time limit.
+      const lease = await client.get({ ...leases, ...controllerLease }, { signal }).catch(() => "unknown" as const);
+      const version =
+        lease === "unknown" || isHeld(lease, host.server.now()) ? undefined : (lease?.metadata.resourceVersion ?? "");
+      isAbsent = version !== undefined && version === idleVersion; // two looks, because clocks may differ
+      if (isAbsent) end();
+      idleVersion = version;
+    }
+  })();
+  try {
+    return await wait(signal);
+  } catch (error) {
+    host.interrupted.throwIfAborted();
+    if (!signal.aborted) throw error;
+    if (!isAbsent) return undefined;
+    // biome-ignore lint/style/useErrorCause: the cause is only that the wait was ended
+    throw new SlipwayError(`the change is stored, but no controller is running to carry it out. ${remedy}`, {
+      code: "NO_CONTROLLER",
+    });
+  } finally {
+    end();
+    await looking;
+  }
+}
+
+function isHeld(lease: KubernetesObject | undefined, now: Date): boolean {
+  const renewedMs = Date.parse(textAt(lease, "spec", "renewTime")) || now.getTime();
+  const lastsMs = (numberAt(lease, "spec", "leaseDurationSeconds") ?? 0) * 1000;
+  return textAt(lease, "spec", "holderIdentity") !== "" && now.getTime() < renewedMs + lastsMs;
+}

@@ -1,0 +1,60 @@
+import type { KindStatistics } from "@slipway/kinds/controller";
+import { Counter, collectDefaultMetrics, Gauge, Histogram, Registry } from "prom-client";
+
+/** The Prometheus metrics of `slipway controller`. */
+export class ControllerMetrics {
+  readonly registry: Registry = new Registry();
+  readonly onPass: (definition: string, reason: string, seconds: number) => void;
+
+  /** @param statistics returns `undefined` while this process is not the leader */
+  constructor(statistics: () => readonly KindStatistics[] | undefined) {
+    const registers = [this.registry];
+    collectDefaultMetrics({ register: this.registry });
+    new Gauge({
+      name: "slipway_kinds_leader",
+      help: "1 while this process holds the Lease.",
+      registers,
+      collect() {
+        this.set(statistics() === undefined ? 0 : 1);
+      },
+    });
+    new Gauge({
+      name: "slipway_kinds_instances",
+      help: "Instances, by the reason of their Ready condition.",
+      labelNames: ["definition", "reason"],
+      registers,
+      collect() {
+        this.reset();
+        for (const { definition, instances } of statistics() ?? []) {
+          for (const [reason, count] of instances) this.set({ definition, reason }, count);
+        }
+      },
+    });
+    new Gauge({
+      name: "slipway_kinds_queue_length",
+      help: "Instances that wait for a pass.",
+      labelNames: ["definition"],
+      registers,
+      collect() {
+        this.reset();
+        for (const { definition, queueLength } of statistics() ?? []) this.set({ definition }, queueLength);
+      },
+    });
+    const passes = new Counter({
+      name: "slipway_kinds_passes_total",
+      help: "Passes over instances, by the reason of their outcome.",
+      labelNames: ["definition", "reason"],
+      registers,
+    });
+    const durations = new Histogram({
+      name: "slipway_kinds_pass_duration_seconds",
+      help: "How long a pass over one instance takes.",
+      labelNames: ["definition"],
+      registers,
+    });
+    this.onPass = (definition, reason, seconds) => {
+      passes.inc({ definition, reason });
+      durations.observe({ definition }, seconds);
+    };
+  }
+}

@@ -1,0 +1,69 @@
+/** What `slipway delete` does first when a set has KindDefinitions, so that their rights are removed last. */
+import { hasReason } from "@slipway/controller";
+import type { Removal } from "@slipway/deploy";
+import { type KindDefinition, kindDefinitionKind } from "@slipway/kinds/definitions";
+import { formatReference, type KubeClient, SlipwayError } from "@slipway/objects";
+import { isKindAbsent, refOf } from "@slipway/objects/cluster";
+import type { CliHost } from "../host.ts";
+import { whileControllerRuns } from "./await-controller.ts";
+import { instanceKindOf, printable, stateOf, watchDefinition } from "./definition-state.ts";
+import { countInstances, listSome } from "./format-preview.ts";
+import { keyOf } from "./watch-until.ts";
+
+/**
+ * Names the instances that hold up the deletion. The function that it returns deletes the definitions and waits until
+ * they are gone; instances are never deleted.
+ */
+export async function prepareKindDeletion(
+  removals: readonly Removal[],
+  client: KubeClient,
+  host: CliHost,
+): Promise<(timeoutMs: number) => Promise<void>> {
+  const signal = host.interrupted;
+  const definitions: KindDefinition[] = [];
+  for (const { action, ref } of removals) {
+    if (action !== "delete" || ref.group !== kindDefinitionKind.group) continue;
+    const definition = (await client.get(ref, { signal })) as KindDefinition | undefined;
+    if (definition === undefined) continue;
+    definitions.push(definition);
+    const names = await client.listMetadata(instanceKindOf(definition), { signal }).then(
+      ({ items }) => items.map(keyOf),
+      (error: unknown) => (isKindAbsent(error) || hasReason(error, "Forbidden") ? [] : Promise.reject(error)),
+    );
+    if (names.length === 0) continue;
+    const fact = `has ${countInstances(names.length)}, and is deleted only once you have deleted them: ${listSome(names, 10)}`;
+    host.stderr.write(`${printable(`${definition.spec.kind} ${fact}`)}\n`);
+  }
+  return async (timeoutMs) => {
+    const deadlineMs = performance.now() + timeoutMs;
+    for (const definition of definitions) {
+      await client.delete(refOf(definition), { preconditions: { uid: definition.metadata.uid }, signal });
+    }
+    for (const definition of definitions) await awaitDeletion(definition, deadlineMs - performance.now(), client, host);
+  };
+}
+
+async function awaitDeletion(
+  gone: KindDefinition,
+  timeoutMs: number,
+  client: KubeClient,
+  host: CliHost,
+): Promise<void> {
+  const title = formatReference(refOf(gone));
+  let last = "";
+  const isGone = await whileControllerRuns({ client, host, timeoutMs }, (signal) =>
+    watchDefinition(gone.metadata.name ?? "", client, signal, (definition) => {
+      if (definition === undefined) return true;
+      const { state, message } = stateOf(definition);
+      if (state === "unseen" || state === "ready" || message === last) return undefined;
+      last = message;
+      host.stderr.write(`${printable(`${title}: ${message}`)}\n`);
+      return undefined;
+    }),
+  );
+  if (isGone) return;
+  const remedy = "The kind keeps running, with its rights, until they are gone. Then run this command again.";
+  throw new SlipwayError(`${title}: timed out: ${printable(last) || "it still has instances"}. ${remedy}`, {
+    code: "KIND_IN_USE",
+  });
+}

@@ -1,0 +1,183 @@
+/** The kind modules of `slipway dev`: publishes them at the start and on each save, and says what becomes of them. */
+import { existsSync, statSync } from "node:fs";
+import { basename, dirname, extname, join } from "node:path";
+import type { BuiltKind, KindError } from "@slipway/kinds/build";
+import { kindDefinitionKind } from "@slipway/kinds/definitions";
+import { type JsonObject, type KubeClient, type KubernetesObject, SlipwayError, textAt } from "@slipway/objects";
+import { abortScope, followObjects } from "@slipway/objects/cluster";
+import type { CliHost } from "../host.ts";
+import { shortPath } from "../output/short-path.ts";
+import { printable, stateOf } from "./definition-state.ts";
+import { isExampleLoaded, markExample } from "./examples.ts";
+import { findKindModules, isSourceFile } from "./find-modules.ts";
+import { readConfig } from "./kind-input.ts";
+import { buildModule, innermostFirst, publishKind, whenServed } from "./publish.ts";
+import { SourceWatcher } from "./source-watcher.ts";
+
+interface DevKindsOptions {
+  /** Absolute: a module or a folder. @default only kinds that others publish are reported on */
+  readonly path?: string | undefined;
+  /** Examples never replace a definition that the user has changed. */
+  readonly areExamples: boolean;
+  /** Absolute. */
+  readonly configFile?: string | undefined;
+  readonly client: KubeClient;
+  readonly host: CliHost;
+}
+
+interface ModuleState {
+  /** What its last build has read. */
+  readonly files: readonly string[];
+  readonly isBroken: boolean;
+  /** The definition of its last good build. */
+  readonly name?: string | undefined;
+}
+
+/** The start does not wait longer than this for a kind to be served. */
+const PATIENCE_MS = 30_000;
+
+export class DevKinds implements AsyncDisposable {
+  readonly #options: DevKindsOptions;
+  readonly #scope = abortScope();
+  readonly #modules = new Map<string, ModuleState>();
+  readonly #watcher: SourceWatcher;
+  readonly #reporting: Promise<void>;
+  /** The last outcome of each definition. */
+  readonly #reported = new Map<string, string>();
+  #work: Promise<void>;
+  #hasStarted = false;
+  /** Resolves, once the modules are served or refused, to the kinds of the cluster. It never rejects. */
+  readonly started: Promise<readonly KubernetesObject[]>;
+
+  constructor(options: DevKindsOptions) {
+    const { client, host } = options;
+    const { signal } = this.#scope;
+    const onError = (error: unknown): undefined => void (signal.aborted || host.server.logError("kinds", error));
+    this.#options = options;
+    this.#watcher = new SourceWatcher((paths) => {
+      this.#work = this.#work.then(() => this.#reload(paths)).catch(onError);
+    }, onError);
+    const follower = { changed: (definition: KubernetesObject) => this.#report(definition), deleted: () => {} };
+    this.#reporting = followObjects(client, kindDefinitionKind, follower, { signal, onError: () => {} });
+    this.started = this.#start().catch((error: unknown) => onError(error) ?? []);
+    this.#work = this.started.then(() => {
+      this.#hasStarted = true;
+    });
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.#scope.end();
+    this.#watcher[Symbol.dispose]();
+    await Promise.all([this.#work, this.#reporting]);
+  }
+
+  async #start(): Promise<readonly KubernetesObject[]> {
+    const { path, areExamples, configFile, client } = this.#options;
+    const definitions = async (): Promise<readonly KubernetesObject[]> => (await client.list(kindDefinitionKind)).items;
+    if (path === undefined) return definitions();
+    this.#watcher.add(statSync(path).isDirectory() ? path : dirname(path));
+    if (configFile !== undefined) this.#watcher.add(dirname(configFile));
+    const [modules, present] = [findKindModules(path), await definitions()];
+    for (const module of modules) this.#modules.set(module, { files: [], isBroken: false });
+    await this.#load(modules.filter((module) => !areExamples || !isExampleLoaded(module, present)));
+    return definitions();
+  }
+
+  async #reload(paths: ReadonlySet<string>): Promise<void> {
+    const { path = "", configFile = "" } = this.#options;
+    // A module that cannot be built may lack a file, and that may appear in a new folder.
+    const sources = [...paths].filter((each) => isSourceFile(each) || [".json", ""].includes(extname(each)));
+    if (sources.length === 0 && !paths.has(configFile)) return;
+    for (const each of sources) if (mayHoldSources(each)) this.#watcher.add(each);
+    const isStale = (module: string): boolean => {
+      const state = this.#modules.get(module);
+      if (state === undefined || [module, configFile, ...state.files].some((file) => paths.has(file))) return true;
+      return state.isBroken && sources.some((each) => extname(each) !== "" || mayHoldSources(each));
+    };
+    for (const module of this.#modules.keys()) if (!existsSync(module)) this.#modules.delete(module);
+    await this.#load([...new Set([...this.#modules.keys(), ...findKindModules(path)])].filter(isStale));
+  }
+
+  async #load(modules: readonly string[]): Promise<void> {
+    const { configFile, client, host } = this.#options;
+    const built = await Promise.all(
+      modules.map(async (module) => {
+        try {
+          const config: JsonObject | undefined = await readConfig(configFile, host);
+          return [{ module, kind: await buildModule(module, config) }];
+        } catch (error) {
+          this.#fail(module, error);
+          return [];
+        }
+      }),
+    );
+    for (const { module, kind } of innermostFirst(built.flat())) {
+      if (this.#scope.signal.aborted) return;
+      const name = await this.#publish(module, kind).catch((error: unknown) => this.#fail(module, error, kind.files));
+      if (name === undefined || this.#hasStarted) continue;
+      const { signal, end } = abortScope(this.#scope.signal, PATIENCE_MS);
+      await whenServed(name, client, signal).then(end, end);
+    }
+  }
+
+  /** Returns the name of the definition if it was written. */
+  async #publish(module: string, built: BuiltKind): Promise<string | undefined> {
+    const { areExamples, client, host } = this.#options;
+    const { metadata, spec } = built.definition;
+    const [other] = [...this.#modules].find(([each, { name }]) => each !== module && name === metadata.name) ?? [];
+    if (other !== undefined) {
+      const fact = `${basename(other)} defines ${metadata.name} too. Rename one of the kinds.`;
+      throw new SlipwayError(`${basename(module)}: ${fact}`, { code: "INVALID_KIND" });
+    }
+    const wasBroken = this.#modules.get(module)?.isBroken;
+    this.#remember(module, { files: built.files, isBroken: false, name: metadata.name });
+    const kind = areExamples ? await markExample(module, built, client) : built;
+    if (kind !== undefined) await publishKind(kind, client);
+    if (this.#hasStarted) {
+      const outcome = kind === undefined ? `not reloaded, because ${spec.kind} was changed in the cluster` : "reloaded";
+      host.stdout.write(`  ${shortPath(module, host.cwd)}: ${wasBroken && kind ? "repaired and reloaded" : outcome}\n`);
+    }
+    return kind && metadata.name;
+  }
+
+  #fail(module: string, error: unknown, read: readonly string[] = []): undefined {
+    if (!SlipwayError.isSlipwayError(error)) throw error;
+    const { host } = this.#options;
+    const { name, files = [] } = this.#modules.get(module) ?? {};
+    this.#remember(module, {
+      files: [...new Set([...files, ...((error as Partial<KindError>).files ?? read)])],
+      isBroken: true,
+      name,
+    });
+    // The builder names files from the module's folder, and the user's terminal opens them from its own.
+    const located = (line: string): string =>
+      line.replace(/^[^\s:]+\.[cm]?[jt]s(?=:)/, (file) => shortPath(join(dirname(module), file), host.cwd));
+    const title = this.#hasStarted ? "not reloaded" : "not served";
+    for (const line of error.message.split("\n")) host.stderr.write(`  ${title}: ${printable(located(line))}\n`);
+    if (name !== undefined) host.stderr.write("  The last good code keeps running.\n");
+    return undefined;
+  }
+
+  #remember(module: string, state: ModuleState): void {
+    this.#modules.set(module, state);
+    for (const folder of new Set(state.files.map(dirname))) this.#watcher.add(folder);
+  }
+
+  #report(definition: KubernetesObject): void {
+    const { stdout, stderr } = this.#options.host;
+    const { name = "", uid, generation } = definition.metadata;
+    const { state, reason, message } = stateOf(definition);
+    const outcome = `${uid} ${generation} ${reason}`;
+    if ((state !== "ready" && state !== "stalled") || this.#reported.get(name) === outcome) return;
+    this.#reported.set(name, outcome);
+    const kind = textAt(definition, "spec", "kind");
+    if (state === "stalled") stderr.write(`  ${printable(`${kind}: ${reason}: ${message}`)}\n`);
+    else if (this.#hasStarted) stdout.write(`  ${printable(`${kind}: ${message}`)}\n`);
+  }
+}
+
+function mayHoldSources(path: string): boolean {
+  return (
+    !/^\.|^node_modules$/.test(basename(path)) && statSync(path, { throwIfNoEntry: false })?.isDirectory() === true
+  );
+}

@@ -1,0 +1,66 @@
+/** The controller of kinds inside `slipway dev` and test clusters. */
+import { type ControllerHost, runAsLeader } from "@slipway/controller";
+import { fieldManagerOf } from "@slipway/deploy/set";
+import {
+  controllerLease,
+  controllerName,
+  controllerObjects,
+  controllerSet,
+  kindDefinitionKind,
+  kindUser,
+} from "@slipway/kinds/definitions";
+import { ApiStatusError, type KubeClient, type KubernetesObject } from "@slipway/objects";
+import { abortScope, CleanUp } from "@slipway/objects/cluster";
+import { watchUntil } from "./watch-until.ts";
+
+interface EmbeddedOptions {
+  /** An administrator's. The controller gets only the rights of its own account. */
+  readonly client: KubeClient;
+  readonly host: ControllerHost;
+  /** This server's name among several that share their storage and elect a leader. @default it is alone */
+  readonly identity?: string | undefined;
+  /** Receives what renders print. */
+  readonly log?: ((line: string) => void) | undefined;
+}
+
+/** A server that is alone holds the Lease for good, so that it need not write while it is idle. */
+const permanentLease: KubernetesObject = {
+  apiVersion: "coordination.k8s.io/v1",
+  kind: "Lease",
+  metadata: controllerLease,
+  spec: { holderIdentity: "slipway-dev", leaseDurationSeconds: 2 ** 31 - 1 },
+};
+
+/** Installs the controller's objects. Its code and the sandbox are loaded once there is a definition. */
+export async function runEmbeddedController(options: EmbeddedOptions): Promise<AsyncDisposable> {
+  const { client, host, identity } = options;
+  for (const object of [...controllerObjects, ...(identity === undefined ? [permanentLease] : [])]) {
+    await client.apply(object, { fieldManager: fieldManagerOf(controllerSet), force: true }).catch((error: unknown) => {
+      if (!ApiStatusError.isApiStatusError(error)) throw error;
+      host.logError("kinds", error.message); // everything else can still be served
+    });
+  }
+  const { signal, end } = abortScope();
+  const stack = new CleanUp(signal);
+  const starting = watchUntil(client, kindDefinitionKind, { signal }, ({ size }) => size > 0 || undefined)
+    .then(() => start(options, stack))
+    .catch((error: unknown) => void (signal.aborted || host.logError("kinds", error)));
+  return {
+    async [Symbol.asyncDispose]() {
+      end();
+      await starting;
+      await stack[Symbol.asyncDispose]();
+    },
+  };
+}
+
+async function start({ client: admin, host, identity, log }: EmbeddedOptions, stack: CleanUp): Promise<void> {
+  const [{ KindsController }, { createRenderer }] = await Promise.all([
+    import("@slipway/kinds/controller"),
+    import("@slipway/kinds/sandbox"),
+  ]);
+  const client = admin.as({ name: kindUser(controllerName), groups: ["system:authenticated"] });
+  const renderer = stack.use(createRenderer({ log }));
+  const lead = (): AsyncDisposable => new KindsController({ client, host, renderer });
+  stack.use(identity === undefined ? lead() : runAsLeader(lead, { client, host, identity, lease: controllerLease }));
+}

@@ -1,0 +1,124 @@
+import type { ChildChange, InstancePreview, KindPreview } from "@slipway/kinds/controller";
+import { formatDifference, formatJson, formatReference, parseJson } from "@slipway/objects";
+import { type FormatPlanOptions, formatRows, type Row } from "../launch/format-plan.ts";
+import { printable } from "./definition-state.ts";
+
+/** How much a plan shows. `slipway diff` shows everything. */
+const shown = { groups: 10, instances: 5, differences: 3 } as const;
+
+/** Lists the first of many: `a, b and 7 more`. */
+export function listSome(names: readonly string[], most: number = shown.instances): string {
+  return names.slice(0, most).join(", ") + (names.length > most ? ` and ${names.length - most} more` : "");
+}
+
+export function countInstances(count: number): string {
+  return `${count} ${count === 1 ? "instance" : "instances"}`;
+}
+
+/** What a revision does to the instances of a kind. Those to which it does the same are listed together. */
+export function formatPreview(kind: string, preview: KindPreview, options: FormatPlanOptions): string {
+  const { revision, refusals, total, moving } = preview;
+  if (refusals.length > 0) return refusals.map((refusal) => `\n${kind} is refused: ${printable(refusal)}\n`).join("");
+  if (moving.length === 0) return "";
+  const failing = moving.filter(({ failure }) => failure !== undefined);
+  const changing = moving.filter(({ changes }) => changes.length > 0);
+  const count = (isWanted: (change: ChildChange) => boolean): number =>
+    changing.filter(({ changes }) => changes.some(isWanted)).length;
+  const sums = [
+    [changing.length, "to change"],
+    [count(({ restarts }) => restarts), "with restarts"],
+    [count(({ action }) => action === "delete"), "with deletions"],
+    [failing.filter(({ failure }) => failure?.isNew).length, "would fail"],
+    [failing.filter(({ failure }) => !failure?.isNew).length, "failing already"],
+    [moving.length - changing.length - failing.length, "unchanged"],
+    [total - moving.length, "not moving"],
+  ] as const;
+  // New failures first, then deletions, so that neither is among the groups that are left out.
+  const rank = ({ failure, changes }: InstancePreview): number =>
+    failure?.isNew ? 0 : changes.some(({ action }) => action === "delete") ? 1 : 2;
+  const groups = groupAlike([...changing, ...failing].sort((a, b) => rank(a) - rank(b)));
+  const most = options.isComplete === true ? Number.POSITIVE_INFINITY : shown.groups;
+  const left = groups.slice(most).flatMap(({ instances }) => instances);
+  return [
+    `\nRevision ${revision} of ${kind}`,
+    ...groups.slice(0, most).flatMap((group) => formatGroup(group, options)),
+    ...(left.length === 0 ? [] : [`and ${left.length} more (see slipway diff)`]),
+    `${countInstances(total)}: ${sums.flatMap(([number, words]) => (number > 0 ? `${number} ${words}` : [])).join(", ")}\n`,
+  ].join("\n");
+}
+
+type Effect = Omit<InstancePreview, "instance">;
+
+interface Group {
+  readonly instances: readonly string[];
+  readonly effect: Effect;
+}
+
+/** Effects count as the same if they differ only in the instance's own name and namespace. */
+function groupAlike(previews: readonly InstancePreview[]): Group[] {
+  const groups = new Map<string, { readonly instances: string[]; readonly exact: Set<string> }>();
+  for (const { instance, failure, changes } of previews) {
+    const [name = "", namespace] = instance.split("/").reverse();
+    const local = changes.map(({ ref, ...change }) => ({
+      ...change,
+      ref: ref.namespace === namespace ? { ...ref, namespace: "" } : ref,
+    }));
+    const text = (value: unknown): string => formatJson(value as Parameters<typeof formatJson>[0]);
+    const general = text({
+      failure: failure && { ...failure, message: generalize(failure.message, name, namespace) },
+      changes: local.map((change) => ({
+        ...change,
+        ref: { ...change.ref, name: generalize(change.ref.name, name, namespace) },
+        differences: change.differences.map(({ path, change, ...values }) => ({
+          path,
+          change,
+          ...(generalize(values, name, namespace) as object),
+        })),
+      })),
+    });
+    const group = groups.get(general) ?? { instances: [], exact: new Set() };
+    groups.set(general, group);
+    group.instances.push(instance);
+    group.exact.add(text({ failure, changes: local }));
+  }
+  return [...groups].map(([general, { instances, exact }]) => ({
+    instances,
+    effect: parseJson(exact.size === 1 ? [...exact].join("") : general) as unknown as Effect, // as written above
+  }));
+}
+
+function generalize(value: unknown, name: string, namespace = name): unknown {
+  if (typeof value === "string") {
+    const words = [name, namespace].map((word) => word.replace(/[^\w-]/g, "\\$&")).join("|");
+    const pattern = new RegExp(`(?<![A-Za-z0-9])(?:${words})(?![A-Za-z0-9])`, "g");
+    return value.replace(pattern, (word) => (word === name ? "<name>" : "<namespace>"));
+  }
+  if (Array.isArray(value)) return value.map((item) => generalize(item, name, namespace));
+  if (typeof value !== "object" || value === null) return value;
+  return Object.fromEntries(Object.entries(value).map(([key, item]) => [key, generalize(item, name, namespace)]));
+}
+
+function formatGroup({ instances, effect: { failure, changes } }: Group, options: FormatPlanOptions): string[] {
+  const { isComplete = false, hasColors } = options;
+  const rows = changes.map((change) => describeChange(change, isComplete));
+  if (failure !== undefined) {
+    rows.push({ sign: failure.isNew ? "!" : "o", name: failure.reason, facts: [printable(failure.message)] });
+  }
+  const names = printable(listSome(instances, isComplete ? instances.length : shown.instances));
+  return [names, ...formatRows(rows, hasColors).map((line) => `  ${line}`)];
+}
+
+function describeChange({ action, ref, differences, restarts }: ChildChange, isComplete: boolean): Row {
+  const name = printable(formatReference(ref));
+  if (action === "create") return { sign: "+", name, facts: [] };
+  if (action === "delete") return { sign: "-", name, facts: ["is deleted"] };
+  if (action === "recreate") return { sign: "±", name, facts: [ref.kind === "Job" ? "runs again" : "is recreated"] };
+  const some = isComplete ? differences : differences.slice(0, shown.differences);
+  const left = differences.length - some.length;
+  const facts = [
+    ...some.map(formatDifference).map(printable),
+    ...(left === 0 ? [] : [`and ${left} more (see slipway diff)`]),
+    ...(restarts ? ["its pods restart"] : []),
+  ];
+  return { sign: "~", name, facts };
+}

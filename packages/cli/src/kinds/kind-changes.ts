@@ -1,0 +1,86 @@
+/** What `plan`, `diff` and `apply` do in addition when their input has KindDefinitions. */
+import type { KindPreview } from "@slipway/kinds/controller";
+import { type KindDefinition, kindDefinitionKind } from "@slipway/kinds/definitions";
+import { type Compiled, isJsonObject, type JsonObject, type KubeClient, textAt } from "@slipway/objects";
+import { refOf } from "@slipway/objects/cluster";
+import type { CliHost } from "../host.ts";
+import type { PlanSection } from "../launch/format-plan.ts";
+import { assertKindsServed } from "./await-controller.ts";
+import { isKindDefinition, printable } from "./definition-state.ts";
+import { followRollout } from "./follow-rollout.ts";
+import { formatPreview } from "./format-preview.ts";
+import { hideCode } from "./hide-code.ts";
+
+interface Previewed {
+  readonly definition: KindDefinition;
+  readonly preview: KindPreview;
+}
+
+export interface KindChanges {
+  /** Whether a definition is refused, or fails for an instance that works today. */
+  readonly isBlocked: boolean;
+  /** Whether the input has only definitions and their rights, so that {@link follow} does all the waiting. */
+  readonly areAlone: boolean;
+  /** The addition to a printed plan. */
+  readonly section: PlanSection;
+  /** Prints the rollouts until they end, and returns those that have failed. */
+  follow(timeoutMs: number): Promise<JsonObject[]>;
+}
+
+/** Resolves to `undefined` if the input has no definition. It writes nothing. */
+export async function previewKinds(
+  compiled: readonly Compiled[],
+  client: KubeClient,
+  host: CliHost,
+): Promise<KindChanges | undefined> {
+  const objects = compiled.map(({ value }) => value.toJSON()).filter(isJsonObject);
+  // The engine reports a definition that is malformed.
+  const definitions = objects
+    .filter(isKindDefinition)
+    .filter(
+      (each) =>
+        textAt(each, "spec", "bundle") !== "" && Array.isArray(each.spec.creates) && isJsonObject(each.spec.schema),
+    );
+  if (definitions.length === 0) return undefined;
+  const signal = host.interrupted;
+  const installs = objects.some(
+    (each) => textAt(each, "metadata", "name") === `kinddefinitions.${kindDefinitionKind.group}`,
+  );
+  if (!installs) await assertKindsServed(client, signal);
+
+  const [{ previewKind }, { createRenderer }] = await Promise.all([
+    import("@slipway/kinds/controller"),
+    import("@slipway/kinds/sandbox"),
+  ]);
+  await using renderer = createRenderer();
+  const kinds: Previewed[] = [];
+  for (const definition of definitions) {
+    kinds.push({ definition, preview: await previewKind(definition, client, renderer, { signal }) });
+  }
+  const data = kinds.map(({ definition, preview }) => ({ definition: definition.metadata.name, ...preview }));
+  return {
+    isBlocked: kinds.some(
+      ({ preview }) => preview.refusals.length > 0 || preview.moving.some(({ failure }) => failure?.isNew),
+    ),
+    areAlone: objects.every((each) =>
+      /^(?:KindDefinition|ServiceAccount|ClusterRole(?:Binding)?)$/.test(textAt(each, "kind")),
+    ),
+    section: {
+      text: (options) =>
+        kinds.map(({ definition, preview }) => formatPreview(definition.spec.kind, preview, options)).join(""),
+      data: { kinds: data } as unknown as JsonObject, // previews are plain data
+      show: hideCode,
+    },
+    async follow(timeoutMs) {
+      const deadlineMs = performance.now() + timeoutMs;
+      const failures: JsonObject[] = [];
+      for (const definition of definitions) {
+        const message = await followRollout(definition, { client, host, timeoutMs: deadlineMs - performance.now() });
+        if (message === undefined) continue;
+        host.stderr.write(`error: ${printable(`${definition.spec.kind}: ${message}`)}\n`);
+        failures.push({ object: { ...refOf(definition) }, message });
+      }
+      return failures;
+    },
+  };
+}

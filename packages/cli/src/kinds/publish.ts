@@ -1,0 +1,45 @@
+/** Publishes kinds in a cluster that runs in this process. */
+import { fieldManagerOf } from "@slipway/deploy/set";
+import type { BuiltKind } from "@slipway/kinds/build";
+import { type JsonObject, type KubeClient, SlipwayError } from "@slipway/objects";
+import { type DefinitionState, stateOf, watchDefinition } from "./definition-state.ts";
+import { setNameOf } from "./kind-input.ts";
+
+/** Builds one of several modules that share `config`, which those without a config schema do not get. */
+export async function buildModule(module: string, config: JsonObject | undefined): Promise<BuiltKind> {
+  const { buildKind } = await import("@slipway/kinds/build");
+  return buildKind(module, { config }).catch((error: unknown) => {
+    const isUnwanted = SlipwayError.isSlipwayError(error) && error.message.includes("the kind has no config schema");
+    return isUnwanted ? buildKind(module) : Promise.reject(error);
+  });
+}
+
+/** Writes as the set that `slipway apply` makes of the module, so that the two never conflict. */
+export async function publishKind({ definition, objects }: BuiltKind, client: KubeClient): Promise<void> {
+  const name = await setNameOf(definition.metadata.name ?? "");
+  const fieldManager = fieldManagerOf({ name, namespace: "default" });
+  for (const object of objects) await client.apply(object, { fieldManager, force: true });
+}
+
+/** Resolves once instances can be created, or the definition is refused. A rollout may still be under way. */
+export function whenServed(name: string, client: KubeClient, signal: AbortSignal): Promise<DefinitionState> {
+  return watchDefinition(name, client, signal, (definition) => {
+    if (definition === undefined) return { state: "stalled", reason: "NotFound", message: "it was deleted" };
+    const found = stateOf(definition);
+    return found.state === "unseen" || found.reason === "Waiting" ? undefined : found;
+  });
+}
+
+/** Puts each kind after those that it creates, so that it never has to wait for them. */
+export function innermostFirst<Item extends { readonly kind: BuiltKind }>(items: readonly Item[]): Item[] {
+  const [seen, ordered] = [new Set<Item>(), [] as Item[]];
+  const visit = (item: Item): void => {
+    if (seen.has(item)) return;
+    seen.add(item);
+    const { creates } = item.kind.definition.spec;
+    items.filter(({ kind }) => creates.includes(kind.definition.metadata.name ?? "")).forEach(visit);
+    ordered.push(item);
+  };
+  items.forEach(visit);
+  return ordered;
+}

@@ -1,0 +1,54 @@
+import {
+  ApiStatusError,
+  type GroupVersionKind,
+  type KubeClient,
+  type KubernetesObject,
+  type ObjectSelection,
+} from "@slipway/objects";
+import { abortScope, followObjects } from "@slipway/objects/cluster";
+
+/** `shop/web`, or `web` for a cluster-scoped object: how rollouts name instances. */
+export function keyOf({ metadata: { namespace, name = "" } }: KubernetesObject): string {
+  return namespace ? `${namespace}/${name}` : name;
+}
+
+/**
+ * Calls `decide` with the selected objects, by {@link keyOf}, at first and after each change, until it returns a result.
+ * A lost watch is reopened. Rejects if it is forbidden, or with the signal's reason.
+ */
+export async function watchUntil<Result>(
+  client: KubeClient,
+  kind: GroupVersionKind,
+  { signal: outer, ...selection }: ObjectSelection,
+  decide: (objects: ReadonlyMap<string, KubernetesObject>) => Result | undefined,
+): Promise<Result> {
+  const { signal, end } = abortScope(outer);
+  const objects = new Map<string, KubernetesObject>();
+  let [result, refusal, isComplete]: [Result | undefined, unknown, boolean] = [undefined, undefined, false];
+  const look = (): void => {
+    if (isComplete) result ??= decide(objects);
+    if (result !== undefined) end();
+  };
+  const follower = {
+    changed(object: KubernetesObject) {
+      objects.set(keyOf(object), object);
+      look();
+    },
+    deleted(object: KubernetesObject) {
+      objects.delete(keyOf(object));
+      look();
+    },
+    complete() {
+      isComplete = true;
+      look();
+    },
+  };
+  const onError = (error: unknown): void => {
+    if (!ApiStatusError.isApiStatusError(error) || ![401, 403].includes(error.status.code)) return;
+    refusal = error;
+    end();
+  };
+  await followObjects(client, kind, follower, { signal, selection, onError });
+  if (result === undefined) throw refusal ?? signal.reason;
+  return result;
+}

@@ -1,0 +1,218 @@
+import { mkdir, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { startTestCluster } from "@slipway/apiserver/testing";
+import { main } from "@slipway/cli";
+import { connect } from "@slipway/deploy/node";
+import { conditionOf, type KubeClient, textAt } from "@slipway/objects";
+import { afterEach, beforeEach, expect, test } from "vitest";
+import { startServing, streams } from "../support/dev-run.ts";
+
+let folder: string;
+beforeEach(async () => {
+  folder = await mkdtemp(join(tmpdir(), "slipway-kinds-"));
+});
+afterEach(() => rm(folder, { recursive: true, force: true }));
+
+const write = (name: string, text: string) => writeFile(join(folder, name), text);
+
+async function slipway(line: string) {
+  const { host, stdout, stderr } = streams(folder);
+  const code = await main(line.split(" "), { ...host, env: { KUBECONFIG: join(folder, ".slipway/kubeconfig") } });
+  return { code, stdout: stdout(), stderr: stderr(), all: stdout() + stderr() };
+}
+
+const startDev = (...args: string[]) => startServing(folder, ["dev", "--port", "0", ...args], "kubectl get");
+const open = () => connect({ kubeconfig: join(folder, ".slipway/kubeconfig") });
+
+/** A Note has a ConfigMap, and is stalled while that says "broken". */
+function noteModule({ text = '"one"', sizes = '["s", "m"]', prelude = "" } = {}): string {
+  return `import { ApiObject } from "slipway/core";
+import { defineKind } from "slipway/kinds";
+${prelude}
+export default defineKind({
+  apiVersion: "acme.example/v1",
+  kind: "Note",
+  spec: { type: "object", properties: { size: { type: "string", enum: ${sizes} } } },
+  creates: ["configmaps"],
+  readiness: [{ apiVersion: "v1", kind: "ConfigMap", current: "true", failed: "data.text == 'broken'" }],
+  render(chart, { name, spec }) {
+    new ApiObject(chart, "map", { apiVersion: "v1", kind: "ConfigMap", metadata: { name }, data: { text: ${text} } });
+  },
+});
+`;
+}
+
+const place = (name: string) => ({ namespace: "default", name });
+const noteRef = (name: string) => ({ group: "acme.example", version: "v1", kind: "Note", ...place(name) });
+const textOf = async (client: KubeClient, name: string) =>
+  textAt(await client.get({ group: "", version: "v1", kind: "ConfigMap", ...place(name) }), "data", "text");
+
+async function order(client: KubeClient, name: string, size = "s") {
+  await client.create({ apiVersion: "acme.example/v1", kind: "Note", metadata: place(name), spec: { size } });
+  await expect.poll(async () => conditionOf(await client.get(noteRef(name)), "Ready")?.status).toBe("True");
+}
+
+test("dev reloads a kind when any of its files is saved, and keeps the last good code", async () => {
+  await mkdir(join(folder, "kinds/lib"), { recursive: true });
+  const module = { prelude: 'import { text } from "./lib/text.ts";', text: "text" };
+  await write("kinds/note.ts", noteModule(module));
+  await write("kinds/lib/text.ts", 'export const text = "one";');
+  await write("kinds/note.test.ts", noteModule());
+  await write("kinds/helper.ts", "export const unused = 1;");
+  await write("kinds/a.yaml", "apiVersion: acme.example/v1\nkind: Note\nmetadata: {name: a}\n");
+  await using dev = await startDev("--definitions", "kinds");
+  expect(dev.stderr()).toBe("");
+  expect(dev.stdout()).toContain("Written in TypeScript: Note.");
+  await using client = await open();
+  await order(client, "a");
+
+  await write("kinds/lib/text.ts", 'export const text = "two";');
+  await expect.poll(() => textOf(client, "a")).toBe("two");
+  await expect.poll(dev.stdout).toContain("Note: 1 of 1 instances run revision notes-");
+
+  await write("kinds/lib/text.ts", '\nexport const text = "three;');
+  await expect.poll(dev.stderr).toMatch(/not reloaded: kinds\/lib\/text\.ts:2: .*\n.*last good code/s);
+  await order(client, "b");
+  expect(await textOf(client, "b")).toBe("two");
+
+  await write("kinds/lib/text.ts", 'export const text = "broken";');
+  await expect.poll(dev.stderr).toContain("Note: RolloutStopped: default/a");
+  await write("kinds/lib/text.ts", 'export const text = "four";');
+  await expect.poll(() => textOf(client, "b")).toBe("four");
+  // What dev has published is the module's set, so apply meets no conflict.
+  await write("other.ts", noteModule({ text: '"five"' }));
+  const applied = await slipway("apply other.ts");
+  expect(applied.code, applied.all).toBe(0);
+  await write("kinds/note.ts", noteModule({ ...module, sizes: '["m"]' }));
+  await expect.poll(dev.stderr).toMatch(/Note: IncompatibleSchema: .*default\/a/);
+});
+
+test("a kind is planned, rolled out, undone, resumed and deleted", async () => {
+  await using dev = await startDev("--no-definitions");
+  await using client = await open();
+  await write("note.ts", noteModule());
+  expect((await slipway("diff note.ts")).stdout).toMatch(/bundle: "?code \w{7}, \d+ KiB/);
+  expect(await slipway("apply note.ts")).toMatchObject({ code: 0 });
+  for (const name of ["a", "b", "c"]) await order(client, name);
+  await order(client, "d", "m");
+
+  await write("note.ts", noteModule({ text: 'spec.size === "s" ? "for " + name : "one"' }));
+  const plan = await slipway("plan note.ts");
+  expect(plan.code, plan.all).toBe(0);
+  expect(plan.stdout).toContain(
+    'default/a, default/b, default/c\n  ~ ConfigMap/<name>  data.text: "one" → "for <name>"\n4 instances: 3 to change, 1 unchanged\n',
+  );
+  const json = await slipway("plan note.ts -o json");
+  expect(JSON.parse(json.stdout).kinds[0]).toMatchObject({ definition: "notes.acme.example", total: 4, refusals: [] });
+  expect(plan.stdout + json.stdout).not.toContain("H4sI");
+
+  await write("note.ts", noteModule({ text: 'spec.size === "m" ? spec.absent.text : "one"' }));
+  const failing = await slipway("apply note.ts");
+  expect(failing.code).toBe(1);
+  expect(failing.stdout).toMatch(/default\/d\n {2}! RenderFailed {2}.*note\.ts:11/);
+  expect(failing.stderr).toContain("nothing was changed");
+  await write("note.ts", noteModule({ sizes: '["s"]' }));
+  expect(await slipway("plan note.ts")).toMatchObject({
+    code: 1,
+    stdout: expect.stringMatching(/refused: .*default\/d/),
+  });
+
+  await write("note.ts", noteModule({ text: 'name === "b" ? "broken" : "two"' }));
+  const stalled = await slipway("apply note.ts");
+  expect(stalled.code, stalled.all).toBe(1);
+  expect(stalled.stderr).toMatch(/error: Note: RolloutStopped: default\/b.*slipway kinds undo Note/);
+  expect(await textOf(client, "d")).toBe("one");
+  expect((await slipway("explain note/b")).stdout).toContain("└─ ConfigMap/b");
+
+  const undone = await slipway("kinds undo Note");
+  expect(undone.code, undone.all).toBe(0);
+  expect(await Promise.all(["a", "b", "c"].map((name) => textOf(client, name)))).toEqual(["one", "one", "one"]);
+  expect(await slipway("apply note.ts")).toMatchObject({ code: 1, all: expect.stringContaining("kinds resume Note") });
+  expect(await slipway("kinds resume notes --skip b")).toMatchObject({
+    code: 2,
+    all: expect.stringContaining("default/b"),
+  });
+  const resumed = await slipway("kinds resume note --skip default/b");
+  expect(resumed.code, resumed.all).toBe(0);
+  expect(await Promise.all(["a", "b", "d"].map((name) => textOf(client, name)))).toEqual(["two", "one", "two"]);
+
+  const role = { group: "rbac.authorization.k8s.io", version: "v1", kind: "ClusterRole", namespace: "" };
+  const rights = () => client.get({ ...role, name: "slipway:kind:notes.acme.example" });
+  const held = await slipway("delete note.ts --timeout 1");
+  expect(held).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining("default/a, default/b, default/c, default/d"),
+  });
+  expect(await rights()).toBeDefined();
+  for (const name of ["a", "b", "c", "d"]) await client.delete(noteRef(name));
+  const deleted = await slipway("delete note.ts");
+  expect(deleted.code, deleted.all).toBe(0);
+  expect(await rights()).toBeUndefined();
+  expect(dev.stderr()).not.toContain("Error");
+});
+
+test("slipway controller sets a cluster up, and uninstalling keeps definitions and instances", async () => {
+  await using cluster = await startTestCluster({ roles: true, controllers: "simulated", startTime: new Date() });
+  using _clock = cluster.clock.run();
+  await mkdir(join(folder, ".slipway"));
+  await write(".slipway/kubeconfig", cluster.kubeconfig);
+  await write("note.ts", noteModule());
+  const remedy = expect.stringContaining("slipway install --kinds --image IMAGE");
+  expect(await slipway("plan note.ts")).toMatchObject({ code: 1, stderr: remedy });
+  {
+    const args = ["controller", "--port", "0", "--kubeconfig", join(folder, ".slipway/kubeconfig")];
+    await using controller = await startServing(folder, args, "/metrics on");
+    const applied = await slipway("apply note.ts");
+    expect(applied.code, applied.all).toBe(0);
+    await order(cluster.client, "a");
+    const url = /http:\/\/127\.0\.0\.1:\d+/.exec(controller.stdout())?.[0];
+    expect((await fetch(`${url}/readyz`)).status).toBe(200);
+    await expect
+      .poll(async () => (await fetch(`${url}/metrics`)).text())
+      .toContain('slipway_kinds_instances{definition="notes.acme.example",reason="Ready"} 1');
+  }
+  const installed = await slipway("install --kinds --image registry.example.com/slipway:1");
+  expect(installed.code, installed.all).toBe(0);
+  expect(await slipway("uninstall --kinds")).toMatchObject({
+    code: 0,
+    all: expect.stringContaining("Deployment/slipway-kinds/slipway-controller: deleted"),
+  });
+  const definition = { group: "kinds.slipway", version: "v1alpha1", kind: "KindDefinition", namespace: "" };
+  expect((await cluster.client.get({ ...definition, name: "notes.acme.example" }))?.metadata).not.toHaveProperty(
+    "deletionTimestamp",
+  );
+  expect(await textOf(cluster.client, "a")).toBe("one");
+  await write("note.ts", noteModule({ text: '"two"' }));
+  expect(await slipway("apply note.ts")).toMatchObject({ code: 1, stderr: remedy });
+});
+
+test("the example platform runs a Site, and never replaces a definition that the user has changed", async () => {
+  const site = { group: "platform.example", version: "v1", kind: "Site", ...place("shop") };
+  const webApps = {
+    group: "kinds.slipway",
+    version: "v1alpha1",
+    kind: "KindDefinition",
+    namespace: "",
+    name: "webapps.platform.example",
+  };
+  {
+    await using dev = await startDev();
+    expect(dev.stderr()).toBe("");
+    expect(dev.stdout()).toContain("Written in TypeScript: Database, Site, WebApp.");
+    await using client = await open();
+    const spec = { image: "shop:1", migrate: ["true"] };
+    await client.create({ apiVersion: "platform.example/v1", kind: "Site", metadata: place("shop"), spec });
+    await expect.poll(async () => conditionOf(await client.get(site), "Ready")).toMatchObject({ status: "True" });
+    expect((await slipway("explain site/shop")).stdout).toMatch(
+      /Database\/shop-db.*StatefulSet\/shop-db.*Pod\/shop-db-0.*WebApp\/shop.*Pod\/shop-/s,
+    );
+    const source = await readFile(join(import.meta.dirname, "../../examples/platform/kinds/web-app.ts"), "utf8");
+    await write("web-app.ts", source.replace("A stateless web server", "Mine"));
+    const applied = await slipway("apply web-app.ts");
+    expect(applied.code, applied.all).toBe(0);
+  }
+  await using _dev = await startDev();
+  await using client = await open();
+  expect(textAt(await client.get(webApps), "spec", "catalog", "description")).toContain("Mine");
+});
