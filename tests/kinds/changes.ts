@@ -238,10 +238,8 @@ export function changeCases(open: () => Platform): void {
       const migration = (await app.child(job, "migrated")) as Live;
       expect(migration.spec.template.spec.containers[0].image).toBe("migrate:2");
       const sets = await admin.list({ group: "apps", version: "v1", kind: "ReplicaSet" }, { namespace: app.namespace });
-      const newest = sets.items
-        .map(({ metadata }) => metadata.creationTimestamp ?? "")
-        .reduce((a, b) => (a > b ? a : b));
-      expect(Date.parse(migration.status.completionTime)).toBeLessThanOrEqual(Date.parse(newest));
+      const newest = Math.max(...sets.items.map(({ metadata }) => Date.parse(metadata.creationTimestamp ?? "")));
+      expect(Date.parse(migration.status.completionTime)).toBeLessThanOrEqual(newest);
     });
   });
 

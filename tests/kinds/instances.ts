@@ -327,6 +327,31 @@ export function instanceCases(open: () => Platform): void {
       expect(await app.get(saved)).toBeUndefined();
     });
 
+    test("ignores copies of its Secret and its children, labels included, and prunes none of them", async () => {
+      const platform = open();
+      const app = await platform.publish();
+      const shop = await app.ready({ ...noPods, password: true });
+      const password = (await app.child(secret))?.data.password;
+      const saved = await app.child(secret, shop.metadata.annotations?.["slipway/generated-secret"]);
+      const settings = await app.child(configMap);
+      const copy = ({ apiVersion, kind, metadata: { labels } }: Live, namespace: string, name: string) =>
+        platform.admin.create({
+          apiVersion,
+          kind,
+          metadata: { namespace, name, labels },
+          data: { password: "dGhlaXJz" },
+        });
+      const copies = [
+        await copy(saved as Live, "default", saved?.metadata.name ?? ""),
+        await copy(saved as Live, app.namespace, "a-copy"),
+        await copy(settings as Live, app.namespace, "a-copy"),
+      ];
+      await platform.restart();
+      await app.ready({ ...noPods, password: true, note: "edited" });
+      expect((await app.child(secret))?.data.password).toBe(password);
+      for (const each of copies) expect(await app.get(refOf(each))).toEqual(each);
+    });
+
     test("that is paused is left alone, and can be deleted", async () => {
       const app = await open().publish();
       await app.ready({ migration: "true" });

@@ -140,7 +140,9 @@ function findDropped(
 ): { readonly dropped: readonly Dropped[]; readonly tooMany: string | undefined } {
   const wanted = new Set(targets.map(({ key }) => key));
   const known = indexChildren(recorded);
-  const children = cached.filter((live) => isManagedBy(parent, live) && live.metadata.deletionTimestamp === undefined);
+  const children = cached.filter(
+    (live) => hasLabelsOf(parent, live) && isManagedBy(parent, live) && live.metadata.deletionTimestamp === undefined,
+  );
   let byRevision = 0;
   const dropped = children
     .filter((live) => !wanted.has(keyOf(live)) && !isKept(live))

@@ -1,4 +1,5 @@
 import type { CachedClient, InformerStore } from "@slipway/controller";
+import type { Parent } from "@slipway/deploy/reconcile";
 import type { ApiResource, KubernetesObject } from "@slipway/objects";
 import { instanceLabel, secretLabel } from "./names.ts";
 
@@ -51,9 +52,13 @@ export class ChildCache {
     return [...this.#stores.values()].every(({ store }) => store.isComplete);
   }
 
-  /** The instance's children and its generated Secret. */
-  of(instanceId: string): readonly KubernetesObject[] {
-    return [...(this.#byInstance.get(instanceId)?.values() ?? [])].flatMap((read) => read() ?? []);
+  /** An instance's children and its generated Secret. Anybody can copy labels, so other namespaces do not count. */
+  of({ labels, object: instance }: Parent): readonly KubernetesObject[] {
+    const { namespace } = instance.metadata;
+    const labelled = [...(this.#byInstance.get(labels[instanceLabel] ?? "")?.values() ?? [])].flatMap(
+      (read) => read() ?? [],
+    );
+    return labelled.filter(({ metadata }) => namespace === undefined || metadata.namespace === namespace);
   }
 
   /** Caches the answer to a write, which the watch reports only later. */

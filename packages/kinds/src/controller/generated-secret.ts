@@ -26,8 +26,10 @@ export function secretRefOf({ object: { kind, metadata }, labels }: Parent): Obj
   return { group: "", version: "v1", kind: "Secret", namespace: metadata.namespace ?? kindsNamespace, name };
 }
 
-export function isSecretOf({ labels }: Parent, { kind, metadata }: KubernetesObject): boolean {
-  return kind === "Secret" && metadata.labels?.[secretLabel] === labels[instanceLabel];
+export function isSecretOf(parent: Parent, { kind, metadata }: KubernetesObject): boolean {
+  if (kind !== "Secret" || metadata.labels?.[secretLabel] !== parent.labels[instanceLabel]) return false;
+  const { namespace, name } = secretRefOf(parent);
+  return metadata.namespace === namespace && metadata.name === name;
 }
 
 /**

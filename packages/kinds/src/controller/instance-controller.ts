@@ -51,6 +51,8 @@ export class InstanceController implements AsyncDisposable {
   readonly #memories = new Map<string, Memory>();
   readonly #keysById = new Map<string, string>();
   #code: Code;
+  /** What concerns every instance when it changes. */
+  #settings = "";
   #reader: { readonly sinceMs: number; readonly reader: Reader } | undefined;
 
   constructor(state: KindState, code: Code, options: InstanceControllerOptions) {
@@ -100,16 +102,17 @@ export class InstanceController implements AsyncDisposable {
   }
 
   update(state: KindState, code: Code): void {
-    const overall = ({ definition }: KindState, { latest, stable, withdrawn, rollout, revisions }: Code): string =>
-      JSON.stringify([
-        definition.metadata.generation,
-        latest,
-        stable,
-        withdrawn,
-        rollout?.skipped,
-        [...revisions.keys()],
-      ]);
-    const concernsAll = overall(this.kind.state, this.#code) !== overall(state, code);
+    const { latest, stable, withdrawn, rollout, revisions } = code;
+    const settings = JSON.stringify([
+      state.definition.metadata.generation,
+      latest,
+      stable,
+      withdrawn,
+      rollout?.skipped,
+      [...revisions.keys()],
+    ]);
+    const concernsAll = settings !== this.#settings;
+    this.#settings = settings;
     const before = new Set(this.#code.rollout?.wave);
     this.kind.state = state;
     this.#code = code;
@@ -136,7 +139,7 @@ export class InstanceController implements AsyncDisposable {
     const code = this.#code;
     const revision = code.revisions.get(revisionFor(instance, code, [...code.revisions.keys()]));
     const cached = new Map(
-      kind.children.of(memory.marks.labels[instanceLabel] ?? "").map((each) => [each.metadata.uid, each]),
+      kind.children.of({ ...memory.marks, object: instance }).map((each) => [each.metadata.uid, each]),
     );
     const startMs = this.#options.host.now().getTime();
 

@@ -9,7 +9,7 @@ import {
   parseJson,
 } from "@slipway/objects";
 import { SecretValues } from "../render/secret-values.ts";
-import { formatKey, instanceLabel, parentOf } from "./names.ts";
+import { formatKey, parentOf } from "./names.ts";
 import { passOptions } from "./pass-options.ts";
 import { renderInstance } from "./render-instance.ts";
 import type { Revision } from "./revisions.ts";
@@ -42,7 +42,7 @@ export async function previewInstance(
 ): Promise<InstancePreview> {
   const parent = await parentOf(instance, kind.name);
   const secrets = new SecretValues();
-  const request = { parent, revision, secrets, cached: kind.children.of(parent.labels[instanceLabel] ?? "") };
+  const request = { parent, revision, secrets, cached: kind.children.of(parent) };
   const key = formatKey(instance.metadata);
   const fail = ({ reason, message }: { reason: string; message: string }): InstancePreview => {
     const present = conditionOf(instance, "Stalled");
