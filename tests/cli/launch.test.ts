@@ -7,6 +7,7 @@ import type { JsonObject } from "@slipway/objects";
 import { afterAll, beforeAll, beforeEach, expect, test } from "vitest";
 import { configMap, Home, member } from "../deploy/deploy-contract.ts";
 import { patched } from "../deploy/rollouts.ts";
+import { job } from "../deploy/rules/shop.ts";
 import { service } from "../deploy/vectors.ts";
 import { serve } from "../kube-client/test-server.ts";
 import { streams } from "../support/dev-run.ts";
@@ -120,6 +121,7 @@ test.for([
 test.for<[string, string, Partial<CliHost>, number]>([
   ["a failed program", "main.ts", { runSelf: async () => ({ exitCode: 1, stdout: "" }) }, 1],
   ["a declined prompt", "-", { isInteractive: true, ask: async () => "n" }, 130],
+  ["a prompt that is declined while stderr is redirected", "-", { canAsk: true, ask: async () => "n" }, 130],
   ["Ctrl-C during the plan", "-", { interrupted: AbortSignal.abort() }, 130],
 ])("%s changes nothing", async ([, input, host, code]) => {
   await shop.apply([configMap("a")]);
@@ -153,6 +155,22 @@ test.for([
   expect(await main(args, { ...host, runSelf })).toBe(code);
   expect(stdout() + stderr()).toContain(text);
   expect((await shop.get("v1", "ConfigMap", "main")) !== undefined).toBe(isKept);
+});
+
+test("Ctrl-C while the program runs is not reported as its failure", async () => {
+  const interrupt = new AbortController();
+  const runSelf = async () => {
+    interrupt.abort();
+    return { exitCode: 130, stdout: "" };
+  };
+  const { code, err } = await slipway("apply main.ts", [], { runSelf, interrupted: interrupt.signal });
+  expect([code, err]).toEqual([130, expect.not.stringContaining("failed")]);
+});
+
+test("the plan to replace a Job has no warning about its pods", async () => {
+  await shop.apply([job("migrate")]);
+  const { out, err } = await slipway("plan - --recreate Job/migrate", [job("migrate")]);
+  expect([out, err]).toEqual([expect.stringContaining("1 to recreate"), ""]);
 });
 
 test("apply --dry-run shows the plan and changes nothing", async () => {

@@ -1,11 +1,9 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { closeSync, openSync } from "node:fs";
-import { createInterface } from "node:readline/promises";
 import { text } from "node:stream/consumers";
-import { ReadStream } from "node:tty";
 import { styleText } from "node:util";
 import { type ServerHost, systemHost } from "@slipway/apiserver/host";
+import { ask, canAsk } from "./terminal.ts";
 
 /** A command's environment. It is injected so that tests can run commands without starting a process. */
 export interface CliHost {
@@ -18,6 +16,8 @@ export interface CliHost {
   readonly server: ServerHost;
   /** Whether stderr is a terminal and the user can answer prompts. @default false */
   readonly isInteractive?: boolean | undefined;
+  /** Whether the user can answer prompts, even if stderr is redirected. @default isInteractive */
+  readonly canAsk?: boolean | undefined;
   /** Whether stdout shows colours. @default false */
   readonly hasColors?: boolean | undefined;
   /** Everything on standard input. */
@@ -55,23 +55,11 @@ export function processHost(): CliHost {
     stderr,
     env: process.env,
     interrupted: interrupt.signal,
-    isInteractive:
-      process.stderr.isTTY === true && (process.stdin.isTTY === true || (!process.env.CI && hasTerminal())),
+    isInteractive: process.stderr.isTTY === true && canAsk(process),
+    canAsk: canAsk(process),
     hasColors: process.stdout.isTTY && process.stdout.hasColors(),
     readInput: () => text(process.stdin),
-    async ask(question) {
-      // Standard input may be the manifests.
-      const terminal = process.stdin.isTTY ? undefined : new ReadStream(openSync(TERMINAL, "r"));
-      const lines = createInterface({ input: terminal ?? process.stdin, output: process.stderr });
-      lines.once("SIGINT", () => interrupt.abort());
-      const closed = once(lines, "close").then(() => ""); // Ctrl-D
-      try {
-        return await Promise.race([lines.question(question, { signal: interrupt.signal }), closed]);
-      } finally {
-        lines.close();
-        terminal?.destroy();
-      }
-    },
+    ask: (question) => ask(question, interrupt),
     runSelf: (args) => runProcess(process.execPath, [process.argv[1] ?? "", ...args]),
     server: systemHost((message, error) => {
       const detail = error instanceof Error ? (error.stack ?? error.message) : String(error);
@@ -89,15 +77,4 @@ async function runProcess(
   const stdout = await text(child.stdout);
   const [exitCode] = await ended;
   return { exitCode: exitCode ?? 1, stdout };
-}
-
-const TERMINAL = "/dev/tty";
-
-function hasTerminal(): boolean {
-  try {
-    closeSync(openSync(TERMINAL, "r"));
-    return true;
-  } catch {
-    return false;
-  }
 }

@@ -47,6 +47,19 @@ export function outcomes(test: ShopTest): void {
     }
   });
 
+  test("going back from a broken StatefulSet names the pod that is in the way", async ({ shop }) => {
+    const good = workload("db", { kind: "StatefulSet" });
+    const status = async (): Promise<string> => JSON.stringify(await readStatus(shop.client, shop.set));
+    await shop.launch([good]);
+    await shop.apply([workload("db", { kind: "StatefulSet", annotations: brokenImage })]);
+    await expect.poll(status, soon).toMatch(/ImagePull/);
+    expect(await status()).not.toContain("kubectl delete");
+    await shop.apply([good]);
+    await expect.poll(status, soon).toContain(`kubectl delete pod db-0 -n ${shop.namespace}`);
+    await shop.client.delete(shop.ref("v1", "Pod", "db-0"));
+    expect((await shop.launch([good])).failures).toEqual([]);
+  });
+
   test("a failed Job keeps failing the run, and can be run again", async ({ shop }) => {
     const failing = job("migrate", "exit 1");
     await shop.launch([failing]);

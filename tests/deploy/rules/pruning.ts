@@ -61,6 +61,25 @@ export function pruning(test: ShopTest): void {
     await expect(shop.apply([object])).rejects.toThrow(`needs this name for its own ${object.kind}`);
   });
 
+  test.for([
+    ["Retain", "delete", "its claims (data-db-*) stay"],
+    ["Delete", "blocked", "its claims (data-db-*) would be deleted with it"],
+  ] as const)("renaming a StatefulSet whose policy is %s", async ([whenDeleted, action, reason], { shop }) => {
+    const claim = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
+    const spec = {
+      replicas: 0,
+      persistentVolumeClaimRetentionPolicy: { whenDeleted },
+      volumeClaimTemplates: [{ metadata: { name: "data" }, spec: claim }],
+    };
+    const named = (name: string): JsonObject[] => [workload(name, { kind: "StatefulSet", spec })];
+    await shop.apply(named("db"));
+    expect((await shop.plan(named("pg"))).removals).toMatchObject([
+      { action, reason: expect.stringContaining(reason) },
+    ]);
+    const { summary } = await shop.apply(named("pg"), { mayDelete: () => true });
+    expect(summary).toMatchObject({ created: 1, deleted: 1, failed: 0 });
+  });
+
   test("a namespace stays while an aggregated API does not answer", async ({ shop }) => {
     const name = `${shop.namespace}-inner`;
     await shop.apply([{ apiVersion: "v1", kind: "Namespace", metadata: { name } }]);

@@ -121,6 +121,7 @@ async function runProgram(path: string, allow: readonly string[], host: CliHost)
     "compiled",
     ...allow.map((code) => `--allow=${code}`),
   ]);
+  host.interrupted.throwIfAborted(); // Ctrl-C has ended the program too
   if (exitCode !== 0)
     throw new SlipwayError(`${path}: synthesis failed, so the cluster was not changed`, { code: "READ_FAILED" });
   return parseCompiledLines(stdout, (file) => {

@@ -82,7 +82,8 @@ export async function launch(
         destination: cluster.destination,
         section: kinds?.section,
       };
-      if (flags.output !== "text" && host.isInteractive === true) host.stderr.write(printPlan(plan, "text", style));
+      if (flags.output !== "text" && (host.canAsk ?? host.isInteractive) === true)
+        host.stderr.write(printPlan(plan, "text", style));
       if (dataFormat === undefined) host.stdout.write(printPlan(plan, flags.output, style));
       else planned = planToJson(plan, cluster.destination, kinds?.section);
       progress = new Progress(host, changesOf(plan).filter(({ action }) => action !== "unchanged").length);

@@ -40,7 +40,9 @@ export async function examineRecreation(
   if (ApiStatusError.isApiStatusError(answer) && !isAboutProbe(answer))
     return refuseRecreation(target, explain(answer, body));
   const consented = mayRecreate(target, context);
-  const refusal = consented ? await client.delete(ref, { dryRun: true, signal }).catch(asRefusal) : undefined;
+  // Without a policy, the server warns that the pods of a Job would stay.
+  const rehearsal = { dryRun: true, propagationPolicy: "Background", signal } as const;
+  const refusal = consented ? await client.delete(ref, rehearsal).catch(asRefusal) : undefined;
   if (ApiStatusError.isApiStatusError(refusal)) return refuseRecreation(target, explain(refusal, body));
   const fresh = ApiStatusError.isApiStatusError(answer) ? undefined : answer;
   // What people have added is lost. What controllers have added comes back.

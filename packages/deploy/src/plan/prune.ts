@@ -4,6 +4,7 @@ import {
   formatGroupKind,
   formatObjectKey,
   formatReference,
+  isJsonArray,
   type KubeClient,
   type KubernetesObject,
   memberAt,
@@ -49,7 +50,8 @@ export async function planRemovals(
     const live = survey.live.get(key);
     if (staying.has(live?.metadata.uid ?? ""))
       return { action: "forget", ref: entry.ref, reason: "the input has it in another API group" };
-    return survey.unserved.has(key) ? planUnserved(entry.ref, options) : planRemoval(entry, live, options);
+    if (survey.unserved.has(key)) return planUnserved(entry.ref, options);
+    return considerClaims(planRemoval(entry, live, options), options);
   });
   const deleted = new Set(
     candidates.filter(({ action }) => action === "delete").map(({ ref }) => formatObjectKey(ref)),
@@ -143,6 +145,26 @@ function planRemoval(entry: RecordEntry, live: KubernetesObject | undefined, opt
   };
 }
 
+/** The claims of a StatefulSet are not members, but pruning or renaming it deletes or abandons their data. */
+async function considerClaims(removal: Removal, options: PruneOptions): Promise<Removal> {
+  const { ref } = removal;
+  if (removal.action !== "delete" || options.isDeletion || formatGroupKind(ref) !== STATEFUL_SET) return removal;
+  const { client, mayDelete, signal } = options;
+  const whole = removal.live.spec === undefined ? await client.get(ref, { signal }) : removal.live;
+  const templates = memberAt(whole, "spec", "volumeClaimTemplates");
+  if (!isJsonArray(templates) || templates.length === 0) return removal;
+  const names = templates.map((template) => `${memberAt(template, "metadata", "name")}-${ref.name}-*`);
+  const claims = `its claims (${names.join(", ")})`;
+  if (memberAt(whole, "spec", "persistentVolumeClaimRetentionPolicy", "whenDeleted") !== "Delete") {
+    return { ...removal, reason: `${removal.reason}; ${claims} stay, but a renamed StatefulSet gets new, empty ones` };
+  }
+  if (mayDelete?.(ref) === true) return { ...removal, reason: `${removal.reason}; ${claims} are deleted with it` };
+  const reason = `${claims} would be deleted with it, so it is only deleted with --delete ${ref.kind}/${ref.name}`;
+  return { action: "blocked", ref, reason };
+}
+
+const STATEFUL_SET = formatGroupKind({ group: "apps", kind: "StatefulSet" });
+
 /** Names a desired object that needs this namespace or definition. */
 function findUser(ref: ObjectRef, { desired, set, kinds, isDeletion }: PruneOptions): string | undefined {
   if (!isNamespace(ref) && !isDefinition(ref)) return undefined;
@@ -177,7 +199,8 @@ async function findSurvivor(
     const isDependent = isNamespace(ref)
       ? (object.metadata.ownerReferences ?? []).length > 0
       : await losesItsOwners(object, deleted, options);
-    if (!isDependent && !isExpendable(object, options)) return `${contains}, which does not belong to this set`;
+    if (!isDependent && !isExpendable(object, options))
+      return `${contains}, which does not belong to this set. Delete that first if it is no longer needed.`;
   }
   return forbidden[0] && `you are not allowed to list ${forbidden[0]}, so it may contain objects of others`;
 }

@@ -80,6 +80,12 @@ export async function findReason(
       : ownerReferences.some(({ uid }) => uids.has(uid)),
   );
   const unready = own.filter((pod) => readinessOf(pod).state !== "ready");
+  const stuck = kind === "StatefulSet" ? unready.find((pod) => holdsUpRollout(pod, object)) : undefined;
+  if (stuck !== undefined) {
+    const remedy = `kubectl delete pod ${stuck.metadata.name} -n ${namespace}`;
+    const fact = `${stuck.metadata.name} has an earlier template, and a StatefulSet does not replace pods that are not ready`;
+    return [worstOf([stuck]), `${fact}. If it does not recover: ${remedy}`].filter(Boolean).join("; ");
+  }
   const trouble = worstOf(unready);
   if (trouble !== undefined) return trouble;
   for (const subject of [...unready, ...(owners ?? []), object]) {
@@ -87,6 +93,19 @@ export async function findReason(
     if (warning !== undefined) return warning;
   }
   return undefined;
+}
+
+/** An ordered StatefulSet waits for a pod that is not ready, even after the template that broke it has been corrected. */
+function holdsUpRollout({ metadata }: KubernetesObject, set: KubernetesObject): boolean {
+  const wanted = memberAt(set, "status", "updateRevision");
+  return (
+    memberAt(set, "spec", "podManagementPolicy") !== "Parallel" &&
+    !memberAt(set, "spec", "updateStrategy", "rollingUpdate", "partition") &&
+    memberAt(set, "status", "observedGeneration") === set.metadata.generation &&
+    metadata.deletionTimestamp === undefined &&
+    wanted !== undefined &&
+    metadata.labels?.["controller-revision-hash"] !== wanted
+  );
 }
 
 const storageClass = { group: "storage.k8s.io", version: "v1", kind: "StorageClass", namespace: "" } as const;

@@ -1,0 +1,48 @@
+import { once } from "node:events";
+import { closeSync, openSync } from "node:fs";
+import { createInterface } from "node:readline/promises";
+import { ReadStream, WriteStream } from "node:tty";
+
+const TERMINAL = "/dev/tty";
+
+export interface Streams {
+  readonly stdin: { readonly isTTY?: boolean };
+  readonly stderr: { readonly isTTY?: boolean };
+  readonly env: Readonly<Record<string, string | undefined>>;
+}
+
+/** Whether a person can answer a question. One stream may be redirected: manifests are piped in, or a log is kept. */
+export function canAsk({ stdin, stderr, env }: Streams, opensTerminal: () => boolean = hasTerminal): boolean {
+  if (stdin.isTTY === true && stderr.isTTY === true) return true;
+  return (stdin.isTTY === true || stderr.isTTY === true) && !env.CI && opensTerminal();
+}
+
+/** Asks on the terminal itself where a stream is redirected. Ctrl-C aborts `interrupt`. */
+export async function ask(question: string, interrupt: AbortController): Promise<string> {
+  const input = process.stdin.isTTY ? undefined : new ReadStream(openSync(TERMINAL, "r"));
+  const output = process.stderr.isTTY ? undefined : new WriteStream(openSync(TERMINAL, "w"));
+  const lines = createInterface({
+    input: input ?? process.stdin,
+    output: output ?? process.stderr,
+    // Line editing would erase a plan that is still on its way through the pipe.
+    terminal: output === undefined,
+  });
+  lines.once("SIGINT", () => interrupt.abort());
+  const closed = once(lines, "close").then(() => ""); // Ctrl-D
+  try {
+    return await Promise.race([lines.question(question, { signal: interrupt.signal }), closed]);
+  } finally {
+    lines.close();
+    input?.destroy();
+    output?.destroy();
+  }
+}
+
+function hasTerminal(): boolean {
+  try {
+    closeSync(openSync(TERMINAL, "r"));
+    return true;
+  } catch {
+    return false;
+  }
+}
