@@ -28,6 +28,18 @@ test("one call gives a cluster that runs kind modules and ApplicationDefinitions
   expect(cluster.logged).toEqual([]);
 });
 
+test("reach does not count the time that renders take, so nested kinds never stall on the way", async () => {
+  await using cluster = await startTestCluster({ definitions: [join(platform, "kinds")] });
+  const metadata = { namespace: "default", name: "shop" };
+  const spec = { image: "shop:1", migrate: ["true"] };
+  await cluster.client.create({ apiVersion: "platform.example/v1", kind: "Site", metadata, spec });
+  const site = await cluster.reach(
+    { group: "platform.example", version: "v1", kind: "Site", ...metadata },
+    (found) => isReady(found) || conditionOf(found, "Stalled")?.status === "True",
+  );
+  expect(conditionOf(site, "Ready")).toMatchObject({ status: "True" });
+});
+
 test("a module that cannot be built rejects the start", async () => {
   const notAKind = join(import.meta.dirname, "../support/small-specs.ts");
   await expect(startTestCluster({ definitions: [notAKind] })).rejects.toMatchObject({ code: "INVALID_KIND" });

@@ -48,6 +48,8 @@ export interface TestClusterOptions {
   readonly allows?: ((access: Access) => boolean) | undefined;
   /** The clock's initial time. @default 2026-01-01T00:00:00Z */
   readonly startTime?: Date | undefined;
+  /** Awaited before `reach` moves the clock, so that work on other threads takes no time on it. @default nothing */
+  readonly whenIdle?: (() => Promise<unknown>) | undefined;
 }
 
 export interface TestRequest {
@@ -195,7 +197,7 @@ export async function startTestCluster(options: TestClusterOptions = {}): Promis
     },
     cutWatches: (how = "connection") => watches.cut(how),
     async reach(ref, isThere) {
-      const end = Date.now() + patienceMs;
+      let end = Date.now() + patienceMs;
       for (;;) {
         const object = await cluster.client.get(ref);
         if (object !== undefined && isThere(object)) return object;
@@ -204,6 +206,9 @@ export async function startTestCluster(options: TestClusterOptions = {}): Promis
           const state = object === undefined ? "it does not exist" : JSON.stringify(object.status);
           throw new Error(`${what}: not as expected after ten seconds: ${state}`);
         }
+        const idleFrom = Date.now();
+        await options.whenIdle?.();
+        end += Math.floor((Date.now() - idleFrom) * 0.9); // not all of it, or work that never ends would never time out
         clock.advance(1000);
         await new Promise((resolve) => setTimeout(resolve, 0)); // one turn of the event loop: all that is due happens
       }

@@ -21,6 +21,8 @@ interface EmbeddedOptions {
   readonly identity?: string | undefined;
   /** Receives what renders print. */
   readonly log?: ((line: string) => void) | undefined;
+  /** Holds the renders that are under way. */
+  readonly renders?: Set<Promise<unknown>> | undefined;
 }
 
 /** A server that is alone holds the Lease for good, so that it need not write while it is idle. */
@@ -54,13 +56,21 @@ export async function runEmbeddedController(options: EmbeddedOptions): Promise<A
   };
 }
 
-async function start({ client: admin, host, identity, log }: EmbeddedOptions, stack: CleanUp): Promise<void> {
+async function start({ client: admin, host, identity, log, renders }: EmbeddedOptions, stack: CleanUp): Promise<void> {
   const [{ KindsController }, { createRenderer }] = await Promise.all([
     import("@slipway/kinds/controller"),
     import("@slipway/kinds/sandbox"),
   ]);
   const client = admin.as({ name: kindUser(controllerName), groups: ["system:authenticated"] });
-  const renderer = stack.use(createRenderer({ log }));
+  const sandbox = stack.use(createRenderer({ log }));
+  const renderer: typeof sandbox = {
+    ...sandbox,
+    render(...args) {
+      const rendering = sandbox.render(...args).finally(() => renders?.delete(rendering));
+      renders?.add(rendering);
+      return rendering;
+    },
+  };
   const lead = (): AsyncDisposable => new KindsController({ client, host, renderer });
   stack.use(identity === undefined ? lead() : runAsLeader(lead, { client, host, identity, lease: controllerLease }));
 }

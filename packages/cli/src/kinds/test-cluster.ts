@@ -37,7 +37,9 @@ export async function startTestCluster({ config, ...options }: TestClusterOption
   const kinds = await buildAll(modules, config && JSON.parse(JSON.stringify(config)));
   const platform = applications.length === 0 ? undefined : await import("./test-applications.ts");
   const roles = options.roles ?? (kinds.length > 0 && options.allows === undefined);
-  const plain = { ...options, roles, controllers: options.controllers ?? "simulated", definitions: others };
+  const renders = new Set<Promise<unknown>>();
+  const whenIdle = (): Promise<unknown> => Promise.allSettled([...renders, options.whenIdle?.()]);
+  const plain = { ...options, roles, whenIdle, controllers: options.controllers ?? "simulated", definitions: others };
   const cluster: TestCluster = await startPlainCluster((await platform?.withPlatform(plain, () => cluster)) ?? plain);
   const stack = new CleanUp(undefined);
   stack.use(cluster);
@@ -56,7 +58,9 @@ export async function startTestCluster({ config, ...options }: TestClusterOption
       const { runEmbeddedController } = await import("./embedded-controller.ts");
       // Without RBAC only the administrator has any rights.
       const client: KubeClient = roles ? cluster.client : { ...cluster.client, as: () => client };
-      stack.use(await runEmbeddedController({ client, host, log: (line) => process.stderr.write(`${line}\n`) }));
+      stack.use(
+        await runEmbeddedController({ client, host, renders, log: (line) => process.stderr.write(`${line}\n`) }),
+      );
       await publishAll(kinds, cluster);
     }
     await cluster.snapshot();
