@@ -29,6 +29,7 @@ const others: Record<string, string> = {
   pair: 'const a = map("a", { x: secret("new"), y: secret("old") }); a.addDependency(map("b")); return observed(a)?.data',
   many: 'for (let i = 0; i < 1001; i++) map("m" + i)',
   nan: 'map("a", { x: 0 / 0 })',
+  hook: 'map("a").metadata.addAnnotation("helm.sh/hook", "pre-install")',
   promise: "return Promise.resolve()",
   survives: "try { return { size: new Uint8Array(3e8).length } } catch {}",
   supplied: `const url = new URL("/a b?x=1", "https://é.example"); url.searchParams.set("y", "&"); url.port = "8443"; const same = { a: 1 }; console.log("hello", same, secret("old")); return { url, hour: new Date(0).getHours(), sha: createHash("sha256").update("é").digest("hex"), mac: createHmac("md5", "k").update(new TextEncoder().encode("é")).digest().toString("base64"), base64: Buffer.from("é\\0").toString("base64"), yaml: Yaml.stringify({ same, again: same }), clone: [...structuredClone(new Set([same]))], intl: typeof Intl }`,
@@ -73,10 +74,19 @@ test.for(Object.entries(failures))("%s: fails with file and line, and leaves no 
 test.for([
   ["many", "render created 1001 objects. The limit is 1000."],
   ["nan", "thing.ts:6: a: data.x is NaN"],
+  ["hook", "ConfigMap/a is a Helm hook"],
   ["promise", "must be synchronous"],
   ["survives", "limit of 64 MiB"],
 ])("%s fails", async ([name = "", fact = ""]) => {
   expect(await render(name)).toEqual({ outcome: "failed", message: expect.stringContaining(fact) });
+});
+
+test("a lookup beyond the kind's bounds is told from other failures", async () => {
+  expect([await render("unread"), await render("elsewhere")]).toMatchObject([
+    { isNotAllowed: true },
+    { isNotAllowed: true },
+  ]);
+  expect(await render("now")).not.toHaveProperty("isNotAllowed");
 });
 
 test("a lookup is asked for even if the module catches, and then answered", async () => {

@@ -1,6 +1,5 @@
 import {
   type Compiled,
-  conditionOf,
   formatObjectKey,
   formatReference,
   type KubeClient,
@@ -21,6 +20,7 @@ import { type ExamineContext, examine } from "../plan/examine.ts";
 import { type Order, orderTargets } from "../plan/order.ts";
 import { prepare } from "../plan/prepare.ts";
 import { exceedsPruneLimit } from "../plan/prune.ts";
+import { isCompleteJob } from "../readiness/outcomes.ts";
 import { hasLabelsOf, indexChildren, isKept, isManagedBy, type PruneTime, toEntry, withOwner } from "./children.ts";
 import type { ReconcileOptions } from "./options.ts";
 
@@ -108,9 +108,7 @@ export async function planPass(
 
 /** A Job with a short time to live may complete and disappear between two passes. */
 function entriesOf({ recorded, deleted = [] }: ReconcileOptions): ReadonlyMap<ObjectKey, RecordEntry> {
-  const completed = new Set(
-    deleted.filter((job) => conditionOf(job, "Complete")?.status === "True").map(({ metadata }) => metadata.uid),
-  );
+  const completed = new Set(deleted.filter(isCompleteJob).map(({ metadata }) => metadata.uid));
   return createRecord(
     recorded
       .map(toEntry)

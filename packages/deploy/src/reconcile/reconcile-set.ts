@@ -18,6 +18,7 @@ import { CONCURRENCY, deployHost, workAlong } from "../live/timing.ts";
 import { explain, hasStatusCode } from "../live/verdict.ts";
 import type { Change } from "../model/change.ts";
 import { describeProblem, type Target } from "../model/target.ts";
+import { isCompleteJob } from "../readiness/outcomes.ts";
 import { type Readiness, readinessOf } from "../readiness/readiness.ts";
 import { diagnose } from "../readiness/reasons.ts";
 import { type ChildRecord, toChild } from "./children.ts";
@@ -166,7 +167,7 @@ class Pass {
     const readiness = readinessOf(live, { rule: readinessRules?.get(formatGroupKind(ref)), reportsConditions });
     this.#readiness.set(key, readiness);
     const entry = await entryOf(change, live, this.#plan.entries.get(key), parent.fieldManager);
-    const isComplete = entry.jobSpec !== undefined && readiness.state === "ready";
+    const isComplete = entry.jobSpec !== undefined && isCompleteJob(live);
     this.#entries.set(key, isComplete ? { ...entry, isComplete } : entry);
   }
 

@@ -17,9 +17,14 @@ export function render(kind: Kind, request: GuestRequest & { readonly call: "ren
   if (typeof status !== "object" || Object.getPrototypeOf(status) !== Object.prototype) {
     throw new Error("render must return the status as a plain object, or nothing.");
   }
-  const count = app.node.findAll().filter(ApiObject.isApiObject).length;
+  const objects = app.node.findAll().filter(ApiObject.isApiObject);
+  const count = objects.length;
   if (count > MAX_OBJECTS) throw new Error(`render created ${count} objects. The limit is ${MAX_OBJECTS}.`);
   const compiled = app.compile();
+  // `compile` sets Helm hooks aside, so they would be lost.
+  const hook = compiled.length < count && objects.find((each) => each.toJson().metadata?.annotations?.["helm.sh/hook"]);
+  if (hook)
+    throw new Error(`${hook.kind}/${hook.name} is a Helm hook, which a kind cannot run. Order it with addDependency.`);
   const children = compiled.map(({ value, component, transformer, location, dependsOn }) => ({
     value: value.toJSON() as JsonObject,
     component,
