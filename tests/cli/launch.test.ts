@@ -157,6 +157,17 @@ test.for([
   expect((await shop.get("v1", "ConfigMap", "main")) !== undefined).toBe(isKept);
 });
 
+test("delete does not succeed while the objects of its input stay in another set", async () => {
+  await shop.apply([configMap("a")]);
+  await writeFile(join(folder, "other.json"), JSON.stringify(configMap("a")));
+  const { host, stderr } = streams(folder);
+  const args = ["delete", "other.json", "--yes", "--kubeconfig", server.kubeconfig, "-n", shop.namespace];
+  expect(await main(args, host)).toBe(2);
+  expect(stderr()).toContain(`pass --set shop -n ${shop.namespace}`);
+  expect((await slipway("delete --yes")).code).toBe(0);
+  expect(await main(args, host)).toBe(0);
+});
+
 test("Ctrl-C while the program runs is not reported as its failure", async () => {
   const interrupt = new AbortController();
   const runSelf = async () => {

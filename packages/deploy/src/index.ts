@@ -10,7 +10,15 @@ export { formatOrigin, type Target } from "./model/target.ts";
 export type { HelmRelease } from "./plan/helm-releases.ts";
 export type { PlanOptions } from "./plan/options.ts";
 export type { Plan } from "./plan/plan.ts";
-export { changesOf, createPlan, findUnrelatedMember, isBlockedPlan, isEmptyPlan, obstaclesOf } from "./plan/plan.ts";
+export {
+  changesOf,
+  createPlan,
+  findOwningSet,
+  findUnrelatedMember,
+  isBlockedPlan,
+  isEmptyPlan,
+  obstaclesOf,
+} from "./plan/plan.ts";
 export { compileReadinessRules } from "./readiness/expression-rules.ts";
 export type {
   Readiness,

@@ -1,7 +1,7 @@
 import { statSync } from "node:fs";
 import { resolve } from "node:path";
-import { findUnrelatedMember } from "@slipway/deploy";
-import { formatReference, type ObjectRef, SlipwayError } from "@slipway/objects";
+import { findOwningSet, findUnrelatedMember } from "@slipway/deploy";
+import { formatReference, SlipwayError } from "@slipway/objects";
 import type { CliHost } from "../host.ts";
 import { defaultProgram } from "../program/default-program.ts";
 import { allowable } from "../synth/problems.ts";
@@ -26,18 +26,23 @@ export async function verifySet(
   const remedy = `If you mean that set, pass --set ${set.name}.`;
   // Only the objects' names matter, so accept anything that apply could have accepted.
   const allow = Object.keys(allowable);
-  const findOther = async (isRecursive: boolean): Promise<ObjectRef | undefined> => {
+  const findMismatch = async (isRecursive: boolean): Promise<string | undefined> => {
     const compiled = await readInput(paths, host, { allow, isRecursive, onlyNames: true }).catch((cause: unknown) => {
       throw new SlipwayError(`cannot check that ${input} matches ${name}. ${remedy}`, { code: "READ_FAILED", cause });
     });
-    return findUnrelatedMember(compiled, client, { set, signal: host.interrupted });
+    const options = { set, signal: host.interrupted };
+    const other = await findUnrelatedMember(compiled, client, options);
+    if (other !== undefined)
+      return `${input} does not match ${name}, which has other objects, such as ${formatReference(other)}. ${remedy}`;
+    const owner = await findOwningSet(compiled, client, options);
+    return (
+      owner &&
+      `there is no ${name}, and the objects of ${input} belong to another. ` +
+        `If you mean that one, pass --set ${owner.name} -n ${owner.namespace}.`
+    );
   };
   // A folder may have been applied with or without -R.
-  if (isFolder && (await findOther(true).catch(() => "unreadable")) === undefined) return;
-  const other = await findOther(false);
-  if (other === undefined) return;
-  throw new SlipwayError(
-    `${input} does not match ${name}, which has other objects, such as ${formatReference(other)}. ${remedy}`,
-    { code: "USAGE" },
-  );
+  if (isFolder && (await findMismatch(true).catch(() => "unreadable")) === undefined) return;
+  const mismatch = await findMismatch(false);
+  if (mismatch !== undefined) throw new SlipwayError(mismatch, { code: "USAGE" });
 }

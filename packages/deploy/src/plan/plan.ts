@@ -8,7 +8,7 @@ import {
   SlipwayError,
   type Stage,
 } from "@slipway/objects";
-import { isMember } from "../inventory/owners.ts";
+import { isMember, otherSetOf } from "../inventory/owners.ts";
 import { applySetId } from "../inventory/record.ts";
 import { readRecord, type StoredRecord } from "../inventory/record-store.ts";
 import { definedVersions, readDefinition } from "../live/definitions.ts";
@@ -153,6 +153,26 @@ export async function findUnrelatedMember(
   const client = patient(cluster, { host });
   const prepared = await prepareInput(compiled, client, await client.kinds({ signal }), { set, signal });
   return findMismatch(prepared, (await readRecord(client, set, { signal })).record)?.member;
+}
+
+/**
+ * Returns another set that has most objects of the input, if the given set does not exist.
+ *
+ * @throws {SlipwayError} `INVALID_OBJECT` for invalid input.
+ */
+export async function findOwningSet(
+  compiled: readonly Compiled[],
+  cluster: KubeClient,
+  { set, signal, host = deployHost }: Pick<PlanOptions, "set" | "signal" | "host">,
+): Promise<DeploySet | undefined> {
+  const client = patient(cluster, { host });
+  if ((await readRecord(client, set, { signal })).parent !== undefined) return undefined;
+  const kinds = await client.kinds({ signal });
+  const { targets } = await prepareInput(compiled, client, kinds, { set, signal });
+  const refs = targets.map(({ ref }) => ref).filter((ref) => !isNamespace(ref));
+  const { live } = await survey(refs, client, kinds, signal);
+  const owners = [...live.values()].flatMap((object) => otherSetOf(object, fieldManagerOf(set)) ?? []);
+  return [...groupBy(owners, fieldManagerOf).values()].find(({ length }) => length * 2 > refs.length)?.[0];
 }
 
 async function prepareInput(
