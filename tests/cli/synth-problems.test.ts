@@ -195,3 +195,55 @@ new ApiObject(chart, "n", { apiVersion: "v1", kind: "Namespace", metadata: { nam
     ].map((line) => expect.stringMatching(line)),
   );
 });
+
+const vaults = `apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata: {name: vaults.example.com}
+spec:
+  group: example.com
+  scope: Cluster
+  names: {kind: Vault, plural: vaults}
+  versions:
+  - name: v1
+    served: true
+    schema:
+      openAPIV3Schema:
+        type: object
+        properties: {spec: {type: object, properties: {days: {type: integer, nullable: true}, size: {type: integer}}}}
+`;
+
+const withObjects = (lines: string): Record<string, string> => ({
+  "crds/vaults.yaml": vaults,
+  "main.ts": `import { ApiObject, App, Chart, JsonPatch } from "@slipway/core";
+const app = new App();
+const make = (namespace: string, apiVersion: string, kind: string, more: object = {}): ApiObject =>
+  new ApiObject(new Chart(app, namespace, { namespace }), "o", { apiVersion, kind, metadata: { name: "one" }, ...more });
+${lines}
+app.synth();
+`,
+});
+
+test.concurrent("finds errors under data, and duplicates of a cluster-scoped custom kind", async ({ expect }) => {
+  const project = await folder.project(
+    withObjects(`make("a", "v1", "Secret", { type: "kubernetes.io/tls", data: { "tls.key": "YQ==" } });
+make("b", "example.com/v1", "Vault");
+make("c", "example.com/v1", "Vault");`),
+  );
+  const { code, stderr } = await project.synth(["--stdout"]);
+  expect(code).toBe(1);
+  expect(stderr).toContain("data[tls.crt]: it is required.");
+  expect(stderr).toMatch(/DUPLICATE_OBJECT {2}b\/o\n {4}Vault\/one is rendered by b\/o .* and c\/o /);
+});
+
+test.concurrent("names the nulls that it drops and the objects that it cannot validate", async ({ expect }) => {
+  const project = await folder.project(
+    withObjects(`make("a", "v1", "ConfigMap", { data: { PROXY: null } });
+make("b", "example.com/v1", "Vault", { spec: { days: null, size: null } });
+make("c", "other.example/v1", "Postgress", { spec: { kept: null } }).addJsonPatch(JsonPatch.add("/spec/kept", null));`),
+  );
+  const { code, stdout, stderr } = await project.synth(["--stdout"]);
+  expect(code).toBe(0);
+  expect(stderr.match(/\S+(?=: it is null)/g)).toEqual(['data["PROXY"]', "spec.days"]);
+  expect(stderr).toMatch(/were not validated.*\n {2}Postgress \(other.example\/v1\): one\nwarning/);
+  expect(stdout).toContain("kept: null");
+});

@@ -23,6 +23,7 @@ const internal = [
   "kinds/definitions",
   "kinds/sandbox",
   "objects/compose",
+  "objects/node",
   "objects/go",
   "objects/yaml-reader",
 ];

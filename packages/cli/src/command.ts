@@ -4,6 +4,7 @@ import { type ExitCode, exitCodes } from "./exit-codes.ts";
 import type { CliHost } from "./host.ts";
 import { assertNpmTookNoFlags } from "./npm-flags.ts";
 import { formatError } from "./output/error.ts";
+import { inert } from "./output/terminal.ts";
 import { slipwayVersion } from "./version.ts";
 
 /** A `slipway` subcommand. */
@@ -15,7 +16,8 @@ export interface CliCommand<Host = CliHost> {
 /** Runs the command that `argv` names. Resolves to the exit code and never rejects. */
 export async function runCommand<
   Host extends Pick<CliHost, "stdout" | "stderr"> & Partial<Pick<CliHost, "env" | "interrupted">>,
->(commands: readonly CliCommand<Host>[], argv: readonly string[], host: Host): Promise<ExitCode> {
+>(commands: readonly CliCommand<Host>[], argv: readonly string[], given: Host): Promise<ExitCode> {
+  const host = { ...given, stdout: inert(given.stdout), stderr: inert(given.stderr) };
   let exitCode: ExitCode = exitCodes.success;
   const program = new Command("slipway")
     .description("Compose, launch and serve Kubernetes platforms.")

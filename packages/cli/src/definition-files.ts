@@ -18,6 +18,7 @@ import {
   SlipwayError,
   sortMembers,
 } from "@slipway/objects";
+import { readTextStream } from "@slipway/objects/node";
 import { readManifests } from "@slipway/objects/yaml";
 import { findKindModules, isSourceFile } from "./kinds/find-modules.ts";
 
@@ -96,7 +97,7 @@ export async function readRegularFile(path: string): Promise<string> {
   const file = await open(path, constants.O_RDONLY | (constants.O_NONBLOCK ?? 0));
   try {
     if (!(await file.stat()).isFile()) throw notRegular(path);
-    return await file.readFile("utf8");
+    return await readTextStream(file.createReadStream({ autoClose: false }), { source: path });
   } finally {
     await file.close();
   }

@@ -1,8 +1,10 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { text } from "node:stream/consumers";
-import { styleText } from "node:util";
 import { type ServerHost, systemHost } from "@slipway/apiserver/host";
+import { escapeControls } from "@slipway/objects";
+import { readTextStream } from "@slipway/objects/node";
+import { inert, paint } from "./output/terminal.ts";
 import { ask, canAsk } from "./terminal.ts";
 
 /** A command's environment. It is injected so that tests can run commands without starting a process. */
@@ -58,12 +60,12 @@ export function processHost(): CliHost {
     isInteractive: process.stderr.isTTY === true && canAsk(process),
     canAsk: canAsk(process),
     hasColors: process.stdout.isTTY && process.stdout.hasColors(),
-    readInput: () => text(process.stdin),
-    ask: (question) => ask(question, interrupt),
+    readInput: () => readTextStream(process.stdin, { source: "stdin" }),
+    ask: (question) => ask(escapeControls(question), interrupt),
     runSelf: (args) => runProcess(process.execPath, [process.argv[1] ?? "", ...args]),
     server: systemHost((message, error) => {
       const detail = error instanceof Error ? (error.stack ?? error.message) : String(error);
-      stderr.write(`${styleText("red", "error")} ${message}: ${detail}\n`);
+      inert(stderr).write(`${paint("red", "error")} ${message}: ${detail}\n`);
     }),
   };
 }

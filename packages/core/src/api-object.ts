@@ -149,7 +149,7 @@ export class ApiObject extends Construct {
     }
   }
 
-  /** A circular reference surfaces as a stack overflow. */
+  /** A circular reference surfaces as nesting that is too deep. */
   #explain(error: unknown): string {
     const path = error instanceof RangeError ? findSelfReference(this.props) : undefined;
     return path === undefined ? String(error) : `${path}: it contains itself`;

@@ -199,7 +199,7 @@ describe("errors in the words of cdk8s, and no file left behind:", () => {
     expect(() => render({ helmExecutable, chart: "./web" })).toThrow(
       "./web (rendered by helm):2:4: this quote is not closed.",
     );
-    const twice = program(`${manifests}echo 'data: {}'`);
+    const twice = program(`${manifests}echo 'data: {a: b}'; echo 'data: {}'`);
     expect(() => render({ helmExecutable: twice })).toThrow("allowDuplicateKeys: true takes the last of equal keys");
     expect(render({ helmExecutable: twice, allowDuplicateKeys: true }).chart.toJson()[0].data).toEqual({});
     const latin = program(`printf 'a: \\351\\n'`);

@@ -48,7 +48,7 @@ export interface HelmProps {
   readonly helmFlags?: string[];
   /**
    * Take the last of several equal keys in a mapping, as helm does.
-   * @default false, which is an error that names them
+   * @default false, so different values are an error, and equal ones a warning
    */
   readonly allowDuplicateKeys?: boolean;
 }

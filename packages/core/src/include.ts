@@ -3,6 +3,7 @@ import { createYamlReader, type Manifest } from "@slipway/objects/yaml-reader";
 import { Construct } from "constructs";
 import { ApiObject, type ApiObjectProps } from "./api-object.ts";
 import { describeSource, loadText } from "./node/load.ts";
+import { report } from "./node/report.ts";
 import { yamlLibrary } from "./node/yaml-library.ts";
 
 export interface IncludeProps {
@@ -13,7 +14,7 @@ export interface IncludeProps {
   readonly url: string;
   /**
    * Take the last of several equal keys in a mapping, as kubectl does.
-   * @default false, which is an error that names them
+   * @default false, so different values are an error, and equal ones a warning
    */
   readonly allowDuplicateKeys?: boolean;
 }
@@ -60,7 +61,11 @@ export class Include extends Construct {
 }
 
 function read(text: string, { url, allowDuplicateKeys = false }: IncludeProps): Manifest[] {
-  const options = { source: describeSource(url), skipEmpty: true };
+  const options = {
+    source: describeSource(url),
+    skipEmpty: true,
+    onWarning: (text: string) => report(`warning: ${text}`),
+  };
   if (allowDuplicateKeys) return readManifests(text, { ...options, onDuplicateKey: () => {} });
   try {
     return readManifests(text, options);
@@ -70,7 +75,7 @@ function read(text: string, { url, allowDuplicateKeys = false }: IncludeProps): 
 }
 
 function withAdvice(error: unknown): unknown {
-  if (!SlipwayError.isSlipwayError(error) || !/ stands twice in one mapping/.test(error.message)) return error;
+  if (!SlipwayError.isSlipwayError(error) || !/ stands twice |: duplicate field\b/.test(error.message)) return error;
   const advice = "allowDuplicateKeys: true takes the last of equal keys, as kubectl does.";
   return new SlipwayError(`${error.message}\n${advice}`, { code: error.code, cause: error.cause });
 }

@@ -16,6 +16,7 @@ import {
   resolve,
 } from "./resolve.ts";
 import { isDictionary, sanitizeValue, setOwn } from "./sanitize.ts";
+import { checkDepth } from "./self-reference.ts";
 import { rootOf } from "./tree.ts";
 
 /** One rendered object. */
@@ -104,6 +105,7 @@ interface RenderOptions {
 class Renderer {
   readonly #sortKeys: boolean;
   readonly #dropEmpty: boolean;
+  #depth = 0;
   /** An instance of a class was left as it is; sanitizing will refuse it. */
   hasForeign: boolean = false;
 
@@ -116,12 +118,19 @@ class Renderer {
     if (typeof value !== "object") return typeof value === "function" ? this.#renderFunction(value) : value;
     if (value === null) return undefined;
     if (typeof value.resolve === "function") return this.render(value.resolve());
-    if (Array.isArray(value)) return this.#renderList(value);
-    if (isDictionary(value)) return this.#renderMap(value);
+    if (Array.isArray(value) || isDictionary(value)) return this.#renderContainer(value);
     if (Lazy.isLazy(value)) return this.render(value.produce());
     if (isUnion(value)) return { value: value.value };
     this.hasForeign = true;
     return value;
+  }
+
+  #renderContainer(value: unknown[] | Record<string, unknown>): unknown {
+    checkDepth(this.#depth);
+    this.#depth += 1;
+    const rendered = Array.isArray(value) ? this.#renderList(value) : this.#renderMap(value);
+    this.#depth -= 1;
+    return rendered;
   }
 
   #renderFunction(value: { readonly resolve?: unknown }): unknown {

@@ -2,6 +2,7 @@ import type { IConstruct } from "constructs";
 import type { ApiObject } from "./api-object.ts";
 import { Lazy } from "./lazy.ts";
 import { isDictionary, setOwn } from "./sanitize.ts";
+import { checkDepth } from "./self-reference.ts";
 import { rootOf } from "./tree.ts";
 
 /** The value being resolved and its context, as passed to a resolver. */
@@ -88,6 +89,7 @@ function resolveWithin(app: ResolverHolder, key: string[], value: any, apiObject
     resolver.resolve(context);
     if (context.replaced) return resolveWithin(app, key, context.replacedValue, apiObject);
   }
+  if (typeof value === "object") checkDepth(key.length);
   if (Array.isArray(value)) {
     return value.map((element, index) => resolveWithin(app, [...key, `${index}`], element, apiObject));
   }

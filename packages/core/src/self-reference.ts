@@ -1,3 +1,11 @@
+/** The same limit as in our readers, so that whatever is written can be read again. */
+const MAX_DEPTH = 512;
+
+/** @throws {RangeError} for a list or map inside too many others, long before the stack would overflow. */
+export function checkDepth(enclosing: number): void {
+  if (enclosing >= MAX_DEPTH) throw new RangeError(`it nests deeper than ${MAX_DEPTH} levels. Make it flatter.`);
+}
+
 /** Returns the path of a circular reference in `value`, such as `spec.a[0]`, or `undefined` if there is none. */
 export function findSelfReference(value: unknown): string | undefined {
   const around = new Set<unknown>();

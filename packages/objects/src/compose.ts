@@ -10,6 +10,7 @@ export { SlipwayError } from "./meta/errors.ts";
 export { parseApiVersion } from "./meta/gvk.ts";
 export { dns1035Label, dns1123Label, dns1123Subdomain, labelValue, qualifiedName } from "./meta/names.ts";
 export { builtInScope } from "./meta/scope.ts";
+export { escapeControls } from "./util/control-characters.ts";
 export { byCodeUnit } from "./util/order.ts";
 export { formatYamlKey, formatYamlString } from "./yaml/yaml-string.ts";
 export { createTidyYamlFormatter, createYamlFormatter } from "./yaml/yaml-writer.ts";

@@ -1,6 +1,7 @@
-import { readdir, readFile, stat } from "node:fs/promises";
+import { readdir, stat } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { type KubernetesObject, SlipwayError } from "@slipway/objects";
+import { readTextFile } from "@slipway/objects/node";
 import { readManifests } from "@slipway/objects/yaml";
 
 /** The objects of a YAML file, or of all such files in a folder. */
@@ -16,9 +17,7 @@ export async function readObjects(path: string): Promise<readonly KubernetesObje
   const names = isFolder ? (await readdir(path)).filter((name) => /\.ya?ml$/.test(name)).toSorted() : [""];
   const read = names.map(async (name) => {
     const file = join(path, name);
-    return readManifests(await readFile(file, "utf8"), { source: file }).map(
-      ({ object }) => object as KubernetesObject,
-    );
+    return readManifests(await readTextFile(file), { source: file }).map(({ object }) => object as KubernetesObject);
   });
   return (await Promise.all(read)).flat();
 }

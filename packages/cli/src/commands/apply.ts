@@ -49,6 +49,7 @@ async function apply(
   const compiled = await readInput(paths, host, {
     isRecursive: flags.recursive,
     allow: flags.allow,
+    refusesDuplicateKeys: flags.allowDuplicateKeys !== true,
     config: flags.config,
   });
   await using cluster = await openCluster(flags, paths, host);

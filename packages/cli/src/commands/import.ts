@@ -63,11 +63,14 @@ async function customTypeFiles(paths: readonly string[], flags: Flags, host: Cli
     const isOfModules = named.some((path) => message.startsWith(`${path}: no `) && kindModulesAt(path).length > 0);
     if (!isOfModules) host.stderr.write(`warning: ${message}\n`);
   };
-  const types = customTypes([
-    ...(await definitionsOfModules(named, host)),
-    ...findDefinitions({ named: named.filter((path) => !isKindModule(path)) }, { readManifests, warn }),
-    ...(flags.cluster === true ? await definitionsOfCluster(flags, host) : []),
-  ]);
+  const types = customTypes(
+    [
+      ...(await definitionsOfModules(named, host)),
+      ...findDefinitions({ named: named.filter((path) => !isKindModule(path)) }, { readManifests, warn }),
+      ...(flags.cluster === true ? await definitionsOfCluster(flags, host) : []),
+    ],
+    warn,
+  );
   if (types.size === 0) {
     const place = paths.length === 0 ? "the cluster" : paths.join(", ");
     throw new SlipwayError(`there are no custom kinds to import from ${place}.`, { code: "USAGE" });

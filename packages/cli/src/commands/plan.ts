@@ -84,6 +84,7 @@ async function readPlan(
   const compiled = await readInput(paths, host, {
     isRecursive: flags.recursive,
     allow: flags.allow,
+    refusesDuplicateKeys: flags.allowDuplicateKeys !== true,
     config: flags.config,
   });
   await using cluster = await openCluster(flags, paths, host);

@@ -1,7 +1,7 @@
-import { readFile } from "node:fs/promises";
 import { resolve } from "node:path";
 import { type EncryptionRule, type EtcdStorageOptions, readEncryptionConfiguration } from "@slipway/apiserver/node";
 import { type JsonValue, SlipwayError } from "@slipway/objects";
+import { readTextFile } from "@slipway/objects/node";
 import { readYaml } from "@slipway/objects/yaml";
 import { type Command, InvalidArgumentError } from "commander";
 import type { StorageOptions } from "./state.ts";
@@ -48,13 +48,7 @@ function parseStorage(text: string): StorageFlags["storage"] {
 /** Reads the files that the flags name. */
 export async function readStorageFlags(flags: StorageFlags, cwd: string): Promise<StorageOptions> {
   const { storage, encryptionProviderConfig: config } = flags;
-  const read = (path: string): Promise<string> =>
-    readFile(resolve(cwd, path), "utf8").catch((cause: unknown) => {
-      throw new SlipwayError(`${path}: cannot be read. Check the path and its permissions.`, {
-        code: "READ_FAILED",
-        cause,
-      });
-    });
+  const read = (path: string): Promise<string> => readTextFile(resolve(cwd, path), { source: path, isLenient: true });
   const tlsFiles = [flags.etcdCafile, flags.etcdCertfile, flags.etcdKeyfile];
   const [ca, cert, key] = await Promise.all(tlsFiles.map(async (path) => (path === undefined ? path : read(path))));
   const tls = (ca ?? cert) === undefined ? undefined : { ca, cert, key };

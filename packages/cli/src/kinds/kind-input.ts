@@ -1,8 +1,10 @@
 /** A kind module as the input of a command. The bundler and the sandbox are loaded only when there is one. */
+
 import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import type { BuiltKind } from "@slipway/kinds/build";
 import { isJsonObject, type JsonObject, SlipwayError } from "@slipway/objects";
+import { readTextFileSync } from "@slipway/objects/node";
 import { Option } from "commander";
 
 interface Place {
@@ -62,11 +64,7 @@ export async function readConfig(path: string | undefined, { cwd }: Place): Prom
 }
 
 export function readText(path: string, cwd: string): string {
-  try {
-    return readFileSync(resolve(cwd, path), "utf8");
-  } catch (cause) {
-    throw new SlipwayError(`${path}: cannot be read. Check the path.`, { code: "READ_FAILED", cause });
-  }
+  return readTextFileSync(resolve(cwd, path), { source: path });
 }
 
 export function unusedConfig(): SlipwayError {

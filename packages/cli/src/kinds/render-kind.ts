@@ -9,6 +9,7 @@ import { createRenderer, type Renderer } from "@slipway/kinds/sandbox";
 import { type Compiled, type JsonObject, SlipwayError } from "@slipway/objects";
 import { checkObjects } from "@slipway/objects/check";
 import { readManifests } from "@slipway/objects/yaml";
+import { inert } from "../output/terminal.ts";
 import { findDefinitions } from "../synth/find-definitions.ts";
 
 export interface RenderKindOptions {
@@ -52,7 +53,7 @@ export async function renderKind(
       ? last.kind
       : await buildKind(module, { config: asJson(config) });
   builds.set(module, { kind, inputs: inputsOf(kind) });
-  shared ??= createRenderer({ log: (line) => process.stderr.write(`${line}\n`) });
+  shared ??= createRenderer({ log: (line) => inert(process.stderr).write(`${line}\n`) });
   return renderInstance(kind, asJson(instance) ?? {}, {
     renderer: shared,
     module,

@@ -91,6 +91,7 @@ export interface InputFlags extends ClusterFlags {
   readonly filename?: readonly string[];
   readonly recursive?: boolean;
   readonly allow?: readonly string[];
+  readonly allowDuplicateKeys?: boolean;
   readonly config?: string;
   readonly createNamespace?: boolean;
   readonly selector?: string;
@@ -108,6 +109,7 @@ export function addInputFlags(command: Command): Command {
     .option("-f, --filename <path>", "an input, as in kubectl; may be repeated", collect)
     .option("-R, --recursive", "also read subfolders")
     .option("--allow <code>", "accept problems with this code in a program, as in slipway synth", collect)
+    .option("--allow-duplicate-keys", "let the last value of a repeated key in a manifest win, as kubectl does")
     .addOption(configOption())
     .option("--create-namespace", "create the namespace of the set if it is missing")
     .option("-l, --selector <labels>", "only include objects with these labels; turns off pruning")

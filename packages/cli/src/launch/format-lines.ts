@@ -1,4 +1,4 @@
-import { type Difference, isJsonArray, type JsonValue } from "@slipway/objects";
+import { type Difference, escapeControls, isJsonArray, type JsonValue } from "@slipway/objects";
 import { loadDiff } from "../synth/load-now.ts";
 
 /** Texts that differ in more lines than this are shown as replaced. */
@@ -17,7 +17,7 @@ export function formatLines(difference: Difference, isComplete: boolean): readon
   const lines = diffLines(before, after);
   const [added, removed] = ["+", "-"].map((sign) => lines.filter((line) => line.startsWith(sign)).length);
   const head = `${difference.path}: ${difference.change} (lines: +${added} -${removed})`;
-  return isComplete ? [head, ...lines.map((line) => `  ${withoutControls(line)}`)] : [head];
+  return isComplete ? [head, ...lines.map((line) => `  ${escapeControls(line)}`)] : [head];
 }
 
 /** A list of strings, such as a command with a script, is written like a YAML list. */
@@ -31,9 +31,4 @@ function diffLines(before: string, after: string): readonly string[] {
   const patch = loadDiff().structuredPatch("", "", before, after, "", "", { context: 3, maxEditLength: MAX_EDITS });
   if (patch !== undefined) return patch.hunks.flatMap(({ newStart, lines }) => [`@@ line ${newStart}`, ...lines]);
   return [...before.split("\n").map((line) => `-${line}`), ...after.split("\n").map((line) => `+${line}`)];
-}
-
-/** Users' text must not move the cursor or change colours. */
-function withoutControls(line: string): string {
-  return line.replace(/(?!\t)\p{Cc}/gu, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`);
 }

@@ -1,4 +1,3 @@
-import { styleText } from "node:util";
 import {
   type Change,
   type Conflict,
@@ -18,6 +17,7 @@ import {
   type JsonValue,
   type ObjectRef,
 } from "@slipway/objects";
+import { paint } from "../output/terminal.ts";
 import { formatAge } from "./age.ts";
 import type { Destination, OutputFormat } from "./flags.ts";
 import { formatLines } from "./format-lines.ts";
@@ -85,7 +85,7 @@ export function formatRows(rows: readonly Row[], hasColors = false): string[] {
   return rows.flatMap(({ sign, name, facts: [first, ...others], body = [] }) => {
     const head = `${sign} ${first === undefined ? name : name.padEnd(width)}`;
     return [
-      (hasColors ? styleText(colors[sign], head) : head) + (first === undefined ? "" : `  ${first}`),
+      (hasColors ? paint(colors[sign], head) : head) + (first === undefined ? "" : `  ${first}`),
       ...others.map((fact) => `  ${"".padEnd(width)}  ${fact}`),
       ...body.map((line) => `    ${line}`),
     ];

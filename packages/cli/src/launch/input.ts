@@ -1,6 +1,7 @@
-import { readdir, readFile, stat } from "node:fs/promises";
+import { readdir, stat } from "node:fs/promises";
 import { basename, dirname, join, relative, resolve } from "node:path";
-import { byCodeUnit, type Compiled, createValue, SlipwayError } from "@slipway/objects";
+import { byCodeUnit, type Compiled, createValue, SlipwayError, tellFirst } from "@slipway/objects";
+import { readTextFile } from "@slipway/objects/node";
 import { compileManifests } from "@slipway/objects/yaml";
 import type { CliHost } from "../host.ts";
 import { describeKind, isKindModule, loadKind, setNameOf, unusedConfig } from "../kinds/kind-input.ts";
@@ -13,6 +14,8 @@ interface InputOptions {
   readonly allow?: readonly string[] | undefined;
   /** The file with the values for a kind module. */
   readonly config?: string | undefined;
+  /** Whether a key with two different values is an error. Otherwise the last one wins. */
+  readonly refusesDuplicateKeys?: boolean | undefined;
   /** The caller reads only the names of the objects, so a kind module needs no config. */
   readonly onlyNames?: boolean | undefined;
 }
@@ -62,14 +65,13 @@ function isProgram(path: string): boolean {
   return /\.[cm]?[jt]s$/.test(path) || /(?:^|\/)cdk8s\.ya?ml$/.test(path);
 }
 
-async function readPath(
-  path: string,
-  host: CliHost,
-  { isRecursive = false, allow = [], config, onlyNames }: InputOptions,
-): Promise<readonly Compiled[]> {
+async function readPath(path: string, host: CliHost, options: InputOptions): Promise<readonly Compiled[]> {
+  const { isRecursive = false, allow = [], config, onlyNames } = options;
+  const readManifestFile = async (source: string): Promise<readonly Compiled[]> =>
+    parseManifests(await readTextFile(resolve(host.cwd, source), { source }), source, host, options);
   if (path === "-") {
     if (host.readInput === undefined) throw usage("standard input is not available");
-    return parseManifests(await host.readInput(), "stdin");
+    return parseManifests(await host.readInput(), "stdin", host, options);
   }
   const file = resolve(host.cwd, path);
   if (isKindModule(file)) {
@@ -81,15 +83,16 @@ async function readPath(
   const found = await stat(file).catch((cause: unknown) => {
     throw new SlipwayError(`${path}: no such file or folder`, { code: "READ_FAILED", cause });
   });
-  if (!found.isDirectory()) return parseManifests(await readFile(file, "utf8"), path);
+  if (!found.isDirectory()) return readManifestFile(path);
   const names = (await readdir(file, { recursive: isRecursive })).sort(byCodeUnit);
   const manifests = names.filter(isManifest);
   if (!isRecursive && !onlyNames) await tellUnread(file, path, host);
   if (manifests.length === 0) {
     throw usage(`${path}: the folder has no manifests (*.yaml, *.yml, *.json). Pass -R to read subfolders.`);
   }
-  const texts = await Promise.all(manifests.map((name) => readFile(join(file, name), "utf8")));
-  return texts.flatMap((text, index) => parseManifests(text, join(path, manifests[index] ?? "")));
+  const read: (readonly Compiled[])[] = [];
+  for (const name of manifests) read.push(await readManifestFile(join(path, name)));
+  return read.flat();
 }
 
 function isManifest(name: string): boolean {
@@ -106,8 +109,24 @@ async function tellUnread(folder: string, path: string, host: CliHost): Promise<
   }
 }
 
-function parseManifests(text: string, source: string): readonly Compiled[] {
-  return compileManifests(text, { source });
+function parseManifests(text: string, source: string, host: CliHost, options: InputOptions): readonly Compiled[] {
+  const warnings = new Set<string>();
+  const reading = { source, onWarning: (message: string) => void warnings.add(message) };
+  try {
+    return compileManifests(text, reading);
+  } catch (error) {
+    if (!SlipwayError.isSlipwayError(error) || !/ stands twice |: duplicate field\b/.test(error.message)) throw error;
+    if (options.refusesDuplicateKeys === true) {
+      const advice = "To let the last value win, as kubectl does, pass --allow-duplicate-keys.";
+      throw new SlipwayError(`${error.message}\n${advice}`, { code: error.code, cause: error.cause });
+    }
+    const onDuplicateKey = (key: string, line: number): void =>
+      reading.onWarning(`${source}:${line}: the key ${JSON.stringify(key)} is repeated, and its last value wins.`);
+    return compileManifests(text, { ...reading, onDuplicateKey });
+  } finally {
+    if (options.onlyNames !== true)
+      for (const each of tellFirst([...warnings])) host.stderr.write(`warning: ${each}\n`);
+  }
 }
 
 /** Runs a program in a child process, because it may change process state or exit. */

@@ -1,6 +1,7 @@
 import type { DeployEvent, Summary } from "@slipway/deploy";
 import { formatReference } from "@slipway/objects";
 import type { CliHost } from "../host.ts";
+import { clearLine } from "../output/terminal.ts";
 
 /** Shows a run's progress: a live counter in a terminal, or one line per significant event elsewhere. */
 export class Progress {
@@ -59,7 +60,7 @@ export class Progress {
   }
 
   #clear(): void {
-    if (this.#hasStatus) this.#host.stderr.write("\r\u001b[K");
+    if (this.#hasStatus) this.#host.stderr.write(clearLine);
     this.#hasStatus = false;
   }
 }

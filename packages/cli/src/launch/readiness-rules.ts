@@ -1,7 +1,7 @@
-import { readFile } from "node:fs/promises";
 import { resolve } from "node:path";
 import { compileReadinessRules, type ReadinessRules } from "@slipway/deploy";
 import { isJsonArray, isJsonObject, SlipwayError } from "@slipway/objects";
+import { readTextFile } from "@slipway/objects/node";
 import { Option } from "commander";
 
 export function readinessOption(): Option {
@@ -16,7 +16,7 @@ export async function readReadinessRules(path: string | undefined, cwd: string):
   if (path === undefined) return undefined;
   const { readYaml } = await import("@slipway/objects/yaml");
   try {
-    const rules = readYaml(await readFile(resolve(cwd, path), "utf8"), { source: path });
+    const rules = readYaml(await readTextFile(resolve(cwd, path), { source: path }), { source: path });
     if (!isJsonArray(rules) || !rules.every(isJsonObject)) throw new Error("expected a list of rules");
     const { compilePredicate } = await import("@slipway/apiserver/validation");
     return compileReadinessRules(rules, compilePredicate);

@@ -1,7 +1,7 @@
-import { readFile } from "node:fs/promises";
 import { resolve } from "node:path";
 import { auditLog, type RequestLog } from "@slipway/apiserver/generic";
 import { SlipwayError } from "@slipway/objects";
+import { readTextFile } from "@slipway/objects/node";
 import { readYaml } from "@slipway/objects/yaml";
 import type { CliHost } from "../host.ts";
 import { openRotatedFile, type Rotation } from "./rotated-file.ts";
@@ -45,7 +45,7 @@ export async function openAuditFile(
     throw new SlipwayError("--audit-policy-file and --audit-log-path must be used together.", { code: "USAGE" });
   }
   const source = resolve(host.cwd, auditPolicyFile);
-  const policy = readYaml(await readFile(source, "utf8").catch(cannotOpen(source)), { source });
+  const policy = readYaml(await readTextFile(source).catch(cannotOpen(source)), { source });
   const write = (line: string): void => {
     file?.write(line);
     webhook?.write(line);

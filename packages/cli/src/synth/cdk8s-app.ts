@@ -1,8 +1,9 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, readFileSync, statSync } from "node:fs";
+import { existsSync, statSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { getMember, isJsonObject } from "@slipway/objects";
+import { readTextFileSync } from "@slipway/objects/node";
 import { SynthFailure } from "./failure.ts";
 import { loadYaml } from "./load-now.ts";
 
@@ -33,7 +34,7 @@ export function findCdk8sFile(path: string): string | undefined {
  * @see cdk8s, docs/cli/synth.md: the settings of cdk8s.yaml
  */
 export function readCdk8sFile(file: string): Cdk8sApp {
-  const config = loadYaml().readYaml(readFileSync(file, "utf8"), { source: file });
+  const config = loadYaml().readYaml(readTextFileSync(file), { source: file });
   const setting = (name: string): unknown => (isJsonObject(config) ? getMember(config, name) : undefined);
   const [command, output] = [setting("app"), setting("output")];
   if (typeof command !== "string" || command === "") {

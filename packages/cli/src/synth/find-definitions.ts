@@ -1,13 +1,16 @@
-import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
+import { existsSync, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { byCodeUnit, type JsonObject, SlipwayError } from "@slipway/objects";
 import { readKindDefinition } from "@slipway/objects/check";
+import { readTextFileSync } from "@slipway/objects/node";
 
 export interface DefinitionPlaces {
   /** Files and folders that have to be readable. */
   readonly named: readonly string[];
   /** There may be definitions in this folder and under its `crds` subfolder. */
   readonly programFolder?: string;
+  /** Whether to warn of objects whose definition is in none of these places. @default false */
+  readonly tellsUnvalidated?: boolean;
 }
 
 interface Reader {
@@ -64,21 +67,21 @@ function list(path: string): { readonly files: readonly string[]; readonly folde
   }
 }
 
-function readDefinitions(file: string, { readManifests }: Reader): JsonObject[] {
-  const text = readText(file);
+const neededFields: ReadonlyMap<string, string> = new Map([
+  ["CustomResourceDefinition", "spec.group, spec.names.kind and spec.versions"],
+  ["ApplicationDefinition", "spec.application.kind and spec.application.openAPISchema"],
+]);
+
+function readDefinitions(file: string, { readManifests, warn }: Reader): JsonObject[] {
+  const text = readTextFileSync(file);
   // Most nearby files contain no definitions, and parsing them as YAML is slow.
   if (!/\b(?:CustomResource|Application)Definition\b/.test(text)) return [];
-  return readManifests(text, { source: file, skipEmpty: true })
-    .map(({ object }) => object)
-    .filter((object) => readKindDefinition(object) !== undefined);
-}
-
-function readText(file: string): string {
-  try {
-    return readFileSync(file, "utf8");
-  } catch (cause) {
-    throw unreadable(file, cause);
-  }
+  return readManifests(text, { source: file, skipEmpty: true }).flatMap(({ object, line }) => {
+    if (readKindDefinition(object) !== undefined) return [object];
+    const needed = neededFields.get(String(object.kind));
+    if (needed !== undefined) warn(`${file}:${line}: skipped this ${object.kind}, because it needs ${needed}.`);
+    return [];
+  });
 }
 
 function unreadable(path: string, cause: unknown): SlipwayError {

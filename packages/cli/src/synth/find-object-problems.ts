@@ -1,4 +1,7 @@
+import { type FieldError, formatReference, type JsonObject, parseApiVersion, referenceOf } from "@slipway/objects";
 import { ObjectChecker, type ObjectProblem } from "@slipway/objects/check";
+import { describeUnvalidated, findClusterDuplicates } from "./custom-objects.ts";
+import { type DroppedNull, findDroppedFields, findDroppedKeys } from "./dropped-nulls.ts";
 import { type DefinitionPlaces, findDefinitions } from "./find-definitions.ts";
 import { loadBuiltInValidation, loadValidation, loadYaml } from "./load-now.ts";
 import type { SynthHost } from "./synth-host.ts";
@@ -17,36 +20,61 @@ export function findObjectProblems(
       const { findBuiltInErrors, holdExpressions } = loadBuiltInValidation();
       const find = holdExpressions(kind) ? loadValidation().findErrorsWithExpressions : findBuiltInErrors;
       const errors = find(object, kind);
-      return errors.filter(({ field }) => !foundByApp.test(field));
+      return errors.filter((error) => !isFoundByApp(error));
     },
     findDefinitions: () => findDefinitions(places, { readManifests: loadYaml().readManifests, warn }),
   });
-  const starts: { readonly file: OutputFile; readonly first: number }[] = [];
-  let count = 0;
+  const written: { readonly file: OutputFile; readonly position: number }[] = [];
+  const nulls: Problem[] = [];
+  const originOf = (index: number): Origin => {
+    const { file, position } = written[index] as (typeof written)[number];
+    return file.originOf(position);
+  };
+  const addNull = (dropped: DroppedNull, value: unknown, index: number): void => {
+    const object = formatReference(referenceOf(value as JsonObject));
+    nulls.push(problemOf({ ...dropped, code: "DROPPED_NULL", severity: "warning", object }, originOf(index)));
+  };
   for (const file of syntheses.flatMap(({ files, areObjectsChecked }) => (areObjectsChecked ? [] : files))) {
-    if (file.documents === undefined) continue;
-    starts.push({ file, first: count });
-    for (const document of file.documents) checker.addWritten(document);
-    count += file.documents.length;
+    for (const [position, document] of (file.documents ?? []).entries()) {
+      const index = written.push({ file, position }) - 1;
+      checker.addWritten(document);
+      for (const dropped of findDroppedKeys(file.propsOf?.(position), document))
+        addNull(dropped, document.value, index);
+    }
   }
-  const problems: Problem[] = [];
-  for (const found of checker.finish()) {
-    const start = starts.findLast(({ first }) => first <= found.index);
-    const origin = start?.file.originOf(found.index - start.first);
-    if (origin !== undefined && !isInherited(found, origin)) problems.push(problemOf(found, origin));
+  const found = checker.finish();
+  const custom = checker.customObjects();
+  for (const { object, index, defined } of custom) {
+    const props = written[index]?.file.propsOf?.(written[index].position);
+    const schema = defined?.versions.get(parseApiVersion(String(object.apiVersion)).version);
+    for (const dropped of findDroppedFields(props, object, schema)) addNull(dropped, object, index);
   }
-  return problems;
+  const misspelled = new Set(found.filter(({ code }) => code === "UNKNOWN_KIND").map(({ index }) => index));
+  const unvalidated = describeUnvalidated(custom.filter(({ index }) => !misspelled.has(index)));
+  if (unvalidated !== undefined && places.tellsUnvalidated === true) warn(unvalidated);
+  const problems = found.flatMap((problem) => {
+    const origin = originOf(problem.index);
+    return isInherited(problem, origin) ? [] : [problemOf(problem, origin)];
+  });
+  return [...problems, ...findClusterDuplicates(custom, originOf), ...nulls];
 }
 
-/** Fields that the App checks itself, with more detailed messages. */
-const foundByApp = /^(?:metadata\.(?:labels|annotations)$|data\[)/;
+/** The App checks the syntax of labels, annotations and data keys itself, with more detailed messages. */
+function isFoundByApp({ type, field, detail = "" }: FieldError): boolean {
+  if (type !== "FieldValueInvalid") return false;
+  if (field.startsWith("data["))
+    return /^(?:a valid config key|must be no more than|must not (?:be|start with) '\.)/.test(detail);
+  return field === "metadata.labels" || field === "metadata.annotations";
+}
 
 /** Charts set their namespace even on cluster-scoped objects, which is harmless. */
 function isInherited({ code }: ObjectProblem, { inheritedNamespace }: Origin): boolean {
   return code === "UNUSED_NAMESPACE" && inheritedNamespace !== undefined;
 }
 
-function problemOf({ code, severity, object, field, fact }: ObjectProblem, { path, description }: Origin): Problem {
+type Finding = Omit<ObjectProblem, "code" | "index"> & Pick<Problem, "code">;
+
+function problemOf({ code, severity, object, field, fact }: Finding, { path, description }: Origin): Problem {
   const where = field === "" ? "" : ` ${field}:`;
   const message = `${object} (${description}):${where} ${fact}`;
   return { code, severity, isDoubt: severity === "warning", path, object, field, message };

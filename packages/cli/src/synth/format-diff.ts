@@ -1,4 +1,3 @@
-import { styleText } from "node:util";
 import {
   formatObjectKey,
   formatYamlStream,
@@ -14,6 +13,7 @@ import {
   maskSecrets,
   SlipwayError,
 } from "@slipway/objects";
+import { paint } from "../output/terminal.ts";
 import { loadDiff, loadYaml } from "./load-now.ts";
 import type { FolderChange } from "./output-folder.ts";
 
@@ -103,7 +103,7 @@ function maskDocument(document: JsonValue, others: ReadonlyMap<string, JsonObjec
 /** As `git diff` shows it on a terminal. */
 export function colorDiff(diff: string): string {
   return diff.replace(/^(?:(---|\+\+\+)|(@@)|(\+)|(-)).*$/gm, (line, head, hunk, plus) => {
-    if (head !== undefined) return styleText("bold", line);
-    return styleText(hunk !== undefined ? "cyan" : plus !== undefined ? "green" : "red", line);
+    if (head !== undefined) return paint("bold", line);
+    return paint(hunk !== undefined ? "cyan" : plus !== undefined ? "green" : "red", line);
   });
 }

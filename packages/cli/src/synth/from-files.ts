@@ -1,6 +1,7 @@
-import { readdirSync, readFileSync } from "node:fs";
+import { readdirSync } from "node:fs";
 import { join, relative, sep } from "node:path";
 import { byCodeUnit, type JsonObject, referenceOf, SlipwayError } from "@slipway/objects";
+import { readTextFileSync } from "@slipway/objects/node";
 import { loadCore, loadYaml } from "./load-now.ts";
 import { receiveRuns } from "./receive-runs.ts";
 import type { Problem, Synthesis, SynthProblem, SynthRun } from "./synthesis.ts";
@@ -17,7 +18,9 @@ const CONSTRUCT_METADATA = "construct-metadata.json";
 export function synthesisOfFolder(folder: string): Synthesis | undefined {
   const names = listFiles(folder);
   if (names === undefined || names.length === 0) return undefined;
-  return synthesisOfFiles(names.map((name) => ({ name, text: readFileSync(join(folder, name), "utf8") })));
+  return synthesisOfFiles(
+    names.map((name) => ({ name, text: readTextFileSync(join(folder, name), { source: name }) })),
+  );
 }
 
 export interface TextFile {

@@ -47,6 +47,7 @@ function fileOf({ name, documents, yaml, text }: SynthOutput): OutputFile {
     name,
     documents: text === undefined ? documents : undefined,
     originOf: (index) => originOf(documents[index], name),
+    propsOf: (index) => (documents[index]?.construct as { readonly props?: unknown } | undefined)?.props,
     text: () => text ?? yaml ?? documents.map(textOf).join("---\n"),
   };
 }

@@ -1,10 +1,9 @@
-import type { CheckCode } from "@slipway/core";
-import type { ObjectProblemCode } from "@slipway/objects/check";
 import type { Problem, Synthesis } from "./synthesis.ts";
 
 /** The problem codes that `--allow` accepts, with descriptions. */
-export const allowable: Readonly<Partial<Record<CheckCode | ObjectProblemCode, string>>> = {
+export const allowable: Readonly<Partial<Record<Problem["code"], string>>> = {
   CHART_HOOK: "a Helm hook or test that would be applied like any other object",
+  DROPPED_NULL: "a null that would mean something to a cluster but is left out",
   DUPLICATE_OBJECT: "several constructs that produce the same object",
   INVALID_ANNOTATION: "an annotation key or value that Kubernetes rejects",
   INVALID_DATA_KEY: "a key in a ConfigMap or Secret that Kubernetes rejects",

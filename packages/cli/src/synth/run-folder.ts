@@ -2,6 +2,7 @@ import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import process from "node:process";
 import { byCodeUnit } from "@slipway/objects";
+import { inert } from "../output/terminal.ts";
 import type { DefinitionPlaces } from "./find-definitions.ts";
 import { findObjectProblems } from "./find-object-problems.ts";
 import { synthesisOfFiles, type TextFile } from "./from-files.ts";
@@ -32,7 +33,7 @@ export class RunFolder {
     const outdir = run.outdir === process.env.CDK8S_OUTDIR ? undefined : resolve(run.outdir);
     const synthesis = synthesisOf(run, outdir, { order: false, values: false });
     const { folders, files } = synthesis;
-    const problems = [...synthesis.problems, ...findObjectProblems([synthesis], places, process.stderr)];
+    const problems = [...synthesis.problems, ...findObjectProblems([synthesis], places, inert(process.stderr))];
     const texts = files.map((file) => ({ name: file.name, text: file.text() }));
     const left: LeftRun = { outdir, folders, problems, files: texts };
     mkdirSync(this.#path, { recursive: true });

@@ -104,8 +104,13 @@ async function runKind(file: string, args: SynthArguments, host: SynthHost): Pro
   return deliver([synthesis], { ...args, defaultOutdir, definitions: { named: [] }, source: file }, host);
 }
 
-function placesOfDefinitions(folder: string, { schemas }: SynthArguments, { cwd }: SynthHost): DefinitionPlaces {
-  return { named: schemas.map((path) => resolve(cwd, path)), programFolder: folder };
+function placesOfDefinitions(
+  folder: string,
+  { schemas, format }: SynthArguments,
+  { cwd }: SynthHost,
+): DefinitionPlaces {
+  const tellsUnvalidated = format !== "compiled"; // plan and apply have the cluster validate everything
+  return { named: schemas.map((path) => resolve(cwd, path)), programFolder: folder, tellsUnvalidated };
 }
 
 /** @throws {SynthFailure} when the program failed, or made nothing. */

@@ -4,7 +4,7 @@ import type { ObjectProblemCode, WrittenObject } from "@slipway/objects/check";
 
 /** A problem that prevents a program's output from being written. */
 export interface Problem extends Omit<SynthProblem, "code"> {
-  readonly code: CheckCode | ObjectProblemCode;
+  readonly code: CheckCode | ObjectProblemCode | "DROPPED_NULL";
   /** A cluster would accept the object, but it is probably a mistake. */
   readonly isDoubt?: boolean;
 }
@@ -27,6 +27,8 @@ export interface OutputFile {
   readonly documents: readonly WrittenObject[] | undefined;
   /** @param index of an object among {@link documents} */
   originOf(index: number): Origin;
+  /** The properties that the program gave to an object, which still have their nulls. */
+  propsOf?(index: number): unknown;
   /** Returns the YAML, or the file's literal contents. Generated on demand. */
   text(): string;
 }

@@ -1,6 +1,7 @@
 import { isUtf8 } from "node:buffer";
 import type { SpawnSyncReturns } from "node:child_process";
 import { SlipwayError } from "@slipway/objects/compose";
+import { decodeText } from "@slipway/objects/node";
 import { formatDocuments } from "../format-documents.ts";
 import { _child_process } from "./child-process.ts";
 import { withTemporaryFolder } from "./temporary-folder.ts";
@@ -27,7 +28,12 @@ const MAX_OUTPUT = 1024 * 1024 * 1024;
  * @throws {SlipwayError} `READ_FAILED` with Helm's output if it fails or cannot be run.
  */
 export function renderChart(options: RenderOptions): string {
-  const { values } = options;
+  const { values, releaseName, chart } = options;
+  for (const [name, value] of Object.entries({ releaseName, chart })) {
+    if (!/^-/.test(value)) continue;
+    const fact = `${name} ${JSON.stringify(value)} starts with "-", so helm would take it for a flag`;
+    throw new SlipwayError(`${fact}. Change it, and pass flags in helmFlags.`, { code: "INVALID_NAME" });
+  }
   if (values === undefined || values === null || Object.keys(values).length === 0) return runHelm(options, []);
   return withTemporaryFolder("cdk8s-helm-", (folder) => {
     const overrides = `${folder}/overrides.yaml`;
@@ -77,7 +83,7 @@ function refuseFailure({ error, status, signal, stderr }: SpawnSyncReturns<Buffe
 }
 
 function decode(output: Buffer, chart: string): string {
-  if (isUtf8(output)) return output.toString("utf8");
+  if (isUtf8(output)) return decodeText(output, { source: `${chart} (rendered by helm)` });
   throw new SlipwayError(`${chart} (rendered by helm): this is not UTF-8. Correct the templates of the chart.`, {
     code: "INVALID_YAML",
   });

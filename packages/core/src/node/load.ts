@@ -1,6 +1,6 @@
-import { isUtf8 } from "node:buffer";
-import { readFileSync, type Stats, statSync } from "node:fs";
+import { type Stats, statSync } from "node:fs";
 import { SlipwayError } from "@slipway/objects/compose";
+import { decodeText, readTextFileSync } from "@slipway/objects/node";
 import { fetchBytes } from "./fetch-bytes.ts";
 
 export interface LoadOptions {
@@ -20,7 +20,8 @@ const defaults = { idleTimeoutMs: 60_000 } as const satisfies LoadOptions;
  * @throws {SlipwayError} `READ_FAILED`.
  */
 export function loadText(urlOrFile: string, options: LoadOptions = {}): string {
-  return decode(isFile(urlOrFile) ? readFile(urlOrFile) : fetchUrl(urlOrFile, options), describeSource(urlOrFile));
+  if (isFile(urlOrFile)) return readTextFileSync(urlOrFile);
+  return decodeText(fetchUrl(urlOrFile, options), { source: describeSource(urlOrFile) });
 }
 
 /** Formats `urlOrFile` for messages, masking any password. */
@@ -48,14 +49,6 @@ function stat(path: string): Stats | undefined {
   }
 }
 
-function readFile(path: string): Buffer {
-  try {
-    return readFileSync(path);
-  } catch (cause) {
-    throw failure(path, `cannot be read: ${(cause as Error).message}. Check its permissions.`, cause);
-  }
-}
-
 function fetchUrl(address: string, { idleTimeoutMs = defaults.idleTimeoutMs }: LoadOptions): Uint8Array {
   const source = describeSource(address);
   const protocol = /^\s*([a-z][a-z0-9.+-]*:)/i.exec(address)?.[1]?.toLowerCase();
@@ -73,15 +66,6 @@ function fetchUrl(address: string, { idleTimeoutMs = defaults.idleTimeoutMs }: L
     );
   }
   return fetchBytes(address, { idleTimeoutMs, source });
-}
-
-function decode(bytes: Uint8Array, source: string): string {
-  const text = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString("utf8");
-  if (isUtf8(bytes)) return text;
-  const line = text.slice(0, text.indexOf("\ufffd")).split("\n").length;
-  throw new SlipwayError(`${source}:${line}: this is not UTF-8. Save the file in that encoding.`, {
-    code: "INVALID_YAML",
-  });
 }
 
 function failure(source: string, fact: string, cause?: unknown): SlipwayError {

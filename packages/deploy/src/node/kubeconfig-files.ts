@@ -1,8 +1,8 @@
 import { existsSync } from "node:fs";
-import { readFile } from "node:fs/promises";
 import { homedir } from "node:os";
 import { delimiter, join, resolve } from "node:path";
 import { SlipwayError } from "@slipway/objects";
+import { readTextFile } from "@slipway/objects/node";
 import { type Kubeconfig, mergeKubeconfigs, parseKubeconfig } from "../client/kubeconfig.ts";
 
 type Environment = Readonly<Record<string, string | undefined>>;
@@ -53,7 +53,7 @@ async function readFiles(
 ): Promise<Kubeconfig> {
   if (options.kubeconfig !== undefined && options.kubeconfig !== "") {
     const path = resolve(options.kubeconfig);
-    return parseKubeconfig(await readKubeconfigFile(path), path);
+    return parseKubeconfig(await readTextFile(path), path);
   }
   if (pod !== undefined && options.prefersPod === true && listedPaths(env).length === 0) return pod;
   const paths = pathsOf(env);
@@ -71,13 +71,9 @@ async function readFiles(
   });
 }
 
-/** Reads a kubeconfig or a file that it references. @throws {SlipwayError} `READ_FAILED` */
-export async function readKubeconfigFile(path: string): Promise<string> {
-  try {
-    return decodeText(await readFile(path));
-  } catch (cause) {
-    throw unreadable(path, cause);
-  }
+/** Reads a file that a kubeconfig references. @throws {SlipwayError} `READ_FAILED` */
+export function readKubeconfigFile(path: string): Promise<string> {
+  return readTextFile(path, { source: path, isLenient: true });
 }
 
 /** Returns the in-cluster config, or `undefined` outside a pod. The token is rotated, so it is referenced by path. */
@@ -106,23 +102,10 @@ function pathsOf(env: Environment): string[] {
 
 async function readIfPresent(path: string): Promise<string | undefined> {
   try {
-    return decodeText(await readFile(path));
-  } catch (cause) {
+    return await readTextFile(path);
+  } catch (error) {
+    const cause = error instanceof Error ? error.cause : undefined;
     if (cause instanceof Error && "code" in cause && cause.code === "ENOENT") return undefined;
-    throw unreadable(path, cause);
+    throw error;
   }
-}
-
-/** PowerShell saves redirected output as UTF-16 with a byte order mark. */
-function decodeText(bytes: Buffer): string {
-  const mark = bytes.toString("hex", 0, 2);
-  return new TextDecoder(mark === "fffe" ? "utf-16le" : mark === "feff" ? "utf-16be" : "utf-8").decode(bytes);
-}
-
-function unreadable(path: string, cause: unknown): SlipwayError {
-  const code = cause instanceof Error && "code" in cause ? ` (${String(cause.code)})` : "";
-  return new SlipwayError(`${path}: cannot be read${code}. Check the path and its permissions.`, {
-    code: "READ_FAILED",
-    cause,
-  });
 }

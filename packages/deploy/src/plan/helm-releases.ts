@@ -106,7 +106,7 @@ async function manifestsOf(record: KubernetesObject | undefined): Promise<readon
   const manifest = isJsonObject(release) ? getMember(release, "manifest") : undefined;
   if (typeof manifest !== "string") return [];
   const { readManifests } = await import("@slipway/objects/yaml"); // for nothing else in the engine
-  return readManifests(manifest, { source: "release", skipEmpty: true }).map(
+  return readManifests(manifest, { source: "release", skipEmpty: true, onDuplicateKey: () => {} }).map(
     ({ object }) => object as KubernetesObject,
   );
 }

@@ -217,11 +217,19 @@ function prepareObject({ compiled, object }: Source, context: Context): Kubernet
 }
 
 function readIdentity(object: JsonObject): KubernetesObject {
-  const { apiVersion, kind, metadata } = object;
+  const { apiVersion, kind } = object;
   for (const [name, value] of Object.entries({ apiVersion, kind })) {
     if (typeof value !== "string" || value === "") throw new InputProblem(`${name} is missing`);
   }
-  if (!isJsonObject(metadata)) throw new InputProblem("metadata is missing");
+  if (!isJsonObject(object.metadata)) {
+    throw new InputProblem((object.metadata ?? null) === null ? "metadata is missing" : "metadata must be a mapping");
+  }
+  // To Kubernetes, a key of the metadata without a value is absent.
+  const metadata = Object.fromEntries(Object.entries(object.metadata).filter(([, value]) => value !== null));
+  if (typeof (metadata.namespace ?? "") !== "string") throw new InputProblem("metadata.namespace must be a string");
+  for (const map of ["labels", "annotations"]) {
+    if (!isJsonObject(metadata[map] ?? {})) throw new InputProblem(`metadata.${map} must be a mapping`);
+  }
   const { name = "", generateName = "" } = metadata;
   if (name === "" && generateName !== "") {
     throw new InputProblem(
@@ -229,7 +237,7 @@ function readIdentity(object: JsonObject): KubernetesObject {
     );
   }
   if (typeof name !== "string" || name === "") throw new InputProblem("metadata.name is missing");
-  return object as KubernetesObject; // checked above
+  return { ...object, metadata } as KubernetesObject; // checked above
 }
 
 function checkName(object: KubernetesObject, { set }: Context): void {

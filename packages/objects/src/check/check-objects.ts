@@ -3,7 +3,7 @@ import type { KubernetesKind } from "../kubernetes/kinds.ts";
 import { formatReference, referenceOf } from "../manifests/reference.ts";
 import { isSecret } from "../manifests/secret.ts";
 import type { FieldError } from "../meta/field-error.ts";
-import { CustomKinds, problemOf, type ReadCustomSchema } from "./custom-kinds.ts";
+import { CustomKinds, type DefinedKind, problemOf, type ReadCustomSchema } from "./custom-kinds.ts";
 import { fieldProblems } from "./field-problems.ts";
 import { findKind, findMisspelledGroup, type KindFinding } from "./find-kind.ts";
 import type { FieldProblem, ObjectProblem } from "./object-problem.ts";
@@ -168,6 +168,11 @@ export class ObjectChecker {
     return this.#problems.sort((a, b) => a.index - b.index);
   }
 
+  /** The objects of custom kinds, each with its definition if {@link finish} found one. */
+  customObjects(): CustomObject[] {
+    return this.#customObjects.map((subject) => ({ ...subject, defined: this.#customKinds.find(subject.object) }));
+  }
+
   #findDefinitions(): void {
     const { findDefinitions } = this.#options;
     if (findDefinitions === undefined) return;
@@ -213,6 +218,10 @@ interface Subject {
   readonly object: JsonObject;
   /** See {@link ObjectProblem.index}. */
   readonly index: number;
+}
+
+export interface CustomObject extends Subject {
+  readonly defined: DefinedKind | undefined;
 }
 
 interface KindFacts {

@@ -1,3 +1,4 @@
+export type { CustomObject } from "./check-objects.ts";
 export {
   type CheckOptions,
   checkObjects,

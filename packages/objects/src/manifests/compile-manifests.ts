@@ -1,7 +1,7 @@
-import type { YamlReader } from "../yaml/yaml-reader.ts";
+import type { ManifestReadOptions, YamlReader } from "../yaml/yaml-reader.ts";
 import { type Compiled, createValue } from "./compiled.ts";
 
-export interface CompileManifestsOptions {
+export interface CompileManifestsOptions extends Pick<ManifestReadOptions, "onDuplicateKey" | "onWarning"> {
   /** Identifies the input in messages: a file path or the tool that produced it. */
   readonly source: string;
   /** The app or release that it belongs to. @default "" */
@@ -15,7 +15,9 @@ export interface CompileManifestsOptions {
 /** @see `compileManifests` of `@slipway/objects/yaml` */
 export function compileManifests(text: string, options: CompileManifestsOptions, reader: YamlReader): Compiled[] {
   const { source, instance = "", component = source, transformer = "manifest" } = options;
-  return reader.readManifests(text, { source, skipEmpty: true, opensArrays: true }).map(({ object, line }) => ({
+  const { onDuplicateKey, onWarning } = options;
+  const reading = { source, skipEmpty: true, opensArrays: true, onDuplicateKey, onWarning };
+  return reader.readManifests(text, reading).map(({ object, line }) => ({
     value: createValue(object),
     instance,
     component,

@@ -113,13 +113,13 @@ describe("with the namespace that apply will default to", () => {
     expect(rows(object("v1", "Secret", "s"), object("v1", "Secret", "s", "other"))).toEqual([]);
   });
 
-  test("cluster-wide kinds have none", () => {
+  test("cluster-wide kinds have none, whatever the object says", () => {
     expect(
       rows(
         object("rbac.authorization.k8s.io/v1", "ClusterRole", "c"),
         object("rbac.authorization.k8s.io/v1", "ClusterRole", "c", "shop"),
       ),
-    ).toEqual([]);
+    ).toHaveLength(1);
   });
 });
 

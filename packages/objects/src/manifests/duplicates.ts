@@ -22,7 +22,7 @@ export interface Duplicate {
 export interface DuplicateOptions {
   /** The namespace that apply gives to namespaced objects without one. Without it, none is assumed. */
   readonly defaultNamespace?: string | undefined;
-  /** Whether a kind is known to be cluster-wide, so that the default namespace does not concern it. */
+  /** Whether a kind is known to be cluster-wide, so that namespaces do not concern it. */
   readonly isClusterWide?: ((kind: { readonly group: string; readonly kind: string }) => boolean) | undefined;
 }
 
@@ -52,8 +52,9 @@ export function duplicates(
 
 /** Where the object will be once it is applied. */
 function withNamespace(identity: Identity, { defaultNamespace, isClusterWide }: DuplicateOptions): Identity {
+  if (isClusterWide?.({ group: groupOf(identity.apiVersion), kind: identity.kind }) === true)
+    return { ...identity, namespace: "" };
   if (identity.namespace !== "" || defaultNamespace === undefined) return identity;
-  if (isClusterWide?.({ group: groupOf(identity.apiVersion), kind: identity.kind }) === true) return identity;
   return { ...identity, namespace: defaultNamespace };
 }
 

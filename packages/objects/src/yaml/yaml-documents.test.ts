@@ -330,7 +330,7 @@ describe("refusals", () => {
     { rule: "a tag handle", text: "kind: Secret\nstringData:\n  p: !hunter2! x" },
     { rule: "a block header", text: "kind: Secret\nstringData:\n  p: |hunter2\n" },
     { rule: "an escape", text: 'kind: Secret\nstringData:\n  p: "hunter2\\xhunter2"' },
-    { rule: "a duplicate key", text: "kind: Secret\nstringData:\n  p: hunter2\n  p: hunter2" },
+    { rule: "a duplicate key", text: "kind: Secret\nstringData:\n  p: hunter2\n  p: hunter22" },
     { rule: "a kind in quotes", text: "\"kind\": 'Secret'\ndata: [hunter2" },
     { rule: "a kind that comes later", text: "stringData: { p: @hunter2 }\nkind: ConfigMap" },
     { rule: "no kind", text: "stringData: { p: @hunter2 }" },
@@ -364,7 +364,7 @@ describe("refusals", () => {
   });
 
   test("a hundred problems are shown, the rest is counted", () => {
-    const message = problems(Array.from({ length: 150 }, () => "a: 1").join("\n"));
+    const message = problems(Array.from({ length: 150 }, (_, index) => `a: ${index}`).join("\n"));
     expect(message).toHaveLength(101);
     expect(message.at(-1)).toBe("f.yaml: 49 more");
   });

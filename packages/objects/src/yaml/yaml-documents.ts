@@ -12,7 +12,7 @@ import type {
 } from "yaml";
 import { goFloat } from "../go/go-float.ts";
 import type { JsonValue, MutableJsonObject } from "../json/json.ts";
-import { setMember } from "../json/json.ts";
+import { getMember, jsonEquals, setMember } from "../json/json.ts";
 import { JsonSyntaxError, parseJson, readJsonSequence } from "../json/json-reader.ts";
 import { SlipwayError } from "../meta/errors.ts";
 import { endOfText } from "../util/end-of-text.ts";
@@ -36,7 +36,7 @@ export interface YamlReadOptions {
   readonly maxValues?: number | undefined;
   /**
    * Called for each duplicate key, with the line where its value starts. The last value then wins, as in Kubernetes.
-   * @default duplicate keys are an error
+   * @default a warning if the values are equal, otherwise an error
    */
   readonly onDuplicateKey?: ((key: string, line: number) => void) | undefined;
 }
@@ -140,6 +140,8 @@ function readAsJson(text: string, maxDepth: number, { source, onDuplicateKey }: 
   const isHidden = error.offset < shownFrom(text);
   const reason = isHidden ? withoutQuotes(error.reason) : error.reason;
   const problem = { offset: error.offset, message: `${reason}. Correct the JSON.`, isHidden };
+  // As YAML, the values of a duplicate key are compared.
+  if (items.length === 0 && error.reason.startsWith("duplicate field")) return { documents, rest: 0, problem };
   if (error.kind === "loss" || items.length > 1) throwProblems([problem], new SourceText(text), source);
   const looksLikeJson = /^\s*\{\s*["}]/.test(text);
   return { documents, rest: items[0]?.end ?? 0, problem: looksLikeJson && items.length === 0 ? problem : undefined };
@@ -214,6 +216,21 @@ const directive = /^(?:[ \t]*(?:#.*)?\r?\n)*%/;
 /** Line breaks of YAML 1.1, which the parser (of YAML 1.2) takes for ordinary characters. */
 const oldLineBreaks = /[\x85\u2028\u2029]/g;
 
+const NO_BREAK_SPACE =
+  "this is a no-break space (U+00A0), which YAML reads as text. Replace it with an ordinary space.";
+
+/**
+ * Finds no-break spaces that indent a line or follow a key or a dash, as in text that was copied from a web page.
+ * Returns their offsets, keyed by the offset of the scalar that they would become part of.
+ */
+function findNoBreakSpaces(text: string): ReadonlyMap<number, number> {
+  if (!text.includes("\xa0")) return new Map();
+  const found = text.matchAll(/^( *(?:- )?)(?:[\w./"'-]+:|-)?\xa0/gm);
+  return new Map(
+    Array.from(found, ({ index, 0: all, 1: indent = "" }) => [index + indent.length, index + all.length - 1]),
+  );
+}
+
 /** Reads one document, reporting all problems and replacing invalid nodes with null. */
 class ChunkReader {
   readonly #lines: SourceText;
@@ -231,6 +248,7 @@ class ChunkReader {
   readonly #open: Set<ParsedNode> = new Set();
   /** Offsets of YAML 1.1 line breaks that we and kubectl read the same way. */
   readonly #harmless: Set<number> = new Set();
+  readonly #noBreakSpaces: ReadonlyMap<number, number>;
   readonly #expansion: ExpansionBound = new ExpansionBound();
   /** Whether the collection being read is in braces or brackets. */
   #inFlow = false;
@@ -253,6 +271,7 @@ class ChunkReader {
       .slice(start, end)
       .replace(/\r(?!\n)/g, "\n")
       .replace(/[^\n]$/, "$&\n");
+    this.#noBreakSpaces = findNoBreakSpaces(this.#source);
     this.#maxDepth = maxDepth;
     this.#maxValues = maxValues ?? defaults.maxValues;
     this.#onDuplicateKey = onDuplicateKey;
@@ -260,7 +279,8 @@ class ChunkReader {
   }
 
   read(): RawDocument[] {
-    const simple = this.#maxDepth < defaults.maxDepth ? undefined : readSimpleYaml(this.#source, this.#lines.isWide);
+    const isForParser = this.#maxDepth < defaults.maxDepth || this.#noBreakSpaces.size > 0;
+    const simple = isForParser ? undefined : readSimpleYaml(this.#source, this.#lines.isWide);
     if (simple !== undefined) {
       return [{ value: simple.value, offset: this.#start + simple.offset, warnings: this.#warnings }];
     }
@@ -276,7 +296,14 @@ class ChunkReader {
     const [document, ...others] = parseDocuments(this.#source, this.#yaml);
     const all = document === undefined ? [] : [document, ...others];
     const errors = [...findSyntaxErrors(all, (offset) => this.#isHidden(offset), this.#yaml)];
-    for (const { offset, message } of errors) this.#problem(offset, message);
+    const explained = new Set<number>();
+    for (const offset of errors.length > 0 ? this.#noBreakSpaces.values() : []) {
+      this.#problem(offset, NO_BREAK_SPACE);
+      explained.add(this.#lines.position(this.#start + offset).line);
+    }
+    for (const { offset, message } of errors) {
+      if (!explained.has(this.#lines.position(this.#start + offset).line)) this.#problem(offset, message);
+    }
     const contents = document?.contents ?? null;
     if (errors.length > 0 || contents === null) return [];
     for (const { contents: other } of others) {
@@ -443,7 +470,9 @@ class ChunkReader {
       } else {
         const { line } = this.#lines.position(this.#start + first);
         const fact = `the key ${quote(name)} stands twice in one mapping, first in line ${line}`;
-        this.#problem(key.range[0], `${fact}. Remove one of them.`);
+        if (jsonEquals(getMember(object, name) ?? null, member)) {
+          this.#warning(key.range[0], `${fact}, with the same value. Remove one of them.`);
+        } else this.#problem(key.range[0], `${fact}. Remove one of them.`);
       }
       setMember(object, name, member);
     }
@@ -479,6 +508,8 @@ class ChunkReader {
 
   #scalar(node: Scalar.Parsed): YamlScalar | undefined {
     const { source = "", tag, type, range } = node;
+    const space = type === "PLAIN" ? this.#noBreakSpaces.get(range[0]) : undefined;
+    if (space !== undefined) this.#warning(space, NO_BREAK_SPACE);
     if (type === "QUOTE_DOUBLE") this.#checkEscapes(range);
     if (type === "QUOTE_DOUBLE" || type === "QUOTE_SINGLE") this.#noteOldLineBreaks(range);
     if (type === "BLOCK_LITERAL" || type === "BLOCK_FOLDED") this.#checkBlock(range);

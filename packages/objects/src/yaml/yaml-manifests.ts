@@ -28,13 +28,16 @@ export interface ManifestReadOptions extends YamlReadOptions {
   readonly skipEmpty?: boolean | undefined;
   /** Accept arrays and maps of objects, as written by jsonnet and CUE. kubectl rejects them. @default false */
   readonly opensArrays?: boolean | undefined;
+  /** Called for each likely mistake that kubectl accepts silently. @default they are not reported */
+  readonly onWarning?: ((message: string) => void) | undefined;
 }
 
 /** @see `YamlReader` */
 export function readManifests(text: string, options: ManifestReadOptions, library: () => YamlLibrary): Manifest[] {
   const manifests: Manifest[] = [];
   const problems: string[] = [];
-  for (const { value, line } of readYamlDocuments(text, options, library)) {
+  for (const { value, line, warnings } of readYamlDocuments(text, options, library)) {
+    for (const warning of warnings) options.onWarning?.(warning);
     if (options.skipEmpty === true && hasNothing(value)) continue;
     const opened = options.opensArrays === true ? openCollections(value, []) : openListAt(value);
     for (const { value: object, path } of opened) {

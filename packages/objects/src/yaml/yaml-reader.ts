@@ -26,8 +26,8 @@ export interface YamlReader {
    * Parses a YAML or JSON file to the same values as kubectl (sigs.k8s.io/yaml on go-yaml 2, which is YAML 1.1 without
    * base 60). Empty and null documents are skipped.
    *
-   * Unlike kubectl, it keeps integers exact and rejects input that would lose data: duplicate keys, and content after
-   * `...`.
+   * Unlike kubectl, it keeps integers exact and rejects input that would lose data: a key with two different values,
+   * and content after `...`.
    *
    * @throws {SlipwayError} `INVALID_YAML`, listing every problem with file, line and column. The source line is quoted
    * unless it may belong to a Secret.

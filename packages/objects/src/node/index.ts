@@ -1,0 +1,1 @@
+export { decodeText, readTextFile, readTextFileSync, readTextStream } from "./text-file.ts";
