@@ -3,7 +3,6 @@ import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promis
 import { join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { main } from "@slipway/cli";
-import { App, Chart } from "@slipway/core";
 import fc from "fast-check";
 import { transformSync } from "oxc-transform";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -170,12 +169,14 @@ test("any definition is refused clearly, or gives inert code that compiles", asy
     else expect(stderr).toMatch(/^error: CustomResourceDefinition\/a: the \w+ .* is not valid: .*\n$/);
   }
   expect(accepted.size).toBe(20);
+  const recorder = "export class ApiObject { constructor(scope, id, props) { this.kind = props.kind; } }";
+  await writeFile(join(folder, "any/recorder.mjs"), recorder);
   for (const [output, kinds] of accepted) {
     const file = join(folder, output, "example-com-v1.ts");
-    await writeFile(`${file}.mjs`, transformSync(file, await readFile(file, "utf8")).code);
+    const { code } = transformSync(file, await readFile(file, "utf8"));
+    await writeFile(`${file}.mjs`, code.replace(/(?<= from )"[^"]+"/, '"../recorder.mjs"'));
     const classes = await import(pathToFileURL(`${file}.mjs`).href);
-    const chart = new Chart(new App(), "shop");
-    const made = Object.keys(classes).map((name) => new classes[name](chart, name, {}).kind);
+    const made = Object.keys(classes).map((name) => new classes[name](undefined, name, {}).kind);
     expect(new Set(made)).toEqual(kinds);
   }
   expect(globalThis).not.toHaveProperty("importRan");

@@ -3,7 +3,7 @@ import { createProgramFolder, type ProgramFolder } from "../support/program-fold
 
 let folder: ProgramFolder;
 beforeAll(async () => {
-  folder = await createProgramFolder();
+  folder = await createProgramFolder({ also: ["cel"] }); // for the schemas of custom kinds
 });
 afterAll(() => folder[Symbol.asyncDispose]());
 

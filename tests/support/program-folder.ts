@@ -120,9 +120,14 @@ async function runCommand(
   return { code: code ?? undefined, stdout, stderr };
 }
 
-export async function createProgramFolder({ without = [] as readonly string[] } = {}): Promise<ProgramFolder> {
+export async function createProgramFolder({
+  without = [] as readonly string[],
+  also = [] as readonly string[],
+} = {}): Promise<ProgramFolder> {
   const folder = await mkdtemp(join(tmpdir(), "slipway-programs-"));
-  await Promise.all(ours.map((name) => compilePackage(name, join(folder, "node_modules/@slipway", name))));
+  await Promise.all(
+    [...ours, ...also].map((name) => compilePackage(name, join(folder, "node_modules/@slipway", name))),
+  );
   for (const name of others.filter((each) => !without.includes(each)))
     await link(join(repository, "node_modules", name), join(folder, "node_modules", name));
   return new ProgramFolder(folder);

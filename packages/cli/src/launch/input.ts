@@ -116,10 +116,7 @@ function parseManifests(text: string, source: string, host: CliHost, options: In
     return compileManifests(text, reading);
   } catch (error) {
     if (!SlipwayError.isSlipwayError(error) || !/ stands twice |: duplicate field\b/.test(error.message)) throw error;
-    if (options.refusesDuplicateKeys === true) {
-      const advice = "To let the last value win, as kubectl does, pass --allow-duplicate-keys.";
-      throw new SlipwayError(`${error.message}\n${advice}`, { code: error.code, cause: error.cause });
-    }
+    if (options.refusesDuplicateKeys === true) throw withFlagAdvice(error);
     const onDuplicateKey = (key: string, line: number): void =>
       reading.onWarning(`${source}:${line}: the key ${JSON.stringify(key)} is repeated, and its last value wins.`);
     return compileManifests(text, { ...reading, onDuplicateKey });
@@ -127,6 +124,11 @@ function parseManifests(text: string, source: string, host: CliHost, options: In
     if (options.onlyNames !== true)
       for (const each of tellFirst([...warnings])) host.stderr.write(`warning: ${each}\n`);
   }
+}
+
+function withFlagAdvice({ message, code }: SlipwayError): SlipwayError {
+  const advice = "To let the last value win, as kubectl does, pass --allow-duplicate-keys.";
+  return new SlipwayError(`${message}\n${advice}`, { code });
 }
 
 /** Runs a program in a child process, because it may change process state or exit. */
