@@ -4,7 +4,7 @@ import { type ExitCode, exitCodes } from "./exit-codes.ts";
 import type { CliHost } from "./host.ts";
 import { assertNpmTookNoFlags } from "./npm-flags.ts";
 import { formatError } from "./output/error.ts";
-import { inert } from "./output/terminal.ts";
+import { inert } from "./output/inert.ts";
 import { slipwayVersion } from "./version.ts";
 
 /** A `slipway` subcommand. */

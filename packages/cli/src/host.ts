@@ -4,7 +4,7 @@ import { text } from "node:stream/consumers";
 import { type ServerHost, systemHost } from "@slipway/apiserver/host";
 import { escapeControls } from "@slipway/objects";
 import { readTextStream } from "@slipway/objects/node";
-import { inert, paint } from "./output/terminal.ts";
+import { inert, paint } from "./output/inert.ts";
 import { ask, canAsk } from "./terminal.ts";
 
 /** A command's environment. It is injected so that tests can run commands without starting a process. */

@@ -9,7 +9,7 @@ import { createRenderer, type Renderer } from "@slipway/kinds/sandbox";
 import { type Compiled, type JsonObject, SlipwayError } from "@slipway/objects";
 import { checkObjects } from "@slipway/objects/check";
 import { readManifests } from "@slipway/objects/yaml";
-import { inert } from "../output/terminal.ts";
+import { inert } from "../output/inert.ts";
 import { findDefinitions } from "../synth/find-definitions.ts";
 
 export interface RenderKindOptions {

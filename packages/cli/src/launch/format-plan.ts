@@ -17,7 +17,7 @@ import {
   type JsonValue,
   type ObjectRef,
 } from "@slipway/objects";
-import { paint } from "../output/terminal.ts";
+import { paint } from "../output/inert.ts";
 import { formatAge } from "./age.ts";
 import type { Destination, OutputFormat } from "./flags.ts";
 import { formatLines } from "./format-lines.ts";

@@ -1,7 +1,7 @@
 import type { DeployEvent, Summary } from "@slipway/deploy";
 import { formatReference } from "@slipway/objects";
 import type { CliHost } from "../host.ts";
-import { clearLine } from "../output/terminal.ts";
+import { clearLine } from "../output/inert.ts";
 
 /** Shows a run's progress: a live counter in a terminal, or one line per significant event elsewhere. */
 export class Progress {

@@ -13,7 +13,7 @@ import {
   maskSecrets,
   SlipwayError,
 } from "@slipway/objects";
-import { paint } from "../output/terminal.ts";
+import { paint } from "../output/inert.ts";
 import { loadDiff, loadYaml } from "./load-now.ts";
 import type { FolderChange } from "./output-folder.ts";
 

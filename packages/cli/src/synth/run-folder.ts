@@ -2,7 +2,7 @@ import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import process from "node:process";
 import { byCodeUnit } from "@slipway/objects";
-import { inert } from "../output/terminal.ts";
+import { inert } from "../output/inert.ts";
 import type { DefinitionPlaces } from "./find-definitions.ts";
 import { findObjectProblems } from "./find-object-problems.ts";
 import { synthesisOfFiles, type TextFile } from "./from-files.ts";
