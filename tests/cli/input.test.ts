@@ -44,6 +44,7 @@ test.for<[string, string, string | Buffer, number, string]>([
   ["a no-break space after a key", "plan", head.replace("kind: ", "kind:\xa0"), 1, "2:6: this is a no-break space"],
   ["a no-break space in the only key", "plan", head.replace("name: ", "name:\xa0"), 1, "4:8: this is a no-break space"],
   ["no-break spaces as indentation", "plan", head.replace("  ", "\xa0\xa0"), 1, "4:1: this is a no-break space"],
+  ["a Markdown fence", "plan", ["```yaml", head, "```"].join("\n"), 1, "1:1: this is a Markdown code fence"],
   ["an empty namespace", "plan", `${head}  namespace:\n`, 0, "ConfigMap/default/a"],
   ["a repeated value", "plan", `${head}data: {k: a, k: a}\n`, 0, "with the same value"],
   ["a repeated value in JSON", "plan", json, 0, "with the same value"],

@@ -353,6 +353,11 @@ class ChunkReader {
       this.#problem(character.index, `the character ${codePoint(code)} is not allowed in YAML. ${advice}`);
       return true;
     }
+    const fence = /^```\w*\r?$/m.exec(this.#source);
+    if (fence !== null) {
+      this.#problem(fence.index, "this is a Markdown code fence, not YAML. Remove the lines with ```.");
+      return true;
+    }
     const percent = directive.exec(this.#source);
     if (percent !== null) {
       this.#problem(percent[0].length - 1, "kubectl reads no YAML directives. Remove this line.");
