@@ -262,6 +262,72 @@ export function instanceCases(open: () => Platform): void {
       expect(await app.names({ group: "late.example", version: "v1", kind: "Widget" })).toEqual(["shop"]);
     });
 
+    test("follows edits after a child's CRD has moved to another version, and after it is gone", async () => {
+      const { admin } = open();
+      const schema = { openAPIV3Schema: { type: "object", "x-kubernetes-preserve-unknown-fields": true } };
+      const serve = (served: string) =>
+        admin.apply(
+          {
+            apiVersion: "apiextensions.k8s.io/v1",
+            kind: "CustomResourceDefinition",
+            metadata: { name: "widgets.moving.example" },
+            spec: {
+              group: "moving.example",
+              scope: "Namespaced",
+              names: { kind: "Widget", plural: "widgets" },
+              versions: ["v1", "v2"].map((name) => ({
+                name,
+                served: name === served,
+                storage: name === served,
+                schema,
+              })),
+            },
+          },
+          { fieldManager: "test" },
+        );
+      await serve("v1");
+      const addWidgets = (text: string) =>
+        text
+          .replace('"creates":[', '"creates":["widgets.moving.example",')
+          .replace('"rules":[', '"rules":[{"apiGroups":["moving.example"],"resources":["widgets"],"verbs":["*"]},');
+      const app = await open().publish("app", { edit: addWidgets });
+      await app.ready(noPods);
+      const crd = refOf(await serve("v2"));
+      await app.order({ ...noPods, widget: "moving.example/v2" });
+      const widgets = () => app.names({ group: "moving.example", version: "v2", kind: "Widget" });
+      await expect.poll(widgets, patience).toEqual(["shop"]);
+      await admin.delete(crd);
+      await app.reach(app.at(app.kind, "shop"), "False Waiting", "does not serve Widget.moving.example");
+      await app.ready(noPods);
+    });
+
+    test("says that a child's name has a slash, and holds up no revision", async () => {
+      const app = await open().publish();
+      const stalled = "False ApplyFailed, stalled";
+      await app.reach(await app.order({ ...noPods, settingsName: "a/b" }, "slash"), stalled, /app\.ts:\d+.*a\/b/);
+      await app.ready(noPods);
+      await app.reach(await app.republish({ config: { release: "2" } }), "True Ready");
+      expect((await app.child(configMap))?.data.release).toBe("2");
+    });
+
+    test("gives up owning a child while somebody else marks it to be kept", async () => {
+      const { admin } = open();
+      const app = await open().publish();
+      const shop = refOf(await app.ready(noPods));
+      const mark = async (annotations: Record<string, string>, owners: number) => {
+        const metadata = { namespace: app.namespace, name: "shop", annotations };
+        await admin.apply({ apiVersion: "v1", kind: "ConfigMap", metadata }, { fieldManager: "person" });
+        const count = async () => (await app.child(configMap))?.metadata.ownerReferences?.length ?? 0;
+        await expect.poll(count, patience).toBe(owners);
+      };
+      await mark({ "helm.sh/resource-policy": "keep" }, 0);
+      await mark({}, 1);
+      await mark({ "helm.sh/resource-policy": "keep" }, 0);
+      await admin.delete(shop);
+      await app.gone(shop);
+      expect(await app.child(configMap)).toBeDefined();
+    });
+
     test("keeps a child that it renders only while a sibling is ready through that sibling's outage", async () => {
       const { admin } = open();
       const app = await open().publish();

@@ -11,7 +11,7 @@ import {
 } from "@slipway/objects";
 import { keepMark } from "../inventory/owners.ts";
 import type { RecordEntry } from "../inventory/record.ts";
-import { managedFieldsOf } from "../model/managed-fields.ts";
+import { fieldsOf, managedFieldsOf, treeAt } from "../model/managed-fields.ts";
 import { holdsOthers } from "../model/target.ts";
 
 /** The object that a reconciled set belongs to, and how its children are marked. */
@@ -73,13 +73,33 @@ export function isManagedBy({ fieldManager }: Parent, live: KubernetesObject): b
 export function isKept(object: KubernetesObject): boolean {
   if (object.metadata.annotations?.["slipway/prune"] === "true") return false;
   const kind: GroupKind = { group: groupOf(object.apiVersion), kind: object.kind };
-  return holdsOthers(kind) || keepMark(object, false) !== undefined || keepMark(object, true) !== undefined;
+  return holdsOthers(kind) || hasKeepMark(object);
+}
+
+/** Whether somebody else has marked a child to be kept. The parent's own marks go with the next apply. */
+function isKeptByOthers(live: KubernetesObject, { fieldManager }: Parent): boolean {
+  const own = fieldsOf(managedFieldsOf(live).filter(({ manager }) => manager === fieldManager));
+  const others = (member: "annotations" | "labels"): Record<string, string> =>
+    Object.fromEntries(
+      Object.entries(live.metadata[member] ?? {}).filter(
+        ([name]) => treeAt(own, ["f:metadata", `f:${member}`, `f:${name}`]) === undefined,
+      ),
+    );
+  return hasKeepMark({ ...live, metadata: { annotations: others("annotations"), labels: others("labels") } });
+}
+
+function hasKeepMark(object: KubernetesObject): boolean {
+  return keepMark(object, false) !== undefined || keepMark(object, true) !== undefined;
 }
 
 /** Adds the owner reference that lets Kubernetes collect the child. */
-export function withOwner(body: KubernetesObject, { object: parent }: Parent): KubernetesObject {
-  if (isKept(body)) return body;
-  const { apiVersion, kind, metadata } = parent;
+export function withOwner(
+  body: KubernetesObject,
+  live: KubernetesObject | undefined,
+  parent: Parent,
+): KubernetesObject {
+  if (isKept(body) || (live !== undefined && isKept(live) && isKeptByOthers(live, parent))) return body;
+  const { apiVersion, kind, metadata } = parent.object;
   const { name = "", uid = "" } = metadata;
   const owner = { apiVersion, kind, name, uid, controller: true, blockOwnerDeletion: true };
   return {

@@ -73,17 +73,29 @@ export async function planPass(
   let order: Order;
   try {
     const prepared = prepare(compiled, { set: setOf(options), kinds, labels: parent.labels });
-    targets = prepared.targets.map((target) => ({ ...target, body: withOwner(target.body, parent) }));
+    targets = prepared.targets.map((target) => ({
+      ...target,
+      body: withOwner(target.body, live.get(target.key), parent),
+    }));
     order = orderTargets(targets, new Map(), undefined);
   } catch (error) {
     if (!SlipwayError.isSlipwayError(error)) throw error;
     return refuse("ApplyFailed", error.message);
   }
 
-  await mapBounded(targets, CONCURRENCY, async ({ key, ref }) => {
-    const found = live.has(key) ? undefined : await client.get(ref, { signal });
-    if (found !== undefined) live.set(key, found);
-  });
+  const unaddressable = await mapBounded(targets, CONCURRENCY, async (target) => {
+    const { key, ref } = target;
+    try {
+      const found = live.has(key) ? undefined : await client.get(ref, { signal });
+      if (found !== undefined) live.set(key, found);
+      return [];
+    } catch (error) {
+      // The client refuses by itself what fits into no request, such as a name with a slash.
+      if (!SlipwayError.isSlipwayError(error) || error.code !== "INVALID_OBJECT") throw error;
+      return [describeProblem(target, ref, error.message)];
+    }
+  }).then((problems) => problems.flat());
+  if (unaddressable.length > 0) return refuse("ApplyFailed", unaddressable.join("; "));
   const foreign = targets.flatMap(({ key, ref }) => {
     const object = live.get(key);
     if (object === undefined || hasLabelsOf(parent, object) || isManagedBy(parent, object)) return [];

@@ -125,7 +125,8 @@ export class KindsController implements AsyncDisposable {
     const { outcome, status } = await this.#assess(accepted, obstacle, controller);
 
     // A new leader says nothing until it knows more than the last one did.
-    const isPending = obstacle === undefined && outcome.reason === "Waiting" && isReported(definition, latest);
+    const isReading = outcome.reason === "Waiting" && controller?.kind.failure === undefined;
+    const isPending = obstacle === undefined && isReading && isReported(definition, latest);
     const written = isPending ? definition : await this.#report(definition, outcome, status);
     if (written === undefined || controller === undefined) return obstacle && intervals.refused;
     controller.update({ ...controller.kind.state, definition: written }, await this.#codeOf(written));
@@ -133,7 +134,8 @@ export class KindsController implements AsyncDisposable {
       const running = controller.kind.instances.all().map((instance) => textAt(instance, "status", "revision"));
       await forgetRevisions(name, new Set([...running, latest, (await this.#codeOf(written)).stable]), this.#cluster);
     }
-    return lacksResources(controller.kind.state) ? intervals.unserved : obstacle && intervals.refused;
+    const needsDiscovery = lacksResources(controller.kind.state) || mayBeOutdated(controller);
+    return needsDiscovery ? intervals.unserved : obstacle && intervals.refused;
   }
 
   async #assess(
@@ -208,9 +210,11 @@ export class KindsController implements AsyncDisposable {
     const crd = this.#cluster.objects(customResourceDefinitions).get("", name);
     if (crd === undefined) return this.#stopKind(name);
     let state: KindState = { definition, crd, kinds: await client.kinds({ signal }) };
-    if (lacksResources(state)) state = { ...state, kinds: await client.kinds({ signal, refresh: true }) };
-    const watched = watchedBy(state);
     const present = this.#running.get(name);
+    if (lacksResources(state) || mayBeOutdated(present?.controller)) {
+      state = { ...state, kinds: await client.kinds({ signal, refresh: true }) };
+    }
+    const watched = watchedBy(state);
     if (present?.watched === watched) {
       present.controller.kind.state = state;
       return present.controller;
@@ -276,6 +280,11 @@ function selectionOf({ kind }: GroupVersionKind): Pick<ObjectSelection, "namespa
 function lacksResources({ definition: { spec }, kinds }: KindState): boolean {
   const names = [...spec.creates, ...(spec.reads ?? [])];
   return servedAmong(names, kinds).length < names.length;
+}
+
+/** A watch also fails when its resource has been removed, or has moved to another version. */
+function mayBeOutdated(controller: InstanceController | undefined): boolean {
+  return controller?.kind.failure !== undefined && !controller.kind.isForbidden;
 }
 
 /** Whether the status is about the definition as it is, and says that it was accepted. */
