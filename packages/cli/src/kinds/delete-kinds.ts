@@ -61,7 +61,7 @@ async function awaitDeletion(
       return undefined;
     }),
   );
-  if (isGone) return;
+  if (isGone) return host.stderr.write(`${title}: deleted\n`);
   const remedy = "The kind keeps running, with its rights, until they are gone. Then run this command again.";
   throw new SlipwayError(`${title}: timed out: ${printable(last) || "it still has instances"}. ${remedy}`, {
     code: "KIND_IN_USE",

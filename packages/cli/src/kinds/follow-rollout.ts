@@ -1,5 +1,6 @@
 import type { KindDefinition } from "@slipway/kinds/definitions";
-import { numberAt, SlipwayError } from "@slipway/objects";
+import { conditionOf, numberAt, SlipwayError, textAt, textsAt } from "@slipway/objects";
+import { pause } from "@slipway/objects/cluster";
 import { type Waiting, whileControllerRuns } from "./await-controller.ts";
 import { printable, stateOf, watchDefinition } from "./definition-state.ts";
 
@@ -7,21 +8,24 @@ import { printable, stateOf, watchDefinition } from "./definition-state.ts";
 export async function followRollout({ metadata, spec }: KindDefinition, waiting: Waiting): Promise<string | undefined> {
   const { client, host } = waiting;
   let [step, last] = ["", "the controller has not reported on it yet"];
+  let wave: readonly string[] = [];
   const decide = (definition: KindDefinition | undefined): { readonly failure?: string } | undefined => {
     if (definition === undefined) return { failure: "its definition was deleted" };
     const { state, reason, message } = stateOf(definition);
     if (state === "unseen") return undefined;
     if (state === "stalled") return { failure: `${reason}: ${message}` };
     last = message;
+    wave = textsAt(definition, "status", "rollout", "wave");
     const next = `${reason} ${numberAt(definition, "status", "rollout", "waves")}`;
     if (next !== step && reason !== "Waiting") host.stderr.write(`${printable(`${spec.kind}: ${message}`)}\n`);
     step = next;
     return state === "ready" ? {} : undefined;
   };
   try {
-    const ended = await whileControllerRuns(waiting, (signal) =>
-      watchDefinition(metadata.name ?? "", client, signal, decide),
-    );
+    const ended = await whileControllerRuns(waiting, (signal) => {
+      void explainWaits(spec, () => wave, waiting, signal);
+      return watchDefinition(metadata.name ?? "", client, signal, decide);
+    });
     return ended === undefined ? `timed out: ${last}. The rollout goes on without this command.` : ended.failure;
   } catch (error) {
     if (host.interrupted.aborted) {
@@ -29,5 +33,30 @@ export async function followRollout({ metadata, spec }: KindDefinition, waiting:
     }
     if (SlipwayError.isSlipwayError(error) && error.code === "NO_CONTROLLER") return error.message;
     throw error;
+  }
+}
+
+const EXPLAIN_MS = 5_000;
+
+/** Says why the first instance of a slow wave that is not ready waits, until the signal aborts. */
+async function explainWaits(
+  { group, version, kind }: KindDefinition["spec"],
+  waveOf: () => readonly string[],
+  { client, host }: Waiting,
+  signal: AbortSignal,
+): Promise<void> {
+  let said = "";
+  for (await pause(EXPLAIN_MS, signal); !signal.aborted; await pause(EXPLAIN_MS, signal)) {
+    for (const key of waveOf()) {
+      const [name = "", namespace = ""] = key.split("/").reverse();
+      // This only adds detail, so a failed read is no error.
+      const instance = await client.get({ group, version, kind, namespace, name }, { signal }).catch(() => undefined);
+      const ready = conditionOf(instance, "Ready");
+      if (ready?.status !== "False") continue;
+      const line = `  ${printable(`${key}: ${textAt(ready, "message")}`)}\n`;
+      if (line !== said && !signal.aborted) host.stderr.write(line);
+      said = line;
+      break;
+    }
   }
 }

@@ -99,7 +99,9 @@ export async function launch(
       const { summary } = event;
       host.stderr.write(formatSummary(summary));
       const follows = kinds !== undefined && isConfirmed && flags.wait && summary.failed === 0;
-      const stalls = follows ? await kinds.follow((flags.timeout ?? 600) * 1000 - summary.durationMs) : [];
+      const stalls = follows
+        ? await kinds.follow((flags.timeout ?? Number.POSITIVE_INFINITY) * 1000 - summary.durationMs)
+        : [];
       failures.push(...stalls);
       if (dataFormat !== undefined)
         host.stdout.write(formatData({ ...planned, failures, summary: { ...summary } }, dataFormat));
