@@ -141,7 +141,7 @@ export function simulatorContract(cluster: string, open: () => Promise<KubeClien
       [
         "Secret",
         "an init container",
-        { initContainers: env({ secretKeyRef: key }).containers, containers: [exits(0)] },
+        { initContainers: env({ secretKeyRef: key }).containers, containers: [{ name: "main", image: "web:1" }] },
         "key url",
       ],
       ["Secret", "a volume", mounting({ secret: { secretName: "settings", items } }), "non-existent secret key: url"],
