@@ -8,7 +8,7 @@ import {
 import { conditionOf, type JsonObject, withValueAt } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { describe, expect, test } from "vitest";
-import { kinds, type Live, type Platform, type PublishedKind, patience, stateOf } from "./platform.ts";
+import { kinds, type Live, messageOf, type Platform, type PublishedKind, patience, stateOf } from "./platform.ts";
 import { tap } from "./tap.ts";
 
 const { configMap, deployment, job, secret, service } = kinds;
@@ -48,6 +48,16 @@ function withSpecSchema(app: PublishedKind, path: string[], value: unknown): Jso
 
 /** Changes of a kind's code and schema. */
 export function changeCases(open: () => Platform): void {
+  test("a child's name that no request can carry stalls its instance, and holds up no rollout", async () => {
+    const app = await open().publish();
+    await orderMany(app, 1, () => noPods);
+    const odd = await app.order({ ...noPods, settingsName: "a/100%" }, "odd");
+    expect(messageOf(await app.reach(odd, "False ApplyFailed, stalled"))).toContain('name "a/100%"');
+    await app.republish({ config: { release: "2" } });
+    await app.reach(app.ref, "True Ready");
+    expect(await moved(app)).toEqual(["app-000", "odd"]);
+  });
+
   const preview = (app: PublishedKind, settings: JsonObject, client = open().admin) =>
     previewKind(app.with(settings) as KindDefinition, client, open().renderer);
 

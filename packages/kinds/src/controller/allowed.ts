@@ -42,7 +42,7 @@ export function judgeLookup(
 ): Exclude<Verdict, { is: "allowed" }> | { readonly is: "allowed"; readonly ref: ObjectRef } {
   const call = `lookup(${JSON.stringify(lookup.resource)}, ${JSON.stringify(lookup.name)})`;
   if (!reads.includes(lookup.resource)) return { is: "refused", message: `${call}: add the resource to reads.` };
-  if (["", ".", ".."].includes(lookup.name) || /[/%]/.test(lookup.name + (lookup.namespace ?? ""))) {
+  if (lookup.name === "" || [lookup.name, lookup.namespace ?? ""].some((text) => /^\.\.?$|[/%]/.test(text))) {
     return { is: "refused", message: `${call}: no object can have that name.` };
   }
   const resource = kinds.find((each) => resourceName(each) === lookup.resource);

@@ -1,13 +1,6 @@
 import type { Change } from "@slipway/deploy";
 import { planPass, type Reader } from "@slipway/deploy/reconcile";
-import {
-  conditionOf,
-  type Difference,
-  formatJson,
-  type KubernetesObject,
-  type ObjectRef,
-  parseJson,
-} from "@slipway/objects";
+import { conditionOf, type Difference, type KubernetesObject, type ObjectRef } from "@slipway/objects";
 import { SecretValues } from "../render/secret-values.ts";
 import { formatKey, parentOf } from "./names.ts";
 import { passOptions } from "./pass-options.ts";
@@ -71,9 +64,10 @@ function describe(change: Change, secrets: SecretValues): readonly ChildChange[]
   if (change.action === "create" || change.action === "recreate") {
     return [{ action: change.action, ref, differences: [], restarts: false }];
   }
-  // Masking replaces parts of strings, so the result has the same shape.
-  const differences = parseJson(secrets.mask(formatJson(change.differences))) as readonly Difference[];
+  const differences = change.differences.map((difference) => secrets.maskDifference(difference));
   const restarts =
-    ref.group === "apps" && workloads.has(ref.kind) && differences.some(({ path }) => path.startsWith("spec.template"));
+    ref.group === "apps" &&
+    workloads.has(ref.kind) &&
+    change.differences.some(({ path }) => path.startsWith("spec.template"));
   return differences.length === 0 ? [] : [{ action: "change", ref, differences, restarts }];
 }

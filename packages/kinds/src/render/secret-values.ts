@@ -1,4 +1,14 @@
-import { isSecret, type JsonValue, type KubernetesObject, MASK, normalizeSecret, textMapAt } from "@slipway/objects";
+import {
+  type Difference,
+  isJsonArray,
+  isJsonObject,
+  isSecret,
+  type JsonValue,
+  type KubernetesObject,
+  MASK,
+  normalizeSecret,
+  textMapAt,
+} from "@slipway/objects";
 
 /** Shorter values occur in texts by chance. */
 const minLength = 6;
@@ -8,7 +18,7 @@ const confidentialKey = /pass|secret|token|key|credential/i;
 
 /** The values that one render has handled and that nobody may read in a message, a plan or a status. */
 export class SecretValues {
-  /** Each in plain and in base64, the longest first. */
+  /** Each in plain, as it stands between quotes and in base64, the longest first. */
   #masked: readonly string[] = [];
   #confidential: readonly string[] = [];
 
@@ -33,6 +43,21 @@ export class SecretValues {
     return this.#masked.reduce((masked, value) => masked.replaceAll(value, MASK), text);
   }
 
+  maskDifference(difference: Difference): Difference {
+    const members = Object.entries(difference).map(([name, value]) => [
+      name,
+      name === "change" ? value : this.#maskValue(value),
+    ]);
+    return Object.fromEntries(members) as Difference; // it has the same members
+  }
+
+  #maskValue(value: JsonValue | undefined): JsonValue | undefined {
+    if (typeof value === "string") return this.mask(value);
+    if (isJsonArray(value)) return value.map((item) => this.#maskValue(item) ?? null);
+    if (!isJsonObject(value)) return this.#masked.includes(String(value)) ? MASK : value;
+    return Object.fromEntries(Object.entries(value).map(([name, item]) => [this.mask(name), this.#maskValue(item)]));
+  }
+
   /** Says so if a status would show one of the values to everyone who may read the instance. */
   findLeak(status: JsonValue): string | undefined {
     const leaks = textsIn(status).some((text) => this.#confidential.some((value) => text.includes(value)));
@@ -43,7 +68,9 @@ export class SecretValues {
 
   #add(masked: readonly string[], confidential: readonly string[]): void {
     const forms = (values: readonly string[]): string[] =>
-      values.filter((value) => value.length >= minLength).flatMap((value) => [value, toBase64(value)]);
+      values
+        .filter((value) => value.length >= minLength)
+        .flatMap((value) => [value, JSON.stringify(value).slice(1, -1), toBase64(value)]);
     this.#masked = [...new Set([...this.#masked, ...forms(masked)])].sort((a, b) => b.length - a.length);
     this.#confidential = [...this.#confidential, ...forms(confidential)];
   }
