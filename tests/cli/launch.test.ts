@@ -18,6 +18,8 @@ let server: Awaited<ReturnType<typeof serve>>;
 let shop: Home;
 beforeAll(async () => {
   folder = await mkdtemp(join(tmpdir(), "slipway-launch-"));
+  await mkdir(join(folder, "shop"));
+  for (const file of ["main.ts", "shop/main.ts", "shop/mon.ts"]) await writeFile(join(folder, file), "");
   cluster = await startTestCluster();
   server = await serve(cluster.server.handle);
 }, 300_000);
@@ -67,6 +69,7 @@ test.for<[string, JsonObject[], number, string]>([
   ["diff -", [{ ...secret, stringData: "a:hunter2" }], 3, "stringData"],
   ["plan -", [{ web: { settings: configMap("a") }, more: [configMap("b")] }], 0, "1 to create, 1 unchanged"],
   ["plan -", [{ settings: configMap("a"), typo: { metadata: {} } }], 1, "kind is missing"],
+  ["apply mian.ts", [], 1, "mian.ts: no such file or folder"],
   ["adopt -", [configMap("b")], 0, "nothing to adopt"],
   ["status -o json", [], 0, '"state": "ready"'],
   ["delete -o yaml", [], 0, "- action: delete"],

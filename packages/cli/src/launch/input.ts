@@ -79,10 +79,10 @@ async function readPath(path: string, host: CliHost, options: InputOptions): Pro
     const origin = { instance: path, component: definition.spec.kind, transformer: "defineKind" };
     return objects.map((object) => ({ value: createValue(object), ...origin }));
   }
-  if (isProgram(file) || defaultProgram(file) !== undefined) return runProgram(path, allow, host);
   const found = await stat(file).catch((cause: unknown) => {
     throw new SlipwayError(`${path}: no such file or folder`, { code: "READ_FAILED", cause });
   });
+  if (isProgram(file) || defaultProgram(file) !== undefined) return runProgram(path, allow, host);
   if (!found.isDirectory()) return readManifestFile(path);
   const names = (await readdir(file, { recursive: isRecursive })).sort(byCodeUnit);
   const manifests = names.filter(isManifest);

@@ -57,6 +57,7 @@ export class ReadinessTracker {
     const wait = waitUntilReady(awaited, {
       ...context,
       idleMs: this.#run.idleMs,
+      runMs: () => this.#run.elapsedMs,
       rules: options.readinessRules,
       isStopping: () => this.#isOver || context.isStopping(),
       emit: (event) => {

@@ -14,6 +14,8 @@ import type { RunContext } from "./run-context.ts";
 export interface WaitOptions extends RunContext {
   /** Give up on an object that has made no progress for this long, in milliseconds. */
   readonly idleMs: number;
+  /** How long the run has lasted, in milliseconds. Its time limit includes what came before this wait. */
+  readonly runMs: () => number;
   readonly rules: ReadinessRules | undefined;
 }
 
@@ -161,10 +163,11 @@ class Wait {
   }
 
   #checkTime(entry: Pending): void {
-    const { idleMs, remainingMs } = this.#options;
+    const { idleMs, remainingMs, runMs } = this.#options;
     const { latest, reportsConditions, readiness, progressMs } = entry;
     if (remainingMs() === 0 || this.#elapsedMs - progressMs > idleMs) {
-      const message = `timed out after ${Math.round(this.#elapsedMs / 1000)} s: ${readiness.message}`;
+      const afterMs = remainingMs() === 0 ? runMs() : this.#elapsedMs;
+      const message = `timed out after ${Math.round(afterMs / 1000)} s: ${readiness.message}`;
       this.#update(entry, { state: "failed", message });
     } else if (reportsConditions && latest !== undefined && this.#elapsedMs > intervals.firstCondition) {
       entry.reportsConditions = false;

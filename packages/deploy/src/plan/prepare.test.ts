@@ -113,6 +113,13 @@ test("lists are opened, hooks of Helm are left out, equal copies become one", ()
   ]);
 });
 
+test("the note on an ignored namespace names the object without it", () => {
+  const given = compiled({ apiVersion: "v1", kind: "Namespace", metadata: { name: "prod", namespace: "prod" } });
+  const kinds = kubernetesKinds().map((kind) => ({ ...kind, resource: "" }));
+  const { notes } = prepare([{ ...given, transformer: "manifest" }], { set: { name: "a", namespace: "b" }, kinds });
+  expect(notes.map(({ object }) => object)).toEqual(["Namespace/prod"]);
+});
+
 test("objects of a List are told with their producers, too", () => {
   const list = { apiVersion: "v1", kind: "List", items: [{ ...configMap, data: { b: "c" } }] };
   expect(() => run(configMap, list)).toThrow(/share one identity.*main\.ts:1.*main\.ts:2/s);

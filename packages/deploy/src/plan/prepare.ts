@@ -283,7 +283,7 @@ function withNamespace(object: KubernetesObject, compiled: Compiled, context: Co
   if (namespace === "") return object;
   // No note for programs, because charts set their namespace on every object.
   if (compiled.transformer === "manifest")
-    note(context, object, `${object.kind} is cluster-scoped, so its namespace is ignored`);
+    note(context, { ...object, metadata }, `${object.kind} is cluster-scoped, so its namespace is ignored`);
   return { ...object, metadata };
 }
 
