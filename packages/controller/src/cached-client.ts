@@ -190,3 +190,8 @@ const rememberedEvents = 1000;
 export function hasReason(error: unknown, reason: string): boolean {
   return ApiStatusError.isApiStatusError(error) && error.status.reason === reason;
 }
+
+/** Whether somebody else has written first. That is expected, and a retry sees the new state. */
+export function isLostRace(error: unknown): boolean {
+  return ["Conflict", "NotFound", "AlreadyExists"].some((reason) => hasReason(error, reason));
+}

@@ -1,4 +1,4 @@
-export { CachedClient, type EventDetails, hasReason } from "./cached-client.ts";
+export { CachedClient, type EventDetails, hasReason, isLostRace } from "./cached-client.ts";
 export { isTrue } from "./conditions.ts";
 export { type ControllerHost, hostWithTimers } from "./controller-host.ts";
 export type { InformerStore } from "./informer-store.ts";

@@ -1,3 +1,4 @@
+import { formatKey } from "@slipway/kinds/definitions";
 import {
   ApiStatusError,
   type GroupVersionKind,
@@ -8,8 +9,8 @@ import {
 import { abortScope, followObjects } from "@slipway/objects/cluster";
 
 /** `shop/web`, or `web` for a cluster-scoped object: how rollouts name instances. */
-export function keyOf({ metadata: { namespace, name = "" } }: KubernetesObject): string {
-  return namespace ? `${namespace}/${name}` : name;
+export function keyOf({ metadata }: KubernetesObject): string {
+  return formatKey(metadata);
 }
 
 /**

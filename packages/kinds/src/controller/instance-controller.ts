@@ -1,4 +1,4 @@
-import { hasReason, WorkQueue } from "@slipway/controller";
+import { isLostRace, WorkQueue } from "@slipway/controller";
 import { type Parent, type Reader, readingOnce } from "@slipway/deploy/reconcile";
 import { ApiStatusError, byCodeUnit, conditionOf, formatJson, type KubernetesObject, textAt } from "@slipway/objects";
 import { SecretValues } from "../render/secret-values.ts";
@@ -60,8 +60,8 @@ export class InstanceController implements AsyncDisposable {
     this.#options = options;
     this.#code = code;
     const onError = (key: string, error: unknown): void => {
-      const isRace = ["Conflict", "NotFound", "AlreadyExists"].some((reason) => hasReason(error, reason));
-      if (!isRace && !this.kind.options.signal.aborted) host.logError(`${this.kind.served.kind.kind} ${key}`, error);
+      if (!isLostRace(error) && !this.kind.options.signal.aborted)
+        host.logError(`${this.kind.served.kind.kind} ${key}`, error);
     };
     this.#queue = new WorkQueue({ host, workers, work: (key) => this.#reconcile(key), onError });
     this.kind = new RunningKind(state, options, {

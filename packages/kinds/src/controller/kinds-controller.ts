@@ -1,4 +1,4 @@
-import { CachedClient, type ControllerHost, hasReason, WorkQueue } from "@slipway/controller";
+import { CachedClient, type ControllerHost, hasReason, isLostRace, WorkQueue } from "@slipway/controller";
 import { controllerRevisions, customResourceDefinitions } from "@slipway/controller/kinds";
 import {
   conditionOf,
@@ -67,8 +67,7 @@ export class KindsController implements AsyncDisposable {
     this.#options = options;
     this.#cluster = new CachedClient({ client, host, signal, fieldManager: controllerManager, selectionOf });
     const onError = (name: string, error: unknown): void => {
-      const isRace = ["Conflict", "NotFound", "AlreadyExists"].some((reason) => hasReason(error, reason));
-      if (!isRace && !signal.aborted) host.logError(`KindDefinition ${name}`, error);
+      if (!isLostRace(error) && !signal.aborted) host.logError(`KindDefinition ${name}`, error);
     };
     this.#queue = new WorkQueue({ host, workers: 16, work: (name) => this.#reconcile(name), onError });
     const stores = [kindDefinitionKind, customResourceDefinitions, controllerRevisions].map((kind) => {
