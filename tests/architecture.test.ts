@@ -197,7 +197,7 @@ const layers: Readonly<Record<string, readonly string[]>> = {
     "host.ts",
   ],
   "deploy/src": [
-    "index.ts node",
+    "index.ts internal.ts node",
     "client",
     "deploy.ts status.ts reconcile",
     "apply",

@@ -16,6 +16,7 @@ const internal = [
   "controller",
   "core/internal",
   "core/output-path",
+  "deploy/internal",
   "deploy/reconcile",
   "deploy/set",
   "kinds/build",

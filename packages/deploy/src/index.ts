@@ -1,7 +1,6 @@
 export type { AppliedAction, DeployEvent, Summary } from "./apply/events.ts";
 export type { DeleteOptions, DeployOptions } from "./apply/options.ts";
 export { deleteSet, deploy } from "./deploy.ts";
-export { hasRecord } from "./inventory/record-store.ts";
 export type { DeployHost } from "./live/timing.ts";
 export type { Change, Note, Removal } from "./model/change.ts";
 export type { Conflict, ConflictPolicy } from "./model/conflicts.ts";
@@ -13,13 +12,11 @@ export type { Plan } from "./plan/plan.ts";
 export {
   changesOf,
   createPlan,
-  findOwningSet,
   findUnrelatedMember,
   isBlockedPlan,
   isEmptyPlan,
   obstaclesOf,
 } from "./plan/plan.ts";
-export { compileReadinessRules } from "./readiness/expression-rules.ts";
 export type {
   Readiness,
   ReadinessContext,

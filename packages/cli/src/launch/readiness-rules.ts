@@ -1,5 +1,6 @@
 import { resolve } from "node:path";
-import { compileReadinessRules, type ReadinessRules } from "@slipway/deploy";
+import type { ReadinessRules } from "@slipway/deploy";
+import { compileReadinessRules } from "@slipway/deploy/internal";
 import { isJsonArray, isJsonObject, SlipwayError } from "@slipway/objects";
 import { readTextFile } from "@slipway/objects/node";
 import { Option } from "commander";

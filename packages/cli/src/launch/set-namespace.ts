@@ -1,5 +1,5 @@
-import { hasRecord } from "@slipway/deploy";
 import type { ConnectionSettings } from "@slipway/deploy/client";
+import { hasRecord } from "@slipway/deploy/internal";
 import { ApiStatusError, type KubeClient } from "@slipway/objects";
 import type { CliHost } from "../host.ts";
 

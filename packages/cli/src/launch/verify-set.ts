@@ -1,6 +1,7 @@
 import { statSync } from "node:fs";
 import { resolve } from "node:path";
-import { findOwningSet, findUnrelatedMember } from "@slipway/deploy";
+import { findUnrelatedMember } from "@slipway/deploy";
+import { findOwningSet } from "@slipway/deploy/internal";
 import { formatReference, SlipwayError } from "@slipway/objects";
 import type { CliHost } from "../host.ts";
 import { defaultProgram } from "../program/default-program.ts";

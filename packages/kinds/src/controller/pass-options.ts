@@ -1,5 +1,6 @@
 import { compilePredicate } from "@slipway/cel";
-import { compileReadinessRules, type ReadinessRules } from "@slipway/deploy";
+import type { ReadinessRules } from "@slipway/deploy";
+import { compileReadinessRules } from "@slipway/deploy/internal";
 import type { ChildRecord, Reader, ReconcileOptions } from "@slipway/deploy/reconcile";
 import { type KubernetesObject, numberAt, objectsAt, textAt } from "@slipway/objects";
 import { pause } from "@slipway/objects/cluster";
