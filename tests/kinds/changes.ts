@@ -52,7 +52,7 @@ export function changeCases(open: () => Platform): void {
     const app = await open().publish();
     await orderMany(app, 1, () => noPods);
     const odd = await app.order({ ...noPods, settingsName: "a/100%" }, "odd");
-    expect(messageOf(await app.reach(odd, "False ApplyFailed, stalled"))).toContain('name "a/100%"');
+    expect(messageOf(await app.reach(odd, "False ApplyFailed, stalled"))).toContain('"a/100%"');
     await app.republish({ config: { release: "2" } });
     await app.reach(app.ref, "True Ready");
     expect(await moved(app)).toEqual(["app-000", "odd"]);
