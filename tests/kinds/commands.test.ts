@@ -26,6 +26,21 @@ test("the kind of init renders its instance, the same on every run", async () =>
   expect(result.stdout).toMatch(/COOKIE_KEY: placeholdercookie0{7}[0-9a-f]{8}\n/);
 });
 
+test("kinds render warns of a repeated key, and recognises arguments in the wrong order", async () => {
+  folder.write(
+    "twice.yaml",
+    "apiVersion: acme.example/v1\nkind: WebApp\nmetadata: {name: a}\nspec:\n  image: a\n  image: a\n",
+  );
+  expect(await run("kinds", "render", "web-app.ts", "twice.yaml")).toMatchObject({
+    code: 0,
+    stderr: expect.stringMatching(/^warning: twice\.yaml:6.*"image"/),
+  });
+  expect(await run("kinds", "render", "shop.yaml", "web-app.ts")).toMatchObject({
+    code: 2,
+    stderr: expect.stringContaining("web-app.ts is code, not an instance. The module comes first"),
+  });
+});
+
 test("the types lead from the spec to the status, also through a nested kind", async () => {
   expect(await run("import", ".")).toEqual({ code: 0, stdout: "acme-example-v1.ts\n", stderr: "" });
   folder.write(

@@ -127,6 +127,8 @@ test("a kind is planned, rolled out, undone, resumed and deleted", async () => {
 
   const undone = await slipway("kinds undo Note");
   expect(undone.code, undone.all).toBe(0);
+  expect(undone.stderr).not.toContain("warning");
+  expect((await slipway("kinds undo Note")).stderr).toContain("already withdrawn. Undo goes back only one step");
   expect(await Promise.all(["a", "b", "c"].map((name) => textOf(client, name)))).toEqual(["one", "one", "one"]);
   expect(await slipway("apply note.ts")).toMatchObject({ code: 1, all: expect.stringContaining("kinds resume Note") });
   expect(await slipway("kinds resume notes --skip b")).toMatchObject({
@@ -150,6 +152,37 @@ test("a kind is planned, rolled out, undone, resumed and deleted", async () => {
   expect(deleted.code, deleted.all).toBe(0);
   expect(await rights()).toBeUndefined();
   expect(dev.stderr()).not.toContain("Error");
+});
+
+test("a plan names the volume that a new name leaves behind, and only once", async () => {
+  const withClaim = (suffix: string, text = '"one"') =>
+    noteModule({ text })
+      .replace('["configmaps"]', '["configmaps", "persistentvolumeclaims"]')
+      .replace(
+        "    new ApiObject(",
+        `    new ApiObject(chart, "data", { apiVersion: "v1", kind: "PersistentVolumeClaim", metadata: { name: name + "${suffix}" },
+      spec: { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } } });
+$&`,
+      );
+  await write("note.ts", withClaim("-old"));
+  await using _dev = await startDev("--definitions", "note.ts");
+  await using client = await open();
+  await order(client, "a");
+
+  await write("renamed.ts", withClaim("-new"));
+  const { code, all } = await slipway("apply renamed.ts");
+  expect(code, all).toBe(0);
+  expect(all).toMatch(/o PersistentVolumeClaim\/a-old +is no longer rendered, and stays with its data/);
+  expect(all).toContain("1 instance: 1 to change, 1 with objects left behind");
+  await write("renamed.ts", withClaim("-new", '"two"'));
+  expect((await slipway("plan renamed.ts")).stdout).toContain("1 instance: 1 to change\n");
+});
+
+test("dev names the --definitions that a later one replaces", async () => {
+  await write("note.ts", noteModule());
+  await using dev = await startDev("--definitions", "other.ts", "--definitions", "note.ts");
+  expect(dev.stderr()).toContain("warning: only the last --definitions is loaded, not other.ts.");
+  expect(dev.stdout()).toContain("Written in TypeScript: Note.");
 });
 
 test("slipway controller sets a cluster up, and uninstalling keeps definitions and instances", async () => {

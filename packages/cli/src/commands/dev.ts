@@ -32,6 +32,7 @@ interface DevFlags extends AuditFlags, ControllerChoice, StorageFlags {
 
 export const devCommand: CliCommand = {
   register(program, host, run) {
+    const paths = new Set<string>();
     const command = program
       .command("dev")
       .description("Run a control plane in this process, without a cluster. Ctrl-C stops it.")
@@ -40,6 +41,10 @@ export const devCommand: CliCommand = {
       .option(
         "--definitions <path>",
         "a file or folder of kind modules, which reload on save, ApplicationDefinitions and CRDs (default: an example platform)",
+        (path: string) => {
+          paths.add(path);
+          return path;
+        },
       )
       .option("--no-definitions", "do not load the example platform")
       .addOption(configOption())
@@ -65,9 +70,22 @@ export const devCommand: CliCommand = {
         "after",
         "\nExamples:\n  slipway dev\n  slipway dev --definitions web-app.ts\n  slipway dev --definitions crds/\n  slipway dev --port 0 --data /tmp/platform --no-definitions\n  slipway dev --storage etcd://127.0.0.1:2379 --data /tmp/server-a",
       )
-      .action((flags: DevFlags) => run(() => dev(flags, host)));
+      .action((flags: DevFlags) =>
+        run(() => {
+          warnOfIgnored(paths, flags, host);
+          return dev(flags, host);
+        }),
+      );
   },
 };
+
+/** As with any flag, the last `--definitions` wins. People who repeat it expect all of them to be loaded. */
+function warnOfIgnored(paths: ReadonlySet<string>, { definitions }: DevFlags, { stderr }: CliHost): void {
+  const ignored = [...paths].filter((path) => path !== definitions);
+  if (definitions === false || ignored.length === 0) return;
+  const remedy = "To load several files, put them in one folder and pass that.";
+  stderr.write(`warning: only the last --definitions is loaded, not ${ignored.join(", ")}. ${remedy}\n`);
+}
 
 async function dev(flags: DevFlags, host: CliHost): Promise<0> {
   const { port, data, definitions, workloads, releases, verbosity, logFormat } = flags;

@@ -28,14 +28,15 @@ export function formatPreview(kind: string, preview: KindPreview, options: Forma
     [changing.length, "to change"],
     [count(({ restarts }) => restarts), "with restarts"],
     [count(({ action }) => action === "delete"), "with deletions"],
+    [count(({ action }) => action === "keep"), "with objects left behind"],
     [failing.filter(({ failure }) => failure?.isNew).length, "would fail"],
     [failing.filter(({ failure }) => !failure?.isNew).length, "failing already"],
     [moving.length - changing.length - failing.length, "unchanged"],
     [total - moving.length, "not moving"],
   ] as const;
-  // New failures first, then deletions, so that neither is among the groups that are left out.
+  // New failures first, then dropped children, so that neither is among the groups that are left out.
   const rank = ({ failure, changes }: InstancePreview): number =>
-    failure?.isNew ? 0 : changes.some(({ action }) => action === "delete") ? 1 : 2;
+    failure?.isNew ? 0 : changes.some(({ action }) => action === "delete" || action === "keep") ? 1 : 2;
   const groups = groupAlike([...changing, ...failing].sort((a, b) => rank(a) - rank(b)));
   const most = options.isComplete === true ? Number.POSITIVE_INFINITY : shown.groups;
   const left = groups.slice(most).flatMap(({ instances }) => instances);
@@ -112,6 +113,7 @@ function describeChange({ action, ref, differences, restarts }: ChildChange, isC
   const name = printable(formatReference(ref));
   if (action === "create") return { sign: "+", name, facts: [] };
   if (action === "delete") return { sign: "-", name, facts: ["is deleted"] };
+  if (action === "keep") return { sign: "o", name, facts: ["is no longer rendered, and stays with its data"] };
   if (action === "recreate") return { sign: "±", name, facts: [ref.kind === "Job" ? "runs again" : "is recreated"] };
   const some = isComplete ? differences : differences.slice(0, shown.differences);
   const left = differences.length - some.length;

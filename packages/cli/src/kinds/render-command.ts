@@ -5,6 +5,7 @@ import { readManifests } from "@slipway/objects/yaml";
 import { type ExitCode, exitCodes } from "../exit-codes.ts";
 import type { CliHost } from "../host.ts";
 import { formatData } from "../output/data.ts";
+import { isSourceFile } from "./find-modules.ts";
 import { loadKind, readText } from "./kind-input.ts";
 import { renderInstance } from "./render-kind.ts";
 
@@ -16,6 +17,10 @@ export interface RenderFlags {
 
 /** Runs `slipway kinds render`. The children go to stdout, all or none, and everything else to stderr. */
 export async function renderFile(module: string, file: string, flags: RenderFlags, host: CliHost): Promise<ExitCode> {
+  if (isSourceFile(file)) {
+    const usage = "The module comes first, then a YAML or JSON file: slipway kinds render MODULE INSTANCE";
+    throw new SlipwayError(`${file} is code, not an instance. ${usage}`, { code: "USAGE" });
+  }
   const instances = await readObjects(file, host);
   if (instances.length === 0) throw new SlipwayError(`${file}: there is no instance in it.`, { code: "USAGE" });
   const observed = flags.observed === undefined ? [] : await readObjects(flags.observed, host);
@@ -37,5 +42,8 @@ export async function renderFile(module: string, file: string, flags: RenderFlag
 
 async function readObjects(path: string, host: CliHost): Promise<JsonObject[]> {
   const text = path === "-" ? ((await host.readInput?.()) ?? "") : readText(path, host.cwd);
-  return readManifests(text, { source: path === "-" ? "stdin" : path, skipEmpty: true }).map(({ object }) => object);
+  const onWarning = (warning: string): void => void host.stderr.write(`warning: ${warning}\n`);
+  return readManifests(text, { source: path === "-" ? "stdin" : path, skipEmpty: true, onWarning }).map(
+    ({ object }) => object,
+  );
 }

@@ -1,7 +1,7 @@
 /** `slipway kinds undo` and `slipway kinds resume`. */
 import { hasReason } from "@slipway/controller";
 import { connect } from "@slipway/deploy/node";
-import { resumeRollout, undoRollout } from "@slipway/kinds/controller";
+import { resumeRollout, undoRollout, withdrawnOf } from "@slipway/kinds/controller";
 import { isPaused, type KindDefinition, kindDefinitionKind } from "@slipway/kinds/definitions";
 import { conditionOf, type KubeClient, type KubernetesObject, SlipwayError, textAt } from "@slipway/objects";
 import { type ExitCode, exitCodes } from "../exit-codes.ts";
@@ -29,6 +29,10 @@ export async function undoKind(name: string, flags: SteerFlags, host: CliHost): 
     undoRollout(found, client, { signal }),
   );
   host.stdout.write(`${kind}: revision ${withdrawn} is withdrawn, and its instances return to ${restored}\n`);
+  if (withdrawnOf(definition).includes(withdrawn)) {
+    const remedy = "Undo goes back only one step; to go further, apply the older code.";
+    host.stderr.write(`warning: that revision was already withdrawn. ${remedy}\n`);
+  }
   if (!flags.wait) return exitCodes.success;
   const moved = items.filter((instance) => revisionOf(instance) === withdrawn);
   const failure = await followReturn(definition, withdrawn, moved, { client, host, timeoutMs: flags.timeout * 1000 });

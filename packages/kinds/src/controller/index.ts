@@ -6,3 +6,4 @@ export type { ChildChange, InstancePreview } from "./preview.ts";
 export { type KindPreview, previewKind } from "./preview-kind.ts";
 export { resumeRollout, undoRollout } from "./resume.ts";
 export { controllerName, controllerObjects } from "./rights.ts";
+export { withdrawnOf } from "./rollout.ts";

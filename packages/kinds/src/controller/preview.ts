@@ -1,9 +1,9 @@
 import type { Change } from "@slipway/deploy";
-import { planPass, type Reader } from "@slipway/deploy/reconcile";
-import { conditionOf, type Difference, type KubernetesObject, type ObjectRef } from "@slipway/objects";
+import { type PassPlan, planPass, type Reader, refOfChild } from "@slipway/deploy/reconcile";
+import { conditionOf, type Difference, formatObjectKey, type KubernetesObject, type ObjectRef } from "@slipway/objects";
 import { SecretValues } from "../render/secret-values.ts";
 import { formatKey, parentOf } from "./names.ts";
-import { passOptions } from "./pass-options.ts";
+import { passOptions, recordedChildren } from "./pass-options.ts";
 import { renderInstance } from "./render-instance.ts";
 import type { Revision } from "./revisions.ts";
 import type { RunningKind } from "./running-kind.ts";
@@ -19,7 +19,8 @@ export interface InstancePreview {
 }
 
 export interface ChildChange {
-  readonly action: "create" | "change" | "recreate" | "delete";
+  /** `keep`: the code no longer makes it, but it is never pruned, like a volume claim. */
+  readonly action: "create" | "change" | "recreate" | "delete" | "keep";
   readonly ref: ObjectRef;
   readonly differences: readonly Difference[];
   /** Whether the change replaces running pods. */
@@ -53,7 +54,20 @@ export async function previewInstance(
   const deletions = plan.dropped
     .filter(({ prune }) => prune !== "AfterNextChange")
     .map(({ ref }): ChildChange => ({ action: "delete", ref, differences: [], restarts: false }));
-  return { instance: key, changes: [...plan.changes.flatMap((change) => describe(change, secrets)), ...deletions] };
+  const changes = plan.changes.flatMap((change) => describe(change, secrets));
+  return { instance: key, changes: [...changes, ...deletions, ...leftBehind(instance, plan)] };
+}
+
+/** The children that exist and are neither wanted nor pruned. Renaming a claim leaves its data in one of these. */
+function leftBehind(instance: KubernetesObject, { changes, dropped, live }: PassPlan): readonly ChildChange[] {
+  const handled = new Set([...changes.map(({ target }) => target), ...dropped].map(({ ref }) => formatObjectKey(ref)));
+  return recordedChildren(instance)
+    .map(refOfChild)
+    .filter((ref) => {
+      const key = formatObjectKey(ref);
+      return !handled.has(key) && live.has(key) && live.get(key)?.metadata.deletionTimestamp === undefined;
+    })
+    .map((ref) => ({ action: "keep", ref, differences: [], restarts: false }));
 }
 
 const workloads: ReadonlySet<string> = new Set(["DaemonSet", "Deployment", "StatefulSet"]);
