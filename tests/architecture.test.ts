@@ -166,7 +166,7 @@ describe.for(Object.entries(tiers).filter(([name]) => present.includes(name)))("
  */
 const layers: Readonly<Record<string, readonly string[]>> = {
   "apiserver/src": [
-    "index.ts controllers.ts",
+    "index.ts controllers.ts host.ts",
     "compat",
     "node",
     "testing",

@@ -32,7 +32,7 @@ function inChange(change: Change): Change {
     // The source map follows the bundle, so it is worth a line only if the code itself is the same.
     ...("differences" in change && {
       differences: change.differences
-        .filter(({ path }, _, all) => path !== "spec.sourceMap" || !all.some((other) => other.path === "spec.bundle"))
+        ?.filter(({ path }, _, all) => path !== "spec.sourceMap" || !all.some((other) => other.path === "spec.bundle"))
         .map(inDifference),
     }),
     ...("conflicts" in change && { conflicts: change.conflicts.map(inConflict) }),

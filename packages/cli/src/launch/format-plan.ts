@@ -138,7 +138,7 @@ function describeChange(change: Change, options: FormatPlanOptions): Row | undef
         name,
         facts: change.fields
           .map((field) => `recreate: ${field}${consent}`)
-          .concat(recreationEffects[kind] ?? [], describeDifferences(change.differences, options)),
+          .concat(recreationEffects[kind] ?? [], describeDifferences(change.differences ?? [], options)),
       };
     }
     case "blocked": {
@@ -245,7 +245,7 @@ export function planToJson(whole: Plan, destination: Destination, section?: Plan
         ...("remark" in change ? { remark: change.remark } : {}),
         object: { ...change.target.ref },
         ...("differences" in change
-          ? { differences: change.differences.map((difference) => ({ ...difference })) }
+          ? { differences: (change.differences ?? []).map((difference) => ({ ...difference })) }
           : {}),
         ...("fields" in change ? { fields: change.fields, consented: change.consented } : {}),
         ...("left" in change && change.left !== undefined && change.left.length > 0

@@ -16,7 +16,10 @@ import { parseSeconds } from "./seconds.ts";
 export interface RunFlags {
   readonly output: OutputFormat;
   readonly wait: boolean;
-  readonly timeout?: number;
+  /** In seconds. */
+  readonly timeout: number;
+  /** A limit that the user has set is the only one: it also holds for a long Job and for the rollout of a kind. */
+  readonly isTimeoutGiven?: boolean;
   readonly recreate?: readonly string[];
   readonly yes?: boolean;
   readonly readiness?: string;
@@ -28,8 +31,13 @@ export function addRunFlags(command: Command): Command {
     .option("--no-wait", "do not wait until the objects are ready")
     .option(
       "--timeout <duration>",
-      "time limit for the whole run, in seconds or with a unit, such as 1m30s (default: 10m)",
+      "time limit for the whole run, in seconds or with a unit, such as 1m30s",
       parseSeconds,
+      600,
+    )
+    .hook(
+      "preAction",
+      (own) => void own.setOptionValue("isTimeoutGiven", own.getOptionValueSource("timeout") !== "default"),
     )
     .option("-y, --yes", "do not ask for confirmation");
 }
@@ -59,7 +67,7 @@ export async function launch(
     version: cluster.version,
     waits: flags.wait && kinds?.areAlone !== true,
     readinessRules: await readReadinessRules(flags.readiness, host.cwd),
-    timeoutMs: flags.timeout && Math.round(flags.timeout * 1000),
+    timeoutMs: flags.isTimeoutGiven ? Math.round(flags.timeout * 1000) : undefined,
     stop: host.interrupted,
     async confirm(plan) {
       isConfirmed =
@@ -100,7 +108,9 @@ export async function launch(
       host.stderr.write(formatSummary(summary));
       const follows = kinds !== undefined && isConfirmed && flags.wait && summary.failed === 0;
       const stalls = follows
-        ? await kinds.follow((flags.timeout ?? Number.POSITIVE_INFINITY) * 1000 - summary.durationMs)
+        ? await kinds.follow(
+            (flags.isTimeoutGiven ? flags.timeout : Number.POSITIVE_INFINITY) * 1000 - summary.durationMs,
+          )
         : [];
       failures.push(...stalls);
       if (dataFormat !== undefined)

@@ -42,7 +42,7 @@ export type Change =
       readonly fields: readonly string[];
       readonly consented: boolean;
       /** All that differs in the new object, including fields that could have been changed in place. */
-      readonly differences: readonly Difference[];
+      readonly differences?: readonly Difference[] | undefined;
     }
   | {
       readonly action: "unchanged";

@@ -1,4 +1,4 @@
-import { access, constants, open, realpath, rename, rm } from "node:fs/promises";
+import { access, constants, type FileHandle, open, realpath, rename, rm } from "node:fs/promises";
 import { dirname } from "node:path";
 import { text } from "node:stream/consumers";
 import {
@@ -65,12 +65,21 @@ export class OidcCredentials {
       throw this.#failure(`new tokens cannot be saved (${cause.code}). ${remedy}`, cause);
     };
     await Promise.all([path, dirname(path)].map((each) => access(each, constants.W_OK))).catch(unsaved);
-    const granted = await this.#exchange(refreshToken);
-    const idToken = textAt(granted, "id_token");
-    if (idToken === "") throw this.#failure("the issuer sent no id_token. Log in again, with the scope openid.");
-    const tokens = { "id-token": idToken, "refresh-token": textAt(granted, "refresh_token") || refreshToken };
-    await save(path, user, tokens).catch(unsaved);
-    return idToken;
+    // The lock comes first, because the exchange may spend the refresh token.
+    const lock = await open(`${path}.lock`, "wx", 0o600).catch(unsaved);
+    try {
+      const granted = await this.#exchange(refreshToken);
+      const idToken = textAt(granted, "id_token");
+      if (idToken === "") throw this.#failure("the issuer sent no id_token. Log in again, with the scope openid.");
+      const tokens = { "id-token": idToken, "refresh-token": textAt(granted, "refresh_token") || refreshToken };
+      await save(path, lock, user, tokens).catch(unsaved);
+      return idToken;
+    } catch (error) {
+      await rm(`${path}.lock`, { force: true });
+      throw error;
+    } finally {
+      await lock.close();
+    }
   }
 
   /** @see RFC 6749, sections 2.3.1 and 6 */
@@ -161,21 +170,12 @@ function entryOf(config: JsonObject, user: string): JsonObject | undefined {
 }
 
 /** Writes to kubectl's lock file and renames it, so that the kubeconfig is never incomplete. */
-async function save(path: string, user: string, tokens: JsonObject): Promise<void> {
-  const lock = `${path}.lock`;
-  const file = await open(lock, "wx", 0o600);
-  try {
-    const config = await readConfig(path);
-    const users = objectsAt(config, "users").map((entry) =>
-      entry.name === user ? withValueAt(entry, configPath, { ...objectAt(entry, ...configPath), ...tokens }) : entry,
-    );
-    await file.writeFile(formatYamlDocument({ ...config, users }));
-    await file.sync();
-    await rename(lock, path);
-  } catch (error) {
-    await rm(lock, { force: true });
-    throw error;
-  } finally {
-    await file.close();
-  }
+async function save(path: string, lock: FileHandle, user: string, tokens: JsonObject): Promise<void> {
+  const config = await readConfig(path);
+  const users = objectsAt(config, "users").map((entry) =>
+    entry.name === user ? withValueAt(entry, configPath, { ...objectAt(entry, ...configPath), ...tokens }) : entry,
+  );
+  await lock.writeFile(formatYamlDocument({ ...config, users }));
+  await lock.sync();
+  await rename(`${path}.lock`, path);
 }

@@ -88,7 +88,7 @@ export function withConfigChecksums(targets: readonly Target[], set: DeploySet):
 /** Names the workloads whose configuration changes while their pods stay. */
 export function noteStalePods(targets: readonly Target[], changes: ReadonlyMap<ObjectKey, Change>): readonly Note[] {
   const touches = (change: Change | undefined, field: RegExp): boolean =>
-    change !== undefined && "differences" in change && change.differences.some(({ path }) => field.test(path));
+    change !== undefined && "differences" in change && (change.differences ?? []).some(({ path }) => field.test(path));
   const data = /^(?:data|binaryData)\b/;
   if (![...changes.values()].some((change) => touches(change, data))) return [];
   return configEdges(targets).flatMap(({ before, after }) => {

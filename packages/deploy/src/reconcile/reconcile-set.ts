@@ -162,7 +162,7 @@ class Pass {
       return;
     }
     const ageMs = host.now().getTime() - Date.parse(live.metadata.creationTimestamp ?? "");
-    const reportsConditions = builtInScope(ref) === undefined && ageMs < firstConditionMs;
+    const reportsConditions = builtInScope(ref) === undefined && Math.abs(ageMs) < firstConditionMs; // the server's clock may be ahead
     this.#objects.set(key, live);
     const readiness = readinessOf(live, { rule: readinessRules?.get(formatGroupKind(ref)), reportsConditions });
     this.#readiness.set(key, readiness);

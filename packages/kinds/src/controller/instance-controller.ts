@@ -41,6 +41,9 @@ interface Memory {
   render?: { readonly from: string; readonly rendered: Rendered; readonly secrets: SecretValues } | undefined;
 }
 
+/** They pile up while an instance is paused. Events also tell how a Job has ended. */
+const maxDeletedJobs = 100;
+
 const retryMs = { first: 500, last: 60_000 } as const;
 
 /** Keeps the instances of one kind as their code says. Each kind has its own queue, so that none can hold up another. */
@@ -68,7 +71,8 @@ export class InstanceController implements AsyncDisposable {
       changed: (id, deleted) => {
         const key = this.#keysById.get(id);
         if (key === undefined) return;
-        if (deleted?.kind === "Job") this.#memories.get(key)?.deleted.push(deleted);
+        const jobs = this.#memories.get(key)?.deleted ?? [];
+        if (deleted?.kind === "Job" && jobs.length < maxDeletedJobs) jobs.push(deleted);
         this.#queue.add(key);
       },
       lookupChanged: (key) => {
@@ -218,7 +222,10 @@ export class InstanceController implements AsyncDisposable {
     const { kind } = this;
     const { host } = this.#options;
     const { cached, inputs, waitedMs, onWritten } = given;
-    if (instance.metadata.deletionTimestamp !== undefined) return finalize(instance, cached, kind);
+    if (instance.metadata.deletionTimestamp !== undefined) {
+      // An incomplete cache would make the children look gone. Without the right to see them, Kubernetes collects them.
+      return kind.isComplete || kind.isForbidden ? finalize(instance, cached, kind) : undefined;
+    }
     if (isPaused(instance)) {
       const message = `Remove the annotation ${pausedAnnotation} to go on.`;
       return { outcome: { state: "paused", reason: "Paused", message }, polls: false };
