@@ -35,6 +35,14 @@ test("kinds render warns of a repeated key, and recognises arguments in the wron
     code: 0,
     stderr: expect.stringMatching(/^warning: twice\.yaml:6.*"image"/),
   });
+  folder.write(
+    "differs.yaml",
+    "apiVersion: acme.example/v1\nkind: WebApp\nmetadata: {name: a}\nspec:\n  image: a\n  image: last\n",
+  );
+  expect((await run("kinds", "render", "web-app.ts", "differs.yaml")).stderr).toContain("--allow-duplicate-keys");
+  expect((await run("kinds", "render", "web-app.ts", "differs.yaml", "--allow-duplicate-keys")).stdout).toContain(
+    "image: last",
+  );
   expect(await run("kinds", "render", "shop.yaml", "web-app.ts")).toMatchObject({
     code: 2,
     stderr: expect.stringContaining("web-app.ts is code, not an instance. The module comes first"),

@@ -178,6 +178,21 @@ $&`,
   expect((await slipway("plan renamed.ts")).stdout).toContain("1 instance: 1 to change\n");
 });
 
+test("a plan says that a renamed key gets a new password", async () => {
+  const withKey = (key: string) =>
+    noteModule({ text: `secret("${key}")` })
+      .replace('["configmaps"]', '["configmaps", "secrets"]')
+      .replace("render(chart, { ", "$&secret, ");
+  await write("note.ts", withKey("password"));
+  await using _dev = await startDev("--definitions", "note.ts");
+  await using client = await open();
+  await order(client, "a");
+  await write("renamed.ts", withKey("pass"));
+  const { stdout } = await slipway("plan renamed.ts");
+  expect(stdout).toMatch(/\+ Note\/a +secret\("pass"\) gets a new value/);
+  expect(stdout).toContain("1 with new secret values");
+});
+
 test("dev names the --definitions that a later one replaces", async () => {
   await write("note.ts", noteModule());
   await using dev = await startDev("--definitions", "other.ts", "--definitions", "note.ts");

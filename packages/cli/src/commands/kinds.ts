@@ -16,6 +16,7 @@ export const kindsCommand: CliCommand = {
       .argument("<instance>", "a YAML or JSON file with one or more instances, or - for standard input")
       .addOption(configOption())
       .option("--observed <file>", "the objects that observed and lookup find (default: none)")
+      .option("--allow-duplicate-keys", "let the last value of a repeated key win, as kubectl does")
       .addOption(new Option("-o, --output <format>", "output format").choices(["yaml", "json"]).default("yaml"))
       .addHelpText(
         "after",

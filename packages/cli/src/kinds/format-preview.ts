@@ -28,6 +28,7 @@ export function formatPreview(kind: string, preview: KindPreview, options: Forma
     [changing.length, "to change"],
     [count(({ restarts }) => restarts), "with restarts"],
     [count(({ action }) => action === "delete"), "with deletions"],
+    [count(({ action }) => action === "generate"), "with new secret values"],
     [count(({ action }) => action === "keep"), "with objects left behind"],
     [failing.filter(({ failure }) => failure?.isNew).length, "would fail"],
     [failing.filter(({ failure }) => !failure?.isNew).length, "failing already"],
@@ -112,6 +113,13 @@ function formatGroup({ instances, effect: { failure, changes } }: Group, options
 function describeChange({ action, ref, differences, restarts }: ChildChange, isComplete: boolean): Row {
   const name = printable(formatReference(ref));
   if (action === "create") return { sign: "+", name, facts: [] };
+  if (action === "generate") {
+    return {
+      sign: "+",
+      name,
+      facts: differences.map(({ path }) => printable(`secret(${JSON.stringify(path)}) gets a new value`)),
+    };
+  }
   if (action === "delete") return { sign: "-", name, facts: ["is deleted"] };
   if (action === "keep") return { sign: "o", name, facts: ["is no longer rendered, and stays with its data"] };
   if (action === "recreate") return { sign: "±", name, facts: [ref.kind === "Job" ? "runs again" : "is recreated"] };

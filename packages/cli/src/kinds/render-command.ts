@@ -1,9 +1,9 @@
 import { resolve } from "node:path";
 import { createRenderer } from "@slipway/kinds/sandbox";
-import { formatYamlStream, type JsonObject, SlipwayError } from "@slipway/objects";
-import { readManifests } from "@slipway/objects/yaml";
+import { formatYamlStream, isJsonObject, type JsonObject, SlipwayError } from "@slipway/objects";
 import { type ExitCode, exitCodes } from "../exit-codes.ts";
 import type { CliHost } from "../host.ts";
+import { parseManifests } from "../launch/parse-manifests.ts";
 import { formatData } from "../output/data.ts";
 import { isSourceFile } from "./find-modules.ts";
 import { loadKind, readText } from "./kind-input.ts";
@@ -12,6 +12,7 @@ import { renderInstance } from "./render-kind.ts";
 export interface RenderFlags {
   readonly config?: string;
   readonly observed?: string;
+  readonly allowDuplicateKeys?: boolean;
   readonly output: "yaml" | "json";
 }
 
@@ -21,9 +22,9 @@ export async function renderFile(module: string, file: string, flags: RenderFlag
     const usage = "The module comes first, then a YAML or JSON file: slipway kinds render MODULE INSTANCE";
     throw new SlipwayError(`${file} is code, not an instance. ${usage}`, { code: "USAGE" });
   }
-  const instances = await readObjects(file, host);
+  const instances = await readObjects(file, flags, host);
   if (instances.length === 0) throw new SlipwayError(`${file}: there is no instance in it.`, { code: "USAGE" });
-  const observed = flags.observed === undefined ? [] : await readObjects(flags.observed, host);
+  const observed = flags.observed === undefined ? [] : await readObjects(flags.observed, flags, host);
   const kind = await loadKind(module, flags.config, host);
   await using renderer = createRenderer({ log: (line) => host.stderr.write(`${line}\n`) });
   const items: JsonObject[] = [];
@@ -40,10 +41,9 @@ export async function renderFile(module: string, file: string, flags: RenderFlag
   return exitCodes.success;
 }
 
-async function readObjects(path: string, host: CliHost): Promise<JsonObject[]> {
+async function readObjects(path: string, flags: RenderFlags, host: CliHost): Promise<JsonObject[]> {
   const text = path === "-" ? ((await host.readInput?.()) ?? "") : readText(path, host.cwd);
-  const onWarning = (warning: string): void => void host.stderr.write(`warning: ${warning}\n`);
-  return readManifests(text, { source: path === "-" ? "stdin" : path, skipEmpty: true, onWarning }).map(
-    ({ object }) => object,
-  );
+  const options = { refusesDuplicateKeys: flags.allowDuplicateKeys !== true };
+  const compiled = parseManifests(text, path === "-" ? "stdin" : path, host, options);
+  return compiled.map(({ value }) => value.toJSON()).filter(isJsonObject);
 }

@@ -1,12 +1,12 @@
 import { readdir, stat } from "node:fs/promises";
 import { basename, dirname, join, relative, resolve } from "node:path";
-import { byCodeUnit, type Compiled, createValue, SlipwayError, tellFirst } from "@slipway/objects";
+import { byCodeUnit, type Compiled, createValue, SlipwayError } from "@slipway/objects";
 import { readTextFile } from "@slipway/objects/node";
-import { compileManifests } from "@slipway/objects/yaml";
 import type { CliHost } from "../host.ts";
 import { describeKind, isKindModule, loadKind, setNameOf, unusedConfig } from "../kinds/kind-input.ts";
 import { defaultProgram } from "../program/default-program.ts";
 import { parseCompiledLines } from "../synth/compiled-lines.ts";
+import { parseManifests } from "./parse-manifests.ts";
 
 interface InputOptions {
   readonly isRecursive?: boolean | undefined;
@@ -107,28 +107,6 @@ async function tellUnread(folder: string, path: string, host: CliHost): Promise<
       `warning: ${join(path, entry.name)} contains manifests that were skipped. Pass -R to read subfolders.\n`,
     );
   }
-}
-
-function parseManifests(text: string, source: string, host: CliHost, options: InputOptions): readonly Compiled[] {
-  const warnings = new Set<string>();
-  const reading = { source, onWarning: (message: string) => void warnings.add(message) };
-  try {
-    return compileManifests(text, reading);
-  } catch (error) {
-    if (!SlipwayError.isSlipwayError(error) || !/ stands twice |: duplicate field\b/.test(error.message)) throw error;
-    if (options.refusesDuplicateKeys === true) throw withFlagAdvice(error);
-    const onDuplicateKey = (key: string, line: number): void =>
-      reading.onWarning(`${source}:${line}: the key ${JSON.stringify(key)} is repeated, and its last value wins.`);
-    return compileManifests(text, { ...reading, onDuplicateKey });
-  } finally {
-    if (options.onlyNames !== true)
-      for (const each of tellFirst([...warnings])) host.stderr.write(`warning: ${each}\n`);
-  }
-}
-
-function withFlagAdvice({ message, code }: SlipwayError): SlipwayError {
-  const advice = "To let the last value win, as kubectl does, pass --allow-duplicate-keys.";
-  return new SlipwayError(`${message}\n${advice}`, { code });
 }
 
 /** Runs a program in a child process, because it may change process state or exit. */

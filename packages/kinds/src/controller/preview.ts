@@ -1,6 +1,14 @@
 import type { Change } from "@slipway/deploy";
 import { type PassPlan, planPass, type Reader, refOfChild } from "@slipway/deploy/reconcile";
-import { conditionOf, type Difference, formatObjectKey, type KubernetesObject, type ObjectRef } from "@slipway/objects";
+import {
+  conditionOf,
+  type Difference,
+  formatObjectKey,
+  type KubernetesObject,
+  MASK,
+  type ObjectRef,
+} from "@slipway/objects";
+import { refOf } from "@slipway/objects/cluster";
 import { SecretValues } from "../render/secret-values.ts";
 import { formatKey, parentOf } from "./names.ts";
 import { passOptions, recordedChildren } from "./pass-options.ts";
@@ -19,8 +27,11 @@ export interface InstancePreview {
 }
 
 export interface ChildChange {
-  /** `keep`: the code no longer makes it, but it is never pruned, like a volume claim. */
-  readonly action: "create" | "change" | "recreate" | "delete" | "keep";
+  /**
+   * `keep`: the code no longer makes it, but it is never pruned, like a volume claim. `generate`: the instance, which `ref`
+   * then names, gets new values from `secret()`.
+   */
+  readonly action: "create" | "change" | "recreate" | "delete" | "keep" | "generate";
   readonly ref: ObjectRef;
   readonly differences: readonly Difference[];
   /** Whether the change replaces running pods. */
@@ -55,7 +66,16 @@ export async function previewInstance(
     .filter(({ prune }) => prune !== "AfterNextChange")
     .map(({ ref }): ChildChange => ({ action: "delete", ref, differences: [], restarts: false }));
   const changes = plan.changes.flatMap((change) => describe(change, secrets));
-  return { instance: key, changes: [...changes, ...deletions, ...leftBehind(instance, plan)] };
+  return {
+    instance: key,
+    changes: [...newValues(instance, rendered.generated), ...changes, ...deletions, ...leftBehind(instance, plan)],
+  };
+}
+
+/** A renamed key gets a new password, which the masked change of a Secret would not show. */
+function newValues(instance: KubernetesObject, generated: Readonly<Record<string, string>>): readonly ChildChange[] {
+  const differences = Object.keys(generated).map((path): Difference => ({ change: "added", path, after: MASK }));
+  return differences.length === 0 ? [] : [{ action: "generate", ref: refOf(instance), differences, restarts: false }];
 }
 
 /** The children that exist and are neither wanted nor pruned. Renaming a claim leaves its data in one of these. */
