@@ -4,6 +4,7 @@ import { fileURLToPath } from "node:url";
 import { stripVTControlCharacters } from "node:util";
 import { gzipSync } from "node:zlib";
 import { decode, encode, type SourceMapSegment } from "@jridgewell/sourcemap-codec";
+import { byCodeUnit } from "@slipway/objects";
 import { build, type OutputChunk, type Plugin, type RolldownLog } from "rolldown";
 import { KindError } from "./kind-error.ts";
 
@@ -59,7 +60,11 @@ export async function bundleModule(module: string): Promise<Bundle> {
       ...files,
     ]);
   }
-  return { bundle: bundle.toString("base64"), sourceMap: sourceMap.toString("base64"), files: [...files].sort() };
+  return {
+    bundle: bundle.toString("base64"),
+    sourceMap: sourceMap.toString("base64"),
+    files: [...files].sort(byCodeUnit),
+  };
 }
 
 const ENTRY = "\0entry";
