@@ -82,7 +82,7 @@ class World {
       if (change.action === "unchanged") continue;
       told.add(object);
       if (was === undefined || !("differences" in change)) continue;
-      expect(change.differences.filter(isAboutData)).toEqual(diffObjects(was, is ?? {}).filter(isAboutData));
+      expect((change.differences ?? []).filter(isAboutData)).toEqual(diffObjects(was, is ?? {}).filter(isAboutData));
     }
     for (const { action, ref } of isBlocked ? [] : plan.removals) {
       if (action !== "delete") continue;

@@ -1,6 +1,8 @@
+import { once } from "node:events";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
+import type { Readable } from "node:stream";
 import { ensurePrograms, kubectlRunner, type RealCluster, runProgram } from "../../testbed/src/index.ts";
 import { type ControlPlaneProcess, startProcess } from "./control-plane-process.ts";
 
@@ -9,6 +11,8 @@ export interface DevServer extends ControlPlaneProcess, Pick<RealCluster, "run">
   /** What the server has logged, without its welcome message. */
   errors(): string;
 }
+
+const lastOfWelcome = /^ {2}(?:Workloads are simulated|No controller runs here): .*\n/m;
 
 let built: Promise<unknown> | undefined;
 
@@ -23,6 +27,9 @@ export async function startDevServer(...args: readonly string[]): Promise<DevSer
   const server = await startProcess(process.execPath, ["scripts/start.mjs", "--port=0", `--data=${data}`, ...args], {
     cwd,
   });
+  // The welcome message ends once the example kinds are served.
+  const stdout = server.child.stdout as Readable;
+  while (!lastOfWelcome.test(server.output())) await once(stdout, "data", { signal: AbortSignal.timeout(120_000) });
   const welcome = server.output().length;
   return {
     ...server,

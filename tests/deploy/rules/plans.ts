@@ -7,7 +7,7 @@ import { job, patched, type ShopTest } from "./shop.ts";
 
 const differencesOf = (plan: Plan, kind: string): string[] =>
   changesOf(plan).flatMap((change) =>
-    change.target.ref.kind === kind && "differences" in change ? change.differences.map(formatDifference) : [],
+    change.target.ref.kind === kind && "differences" in change ? (change.differences ?? []).map(formatDifference) : [],
   );
 
 export function plans(test: ShopTest): void {

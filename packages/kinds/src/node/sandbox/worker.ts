@@ -28,13 +28,15 @@ const engine = workerData as Engine;
 const revisions = new Map<string, Loaded>();
 let machine: Machine | undefined;
 
-parentPort?.on("message", async (job: Job) => {
+parentPort?.on("message", (job: Job) => void answer(job));
+
+async function answer(job: Job): Promise<void> {
   const outcome = await run(job).catch((error) => ({
     failure: `the code cannot be loaded: ${(error as Error).message}`,
     isOverLimit: false,
   }));
   parentPort?.postMessage(outcome);
-});
+}
 
 async function run(job: Job): Promise<Outcome> {
   const { revision, code, input } = job;
