@@ -175,11 +175,12 @@ describe("the data folder", () => {
   });
 
   test("is ignored by git, and holds schemas in lines that can be edited", async () => {
-    await using run = await dev("--definitions", await definitionsWith({}));
+    const inOneLine = (await readFile(join(examples, "redis.yaml"), "utf8")).replaceAll(/\n {6,}(?=["}])/g, "");
+    await using run = await dev("--definitions", await definitionsWith({ "redis.yaml": inOneLine }));
     expect(await readFile(join(folder, ".slipway/.gitignore"), "utf8")).toBe("*\n");
     const answer = await run.client.send("GET", "/apis/cozystack.io/v1alpha1/applicationdefinitions/redis");
     expect(answer.body).toMatchObject({
-      spec: { application: { openAPISchema: expect.stringMatching(/^\{\n +"title"/) } },
+      spec: { application: { openAPISchema: expect.stringMatching(/^\{\n +"description"/) } },
     });
   });
 
