@@ -4,7 +4,7 @@ import { defineConfig } from "vitest/config";
 export default defineConfig({
   ssr: { resolve: { conditions: ["slipway-source", "module", "node", "default"] } },
   test: {
-    include: ["tests/cluster/**/*.cluster.ts"],
+    include: ["tests/{cluster,compat}/**/*.cluster.ts"],
     fileParallelism: false,
     testTimeout: 300_000,
     hookTimeout: 300_000,

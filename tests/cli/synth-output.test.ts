@@ -50,7 +50,7 @@ const names = (yaml: string): unknown[] =>
   parseAllDocuments(yaml).map((document) => `${document.get("kind")}/${document.getIn(["metadata", "name"])}`);
 
 const list = (...files: readonly string[]): string =>
-  `# Written by slipway synth: the files that it replaces and removes in this folder. Commit it with them.\n# from ../main.ts\n${files.map((file) => `${file}\n`).join("")}`;
+  `# Written by slipway synth: the files that it replaces and removes in this folder. Commit it with them.\n# format 1\n# from ../main.ts\n${files.map((file) => `${file}\n`).join("")}`;
 
 describe.for(libraries)("files of a program on %s", (library) => {
   const charts = { web: [object("ConfigMap", "a"), object("Namespace", "b")], db: [object("ConfigMap", "c")] };

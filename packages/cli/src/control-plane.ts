@@ -50,6 +50,7 @@ import {
   readDefinitionFolder,
 } from "./definition-files.ts";
 import { type ControllerChoice, runControllers } from "./dev/controllers.ts";
+import { serveFromFile } from "./dev/first-release.ts";
 import { openState, type State, type StorageOptions } from "./dev/state.ts";
 import { runEmbeddedController } from "./kinds/embedded-controller.ts";
 import { versionInfo } from "./version.ts";
@@ -64,6 +65,8 @@ export interface ControlPlaneOptions extends ControllerChoice, StorageOptions {
    * @default none are loaded; those in the data are served
    */
   readonly definitionsFolder?: string | undefined;
+  /** Whether those definitions are examples, which never replace anything. @default false */
+  readonly areExamples?: boolean | undefined;
   readonly host: ServerHost;
   /** Ends the start when it aborts; afterwards it has no effect. */
   readonly signal?: AbortSignal | undefined;
@@ -90,6 +93,10 @@ export interface ControlPlane extends AsyncDisposable {
   readonly problems: readonly FileProblem[];
   /** What was damaged or missing in the data folder, and was made anew at the start. */
   readonly repaired: readonly FileProblem[];
+  /** What the start has changed in the data of an earlier release. */
+  readonly upgraded: readonly FileProblem[];
+  /** Definitions that are served although Kubernetes would refuse them. */
+  readonly warnings: readonly FileProblem[];
 }
 
 /** There from the first start; whoever deletes one later has meant it. */
@@ -119,13 +126,14 @@ async function start(options: ControlPlaneOptions, stack: CleanUp): Promise<Cont
   const state = await openState(folder.path, options, stack);
   const { storage, certificates, isNew } = state;
   const flags = defaultReleaseFlags;
+  const garbageCollection = options.workloads !== "none";
   const cluster: Cluster = stack.use(
     startCluster({
       storage,
       host,
       definitions: await readCustomResourceDefinitions(),
       admission: [definitionWarnings(flags, () => cluster.server.catalog), tenantHosts(() => cluster.client)],
-      garbageCollection: options.workloads !== "none",
+      garbageCollection,
       namespaceController: false, // one of the controllers below
       https: stack.use(createHttpsClient()),
       authenticate: certificateAuthenticator(),
@@ -136,7 +144,14 @@ async function start(options: ControlPlaneOptions, stack: CleanUp): Promise<Cont
   );
   await cluster.ready; // fails with the reason when the storage cannot be read
   const mended = await mendNamespaces(cluster);
-  const loaded = await load(cluster.client, state, files.definitions);
+  const loaded = await load(cluster.client, state, files.definitions, options.areExamples === true);
+  const problems = [...files.problems];
+  const warnings: FileProblem[] = [];
+  for (const each of loaded.problems) {
+    if (await serveFromFile(each, { cluster, storage, host, garbageCollection })) {
+      warnings.push({ file: each.file, problem: `served only while this file is loaded: ${each.problem}` });
+    } else problems.push(each);
+  }
   const live = stack.use(await serveDefinitions({ ...cluster, flags, host }));
   const { client } = cluster;
   const identity = options.etcd && `${hostname()}_${host.uuid()}`;
@@ -179,7 +194,9 @@ async function start(options: ControlPlaneOptions, stack: CleanUp): Promise<Cont
     customKinds:
       new Set((await cluster.client.kinds()).filter((kind) => builtInScope(kind) === undefined).map(formatGroupKind))
         .size - live.kinds.length,
-    problems: [...files.problems, ...loaded.problems, ...refused(live.refused, files.definitions)],
+    problems: [...problems, ...refused(live.refused, files.definitions)],
+    warnings,
+    upgraded: state.upgraded ?? [],
     repaired: [...(isNew ? [] : renewedAuthority(certificates, folder.path)), ...mended, ...loaded.repaired],
     [Symbol.asyncDispose]: () => stack[Symbol.asyncDispose](),
   };
@@ -199,20 +216,22 @@ async function readFiles(folder: string | undefined): ReturnType<typeof readDefi
 /** First the namespaces of a new data folder, then new and changed definition files; what was loaded is noted last. */
 async function load(
   client: KubeClient,
-  { isNew, loadedDefinitions: notes }: State,
+  { isNew, upgraded, loadedDefinitions: notes }: State,
   definitions: readonly DefinitionFile[],
+  areExamples: boolean,
 ): Promise<Pick<LoadResult, "problems" | "repaired">> {
   const text = await notes.read();
-  if (text === undefined || isNew) {
-    for (const name of firstNamespaces) await ensureNamespace(client, name);
-    for (const role of applicationRoles) await ensureObject(client, role);
-  }
-  const loaded = text === undefined || isNew ? {} : parseHashes(text);
-  const { hashes, problems, repaired } = await loadDefinitions(client, definitions, loaded ?? {});
+  const isFirst = text === undefined || isNew;
+  if (isFirst) for (const name of firstNamespaces) await ensureNamespace(client, name);
+  if (isFirst || upgraded !== undefined) for (const role of applicationRoles) await ensureObject(client, role);
+  const loaded = isFirst ? {} : parseHashes(text);
+  const { hashes, problems, repaired } = await loadDefinitions(client, definitions, loaded ?? {}, areExamples);
   const next = `${JSON.stringify(hashes, undefined, 2)}\n`;
   if (next !== text) await notes.write(next);
   if (loaded !== undefined) return { problems, repaired };
-  const problem = "damaged, so all definition files were reloaded and changes made with kubectl were lost";
+  const problem = areExamples
+    ? "damaged, so examples that had been deleted are back"
+    : "damaged, so all definition files were reloaded and changes made with kubectl were lost";
   return { problems, repaired: [{ file: notes.place, problem }, ...repaired] };
 }
 

@@ -17,6 +17,7 @@ import {
   parseJson,
   SlipwayError,
   sortMembers,
+  textAt,
 } from "@slipway/objects";
 import { readTextStream } from "@slipway/objects/node";
 import { readManifests } from "@slipway/objects/yaml";
@@ -140,9 +141,14 @@ function hashOf(object: KubernetesObject): string {
 /** Name of an ApplicationDefinition, or kind and name of another one, to the hash of the file it was loaded from last. */
 export type LoadedHashes = Readonly<Record<string, string>>;
 
+/** A definition that the cluster did not accept. */
+export interface RefusedDefinition extends FileProblem {
+  readonly object: KubernetesObject;
+}
+
 export interface LoadResult {
   readonly hashes: LoadedHashes;
-  readonly problems: readonly FileProblem[];
+  readonly problems: readonly RefusedDefinition[];
   /** Definitions whose stored data was damaged, and which their files have replaced. */
   readonly repaired: readonly FileProblem[];
 }
@@ -151,15 +157,19 @@ export interface LoadResult {
  * Brings new and changed files into the cluster. What was loaded before and has not changed in its file is left alone,
  * so that what was changed or deleted with kubectl stays so. A definition whose file is gone stays. One whose stored data is
  * damaged is made anew.
+ *
+ * @param areExamples an example is only created, and only once: it replaces nothing, and yields to any definition of its kind
  */
 export async function loadDefinitions(
   client: KubeClient,
   definitions: readonly DefinitionFile[],
   loaded: LoadedHashes,
+  areExamples: boolean,
 ): Promise<LoadResult> {
   const hashes: Record<string, string> = { ...loaded };
-  const problems: FileProblem[] = [];
+  const problems: RefusedDefinition[] = [];
   const repaired: FileProblem[] = [];
+  const takenKinds = new Set(areExamples ? (await client.list(definitionKind)).items.map(applicationKindOf) : []);
   for (const { file, object, hash } of definitions) {
     const { kind, metadata } = object;
     const ref = { ...parseApiVersion(object.apiVersion), kind, namespace: "", name: metadata.name ?? "" };
@@ -168,14 +178,22 @@ export async function loadDefinitions(
       const isDamaged = await deleteDamaged(client, ref);
       if (isDamaged) repaired.push({ file, problem: `${kind}/${ref.name}: its stored data was damaged` });
       else if (loaded[key] === hash) continue;
-      await createOrReplace(client, withReadableSchema(object), ref).catch(ignoreLostRace);
+      else if (areExamples && (Object.hasOwn(loaded, key) || takenKinds.has(applicationKindOf(object)))) continue;
+      if (areExamples) await client.create(withReadableSchema(object), { fieldManager }).catch(ignoreLostRace);
+      else await createOrReplace(client, withReadableSchema(object), ref).catch(ignoreLostRace);
       hashes[key] = hash;
     } catch (error) {
       if (!ApiStatusError.isApiStatusError(error)) throw error;
-      problems.push({ file, problem: error.message });
+      problems.push({ file, object, problem: error.message });
     }
   }
   return { hashes, problems, repaired };
+}
+
+const fieldManager = "slipway-definitions";
+
+function applicationKindOf(definition: KubernetesObject): string {
+  return textAt(definition, "spec", "application", "kind");
 }
 
 /** Generators write the schema as one long line of JSON, which nobody can work with in `kubectl edit`. */
@@ -216,11 +234,11 @@ export function ignoreLostRace(error: unknown): void {
 async function createOrReplace(client: KubeClient, object: KubernetesObject, ref: ObjectRef): Promise<void> {
   const present = await client.get(ref);
   if (present === undefined) {
-    await client.create(object, { fieldManager: "slipway-definitions" });
+    await client.create(object, { fieldManager });
     return;
   }
   const metadata = { ...object.metadata, resourceVersion: present.metadata.resourceVersion };
-  await client.update({ ...object, metadata }, { fieldManager: "slipway-definitions" }).catch((error: unknown) => {
+  await client.update({ ...object, metadata }, { fieldManager }).catch((error: unknown) => {
     if (!ApiStatusError.isApiStatusError(error) || error.status.reason !== "Conflict") throw error;
     return createOrReplace(client, object, ref);
   });

@@ -103,6 +103,7 @@ async function dev(flags: DevFlags, host: CliHost): Promise<0> {
     port,
     dataFolder: resolve(host.cwd, data),
     definitionsFolder: pathOf("definitions"),
+    areExamples: hasExample,
     log: (line) => host.stdout.write(`  render: ${printable(line)}\n`),
     workloads,
     releases,
@@ -120,6 +121,8 @@ async function dev(flags: DevFlags, host: CliHost): Promise<0> {
     // The default folder lies in the user's project, and holds private keys.
     if (basename(data) === ".slipway") await writeFile(resolve(host.cwd, data, ".gitignore"), "*\n");
     host.stderr.write(describeProblems("recreated", controlPlane.repaired, host.cwd));
+    host.stderr.write(describeProblems("upgraded", controlPlane.upgraded, host.cwd));
+    host.stderr.write(describeProblems("warning", controlPlane.warnings, host.cwd));
     host.stderr.write(describeProblems("not served", controlPlane.problems, host.cwd));
     const surroundings = { ...flags, hasExample, dataFolder: resolve(host.cwd, data), cwd: host.cwd };
     const ended = Promise.race([aborted(host.interrupted), aborted(controlPlane.failed)]);

@@ -15,6 +15,8 @@ import {
 } from "@slipway/apiserver/node";
 import { SlipwayError } from "@slipway/objects";
 import type { CleanUp } from "@slipway/objects/cluster";
+import type { FileProblem } from "../definition-files.ts";
+import { upgradeFirstRelease } from "./first-release.ts";
 
 export interface StorageOptions {
   /** @default SQLite in the data folder */
@@ -28,6 +30,8 @@ export interface State {
   readonly storage: ObjectStorage;
   /** Whether nothing had been stored before this start. */
   readonly isNew: boolean;
+  /** Set if this start has upgraded a folder of the first release: what the user should know. */
+  readonly upgraded?: readonly FileProblem[] | undefined;
   readonly certificates: Certificates;
   /** The hashes of the definition files that have been loaded. */
   readonly loadedDefinitions: TextRecord;
@@ -54,9 +58,12 @@ export async function openState(folder: string, options: StateOptions, stack: Cl
   if (etcd === undefined) {
     const files = { path, recordPath: join(folder, "last-revision"), reservePath: join(folder, "reserve") };
     const sqlite = stack.use(await openSqliteStorage(files));
+    const isNew = (await sqlite.revision()) === 0;
+    const storage = await encryptAtRest(sqlite, encryption);
     return {
-      isNew: (await sqlite.revision()) === 0,
-      storage: await encryptAtRest(sqlite, encryption),
+      isNew,
+      storage,
+      upgraded: isNew ? undefined : await upgradeFirstRelease(storage),
       certificates: await openCertificates(join(folder, "certificates"), { now }),
       loadedDefinitions: fileRecord(join(folder, "loaded-definitions.json")),
       failed: new AbortController().signal,

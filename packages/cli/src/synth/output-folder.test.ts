@@ -21,7 +21,7 @@ function write(texts: Readonly<Record<string, string>>, program?: string): void 
   writeFolder(folder, planFolder(folder, files, program), { files, folders: [] });
 }
 
-const listed = (): string[] => readFileSync(join(folder, LIST_FILE), "utf8").split("\n").slice(2, -1);
+const listed = (): string[] => readFileSync(join(folder, LIST_FILE), "utf8").split("\n").slice(3, -1);
 
 test("what cannot be put in its place leaves every file whole, and the next run finishes the work", () => {
   write({ "a.yaml": "old a", "c.yaml": "old c", "gone.yaml": "old" });

@@ -27,6 +27,10 @@ export const LIST_FILE = ".slipway-synth";
 const LIST_HEAD =
   "# Written by slipway synth: the files that it replaces and removes in this folder. Commit it with them.";
 
+/** A list without this line has format 1. It looks like a comment to the releases that know no other. */
+const FORMAT_PREFIX = "# format ";
+const FORMAT = 1;
+
 const DRAFT_PREFIX = ".slipway-synth-draft-";
 
 /** What differs between a folder and what should be in it. */
@@ -58,7 +62,7 @@ export interface Writer {
  * run generated them.
  *
  * @throws {SlipwayError} `READ_FAILED` if a file is unreadable; `STORAGE_FAILED` if a name or link leads outside the
- * folder.
+ * folder; `DATA_FORMAT_TOO_NEW` if a newer version wrote the list.
  */
 export function planFolder(
   folder: string,
@@ -66,6 +70,7 @@ export function planFolder(
   { source, mayOverwrite }: Writer,
 ): FolderPlan {
   const owner = relative(folder, source).replaceAll(sep, "/");
+  assertFormat(folder);
   const { own, others } = splitList(folder, owner);
   const changes: FolderChange[] = [];
   let unchanged = 0;
@@ -147,11 +152,28 @@ function readIfPresent(path: string): string | undefined {
 export function readList(folder: string): ReadonlyMap<string, string | undefined> {
   const owners = new Map<string, string | undefined>();
   let owner: string | undefined;
-  for (const line of (readIfPresent(join(folder, LIST_FILE)) ?? "").split(/\r?\n/)) {
+  for (const line of linesOfList(folder)) {
     if (line.startsWith(OWNER_PREFIX)) owner = line.slice(OWNER_PREFIX.length);
     else if (line !== "" && !line.startsWith("#")) owners.set(line, owner);
   }
   return owners;
+}
+
+function linesOfList(folder: string): readonly string[] {
+  return (readIfPresent(join(folder, LIST_FILE)) ?? "").split(/\r?\n/);
+}
+
+/** Checks every marker, because a merge of two branches can leave several. */
+function assertFormat(folder: string): void {
+  for (const line of linesOfList(folder)) {
+    const format = line.startsWith(FORMAT_PREFIX) ? Number.parseInt(line.slice(FORMAT_PREFIX.length), 10) : FORMAT;
+    if (!(format > FORMAT)) continue;
+    throw new SlipwayError(
+      `${join(folder, LIST_FILE)}: has format ${format}, and this version of Slipway reads up to ${FORMAT}. ` +
+        "Use the version of Slipway that wrote it or a later one, or choose another folder with -o.",
+      { code: "DATA_FORMAT_TOO_NEW" },
+    );
+  }
 }
 
 const OWNER_PREFIX = "# from ";
@@ -173,7 +195,7 @@ function writeList(folder: string, draft: string, owner: string, names: readonly
   const sections = [...new Set(owners.values())]
     .sort(byCodeUnit)
     .flatMap((program) => [OWNER_PREFIX + program, ...sorted.filter((name) => owners.get(name) === program)]);
-  const text = `${[LIST_HEAD, ...sections].join("\n")}\n`;
+  const text = `${[LIST_HEAD, FORMAT_PREFIX + FORMAT, ...sections].join("\n")}\n`;
   if (readIfPresent(join(folder, LIST_FILE)) === text) return;
   const path = join(draft, "list");
   writeFileSync(path, text);

@@ -4,6 +4,7 @@ import { abortScope, pause } from "@slipway/objects/cluster";
 import type { StoredValue } from "../../../generic/storage/storage.ts";
 import { defaultHistorySize, VersionedMap } from "../../../generic/storage/versioned-map.ts";
 import { type EtcdEvent, type EtcdGateway, isEtcdError, type KeyValue, probe, toBase64 } from "./gateway.ts";
+import { markerKey, markLayout, refusalOfMarker } from "./layout.ts";
 
 const replacedData = "its data was replaced or restored from a backup";
 const missedChanges = "it has compacted changes that this server has not seen";
@@ -26,6 +27,9 @@ export class EtcdReplica {
   readonly map: VersionedMap = new VersionedMap({});
   readonly #gateway: EtcdGateway;
   readonly #prefix: string;
+  readonly #markerKey: string;
+  /** Changes up to this one are history, which is only replayed. */
+  #startRevision = 0;
   readonly #stop = new AbortController();
   readonly #waiters = new Set<() => void>();
   #reconnect = (): void => {};
@@ -35,6 +39,7 @@ export class EtcdReplica {
   constructor(gateway: EtcdGateway, prefix: string) {
     this.#gateway = gateway;
     this.#prefix = prefix;
+    this.#markerKey = markerKey(prefix);
   }
 
   /** Aborts when the replica is closed or can no longer follow etcd. */
@@ -42,8 +47,9 @@ export class EtcdReplica {
     return this.#stop.signal;
   }
 
-  /** Loads a past state and replays the changes since, so that watches from other servers can resume here. */
+  /** Checks the layout's version. Then loads a past state and replays the changes since, so that watches from other servers can resume here. */
   async start(): Promise<void> {
+    this.#startRevision = await markLayout(this.#gateway, this.#prefix);
     for (;;) {
       const revision = await this.#findOldestRevision(await this.#askRevision());
       try {
@@ -191,6 +197,14 @@ export class EtcdReplica {
   #apply(events: readonly EtcdEvent[]): void {
     if (events.length === 0) return;
     for (const { type, kv } of events) {
+      if (kv.key === this.#markerKey && type !== "DELETE" && Number(kv.mod_revision) > this.#startRevision) {
+        // A newer server may have upgraded the data. Nothing that follows can be trusted then.
+        const refusal = refusalOfMarker(this.#gateway, kv);
+        if (refusal !== undefined) {
+          this.close(refusal);
+          return;
+        }
+      }
       const own = this.#decode(kv);
       if (own === undefined) this.map.advance(Number(kv.mod_revision));
       else this.map.set(own.key, type === "DELETE" ? undefined : own.value, own.revision);

@@ -18,8 +18,8 @@ export interface EtcdStorageOptions extends EtcdConnection {
 
 export interface EtcdStorage extends ObjectStorage {
   /**
-   * Aborts when the storage is disposed, or has failed for good: etcd was restored from a backup, or has compacted changes
-   * that this process missed. The reason is the error that all further calls reject with.
+   * Aborts when the storage is disposed, or has failed for good: etcd was restored from a backup, has compacted changes
+   * that this process missed, or a newer version has upgraded the data. The reason is the error that all further calls reject with.
    */
   readonly closed: AbortSignal;
 }
@@ -28,7 +28,8 @@ export interface EtcdStorage extends ObjectStorage {
  * Opens a storage in etcd that any number of servers can share. Revisions are etcd's own, and reads are linearizable.
  * A write that rejects with `STORAGE_UNAVAILABLE` may or may not have been stored.
  *
- * @throws {SlipwayError} `STORAGE_UNAVAILABLE` when no member answers, `STORAGE_FAILED` when etcd rejects the client.
+ * @throws {SlipwayError} `STORAGE_UNAVAILABLE` when no member answers, `STORAGE_FAILED` when etcd rejects the client,
+ * `DATA_FORMAT_TOO_NEW` when a newer version wrote the data.
  */
 export async function openEtcdStorage(options: EtcdStorageOptions): Promise<EtcdStorage> {
   const { prefix = "/slipway", compactionIntervalMs } = options;
