@@ -19,7 +19,11 @@ if (values === undefined || positionals.some((name) => !known.includes(name))) {
 }
 
 for (const name of positionals) {
-  const { run, sizes } = await import(new URL(`${name}.mjs`, here).href);
+  const { run, sizes, skipped } = await import(new URL(`${name}.mjs`, here).href);
+  if (skipped !== undefined) {
+    process.stderr.write(`  ${name} skipped: ${skipped}\n`);
+    continue;
+  }
   const rows = [];
   for (const size of values.size === undefined ? sizes : [Number(values.size)]) {
     const log = (text) => process.stderr.write(`  ${name} ${size}: ${text}\n`);

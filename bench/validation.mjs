@@ -3,14 +3,22 @@
  * stored. The size is the number of sidecar containers and of remote write targets; a rule applies to each target.
  */
 import { readFile } from "node:fs/promises";
+import { fileURLToPath } from "node:url";
+import { runnerImport } from "vite";
 import { readYaml } from "../packages/objects/dist/yaml.js";
 import { cpuMs } from "./lib/process-figures.mjs";
 import { load, startOurs, startPeer } from "./lib/servers.mjs";
 import { row } from "./lib/statistics.mjs";
 
-export const sizes = [1, 30];
+const { module: testData } = await runnerImport(
+  fileURLToPath(new URL("../tests/support/test-data.ts", import.meta.url)),
+);
+const path = "crds-public/monitoring.coreos.com_prometheuses.yaml";
+const file = testData.locateTestData(path);
 
-const file = new URL("../testbed/crds/public/monitoring.coreos.com_prometheuses.yaml", import.meta.url);
+export const sizes = [1, 30];
+export const skipped = file === undefined ? testData.describeMissingData(path) : undefined;
+
 const definitions = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions";
 const collection = "/apis/monitoring.coreos.com/v1/namespaces/default/prometheuses?dryRun=All";
 

@@ -26,6 +26,21 @@ test("the page names every folder of a package that has several", () => {
   expect(folders.filter((folder) => !named.some((path) => path.startsWith(folder)))).toEqual([]);
 });
 
+test("NOTICE names every source file that is generated from another project", () => {
+  const notice = readFileSync(join(repository, "NOTICE"), "utf8");
+  const generated = readdirSync(join(repository, "packages"))
+    .flatMap((name) =>
+      readdirSync(join(repository, "packages", name, "src"), { recursive: true, encoding: "utf8" }).map(
+        (file) => `packages/${name}/src/${file}`,
+      ),
+    )
+    .filter(
+      (path) => path.endsWith(".ts") && readFileSync(join(repository, path), "utf8").startsWith("// Written by tools/"),
+    );
+  expect(generated.length).toBeGreaterThan(4);
+  expect(generated.filter((path) => !notice.includes(`${path}\n`))).toEqual([]);
+});
+
 test("every file that SECURITY.md and NOTICE name exists", () => {
   const read = (name: string): string => readFileSync(join(repository, name), "utf8");
   const paths = [

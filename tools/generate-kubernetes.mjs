@@ -16,9 +16,11 @@ import { packRoles } from "./kubernetes/roles.mjs";
 import { fetchSources, readDiscovery, readExamples, readSchemas, schemaOfValue } from "./kubernetes/sources.mjs";
 import { goNameOf, TypePacker } from "./kubernetes/types.mjs";
 
-const [version] = process.argv.slice(2);
+const [version, examplesFile] = process.argv.slice(2);
 if (!/^\d+\.\d+\.\d+$/.test(version ?? "")) {
-  console.error("usage: node tools/generate-kubernetes.mjs VERSION\nVERSION is that of Kubernetes: 1.36.3");
+  console.error(
+    "usage: node tools/generate-kubernetes.mjs VERSION [EXAMPLES_FILE]\nVERSION is that of Kubernetes: 1.36.3",
+  );
   process.exit(2);
 }
 
@@ -94,10 +96,8 @@ write(
 ${constant("packedRoles", packRoles(folders["k8s.io/kubernetes"]))}`,
   "apiserver/src/kubernetes/rbac",
 );
-writeFileSync(
-  fileURLToPath(new URL("../packages/apiserver/src/generic/go/testdata/kubernetes-objects.json.gz", import.meta.url)),
-  gzipSync(JSON.stringify(readExamples(folders["k8s.io/api"]))),
-);
+if (examplesFile !== undefined)
+  writeFileSync(examplesFile, gzipSync(JSON.stringify(readExamples(folders["k8s.io/api"]))));
 
 await runTypeScript("/tools/kubernetes/check-schemas.mjs", [version]);
 

@@ -16,7 +16,7 @@ import {
   helmControllerArguments,
   sourceControllerArguments,
 } from "./command-lines.ts";
-import { fluxDefinitions } from "./definitions.ts";
+import { helmReleaseFile, sourceDefinitions } from "./definitions.ts";
 import { egressProxy, proxyEnvironment } from "./egress.ts";
 import { TestbedError } from "./errors.ts";
 import { assertFreePort, findFreePorts } from "./ports.ts";
@@ -183,13 +183,13 @@ export async function startFlux(
   extraFlags: readonly string[] = [],
 ): Promise<void> {
   const namespace = "flux-system";
-  const definitions = await fluxDefinitions();
   await start.ready("kube-apiserver", async (signal) => {
     const input = JSON.stringify({ apiVersion: "v1", kind: "Namespace", metadata: { name: namespace } });
     await run(["apply", "--server-side", "-f", "-"], { input, signal });
-    const paths = definitions.flatMap((path) => ["-f", path]);
-    await run(["apply", "--server-side", "--force-conflicts", ...paths], { signal });
-    await run(["wait", "--for=condition=Established", ...paths], { signal });
+    const definitions = { input: JSON.stringify({ apiVersion: "v1", kind: "List", items: sourceDefinitions }), signal };
+    const paths = ["-f", helmReleaseFile, "-f", "-"];
+    await run(["apply", "--server-side", "--force-conflicts", ...paths], definitions);
+    await run(["wait", "--for=condition=Established", ...paths], definitions);
   });
   const env = { KUBECONFIG: files.kubeconfig, RUNTIME_NAMESPACE: namespace, TMPDIR: files.runtime };
   await start.program("source-controller", [...sourceControllerArguments(files, ports), ...extraFlags], env);

@@ -1,25 +1,38 @@
-import { readdir } from "node:fs/promises";
 import { join } from "node:path";
 
-const testbedFolder = join(import.meta.dirname, "..");
+/** The cluster gets the definition of HelmReleases that the packages ship. */
+export const helmReleaseFile: string = join(
+  import.meta.dirname,
+  "../../packages/applications/crds/helm.toolkit.fluxcd.io_helmreleases.yaml",
+);
 
-/** Of HelmReleases and of applications: what the packages ship is what the cluster gets. */
-const shippedFolder = join(testbedFolder, "..", "packages", "applications", "crds");
-const ownFolder = join(testbedFolder, "crds");
+/**
+ * The kinds without which source-controller ends at once. They accept any field, and have the defaults that the controller
+ * relies on.
+ */
+export const sourceDefinitions: readonly object[] = [
+  sourceDefinition("Bucket", "buckets", { provider: "generic", timeout: "60s" }),
+  sourceDefinition("ExternalArtifact", "externalartifacts", {}),
+  sourceDefinition("GitRepository", "gitrepositories", { timeout: "60s" }),
+  sourceDefinition("HelmChart", "helmcharts", { reconcileStrategy: "ChartVersion", version: "*" }),
+  sourceDefinition("HelmRepository", "helmrepositories", { provider: "generic" }),
+  sourceDefinition("OCIRepository", "ocirepositories", { provider: "generic", timeout: "60s" }),
+];
 
-/** Paths of the CustomResourceDefinitions without which Flux's controllers end at once. */
-export async function fluxDefinitions(): Promise<string[]> {
-  const shipped = (await filesOf(shippedFolder)).filter((path) => path.includes("toolkit.fluxcd.io"));
-  return [...shipped, ...(await filesOf(join(ownFolder, "flux")))];
-}
-
-/** Paths of every manifest of the repository that a real server has to accept. */
-export async function allDefinitions(): Promise<string[]> {
-  const folders = [shippedFolder, join(ownFolder, "flux"), join(ownFolder, "public")];
-  return (await Promise.all(folders.map(filesOf))).flat();
-}
-
-async function filesOf(folder: string): Promise<string[]> {
-  const names = (await readdir(folder)).filter((name) => name.endsWith(".yaml"));
-  return names.sort((a, b) => (a < b ? -1 : a > b ? 1 : 0)).map((name) => join(folder, name));
+function sourceDefinition(kind: string, plural: string, defaults: Readonly<Record<string, string>>): object {
+  const group = "source.toolkit.fluxcd.io";
+  const open = { type: "object", "x-kubernetes-preserve-unknown-fields": true };
+  const fields = Object.entries(defaults).map(([name, value]) => [name, { type: "string", default: value }]);
+  const properties = {
+    spec: { ...open, properties: Object.fromEntries(fields) },
+    status: { ...open, default: { observedGeneration: -1 } },
+  };
+  const schema = { openAPIV3Schema: { type: "object", properties } };
+  const versions = [{ name: "v1", served: true, storage: true, subresources: { status: {} }, schema }];
+  return {
+    apiVersion: "apiextensions.k8s.io/v1",
+    kind: "CustomResourceDefinition",
+    metadata: { name: `${plural}.${group}` },
+    spec: { group, scope: "Namespaced", names: { kind, plural }, versions },
+  };
 }

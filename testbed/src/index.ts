@@ -2,7 +2,6 @@ export type { CertificateAuthority, CertificateRequest, KeyPair } from "./certif
 export { createAuthority } from "./certificates.ts";
 export type { RealCluster, RealClusterOptions } from "./cluster.ts";
 export { kubectlRunner, startRealCluster } from "./cluster.ts";
-export { allDefinitions } from "./definitions.ts";
 export { TestbedError } from "./errors.ts";
 export type { ProgramCacheOptions, ProgramPaths } from "./program-cache.ts";
 export { ensurePrograms } from "./program-cache.ts";

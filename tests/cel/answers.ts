@@ -51,6 +51,7 @@ export interface Recorded {
   readonly estimate?: readonly [number | null, number | null];
 }
 
+/** @param file in packages/cel/recordings, or an absolute path */
 export function readRecorded(file: string): readonly Recorded[] {
   const path = resolve(import.meta.dirname, "../../packages/cel/recordings", file);
   const lines = readFileSync(path, "utf8").split("\n").slice(0, -1);

@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { findTestData } from "../support/test-data.ts";
 import { findDifferences, readRecorded } from "./answers.ts";
 
 /** What cannot be as recorded. */
@@ -9,9 +10,10 @@ const different: Readonly<Record<string, string>> = {
 describe("expressions are answered as by Kubernetes 1.36.3", () => {
   test.for([
     ["functions.jsonl", 1077],
-    ["conformance.jsonl", 1794],
+    ["suites/cel-conformance.jsonl", 1794],
     ["details.jsonl", 598],
-  ] as const)("%s", ([file, count]) => {
+  ] as const)("%s", ([name, count], context) => {
+    const file = name.startsWith("suites/") ? findTestData(name, context) : name;
     const lines = readRecorded(file).filter(({ schema }) => schema === undefined);
     expect(lines).toHaveLength(count);
     const differences = findDifferences(lines);

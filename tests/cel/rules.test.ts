@@ -1,11 +1,11 @@
 import { readFileSync } from "node:fs";
-import { resolve } from "node:path";
 import { type RuleFindings, readRules } from "@slipway/cel";
 import { formatFieldError, type JsonObject, type KubernetesObject } from "@slipway/objects";
 import { parseStructuralSchema } from "@slipway/objects/schema";
 import { readYaml } from "@slipway/objects/yaml";
 import { describe, expect, test } from "vitest";
 import { startTestCluster } from "../../packages/apiserver/src/testing/testing.ts";
+import { findTestData } from "../support/test-data.ts";
 
 function check(specSchema: JsonObject, spec: JsonObject, oldSpec?: JsonObject): RuleFindings {
   const { schema, problems } = parseStructuralSchema({ type: "object", properties: { spec: specSchema } });
@@ -136,8 +136,8 @@ test("a rule has a limit, and all rules of an object together another", () => {
   ]);
 });
 
-test("an HTTPRoute that Gateway API's own rules forbid is refused", async () => {
-  const path = resolve(import.meta.dirname, "../../testbed/crds/public/gateway.networking.k8s.io_httproutes.yaml");
+test("an HTTPRoute that Gateway API's own rules forbid is refused", async (context) => {
+  const path = findTestData("crds-public/gateway.networking.k8s.io_httproutes.yaml", context);
   const definition = readYaml(readFileSync(path, "utf8"), { source: path }) as KubernetesObject;
   await using cluster = await startTestCluster({ definitions: [definition] });
   const route = (rule: JsonObject): JsonObject => ({

@@ -7,9 +7,10 @@ import fc from "fast-check";
 import { transformSync } from "oxc-transform";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { startDev, streams } from "../support/dev-run.ts";
+import { findTestData, listPublicDefinitions } from "../support/test-data.ts";
 
 const repository = resolve(import.meta.dirname, "../..");
-const definitions = ["testbed/crds/public", "testbed/crds/flux", "examples/platform/definitions"];
+const definitions = ["packages/applications/crds", "examples/platform/definitions"];
 
 let folder: string;
 beforeAll(async () => {
@@ -42,7 +43,7 @@ async function compile(root: string, source: string): Promise<string> {
 
 /** Each line after a `@ts-expect-error` has to be refused, all others have to be right. */
 const program = `import { App, Chart } from "@slipway/core";
-import { Certificate } from "./custom/cert-manager-io-v1.ts";
+import { HelmRelease } from "./custom/helm-toolkit-fluxcd-io-v2.ts";
 import { Postgres } from "./custom/apps-cozystack-io-v1alpha1.ts";
 import { Deployment } from "./imports/apps-v1.ts";
 import { ConfigMap } from "./imports/core-v1.ts";
@@ -52,7 +53,7 @@ const template = { spec: { containers: [{ name: "web", resources: { limits: { cp
 new ConfigMap(chart, "empty");
 new Deployment(chart, "web", { metadata: { name: "web" }, spec: { selector: {}, template } });
 new Postgres(chart, "db", { spec: { replicas: 2 } });
-new Certificate(chart, "c", { spec: { secretName: "tls", issuerRef: { name: "ca" } } });
+new HelmRelease(chart, "c", { spec: { interval: "1m", chartRef: { kind: "HelmChart", name: "web" } } });
 // @ts-expect-error: a Deployment needs a spec
 new Deployment(chart, "a", {});
 // @ts-expect-error: replicas are a number
@@ -64,9 +65,20 @@ new Postgres(chart, "d", { spec: { replica: 2 } });
 test("types of all kinds compile, and refuse what a cluster would refuse", { timeout: 120_000 }, async () => {
   expect(await run()).toContain("apps-v1.ts\n");
   expect(await run(...definitions.map((path) => join(repository, path)), "-o", "custom")).toContain(
-    "cert-manager-io-v1.ts\n",
+    "helm-toolkit-fluxcd-io-v2.ts\n",
   );
   expect(await compile(folder, program)).toBe("");
+});
+
+test("types of other projects' kinds compile", { timeout: 120_000 }, async (context) => {
+  const originals = findTestData("application-definitions", context);
+  findTestData("crds-public", context);
+  await run(...listPublicDefinitions(), originals, "-o", "public");
+  const source = `import { App, Chart } from "@slipway/core";
+import { Certificate } from "./cert-manager-io-v1.ts";
+new Certificate(new Chart(new App(), "shop"), "c", { spec: { secretName: "tls", issuerRef: { name: "ca" } } });
+`;
+  expect(await compile(join(folder, "public"), source)).toBe("");
 });
 
 test("types of the kinds that a cluster has", async () => {

@@ -3,6 +3,7 @@ import { beforeAll, expect, test } from "vitest";
 import { ensurePrograms, runProgram } from "../../testbed/src/index.ts";
 import { findDifferences, type Recorded, readRecorded } from "../cel/answers.ts";
 import { type Random, seededRandom } from "../replay/mutations.ts";
+import { findTestData } from "../support/test-data.ts";
 
 let program: string;
 beforeAll(async () => {
@@ -11,12 +12,7 @@ beforeAll(async () => {
 
 type Question = Pick<Recorded, "expression" | "bindings">;
 
-const known: readonly Question[] = ["functions.jsonl", "conformance.jsonl", "details.jsonl"]
-  .flatMap(readRecorded)
-  .filter(({ env, schema }) => env === undefined && schema === undefined);
-
 const words = /"(?:\\.|[^"\\])*"|'(?:\\.|[^'\\])*'|\w+|\s+|[^\w\s]/g;
-const vocabulary = known.flatMap(({ expression }) => expression.match(words) ?? []);
 const values: readonly JsonValue[] = [
   ...[null, true, 0, -1, 1.5, 2 ** 53, "", "a", "é☃", "1h", "2020-01-01T00:00:00Z", "10.0.0.1", "https://a.b/c?d=e"],
   ...[
@@ -33,7 +29,7 @@ const values: readonly JsonValue[] = [
 ];
 
 /** A known expression with some of its words changed, and other values for its variables. */
-function randomQuestion(random: Random): Question {
+function randomQuestion(known: readonly Question[], vocabulary: readonly string[], random: Random): Question {
   const one = <Item>(items: readonly Item[]): Item => items[Math.floor(random() * items.length)] as Item;
   const { expression, bindings = {} } = one(known);
   const changed = expression.match(words) ?? [];
@@ -50,9 +46,13 @@ function randomQuestion(random: Random): Question {
 /** Seeds that anybody can name again; `SLIPWAY_SEED` tries another one. */
 const seeds = process.env.SLIPWAY_SEED?.split(",") ?? ["one", "two", "three"];
 
-test.for(seeds)("random expressions are answered as by Kubernetes: SLIPWAY_SEED=%s", async (seed) => {
+test.for(seeds)("random expressions are answered as by Kubernetes: SLIPWAY_SEED=%s", async (seed, context) => {
+  const known = ["functions.jsonl", findTestData("suites/cel-conformance.jsonl", context), "details.jsonl"]
+    .flatMap(readRecorded)
+    .filter(({ env, schema }) => env === undefined && schema === undefined);
+  const vocabulary = known.flatMap(({ expression }) => expression.match(words) ?? []);
   const random = seededRandom(seed);
-  const questions = Array.from({ length: 2_000 }, () => randomQuestion(random));
+  const questions = Array.from({ length: 2_000 }, () => randomQuestion(known, vocabulary, random));
   const input = questions.map((question) => `${formatJson(question as JsonObject)}\n`).join("");
   const answers = (await runProgram(program, [], { input })).trimEnd().split("\n");
   expect(answers).toHaveLength(questions.length);

@@ -1,8 +1,9 @@
-import { readFile } from "node:fs/promises";
-import { basename } from "node:path";
+import { readdir, readFile } from "node:fs/promises";
+import { basename, join, resolve } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { parseAllDocuments } from "yaml";
-import { allDefinitions, type RealCluster, startRealCluster } from "../../testbed/src/index.ts";
+import { type RealCluster, startRealCluster } from "../../testbed/src/index.ts";
+import { findTestData, listPublicDefinitions } from "../support/test-data.ts";
 
 let cluster: RealCluster;
 beforeAll(async () => {
@@ -24,7 +25,11 @@ async function definitionNames(path: string): Promise<string[]> {
     .map((object) => object.metadata.name as string);
 }
 
-const paths = await allDefinitions();
+const shipped = resolve(import.meta.dirname, "../../packages/applications/crds");
+const paths = [
+  ...(await readdir(shipped)).filter((name) => name.endsWith(".yaml")).map((name) => join(shipped, name)),
+  ...listPublicDefinitions(),
+];
 
 describe("the real server accepts", () => {
   test.for(paths.map((path) => ({ name: basename(path), path })))("$name", async ({ path }) => {
@@ -39,14 +44,20 @@ describe("the real server accepts", () => {
   });
 });
 
-test("there were definitions of applications, of Flux and of public projects, and kubectl knows their kinds", async () => {
+const resources = async () => (await cluster.run(["api-resources", "--no-headers", "-o", "name"])).split("\n");
+
+test("kubectl knows the kinds that we ship", async () => {
+  expect(await resources()).toEqual(
+    expect.arrayContaining(["applicationdefinitions.cozystack.io", "helmreleases.helm.toolkit.fluxcd.io"]),
+  );
+});
+
+test("kubectl knows the kinds of other projects", async (context) => {
+  for (const folder of ["crds", "crds-public"]) findTestData(folder, context);
   expect(paths.length).toBeGreaterThan(20);
-  const kinds = (await cluster.run(["api-resources", "--no-headers", "-o", "name"])).split("\n");
-  expect(kinds).toEqual(
+  expect(await resources()).toEqual(
     expect.arrayContaining([
-      "applicationdefinitions.cozystack.io",
       "certificates.cert-manager.io",
-      "helmreleases.helm.toolkit.fluxcd.io",
       "helmrepositories.source.toolkit.fluxcd.io",
       "httproutes.gateway.networking.k8s.io",
       "prometheuses.monitoring.coreos.com",

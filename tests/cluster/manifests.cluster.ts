@@ -2,7 +2,6 @@ import { readFileSync } from "node:fs";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { brotliDecompressSync } from "node:zlib";
 import {
   formatApiVersion,
   formatJson,
@@ -22,6 +21,7 @@ import { httpsSender, readKubeconfig } from "../replay/https-sender.ts";
 import { readRecording } from "../replay/read-recording.ts";
 import { recordSequence } from "../replay/record-sequence.ts";
 import { replayInProcess } from "../replay/replay-file.ts";
+import { findTestData, listTestData } from "../support/test-data.ts";
 
 let cluster: RealCluster;
 let folder: string;
@@ -37,7 +37,8 @@ afterAll(async () => {
 test.for(["kube-prometheus", "argo-cd", "ingress-nginx"])(
   "%s, applied in stages, becomes the objects that kube-apiserver makes of it",
   { timeout: 600_000 },
-  async (name) => {
+  async (name, context) => {
+    findTestData(`manifests/${name}`, context);
     const lines = applies(name, readObjects(name));
     expect(lines.length).toBeGreaterThan(15);
     const sender = httpsSender(readKubeconfig(cluster.kubeconfig));
@@ -57,8 +58,8 @@ test.for(["kube-prometheus", "argo-cd", "ingress-nginx"])(
 );
 
 function readObjects(name: string): JsonObject[] {
-  const text = brotliDecompressSync(readFileSync(join(import.meta.dirname, `manifests/${name}.yaml.br`))).toString();
-  return readYamlDocuments(text, { source: name })
+  return listTestData(`manifests/${name}`)
+    .flatMap((file) => readYamlDocuments(readFileSync(file, "utf8"), { source: file }))
     .flatMap(({ value }) => (isJsonObject(value) && isJsonArray(value.items) ? value.items : [value]))
     .filter(isJsonObject);
 }

@@ -1,7 +1,6 @@
 import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { brotliDecompressSync } from "node:zlib";
 import { main } from "@slipway/cli";
 import { connect } from "@slipway/deploy/node";
 import { byCodeUnit, type KubeClient } from "@slipway/objects";
@@ -11,6 +10,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { type RealCluster, startRealCluster } from "../../testbed/src/index.ts";
 import { streams } from "../support/dev-run.ts";
 import { type FaultyProxy, startFaultyProxy } from "../support/faulty-proxy.ts";
+import { findTestData, listTestData } from "../support/test-data.ts";
 
 let folder: string;
 let cluster: RealCluster;
@@ -72,12 +72,11 @@ const sets = ["ingress-nginx", ...(process.env.SLIPWAY_SETS === "all" ? ["argo-c
 
 test.for(sets)(
   "%s is applied by one command, needs no write the second time, and is deleted without a trace",
-  async (name) => {
+  async (name, context) => {
+    findTestData(`manifests/${name}`, context);
+    const texts = await Promise.all(listTestData(`manifests/${name}`).map((path) => readFile(path, "utf8")));
     const file = join(folder, `${name}.yaml`);
-    await writeFile(
-      file,
-      brotliDecompressSync(await readFile(join(import.meta.dirname, "manifests", `${name}.yaml.br`))),
-    );
+    await writeFile(file, texts.join("\n---\n"));
     await expectRoundTrip(file);
   },
 );

@@ -1,10 +1,12 @@
 import { mkdir, readdir, symlink } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { listPublicDefinitions } from "../support/test-data.ts";
 import { createProject, node, type Project, peers, run } from "./project.ts";
 
 const repository = resolve(import.meta.dirname, "../..");
-const definitions = ["examples/platform/definitions", "testbed/crds/public", "testbed/crds/flux"];
+/** Ours, and those of other projects where the test data is there. */
+const definitions = ["examples/platform/definitions", "packages/applications/crds", ...listPublicDefinitions()];
 
 let project: Project;
 let files: string[];
@@ -12,7 +14,10 @@ beforeAll(async () => {
   project = await createProject({ "package.json": { type: "module" } });
   const command = join(repository, "packages/cli/dist/bin.js");
   await node([command, "import"], project.path);
-  await node([command, "import", ...definitions.map((path) => join(repository, path)), "-o", "custom"], project.path);
+  await node(
+    [command, "import", ...definitions.map((path) => resolve(repository, path)), "-o", "custom"],
+    project.path,
+  );
   await mkdir(join(project.path, "node_modules"));
   const packages = ["slipway", "constructs"];
   for (const name of packages) {

@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync, statSync } from "node:fs";
-import { basename, dirname, join, relative } from "node:path";
+import { basename, join, relative } from "node:path";
 import { isJsonArray, isJsonObject, type JsonObject, type JsonValue, parseJson } from "@slipway/objects";
+import { describeMissingData, locateTestData } from "../support/test-data.ts";
 import { jsonSpan } from "./json-span.ts";
 import { omittedBody } from "./omitted-body.ts";
 import { recordedReviews, webhookRegistrations } from "./platform-webhooks.ts";
@@ -43,9 +44,11 @@ export function readRecording(file: string, name: string): Recording {
   // Ids of the one begin with the name of the file, ids of the other are words.
   const prefix = `${basename(file, ".jsonl")}-`;
   const format = lines.every(({ value }) => String(value.id).startsWith(prefix)) ? "kube" : "cozystack";
-  const steps =
-    format === "kube" ? kubeSteps(lines) : withWebhooks(lines.map((line) => cozystackStep(line, dirname(file))));
-  return { name, format, steps };
+  const steps = format === "kube" ? kubeSteps(lines) : withWebhooks(lines.map(cozystackStep));
+  const absent = lines
+    .map(({ value }) => documentOf(isJsonObject(value.response) ? value.response.body : undefined))
+    .find((path) => path !== undefined && locateTestData(path) === undefined);
+  return { name, format, steps, missing: absent === undefined ? undefined : describeMissingData(absent) };
 }
 
 interface Line {
@@ -104,7 +107,7 @@ function kubeWatch({ watch, events, endedBy }: JsonObject): RecordedWatch | unde
   return { events, endedBy: endedBy === "server" ? "server" : "client" };
 }
 
-function cozystackStep({ text, value }: Line, folder: string): HttpStep {
+function cozystackStep({ text, value }: Line): HttpStep {
   const response = asObject(value.response);
   const request = cozystackRequest(asObject(value.request), jsonSpan(text, ["request", "body"]));
   return {
@@ -118,7 +121,7 @@ function cozystackStep({ text, value }: Line, folder: string): HttpStep {
       .map((inner, index) => inlineStep(inner, `${String(value.id)}~${index + 1}`)),
     status: typeof response.status === "number" ? response.status : 0,
     headers: withoutAggregator(asObject(value.request), headerLists(response.headers)),
-    body: cozystackBody(response, folder),
+    body: cozystackBody(response),
     watch: cozystackWatch(response),
     effects: effectsOf(value.effect),
     calls: recordedReviews(value),
@@ -189,10 +192,17 @@ function withoutAggregator({ to }: JsonObject, headers: Record<string, string[]>
   return to === "aggregator" ? { ...headers, "cache-control": [...new Set(headers["cache-control"])] } : headers;
 }
 
-function cozystackBody({ body, text }: JsonObject, folder: string): RecordedBody {
+/** The place in the test data of a body that is a whole OpenAPI document. */
+function documentOf(body: JsonValue | undefined): string | undefined {
+  return isJsonObject(body) && typeof body.$file === "string" ? `cozystack-recordings/${body.$file}` : undefined;
+}
+
+function cozystackBody({ body, text }: JsonObject): RecordedBody {
   if (typeof text === "string") return { form: "text", text };
-  if (isJsonObject(body) && typeof body.$file === "string") {
-    return { form: "json", value: parseJson(readFileSync(join(folder, body.$file), "utf8")) };
+  const document = documentOf(body);
+  if (document !== undefined) {
+    const file = locateTestData(document);
+    return file === undefined ? { form: "none" } : { form: "json", value: parseJson(readFileSync(file, "utf8")) };
   }
   if (isJsonObject(body) && typeof body.$bytes === "number") {
     return { form: "excerpt", length: body.$bytes, start: String(body.$start) };

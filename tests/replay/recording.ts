@@ -6,6 +6,8 @@ export interface Recording {
   readonly name: string;
   readonly format: "kube" | "cozystack" | "kubectl";
   readonly steps: readonly RecordedStep[];
+  /** Why it cannot be replayed: an answer is in the test data, which is not there. */
+  readonly missing?: string | undefined;
 }
 
 export type RecordedStep = HttpStep | KubectlStep;

@@ -30,7 +30,8 @@ const changes = { fields: 0, events: 0, files: 0 };
 const sequences = recordings.filter(({ format }) => format !== "kubectl");
 
 describe("a recorded sequence is answered as it was recorded, but for what expected-differences.json lists", () => {
-  test.concurrent.for(sequences)("$name", { timeout: TIMEOUT_MS }, async (recording, { expect }) => {
+  test.concurrent.for(sequences)("$name", { timeout: TIMEOUT_MS }, async (recording, { expect, skip }) => {
+    if (recording.missing !== undefined) return skip(recording.missing);
     const result = await replayInProcess(recording, {
       onAnswer: challenge(recording),
       isListed: listedIn(expected, recording.name),
@@ -64,7 +65,7 @@ function withoutOtherFiles(step: HttpStep, recording: Recording): HttpStep {
 }
 
 test("one field changed in every answer, and one event in every watch, is noticed", ({ skip }) => {
-  if (changes.files < sequences.length) return skip("not all files ran");
+  if (changes.files < sequences.filter(({ missing }) => missing === undefined).length) return skip("not all files ran");
   expect(overlooked).toEqual([]);
   expect(changes.fields).toBeGreaterThan(1_000);
   expect(changes.events).toBeGreaterThan(30);

@@ -38,10 +38,19 @@ export async function replayInProcess(
   const { name, format } = recording;
   const cases = caseCount(recording);
   const seconds = (): number => (performance.now() - startedAt) / 1_000;
+  const skipped = (why: string): FileResult => ({
+    name,
+    format,
+    cases,
+    results: [],
+    skipped: why,
+    failures: [],
+    seconds: 0,
+  });
+  if (recording.missing !== undefined) return skipped(recording.missing);
   if (format === "kubectl") {
     const kubectl = await findKubectl(process.env);
-    if ("missing" in kubectl)
-      return { name, format, cases, results: [], skipped: kubectl.missing, failures: [], seconds: 0 };
+    if ("missing" in kubectl) return skipped(kubectl.missing);
     await using cluster = await startListeningKubeCluster(definitionsOf(recording), withControllers.has(name));
     await using _system = await keepSystemObjects(name, cluster);
     const results = await runKubectlSequence(recording, { kubectl: kubectl.path, cluster, groups: kubeGroups });

@@ -6,6 +6,7 @@ import {
   type JsonObject,
   type KubeClient,
   type KubernetesObject,
+  SlipwayError,
 } from "@slipway/objects";
 import { definitionKind, type ReadDefinition } from "./definition.ts";
 import { ownerOf } from "./definition-admission.ts";
@@ -41,10 +42,15 @@ export async function reportStatus(
     await client.patch(ref, [{ op: "add", path: "/status", value: { conditions: [condition] } }], options);
     if (!isRight) await client.create(eventAbout(object, message, now, host.nameSuffix()), options);
   } catch (error) {
-    // The definition was deleted, has no status subresource here, or the server may not write it and said so at its start.
-    const isExpected = ApiStatusError.isApiStatusError(error) && [403, 404].includes(error.status.code ?? 0);
-    if (!signal.aborted && !isExpected) host.logError(`${ownerOf(name)}: its status cannot be written`, error);
+    if (!signal.aborted && !isExpected(error)) host.logError(`${ownerOf(name)}: its status cannot be written`, error);
   }
+}
+
+/** The definition was deleted, has no status subresource here, or the server may not write it and said so at its start. */
+function isExpected(error: unknown): boolean {
+  if (ApiStatusError.isApiStatusError(error)) return [403, 404].includes(error.status.code ?? 0);
+  // A client in the server's own process refuses a subresource that is not served, without a request.
+  return SlipwayError.isSlipwayError(error) && error.code === "INVALID_OBJECT";
 }
 
 const accepted = "Accepted";

@@ -1,10 +1,11 @@
 import { readFileSync } from "node:fs";
 import { mkdir, symlink, writeFile } from "node:fs/promises";
 import { delimiter, join } from "node:path";
-import { beforeAll, describe, expect, test } from "vitest";
+import { beforeAll, describe, expect, type TestContext, test } from "vitest";
 import { parseAllDocuments } from "yaml";
 import { createAuthority, runProgram } from "../../../testbed/src/index.ts";
 import { blocksOf, isPrinted } from "../../support/guide-blocks.ts";
+import { findTestData } from "../../support/test-data.ts";
 import { runCertManager } from "./cert-manager.ts";
 import {
   apiVersion,
@@ -68,9 +69,10 @@ function followGuide(name: string, after: Readonly<Record<string, () => void>>):
 }
 
 const image = "--image=registry.example.com/slipway:0.1.0";
-const certManagerCrds = ["certificates", "issuers"]
-  .map((name) => `testbed/crds/public/cert-manager.io_${name}.yaml`)
-  .join(",");
+const certManagerCrds = (context: TestContext): string =>
+  ["certificates", "issuers"]
+    .map((name) => findTestData(`crds-public/cert-manager.io_${name}.yaml`, context))
+    .join(",");
 const objectsOf = (text: string) =>
   parseAllDocuments(text)
     .map((document) => document.toJS())
@@ -110,8 +112,8 @@ describe("Run it in your cluster", () => {
     "Install with Helm": () =>
       test.for([false, true])(
         "with certManager=%s the chart equals the manifests, which the cluster accepts",
-        async (certManager) => {
-          await applyCrds(certManagerCrds);
+        async (certManager, context) => {
+          if (certManager) await applyCrds(certManagerCrds(context));
           const objects = objectsOf(await slipway(`install ${image} --export${certManager ? " --cert-manager" : ""}`));
           const chart = `charts/slipway -n cozy-system --set certManager=${certManager}`;
           await shell(`helm lint --strict ${chart}`);
@@ -131,10 +133,11 @@ describe("Run it in your cluster", () => {
   });
 });
 
-test("with --cert-manager the server becomes available, and uninstalling removes the certificates", async () => {
+test("with --cert-manager the server becomes available, and uninstalling removes the certificates", async (context) => {
+  const crds = certManagerCrds(context);
   await eventually(() => expect(pods.running.size).toBe(0));
   await pods.killAll();
-  await applyCrds(certManagerCrds);
+  await applyCrds(crds);
   await kubectl("delete secret -n cozy-system cozystack-api-cert --ignore-not-found");
   const stop = new AbortController();
   await Promise.all([

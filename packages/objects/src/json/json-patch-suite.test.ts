@@ -1,5 +1,4 @@
-import { readFileSync } from "node:fs";
-import { resolve } from "node:path";
+import { createRequire } from "node:module";
 import { describe, expect, test } from "vitest";
 import type { JsonValue } from "./json.ts";
 import { applyJsonPatch, JsonPatchError, readJsonPatch } from "./json-patch.ts";
@@ -13,10 +12,10 @@ interface Case {
   readonly error?: string;
 }
 
-/** The public test suite of JSON Patch, see recordings/README.md. */
+/** The public test suite of JSON Patch. */
 function readCases(file: string): Case[] {
-  const path = resolve(import.meta.dirname, "../../recordings/json-patch-test-suite", file);
-  return JSON.parse(readFileSync(path, "utf8")).filter((each: Case) => each.patch !== undefined);
+  const cases: Case[] = createRequire(import.meta.url)(`json-patch-test-suite/${file}`);
+  return cases.filter((each) => each.patch !== undefined);
 }
 
 /** Why a case is left out. */
@@ -24,7 +23,7 @@ const skipped: Readonly<Record<string, string>> = {
   "76 duplicate ops": "a member that comes twice is gone once the JSON is parsed; parseJson refuses it before",
 };
 
-describe.for(["tests.json", "spec-tests.json"])("%s", (file) => {
+describe.for(["tests.json", "spec_tests.json"])("%s", (file) => {
   const cases = readCases(file);
 
   test("is there", () => {

@@ -1,8 +1,6 @@
-import { readdirSync, readFileSync } from "node:fs";
 import type { GroupVersionKind, JsonObject, KubernetesObject } from "@slipway/objects";
-import { objectsAt, textAt } from "@slipway/objects";
-import { readYaml } from "@slipway/objects/yaml";
-import { describe, expect, test } from "vitest";
+import { objectsAt } from "@slipway/objects";
+import { expect, test } from "vitest";
 import { createMemoryStorage } from "../../generic/storage/memory-storage.ts";
 import { startTestCluster, type TestCluster } from "../../testing/testing.ts";
 
@@ -34,27 +32,6 @@ async function statusOf(cluster: TestCluster, name: string, type: string): Promi
 
 const codeOf = async (cluster: TestCluster, path: string): Promise<number> =>
   (await cluster.request("GET", path)).status;
-
-const folder = new URL("../../../../../testbed/crds/", import.meta.url);
-const files = ["public", "flux"]
-  .flatMap((below) => readdirSync(new URL(below, folder)).map((file) => `${below}/${file}`))
-  .filter((file) => !file.includes("_vap_"));
-
-describe("definitions of others are taken, and their kinds are there with the next request", () => {
-  test.for(files)("%s", async (file) => {
-    const definition = readYaml(readFileSync(new URL(file, folder), "utf8"), { source: file }) as KubernetesObject;
-    await using cluster = await startTestCluster();
-    const created = await cluster.request("POST", "/apis/apiextensions.k8s.io/v1/customresourcedefinitions", {
-      body: definition,
-    });
-    expect(created).toMatchObject({ status: 201 });
-    expect(created.headers.warning).toBeUndefined();
-    const plural = textAt(definition, "spec", "names", "plural");
-    const stored = objectsAt(definition, "spec", "versions").find(({ storage }) => storage === true);
-    const path = `/apis/${textAt(definition, "spec", "group")}/${textAt(stored, "name")}/${plural}`;
-    expect(await codeOf(cluster, path)).toBe(200);
-  });
-});
 
 test("of two that ask for a name the first has it, and the other one when the first is gone", async () => {
   await using cluster = await startTestCluster();

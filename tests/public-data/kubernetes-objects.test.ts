@@ -1,12 +1,12 @@
 import { readFileSync } from "node:fs";
-import { resolve } from "node:path";
 import { gunzipSync } from "node:zlib";
 import type { JsonObject } from "@slipway/objects";
 import { findType } from "@slipway/objects/kubernetes";
 import { describe, expect, test } from "vitest";
-import { decodeMessage } from "./protobuf/decode-message.ts";
-import { openEnvelope } from "./protobuf/envelope.ts";
-import { printTypedObject, readTypedObject } from "./typed-object.ts";
+import { decodeMessage } from "../../packages/apiserver/src/generic/go/protobuf/decode-message.ts";
+import { openEnvelope } from "../../packages/apiserver/src/generic/go/protobuf/envelope.ts";
+import { printTypedObject, readTypedObject } from "../../packages/apiserver/src/generic/go/typed-object.ts";
+import { findTestData, locateTestData } from "../support/test-data.ts";
 
 /** An object with all fields of its type, in both of its forms. */
 interface Example {
@@ -16,13 +16,14 @@ interface Example {
   readonly protobuf: string;
 }
 
-/** Kubernetes' own test data; the generator in `tools` writes it. */
-const file = resolve(import.meta.dirname, "testdata/kubernetes-objects.json.gz");
-const examples = (JSON.parse(gunzipSync(readFileSync(file)).toString()) as readonly Example[]).filter(
-  ({ type }) => findType(type) !== undefined,
-);
+/** Kubernetes' own test data; the generator in `tools` can write it. */
+const name = "suites/kubernetes-objects.json.gz";
+const file = locateTestData(name);
+const all: readonly Example[] = file === undefined ? [] : JSON.parse(gunzipSync(readFileSync(file)).toString());
+const examples = all.filter(({ type }) => findType(type) !== undefined);
 
-test("there are examples of all kinds", () => {
+test("there are examples of all kinds", (context) => {
+  findTestData(name, context);
   expect(examples.length).toBeGreaterThan(60);
 });
 
