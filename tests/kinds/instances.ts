@@ -85,7 +85,7 @@ export function instanceCases(open: () => Platform): void {
       const platform = open();
       const app = await platform.publish();
       await app.ready({ public: true, password: true, migration: "true" }, "idle");
-      await expect.poll(async () => (await app.get(app.ref))?.status.instances, patience).toBe(1);
+      await app.reach(app.ref, "True Ready", "1 of 1"); // the definition counts its instances a moment later
       const writes = () =>
         platform.tap.writes.filter((write) => write.includes("/idle") || write.includes(app.ref.name));
       await settle(platform);
