@@ -36,7 +36,7 @@ const tiers: Readonly<Record<string, Tier>> = {
   },
   controller: { ours: ["objects"], others: [] },
   core: { ours: ["objects"], others: ["yaml"], peers: ["constructs"], callsNode: true },
-  deploy: { ours: ["objects"], others: ["undici"], onlyUnderNode: ["undici"] },
+  deploy: { ours: ["objects"], others: ["@noble/hashes", "undici"], onlyUnderNode: ["undici"] },
   kinds: {
     ours: ["cel", "controller", "core", "deploy", "objects"],
     others: ["@jitl/quickjs-wasmfile-release-sync", "@jridgewell/sourcemap-codec", "rolldown", "zod"],

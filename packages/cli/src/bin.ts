@@ -3,7 +3,7 @@ import { createRequire } from "node:module";
 import process from "node:process";
 import { fileURLToPath } from "node:url";
 import { quietly } from "./program/quietly.ts";
-import { keepHeapSmall } from "./small-heap.ts";
+import { keepHeapSmall, tuneForShortRun } from "./v8-flags.ts";
 
 const [name, ...args] = process.argv.slice(2);
 
@@ -25,6 +25,9 @@ async function runMain(): Promise<number> {
   if (name === "dev" || name === "serve") {
     keepHeapSmall();
     preload(`./commands/${name}.js`);
+  } else if (name === "apply" || name === "plan" || name === "diff") {
+    preload(name === "apply" ? "./commands/apply.js" : "./commands/plan.js");
+    tuneForShortRun();
   }
   const [{ processHost }, { main }] = await Promise.all([import("./host.ts"), import("./main.ts")]);
   return main(process.argv.slice(2), processHost());

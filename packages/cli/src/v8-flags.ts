@@ -17,6 +17,21 @@ export function keepHeapSmall(): void {
   // still grow later under load, which saves a lot of work with thousands of watchers.
   setFlagsFromString("--semi-space-growth-factor=1");
   setTimeout(() => setFlagsFromString("--semi-space-growth-factor=2"), startMs).unref();
-  // Optimizing undici's WebAssembly HTTP parser takes 10 MB and 0.2 s of CPU. Put it off until after some thousand requests.
+  deferParserOptimization();
+}
+
+/**
+ * Tunes V8 for a command that reads its input, keeps it until the end, and exits.
+ *
+ * Call this after loading the command: once a flag has changed, Node compiles its own modules instead of using their cache.
+ */
+export function tuneForShortRun(): void {
+  // Nearly everything survives, so each collection of a small young generation only copies it once more.
+  setFlagsFromString("--semi-space-growth-factor=16");
+  deferParserOptimization();
+}
+
+/** Optimizing undici's WebAssembly HTTP parser takes 10 MB and 0.2 s of CPU. Put it off until after some thousand requests. */
+function deferParserOptimization(): void {
   setFlagsFromString("--wasm-tiering-budget=2000000000");
 }

@@ -1,6 +1,6 @@
 import { formatObjectKey, formatReference, type KubernetesObject, type ObjectKey } from "@slipway/objects";
 import { entryOf } from "../inventory/entry.ts";
-import { formatEntries, type RecordEntry, type SetRecord } from "../inventory/record.ts";
+import { isSameRecord, type RecordEntry } from "../inventory/record.ts";
 import type { StoredRecord } from "../inventory/record-store.ts";
 import { type DefinedVersion, definedVersions, findVersion } from "../live/definitions.ts";
 import { workAlong } from "../live/timing.ts";
@@ -152,7 +152,7 @@ export class Rollout {
       const applied = await applyChange(change, { ...context, hasNewSchema, takesFrom: options.takesFrom ?? [] });
       // An object that is marked to be left alone does not join the set.
       const live = change.action === "unchanged" && change.reason === undefined ? change.live : applied?.object;
-      await this.#remember(planned.target.key, change, live);
+      this.#remember(planned.target.key, change, live);
       if (applied === undefined) counts.unchanged += 1;
       else context.emit({ type: "applied", ref: target.ref, action: applied.action });
     } catch (error) {
@@ -181,10 +181,10 @@ export class Rollout {
     }
   }
 
-  async #remember(plannedKey: ObjectKey, change: Change, live: KubernetesObject | undefined): Promise<void> {
+  #remember(plannedKey: ObjectKey, change: Change, live: KubernetesObject | undefined): void {
     const { key, dependsOn } = change.target;
     const known = this.#entries.get(key);
-    if (live !== undefined) this.#entries.set(key, await entryOf(change, live, known, this.#run.context.manager));
+    if (live !== undefined) this.#entries.set(key, entryOf(change, live, known, this.#run.context.manager));
     else if (known !== undefined) this.#entries.set(key, { ...known, dependsOn });
     if (change.action === "unchanged" && change.isComplete === true) this.#noteCompletion(key);
     this.#tracker.add(plannedKey, change, live);
@@ -210,13 +210,7 @@ export class Rollout {
 
   async #saveChanges(): Promise<void> {
     // A generation that someone else has raised is not worth a write by itself.
-    const textOf = (record: SetRecord): string =>
-      formatEntries(
-        this.#hasWork
-          ? record
-          : new Map(Array.from(record, ([key, entry]) => [key, { ...entry, generation: undefined }])),
-      ).join("");
-    if (textOf(this.#stored.record) !== textOf(this.#entries)) await this.#save();
+    if (!isSameRecord(this.#stored.record, this.#entries, { ignoresGenerations: !this.#hasWork })) await this.#save();
   }
 
   async #save(): Promise<void> {

@@ -49,6 +49,8 @@ interface Root {
   readonly index: Promise<Index | undefined>;
   /** Discovery documents, by path, for group versions that the index does not cover. */
   readonly versions: Map<string, Promise<readonly ApiResource[]>>;
+  /** Earlier answers, by group, version and kind. Every request needs one. */
+  readonly found: Map<string, ApiResource>;
 }
 
 const AGGREGATED = "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList";
@@ -66,8 +68,12 @@ class CachedDiscovery implements Discovery {
   async find(kind: GroupVersionKind, { signal }: RequestOptions = {}): Promise<ApiResource> {
     const path = rootPath(kind);
     const kept = this.#roots.get(path);
-    const found = await untilAborted(this.#lookUp(kind), signal);
-    if (found !== undefined) return found;
+    const key = `${kind.group}/${kind.version}/${kind.kind}`;
+    const found = kept?.found.get(key) ?? (await untilAborted(this.#lookUp(kind), signal));
+    if (found !== undefined) {
+      kept?.found.set(key, found);
+      return found;
+    }
     // A concurrent cache miss may already have refreshed it.
     if (kept !== undefined && this.#roots.get(path) === kept) this.#roots.delete(path);
     const foundLater = kept === undefined ? undefined : await untilAborted(this.#lookUp(kind), signal);
@@ -127,7 +133,7 @@ class CachedDiscovery implements Discovery {
   #root(path: string): Root {
     const kept = this.#roots.get(path);
     if (kept !== undefined) return kept;
-    const root: Root = { index: this.#readIndex(path), versions: new Map() };
+    const root: Root = { index: this.#readIndex(path), versions: new Map(), found: new Map() };
     this.#roots.set(path, root);
     root.index.catch(() => {
       if (this.#roots.get(path) === root) this.#roots.delete(path);

@@ -1,5 +1,6 @@
 import {
   type ApiResource,
+  builtInScope,
   type DeleteOptions,
   formatApiVersion,
   type GroupVersionKind,
@@ -174,6 +175,9 @@ export function createKubeClient(options: KubeClientOptions): KubeClient {
         const path = objectPath(resource, object.metadata.namespace ?? "", name, subresource);
         const query = writeQuery(writeOptions);
         query.set("force", String(force));
+        // An apply refuses unknown fields of these kinds in any case. Validation would only parse the body a second time,
+        // to look for repeated keys, which it cannot have.
+        if (builtInScope(resource) !== undefined) query.set("fieldValidation", "Ignore");
         const contentType = "application/apply-patch+yaml"; // every JSON text is YAML
         const request = { method: "PATCH", path, query, body: object, contentType, resource, name, signal } as const;
         return readObject(await api.read(request), resource, path);

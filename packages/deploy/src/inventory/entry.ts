@@ -2,8 +2,9 @@ import { formatJson, type KubernetesObject, memberAt, sortMembers } from "@slipw
 import type { Change } from "../model/change.ts";
 import type { Target } from "../model/target.ts";
 import { isJob } from "../model/workloads.ts";
+import { sha256 } from "./digest.ts";
 import { fingerprintOf } from "./fingerprint.ts";
-import { type RecordEntry, recordedUid, sha256 } from "./record.ts";
+import { type RecordEntry, recordedUid } from "./record.ts";
 
 /**
  * What to record about an object that has been applied, or found unchanged. Once a Job is seen to complete, the caller
@@ -11,12 +12,12 @@ import { type RecordEntry, recordedUid, sha256 } from "./record.ts";
  *
  * @param live the server's answer; for an unchanged object, its metadata is enough
  */
-export async function entryOf(
+export function entryOf(
   change: Change,
   live: KubernetesObject,
   previous: RecordEntry | undefined,
   manager: string,
-): Promise<RecordEntry> {
+): RecordEntry {
   const { target } = change;
   const uid = recordedUid(live);
   const isProven = change.action === "unchanged" && change.isProven === true;
@@ -26,7 +27,7 @@ export async function entryOf(
     ? previous?.fingerprint
     : isPartial
       ? undefined
-      : await fingerprintOf(target.body, live, manager);
+      : fingerprintOf(target.body, live, manager);
   const entry = {
     ref: target.ref,
     uid,
@@ -38,9 +39,9 @@ export async function entryOf(
   // Admission may have added the time to live.
   const expires = [target.body, live].some((job) => memberAt(job, "spec", "ttlSecondsAfterFinished") !== undefined);
   if (!isJob(target.ref) || !(expires || (isProven && same?.jobSpec !== undefined))) return entry;
-  return { ...entry, jobSpec: await jobSpecOf(target), isComplete: same?.isComplete };
+  return { ...entry, jobSpec: jobSpecOf(target), isComplete: same?.isComplete };
 }
 
-export async function jobSpecOf({ body }: Target): Promise<string> {
-  return (await sha256(formatJson(sortMembers(body.spec ?? null)))).slice(0, 22);
+export function jobSpecOf({ body }: Target): string {
+  return sha256(formatJson(sortMembers(body.spec ?? null))).slice(0, 22);
 }

@@ -1,6 +1,6 @@
 import { formatJson, type JsonValue, type KubernetesObject, sortMembers } from "@slipway/objects";
 import { appliedBy } from "../model/managed-fields.ts";
-import { sha256 } from "./record.ts";
+import { sha256 } from "./digest.ts";
 
 /**
  * Returns a fingerprint that stays the same while reapplying `body` would be a no-op. Only `live`'s metadata is used.
@@ -8,13 +8,9 @@ import { sha256 } from "./record.ts";
  * Changing, removing or taking over one of our fields also changes our `managedFields` entry. Only reordering a keyed
  * list goes undetected; for most kinds that increments the generation, which is recorded separately.
  */
-export async function fingerprintOf(
-  body: KubernetesObject,
-  live: KubernetesObject,
-  manager: string,
-): Promise<string | undefined> {
+export function fingerprintOf(body: KubernetesObject, live: KubernetesObject, manager: string): string | undefined {
   const { apiVersion = "", fieldsV1 } = appliedBy(live, manager) ?? {};
   if (fieldsV1 === undefined) return undefined; // some aggregated servers track no managers, so nothing can be proven
   const parts: JsonValue = [live.metadata.uid ?? "", apiVersion, sortMembers(fieldsV1), sortMembers(body)];
-  return (await sha256(formatJson(parts))).slice(0, 22);
+  return sha256(formatJson(parts)).slice(0, 22);
 }

@@ -80,7 +80,7 @@ export async function writeRecord(
   previous: StoredRecord,
   { host, fieldManager, version, signal }: WriteRecordOptions,
 ): Promise<StoredRecord> {
-  const { parent, shards } = await formatRecord(set, record, version);
+  const { parent, shards } = formatRecord(set, record, version);
   for (const shard of shards) await client.apply(shard, { fieldManager, signal });
   const options = { fieldManager, signal };
   const { resourceVersion, uid } = previous.parent?.metadata ?? {};

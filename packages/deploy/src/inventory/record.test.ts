@@ -1,5 +1,15 @@
+import { formatObjectKey } from "@slipway/objects";
 import { expect, test } from "vitest";
-import { createRecord, formatRecord, isRecord, parseRecord, type RecordEntry, shardNames } from "./record.ts";
+import {
+  createRecord,
+  formatRecord,
+  isRecord,
+  isSameRecord,
+  parseRecord,
+  type RecordEntry,
+  type SetRecord,
+  shardNames,
+} from "./record.ts";
 
 const set = { name: "shop", namespace: "shop" };
 
@@ -7,20 +17,20 @@ function entry(kind: string, name: string, rest: Partial<RecordEntry> = {}): Rec
   return { ref: { group: "rbac.authorization.k8s.io", version: "v1", kind, namespace: "", name }, uid: "u", ...rest };
 }
 
-test("a record is read back as it was written, whatever its names are", async () => {
+test("a record is read back as it was written, whatever its names are", () => {
   const record = createRecord([
     entry("ClusterRole", "a b"),
     entry("ClusterRole", "x:y_z", { generation: 4, fingerprint: "f" }),
     entry("ClusterRole", "日本\t\n/%", { uid: "new" }),
   ]);
-  const { parent, shards } = await formatRecord(set, record, "1.0.0");
+  const { parent, shards } = formatRecord(set, record, "1.0.0");
   expect(shards).toEqual([]);
   expect(isRecord(parent)).toBe(true);
   expect(new Map(parseRecord([parent]))).toEqual(new Map([...record].sort(([a], [b]) => (a < b ? -1 : 1))));
 });
 
-test("it is the parent of an empty ApplySet, as other tools look for it", async () => {
-  const { parent } = await formatRecord(set, createRecord([entry("ClusterRole", "a")]), "1.0.0");
+test("it is the parent of an empty ApplySet, as other tools look for it", () => {
+  const { parent } = formatRecord(set, createRecord([entry("ClusterRole", "a")]), "1.0.0");
   expect(parent.metadata).toMatchObject({
     name: "slipway-shop",
     namespace: "shop",
@@ -33,24 +43,24 @@ test("it is the parent of an empty ApplySet, as other tools look for it", async 
   });
 });
 
-test("what does not fit into one ConfigMap is spread over several, which the parent names", async () => {
+test("what does not fit into one ConfigMap is spread over several, which the parent names", () => {
   const record = createRecord(
     Array.from({ length: 6_000 }, (_, index) => entry("ClusterRole", `${"n".repeat(200)}${index}`)),
   );
-  const { parent, shards } = await formatRecord(set, record, "1.0.0");
+  const { parent, shards } = formatRecord(set, record, "1.0.0");
   expect(shards.length).toBeGreaterThan(1);
   expect(shardNames(parent)).toEqual(shards.map(({ metadata }) => metadata.name));
   expect(parseRecord([parent, ...shards]).size).toBe(record.size);
 });
 
-test("a damaged record is refused, since pruning by half of it would be wrong", async () => {
-  const { parent } = await formatRecord(set, createRecord([entry("ClusterRole", "a")]), "1.0.0");
+test("a damaged record is refused, since pruning by half of it would be wrong", () => {
+  const { parent } = formatRecord(set, createRecord([entry("ClusterRole", "a")]), "1.0.0");
   const damaged = { ...parent, data: { format: "1", objects: '["apps","v1"\n' } };
   expect(() => parseRecord([damaged])).toThrow("ConfigMap/shop/slipway-shop: the record of the set: line 1");
   expect(() => parseRecord([{ ...parent, data: { format: "2" } }])).toThrow("Use a newer version of slipway");
 });
 
-test("details are optional, follow the items that older versions read, and keep shared dependencies shared", async () => {
+test("details are optional, follow the items that older versions read, and keep shared dependencies shared", () => {
   const ref = (name: string) => ({ group: "batch", version: "v1", kind: "Job", namespace: "shop", name });
   const dependsOn = [...createRecord([{ ref: ref("c"), uid: "" }]).keys()];
   const record = createRecord([
@@ -58,7 +68,7 @@ test("details are optional, follow the items that older versions read, and keep 
     { ref: ref("b"), uid: "2", generation: 1, fingerprint: "proof", dependsOn },
     { ref: ref("c"), uid: "3", generation: 1, fingerprint: "proof" },
   ]);
-  const { parent } = await formatRecord({ name: "shop", namespace: "shop" }, record, "1");
+  const { parent } = formatRecord({ name: "shop", namespace: "shop" }, record, "1");
   expect(parent.data).toEqual({
     format: "1",
     objects:
@@ -67,4 +77,34 @@ test("details are optional, follow the items that older versions read, and keep 
       '["batch","v1","Job","shop","c","3",1,"proof"]\n',
   });
   expect(parseRecord([parent])).toEqual(record);
+});
+
+test("two records are the same exactly if they are stored as the same text", () => {
+  const [a, b, absent] = ["a", "b", "absent"].map((name) => formatObjectKey(entry("ClusterRole", name).ref));
+  const variants: Partial<RecordEntry>[] = [
+    {},
+    { uid: "other" },
+    { fingerprint: "g" },
+    { generation: 2 },
+    { ref: { ...entry("ClusterRole", "c").ref, version: "v2" } },
+    { jobSpec: "j" },
+    { jobSpec: "j", isComplete: true },
+    ...[[], [a], [a, absent], [a, b], [b]].map((keys) => ({ dependsOn: keys as RecordEntry["dependsOn"] })),
+  ];
+  const others = [entry("ClusterRole", "a"), entry("ClusterRole", "b")];
+  const records = [
+    createRecord(others),
+    ...variants.map((rest) =>
+      createRecord([...others, entry("ClusterRole", "c", { generation: 1, fingerprint: "f", ...rest })]),
+    ),
+  ];
+  const textOf = (index: number) => JSON.stringify(formatRecord(set, records[index] as SetRecord, "1.0.0"));
+  for (const [left, x] of records.entries()) {
+    for (const [right, y] of records.entries()) {
+      expect(isSameRecord(x, y, { ignoresGenerations: false }), `${left}, ${right}`).toBe(
+        textOf(left) === textOf(right),
+      );
+    }
+  }
+  expect(isSameRecord(records[1] as SetRecord, records[4] as SetRecord, { ignoresGenerations: true })).toBe(true);
 });

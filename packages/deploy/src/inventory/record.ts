@@ -14,6 +14,7 @@ import {
   SlipwayError,
 } from "@slipway/objects";
 import type { DeploySet } from "../model/set.ts";
+import { sha256 } from "./digest.ts";
 
 /** What a set has put into the cluster. */
 export interface RecordEntry {
@@ -70,30 +71,28 @@ export function createRecord(entries: Iterable<RecordEntry>): SetRecord {
  * Encodes the record as ConfigMaps: first the shards, then the parent that lists them. Writing the parent last commits
  * the record. It is a valid parent of an empty ApplySet (KEP-3659), so other tools leave it alone.
  */
-export async function formatRecord(
+export function formatRecord(
   set: DeploySet,
   record: SetRecord,
   version: string,
-): Promise<{ readonly parent: KubernetesObject; readonly shards: readonly KubernetesObject[] }> {
+): { readonly parent: KubernetesObject; readonly shards: readonly KubernetesObject[] } {
   const pages = paginate(formatEntries(record));
   const annotations = { [TOOLING]: `${OURS}v${version}` };
   const shards =
     pages.length < 2
       ? []
-      : await Promise.all(
-          pages.map(async (page): Promise<KubernetesObject> => {
-            const name = `${recordName(set)}-${(await sha256(page))
-              .slice(0, 16)
-              .toLowerCase()
-              .replace(/[^a-z0-9]/g, "0")}`;
-            return {
-              apiVersion: "v1",
-              kind: "ConfigMap",
-              metadata: { name, namespace: set.namespace, annotations, labels: { [SHARD_LABEL]: set.name } },
-              data: { objects: page },
-            };
-          }),
-        );
+      : pages.map((page): KubernetesObject => {
+          const name = `${recordName(set)}-${sha256(page)
+            .slice(0, 16)
+            .toLowerCase()
+            .replace(/[^a-z0-9]/g, "0")}`;
+          return {
+            apiVersion: "v1",
+            kind: "ConfigMap",
+            metadata: { name, namespace: set.namespace, annotations, labels: { [SHARD_LABEL]: set.name } },
+            data: { objects: page },
+          };
+        });
   const refs = [...record.values()].map(({ ref }) => ref);
   const parent: KubernetesObject = {
     apiVersion: "v1",
@@ -101,7 +100,7 @@ export async function formatRecord(
     metadata: {
       name: recordName(set),
       namespace: set.namespace,
-      labels: { "applyset.kubernetes.io/id": await applySetId(set) },
+      labels: { "applyset.kubernetes.io/id": applySetId(set) },
       annotations: {
         ...annotations,
         "applyset.kubernetes.io/contains-group-kinds": joinSorted(refs.map(formatGroupKind)),
@@ -125,17 +124,8 @@ function joinSorted(texts: readonly string[]): string {
 }
 
 /** @see KEP-3659, the identifier of an ApplySet */
-export async function applySetId(set: DeploySet): Promise<string> {
-  return `applyset-${await sha256(`${recordName(set)}.${set.namespace}.ConfigMap.`)}-v1`;
-}
-
-/** In base64url without padding. */
-export async function sha256(text: string): Promise<string> {
-  const digest = new Uint8Array(await crypto.subtle.digest("SHA-256", new TextEncoder().encode(text)));
-  return btoa(String.fromCharCode(...digest))
-    .replaceAll("+", "-")
-    .replaceAll("/", "_")
-    .replaceAll("=", "");
+export function applySetId(set: DeploySet): string {
+  return `applyset-${sha256(`${recordName(set)}.${set.namespace}.ConfigMap.`)}-v1`;
 }
 
 function paginate(lines: readonly string[]): readonly string[] {
@@ -172,6 +162,27 @@ export function formatEntries(record: SetRecord): readonly string[] {
     const proof = fingerprint === undefined && details.length === 0 ? [] : [generation ?? null, fingerprint ?? null];
     return `${JSON.stringify([group, version, kind, namespace, name, uid, ...proof, ...details])}\n`;
   });
+}
+
+/** Whether storing one in place of the other would change nothing. */
+export function isSameRecord(
+  a: SetRecord,
+  b: SetRecord,
+  { ignoresGenerations }: { readonly ignoresGenerations: boolean },
+): boolean {
+  const recorded = (record: SetRecord, keys: readonly ObjectKey[] | undefined): string | undefined =>
+    keys?.filter((key) => record.has(key)).join("\n");
+  const compared = new Map<RecordEntry["dependsOn"], RecordEntry["dependsOn"]>(); // thousands may share one list
+  const isSame = (x: RecordEntry, y: RecordEntry | undefined): boolean => {
+    if (y === undefined || x.ref.version !== y.ref.version || x.uid !== y.uid || x.fingerprint !== y.fingerprint)
+      return false;
+    if (x.jobSpec !== y.jobSpec || x.isComplete !== y.isComplete) return false;
+    if (!ignoresGenerations && x.generation !== y.generation) return false;
+    const isCompared = compared.has(x.dependsOn) && compared.get(x.dependsOn) === y.dependsOn;
+    compared.set(x.dependsOn, y.dependsOn);
+    return isCompared || recorded(a, x.dependsOn) === recorded(b, y.dependsOn);
+  };
+  return a.size === b.size && [...a].every(([key, entry]) => isSame(entry, b.get(key)));
 }
 
 /** The names of the ConfigMaps that hold the rest of a record; empty when `parent` holds it all. */

@@ -42,5 +42,6 @@ export function masked<Step extends Change | Removal>(step: Step): Step {
 
 function maskMembers<Holder extends object>(holder: Holder): Holder {
   const secrets = Object.entries(holder).filter(([, value]) => isSecret(value) && "metadata" in value);
+  if (secrets.length === 0) return holder;
   return { ...holder, ...Object.fromEntries(secrets.map(([name, value]) => [name, maskSecrets(value)])) };
 }

@@ -1,9 +1,10 @@
 import type { Socket } from "node:net";
-import { buildConnector, type Dispatcher, Pool } from "undici";
+import type { buildConnector, Dispatcher } from "undici";
 import type { TlsSettings } from "../client/kubeconfig.ts";
 import type { Environment } from "./proxy.ts";
 import { proxyTlsOptions, tlsOptions } from "./tls.ts";
 import { openTunnel, ProxyRefusal } from "./tunnels.ts";
+import { createConnector, Pool } from "./undici-parts.ts";
 
 /** An HTTP CONNECT proxy. */
 export interface Tunnel {
@@ -29,7 +30,7 @@ const KEEP_ALIVE_PROBE_MS = 30_000;
 /** Creates a pool of connections to the origin of `url`. @throws {SlipwayError} `USAGE` for invalid TLS settings. */
 export function connectTo({ origin, protocol }: URL, route: Route): Dispatcher {
   const { tls, proxy, env, connectTimeoutMs, answerTimeoutMs } = route;
-  const direct = buildConnector({
+  const direct = createConnector({
     ...(protocol === "https:" ? tlsOptions(tls, origin, env) : {}),
     timeout: connectTimeoutMs,
     keepAliveInitialDelay: KEEP_ALIVE_PROBE_MS,
@@ -49,7 +50,7 @@ function throughProxy(proxy: Tunnel, direct: buildConnector.connector, route: Ro
   const isSecure = url.protocol === "https:";
   const security = () =>
     proxy.tls === undefined ? proxyTlsOptions(route.tls, url.origin, env) : tlsOptions(proxy.tls, url.origin, env);
-  const toProxy = buildConnector({
+  const toProxy = createConnector({
     ...(isSecure ? security() : {}),
     socketPath: proxy.socketPath ?? null,
     timeout: connectTimeoutMs,

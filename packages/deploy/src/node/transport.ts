@@ -158,8 +158,8 @@ function mayFollow(target: URL, server: URL, { tls }: ConnectionSettings): boole
 function responseOf(answer: Dispatcher.ResponseData, request: TransportRequest, hop: Hop): TransportResponse {
   const { statusCode: status, body } = answer;
   const headers = joinHeaders(answer.headers);
-  const { "content-encoding": encoding, "content-length": _, ...decoded } = headers;
-  if (encoding !== "gzip") return { status, headers, body: bytes(body, request, hop) };
+  if (headers["content-encoding"] !== "gzip") return { status, headers, body: bytes(body, request, hop) };
+  const { "content-encoding": _encoding, "content-length": _length, ...decoded } = headers;
   // The pipeline passes an error on to the reader, and ends the request when the reader leaves.
   return {
     status,
@@ -216,11 +216,11 @@ async function* bytes(
 }
 
 function joinHeaders(headers: Dispatcher.ResponseData["headers"]): TransportResponse["headers"] {
-  return Object.fromEntries(
-    Object.entries(headers).flatMap(([name, value]) =>
-      value === undefined ? [] : [[name, Array.isArray(value) ? value.join(", ") : value]],
-    ),
-  );
+  const joined: Record<string, string> = {};
+  for (const [name, value] of Object.entries(headers)) {
+    if (value !== undefined) joined[name] = Array.isArray(value) ? value.join(", ") : value;
+  }
+  return joined;
 }
 
 function authorization({ token = "" }: Credentials, { basicAuth }: ConnectionSettings): { authorization?: string } {

@@ -48,7 +48,7 @@ export async function examine(
   if (isRequested) return examineRecreation(target, ["as requested"], context);
   const from = new Set([...context.takesFrom, ...(owner?.managers ?? [])]);
   const takeOver: TakeOverOptions = { manager: context.manager, from, isMember: isOwn };
-  if (isOwn && formerEntries(live, takeOver).length === 0 && (await isProven(target, live, entry, context.manager))) {
+  if (isOwn && formerEntries(live, takeOver).length === 0 && isProven(target, live, entry, context.manager)) {
     return { action: "unchanged", target, live, isProven: true };
   }
   const change = await examineChange(target, live, takeOver, context);
@@ -61,20 +61,15 @@ export async function examine(
 
 /** Whether the target is a Job that has completed with this spec, and that its time to live has removed. */
 async function isDone(target: Target, entry: RecordEntry | undefined, context: ExamineContext): Promise<boolean> {
-  if (entry?.jobSpec === undefined || entry.jobSpec !== (await jobSpecOf(target))) return false;
+  if (entry?.jobSpec === undefined || entry.jobSpec !== jobSpecOf(target)) return false;
   return (
     entry.isComplete ?? (await outcomeFromEvents(target.ref, entry.uid, context.client, context))?.state === "ready"
   );
 }
 
-async function isProven(
-  { body }: Target,
-  live: KubernetesObject,
-  entry: RecordEntry | undefined,
-  manager: string,
-): Promise<boolean> {
+function isProven({ body }: Target, live: KubernetesObject, entry: RecordEntry | undefined, manager: string): boolean {
   if (entry?.fingerprint === undefined || entry.generation !== live.metadata.generation) return false;
-  return entry.fingerprint === (await fingerprintOf(body, live, manager));
+  return entry.fingerprint === fingerprintOf(body, live, manager);
 }
 
 function asAdoption(change: Change, live: KubernetesObject): Change {

@@ -181,7 +181,7 @@ async function prepareInput(
   kinds: readonly ApiResource[],
   { set, signal, applySetLabels }: PlanOptions,
 ): Promise<Prepared> {
-  const labels = applySetLabels === true ? { "applyset.kubernetes.io/part-of": await applySetId(set) } : undefined;
+  const labels = applySetLabels === true ? { "applyset.kubernetes.io/part-of": applySetId(set) } : undefined;
   const prepared = prepare(compiled, { set, kinds, labels, awaitsKinds: true });
   const found = await mapBounded(prepared.statusKinds, CONCURRENCY, (kind) =>
     readDefinition(kind, client, kinds, signal),

@@ -145,7 +145,7 @@ class Pass {
     });
     this.#deferred.delete(key);
     if (applied !== undefined) onWritten?.(applied.object);
-    await this.#settle(change, applied?.object);
+    this.#settle(change, applied?.object);
   }
 
   #fail(target: Target, error: unknown): void {
@@ -154,7 +154,7 @@ class Pass {
   }
 
   /** Notes a child that is in its wanted state. It is absent if it is a Job that was cleaned up, or is marked not to be created. */
-  async #settle(change: Change, live: KubernetesObject | undefined): Promise<void> {
+  #settle(change: Change, live: KubernetesObject | undefined): void {
     const { key, ref } = change.target;
     const { parent, readinessRules, host = deployHost } = this.#options;
     if (live === undefined) {
@@ -166,7 +166,7 @@ class Pass {
     this.#objects.set(key, live);
     const readiness = readinessOf(live, { rule: readinessRules?.get(formatGroupKind(ref)), reportsConditions });
     this.#readiness.set(key, readiness);
-    const entry = await entryOf(change, live, this.#plan.entries.get(key), parent.fieldManager);
+    const entry = entryOf(change, live, this.#plan.entries.get(key), parent.fieldManager);
     const isComplete = entry.jobSpec !== undefined && isCompleteJob(live);
     this.#entries.set(key, isComplete ? { ...entry, isComplete } : entry);
   }

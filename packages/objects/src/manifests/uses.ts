@@ -149,17 +149,22 @@ function usesOf<Item extends JsonObject>(
   return [...edges.values()];
 }
 
+/** The paths are the constants above, so the cache stays small. */
+const parsedPaths = new Map<string, readonly string[]>();
+
 /** All values that a path of members leads to, with `[]` for each item of a list. */
 function readAll(object: JsonObject, path: string): JsonValue[] {
-  let values: JsonValue[] = [object];
-  for (const step of path.split(".")) {
-    const name = step.endsWith("[]") ? step.slice(0, -2) : step;
-    const members = values.map((value) => (isJsonObject(value) ? getMember(value, name) : undefined));
-    values = members.flatMap((member) => {
-      if (member === undefined) return [];
-      if (name === step) return [member];
-      return isJsonArray(member) ? member : [];
-    });
-  }
-  return values;
+  const steps = parsedPaths.get(path) ?? path.replaceAll("[]", ".[]").split(".");
+  parsedPaths.set(path, steps);
+  const found: JsonValue[] = [];
+  collect(object, steps, 0, found);
+  return found;
+}
+
+function collect(value: JsonValue | undefined, steps: readonly string[], depth: number, found: JsonValue[]): void {
+  if (value === undefined) return;
+  const step = steps[depth];
+  if (step === undefined) found.push(value);
+  else if (step !== "[]") collect(isJsonObject(value) ? getMember(value, step) : undefined, steps, depth + 1, found);
+  else if (isJsonArray(value)) for (const item of value) collect(item, steps, depth + 1, found);
 }
