@@ -29,6 +29,7 @@ export interface ReplayCluster extends AsyncDisposable {
   readonly failures: string[];
   /** Stops the clock of the server at `time`. Until then it runs. */
   readonly setTime: (time: Date) => void;
+  readonly now: () => Date;
 }
 
 /** Revisions up to this one are compacted: recordings use 1 and 10 as versions that are too old. */
@@ -54,13 +55,12 @@ export async function startKubeCluster(
 export async function startCozystackCluster(hasCilium = false, https?: HttpsClient): Promise<ReplayCluster> {
   const folders = ["packages/applications/crds", ...(hasCilium ? ["packages/applications/crds/embedded"] : [])];
   const namespaces = ["default", "cozy-system", "tenant-root"];
-  const started = await start({ definitions: folders.flatMap((folder) => readObjects(folder)), namespaces, https });
+  const definitions = folders.flatMap((folder) => readObjects(folder));
+  // Managers are in the order of the seconds in which they wrote, and some answers quote them.
+  const started = await start({ definitions, namespaces, https, stoppedAt: new Date("2026-11-30T12:50:00Z") });
   const { server, client } = started.cluster;
   for (const definition of readObjects("examples/platform/definitions")) await client.create(definition);
-  const ownHost = host(
-    () => new Date(),
-    (message, error) => started.failures.push(`${message}: ${String(error)}`),
-  );
+  const ownHost = host(started.now, (message, error) => started.failures.push(`${message}: ${String(error)}`));
   const releases = new Releases({ client, host: ownHost });
   const kinds = shippedDefinitions().map((definition) => applicationKind(definition, releases, { host: ownHost }));
   server.catalog.offer("applications", kinds);
@@ -140,6 +140,8 @@ function openTokenKey(): Promise<SigningKey> {
 interface StartOptions {
   readonly definitions: ReturnType<typeof readObjects>;
   readonly namespaces: readonly string[];
+  /** The time that the clock shows from the start. @default it runs */
+  readonly stoppedAt?: Date;
   /** Where webhooks are called. @default nowhere */
   readonly https?: HttpsClient | undefined;
   /** See `ClusterOptions.garbageCollection`. */
@@ -151,11 +153,11 @@ async function start({
   namespaces,
   garbageCollection = false,
   https,
+  stoppedAt,
 }: StartOptions): Promise<ReplayCluster> {
   const storage = createMemoryStorage();
   const failures: string[] = [];
   const byCertificate = certificateAuthenticator();
-  let stoppedAt: Date | undefined;
   const now = (): Date => stoppedAt ?? new Date();
   for (let revision = 0; revision <= COMPACTED_REVISION; revision++) {
     await storage.create(`/replay/fillers//f${revision}`, Buffer.from("{}"));
@@ -186,6 +188,7 @@ async function start({
     sender: inProcessSender(cluster.server.handle),
     cluster,
     failures,
+    now,
     setTime: (time) => {
       stoppedAt = time;
     },

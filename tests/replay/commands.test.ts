@@ -67,7 +67,7 @@ test("a folder is replayed and counted, and what is not as recorded is named", a
   expect(await replay([join(folder, "small.jsonl"), "--differences", "--report", report])).toBe(1);
   expect(printed).toContain("1/2");
   expect(printed).toContain("body/spec/mode");
-  expect(printed).toMatch(/differs, and is not listed: .*:small-02/);
+  expect(printed).toMatch(/differs, and is not listed: small-02/);
   expect(JSON.parse(await readFile(report, "utf8"))).toMatchObject({ files: [{ passed: 1, total: 2 }] });
 });
 

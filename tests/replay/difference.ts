@@ -6,6 +6,8 @@ export interface Difference {
   readonly path: string;
   readonly expected: string;
   readonly got: string;
+  /** All that we answered there, where `got` shows only a part of it or the comparison stops early. */
+  readonly ours?: JsonValue | undefined;
 }
 
 const SHOWN_LENGTH = 300;

@@ -116,5 +116,5 @@ function differences(recorded: JsonValue | undefined, ours: JsonValue | undefine
       differences(recorded[key], ours[key], `${path}/${key}`),
     );
   }
-  return recorded === ours ? [] : [{ path, expected: shown(recorded), got: shown(ours) }];
+  return recorded === ours ? [] : [{ path, expected: shown(recorded), got: shown(ours), ours }];
 }

@@ -10,7 +10,8 @@ export function compareOutput(name: string, recorded: string, ours: string, bind
     const [before, after] = [theirs[index], own[index]];
     if (before !== undefined && after !== undefined && matchLine(before, after, hasAges, bindings)) continue;
     const rest = theirs.length === own.length ? "" : `, ${theirs.length} lines were expected and ${own.length} came`;
-    return [{ path: `${name}, line ${index + 1}${rest}`, expected: before ?? "(no line)", got: after ?? "(no line)" }];
+    const path = `${name}, line ${index + 1}${rest}`;
+    return [{ path, expected: before ?? "(no line)", got: after ?? "(no line)", ours: own.slice(index) }];
   }
   return [];
 }

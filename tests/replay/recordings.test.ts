@@ -34,7 +34,7 @@ describe("a recorded sequence is answered as it was recorded, but for what expec
     if (recording.missing !== undefined) return skip(recording.missing);
     const result = await replayInProcess(recording, {
       onAnswer: challenge(recording),
-      isListed: listedIn(expected, recording.name),
+      listed: listedIn(expected, recording.name),
     });
     changes.files++;
     expect(result.results.length).toBeGreaterThan(0);
@@ -86,6 +86,6 @@ test("expected-differences.json lists only files that there are, and no case twi
   const names = new Set(recordings.map(({ name }) => name));
   const listed = expected.expected.flatMap(({ cases }) => Object.entries(cases));
   expect(listed.map(([name]) => name).filter((name) => !names.has(name))).toEqual([]);
-  const ids = listed.flatMap(([name, cases]) => (cases === "*" ? [name] : cases.map((id) => `${name}:${id}`)));
+  const ids = listed.flatMap(([name, cases]) => cases.map((id) => `${name}:${id}`));
   expect(ids.filter((id, index) => ids.indexOf(id) !== index)).toEqual([]);
 });

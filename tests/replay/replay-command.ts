@@ -4,8 +4,10 @@ import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
 import { formatDifference } from "./difference.ts";
 import {
+  describeVerdict,
   judge,
   listedIn,
+  pinsOf,
   readExpectedDifferences,
   reasonFor,
   withoutPassing,
@@ -13,6 +15,7 @@ import {
 } from "./expected-differences.ts";
 import { liveServer } from "./https-sender.ts";
 import { mapBounded } from "./map-bounded.ts";
+import { writePins } from "./pins.ts";
 import { readRecordings } from "./read-recording.ts";
 import type { Recording } from "./recording.ts";
 import { countsOf, type FileResult, replayInProcess, replayOnServer } from "./replay-file.ts";
@@ -31,9 +34,10 @@ A folder may hold recordings of kube-apiserver, of kubectl and of cozystack-api.
                       whose kinds it serves and whose namespaces it does not have. For recordings of kubectl it is
                       \`npm start -- --data EMPTY --definitions tests/recordings/kube/crds\`
   --prune             take off expected-differences.json what passes by now
+  --pin               write to tests/recordings/pinned what we answer in the listed cases; read the diff before you commit
   --jobs N            how many files at once (default 4)
 
-Exit code 1: a case differs that expected-differences.json does not list, or one passes that it lists.
+Exit code 1: a case differs that expected-differences.json does not list, or a listed one is not answered as pinned.
 `;
 
 export async function main(args: readonly string[]): Promise<number> {
@@ -45,6 +49,7 @@ export async function main(args: readonly string[]): Promise<number> {
       help: { type: "boolean", default: false },
       jobs: { type: "string", default: "4" },
       kubeconfig: { type: "string" },
+      pin: { type: "boolean", default: false },
       prune: { type: "boolean", default: false },
       report: { type: "string" },
     },
@@ -62,25 +67,25 @@ export async function main(args: readonly string[]): Promise<number> {
   const files =
     values.kubeconfig === undefined
       ? await mapBounded(recordings, Number(values.jobs), (recording) =>
-          replayInProcess(recording, { isListed: listedIn(expected, recording.name) }),
+          replayInProcess(recording, { listed: listedIn(expected, recording.name) }),
         )
       : await replayAllOnServer(recordings, values.kubeconfig);
-  const verdicts = files.map((file) => ({ file, ...judge(file, expected) }));
+  if (values.prune) writeExpectedDifferences(withoutPassing(expected, files));
+  if (values.pin) {
+    for (const file of files) if (file.skipped === undefined) writePins(file.name, pinsOf(file, expected));
+  }
+  const verdicts = files.map((file) => ({ file, text: describeVerdict(judge(file, readExpectedDifferences())) }));
   for (const file of files) {
     process.stdout.write(lineOf(file));
     if (values.differences) process.stdout.write(differencesOf(file));
   }
   process.stdout.write(totalOf(files));
-  for (const { file, unexpected, nowPassing } of verdicts) {
-    for (const { id } of unexpected) process.stdout.write(`differs, and is not listed: ${file.name}:${id}\n`);
-    for (const id of nowPassing) process.stdout.write(`passes, and is listed:      ${file.name}:${id}\n`);
-  }
+  for (const { file, text } of verdicts) if (text !== "") process.stdout.write(`\n${file.name}:\n${text}\n`);
   if (values.report !== undefined) {
     const report = buildReport(files, (name, id) => reasonFor(expected, name, id));
     writeFileSync(values.report, `${JSON.stringify(report, undefined, 2)}\n`);
   }
-  if (values.prune) writeExpectedDifferences(withoutPassing(expected, files));
-  return verdicts.some(({ unexpected, nowPassing }) => unexpected.length + nowPassing.length > 0) ? 1 : 0;
+  return verdicts.some(({ text }) => text !== "") ? 1 : 0;
 }
 
 /** One after the other: all of them see the same server. */

@@ -32,7 +32,7 @@ const cozystackGroups = ["apps.cozystack.io", "core.cozystack.io", "sdn.cozystac
 /** Replays a file against a cluster of its own in this process. */
 export async function replayInProcess(
   recording: Recording,
-  options: Pick<SequenceOptions, "isListed" | "onAnswer"> = {},
+  options: Pick<SequenceOptions, "listed" | "onAnswer"> = {},
 ): Promise<FileResult> {
   const startedAt = performance.now();
   const { name, format } = recording;

@@ -60,7 +60,8 @@ export interface ResponseOptions extends ComparisonOptions {
 export function compareResponse(step: HttpStep, answer: Answer, options: ResponseOptions): Difference[] {
   if (step.status !== answer.status) {
     const got = answer.status === 0 ? "no answer" : `${answer.status} ${summary(answer)}`;
-    return [{ path: "status", expected: step.status === 0 ? "no answer" : String(step.status), got }];
+    const expected = step.status === 0 ? "no answer" : String(step.status);
+    return [{ path: "status", expected, got, ours: wholeOf(answer) }];
   }
   const isOverAll = !step.request.path.includes("/namespaces/");
   const own = isOverAll ? options : { ...options, namespaces: undefined };
@@ -69,6 +70,12 @@ export function compareResponse(step: HttpStep, answer: Answer, options: Respons
     ...compareBody(step.body, answer, own),
     ...compareEvents(step, answer, own),
   ];
+}
+
+/** All of an answer that a pin keeps. */
+export function wholeOf({ status, headers, bytes, events }: Answer): JsonValue {
+  const text = Buffer.from(bytes).toString("utf8");
+  return [status, ...(headers.warning ?? []), events ?? readProtobuf(bytes) ?? tryJson(text) ?? text];
 }
 
 /** What an answer says, in one line. */
@@ -104,7 +111,7 @@ function compareBody(recorded: RecordedBody, answer: Answer, options: ResponseOp
     case "none":
       return text === "" || answer.events !== undefined
         ? []
-        : [{ path: "body", expected: "(empty)", got: shown(text) }];
+        : [{ path: "body", expected: "(empty)", got: shown(text), ours: tryJson(text) ?? text }];
     case "json":
       return compareJson(recorded.value, text, options);
     case "text":
@@ -115,9 +122,10 @@ function compareBody(recorded: RecordedBody, answer: Answer, options: ResponseOp
       const start = Buffer.from(answer.bytes).toString("hex").slice(0, recorded.start.length);
       if (start === recorded.start && answer.bytes.length === recorded.length) return [];
       const excerpt = (bytes: number, first: string): string => `${bytes} bytes that begin with ${first}`;
-      return [
-        { path: "body", expected: excerpt(recorded.length, recorded.start), got: excerpt(answer.bytes.length, start) },
-      ];
+      const got = excerpt(answer.bytes.length, start);
+      // What is no object is an OpenAPI document, whose length changes with every description.
+      const ours = readProtobuf(answer.bytes) === undefined ? `bytes that begin with ${start}` : got;
+      return [{ path: "body", expected: excerpt(recorded.length, recorded.start), got, ours }];
     }
   }
 }
@@ -139,7 +147,7 @@ function compareProtobuf(recorded: JsonValue, ours: JsonValue, options: Response
 /** A parsed body was on one line, however the answer had it; the recorder of cozystack-api did not keep that. */
 function compareJson(recorded: JsonValue, text: string, options: ResponseOptions): Difference[] {
   const ours = tryJson(text);
-  if (ours === undefined) return [{ path: "body", expected: shown(recorded), got: shown(text) }];
+  if (ours === undefined) return [{ path: "body", expected: shown(recorded), got: shown(text), ours: text }];
   const layout: Difference[] =
     options.format === "kube" && layoutOf(text) !== "one line"
       ? [{ path: "layout", expected: "one line", got: layoutOf(text) }]
@@ -167,7 +175,7 @@ function compareText(recorded: string, text: string, options: ResponseOptions): 
   const [before, after] = [withoutChecks(recorded), withoutChecks(text)];
   return matchText(before, after, options.bindings)
     ? []
-    : [{ path: "body", expected: shown(before), got: shown(after) }];
+    : [{ path: "body", expected: shown(before), got: shown(after), ours: after }];
 }
 
 /** Names of health checks are those of the server: only `ping`, and what is said of all of them, is compared. */
@@ -215,14 +223,24 @@ function compareEvents({ watch }: HttpStep, { events }: Answer, options: Respons
       : [withoutRepeatedBookmarks(watch.events), withoutRepeatedBookmarks(events)];
   const differences: Difference[] = [];
   if (recorded.length !== ours.length) {
-    differences.push({ path: "events", expected: outline(recorded), got: outline(ours) });
+    differences.push({
+      path: "events",
+      expected: outline(recorded),
+      got: outline(ours),
+      ours: [outline(ours), ...ours.slice(recorded.length)],
+    });
   }
   const tables: TableState = {};
   for (let index = 0; index < Math.min(recorded.length, ours.length); index++) {
     const [theirs, own] = [recorded[index] ?? null, ours[index] ?? null];
     const path = `events[${index}]`;
     if (outline([theirs]) !== outline([own]) && !isGenerated(theirs)) {
-      differences.push({ path, expected: outline([theirs]), got: outline([own]) });
+      differences.push({
+        path,
+        expected: outline([theirs]),
+        got: outline([own]),
+        ours: ours.slice(index, recorded.length),
+      });
       break; // what follows is shifted
     }
     const isBookmark = typeOf(theirs) === "BOOKMARK";

@@ -9,7 +9,14 @@ import { RecordedClock } from "./recorded-clock.ts";
 import type { RecordedWebhooks } from "./recorded-webhooks.ts";
 import type { HttpStep, RecordedRequest, Recording } from "./recording.ts";
 import { resolveJson, resolveText, UnresolvedReference } from "./references.ts";
-import { type Answer, compareResponse, type ResponseOptions, summary, tryJson } from "./response-comparison.ts";
+import {
+  type Answer,
+  compareResponse,
+  type ResponseOptions,
+  summary,
+  tryJson,
+  wholeOf,
+} from "./response-comparison.ts";
 import { type IncomingResponse, NoAnswer, type OutgoingRequest, readBytes, type Sender } from "./sender.ts";
 import { type Create, isSentinel, type Sentinel, sentinelFor, sentinelName } from "./sentinel.ts";
 import { translateRequest } from "./translation.ts";
@@ -56,8 +63,8 @@ export interface SequenceOptions {
    * @default 5_000
    */
   readonly patienceMs?: number | undefined;
-  /** Whether the step is known not to be as recorded: then there is little to wait for. @default none is */
-  readonly isListed?: ((id: string) => boolean) | undefined;
+  /** Steps that are meant to differ, by id: what is waited for is that they differ in that way. @default none is */
+  readonly listed?: ((id: string) => ((differences: readonly Difference[]) => boolean) | undefined) | undefined;
   /**
    * Told of each answer with the comparison that it is put to. Comparing again changes nothing.
    */
@@ -65,9 +72,6 @@ export interface SequenceOptions {
 }
 
 const sequenceDefaults = { patienceMs: 5_000 } as const satisfies Partial<SequenceOptions>;
-
-/** For steps that are listed. */
-const LITTLE_PATIENCE_MS = 300;
 
 /** A watch that no sentinel reaches is taken to be silent after this. */
 const QUIET_MS = 120;
@@ -117,9 +121,8 @@ export class Sequence {
     this.results.push(result);
   }
 
-  #patience({ id }: HttpStep): number {
-    const { isListed, patienceMs } = this.#options;
-    return isListed?.(id) === true ? LITTLE_PATIENCE_MS : (patienceMs ?? sequenceDefaults.patienceMs);
+  get #patienceMs(): number {
+    return this.#options.patienceMs ?? sequenceDefaults.patienceMs;
   }
 
   async #differencesOf(step: HttpStep): Promise<readonly Difference[]> {
@@ -135,11 +138,12 @@ export class Sequence {
 
   async #runRequest(step: HttpStep): Promise<readonly Difference[]> {
     const isRepeated = step.isRepeated || (this.#options.repeatsReads === true && step.request.method === "GET");
-    const deadline = Date.now() + (isRepeated ? this.#patience(step) : 0);
+    const deadline = Date.now() + (isRepeated ? this.#patienceMs : 0);
     for (;;) {
       const answer = await this.#exchange(step);
       const differences = await this.#compare(step, answer);
       if (differences.length === 0 || Date.now() >= deadline) return differences;
+      if (this.#options.listed?.(step.id)?.(differences) === true) return differences;
       await sleep(20);
     }
   }
@@ -213,7 +217,14 @@ export class Sequence {
         this.bindings = trial;
         return [];
       }
-      return [{ path: "status", expected: String(step.status), got: `${answer.status} ${summary(answer)}` }];
+      return [
+        {
+          path: "status",
+          expected: String(step.status),
+          got: `${answer.status} ${summary(answer)}`,
+          ours: wholeOf(answer),
+        },
+      ];
     }
     this.#notify(step, answer);
     const differences = [
@@ -279,7 +290,14 @@ export class Sequence {
     const inner = await this.#runDuring(step);
     let bytes: Uint8Array = new Uint8Array();
     if (reader === undefined) bytes = await withTimeout(readBytes(response), ANSWER_TIMEOUT_MS).catch(() => bytes);
-    else await this.#awaitEvents(step, request.path, reader);
+    else {
+      const isExpected = (got: readonly JsonValue[]): boolean => {
+        const answer = { ...response, bytes, events: got.filter((event) => !isSentinel(event)) };
+        const differences = compareResponse(step, answer, this.#responseOptions(this.bindings.copy()));
+        return this.#options.listed?.(step.id)?.([...differences, ...inner]) === true;
+      };
+      await this.#awaitEvents(step, request.path, reader, isExpected);
+    }
     stop.abort();
     if (reader !== undefined) await withTimeout(reader.ended, 1_000).catch(() => {});
     const events = reader?.events.filter((event) => !isSentinel(event));
@@ -305,19 +323,24 @@ export class Sequence {
     return differences;
   }
 
-  /** Until all recorded events are there, and then until it is certain that no other comes. */
-  async #awaitEvents(step: HttpStep, path: string, reader: EventReader): Promise<void> {
+  /** Until all recorded events are there, or the pinned ones, and then until it is certain that no other comes. */
+  async #awaitEvents(
+    step: HttpStep,
+    path: string,
+    reader: EventReader,
+    isExpected: (events: readonly JsonValue[]) => boolean,
+  ): Promise<void> {
     const { events = [], endedBy = "client" } = step.watch ?? {};
     if (endedBy === "server") {
       const seconds = Number(new URL(path, "http://server").searchParams.get("timeoutSeconds") ?? 0);
-      await withTimeout(reader.ended, seconds * 1_000 + this.#patience(step)).catch(() => {});
+      await withTimeout(reader.ended, seconds * 1_000 + this.#patienceMs).catch(() => {});
       return;
     }
     const expected = step.request.path.includes("/namespaces/") ? events : this.#ownOf(events);
     const wanted = this.#format === "kube" ? expected.length : expected.filter(isNoBookmark).length;
     const isEnough = (got: readonly JsonValue[]): boolean =>
       (this.#format === "kube" ? got : got.filter(isNoBookmark)).filter((event) => !isSentinel(event)).length >= wanted;
-    await reader.until(isEnough, this.#patience(step));
+    await reader.until(this.#options.listed?.(step.id) === undefined ? isEnough : isExpected, this.#patienceMs);
     const sentinel = sentinelFor(path, this.#creates);
     if (sentinel === undefined || !(await this.#plant(sentinel))) {
       await sleep(QUIET_MS);

@@ -12,7 +12,7 @@ export async function main(): Promise<number> {
   const recordings = ["kube", "cozystack"].flatMap((set) => readRecordings(`${recordingsFolder}/${set}`, set));
   const expected = readExpectedDifferences();
   const files = await mapBounded(recordings, 4, (recording) =>
-    replayInProcess(recording, { isListed: listedIn(expected, recording.name) }),
+    replayInProcess(recording, { listed: listedIn(expected, recording.name) }),
   );
   process.stdout.write(formatScoreboard(scoreboard(files)));
   return 0;

@@ -185,7 +185,8 @@ class Comparison {
     const [names, ourNames] = [objectNames(recorded), objectNames(ours)];
     if (names !== undefined && ourNames !== undefined && names.join() !== ourNames.join()) {
       // Which objects there are is one difference; those that both have are compared with each other.
-      this.#differ(`${path}/objects`, names, ourNames);
+      const whole = ourNames.map((name, index) => (names.includes(name) ? name : (ours[index] ?? null)));
+      this.#differ(`${path}/objects`, names, ourNames, whole);
       names.forEach((name, index) => {
         const other = ours[ourNames.indexOf(name)];
         if (other !== undefined) this.compare(recorded[index] ?? null, other, `${path}[${name}]`, false);
@@ -193,7 +194,7 @@ class Comparison {
       return;
     }
     if (recorded.length !== ours.length) {
-      this.#differ(`${path}/length`, recorded.length, ours.length);
+      this.#differ(`${path}/length`, recorded.length, ours.length, [ours.length, ...ours.slice(recorded.length)]);
     }
     for (let index = 0; index < Math.min(recorded.length, ours.length); index++) {
       this.compare(recorded[index] ?? null, ours[index] ?? null, `${path}[${index}]`, false);
@@ -259,8 +260,8 @@ class Comparison {
     return this.#options.groups.some((group) => path.split("/").includes(group));
   }
 
-  #differ(path: string, recorded: JsonValue | undefined, ours: JsonValue | undefined): void {
-    this.differences.push({ path, expected: shown(recorded), got: shown(ours) });
+  #differ(path: string, recorded: JsonValue | undefined, ours: JsonValue | undefined, whole = ours): void {
+    this.differences.push({ path, expected: shown(recorded), got: shown(ours), ours: whole });
   }
 }
 
