@@ -1,4 +1,4 @@
-import { mkdir, readFile, writeFile } from "node:fs/promises";
+import { mkdir, writeFile } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { parseArgs } from "node:util";
@@ -7,6 +7,7 @@ import { ensurePrograms } from "../../testbed/src/index.ts";
 import { mapBounded } from "../replay/map-bounded.ts";
 import { startDevServer } from "../support/dev-server.ts";
 import { serveWebhooks } from "./loopback-webhooks.ts";
+import { readSpecList } from "./spec-lists.ts";
 import { type SpecResult, specProgram } from "./spec-program.ts";
 
 const usage = `Usage: npm run test:conformance -- [OPTIONS] [TEXT…]
@@ -14,12 +15,13 @@ const usage = `Usage: npm run test:conformance -- [OPTIONS] [TEXT…]
 Runs Kubernetes' own conformance specs against \`npm start\`: those that tests/conformance/specs.txt lists, and of these
 the ones whose name has one of the texts in it.
 
-  --all              the specs that are not listed, too
+  --all              the specs that are not listed, too, except those in not-counted.txt
   --quick            only those in quick.txt, as .ci/run does
   --logs DIR         writes there what each spec that has not passed has printed
   --jobs N           how many specs at once (default 8); those marked [Serial] come last, one by one
   --kubeconfig FILE  against this cluster
-  --update           writes into the list which of the specs that ran have passed
+  --update           writes into the list which of the specs that ran have passed. Read a new one first: if Slipway
+                     lacks what it is about, it belongs in not-counted.txt
 
 Exit code 1: a listed spec does not pass, or one passes that is not listed.
 `;
@@ -42,8 +44,9 @@ export async function main(args: readonly string[]): Promise<number> {
     process.stdout.write(usage);
     return 0;
   }
-  const listFile = join(import.meta.dirname, values.quick ? "quick.txt" : "specs.txt");
-  const listed = new Set((await readFile(listFile, "utf8")).split("\n").filter((line) => line !== ""));
+  const listFile = values.quick ? "quick.txt" : "specs.txt";
+  const listed = new Set(readSpecList(listFile));
+  const notCounted = readSpecList("not-counted.txt");
   const paths = await ensurePrograms(["conformance", "conformance-webhook", "kubectl"]);
   await using cluster = await clusterAt(values.kubeconfig);
   await using _webhooks = await serveWebhooks(paths["conformance-webhook"], cluster.kubeconfig);
@@ -51,7 +54,7 @@ export async function main(args: readonly string[]): Promise<number> {
   const known = (await program.list()).filter((name) => name.includes("[Conformance]"));
   const isChosen = (name: string): boolean =>
     (values.all || listed.has(name)) && (positionals.length === 0 || positionals.some((text) => name.includes(text)));
-  const chosen = known.filter(isChosen);
+  const chosen = known.filter((name) => isChosen(name) && !notCounted.includes(name));
 
   const run = async (names: readonly string[]): Promise<readonly SpecResult[]> => {
     const batch = await program.run(names);
@@ -69,14 +72,14 @@ export async function main(args: readonly string[]): Promise<number> {
     ...(await mapBounded(inBatches(serial, 1), 1, run)),
   ].flat();
 
-  const gone = [...listed].filter((name) => !known.includes(name));
+  const gone = [...listed, ...notCounted].filter((name) => !known.includes(name));
   const missed = results.filter(({ name, outcome }) => listed.has(name) && outcome !== "passed");
   const gained = results.filter(({ name, outcome }) => !listed.has(name) && outcome === "passed");
   if (values.update) {
     for (const name of [...gone, ...missed.map((result) => result.name)]) listed.delete(name);
     for (const { name } of gained) listed.add(name);
     await writeFile(
-      listFile,
+      join(import.meta.dirname, listFile),
       [...listed]
         .toSorted(byCodeUnit)
         .map((name) => `${name}\n`)
