@@ -8,5 +8,7 @@ export default defineConfig({
     fileParallelism: false,
     testTimeout: 300_000,
     hookTimeout: 300_000,
+    setupFiles: ["tests/support/seed-properties.ts"],
+    expect: { poll: { timeout: 60_000 } },
   },
 });

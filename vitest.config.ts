@@ -26,6 +26,7 @@ export default defineConfig({
     // These limits only end what hangs: on a busy machine, a test may wait long for the CPU.
     testTimeout: 300_000,
     hookTimeout: 300_000,
+    setupFiles: ["tests/support/seed-properties.ts"],
     expect: { poll: { timeout: 30_000 } },
     projects: [
       {

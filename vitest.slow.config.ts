@@ -8,6 +8,7 @@ export default defineConfig({
     maxWorkers: "100%",
     testTimeout: 300_000,
     hookTimeout: 300_000,
+    setupFiles: ["tests/support/seed-properties.ts"],
     expect: { poll: { timeout: 30_000 } },
   },
 });

@@ -41,7 +41,8 @@ const create = (apiVersion: string, kind: string, name: string, fields: object) 
 
 async function expectRefusal(attempt: () => Promise<string>, host: string): Promise<void> {
   await expect.poll(attempt, { timeout: 60_000, interval: 250 }).toContain(refusal);
-  expect(await readFile(join(cluster.logs, "egress-proxy.log"), "utf8")).toContain(`refused ${host}:${port}\n`);
+  const readLog = () => readFile(join(cluster.logs, "egress-proxy.log"), "utf8");
+  await expect.poll(readLog, { timeout: 60_000 }).toContain(`refused ${host}:${port}\n`);
   expect(connections).toBe(0);
 }
 

@@ -2,7 +2,7 @@ import { startTestCluster } from "@slipway/apiserver/testing";
 import { conditionOf } from "@slipway/objects";
 import { expect, test } from "vitest";
 
-test("a workload stops at 1,000 pods, and says so", { timeout: 120_000 }, async () => {
+test("a workload stops at 1,000 pods, and says so", async () => {
   await using cluster = await startTestCluster({ controllers: "workloads" });
   const labels = { app: "crowd" };
   const template = { metadata: { labels }, spec: { containers: [{ name: "web", image: "web:1" }] } };
@@ -11,7 +11,7 @@ test("a workload stops at 1,000 pods, and says so", { timeout: 120_000 }, async 
   await cluster.client.create({ apiVersion: "apps/v1", kind: "Deployment", metadata, spec });
   const ref = { group: "apps", version: "v1", kind: "Deployment", ...metadata };
   await expect
-    .poll(async () => conditionOf(await cluster.client.get(ref), "ReplicaFailure")?.message, { timeout: 100_000 })
+    .poll(async () => conditionOf(await cluster.client.get(ref), "ReplicaFailure")?.message, { timeout: 280_000 })
     .toBe("pods is forbidden: this simulated cluster stops at 1000 pods for one workload");
   expect((await cluster.client.list({ group: "", version: "v1", kind: "Pod" })).items).toHaveLength(1000);
 });

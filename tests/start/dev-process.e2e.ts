@@ -4,7 +4,7 @@ import { existsSync } from "node:fs";
 import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { afterEach, beforeEach, expect, onTestFinished, test } from "vitest";
+import { beforeEach, expect, onTestFinished, test } from "vitest";
 import { startProcess } from "../support/control-plane-process.ts";
 
 const bin = resolve(import.meta.dirname, "../../packages/cli/dist/bin.js");
@@ -14,8 +14,9 @@ const dev = ["dev", "--port=0", "--no-definitions", "--workloads=none"];
 let cwd: string;
 beforeEach(async () => {
   cwd = await mkdtemp(join(tmpdir(), "slipway-dev-process-"));
+  // Registered first, so it runs after the servers are stopped.
+  onTestFinished(() => rm(cwd, { recursive: true, force: true, maxRetries: 5 }));
 });
-afterEach(() => rm(cwd, { recursive: true, force: true }));
 
 /** `pid` is the process that serves, which may be a child of the one that was started. */
 async function startDev(extraEnv = {}) {

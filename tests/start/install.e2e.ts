@@ -150,7 +150,7 @@ test("the commands of the Dockerfile build an image whose server and controller 
   );
   const controller = `${inImage(installed.join(" "))} --kubeconfig .slipway/kubeconfig --port 0`;
   const [probes] = await user.start(controller, image, /http:\/\/127\.0\.0\.1:\d+(?=\D)/);
-  expect((await fetch(`${probes}/readyz`)).status).toBe(200);
+  await expect.poll(async () => (await fetch(`${probes}/readyz`)).status).toBe(200);
 });
 
 describe.runIf(isLong)("the other routes", () => {

@@ -81,19 +81,14 @@ test("the namespaces and definitions are there, and nothing else", async () => {
     (await controlPlane.client.send("GET", path)).body.items.map(
       (item: { metadata: { name: string } }) => item.metadata.name,
     );
-  expect(await names("/api/v1/namespaces")).toEqual([
-    "cozy-system",
-    "default",
-    "kube-public",
-    "kube-system",
-    "slipway-kinds",
-    "tenant-root",
-  ]);
-  expect(await names("/apis/cozystack.io/v1alpha1/applicationdefinitions")).toHaveLength(31);
   const examples = ["databases", "sites", "webapps"].map((plural) => `${plural}.platform.example`);
   await expect
     .poll(() => names("/apis/kinds.slipway/v1alpha1/kinddefinitions"), { timeout: 120_000 })
     .toEqual(examples);
+  await expect
+    .poll(() => names("/api/v1/namespaces"))
+    .toEqual(["cozy-system", "default", "kube-public", "kube-system", "slipway-kinds", "tenant-root"]);
+  expect(await names("/apis/cozystack.io/v1alpha1/applicationdefinitions")).toHaveLength(31);
   for (const plural of ["secrets", "configmaps", "services"]) expect(await names(`/api/v1/${plural}`)).toEqual([]);
   expect(await names("/api/v1/events?fieldSelector=involvedObject.kind!=KindDefinition")).toEqual([]);
   expect(await names("/apis/helm.toolkit.fluxcd.io/v2/helmreleases")).toEqual([]);

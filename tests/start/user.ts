@@ -5,7 +5,7 @@ import { cp, mkdir, mkdtemp, realpath, rm } from "node:fs/promises";
 import { homedir, tmpdir } from "node:os";
 import { delimiter, join, resolve } from "node:path";
 import { text } from "node:stream/consumers";
-import { expect, onTestFinished, vi } from "vitest";
+import { expect, onTestFinished } from "vitest";
 
 export const repository = resolve(import.meta.dirname, "../..");
 
@@ -21,7 +21,11 @@ export class User {
 
   static async create(): Promise<User> {
     const user = new User(await realpath(await mkdtemp(join(tmpdir(), "slipway-install-"))));
-    const listed = await user.run("git ls-files -z --cached --others --exclude-standard", repository);
+    // The empty home folder has no git configuration that trusts a checkout of another owner.
+    const listed = await user.run(
+      "git -c 'safe.directory=*' ls-files -z --cached --others --exclude-standard",
+      repository,
+    );
     const files = listed.split("\0").filter((file) => file !== "" && existsSync(join(repository, file)));
     for (const file of files)
       await cp(join(repository, file), join(user.clone, file), { recursive: true, verbatimSymlinks: true });
@@ -53,12 +57,12 @@ export class User {
   /** Starts a server, which runs until the test ends. Resolves to the match once its output matches `ready`. */
   start(script: string, cwd: string, ready: RegExp): Promise<RegExpExecArray> {
     const child = this.#spawn(script, cwd, true);
+    // When no process holds its output any more. The group itself stays where nothing reaps orphans, as in some containers.
+    const closed = new Promise((done) => child.once("close", done));
     onTestFinished(async () => {
-      if (child.pid === undefined || child.exitCode !== null) return;
-      const group = -child.pid;
-      process.kill(group, "SIGTERM");
-      // Until its last process has ended it writes to the folder.
-      await vi.waitFor(() => expect(() => process.kill(group, 0)).toThrow("ESRCH"), { timeout: 60_000 });
+      if (child.pid === undefined || child.stdout.closed) return;
+      process.kill(-child.pid, "SIGTERM");
+      await closed;
     });
     let output = "";
     return new Promise((done, reject) => {
@@ -72,13 +76,15 @@ export class User {
   }
 
   remove(): Promise<void> {
-    return rm(this.home, { recursive: true, force: true });
+    return rm(this.home, { recursive: true, force: true, maxRetries: 5 });
   }
 
   #spawn(script: string, cwd: string, detached = false) {
     // Of what npm and the test runner set, only the way to the registry and its cache are kept.
     const inherited = Object.entries(process.env).filter(
-      ([name]) => !/^(?:npm_(?!config_registry)|VITEST|NODE_OPTIONS|NODE_ENV|INIT_CWD|KUBECONFIG|XDG_)/.test(name),
+      ([name]) =>
+        /^npm_config_(?:registry|globalconfig|cafile|(?:https_|no)?proxy)$/.test(name) ||
+        !/^(?:npm_|VITEST|NODE_OPTIONS|NODE_ENV|INIT_CWD|KUBECONFIG|XDG_|GIT_(?:DIR|WORK_TREE|INDEX_FILE))/.test(name),
     );
     const paths = (process.env.PATH ?? "").split(delimiter).filter((path) => !path.includes("node_modules"));
     const env = {
