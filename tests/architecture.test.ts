@@ -167,8 +167,8 @@ describe.for(Object.entries(tiers).filter(([name]) => present.includes(name)))("
 const layers: Readonly<Record<string, readonly string[]>> = {
   "apiserver/src": [
     "index.ts controllers.ts host.ts",
-    "compat",
     "node",
+    "compat",
     "testing",
     "cluster.ts start-controllers.ts",
     "simulator",
@@ -270,7 +270,7 @@ test("a planted circle is found", () => {
 test("applications use only the generic server, apart from the contract suite's test cluster and one type", () => {
   const others = readSources("applications").flatMap(({ path, text }) =>
     importsOf(withoutComments(text))
-      .filter((specifier) => /^@slipway\/apiserver(?!\/generic)/.test(specifier))
+      .filter((specifier) => /^@slipway\/apiserver(?!\/generic|\/compat)/.test(specifier))
       .map((specifier) => `${path} ${specifier}`),
   );
   expect(others).toEqual([

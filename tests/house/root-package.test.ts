@@ -6,6 +6,7 @@ import { repository } from "./planted.ts";
 
 /** Packages and entries that only Slipway's own packages import. A name covers the entries below it. */
 const internal = [
+  "apiserver/compat",
   "apiserver/generic",
   "apiserver/host",
   "apiserver/read-objects",

@@ -5,11 +5,39 @@ export type { Nanoseconds } from "@slipway/objects/go";
 export { formatGoDuration, parseAddress, parseGoDuration, parseNetwork } from "@slipway/objects/go";
 export type { StructuralSchema } from "@slipway/objects/schema";
 export { applyDefaults, dropNulls, parseStructuralSchema, prune, validate } from "@slipway/objects/schema";
-export type { Cluster, ClusterOptions } from "./cluster.ts";
-export { startCluster } from "./cluster.ts";
-export type { ObjectKey } from "./compat/object-key.ts";
-export type { AdmissionStep, Review } from "./generic/admission/chain.ts";
-export { namespaceLifecycle } from "./generic/admission/namespace-lifecycle.ts";
+export type { AdmissionAttributes, AdmissionStep } from "./compat/admission.ts";
+export { namespaceLifecycle } from "./compat/admission.ts";
+export type { Authorizer } from "./compat/authorizer.ts";
+export { mastersOnly } from "./compat/authorizer.ts";
+export type { Cluster, ClusterOptions } from "./compat/cluster.ts";
+export { startCluster } from "./compat/cluster.ts";
+export type { AbortScope, UserInfo } from "./compat/moved.ts";
+export { abortScope, humanDuration, pause } from "./compat/moved.ts";
+export type { ObjectForm, Resource, ResourceNames, Subresource } from "./compat/resource.ts";
+export type {
+  CollectionDeleter,
+  Counter,
+  Creator,
+  DeleteRequest,
+  Deleter,
+  Getter,
+  Lister,
+  ObjectChange,
+  ObjectKey,
+  RequestContext,
+  RestStorage,
+  UpdateRequest,
+  Updater,
+  Watcher,
+  WriteRequest,
+} from "./compat/rest.ts";
+export type { ApiServer, ApiServerOptions } from "./compat/server.ts";
+export { createApiServer, createLocalClient } from "./compat/server.ts";
+export type { CustomResourceOptions, ScalePaths, StoreOptions } from "./compat/store.ts";
+export { customResources, Store, scaleStorage } from "./compat/store.ts";
+export type { CustomResourceRules, Strategy } from "./compat/strategy.ts";
+export { customResourceStrategy, statusStrategy } from "./compat/strategy.ts";
+export type { Review } from "./generic/admission/chain.ts";
 export type { DeclaredAdmissionOptions } from "./generic/admission/policies/declared-admission.ts";
 export { declaredAdmission } from "./generic/admission/policies/declared-admission.ts";
 export type { CallWebhook, WebhookCredentials, WebhooksOptions } from "./generic/admission/webhooks/call-webhook.ts";
@@ -23,8 +51,7 @@ export type {
 export { HttpsError } from "./generic/admission/webhooks/https-client.ts";
 export type { Authenticator } from "./generic/auth/authentication.ts";
 export { certificateAuthenticator, firstOf, orAnonymous, tokenAuthenticator } from "./generic/auth/authentication.ts";
-export type { Access, Authorizer, Decision, PathAccess, ResourceAccess } from "./generic/auth/authorization.ts";
-export { mastersOnly } from "./generic/auth/authorization.ts";
+export type { Access, Decision, PathAccess, ResourceAccess } from "./generic/auth/authorization.ts";
 export { askingAuthenticator } from "./generic/auth/delegating-authenticator.ts";
 export { askingAuthorizer } from "./generic/auth/delegating-authorizer.ts";
 export type { ClientTrust, FrontProxySettings } from "./generic/auth/front-proxy.ts";
@@ -47,7 +74,6 @@ export type {
   Form,
   KindNames,
   ServedKind,
-  Subresource,
   TableColumn,
   TableColumns,
 } from "./generic/kinds/kind.ts";
@@ -69,7 +95,6 @@ export type {
   WatchRequest,
   WriteHow,
 } from "./generic/kinds/objects.ts";
-export { createLocalClient } from "./generic/local-client.ts";
 export type { FieldManagerOptions, TrackedVersion } from "./generic/managed-fields/field-manager.ts";
 export { KindFieldManager } from "./generic/managed-fields/field-manager.ts";
 export { singleField } from "./generic/managed-fields/field-set.ts";
@@ -97,8 +122,6 @@ export type { RequestLog, RequestLogEntry } from "./generic/request/request-log.
 export type { OpenRequests, OperationOptions } from "./generic/request/scope.ts";
 export { aggregatedDialect } from "./generic/serializer/aggregated-dialect.ts";
 export { customDialect } from "./generic/serializer/custom-dialect.ts";
-export type { ApiServer, ApiServerOptions } from "./generic/server.ts";
-export { createApiServer } from "./generic/server.ts";
 export { internalPrefix } from "./generic/storage/keys.ts";
 export { createMemoryStorage } from "./generic/storage/memory-storage.ts";
 export type {

@@ -269,7 +269,7 @@ function readAnnotations(
 }
 
 /** The durations that Flux's CustomResourceDefinitions let through. */
-const fluxDuration = /^([0-9]+(\.[0-9]+)?(ms|s|m|h))+$/;
+export const fluxDuration: RegExp = /^([0-9]+(\.[0-9]+)?(ms|s|m|h))+$/;
 
 /** 0 is unset. */
 function readTimeout(raw: string, key: string, fields: Fields): Nanoseconds {

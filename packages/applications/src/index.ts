@@ -1,5 +1,12 @@
 export type { ApplicationBackend, ChangeSink, ChangeSource, KindBackend } from "./backend.ts";
 export { carryOver, carryOverShown } from "./carry-over.ts";
+export type { DefinitionSet, DegradedDefinition } from "./compat/definition-set.ts";
+export { buildDefinitionSet } from "./compat/definition-set.ts";
+export type { Nanoseconds } from "./compat/duration.ts";
+export { fluxDuration, formatDuration, parseDuration } from "./compat/duration.ts";
+export type { LiveDefinitions, LiveDefinitionsOptions } from "./compat/live-definitions.ts";
+export { serveDefinitions } from "./compat/live-definitions.ts";
+export { applicationResource, applicationResources, createApplicationStorage } from "./compat/resources.ts";
 export { showDefaults } from "./defaults.ts";
 export type {
   ChartReference,
@@ -26,8 +33,7 @@ export type { Finding } from "./finding.ts";
 export { applicationKind } from "./kind.ts";
 export type { ApplicationOptions } from "./lifecycle.ts";
 export { lintDefinitions } from "./lint/lint-definitions.ts";
-export type { DefinitionProblems, LiveDefinitions, LiveDefinitionsOptions } from "./live-definitions.ts";
-export { serveDefinitions } from "./live-definitions.ts";
+export type { DefinitionProblems } from "./live-definitions.ts";
 export { createMemoryBackend } from "./memory-backend.ts";
 export type { ReleaseFlags } from "./release-flags.ts";
 export { defaultReleaseFlags } from "./release-flags.ts";

@@ -16,6 +16,8 @@ export interface LiveDefinitionsOptions {
   readonly server: Pick<ApiServer, "catalog">;
   readonly flags: ReleaseFlags;
   readonly host: ServerHost;
+  /** Called after a definition has been served, refused or withdrawn. @default no callback */
+  readonly onSettled?: (() => void) | undefined;
 }
 
 /** What is wrong with a definition. */
@@ -182,6 +184,7 @@ class ServedDefinitions {
     const isCurrent = (): boolean => !this.#signal.aborted && this.#retired.get(name) === definition;
     this.#retired.set(name, definition);
     this.#serve(definition);
+    this.#options.onSettled?.();
     const check = async (): Promise<void> => {
       const isUsed = isCurrent() && (await this.#hasApplications(definition, check));
       if (!isCurrent()) return;
@@ -234,6 +237,7 @@ class ServedDefinitions {
   #drop(name: string): void {
     this.#withdraw(name);
     this.#lookAgain();
+    this.#options.onSettled?.();
   }
 
   /** Retries the rejected definitions after names have been released. */
@@ -280,6 +284,7 @@ class ServedDefinitions {
     this.#lastReport = this.releases.isRemote ? this.#lastReport.then(report) : report();
     const hasOtherNames = before !== undefined && (before.kind !== served?.kind || before.plural !== served.plural);
     if (hasOtherNames) this.#lookAgain();
+    this.#options.onSettled?.();
   }
 
   #offer(definition: Definition): readonly string[] {

@@ -2,7 +2,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { text } from "node:stream/consumers";
 import { type ServerHost, systemHost } from "@slipway/apiserver/host";
-import { escapeControls } from "@slipway/objects";
+import { escapeControls } from "@slipway/objects/compose";
 import { readTextStream } from "@slipway/objects/node";
 import { inert, paint } from "./output/inert.ts";
 import { ask, canAsk } from "./terminal.ts";

@@ -158,7 +158,6 @@ export {
 } from "./meta/status.ts";
 export type { Status, StatusCause, StatusDetails } from "./meta/status-object.ts";
 export { BoundedCache } from "./util/bounded-cache.ts";
-export { escapeControls } from "./util/control-characters.ts";
 export { byCodeUnit } from "./util/order.ts";
 export { shorten } from "./util/shorten.ts";
 export { tellFirst } from "./util/tell-first.ts";

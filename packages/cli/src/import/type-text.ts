@@ -1,4 +1,5 @@
-import { escapeControls, formatJson, type JsonValue } from "@slipway/objects";
+import { formatJson, type JsonValue } from "@slipway/objects";
+import { escapeControls } from "@slipway/objects/compose";
 
 /** A doc comment, or nothing. Long lines are left to the editor. */
 export function docComment(description: string, indent: string): string {

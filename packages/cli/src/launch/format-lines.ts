@@ -1,4 +1,5 @@
-import { type Difference, escapeControls, isJsonArray, type JsonValue } from "@slipway/objects";
+import { type Difference, isJsonArray, type JsonValue } from "@slipway/objects";
+import { escapeControls } from "@slipway/objects/compose";
 import { loadDiff } from "../synth/load-now.ts";
 
 /** Texts that differ in more lines than this are shown as replaced. */

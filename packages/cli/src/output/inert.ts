@@ -1,6 +1,6 @@
 /** Everything that a command prints passes through here, so names, conditions and events stay text in a terminal. */
 import { styleText } from "node:util";
-import { escapeControls } from "@slipway/objects";
+import { escapeControls } from "@slipway/objects/compose";
 
 interface Output {
   write(text: string): void;

@@ -187,10 +187,13 @@ const parseOptions = {
 } as const satisfies ParseOptions & SchemaOptions & { logLevel: string };
 
 /** Parses documents, stopping early once there are too many errors to report. */
-function parseDocuments(text: string, { Composer, Parser }: YamlLibrary): readonly Document.Parsed[] {
+function parseDocuments(text: string, library: YamlLibrary): readonly Document.Parsed[] {
+  const { Composer, Parser } = library;
+  if (Composer === undefined || Parser === undefined) return library.parseAllDocuments(text, parseOptions);
+  const tokens = new Parser().parse(text);
   function* untilHopeless(): Generator<CST.Token> {
     let errors = 0;
-    for (const token of new Parser().parse(text)) {
+    for (const token of tokens) {
       yield token;
       if (token.type === "error") errors += 1;
       if (errors > MAX_PROBLEMS) return;

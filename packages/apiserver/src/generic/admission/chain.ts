@@ -77,7 +77,13 @@ export async function mutate(
 }
 
 export async function validate(chain: readonly AdmissionStep[], caller: Caller, review: Review): Promise<void> {
-  for (const step of chain) await step.validate?.(caller, review);
+  for (const step of chain) {
+    // Ignoring it would admit what it is there to refuse.
+    if (typeof step === "function" && !("validate" in step || "mutate" in step)) {
+      throw new TypeError("an admission step is a function. Pass it to createApiServer, or use { validate } instead.");
+    }
+    await step.validate?.(caller, review);
+  }
 }
 
 /** A deletion has no object to mutate, but still goes through both phases. */

@@ -67,6 +67,19 @@ export function mastersOnly(): Authorizer {
 
 /** Returns the authorization attributes of a request. */
 export function accessOf(info: RequestInfo): Access {
+  const access = attributesOf(info);
+  requests.set(access, info);
+  return access;
+}
+
+const requests = new WeakMap<Access, RequestInfo>();
+
+/** Returns `undefined` for an access that no URL describes, such as an impersonation. */
+export function requestOf(access: Access): RequestInfo | undefined {
+  return requests.get(access);
+}
+
+function attributesOf(info: RequestInfo): Access {
   const { verb } = info;
   if (!info.isResource) return { isResource: false, verb, path: info.path };
   const { apiGroup, apiVersion, resource, subresource, namespace } = info;

@@ -159,6 +159,8 @@ export interface Subresource {
    * the parent object
    */
   readonly store?: ObjectStore | undefined;
+  /** Where the subresource is read and written. @default where the parent object is */
+  readonly source?: Pick<ServedKind, "reader" | "store"> | undefined;
   /** Converts the object to and from `form`. @default no conversion */
   readonly lens?: Lens | undefined;
   readonly lifecycle: Lifecycle;

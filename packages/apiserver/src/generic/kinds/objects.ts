@@ -178,6 +178,23 @@ export interface ObjectStore {
   readonly maxAttempts?: number | undefined;
   /** The object that the store writes under the server's identity, for the audit log. @default there is none */
   backendOf?(key: NamespacedName): NamespacedName & { readonly kind: string };
+  /**
+   * For a store that checks versions and retries by itself. `change` includes admission. Resolves to `undefined` if the
+   * object does not exist. @default the server reads, checks and replaces the object
+   */
+  update?(
+    caller: Caller,
+    key: NamespacedName,
+    change: (current: KubernetesObject) => Promise<KubernetesObject>,
+    how: WriteHow,
+  ): Promise<KubernetesObject | undefined>;
+  /** Deletes what `list` selects, calling `admit` before each deletion. @default the server deletes one at a time */
+  removeAll?(
+    caller: Caller,
+    list: ListRequest,
+    how: DeleteHow,
+    admit: (object: KubernetesObject) => Promise<void>,
+  ): Promise<ListResult>;
 }
 
 /** A snapshot of a stored object. Its methods return `undefined` if the object has changed since it was read. */

@@ -56,14 +56,16 @@ export function requireVerb({ kind, subresource }: Target, verb: Verb): void {
 }
 
 /** @throws {ApiStatusError} `MethodNotAllowed` when there is nothing to read */
-export function readerOf({ kind }: Target, verb: Verb): ObjectReader {
-  if (kind.reader === undefined) throw methodNotAllowed(groupResource(kind), verb);
-  return kind.reader;
+export function readerOf({ kind, subresource }: Target, verb: Verb): ObjectReader {
+  const { reader } = subresource?.source ?? kind;
+  if (reader === undefined) throw methodNotAllowed(groupResource(kind), verb);
+  return reader;
 }
 
-function storeOf({ kind }: Target, verb: Verb): ObjectStore {
-  if (kind.store === undefined) throw methodNotAllowed(groupResource(kind), verb);
-  return kind.store;
+function storeOf({ kind, subresource }: Target, verb: Verb): ObjectStore {
+  const { store } = subresource?.source ?? kind;
+  if (store === undefined) throw methodNotAllowed(groupResource(kind), verb);
+  return store;
 }
 
 /** A write request: POST, PUT or PATCH. */
@@ -105,7 +107,11 @@ export async function writeObject(caller: Caller, target: Target, write: Write):
   }
   for (let attempt = 1; ; attempt++) {
     caller.signal.throwIfAborted();
-    const live = await store.read(caller, key);
+    if (store.update !== undefined) {
+      const object = await store.update(caller, key, (current) => admitChange(caller, target, current, write), how);
+      if (object !== undefined) return { object, created: false };
+    }
+    const live = store.update === undefined ? await store.read(caller, key) : undefined;
     if (live === undefined && creates === "never") throw notFound(resource, key.name);
     const object =
       live === undefined
@@ -275,6 +281,22 @@ async function changeObject(
   auditBackend(caller, kind, next);
   const written = lifecycle.isOver(next) ? (await live.remove(how, next))?.object : await live.replace(next, how);
   return written === undefined ? undefined : lens.show(written);
+}
+
+/** The server's part of an update, where the store applies the kind's rules. */
+async function admitChange(
+  caller: Caller,
+  target: Target,
+  oldObject: KubernetesObject,
+  { key, wanted, how }: Write,
+): Promise<KubernetesObject> {
+  const { kind, subresource: { name: subresource = "" } = {}, admission } = target;
+  const sent = placed(await wanted(oldObject), key, kind);
+  const identified = how.patch === true ? withPresentUid(sent, oldObject, target) : sent;
+  const review = { operation: "UPDATE", kind, subresource, ...placeOf(key), oldObject, how } as const;
+  const object = await mutate(admission, caller, { ...review, object: identified });
+  await validate(admission, caller, { ...review, object });
+  return object;
 }
 
 /** Views do not include managedFields. */
@@ -462,6 +484,13 @@ export async function deleteObjects(
   list: ListRequest,
   how: DeleteHow,
 ): Promise<ListResult> {
+  const { kind, admission } = target;
+  if (kind.store?.removeAll !== undefined) {
+    const review = { operation: "DELETE", kind, subresource: "", name: "", object: undefined, how } as const;
+    return kind.store.removeAll(caller, list, how, (oldObject) =>
+      admitDeletion(admission, caller, { ...review, namespace: oldObject.metadata.namespace ?? "", oldObject }),
+    );
+  }
   const listed = await readerOf(target, "deletecollection").list(caller, list);
   const keys = listed.items.map(({ metadata: { namespace = "", name = "" } }) => ({ namespace, name }));
   for (const key of [...(listed.damaged ?? []), ...keys]) {
@@ -479,7 +508,8 @@ function requireNoPreconditions({ preconditions }: DeleteHow, damage: ApiStatusE
   if (preconditions?.uid !== undefined || preconditions?.resourceVersion !== undefined) throw damage;
 }
 
-function checkPreconditions(
+/** @throws {ApiStatusError} `Conflict` */
+export function checkPreconditions(
   { metadata }: KubernetesObject,
   { uid, resourceVersion }: Preconditions = {},
   kind: ServedKind,

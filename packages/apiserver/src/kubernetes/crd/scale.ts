@@ -34,8 +34,14 @@ const maxInt32 = 2147483647;
  * @see Kubernetes, apiextensions' ScaleREST
  */
 export function scaleLens(paths: ScalePaths, version: ScaledVersion): Lens {
+  const path = pathSegments(paths.specReplicasPath).map((name) => `f:${name}`);
+  return withScaleManagers(plainScaleLens(paths), { ...version, path });
+}
+
+/** {@link scaleLens} without field ownership. */
+export function plainScaleLens(paths: ScalePaths): Lens {
   const read = (object: KubernetesObject): Scale => unclassifiedErrors(() => toScale(object, paths));
-  const lens: Lens = {
+  return {
     show(object) {
       const scale = read(object);
       if (scale.spec.replicas !== unsetReplicas) return withoutZero(scale);
@@ -44,7 +50,6 @@ export function scaleLens(paths: ScalePaths, version: ScaledVersion): Lens {
     current: (object) => withoutZero(read(object)),
     put: (object, scale) => withScale(object, scale, paths),
   };
-  return withScaleManagers(lens, { ...version, path: pathSegments(paths.specReplicasPath).map((name) => `f:${name}`) });
 }
 
 /** Tracks ownership of the replica count. As in kube-apiserver, the scale of a custom kind cannot be applied. */

@@ -1,4 +1,0 @@
-import type { NamespacedName } from "@slipway/objects";
-
-/** @deprecated Use `NamespacedName` from the objects package. */
-export type ObjectKey = NamespacedName;

@@ -1,0 +1,142 @@
+// @ts-check
+/** Describes what a built checkout offers to programs, one fact per line, so that an addition changes no other line. */
+import { execFile } from "node:child_process";
+import { readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { promisify } from "node:util";
+import ts from "typescript";
+
+/**
+ * The exports of every entry, and the declarations of all the types that they mention.
+ *
+ * @param {string} root
+ * @returns {Map<string, Set<string>>} the lines of each package
+ */
+export function exportLines(root) {
+  const packages = join(root, "packages");
+  // The drop-in's API is that of cdk8s, and its own tests compare the two.
+  const names = readdirSync(packages).filter((name) => name !== "cdk8s");
+  const entries = names.flatMap((name) => {
+    /** @type {{ exports: Record<string, { types?: string }> }} */
+    const { exports } = JSON.parse(readFileSync(join(packages, name, "package.json"), "utf8"));
+    return Object.entries(exports).flatMap(([path, { types }]) =>
+      types === undefined ? [] : { name, specifier: name + path.slice(1), file: join(packages, name, types) },
+    );
+  });
+  const program = ts.createProgram(
+    entries.map(({ file }) => file),
+    { module: ts.ModuleKind.NodeNext, strict: true, types: [] },
+  );
+  const checker = program.getTypeChecker();
+  const lines = new Map(names.map((name) => [name, new Set(/** @type {string[]} */ ([]))]));
+  /** @param {ts.Node} node */
+  const linesOf = (node) => lines.get(/.*\/packages\/([^/]+)\/dist\//.exec(node.getSourceFile().fileName)?.[1] ?? "");
+  /** @param {ts.Symbol} symbol */
+  const original = (symbol) => (symbol.flags & ts.SymbolFlags.Alias ? checker.getAliasedSymbol(symbol) : symbol);
+
+  /** @type {Set<ts.Symbol>} */
+  const reached = new Set();
+  for (const { name, specifier, file } of entries) {
+    const source = program.getSourceFile(file);
+    const module = source && checker.getSymbolAtLocation(source);
+    if (module === undefined) throw new Error(`${file} is missing. Run npm run build.`);
+    for (const symbol of checker.getExportsOfModule(module)) {
+      const isType =
+        !(original(symbol).flags & ts.SymbolFlags.Value) || symbol.declarations?.some(ts.isTypeOnlyExportDeclaration);
+      lines.get(name)?.add(`${symbol.name} is a ${isType ? "type" : "value"} of ${specifier}`);
+      reached.add(original(symbol));
+    }
+  }
+
+  /** @param {ts.Node} node */
+  const follow = (node) => {
+    const name = ts.isTypeReferenceNode(node) ? node.typeName : ts.isTypeQueryNode(node) ? node.exprName : undefined;
+    const symbol = name && checker.getSymbolAtLocation(name);
+    if (symbol !== undefined && !(symbol.flags & ts.SymbolFlags.TypeParameter)) reached.add(original(symbol));
+    ts.forEachChild(node, follow);
+  };
+  for (const symbol of reached) {
+    for (const declaration of symbol.declarations ?? []) {
+      const own = linesOf(declaration);
+      if (own === undefined) continue;
+      for (const [prefix, node] of partsOf(symbol, declaration, checker)) {
+        if (linesOf(node) === undefined) continue;
+        own.add(prefix + print(node));
+        follow(node);
+      }
+    }
+  }
+  return lines;
+}
+
+/**
+ * Splits a declaration into its members, including inherited ones, or into the alternatives of a union.
+ *
+ * @param {ts.Symbol} symbol
+ * @param {ts.Declaration} declaration
+ * @param {ts.TypeChecker} checker
+ * @returns {(readonly [prefix: string, node: ts.Node])[]}
+ */
+function partsOf(symbol, declaration, checker) {
+  /** @param {string} infix @param {readonly ts.Node[]} nodes */
+  const parts = (infix, nodes) => nodes.map((node) => /** @type {const} */ ([symbol.name + infix, node]));
+  if (ts.isTypeAliasDeclaration(declaration)) {
+    const { type } = declaration;
+    return ts.isUnionTypeNode(type) ? parts(" | ", type.types) : parts(" = ", [type]);
+  }
+  if (ts.isEnumDeclaration(declaration)) return parts(" | ", declaration.members);
+  if (!ts.isInterfaceDeclaration(declaration) && !ts.isClassDeclaration(declaration)) return [["", declaration]];
+  const inherited = checker
+    .getDeclaredTypeOfSymbol(symbol)
+    .getProperties()
+    .flatMap(({ declarations = [] }) => declarations);
+  const members = [...declaration.members, ...inherited].filter(
+    (member) => !(ts.getCombinedModifierFlags(member) & ts.ModifierFlags.Private) && print(member) !== "#private",
+  );
+  return parts(ts.isClassDeclaration(declaration) ? "#" : ".", members);
+}
+
+const printer = ts.createPrinter({ removeComments: true });
+
+/** @param {ts.Node} node */
+function print(node) {
+  return printer
+    .printNode(ts.EmitHint.Unspecified, node, node.getSourceFile())
+    .replace(/\s+/g, " ")
+    .replace(/^(export )?(declare )?function |\breadonly (?=[\w"]+\??:)|;$/g, "")
+    .replace(/^([\w"]+\?: .*) \| undefined$/, "$1");
+}
+
+/**
+ * The commands and flags below a command, with their choices and fixed defaults.
+ *
+ * @param {string} root
+ * @param {readonly string[]} command
+ * @returns {Promise<string[]>}
+ */
+export async function commandLines(root, command = []) {
+  const args = [join(root, "packages/cli/dist/bin.js"), ...command, "--help"];
+  const { stdout } = await promisify(execFile)(process.execPath, args, { env: { NO_COLOR: "1" } });
+  /** @param {string} title */
+  const rows = (title) =>
+    [...stdout.matchAll(new RegExp(`^${title}:\n((?: .*\n)+)`, "gim"))].flatMap(([, body = ""]) =>
+      body.trim().split(/\n {2}(?=\S)/),
+    );
+  const name = ["slipway", ...command].join(" ");
+  const flags = rows("[\\w ]*(?:options|flags)").flatMap((row) => {
+    const flag = `${name} ${row.split(/\s{2,}/)[0]}`;
+    const text = row.replace(/\s+/g, " ");
+    const choices = /choices: ((?:"[^"]*"(?:, )?)+)/.exec(text)?.[1]?.match(/"[^"]*"/g) ?? [];
+    const fallback = /default: ("[^"]*"|[\d.]+)\)/.exec(text)?.slice(1) ?? [];
+    return [
+      flag,
+      ...choices.map((choice) => `${flag} accepts ${choice}`),
+      ...fallback.map((value) => `${flag} defaults to ${value}`),
+    ];
+  });
+  const below = rows("Commands")
+    .map((row) => row.split(/[ |]/)[0] ?? "")
+    .filter((word) => word !== "help");
+  const nested = await Promise.all(below.map((word) => commandLines(root, [...command, word])));
+  return [[name, ...(stdout.split("\n", 1)[0]?.match(/<[^>]+>/g) ?? [])].join(" "), ...flags, ...nested.flat()];
+}
