@@ -303,8 +303,7 @@ function invalidValue(field: string, value: string, detail: string): FieldError 
  */
 export function parseFieldSelector(text: string): FieldRequirement[] {
   const requirements: FieldRequirement[] = [];
-  for (const term of splitTerms(text).sort(byCodeUnit)) {
-    if (term === "") continue;
+  for (const term of (text.match(fieldTerm) ?? []).sort(byCodeUnit)) {
     const operator = /!=|==?/.exec(term);
     if (operator === null) throw invalidSelector(`invalid selector: '${text}'; can't understand '${term}'`);
     const field = term.slice(0, operator.index);
@@ -330,41 +329,18 @@ export function fieldTests(requirements: readonly FieldRequirement[]): ReadonlyM
   return new Map([...rules].map(([field, rule]) => [field, testOf(rule)]));
 }
 
-/** Splits at unescaped commas, leaving escapes intact. */
-function splitTerms(text: string): string[] {
-  const terms: string[] = [];
-  let start = 0;
-  for (let index = 0; index < text.length; index += 1) {
-    if (text[index] === "\\") {
-      index += 1;
-    } else if (text[index] === ",") {
-      terms.push(text.slice(start, index));
-      start = index + 1;
-    }
-  }
-  return [...terms, text.slice(start)];
-}
+/** A term runs up to the next comma that is not escaped. */
+const fieldTerm = /(?:[^\\,]+|\\.?)+/gs;
 
+/** A backslash, a comma and an equals sign must be escaped in a value, and nothing else may be. */
 function unescapeValue(text: string): string {
-  let value = "";
-  let escaped = false;
-  for (const character of text) {
-    const special = character === "\\" || character === "," || character === "=";
-    if (escaped) {
-      if (!special) throw invalidSelector(`invalid field selector: invalid escape sequence: \\${character}`);
-      value += character;
-      escaped = false;
-    } else if (character === "\\") {
-      escaped = true;
-    } else {
-      if (special) {
-        throw invalidSelector(`invalid field selector: unescaped character in value: ${character.charCodeAt(0)}`);
-      }
-      value += character;
-    }
-  }
-  if (escaped) throw invalidSelector("invalid field selector: invalid escape sequence: \\");
-  return value;
+  return text.replace(/\\([\\,=])|\\.?|[,=]/gsu, (found, literal: string | undefined) => {
+    if (literal !== undefined) return literal;
+    const fault = found.startsWith("\\")
+      ? `invalid escape sequence: ${found}`
+      : `unescaped character in value: ${found.charCodeAt(0)}`;
+    throw invalidSelector(`invalid field selector: ${fault}`);
+  });
 }
 
 function unparsable(message: string): SlipwayError {

@@ -277,30 +277,16 @@ function allowedStyles(text: string): {
   };
 }
 
-/** go-yaml's key order: letters after all other characters, and embedded numbers by value. @see go-yaml 2, keyList */
+/** go-yaml's key order: letters after all other characters, and embedded numbers by value. */
 function byGoYaml(left: string, right: string): number {
-  const quick = compareLetters(left, right);
-  if (quick !== 0) return quick;
-  const a = [...left];
-  const b = [...right];
-  const length = Math.min(a.length, b.length);
-  for (let index = 0; index < length; index++) {
-    const [one = "", other = ""] = [a[index], b[index]];
-    if (one === other) continue;
-    const oneLetter = isLetter.test(one);
-    const otherLetter = isLetter.test(other);
-    if (oneLetter !== otherLetter) return otherLetter ? -1 : 1;
-    return (oneLetter ? 0 : compareNumbers(a, b, index)) || (one.codePointAt(0) ?? 0) - (other.codePointAt(0) ?? 0);
-  }
-  return a.length - b.length;
-}
-
-/** Fast path for keys that first differ in an ASCII letter. Returns 0 otherwise. */
-function compareLetters(left: string, right: string): number {
-  let index = 0;
-  while (index < left.length && left.charCodeAt(index) === right.charCodeAt(index)) index++;
-  const [one, other] = [left.charCodeAt(index), right.charCodeAt(index)];
-  return isAsciiLetter(one) && isAsciiLetter(other) ? one - other : 0;
+  let fork = 0;
+  while (fork < left.length && left.charCodeAt(fork) === right.charCodeAt(fork)) fork++;
+  if (fork === left.length || fork === right.length) return left.length - right.length;
+  const [one, other] = [left.charCodeAt(fork), right.charCodeAt(fork)];
+  if (isAsciiLetter(one) && isAsciiLetter(other)) return one - other; // by far the most common case
+  if (fork > 0 && isLowSurrogate(one)) fork--;
+  const [a, b] = [rankAt(left, fork), rankAt(right, fork)];
+  return a.letter - b.letter || Number(a.number - b.number) || a.digits - b.digits || a.code - b.code;
 }
 
 function isAsciiLetter(code: number): boolean {
@@ -308,37 +294,23 @@ function isAsciiLetter(code: number): boolean {
   return lower >= 0x61 && lower <= 0x7a;
 }
 
-const isLetter = /^\p{L}$/u;
-const isDigit = /^\p{Nd}$/u;
-
-/** Compares the numbers that go on, or begin, at `index`. */
-function compareNumbers(a: readonly string[], b: readonly string[], index: number): number {
-  const start = isInNumber(a, b, index) ? 1n : 0n;
-  const one = readNumber(a, index, start);
-  const other = readNumber(b, index, start);
-  if (one.value !== other.value) return one.value < other.value ? -1 : 1;
-  return one.end - other.end;
+/** What a key is sorted by at the place where it parts from another, the weightiest first. */
+interface Rank {
+  readonly letter: 0 | 1;
+  /** The whole number that the place is in or directly after, as an int64. */
+  readonly number: bigint;
+  readonly digits: number;
+  readonly code: number;
 }
 
-/** Whether a zero at `index` follows significant digits. */
-function isInNumber(a: readonly string[], b: readonly string[], index: number): boolean {
-  if (a[index] !== "0" && b[index] !== "0") return false;
-  for (let before = index - 1; before >= 0 && isDigit.test(a[before] ?? ""); before--) {
-    if (a[before] !== "0") return true;
-  }
-  return false;
-}
+const digitsAround = /(?<=(\p{Nd}*))(\p{Nd}*)/uy;
 
-function readNumber(
-  text: readonly string[],
-  start: number,
-  from: bigint,
-): { readonly value: bigint; readonly end: number } {
-  let value = from;
-  let end = start;
-  for (; end < text.length && isDigit.test(text[end] ?? ""); end++) {
-    // Wrap around on overflow, like an int64.
-    value = BigInt.asIntN(64, value * 10n + BigInt((text[end]?.codePointAt(0) ?? 0) - 0x30));
-  }
-  return { value, end };
+function rankAt(key: string, place: number): Rank {
+  const code = key.codePointAt(place) ?? 0;
+  if (/\p{L}/u.test(String.fromCodePoint(code))) return { letter: 1, number: 0n, digits: 0, code };
+  digitsAround.lastIndex = place;
+  const [, before = "", after = ""] = digitsAround.exec(key) ?? [];
+  const values = Array.from(before + after, (digit) => BigInt((digit.codePointAt(0) ?? 0) - 0x30));
+  const number = values.reduce((sum, value) => BigInt.asIntN(64, sum * 10n + value), 0n);
+  return { letter: 0, number, digits: values.length, code };
 }

@@ -1,9 +1,20 @@
 import { parseTimestamp } from "@slipway/objects";
 
-const MINUTE = 60;
-const HOUR = 60 * MINUTE;
-const DAY = 24 * HOUR;
-const YEAR = 365 * DAY;
+const secondsIn = { s: 1, m: 60, h: 3_600, d: 86_400, y: 365 * 86_400 } as const;
+
+type Unit = keyof typeof secondsIn;
+
+/** From how many of its unit each form is used, the largest first. Some forms add the remainder in a finer unit. */
+const forms: readonly { readonly from: number; readonly unit: Unit; readonly finer?: Unit }[] = [
+  { from: 8, unit: "y" },
+  { from: 2, unit: "y", finer: "d" },
+  { from: 8, unit: "d" },
+  { from: 2, unit: "d", finer: "h" },
+  { from: 8, unit: "h" },
+  { from: 3, unit: "h", finer: "m" },
+  { from: 10, unit: "m" },
+  { from: 2, unit: "m", finer: "s" },
+];
 
 /**
  * Formats a duration as Kubernetes does, with two or three significant figures: `45s`, `3m20s`, `37m`, `26h`, `2y30d`.
@@ -12,22 +23,11 @@ const YEAR = 365 * DAY;
 export function humanDuration(seconds: number): string {
   const whole = Math.trunc(seconds);
   if (!Number.isFinite(whole) || whole < -1) return "<invalid>";
-  if (whole < 0) return "0s";
-  if (whole < 2 * MINUTE) return `${whole}s`;
-  if (whole < 10 * MINUTE) return twoUnits(whole, MINUTE, "m", 1, "s");
-  if (whole < 3 * HOUR) return `${Math.floor(whole / MINUTE)}m`;
-  if (whole < 8 * HOUR) return twoUnits(whole, HOUR, "h", MINUTE, "m");
-  if (whole < 2 * DAY) return `${Math.floor(whole / HOUR)}h`;
-  if (whole < 8 * DAY) return twoUnits(whole, DAY, "d", HOUR, "h");
-  if (whole < 2 * YEAR) return `${Math.floor(whole / DAY)}d`;
-  if (whole < 8 * YEAR) return twoUnits(whole, YEAR, "y", DAY, "d");
-  return `${Math.floor(whole / YEAR)}y`;
-}
-
-/** Omits the smaller unit when it is zero. */
-function twoUnits(seconds: number, large: number, largeName: string, small: number, smallName: string): string {
-  const rest = Math.floor((seconds % large) / small);
-  return `${Math.floor(seconds / large)}${largeName}${rest === 0 ? "" : `${rest}${smallName}`}`;
+  const form = forms.find(({ from, unit }) => whole >= from * secondsIn[unit]);
+  if (form === undefined) return `${Math.max(0, whole)}s`;
+  const { unit, finer } = form;
+  const rest = finer === undefined ? 0 : Math.floor((whole % secondsIn[unit]) / secondsIn[finer]);
+  return `${Math.floor(whole / secondsIn[unit])}${unit}${rest === 0 ? "" : `${rest}${finer}`}`;
 }
 
 /** Formats the time since `timestamp` for a table: `<unknown>` if it is unset, `<invalid>` if it cannot be parsed. */

@@ -11,7 +11,7 @@ import {
   type MutableJsonObject,
   parseTimestamp,
 } from "@slipway/objects";
-import { type FieldSet, NO_FIELDS, unionOfAll } from "./field-set.ts";
+import { type FieldSet, unionOfAll } from "./field-set.ts";
 import type { FieldSetPool } from "./field-set-pool.ts";
 
 /** One entry of `metadata.managedFields`. */
@@ -123,42 +123,41 @@ export function isReset(entries: JsonValue | undefined): boolean {
 
 const maxUpdateManagers = 10;
 
-/**
- * Folds the oldest of more than ten managers that update into one entry for each version, `ancient-changes`. Follows
- * Kubernetes step by step.
- */
+type Entry = readonly [id: string, manager: Manager];
+
+/** Folds the oldest of more than ten managers that update into one entry for each version, `ancient-changes`. */
 export function limitUpdateManagers(managers: Managers): Managers {
   const updating = [...managers].filter(([, { operation }]) => operation === "Update");
   if (updating.length <= maxUpdateManagers) return managers;
-  updating.sort(([id, a], [otherId, b]) => byCodeUnit(a.time ?? "", b.time ?? "") || byCodeUnit(id, otherId));
   const limited = new Map(managers);
-  const oldest = new Map<string, string>();
-  const parts = new Map<string, FieldSet[]>();
-  let excess = updating.length - maxUpdateManagers;
-  for (const [id, manager] of updating) {
-    if (excess === 0) break;
-    const { apiVersion, time } = manager;
-    const first = oldest.get(apiVersion);
-    if (first === undefined) {
-      oldest.set(apiVersion, id);
-      continue;
-    }
-    const folded = { name: "ancient-changes", operation: "Update", apiVersion, subresource: "" } as const;
-    const foldedId = managerId(folded);
-    const before = limited.get(foldedId) ?? limited.get(first);
-    if (!limited.has(foldedId)) limited.delete(first);
-    const sets = parts.get(foldedId) ?? [before?.fields ?? NO_FIELDS];
-    sets.push(manager.fields);
-    parts.set(foldedId, sets);
-    limited.set(foldedId, { ...folded, time, fields: NO_FIELDS });
-    limited.delete(id);
-    excess -= 1;
-  }
-  for (const [id, sets] of parts) {
-    const folded = limited.get(id);
-    if (folded !== undefined) limited.set(id, { ...folded, fields: unionOfAll(sets) });
+  for (const [apiVersion, group] of oldestByVersion(updating, updating.length - maxUpdateManagers)) {
+    if (group.length < 2) continue;
+    const ancient = { name: "ancient-changes", operation: "Update", apiVersion, subresource: "" } as const;
+    const id = managerId(ancient);
+    const present = managers.get(id);
+    // An ancient entry outside the group joins it in place of the oldest member, which saves as many entries.
+    const isOutside = present !== undefined && !group.some(([each]) => each === id);
+    const folded: readonly Entry[] = isOutside ? group.with(0, [id, present]) : group;
+    for (const [each] of folded) limited.delete(each);
+    const fields = unionOfAll(folded.map(([, manager]) => manager.fields));
+    limited.set(id, { ...ancient, time: group.at(-1)?.[1].time, fields });
   }
   return limited;
+}
+
+/** The fewest oldest entries that save `excess` entries when each version's are made into one. */
+function oldestByVersion(entries: readonly Entry[], excess: number): ReadonlyMap<string, readonly Entry[]> {
+  const byAge = entries.toSorted(
+    ([id, a], [other, b]) => byCodeUnit(a.time ?? "", b.time ?? "") || byCodeUnit(id, other),
+  );
+  const groups = new Map<string, Entry[]>();
+  for (const [taken, entry] of byAge.entries()) {
+    if (taken - groups.size === excess) break;
+    const group = groups.get(entry[1].apiVersion) ?? [];
+    group.push(entry);
+    groups.set(entry[1].apiVersion, group);
+  }
+  return groups;
 }
 
 /** `next` with the times that `live` has, if nothing but times changed: then there is nothing to write. */

@@ -54,7 +54,7 @@ function mergeItems(live: JsonArray, applied: JsonArray, list: ListType): JsonAr
   const isSame = haveSameItems(applied, live, list);
   const merged = isSame
     ? applied.map((item, index) => mergeApplied(live[index], item, list.items))
-    : interleaveItems(live, applied, list);
+    : arrangeItems(live, applied, list);
   const isUnchanged = merged.length === live.length && merged.every((item, index) => item === live[index]);
   return isUnchanged ? live : merged;
 }
@@ -72,56 +72,41 @@ function readItems(items: JsonArray, list: ListType): Item[] {
   });
 }
 
-/** Kubernetes' own algorithm, step by step: where items of both lists alternate, its result is not the obvious one. */
-function interleaveItems(live: JsonArray, applied: JsonArray, list: ListType): JsonArray {
-  const old = readItems(live, list);
-  const next = readItems(applied, list);
-  const oldItems = itemsByElement(live, list);
-  const nextItems = new Map(next.map(({ element, value }) => [element, value]));
-  const shared = next.filter(({ element }) => oldItems.has(element)).map(({ element }) => element);
-  const mergeItem = (element: string): JsonValue => {
-    const [value, ...duplicates] = oldItems.get(element) ?? [];
+/** Gives every item a position on the scale of the live list, and sorts by it. Items that are not applied keep theirs. */
+function arrangeItems(live: JsonArray, applied: JsonArray, list: ListType): JsonArray {
+  const [old, next] = [readItems(live, list), readItems(applied, list)];
+  const named = new Set(next.map(({ element }) => element));
+  const oldValues = itemsByElement(live, list);
+  const positions = positionsOf(next, old, named);
+  const others = old.flatMap(({ element, value }, position) => (named.has(element) ? [] : [{ value, position }]));
+  const own = next.map(({ element, value }, index) => {
+    const matches = oldValues.get(element) ?? [];
     // Duplicates are not merged: the applied item takes their place.
-    return mergeApplied(duplicates.length > 0 ? null : value, nextItems.get(element), list.items);
-  };
+    const merged = mergeApplied(matches.length > 1 ? null : matches[0], value, list.items);
+    return { value: merged, position: positions[index] ?? old.length };
+  });
+  return [...others, ...own].sort((a, b) => a.position - b.position).map(({ value }) => value);
+}
 
-  const merged: JsonValue[] = [];
-  const done = new Set<string>();
-  let nextShared = shared.shift();
-  let oldIndex = 0;
-  let nextIndex = 0;
-  while (oldIndex < old.length || nextIndex < next.length) {
-    const left = old[oldIndex];
-    const right = next[nextIndex];
-    if (left !== undefined && right !== undefined) {
-      if (left.element === right.element) {
-        merged.push(mergeItem(left.element));
-        done.add(left.element);
-        oldIndex += 1;
-        nextIndex += 1;
-        nextShared = shared.shift();
-        continue;
-      }
-      if (nextItems.has(left.element) && nextShared !== undefined && nextShared !== left.element) {
-        // It is in both lists, but others come first.
-        oldIndex += 1;
-        continue;
-      }
-    }
-    if (left !== undefined) {
-      if (!nextItems.has(left.element)) {
-        merged.push(left.value);
-        oldIndex += 1;
-        continue;
-      }
-      if (done.has(left.element)) oldIndex += 1;
-    }
-    if (right !== undefined) {
-      merged.push(mergeItem(right.element));
-      done.add(right.element);
-      nextIndex += 1;
-      if (nextShared === right.element) nextShared = shared.shift();
-    }
+/**
+ * The position of each applied item. Positions never decrease, so the applied order holds:
+ *
+ * - An item that exists keeps its position. If that would break the order, it goes to the end.
+ * - A new item stands directly before the next item that exists.
+ * - New items after the last of those fill the places that duplicates leave, and then go to the end.
+ */
+function positionsOf(applied: readonly Item[], live: readonly Item[], named: ReadonlySet<string>): number[] {
+  const elements = live.map(({ element }) => element);
+  const existing = new Set(elements);
+  const positions: number[] = [];
+  let free = 0;
+  for (const [index, { element }] of applied.entries()) {
+    if (!existing.has(element)) continue;
+    const found = elements.indexOf(element, free);
+    const position = found === -1 ? live.length : found;
+    while (positions.length <= index) positions.push(position);
+    free = position + 1;
   }
-  return merged;
+  const spare = elements.flatMap((element, position) => (position >= free && named.has(element) ? [position] : []));
+  return applied.map((_, index) => positions[index] ?? spare[index - positions.length] ?? live.length);
 }

@@ -234,7 +234,11 @@ function mergeOrderedLists(
     const original = listOf(getMember(result, name));
     const changes = listOf(getMember(patch, name));
     const field = findListField(type, name);
-    checkOrder(changes ?? [], order, field.patchMergeKey);
+    if (changes !== undefined && !followsOrder(changes, order, field.patchMergeKey)) {
+      throw failed(
+        `The order in patch list:\n${formatGoValue(changes)}\n doesn't match ${setElementOrder} list:\n${formatGoValue(order)}\n`,
+      );
+    }
     if (original === undefined && changes === undefined) continue;
     const merged = mergeOrdered(original, changes, field, budget);
     const mergeKey = areObjects(original ?? [], changes ?? []) ? (field.patchMergeKey ?? "") : undefined;
@@ -272,26 +276,21 @@ function reusePlaces(original: JsonArray, changes: JsonArray, mergeKey: string |
   return [...kept, ...added].slice(0, original.length);
 }
 
-/** Checks that the patch's items, apart from deletions, follow its `$setElementOrder`. */
-function checkOrder(changes: JsonArray, order: JsonArray, mergeKey: string | undefined): void {
-  if (order.length === 0 || changes.length === 0) return;
-  const items = mergeKey === undefined ? changes : changes.filter((item) => !isDeleted(asObject(item)));
-  let next = 0;
-  let place = 0;
-  while (next < items.length && place < order.length) {
-    const item = items[next] ?? null;
-    if (isJsonObject(item) && getMember(item, directive) !== undefined) {
-      next++;
-      continue;
-    }
-    if (identity(item, mergeKey) === identity(order[place] ?? null, mergeKey)) next++;
-    place++;
-  }
-  if (next < items.length && place >= order.length) {
-    throw failed(
-      `The order in patch list:\n${formatGoValue(changes)}\n doesn't match ${setElementOrder} list:\n${formatGoValue(order)}\n`,
-    );
-  }
+/**
+ * Whether `order` names the patch's items in their order, with any others in between. Deletions need not be named. Other
+ * directives need not either, but must not follow the item that is named last.
+ */
+function followsOrder(changes: JsonArray, order: JsonArray, mergeKey: string | undefined): boolean {
+  if (order.length === 0) return true;
+  const items = changes.filter((item) => mergeKey === undefined || !isDeleted(asObject(item)));
+  if (items.length === 0) return true;
+  const names = order.map((each) => identity(each, mergeKey));
+  let passed = 0;
+  return items.every((item) => {
+    if (isJsonObject(item) && getMember(item, directive) !== undefined) return passed < names.length;
+    passed = names.indexOf(identity(item, mergeKey), passed) + 1;
+    return passed > 0;
+  });
 }
 
 function asObject(item: JsonValue): JsonObject {

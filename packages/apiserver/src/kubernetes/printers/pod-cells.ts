@@ -1,23 +1,23 @@
 import type { JsonObject, KubernetesObject } from "@slipway/objects";
-import { numberAt, objectsAt, textAt, valueAt } from "@slipway/objects";
+import { byCodeUnit, numberAt, objectAt, objectsAt, textAt, valueAt } from "@slipway/objects";
 import { ageOf } from "../../generic/go/age.ts";
 import type { Cells } from "./cells.ts";
 
-/** Totals over all containers of a pod. */
-interface PodSummary {
-  readonly reason: string;
-  readonly ready: number;
-  readonly total: number;
-  readonly restarts: number;
-  /** When a container last terminated; empty if none has. */
-  readonly lastRestart: string;
+/** The statuses of a pod's containers, as far as the pod has got. */
+interface Progress {
+  /** Why an init container holds the pod up; `undefined` if none does. */
+  readonly blockage: string | undefined;
+  /** The main containers; none until the pod is initialized. */
+  readonly main: readonly JsonObject[];
+  /** The sidecars that the start has got past. */
+  readonly sidecars: readonly JsonObject[];
+  /** The containers whose restarts count: finished init containers do so only until the pod is initialized. */
+  readonly current: readonly JsonObject[];
 }
 
 const isSidecar = (container: JsonObject | undefined): boolean => textAt(container, "restartPolicy") === "Always";
 
 const lastEnd = (status: JsonObject): string => textAt(status, "lastState", "terminated", "finishedAt");
-
-const later = (a: string, b: string): string => (a > b ? a : b);
 
 const hasCondition = (pod: KubernetesObject, type: string): boolean =>
   objectsAt(pod, "status", "conditions").some((each) => each.type === type && each.status === "True");
@@ -39,85 +39,79 @@ function initReason(status: JsonObject, container: JsonObject | undefined, progr
   return waiting !== "" && waiting !== "PodInitializing" ? `Init:${waiting}` : `Init:${progress}`;
 }
 
-/** @see Kubernetes, printPod in pkg/printers/internalversion */
-function summarize(pod: KubernetesObject): PodSummary {
-  const containers = new Map(
-    objectsAt(pod, "spec", "initContainers").map((container) => [textAt(container, "name"), container]),
+function progressOf(pod: KubernetesObject): Progress {
+  const specs = new Map(objectsAt(pod, "spec", "initContainers").map((each) => [textAt(each, "name"), each]));
+  const init = objectsAt(pod, "status", "initContainerStatuses").map((status, index) => {
+    const spec = specs.get(textAt(status, "name"));
+    return { status, isSidecar: isSidecar(spec), blockage: initReason(status, spec, `${index}/${specs.size}`) };
+  });
+  const blocker = init.find(({ blockage }) => blockage !== undefined);
+  const reached = blocker === undefined ? init : init.slice(0, init.indexOf(blocker) + 1);
+  const isInitialized = blocker === undefined || hasCondition(pod, "Initialized");
+  const main = isInitialized ? objectsAt(pod, "status", "containerStatuses") : [];
+  return {
+    blockage: blocker?.blockage,
+    main,
+    sidecars: reached.filter((each) => each.isSidecar && each !== blocker).map(({ status }) => status),
+    current: [...reached.filter((each) => each.isSidecar || !isInitialized).map(({ status }) => status), ...main],
+  };
+}
+
+/** Why a main container does not run, and whether it has ended with an error. */
+function standstillOf(status: JsonObject): { readonly reason: string; readonly isFailure: boolean } | undefined {
+  const waiting = textAt(status, "state", "waiting", "reason");
+  if (waiting !== "") return { reason: waiting, isFailure: false };
+  if (valueAt(status, "state", "terminated") === undefined) return undefined;
+  const ended = objectAt(status, "state", "terminated");
+  return { reason: endReason(ended), isFailure: (numberAt(ended, "exitCode") ?? 0) !== 0 };
+}
+
+function isServing(status: JsonObject): boolean {
+  return status.ready === true && valueAt(status, "state", "running") !== undefined && !standstillOf(status);
+}
+
+function readyCell(pod: KubernetesObject): string {
+  const { main, sidecars } = progressOf(pod);
+  const ready = main.filter(isServing).length + sidecars.filter((status) => status.ready === true).length;
+  const lasting = [
+    ...objectsAt(pod, "spec", "containers"),
+    ...objectsAt(pod, "spec", "initContainers").filter(isSidecar),
+  ];
+  return `${ready}/${lasting.length}`;
+}
+
+function restartsCell(pod: KubernetesObject, now: Date): string {
+  const { current } = progressOf(pod);
+  const restarts = current.reduce((sum, status) => sum + (numberAt(status, "restartCount") ?? 0), 0);
+  const last = current.map(lastEnd).sort(byCodeUnit).at(-1) ?? "";
+  return restarts === 0 || last === "" ? String(restarts) : `${restarts} (${ageOf(last, now)} ago)`;
+}
+
+/** The most specific thing that can be said: of a deletion, a main container, an init container, the scheduler, the pod. */
+function statusCell(pod: KubernetesObject): string {
+  const [phase, own] = [textAt(pod, "status", "phase"), textAt(pod, "status", "reason")];
+  const isDeleted = pod.metadata.deletionTimestamp !== undefined;
+  if (isDeleted && own === "NodeLost") return "Unknown";
+  if (isDeleted && !Object.hasOwn(ends, phase)) return "Terminating";
+  const { blockage, main } = progressOf(pod);
+  const standstills = main.flatMap((status) => standstillOf(status) ?? []);
+  const gate = objectsAt(pod, "status", "conditions").find(
+    ({ type, reason }) => type === "PodScheduled" && reason === "SchedulingGated",
   );
-  const total = objectsAt(pod, "spec", "containers").length + [...containers.values()].filter(isSidecar).length;
-  let reason = textAt(pod, "status", "reason") || textAt(pod, "status", "phase");
-  if (
-    objectsAt(pod, "status", "conditions").some(
-      (each) => each.type === "PodScheduled" && each.reason === "SchedulingGated",
-    )
-  ) {
-    reason = "SchedulingGated";
-  }
-  let [ready, restarts, sidecarRestarts] = [0, 0, 0];
-  let [lastRestart, lastSidecarRestart] = ["", ""];
-  let initializing = false;
-  for (const [index, status] of objectsAt(pod, "status", "initContainerStatuses").entries()) {
-    const container = containers.get(textAt(status, "name"));
-    const count = numberAt(status, "restartCount") ?? 0;
-    restarts += count;
-    lastRestart = later(lastRestart, lastEnd(status));
-    if (isSidecar(container)) {
-      sidecarRestarts += count;
-      lastSidecarRestart = later(lastSidecarRestart, lastEnd(status));
-    }
-    const why = initReason(status, container, `${index}/${containers.size}`);
-    if (why !== undefined) {
-      reason = why;
-      initializing = true;
-      break;
-    }
-    if (isSidecar(container) && status.ready === true) ready++;
-  }
-  if (!initializing || hasCondition(pod, "Initialized")) {
-    restarts = sidecarRestarts;
-    lastRestart = lastSidecarRestart;
-    let isRunning = false;
-    let failure = "";
-    for (const status of objectsAt(pod, "status", "containerStatuses").toReversed()) {
-      restarts += numberAt(status, "restartCount") ?? 0;
-      lastRestart = later(lastRestart, lastEnd(status));
-      const waiting = textAt(status, "state", "waiting", "reason");
-      const ended = valueAt(status, "state", "terminated");
-      if (waiting !== "") reason = waiting;
-      else if (ended !== undefined) {
-        reason = endReason(ended as JsonObject);
-        if ((numberAt(ended, "exitCode") ?? 0) !== 0) failure = reason;
-      } else if (status.ready === true && valueAt(status, "state", "running") !== undefined) {
-        isRunning = true;
-        ready++;
-      }
-    }
-    if (reason === "Completed") {
-      if (isRunning && hasCondition(pod, "Ready")) reason = "Running";
-      else if (failure !== "") reason = failure;
-      else if (isRunning) reason = "NotReady";
-    }
-  }
-  const phase = textAt(pod, "status", "phase");
-  if (pod.metadata.deletionTimestamp !== undefined) {
-    if (textAt(pod, "status", "reason") === "NodeLost") reason = "Unknown";
-    else if (phase !== "Succeeded" && phase !== "Failed") reason = "Terminating";
-  }
-  return { reason, ready, total, restarts, lastRestart };
+  const reason = standstills[0]?.reason ?? blockage ?? (textAt(gate, "reason") || own || phase);
+  if (reason !== "Completed") return reason;
+  // One container that has completed must not hide the others.
+  const failure = standstills.find(({ isFailure }) => isFailure)?.reason;
+  if (!main.some(isServing)) return failure ?? reason;
+  return hasCondition(pod, "Ready") ? "Running" : (failure ?? "NotReady");
 }
 
 const orNone = (text: string): string => text || "<none>";
 
 export const podCells: Cells = {
-  Ready: (pod) => {
-    const { ready, total } = summarize(pod);
-    return `${ready}/${total}`;
-  },
-  Status: (pod) => summarize(pod).reason,
-  Restarts: (pod, now) => {
-    const { restarts, lastRestart } = summarize(pod);
-    return restarts === 0 || lastRestart === "" ? String(restarts) : `${restarts} (${ageOf(lastRestart, now)} ago)`;
-  },
+  Ready: readyCell,
+  Status: statusCell,
+  Restarts: restartsCell,
   IP: (pod) => orNone(textAt(objectsAt(pod, "status", "podIPs")[0], "ip")),
   Node: (pod) => orNone(textAt(pod, "spec", "nodeName")),
   "Nominated Node": (pod) => orNone(textAt(pod, "status", "nominatedNodeName")),
