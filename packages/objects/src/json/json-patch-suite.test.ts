@@ -12,19 +12,21 @@ interface Case {
   readonly error?: string;
 }
 
+const require = createRequire(import.meta.url);
+
 /** The public test suite of JSON Patch. */
-function readCases(file: string): Case[] {
-  const cases: Case[] = createRequire(import.meta.url)(`json-patch-test-suite/${file}`);
-  return cases.filter((each) => each.patch !== undefined);
-}
+const suite: Readonly<Record<string, readonly Case[]>> = {
+  "tests.json": require("json-patch-test-suite/tests.json"),
+  "spec_tests.json": require("json-patch-test-suite/spec_tests.json"),
+};
 
 /** Why a case is left out. */
 const skipped: Readonly<Record<string, string>> = {
   "76 duplicate ops": "a member that comes twice is gone once the JSON is parsed; parseJson refuses it before",
 };
 
-describe.for(["tests.json", "spec_tests.json"])("%s", (file) => {
-  const cases = readCases(file);
+describe.for(Object.entries(suite))("%s", ([, all]) => {
+  const cases = all.filter((each) => each.patch !== undefined);
 
   test("is there", () => {
     expect(cases.length).toBeGreaterThan(15);
