@@ -57,7 +57,7 @@ test("every unknown field that a real server finds is found", () => {
   for (const { id, object, response } of warned) {
     const fields = JSON.stringify(response.headers).matchAll(/unknown field \\+"([^\\]+)\\+"/g);
     for (const [, field] of fields)
-      expect(errorsOf(object).join("\n"), id).toContain(`${field}: there is no such field.`);
+      expect(errorsOf(object).join("\n"), id).toContain(`${field}: Kubernetes 1.36 has no such field.`);
   }
 });
 

@@ -64,7 +64,7 @@ test.for<[string, JsonObject[], number, string]>([
     "apply -",
     [patched(service(80), { spec: { selectr: {} } })],
     1,
-    "blocked: spec.selectr: there is no such field. Did you mean selector?",
+    "blocked: spec.selectr: Kubernetes 1.36 has no such field. Did you mean selector?",
   ],
   ["diff -", [{ ...secret, stringData: "a:hunter2" }], 3, "stringData"],
   ["plan -", [{ web: { settings: configMap("a") }, more: [configMap("b")] }], 0, "1 to create, 1 unchanged"],

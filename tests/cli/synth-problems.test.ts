@@ -1,4 +1,6 @@
+import { main } from "@slipway/cli";
 import { afterAll, beforeAll, describe, test } from "vitest";
+import { streams } from "../support/dev-run.ts";
 import { createProgramFolder, type ProgramFolder } from "../support/program-folder.ts";
 
 let folder: ProgramFolder;
@@ -134,7 +136,7 @@ app.synth();`,
     const { code, stderr } = await project.synth(["main.ts"]);
     expect(code).toBe(1);
     expect(stderr).toMatch(/^error: 2 problems, so nothing was written\.\n/);
-    expect(stderr).toContain("kind: Kubernetes has no Servce in v1. Did you mean Service?");
+    expect(stderr).toContain("kind: Kubernetes 1.36 has no Servce in v1. Did you mean Service?");
     expect(stderr).toContain("the definition of Widget does not serve example.com/v2. Write example.com/v1.");
     if (library !== "cdk8s") expect(stderr).toContain("Servce/shop/a (shop/a by ApiObject, main.ts:4)");
   }
@@ -246,4 +248,37 @@ make("c", "other.example/v1", "Postgress", { spec: { kept: null } }).addJsonPatc
   expect(stderr.match(/\S+(?=: it is null)/g)).toEqual(['data["PROXY"]', "spec.days"]);
   expect(stderr).toMatch(/were not validated.*\n {2}Postgress \(other.example\/v1\): one\nwarning/);
   expect(stdout).toContain("kept: null");
+});
+
+describe("a program with a field of a newer Kubernetes", () => {
+  const files = (label: string) => ({
+    "main.ts": `import { ApiObject, App, Chart } from "@slipway/core";
+const app = new App();
+const metadata = { name: "a", labels: { app: "${label}" } };
+  new ApiObject(new Chart(app, "web"), "a", { apiVersion: "v1", kind: "ConfigMap", metadata, future: true });
+app.synth();
+`,
+  });
+  const compiled = ["main.ts", "--stdout", "--format", "compiled"];
+
+  test.concurrent("is refused by synth, but left to the cluster under plan", async ({ expect }) => {
+    const project = await folder.project(files("web"));
+    expect((await project.synth(compiled)).stderr).toContain("future: Kubernetes 1.36 has no such field.");
+    const judged = await project.synth([...compiled, "--judge=cluster"]);
+    expect(judged).toMatchObject({ code: 0, stderr: "", stdout: expect.stringContaining('"future":true') });
+  });
+
+  test.concurrent("has that and the App's own problems reported by check, at the statement", async ({ expect }) => {
+    const project = await folder.project(files("not valid"));
+    const { host, stdout } = streams(project.path);
+    const runSelf = async ([, ...args]: readonly string[]) => {
+      const { code, stdout } = await project.synth(args);
+      return { exitCode: code ?? 1, stdout };
+    };
+    expect(await main(["check", "main.ts", "-o", "json"], { ...host, runSelf })).toBe(1);
+    expect(JSON.parse(stdout()).diagnostics).toMatchObject([
+      { file: "main.ts", line: 4, column: 3, code: "INVALID_LABEL", field: 'metadata.labels["app"]' },
+      { file: "main.ts", line: 4, column: 3, code: "UNKNOWN_FIELD", field: "future" },
+    ]);
+  });
 });

@@ -25,8 +25,8 @@ async function runMain(): Promise<number> {
   if (name === "dev" || name === "serve") {
     keepHeapSmall();
     preload(`./commands/${name}.js`);
-  } else if (name === "apply" || name === "plan" || name === "diff") {
-    preload(name === "apply" ? "./commands/apply.js" : "./commands/plan.js");
+  } else if (name === "apply" || name === "check" || name === "plan" || name === "diff") {
+    preload(`./commands/${name === "diff" ? "plan" : name}.js`);
     tuneForShortRun();
   }
   const [{ processHost }, { main }] = await Promise.all([import("./host.ts"), import("./main.ts")]);

@@ -7,6 +7,7 @@ const commands: Readonly<Record<string, () => Promise<CliCommand>>> = {
   init: async () => (await import("./commands/init.ts")).initCommand,
   import: async () => (await import("./commands/import.ts")).importCommand,
   synth: async () => (await import("./commands/synth.ts")).synthCommand,
+  check: async () => (await import("./commands/check.ts")).checkCommand,
   plan: async () => (await import("./commands/plan.ts")).planCommand,
   diff: async () => (await import("./commands/plan.ts")).diffCommand,
   apply: async () => (await import("./commands/apply.ts")).applyCommand,

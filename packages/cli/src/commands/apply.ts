@@ -5,6 +5,7 @@ import type { CliHost } from "../host.ts";
 import { addInputFlags, addPlanFlags, type InputFlags, openCluster, type PlanFlags } from "../launch/flags.ts";
 import { readInput } from "../launch/input.ts";
 import { addRunFlags, launch, type RunFlags } from "../launch/launch.ts";
+import { toReadOptions } from "../launch/read-flags.ts";
 import { readinessOption } from "../launch/readiness-rules.ts";
 import { plan, toInputOptions, toPlanOptions } from "./plan.ts";
 
@@ -46,12 +47,7 @@ async function apply(
   host: CliHost,
 ): Promise<ExitCode> {
   const paths = [...(flags.filename ?? []), ...input];
-  const compiled = await readInput(paths, host, {
-    isRecursive: flags.recursive,
-    allow: flags.allow,
-    refusesDuplicateKeys: flags.allowDuplicateKeys !== true,
-    config: flags.config,
-  });
+  const compiled = await readInput(paths, host, toReadOptions(flags));
   await using cluster = await openCluster(flags, paths, host);
   return await launch(compiled, { cluster, flags, options, question, host });
 }

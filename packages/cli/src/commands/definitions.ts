@@ -6,8 +6,9 @@ import type { CliCommand } from "../command.ts";
 import { readRegularFile } from "../definition-files.ts";
 import { type ExitCode, exitCodes } from "../exit-codes.ts";
 import type { CliHost } from "../host.ts";
-import { type LintReport, lintFiles, type SourceFile } from "../lint/lint-files.ts";
+import { lintFiles, type SourceFile } from "../lint/lint-files.ts";
 import { formatData } from "../output/data.ts";
+import { counted, formatDiagnostics } from "../output/diagnostics.ts";
 
 interface LintFlags {
   readonly output: "text" | "json" | "yaml";
@@ -34,7 +35,8 @@ async function lint(paths: readonly string[], { output, strict }: LintFlags, hos
   const sources = (await Promise.all(paths.map((path) => readSources(path, host)))).flat();
   const distinct = new Map(sources.map((source) => [resolve(host.cwd, source.file), source]));
   const report = await lintFiles([...distinct.values()]);
-  host.stdout.write(output === "text" ? formatReport(report) : formatData(report, output));
+  const checked = `${counted(report.definitions, "definition")} checked`;
+  host.stdout.write(output === "text" ? formatDiagnostics(report.diagnostics, checked) : formatData(report, output));
   const hasFailed = report.diagnostics.some(({ severity }) => strict === true || severity === "error");
   return hasFailed ? exitCodes.failure : exitCodes.success;
 }
@@ -58,13 +60,4 @@ async function readSources(path: string, host: CliHost): Promise<SourceFile[]> {
       cause,
     });
   }
-}
-
-function formatReport({ definitions, diagnostics }: LintReport): string {
-  const count = (amount: number, noun: string): string => `${amount} ${noun}${amount === 1 ? "" : "s"}`;
-  const errors = diagnostics.filter(({ severity }) => severity === "error").length;
-  const lines = diagnostics.map(
-    ({ file, line, column, severity, message }) => `${file}:${line}:${column}: ${severity}: ${message}\n`,
-  );
-  return `${lines.join("")}${count(definitions, "definition")} checked: ${count(errors, "error")}, ${count(diagnostics.length - errors, "warning")}\n`;
 }

@@ -18,6 +18,7 @@ import {
 } from "../launch/flags.ts";
 import { printPlan } from "../launch/format-plan.ts";
 import { readInput } from "../launch/input.ts";
+import { toReadOptions } from "../launch/read-flags.ts";
 import { formatError } from "../output/error.ts";
 
 interface Flags extends PlanFlags {
@@ -81,12 +82,7 @@ async function readPlan(
   flags: Flags,
   host: CliHost,
 ): Promise<{ readonly found: Plan; readonly destination: Destination; readonly kinds: KindChanges | undefined }> {
-  const compiled = await readInput(paths, host, {
-    isRecursive: flags.recursive,
-    allow: flags.allow,
-    refusesDuplicateKeys: flags.allowDuplicateKeys !== true,
-    config: flags.config,
-  });
+  const compiled = await readInput(paths, host, toReadOptions(flags));
   await using cluster = await openCluster(flags, paths, host);
   const kinds = await previewKinds(compiled, cluster.client, host);
   const found = await createPlan(compiled, cluster.client, {

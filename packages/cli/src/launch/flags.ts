@@ -10,6 +10,7 @@ import { configOption } from "../kinds/kind-input.ts";
 import { slipwayVersion } from "../version.ts";
 import { type ConflictRule, collectConflictRule } from "./conflict-rules.ts";
 import { nameOfInput } from "./input.ts";
+import { addReadFlags, collect, type ReadFlags } from "./read-flags.ts";
 import { setNamespace } from "./set-namespace.ts";
 
 /** Which cluster. */
@@ -87,12 +88,7 @@ export function describeMissingSet({ name, namespace }: DeploySet): string {
 }
 
 /** Flags that select the input objects and what may happen to them. */
-export interface InputFlags extends ClusterFlags {
-  readonly filename?: readonly string[];
-  readonly recursive?: boolean;
-  readonly allow?: readonly string[];
-  readonly allowDuplicateKeys?: boolean;
-  readonly config?: string;
+export interface InputFlags extends ClusterFlags, ReadFlags {
   readonly createNamespace?: boolean;
   readonly selector?: string;
   readonly take?: readonly string[];
@@ -104,13 +100,7 @@ export interface InputFlags extends ClusterFlags {
 }
 
 export function addInputFlags(command: Command): Command {
-  return addClusterFlags(command)
-    .argument("[input...]", "programs, manifests, folders of manifests, or - for standard input (default: main.ts)")
-    .option("-f, --filename <path>", "an input, as in kubectl; may be repeated", collect)
-    .option("-R, --recursive", "also read subfolders")
-    .option("--allow <code>", "accept problems with this code in a program, as in slipway synth", collect)
-    .option("--allow-duplicate-keys", "let the last value of a repeated key in a manifest win, as kubectl does")
-    .addOption(configOption())
+  return addReadFlags(addClusterFlags(command))
     .option("--create-namespace", "create the namespace of the set if it is missing")
     .option("-l, --selector <labels>", "only include objects with these labels; turns off pruning")
     .option("--take <manager>", "take over the fields of this manager; may be repeated", collect)
@@ -145,10 +135,6 @@ export function addPlanFlags(command: Command): Command {
     .option("--allow-empty", "delete everything when the input is empty")
     .option("--prune-limit <fraction>", "the largest fraction of the set that one run may prune", parseShare, 0.5)
     .option("--no-prune", "keep objects that are no longer in the input");
-}
-
-function collect(value: string, before: readonly string[] = []): readonly string[] {
-  return [...before, value];
 }
 
 export function parseCount(text: string): number {

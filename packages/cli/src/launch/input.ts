@@ -6,9 +6,10 @@ import type { CliHost } from "../host.ts";
 import { describeKind, isKindModule, loadKind, setNameOf, unusedConfig } from "../kinds/kind-input.ts";
 import { defaultProgram } from "../program/default-program.ts";
 import { parseCompiledLines } from "../synth/compiled-lines.ts";
+import type { Problem } from "../synth/synthesis.ts";
 import { parseManifests } from "./parse-manifests.ts";
 
-interface InputOptions {
+export interface InputOptions {
   readonly isRecursive?: boolean | undefined;
   /** Problem codes that are passed on to `slipway synth`. */
   readonly allow?: readonly string[] | undefined;
@@ -18,6 +19,17 @@ interface InputOptions {
   readonly refusesDuplicateKeys?: boolean | undefined;
   /** The caller reads only the names of the objects, so a kind module needs no config. */
   readonly onlyNames?: boolean | undefined;
+  /** Is told of problems in place of the user. The reading then goes on past them. */
+  readonly inspector?: InputInspector | undefined;
+}
+
+/** For a command that reports every problem of an input, each at its place. */
+export interface InputInspector {
+  /** The text of a manifest, which the locations of its objects refer to. */
+  read(source: string, text: string): void;
+  unreadable(source: string, error: SlipwayError): void;
+  /** What a program's Apps have found. The objects are not validated. */
+  ran(program: string, problems: readonly Problem[]): void;
 }
 
 /** Objects from programs, files, folders and standard input, each with the place where it was made. */
@@ -35,7 +47,8 @@ export async function readInput(
   const read: (readonly Compiled[])[] = [];
   for (const path of paths) {
     const objects = await readPath(path, host, options); // one program at a time
-    if (objects.length === 0) host.stderr.write(`warning: ${path === "-" ? "standard input" : path} has no objects\n`);
+    if (objects.length === 0 && options.inspector === undefined)
+      host.stderr.write(`warning: ${path === "-" ? "standard input" : path} has no objects\n`);
     read.push(objects);
   }
   return read.flat();
@@ -66,12 +79,23 @@ function isProgram(path: string): boolean {
 }
 
 async function readPath(path: string, host: CliHost, options: InputOptions): Promise<readonly Compiled[]> {
-  const { isRecursive = false, allow = [], config, onlyNames } = options;
-  const readManifestFile = async (source: string): Promise<readonly Compiled[]> =>
-    parseManifests(await readTextFile(resolve(host.cwd, source), { source }), source, host, options);
+  const { isRecursive = false, config, onlyNames, inspector } = options;
+  const readManifest = async (source: string, reading: Promise<string>): Promise<readonly Compiled[]> => {
+    try {
+      const text = await reading;
+      inspector?.read(source, text);
+      return parseManifests(text, source, host, options);
+    } catch (error) {
+      if (inspector === undefined || !SlipwayError.isSlipwayError(error)) throw error;
+      inspector.unreadable(source, error);
+      return [];
+    }
+  };
+  const readManifestFile = (source: string): Promise<readonly Compiled[]> =>
+    readManifest(source, readTextFile(resolve(host.cwd, source), { source }));
   if (path === "-") {
     if (host.readInput === undefined) throw usage("standard input is not available");
-    return parseManifests(await host.readInput(), "stdin", host, options);
+    return readManifest("stdin", host.readInput());
   }
   const file = resolve(host.cwd, path);
   if (isKindModule(file)) {
@@ -82,7 +106,7 @@ async function readPath(path: string, host: CliHost, options: InputOptions): Pro
   const found = await stat(file).catch((cause: unknown) => {
     throw new SlipwayError(`${path}: no such file or folder`, { code: "READ_FAILED", cause });
   });
-  if (isProgram(file) || defaultProgram(file) !== undefined) return runProgram(path, allow, host);
+  if (isProgram(file) || defaultProgram(file) !== undefined) return runProgram(path, host, options);
   if (!found.isDirectory()) return readManifestFile(path);
   const names = (await readdir(file, { recursive: isRecursive })).sort(byCodeUnit);
   const manifests = names.filter(isManifest);
@@ -110,7 +134,8 @@ async function tellUnread(folder: string, path: string, host: CliHost): Promise<
 }
 
 /** Runs a program in a child process, because it may change process state or exit. */
-async function runProgram(path: string, allow: readonly string[], host: CliHost): Promise<readonly Compiled[]> {
+async function runProgram(path: string, host: CliHost, options: InputOptions): Promise<readonly Compiled[]> {
+  const { allow = [], inspector } = options;
   if (host.runSelf === undefined) throw usage(`${path}: programs cannot be run here. Synthesise it first.`);
   const { exitCode, stdout } = await host.runSelf([
     "synth",
@@ -118,12 +143,15 @@ async function runProgram(path: string, allow: readonly string[], host: CliHost)
     "--stdout",
     "--format",
     "compiled",
+    `--judge=${inspector === undefined ? "cluster" : "caller"}`,
     ...allow.map((code) => `--allow=${code}`),
   ]);
   host.interrupted.throwIfAborted(); // Ctrl-C has ended the program too
   if (exitCode !== 0)
     throw new SlipwayError(`${path}: synthesis failed, so the cluster was not changed`, { code: "READ_FAILED" });
-  return parseCompiledLines(stdout, (file) => {
+  const objectsStart = inspector === undefined ? 0 : stdout.indexOf("\n");
+  inspector?.ran(path, JSON.parse(stdout.slice(0, objectsStart)));
+  return parseCompiledLines(stdout.slice(objectsStart), (file) => {
     const inside = relative(host.cwd, file);
     return inside.startsWith("..") ? file : inside;
   });

@@ -1,26 +1,14 @@
 import { findErrorsWithExpressions, readCustomSchema } from "@slipway/apiserver/validation";
 import { definitionKind, type Finding, lintDefinitions } from "@slipway/applications";
 import { readCustomResourceDefinitions } from "@slipway/applications/node";
-import {
-  formatApiVersion,
-  isJsonObject,
-  type JsonObject,
-  type KubernetesObject,
-  SlipwayError,
-  textAt,
-} from "@slipway/objects";
+import { formatApiVersion, isJsonObject, type JsonObject, type KubernetesObject, SlipwayError } from "@slipway/objects";
 import { checkObjects } from "@slipway/objects/check";
-import { createFieldLocator, readManifests, readYamlDocuments } from "@slipway/objects/yaml";
+import { createFieldLocator, readManifests } from "@slipway/objects/yaml";
+import { type Diagnostic, diagnosticsOf } from "../output/diagnostics.ts";
 
 export interface SourceFile {
   readonly file: string;
   readonly text: string;
-}
-
-interface Diagnostic extends JsonObject, Pick<Finding, "severity" | "message"> {
-  readonly file: string;
-  readonly line: number;
-  readonly column: number;
 }
 
 export interface LintReport extends JsonObject {
@@ -33,8 +21,8 @@ export interface LintReport extends JsonObject {
 interface Document {
   readonly object: KubernetesObject;
   readonly line: number;
-  /** The path of the object in its document: `items[0].` in a List, otherwise empty. */
-  readonly prefix: string;
+  /** Which object of its document it is. */
+  readonly item: number;
 }
 
 /** Checks the ApplicationDefinitions and CustomResourceDefinitions of all files as one set. Needs no cluster. */
@@ -45,9 +33,9 @@ export async function lintFiles(sources: readonly SourceFile[]): Promise<LintRep
   const diagnostics = files.flatMap(({ file, text, documents, errors }) => {
     if (errors.length > 0) return errors;
     const locate = createFieldLocator(text);
-    const located = documents.flatMap(({ object, line, prefix }) =>
+    const located = documents.flatMap(({ object, line, item }) =>
       (findings.get(object) ?? []).map(({ severity, message, field, offset }) => {
-        return { file, ...locate({ line, field: prefix + field, offset }), severity, message };
+        return { file, ...locate({ line, item, field, offset }), severity, message };
       }),
     );
     return located.sort((a, b) => a.line - b.line || a.column - b.column);
@@ -59,30 +47,18 @@ export async function lintFiles(sources: readonly SourceFile[]): Promise<LintRep
 }
 
 function parse({ file, text }: SourceFile): { documents: Document[]; errors: Diagnostic[] } {
-  const errorAt = (line: number, column: number, message: string): Diagnostic => ({
-    file,
-    line,
-    column,
-    severity: "error",
-    message,
-  });
   try {
-    const manifests = readManifests(text, { source: "" });
-    const lists = readYamlDocuments(text, { source: "" }).filter(({ value }) => textAt(value, "kind").endsWith("List"));
+    const manifests = readManifests(text, { source: file });
     const documents = manifests.map(({ object, line }, index) => {
-      const first = manifests.findIndex((other) => other.line === line);
-      const prefix = lists.some((list) => list.line === line) ? `items[${index - first}].` : "";
+      const item = index - manifests.findIndex((other) => other.line === line);
       const metadata = isJsonObject(object.metadata) ? object.metadata : {};
-      return { object: { ...object, metadata } as KubernetesObject, line, prefix };
+      return { object: { ...object, metadata } as KubernetesObject, line, item };
     });
-    return { documents, errors: documents.length === 0 ? [errorAt(1, 1, "the file contains no definition")] : [] };
+    const empty = { file, line: 1, column: 1, severity: "error", message: "the file contains no definition" } as const;
+    return { documents, errors: documents.length === 0 ? [empty] : [] };
   } catch (error) {
     if (!SlipwayError.isSlipwayError(error)) throw error;
-    // The YAML reader reports each problem as `source:line:column: message`.
-    const errors = [...error.message.matchAll(/^:(\d+):(\d+): (.*)$/gm)].map(([, line, column, message = ""]) =>
-      errorAt(Number(line), Number(column), message),
-    );
-    return { documents: [], errors: errors.length > 0 ? errors : [errorAt(1, 1, error.message.replace(/^: /, ""))] };
+    return { documents: [], errors: diagnosticsOf(error, file) };
   }
 }
 

@@ -3,7 +3,7 @@ import { type Command, InvalidArgumentError, Option } from "commander";
 import { configOption } from "../kinds/kind-input.ts";
 import { helpDetails } from "./help.ts";
 import { type Format, formats, type Order, orders } from "./plan.ts";
-import { allowable } from "./problems.ts";
+import { refuseAllowing } from "./problems.ts";
 
 interface SynthFlags {
   readonly output?: string;
@@ -17,6 +17,8 @@ interface SynthFlags {
   /** Files and folders with definitions of custom kinds. */
   readonly schemas: readonly string[];
   readonly config?: string;
+  /** Set by a command that runs `synth` for itself: who judges the objects, in place of the built-in schemas. */
+  readonly judge?: "cluster" | "caller";
 }
 
 export interface SynthArguments extends SynthFlags {
@@ -46,6 +48,7 @@ export function addSynthFlags(command: Command): Command {
     .option("--schemas <path>", "file or folder with definitions of custom kinds; may be repeated", collect, [])
     .addOption(configOption())
     .option("--allow <code>", "accept problems with this code; may be repeated", collectAllowable, [])
+    .addOption(new Option("--judge <who>").choices(["cluster", "caller"]).hideHelp())
     .addHelpText("after", helpDetails);
 }
 
@@ -54,11 +57,9 @@ function collect(value: string, before: readonly string[]): readonly string[] {
 }
 
 function collectAllowable(code: string, before: readonly string[]): readonly string[] {
-  if (code in allowable) return [...before, code];
-  if (code === "DEPENDENCY_CYCLE") {
-    throw new InvalidArgumentError("A cycle cannot be allowed. Remove one of its dependencies.");
-  }
-  throw new InvalidArgumentError(`Expected one of ${Object.keys(allowable).join(", ")}.`);
+  const refusal = refuseAllowing(code);
+  if (refusal !== undefined) throw new InvalidArgumentError(refusal);
+  return [...before, code];
 }
 
 /**

@@ -9,14 +9,14 @@ import { type FolderChange, planFolder, writeFolder } from "./output-folder.ts";
 import { planFiles, planStream } from "./plan.ts";
 import { formatAllowed, formatDoubts, formatErrors, sortProblems } from "./problems.ts";
 import type { SynthHost } from "./synth-host.ts";
-import type { Synthesis } from "./synthesis.ts";
+import type { Problem, Synthesis } from "./synthesis.ts";
 import type { Tracing } from "./trace.ts";
 
 /** The output folder if neither the App nor a flag sets one. */
 export const DEFAULT_OUTDIR = "dist";
 
 export interface DeliveryOptions
-  extends Pick<SynthArguments, "output" | "stdout" | "check" | "format" | "order" | "allow"> {
+  extends Pick<SynthArguments, "output" | "stdout" | "check" | "format" | "order" | "allow" | "judge"> {
   /** The absolute output folder for Apps that do not set one. */
   readonly defaultOutdir: string;
   /** Where the definitions of custom kinds are looked for. */
@@ -33,7 +33,14 @@ export function deliver(syntheses: readonly Synthesis[], options: DeliveryOption
     output === undefined ? outdir : resolve(host.cwd, output);
   const isOneStream = stdout || order === "apply";
   const ofObjects = findObjectProblems(syntheses, options.definitions, host.stderr);
-  const { errors, allowed, doubts } = sortProblems(syntheses, { ofObjects, allow, isOneStream, folderOf });
+  const { judge } = options;
+  const isSkipped = ({ isOfSchemas, isDoubt }: Problem): boolean =>
+    judge !== undefined && isOfSchemas === true && (judge === "caller" || isDoubt !== true);
+  const { errors, allowed, doubts } = sortProblems(syntheses, { ofObjects, allow, isOneStream, folderOf, isSkipped });
+  if (judge === "caller") {
+    host.stdout.write(`${JSON.stringify([...errors, ...allowed, ...doubts])}\n${planStream(syntheses, options)}`);
+    return exitCodes.success;
+  }
   const report =
     (errors.length > 0 ? formatErrors(errors, host.cwd) : "") +
     (doubts.length > 0 ? formatDoubts(doubts, host.cwd) : "");

@@ -1,9 +1,9 @@
 import { type FieldError, formatReference, type JsonObject, parseApiVersion, referenceOf } from "@slipway/objects";
-import { ObjectChecker, type ObjectProblem } from "@slipway/objects/check";
+import type { ObjectProblem } from "@slipway/objects/check";
+import { createChecker } from "./create-checker.ts";
 import { describeUnvalidated, findClusterDuplicates } from "./custom-objects.ts";
 import { type DroppedNull, findDroppedFields, findDroppedKeys } from "./dropped-nulls.ts";
-import { type DefinitionPlaces, findDefinitions } from "./find-definitions.ts";
-import { loadBuiltInValidation, loadValidation, loadYaml } from "./load-now.ts";
+import type { DefinitionPlaces } from "./find-definitions.ts";
 import type { SynthHost } from "./synth-host.ts";
 import type { Origin, OutputFile, Problem, Synthesis } from "./synthesis.ts";
 
@@ -14,16 +14,7 @@ export function findObjectProblems(
   stderr: SynthHost["stderr"],
 ): Problem[] {
   const warn = (message: string): void => void stderr.write(`warning: ${message}\n`);
-  const checker = new ObjectChecker({
-    readSchema: (schema) => loadValidation().readCustomSchema(schema),
-    findErrors: (object, kind) => {
-      const { findBuiltInErrors, holdExpressions } = loadBuiltInValidation();
-      const find = holdExpressions(kind) ? loadValidation().findErrorsWithExpressions : findBuiltInErrors;
-      const errors = find(object, kind);
-      return errors.filter((error) => !isFoundByApp(error));
-    },
-    findDefinitions: () => findDefinitions(places, { readManifests: loadYaml().readManifests, warn }),
-  });
+  const checker = createChecker({ places: [places], warn, isWanted: (error) => !isFoundByApp(error) });
   const written: { readonly file: OutputFile; readonly position: number }[] = [];
   const nulls: Problem[] = [];
   const originOf = (index: number): Origin => {
@@ -54,7 +45,7 @@ export function findObjectProblems(
   if (unvalidated !== undefined && places.tellsUnvalidated === true) warn(unvalidated);
   const problems = found.flatMap((problem) => {
     const origin = originOf(problem.index);
-    return isInherited(problem, origin) ? [] : [problemOf(problem, origin)];
+    return isInherited(problem, origin) ? [] : [{ ...problemOf(problem, origin), isOfSchemas: true }];
   });
   return [...problems, ...findClusterDuplicates(custom, originOf), ...nulls];
 }

@@ -1,7 +1,7 @@
 import type { Problem, Synthesis } from "./synthesis.ts";
 
 /** The problem codes that `--allow` accepts, with descriptions. */
-export const allowable: Readonly<Partial<Record<Problem["code"], string>>> = {
+export const allowable: Readonly<Partial<Record<Problem["code"] | "UNMATCHED_REFERENCE", string>>> = {
   CHART_HOOK: "a Helm hook or test that would be applied like any other object",
   DROPPED_NULL: "a null that would mean something to a cluster but is left out",
   DUPLICATE_OBJECT: "several constructs that produce the same object",
@@ -17,9 +17,17 @@ export const allowable: Readonly<Partial<Record<Problem["code"], string>>> = {
   REMOVED_VERSION: "an apiVersion that Kubernetes has removed",
   UNKNOWN_FIELD: "a field that its kind does not have",
   UNKNOWN_KIND: "a kind or apiVersion that does not exist",
+  UNMATCHED_REFERENCE: "a name, key or port that nearly matches another object, in slipway check",
   UNMATCHED_SELECTOR: "a selector that selects no pod",
   UNUSED_NAMESPACE: "a namespace on a cluster-scoped object",
 };
+
+/** Says why `--allow` does not take a code, or returns `undefined` if it does. */
+export function refuseAllowing(code: string): string | undefined {
+  if (Object.hasOwn(allowable, code)) return undefined;
+  if (code === "DEPENDENCY_CYCLE") return "A cycle cannot be allowed. Remove one of its dependencies.";
+  return `Expected one of ${Object.keys(allowable).join(", ")}.`;
+}
 
 export interface SortedProblems {
   readonly errors: readonly Problem[];
@@ -34,6 +42,8 @@ export interface ProblemOptions {
   readonly allow: readonly string[];
   readonly isOneStream: boolean;
   folderOf(synthesis: Synthesis): string;
+  /** Whether somebody else decides about a problem. */
+  isSkipped(problem: Problem): boolean;
 }
 
 /**
@@ -42,11 +52,13 @@ export interface ProblemOptions {
  */
 export function sortProblems(
   syntheses: readonly Synthesis[],
-  { ofObjects, allow, isOneStream, folderOf }: ProblemOptions,
+  { ofObjects, allow, isOneStream, folderOf, isSkipped }: ProblemOptions,
 ): SortedProblems {
   const collisions = isOneStream ? [] : findCollisions(syntheses, folderOf);
   const problems = [...syntheses.flatMap((synthesis) => synthesis.problems), ...collisions, ...ofObjects];
-  const counted = withoutRepetition(problems).filter(({ code }) => !(isOneStream && code === "OUTPUT_COLLISION"));
+  const counted = withoutRepetition(problems.filter((problem) => !isSkipped(problem))).filter(
+    ({ code }) => !(isOneStream && code === "OUTPUT_COLLISION"),
+  );
   const isAllowed = ({ code }: Problem): boolean => allow.includes(code);
   const isDoubt = (problem: Problem): boolean => problem.isDoubt === true;
   const certain = counted.filter((problem) => !isDoubt(problem));

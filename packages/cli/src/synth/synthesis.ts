@@ -7,6 +7,8 @@ export interface Problem extends Omit<SynthProblem, "code"> {
   readonly code: CheckCode | ObjectProblemCode | "DROPPED_NULL";
   /** A cluster would accept the object, but it is probably a mistake. */
   readonly isDoubt?: boolean;
+  /** Found by the built-in schemas and rules, which a cluster of another version may not share. */
+  readonly isOfSchemas?: boolean;
 }
 
 /** Where an object of a file comes from. */

@@ -150,7 +150,7 @@ function paginate(lines: readonly string[]): readonly string[] {
  * optional details, which older versions ignore. Its `dependsOn` has the indexes of other lines, or is the index of an
  * earlier line with the same dependencies.
  */
-export function formatEntries(record: SetRecord): readonly string[] {
+function formatEntries(record: SetRecord): readonly string[] {
   const sorted = [...record].sort(([a], [b]) => byCodeUnit(a, b));
   const indexes = new Map(sorted.map(([key], index) => [key, index]));
   const firstUses = new Map<readonly ObjectKey[], number>();

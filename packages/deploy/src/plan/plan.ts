@@ -238,8 +238,13 @@ async function explainTypeErrors(changes: readonly Change[]): Promise<readonly C
   const errors = checkObjects(obscure.map(({ target }) => target.body)).filter(({ severity }) => severity === "error");
   const problems = groupBy(errors, ({ index }) => obscure[index]);
   return changes.map((change) => {
-    const facts = problems.get(change)?.map(({ field, fact }) => `${field}: ${fact}`);
-    return facts === undefined ? change : { ...change, reason: facts.join(" ") };
+    if (change.action !== "blocked") return change;
+    // A newer cluster may have a field that the built-in schemas lack.
+    const isRefused = (field: string): boolean => change.reason.includes(field.slice(field.lastIndexOf(".") + 1));
+    const facts = (problems.get(change) ?? [])
+      .filter(({ code, field }) => code !== "UNKNOWN_FIELD" || isRefused(field))
+      .map(({ field, fact }) => `${field}: ${fact}`);
+    return facts.length === 0 ? change : { ...change, reason: facts.join(" ") };
   });
 }
 

@@ -1,6 +1,5 @@
 import { describe, expect, test } from "vitest";
 import type { JsonObject } from "../json/json.ts";
-import { formatYamlDocument } from "../yaml/yaml-writer.ts";
 import { checkObjects, ObjectChecker } from "./check-objects.ts";
 import { formatObjectProblem } from "./object-problem.ts";
 
@@ -65,13 +64,13 @@ test.for<[rule: string, given: JsonObject, problems: string[]]>([
   [
     "a misspelled field is reported once, though the right one is required",
     object("apps/v1", "Deployment", { spec: { selectr: deploymentSpec.selector, template: pod } }),
-    ["error UNKNOWN_FIELD Deployment/a: spec.selectr: there is no such field. Did you mean selector?"],
+    ["error UNKNOWN_FIELD Deployment/a: spec.selectr: Kubernetes 1.36 has no such field. Did you mean selector?"],
   ],
   [
     "a field that belongs elsewhere",
     deployment({ image: "nginx" }),
     [
-      "error UNKNOWN_FIELD Deployment/shop/web: spec.image: there is no such field. Did you mean spec.template.spec.containers[].image?",
+      "error UNKNOWN_FIELD Deployment/shop/web: spec.image: Kubernetes 1.36 has no such field. Did you mean spec.template.spec.containers[].image?",
     ],
   ],
   [
@@ -82,12 +81,12 @@ test.for<[rule: string, given: JsonObject, problems: string[]]>([
   [
     "a kind that is misspelled",
     object("v1", "Servce"),
-    ["error UNKNOWN_KIND Servce/a: kind: Kubernetes has no Servce in v1. Did you mean Service?"],
+    ["error UNKNOWN_KIND Servce/a: kind: Kubernetes 1.36 has no Servce in v1. Did you mean Service?"],
   ],
   [
     "a kind in the wrong group",
     object("v1", "Deployment"),
-    ["error UNKNOWN_KIND Deployment/a: apiVersion: Kubernetes has no Deployment in v1. Write apps/v1."],
+    ["error UNKNOWN_KIND Deployment/a: apiVersion: Kubernetes 1.36 has no Deployment in v1. Write apps/v1."],
   ],
   [
     "a version that was removed",
@@ -132,7 +131,7 @@ test.for<[rule: string, given: JsonObject, problems: string[]]>([
   [
     "objects in a list",
     { apiVersion: "v1", kind: "List", items: [object("v1", "ConfigMap", { dta: {} })] },
-    ["error UNKNOWN_FIELD ConfigMap/a: dta: there is no such field. Did you mean data?"],
+    ["error UNKNOWN_FIELD ConfigMap/a: dta: Kubernetes 1.36 has no such field. Did you mean data?"],
   ],
 ])("%s", ([, given, problems]) => {
   expect(found(given)).toEqual(problems);
@@ -205,14 +204,14 @@ describe("a custom kind", () => {
     });
     const widget = object("example.com/v1", "Widget", { metadata: { name: "a", lables: {} } });
     expect(checkObjects([definition, widget], { readSchema }).map(formatObjectProblem)).toEqual([
-      "Widget/a: metadata.lables: there is no such field. Did you mean labels?",
+      "Widget/a: metadata.lables: Kubernetes 1.36 has no such field. Did you mean labels?",
       "Widget/a: spec.colr: there is no such field.",
       "Widget/a: spec.size: must be of type integer, not string.",
     ]);
   });
 });
 
-test("what differs from a sound object in its name alone is not looked at again", () => {
+test("what differs from a sound object in harmless ways is not looked at again", () => {
   const looked: unknown[] = [];
   const checker = new ObjectChecker({
     findErrors: (object) => {
@@ -222,12 +221,12 @@ test("what differs from a sound object in its name alone is not looked at again"
   });
   const add = (name: string, image = `registry/${name}`): void => {
     const value = deployment({ template: { ...pod, spec: { containers: [{ name, image }] } } }, { metadata: { name } });
-    checker.addWritten({ value, text: formatYamlDocument(value) });
+    checker.addWritten({ value });
   };
   for (const name of ["one", "two", "Upper", "longer"]) add(name);
-  add("ten", "registry/one");
+  add("ten", " registry/one");
   expect(checker.finish()).toEqual([]);
-  expect(looked).toEqual([{ name: "one" }, { name: "Upper" }, { name: "longer" }, { name: "ten" }]);
+  expect(looked).toEqual([{ name: "one" }, { name: "Upper" }, { name: "ten" }]);
 });
 
 test("a Service finds the pods of a workload that was not validated again", () => {
@@ -240,7 +239,7 @@ test("a Service finds the pods of a workload that was not validated again", () =
     );
   });
   const services = ["two", "ten"].map((app) => object("v1", "Service", { spec: { selector: { app } } }));
-  for (const value of [...workloads, ...services]) checker.addWritten({ value, text: formatYamlDocument(value) });
+  for (const value of [...workloads, ...services]) checker.addWritten({ value });
   expect(checker.finish()).toMatchObject([{ code: "UNMATCHED_SELECTOR", index: 3 }]);
 });
 

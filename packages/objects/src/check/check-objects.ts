@@ -7,9 +7,9 @@ import { CustomKinds, type DefinedKind, problemOf, type ReadCustomSchema } from 
 import { fieldProblems } from "./field-problems.ts";
 import { findKind, findMisspelledGroup, type KindFinding } from "./find-kind.ts";
 import type { FieldProblem, ObjectProblem } from "./object-problem.ts";
-import { PodSelectors } from "./pod-selectors.ts";
+import { findOwnMismatch, PodSelectors } from "./pod-selectors.ts";
 import { fits, type Shape, structOf } from "./shape.ts";
-import { type SoundKey, SoundObjects } from "./sound-objects.ts";
+import { SoundObjects } from "./sound-objects.ts";
 
 export type FindErrors = (object: JsonObject, kind: KubernetesKind) => readonly FieldError[];
 
@@ -33,7 +33,7 @@ export interface CheckOptions {
 }
 
 /**
- * Finds problems in `objects` for the latest Kubernetes version: nonexistent kinds and versions, unknown and missing
+ * Finds problems in `objects` for one Kubernetes version, which its messages name: nonexistent kinds and versions, unknown and missing
  * fields, values of the wrong type, and selectors that match nothing.
  *
  * Does not check custom kinds without a definition, or anything that depends on cluster state.
@@ -73,28 +73,28 @@ export class ObjectChecker {
 
   /** @param object Any value. Non-objects are reported elsewhere. */
   add(object: unknown): void {
-    this.#addNext(object, undefined);
-  }
-
-  /** Like {@link add}, but faster if the object differs from an earlier one only in its name. */
-  addWritten(written: WrittenObject): void {
-    const object = written.source ?? written.value;
-    const key = isJsonObject(object) ? this.#sound.keyOf(object, written.text) : undefined;
-    if (key !== undefined && this.#sound.has(key)) {
-      this.#selectors.addPods(object as JsonObject);
-      this.#count += 1;
-    } else this.#addNext(written.value, key);
-  }
-
-  #addNext(object: unknown, key: SoundKey | undefined): void {
-    if (isJsonObject(object)) this.#add({ object, index: this.#count }, key);
+    if (isJsonObject(object)) this.#add({ object, index: this.#count });
     this.#count += 1;
   }
 
-  #add(subject: Subject, key: SoundKey | undefined): void {
+  /** Like {@link add}, but faster for a workload that differs from an earlier one only in harmless ways. */
+  addWritten(written: WrittenObject): void {
+    const object = written.source ?? written.value;
+    if (!isJsonObject(object)) this.add(written.value);
+    else if (this.#sound.has(object) && findOwnMismatch(object) === undefined) {
+      this.#selectors.addPods(object);
+      this.#count += 1;
+    } else {
+      const known = this.#problems.length;
+      this.add(written.value);
+      if (this.#problems.length === known) this.#sound.add(object);
+    }
+  }
+
+  #add(subject: Subject): void {
     const { object, index } = subject;
     if (isList(object)) {
-      for (const item of object.items) if (isJsonObject(item)) this.#add({ object: item, index }, undefined);
+      for (const item of object.items) if (isJsonObject(item)) this.#add({ object: item, index });
       return;
     }
     const { finding, shape } = this.#factsOf(object.apiVersion, object.kind);
@@ -105,7 +105,8 @@ export class ObjectChecker {
       this.#selectors.addUnknown(object);
     }
     if (finding.is !== "of Kubernetes" || shape === undefined) return;
-    const mismatch = this.#selectors.add(subject);
+    this.#selectors.add(subject);
+    const mismatch = findOwnMismatch(object);
     const problems = this.#builtInProblems(object, finding.kind, shape);
     for (const problem of problems) {
       if (mismatch === undefined || !problem.fact.includes(selectorMismatch)) this.#report(subject, problem);
@@ -113,7 +114,6 @@ export class ObjectChecker {
     if (!finding.kind.namespaced) this.#checkNamespace(subject);
     if (finding.kind.kind === "CustomResourceDefinition") this.#customKinds.define(object);
     if (mismatch !== undefined) this.#report(subject, { code: "UNMATCHED_SELECTOR", ...mismatch });
-    else if (problems.length === 0 && key !== undefined) this.#sound.add(key);
   }
 
   /** Returns the facts shared by all objects of a kind. */

@@ -1,5 +1,6 @@
 import { itemPath, memberPath } from "../json/field-path.ts";
 import { isJsonArray, isJsonObject, type JsonObject, type JsonValue } from "../json/json.ts";
+import { kubernetesRelease } from "../kubernetes/version.ts";
 import { maskSecretKey } from "../manifests/mask.ts";
 import { parseQuantity } from "../meta/quantity.ts";
 import { shorten } from "../util/shorten.ts";
@@ -48,7 +49,7 @@ export function fieldProblems(object: JsonObject, root: Struct, { hidesValues }:
       const meant = findMeant(name, member, struct, root);
       if (meant !== undefined) misspelled.add(meant);
       const remedy = meant === undefined ? "" : ` Did you mean ${meant}?`;
-      add("UNKNOWN_FIELD", memberPath(path, shown(path, name)), `there is no such field.${remedy}`);
+      add("UNKNOWN_FIELD", memberPath(path, shown(path, name)), `${kubernetesRelease} has no such field.${remedy}`);
     }
     for (const name of struct.required) {
       if ((value[name] ?? null) !== null || misspelled.has(name)) continue;

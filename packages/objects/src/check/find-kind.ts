@@ -1,4 +1,5 @@
 import { type KubernetesKind, kubernetesKinds } from "../kubernetes/kinds.ts";
+import { kubernetesRelease } from "../kubernetes/version.ts";
 import { formatApiVersion, parseApiVersion } from "../meta/gvk.ts";
 import { builtInScope } from "../meta/scope.ts";
 import type { FieldProblem, ObjectProblem } from "./object-problem.ts";
@@ -39,7 +40,7 @@ export function findKind(apiVersion: unknown, name: unknown): KindFinding {
   const ofGroup = kinds.filter((each) => each.group === group);
   if (ofGroup.length === 0 && group.includes(".")) return { is: "custom" };
   if (builtInScope({ group, kind: name }) !== undefined && !/^v\d+$/.test(version)) return { is: "uncertain" };
-  const fact = `Kubernetes has no ${name} in ${apiVersion}.`;
+  const fact = `${kubernetesRelease} has no ${name} in ${apiVersion}.`;
   if (successor !== undefined) {
     return wrong("UNKNOWN_KIND", "apiVersion", `${fact} Write ${apiVersionOf(successor)}.`);
   }
@@ -68,7 +69,7 @@ export function findMisspelledGroup(
     code: "UNKNOWN_KIND",
     severity: isReserved && near !== undefined ? "error" : "warning",
     field: "apiVersion",
-    fact: `Kubernetes has no ${name} in ${apiVersion}. Did you mean ${apiVersionOf(meant)}?`,
+    fact: `${kubernetesRelease} has no ${name} in ${apiVersion}. Did you mean ${apiVersionOf(meant)}?`,
   };
 }
 

@@ -1,3 +1,4 @@
+export { kubernetesRelease } from "../kubernetes/version.ts";
 export type { CustomObject } from "./check-objects.ts";
 export {
   type CheckOptions,
@@ -8,6 +9,7 @@ export {
 } from "./check-objects.ts";
 export type { CustomCheck, CustomFindings, DefinedKind, ReadCustomSchema } from "./custom-kinds.ts";
 export { readKindDefinition } from "./custom-kinds.ts";
+export { findNearMisses, type NearMiss } from "./near-misses.ts";
 export { formatObjectProblem, type ObjectProblem, type ObjectProblemCode } from "./object-problem.ts";
 export { structOf } from "./shape.ts";
 export { suggest } from "./suggest.ts";

@@ -61,25 +61,15 @@ export class PodSelectors<Subject extends { readonly object: JsonObject }> {
   readonly #owners: JsonObject[] = [];
   readonly #selecting: Selecting<Subject>[] = [];
 
-  /** @returns A problem if the object does not select its own pods, which a cluster would reject. */
-  add(subject: Subject): SelectorProblem<Subject> | undefined {
+  add(subject: Subject): void {
     const { object } = subject;
     const other = otherSelectors.get(object.kind);
     const found = other && selectorAt(object, other);
     if (found !== undefined) this.#selecting.push({ subject, namespace: namespaceOf(object), ...found });
-    if (!makers.has(object.kind)) return undefined;
-    this.addPods(object);
-    const pod = podLabelsOf(object);
-    const own = ownSelectors.get(object.kind);
-    const selected = own && selectorAt(object, own);
-    if (selected === undefined || selectorMatches(selected.selector, pod)) return undefined;
-    const fact =
-      `${formatSelector(selected.selector)} does not select the pods of the template, which have ` +
-      `${formatLabels(pod)}. Make them the same.`;
-    return { subject, field: selected.field, fact };
+    if (makers.has(object.kind)) this.addPods(object);
   }
 
-  /** Records the pods of a workload without checking its own selector. */
+  /** Records the pods of a workload. */
   addPods(owner: JsonObject): void {
     this.#owners.push(owner);
   }
@@ -106,7 +96,25 @@ export class PodSelectors<Subject extends { readonly object: JsonObject }> {
   }
 }
 
-function podLabelsOf(owner: JsonObject): JsonObject {
+/** Returns a problem if a workload does not select its own pods, which a cluster would reject. */
+export function findOwnMismatch(object: JsonObject): Omit<SelectorProblem<never>, "subject"> | undefined {
+  const own = ownSelectors.get(object.kind);
+  const selected = own && selectorAt(object, own);
+  const pod = podLabelsOf(object);
+  if (selected === undefined || selectorMatches(selected.selector, pod)) return undefined;
+  const fact =
+    `${formatSelector(selected.selector)} does not select the pods of the template, which have ` +
+    `${formatLabels(pod)}. Make them the same.`;
+  return { field: selected.field, fact };
+}
+
+/** The path to the pod spec of a kind that creates pods. */
+export function podSpecPath(kind: unknown): readonly string[] | undefined {
+  const labels = makers.get(kind);
+  return labels && [...labels.slice(0, -2), "spec"];
+}
+
+export function podLabelsOf(owner: JsonObject): JsonObject {
   const labels = memberAt(owner, makers.get(owner.kind) ?? []);
   return isJsonObject(labels) ? labels : {};
 }
@@ -128,6 +136,6 @@ function memberAt(object: JsonObject, path: readonly string[]): JsonValue | unde
   return value;
 }
 
-function namespaceOf({ metadata }: JsonObject): string {
+export function namespaceOf({ metadata }: JsonObject): string {
   return isJsonObject(metadata) && typeof metadata.namespace === "string" ? metadata.namespace : "";
 }

@@ -45,6 +45,12 @@ export class PodLabels {
     return pods;
   }
 
+  /** The objects whose pods a selector selects. */
+  findOwners(namespace: string, selector: JsonObject): readonly JsonObject[] {
+    const candidates = this.#byNamespace.get(namespace)?.candidates(selector) ?? [];
+    return candidates.filter(({ labels }) => selectorMatches(selector, labels)).map(({ owner }) => owner);
+  }
+
   /**
    * For a selector that should match a pod but does not, returns at most one closest match. Returns `undefined` if it
    * matches, or if its pods may be created elsewhere.

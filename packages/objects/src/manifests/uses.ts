@@ -149,6 +149,40 @@ function usesOf<Item extends JsonObject>(
   return [...edges.values()];
 }
 
+/** A field's reference to another object. */
+export interface NameUse extends Pick<NameField, "group" | "kind"> {
+  /** With indexes: `spec.volumes[0].configMap.name`. */
+  readonly field: string;
+  readonly namespace: string;
+  readonly name: string;
+  /** The object that has the field. It may also have a `key`, or be `optional`. */
+  readonly holder: JsonObject;
+}
+
+/** Finds the fields of a built-in object that name another object, whether that exists or not. */
+export function findNameUses(object: JsonObject): NameUse[] {
+  const identity = identityOf(object);
+  if (identity === undefined) return [];
+  const uses: NameUse[] = [];
+  for (const { path, group, kind, clusterWide } of nameFields.get(`${groupOf(identity.apiVersion)}/${identity.kind}`) ??
+    []) {
+    if (readAll(object, path).length === 0) continue; // most are absent, and that is quicker to find without their paths
+    const namespace = clusterWide === true ? "" : identity.namespace;
+    const visit = (holder: JsonValue | undefined, [step = "", ...rest]: readonly string[], at: string): void => {
+      if (!isJsonObject(holder)) return;
+      const isList = step.endsWith("[]");
+      const member = isList ? step.slice(0, -2) : step;
+      const [value, field] = [getMember(holder, member), at === "" ? member : `${at}.${member}`];
+      if (rest.length === 0 && typeof value === "string")
+        uses.push({ group, kind, namespace, name: value, field, holder });
+      else if (!isList) visit(value, rest, field);
+      else if (isJsonArray(value)) for (const [index, item] of value.entries()) visit(item, rest, `${field}[${index}]`);
+    };
+    visit(object, path.split("."), "");
+  }
+  return uses;
+}
+
 /** The paths are the constants above, so the cache stays small. */
 const parsedPaths = new Map<string, readonly string[]>();
 

@@ -4,6 +4,8 @@ import { SourceText } from "../util/source-text.ts";
 export interface FieldAddress {
   /** The line on which the document starts. */
   readonly line: number;
+  /** Which object of a List the field belongs to, counted through nested Lists. @default it belongs to the document */
+  readonly item?: number | undefined;
   /** As in Kubernetes errors: `spec.ports[0].name`. It may continue into a string that holds JSON. */
   readonly field: string;
   /** A position within the string at `field`. @default the position of the field's key */
@@ -16,11 +18,24 @@ export function createFieldLocator(
 ): (address: FieldAddress) => { readonly line: number; readonly column: number } {
   const source = new SourceText(text);
   const roots = parseAllDocuments(text, { logLevel: "silent" }).flatMap(({ contents }) => contents ?? []);
-  return ({ line, field, offset }) => {
-    const root = roots.find((node) => source.position(startOf(node)).line >= line) ?? roots.at(-1);
+  const lines = roots.map((root) => source.position(startOf(root)).line);
+  const opened = new Map<Node, readonly Node[]>();
+  return ({ line, item, field, offset }) => {
+    const root = roots[lines.findIndex((start) => start >= line)] ?? roots.at(-1);
     if (root === undefined) return { line, column: 1 };
-    return source.position(locate(text, root, `.${field}`, offset) ?? startOf(root));
+    if (item !== undefined && !opened.has(root)) opened.set(root, objectsIn(root));
+    const object = (item === undefined ? undefined : opened.get(root)?.[item]) ?? root;
+    return source.position(locate(text, object, `.${field}`, offset) ?? startOf(object));
   };
+}
+
+/** Opens Lists, arrays and maps of objects, as `readManifests` does. */
+function objectsIn(node: unknown): Node[] {
+  if (isSeq(node)) return node.items.flatMap(objectsIn);
+  if (!isMap(node)) return [];
+  const items = node.get("items");
+  if (isSeq(items) && String(node.get("kind") ?? "List").endsWith("List")) return objectsIn(items);
+  return node.has("kind") ? [node] : node.items.flatMap(({ value }) => objectsIn(value));
 }
 
 const startOf = (node: Node): number => node.range?.[0] ?? 0;

@@ -1,0 +1,143 @@
+import { dirname, resolve } from "node:path";
+import * as validation from "@slipway/apiserver/validation";
+import * as builtIn from "@slipway/apiserver/validation/built-in";
+import {
+  type Compiled,
+  formatReference,
+  identityOf,
+  isJsonObject,
+  type JsonObject,
+  jsonEquals,
+  objectKey,
+  referenceOf,
+} from "@slipway/objects";
+import { findNearMisses, kubernetesRelease } from "@slipway/objects/check";
+import * as yaml from "@slipway/objects/yaml";
+import type { CliHost } from "../host.ts";
+import { type InputInspector, type InputOptions, readInput } from "../launch/input.ts";
+import { type Diagnostic, diagnosticsOf } from "../output/diagnostics.ts";
+import { defaultProgram } from "../program/default-program.ts";
+import { createChecker } from "../synth/create-checker.ts";
+import { describeUnvalidated } from "../synth/custom-objects.ts";
+import type { DefinitionPlaces } from "../synth/find-definitions.ts";
+import type { Problem } from "../synth/synthesis.ts";
+import { Places } from "./places.ts";
+
+const libraries = { loadBuiltInValidation: () => builtIn, loadValidation: () => validation, loadYaml: () => yaml };
+
+interface Finding extends Diagnostic {
+  readonly code: string;
+  /** `Kind/namespace/name`, or empty if the file cannot be read. */
+  readonly object: string;
+  readonly field: string;
+}
+
+export interface CheckReport extends JsonObject {
+  /** The version whose rules were applied. */
+  readonly kubernetes: string;
+  readonly objects: number;
+  /** Unreadable files first, then in the order of the objects. */
+  readonly diagnostics: readonly Finding[];
+}
+
+/** A problem of the object at an index. */
+interface Found extends Pick<Finding, "code" | "severity" | "field"> {
+  readonly index: number;
+  readonly fact: string;
+}
+
+/** Reads an input as `apply` does, and validates all of its objects together. */
+export async function checkInput(
+  paths: readonly string[],
+  host: CliHost,
+  { schemas, ...options }: InputOptions & { readonly schemas: readonly string[] },
+): Promise<CheckReport> {
+  const texts = new Map<string, string>();
+  const unreadable: Finding[] = [];
+  const ofApps: Problem[] = [];
+  const definitions: DefinitionPlaces[] = [{ named: schemas.map((path) => resolve(host.cwd, path)) }];
+  const inspector: InputInspector = {
+    read: (source, text) => void texts.set(source, text),
+    unreadable(source, error) {
+      for (const each of diagnosticsOf(error, source))
+        unreadable.push({ ...each, code: error.code, object: "", field: "" });
+    },
+    ran(program, problems) {
+      const path = resolve(host.cwd, program);
+      definitions.push({ named: [], programFolder: dirname(defaultProgram(path) ?? path) });
+      for (const problem of problems) ofApps.push(problem);
+    },
+  };
+  const read = await readInput(paths, host, { ...options, inspector });
+  const compiled = [...read, ...new Set(read.flatMap(({ hooks }) => hooks ?? []))];
+  const objects = compiled.map(({ value }) => value.toJSON()).map((value) => (isJsonObject(value) ? value : {}));
+
+  const warn = (message: string): void => void host.stderr.write(`warning: ${message}\n`);
+  const checker = createChecker({ places: definitions, warn, libraries });
+  for (const value of objects) checker.addWritten({ value });
+  const fromApps = placeProblems(ofApps, objects);
+  const found: Found[] = [
+    ...fromApps,
+    ...checker.finish().filter((problem) => !isRedundant(problem, compiled, fromApps)),
+    ...findNameProblems(compiled, objects).filter((problem) => !isRedundant(problem, compiled, fromApps)),
+    ...findNearMisses(objects).map((miss): Found => ({ ...miss, code: "UNMATCHED_REFERENCE", severity: "warning" })),
+  ];
+  const misspelled = new Set(found.filter(({ code }) => code === "UNKNOWN_KIND").map(({ index }) => index));
+  const unvalidated = describeUnvalidated(checker.customObjects().filter(({ index }) => !misspelled.has(index)));
+  if (unvalidated !== undefined) warn(unvalidated.replace("Add one to crds/", "Add one to the input"));
+  if (objects.length + unreadable.length === 0) warn("the input has no objects");
+
+  const places = new Places(compiled, texts, host.cwd);
+  const located = found.map(({ index, code, severity, field, fact }) => {
+    const object = formatReference(referenceOf(objects[index] ?? {}));
+    const message = [object, field, fact].filter((part) => part !== "").join(": ");
+    const isAllowed = options.allow?.includes(code) === true;
+    const finding = { ...places.of(index, field), severity: isAllowed ? "warning" : severity, code, object, field };
+    return { index, finding: { ...finding, message } as const };
+  });
+  located.sort((a, b) => a.index - b.index || a.finding.line - b.finding.line);
+  const diagnostics = [...unreadable, ...located.map(({ finding }) => finding)];
+  return { kubernetes: kubernetesRelease.replace(/^\D+/, ""), objects: objects.length, diagnostics };
+}
+
+/** An App names the object and its construct in the message. Here, the place says that. */
+function placeProblems(problems: readonly Problem[], objects: readonly JsonObject[]): Found[] {
+  if (problems.length === 0) return [];
+  const indexes = new Map(objects.map((object, index) => [formatReference(referenceOf(object)), index]));
+  return problems.map(({ code, object, field, message, isDoubt }) => {
+    const start = field === "" ? -1 : message.indexOf(`): ${field}: `);
+    const fact = start === -1 ? message.replace(`${object} `, "") : message.slice(start + field.length + 5);
+    return { index: indexes.get(object) ?? 0, code, severity: isDoubt ? "warning" : "error", field, fact };
+  });
+}
+
+/** An App checks names, labels and keys itself, in more detail. Its charts set their namespace on every object. */
+function isRedundant(
+  { index, code, field }: Found,
+  compiled: readonly Compiled[],
+  fromApps: readonly Found[],
+): boolean {
+  if (code === "UNUSED_NAMESPACE") return compiled[index]?.transformer !== "manifest";
+  const stem = field.replace(/\[.*/s, "");
+  return fromApps.some((other) => other.index === index && (other.code === code || other.field.startsWith(stem)));
+}
+
+/** What `apply` refuses although a server would take each object by itself. */
+function findNameProblems(compiled: readonly Compiled[], objects: readonly JsonObject[]): Found[] {
+  const firsts = new Map<string, number>();
+  return objects.flatMap((object, index): Found[] => {
+    const problem = { index, severity: "error", field: "metadata.name" } as const;
+    const identity = identityOf(object);
+    if (identity === undefined) {
+      const isGenerated = isJsonObject(object.metadata) && object.metadata.generateName !== undefined;
+      const fact = "apply cannot use generateName. Give the object a name, so that it can be found again.";
+      return isGenerated ? [{ ...problem, code: "MISSING_NAME", fact }] : [];
+    }
+    const first = firsts.get(objectKey(identity));
+    if (first === undefined) firsts.set(objectKey(identity), index);
+    if (first === undefined || jsonEquals(object, objects[first] ?? null)) return [];
+    const { file, line } = compiled[first]?.location ?? {};
+    const fact = `an object with other content has the same name${file === undefined ? "" : `, at ${file}:${line}`}.`;
+    return [{ ...problem, code: "DUPLICATE_OBJECT", fact }];
+  });
+}

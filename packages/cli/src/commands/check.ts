@@ -1,0 +1,51 @@
+import { SlipwayError } from "@slipway/objects";
+import { kubernetesRelease } from "@slipway/objects/check";
+import { Option } from "commander";
+import { checkInput } from "../check/check-input.ts";
+import type { CliCommand } from "../command.ts";
+import { type ExitCode, exitCodes } from "../exit-codes.ts";
+import type { CliHost } from "../host.ts";
+import { addReadFlags, collect, type ReadFlags, toReadOptions } from "../launch/read-flags.ts";
+import { formatData } from "../output/data.ts";
+import { counted, formatDiagnostics } from "../output/diagnostics.ts";
+import { refuseAllowing } from "../synth/problems.ts";
+
+interface CheckFlags extends ReadFlags {
+  readonly schemas?: readonly string[];
+  readonly strict?: boolean;
+  readonly output: "text" | "json" | "yaml";
+}
+
+export const checkCommand: CliCommand = {
+  register(program, host, run) {
+    addReadFlags(program.command("check"))
+      .option("--schemas <path>", "file or folder with definitions of custom kinds; may be repeated", collect)
+      .option("--strict", "exit with 1 on warnings too")
+      .addOption(new Option("-o, --output <format>", "output format").choices(["text", "json", "yaml"]).default("text"))
+      .description(`Validate objects without a cluster, by the rules of ${kubernetesRelease}. Exits with 1 on errors.`)
+      .addHelpText(
+        "after",
+        "\nExamples:\n  slipway check manifests/ -R\n  slipway check main.ts -o json\n" +
+          "  slipway check manifests/ --allow UNKNOWN_FIELD   # for a newer cluster\n",
+      )
+      .action((input: string[], flags: CheckFlags) => run(() => check(input, flags, host)));
+  },
+};
+
+async function check(input: readonly string[], flags: CheckFlags, host: CliHost): Promise<ExitCode> {
+  const { filename = [], allow = [], schemas = [], strict, output } = flags;
+  for (const code of allow) {
+    const refusal = refuseAllowing(code);
+    if (refusal !== undefined) throw new SlipwayError(`--allow ${code}: ${refusal}`, { code: "USAGE" });
+  }
+  const report = await checkInput([...filename, ...input], host, { ...toReadOptions(flags), schemas });
+  const { objects, diagnostics } = report;
+  const checked = `${counted(objects, "object")} checked against ${kubernetesRelease}`;
+  host.stdout.write(output === "text" ? formatDiagnostics(diagnostics, checked) : formatData(report, output));
+  const failures = diagnostics.filter(
+    ({ severity, code }) => severity === "error" || (strict === true && !allow.includes(code)),
+  );
+  if (output === "text" && failures.some(({ code }) => code === "UNKNOWN_FIELD"))
+    host.stdout.write("For a newer cluster, --allow UNKNOWN_FIELD turns unknown fields into warnings.\n");
+  return failures.length > 0 ? exitCodes.failure : exitCodes.success;
+}

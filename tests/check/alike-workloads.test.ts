@@ -1,0 +1,61 @@
+import { findBuiltInErrors } from "@slipway/apiserver/validation/built-in";
+import type { JsonObject } from "@slipway/objects";
+import { checkObjects, ObjectChecker } from "@slipway/objects/check";
+import { expect, test } from "vitest";
+
+const texts = ["web", "db", "a-1", "", " a", "A_b.c", "a/b", "-a", "1", "a".repeat(64), "a\nb", "http"];
+
+/** Each value is usually sound, so that most workloads resemble a sound one and differ in one place. */
+function workload(random: () => number): JsonObject {
+  const pick = <T>(items: readonly T[]): T => items[Math.floor(random() * items.length)] as T;
+  const text = (usual = pick(["web", "db"])) => (random() < 0.03 ? pick(texts) : usual);
+  const app = text();
+  const container = (name: string) => ({
+    name: text(name),
+    image: text(),
+    args: [text()],
+    env: [
+      { name: "A", value: text() },
+      { name: "B", value: text(""), valueFrom: { secretKeyRef: { name: text(), key: "k" } } },
+    ],
+    envFrom: [{ configMapRef: { name: text() } }],
+  });
+  return {
+    apiVersion: "apps/v1",
+    kind: pick(["Deployment", "StatefulSet", "DaemonSet"]),
+    metadata: { name: text(), namespace: text(), labels: { app: text() } },
+    spec: {
+      ...(random() < 0.5 && { replicas: pick([0, 1, 2, 3, 4, 5, 6, -1, 1.5, 2 ** 31, "1"]) }),
+      selector: { matchLabels: { app: text(app) } },
+      template: {
+        metadata: { labels: { app } },
+        spec: {
+          serviceAccountName: text(),
+          containers: random() < 0.5 ? [container("web")] : [container("web"), container("db")],
+          volumes: [{ name: "v", secret: { secretName: text() } }],
+        },
+      },
+    },
+  };
+}
+
+test("skipping workloads that resemble a sound one changes no result", () => {
+  let state = 1;
+  const random = () => {
+    state = (state * 48_271) % 2_147_483_647;
+    return state / 2_147_483_647;
+  };
+  const objects = Array.from({ length: 2_000 }, () => workload(random));
+  let validated = 0;
+  const checker = new ObjectChecker({
+    findErrors: (object, kind) => {
+      validated += 1;
+      return findBuiltInErrors(object, kind);
+    },
+  });
+  for (const value of objects) checker.addWritten({ value });
+  const expected = checkObjects(objects, { findErrors: (object, kind) => findBuiltInErrors(object, kind) });
+  expect(checker.finish()).toEqual(expected);
+  expect(expected.length).toBeGreaterThan(500);
+  expect(validated).toBeLessThan(1_300);
+});
