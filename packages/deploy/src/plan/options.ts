@@ -38,6 +38,10 @@ export interface PlanOptions {
    * @default false
    */
   readonly isNameImplicit?: boolean | undefined;
+  /** The run goes back to an earlier revision, so it starts rollback hooks in place of upgrade hooks. @default false */
+  readonly isRollback?: boolean | undefined;
+  /** Run the Helm hooks of the input. @default true */
+  readonly runsHooks?: boolean | undefined;
   /** Label every object with `applyset.kubernetes.io/part-of`. Nothing is ever pruned by that label. @default false */
   readonly applySetLabels?: boolean | undefined;
   /** The maximum number of objects that are worked on at once. @default 16 */
