@@ -77,17 +77,18 @@ export class ObjectChecker {
     this.#count += 1;
   }
 
-  /** Like {@link add}, but faster for a workload that differs from an earlier one only in harmless ways. */
+  /** Like {@link add}, but faster for an object that differs from an earlier one only in harmless ways. */
   addWritten(written: WrittenObject): void {
     const object = written.source ?? written.value;
     if (!isJsonObject(object)) this.add(written.value);
     else if (this.#sound.has(object) && findOwnMismatch(object) === undefined) {
-      this.#selectors.addPods(object);
+      this.#selectors.add({ object, index: this.#count });
       this.#count += 1;
     } else {
       const known = this.#problems.length;
       this.add(written.value);
-      if (this.#problems.length === known) this.#sound.add(object);
+      const isBuiltIn = this.#factsOf(object.apiVersion, object.kind).shape !== undefined;
+      if (isBuiltIn && this.#problems.length === known) this.#sound.add(object);
     }
   }
 

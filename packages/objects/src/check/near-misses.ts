@@ -24,13 +24,14 @@ const MAX_COMPARED = 200;
  */
 export function findNearMisses(objects: readonly JsonObject[]): NearMiss[] {
   const input = new Input(objects);
-  return objects.flatMap((object, index) =>
-    [
-      ...findNameUses(object).flatMap((use) => missedName(use, input) ?? []),
-      ...missedProbePorts(object),
-      ...(object.kind === "Service" && object.apiVersion === "v1" ? missedTargetPorts(object, input) : []),
-    ].map((miss) => ({ ...miss, index })),
-  );
+  const found: NearMiss[] = [];
+  for (const [index, object] of objects.entries()) {
+    const add = (miss: Miss | undefined): void => void (miss && found.push({ ...miss, index }));
+    for (const use of findNameUses(object)) add(missedName(use, input));
+    missedProbePorts(object).forEach(add);
+    if (object.kind === "Service" && object.apiVersion === "v1") missedTargetPorts(object, input).forEach(add);
+  }
+  return found;
 }
 
 class Input {

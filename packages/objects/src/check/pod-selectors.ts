@@ -66,12 +66,7 @@ export class PodSelectors<Subject extends { readonly object: JsonObject }> {
     const other = otherSelectors.get(object.kind);
     const found = other && selectorAt(object, other);
     if (found !== undefined) this.#selecting.push({ subject, namespace: namespaceOf(object), ...found });
-    if (makers.has(object.kind)) this.addPods(object);
-  }
-
-  /** Records the pods of a workload. */
-  addPods(owner: JsonObject): void {
-    this.#owners.push(owner);
+    if (makers.has(object.kind)) this.#owners.push(object);
   }
 
   /** Records that an unknown controller may create pods for `object`. */

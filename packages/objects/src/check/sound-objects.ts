@@ -1,6 +1,7 @@
+import { objectAt, valueAt } from "../json/fields.ts";
 import { isJsonObject, type JsonObject } from "../json/json.ts";
 
-/** Where two workloads may differ. A function accepts values that no rule refuses, and that no other rule looks at. */
+/** Where two objects may differ. A function accepts values that no rule refuses, and that no other rule looks at. */
 type Freedom = ((value: unknown) => boolean) | { readonly [member: string]: Freedom | undefined };
 
 /** Stands for every item of a list, and every member of a map. */
@@ -12,7 +13,8 @@ const matching =
     typeof value === "string" && value.length <= maxLength && pattern.test(value);
 
 /** Valid under every naming rule. */
-const name = matching(/^[a-z](?:-?[a-z0-9])*$/, 63);
+const plainName = /^[a-z](?:-?[a-z0-9])*$/;
+const name = matching(plainName, 63);
 const labels = { [EVERY]: matching(/^[A-Za-z0-9](?:[\w.-]*[A-Za-z0-9])?$/, 63) };
 const text = matching(/./s);
 const count = (value: unknown): boolean => typeof value === "number" && value >= 0 && (value | 0) === value;
@@ -25,52 +27,75 @@ const container = {
   envFrom: { [EVERY]: { configMapRef: { name }, secretRef: { name } } },
 };
 
-function workload(containers: Freedom): Freedom {
-  const volume = { configMap: { name }, secret: { secretName: name } };
-  const pod = { serviceAccountName: name, containers, initContainers: containers, volumes: { [EVERY]: volume } };
-  return {
-    metadata: { name, namespace: name, labels },
-    spec: { replicas: count, selector: { matchLabels: labels }, template: { metadata: { labels }, spec: pod } },
-  };
+const metadata = { name, namespace: name, labels };
+
+/** The name of a container must differ from that of others, and annotations may refer to it. */
+function podTemplate(template: JsonObject): Freedom {
+  const { containers, initContainers } = objectAt(template, "spec");
+  const isAlone = Array.isArray(containers) && containers.length === 1 && initContainers === undefined;
+  const isNameFree = isAlone && valueAt(template, "metadata", "annotations") === undefined;
+  const each = { [EVERY]: isNameFree ? { ...container, name } : container };
+  const volumes = { [EVERY]: { configMap: { name }, secret: { secretName: name } } };
+  return { metadata: { labels }, spec: { serviceAccountName: name, containers: each, initContainers: each, volumes } };
 }
 
-const anyWorkload = workload({ [EVERY]: container });
-const simpleWorkload = workload({ [EVERY]: { ...container, name } });
+function workload(object: JsonObject): Freedom {
+  const template = podTemplate(objectAt(object, "spec", "template"));
+  return { metadata, spec: { replicas: count, selector: { matchLabels: labels }, template } };
+}
 
-/** Kinds that programs create by the thousand. */
-const repeatedKinds: ReadonlySet<unknown> = new Set(["DaemonSet", "Deployment", "ReplicaSet", "StatefulSet"]);
+/** A Job's name goes into labels and host names, and some labels must agree with it or with a selector. */
+function job(object: JsonObject): Freedom | undefined {
+  const template = objectAt(object, "spec", "template");
+  const isTied = Object.keys(objectAt(template, "metadata", "labels")).some((key) =>
+    /job-name|controller-uid/.test(key),
+  );
+  if (isTied || valueAt(object, "spec", "selector") !== undefined) return undefined;
+  return { metadata: { ...metadata, name: matching(plainName, 47) }, spec: { template: podTemplate(template) } };
+}
 
-/** An object that is like none of these costs one comparison with each, which ends at the first difference. */
+/** The values together stay below the limit of 1 MiB. */
+function configMap(object: JsonObject): Freedom | undefined {
+  const { data = {}, binaryData } = object;
+  if (!isJsonObject(data) || Object.keys(data).length > 50 || binaryData !== undefined) return undefined;
+  return { metadata, data: { [EVERY]: matching(/^/, 5_000) } };
+}
+
+/** For kinds that programs create by the thousand: where others may differ from a sound object. */
+const freedoms = new Map<unknown, (sound: JsonObject) => Freedom | undefined>([
+  ["ConfigMap", configMap],
+  ["DaemonSet", workload],
+  ["Deployment", workload],
+  ["Job", job],
+  ["ReplicaSet", workload],
+  ["Service", () => ({ metadata, spec: { selector: labels } })],
+  ["StatefulSet", workload],
+]);
+
+/** For each kind. An object that is like none of them costs a comparison with each, up to the first difference. */
 const MAX_REMEMBERED = 16;
 
 /**
- * Remembers workloads that passed validation. Those of a large program mostly differ in names, labels, images and
- * settings, so validating each one in full would find nothing new. Whether a selector matches is the caller's to check.
+ * Remembers built-in objects that passed validation. Those of a large program mostly differ in names, labels, images
+ * and settings, so validating each one in full would find nothing new. The caller checks that selectors match.
  */
 export class SoundObjects {
-  /** The most recently used first. */
-  readonly #sound: { readonly object: JsonObject; readonly freedom: Freedom }[] = [];
+  /** By kind, the most recently used first. */
+  readonly #sound = new Map<unknown, { readonly object: JsonObject; readonly freedom: Freedom }[]>();
 
   has(object: JsonObject): boolean {
-    if (!repeatedKinds.has(object.kind)) return false;
-    const index = this.#sound.findIndex((sound) => isAlike(object, sound.object, sound.freedom));
-    if (index > 0) this.#sound.unshift(...this.#sound.splice(index, 1));
+    const known = this.#sound.get(object.kind) ?? [];
+    const index = known.findIndex((sound) => isAlike(object, sound.object, sound.freedom));
+    if (index > 0) known.unshift(...known.splice(index, 1));
     return index >= 0;
   }
 
   add(object: JsonObject): void {
-    if (!repeatedKinds.has(object.kind)) return;
-    this.#sound.unshift({ object, freedom: isSimple(object) ? simpleWorkload : anyWorkload });
-    this.#sound.splice(MAX_REMEMBERED);
+    const freedom = freedoms.get(object.kind)?.(object);
+    if (freedom === undefined) return;
+    const known = this.#sound.get(object.kind) ?? [];
+    this.#sound.set(object.kind, [{ object, freedom }, ...known.slice(0, MAX_REMEMBERED - 1)]);
   }
-}
-
-/** Whether the name of the container is free. It must differ from that of others, and annotations may refer to it. */
-function isSimple({ spec }: JsonObject): boolean {
-  const template = isJsonObject(spec) ? spec.template : undefined;
-  if (!isJsonObject(template) || !isJsonObject(template.spec) || !isJsonObject(template.metadata)) return false;
-  const { containers, initContainers } = template.spec;
-  return Array.isArray(containers) && containers.length === 1 && !initContainers && !template.metadata.annotations;
 }
 
 function isAlike(value: unknown, sound: unknown, freedom: Freedom | undefined): boolean {

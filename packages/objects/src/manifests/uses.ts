@@ -166,19 +166,12 @@ export function findNameUses(object: JsonObject): NameUse[] {
   const uses: NameUse[] = [];
   for (const { path, group, kind, clusterWide } of nameFields.get(`${groupOf(identity.apiVersion)}/${identity.kind}`) ??
     []) {
-    if (readAll(object, path).length === 0) continue; // most are absent, and that is quicker to find without their paths
     const namespace = clusterWide === true ? "" : identity.namespace;
-    const visit = (holder: JsonValue | undefined, [step = "", ...rest]: readonly string[], at: string): void => {
-      if (!isJsonObject(holder)) return;
-      const isList = step.endsWith("[]");
-      const member = isList ? step.slice(0, -2) : step;
-      const [value, field] = [getMember(holder, member), at === "" ? member : `${at}.${member}`];
-      if (rest.length === 0 && typeof value === "string")
-        uses.push({ group, kind, namespace, name: value, field, holder });
-      else if (!isList) visit(value, rest, field);
-      else if (isJsonArray(value)) for (const [index, item] of value.entries()) visit(item, rest, `${field}[${index}]`);
-    };
-    visit(object, path.split("."), "");
+    visit(object, stepsOf(path), (name, holder, indexes) => {
+      if (typeof name !== "string" || !isJsonObject(holder)) return;
+      const field = indexes.reduce<string>((text, index) => text.replace("[]", `[${index}]`), path);
+      uses.push({ group, kind, namespace, name, field, holder });
+    });
   }
   return uses;
 }
@@ -186,19 +179,42 @@ export function findNameUses(object: JsonObject): NameUse[] {
 /** The paths are the constants above, so the cache stays small. */
 const parsedPaths = new Map<string, readonly string[]>();
 
+function stepsOf(path: string): readonly string[] {
+  const known = parsedPaths.get(path);
+  if (known !== undefined) return known;
+  const steps = path.replaceAll("[]", ".[]").split(".");
+  parsedPaths.set(path, steps);
+  return steps;
+}
+
 /** All values that a path of members leads to, with `[]` for each item of a list. */
 function readAll(object: JsonObject, path: string): JsonValue[] {
-  const steps = parsedPaths.get(path) ?? path.replaceAll("[]", ".[]").split(".");
-  parsedPaths.set(path, steps);
   const found: JsonValue[] = [];
-  collect(object, steps, 0, found);
+  visit(object, stepsOf(path), (value) => found.push(value));
   return found;
 }
 
-function collect(value: JsonValue | undefined, steps: readonly string[], depth: number, found: JsonValue[]): void {
-  if (value === undefined) return;
-  const step = steps[depth];
-  if (step === undefined) found.push(value);
-  else if (step !== "[]") collect(isJsonObject(value) ? getMember(value, step) : undefined, steps, depth + 1, found);
-  else if (isJsonArray(value)) for (const item of value) collect(item, steps, depth + 1, found);
+/** @param indexes of the items on the way to the value */
+type Visitor = (value: JsonValue, holder: JsonValue, indexes: readonly number[]) => void;
+
+function visit(
+  holder: JsonValue,
+  steps: readonly string[],
+  onValue: Visitor,
+  depth = 0,
+  indexes: readonly number[] = [],
+): void {
+  const step = steps[depth] ?? "";
+  const isLast = depth === steps.length - 1;
+  if (step !== "[]") {
+    const member = isJsonObject(holder) ? getMember(holder, step) : undefined;
+    if (member === undefined) return;
+    if (isLast) onValue(member, holder, indexes);
+    else visit(member, steps, onValue, depth + 1, indexes);
+  } else if (isJsonArray(holder)) {
+    for (const [index, item] of holder.entries()) {
+      if (isLast) onValue(item, holder, [...indexes, index]);
+      else visit(item, steps, onValue, depth + 1, [...indexes, index]);
+    }
+  }
 }

@@ -3,10 +3,10 @@ import type { JsonObject } from "@slipway/objects";
 import { checkObjects, ObjectChecker } from "@slipway/objects/check";
 import { expect, test } from "vitest";
 
-const texts = ["web", "db", "a-1", "", " a", "A_b.c", "a/b", "-a", "1", "a".repeat(64), "a\nb", "http"];
+const texts = ["web", "db", "a-1", "", " a", "A_b.c", "a/b", "-a", "1", "a".repeat(62), "a".repeat(64), "a\nb", "http"];
 
-/** Each value is usually sound, so that most workloads resemble a sound one and differ in one place. */
-function workload(random: () => number): JsonObject {
+/** Each value is usually sound, so that most objects resemble a sound one and differ in one place. */
+function someObject(random: () => number): JsonObject {
   const pick = <T>(items: readonly T[]): T => items[Math.floor(random() * items.length)] as T;
   const text = (usual = pick(["web", "db"])) => (random() < 0.03 ? pick(texts) : usual);
   const app = text();
@@ -20,7 +20,7 @@ function workload(random: () => number): JsonObject {
     ],
     envFrom: [{ configMapRef: { name: text() } }],
   });
-  return {
+  const whole = {
     apiVersion: "apps/v1",
     kind: pick(["Deployment", "StatefulSet", "DaemonSet"]),
     metadata: { name: text(), namespace: text(), labels: { app: text() } },
@@ -37,15 +37,32 @@ function workload(random: () => number): JsonObject {
       },
     },
   };
+  const { metadata, spec } = whole;
+  const labels = pick([{ app }, { "job-name": text("web") }]);
+  const template = { metadata: { labels }, spec: { ...spec.template.spec, restartPolicy: "Never" } };
+  const indexed = random() < 0.5 && { completionMode: "Indexed", completions: 20 };
+  return pick<JsonObject>([
+    whole,
+    whole,
+    { apiVersion: "batch/v1", kind: "Job", metadata, spec: { ...indexed, template } },
+    { apiVersion: "v1", kind: "Service", metadata, spec: { selector: { app: text() }, ports: [{ port: 80 }] } },
+    {
+      apiVersion: "v1",
+      kind: "ConfigMap",
+      metadata,
+      data: { a: text(), b: random() < 0.02 ? "x".repeat(2 ** 20) : "" },
+    },
+    { apiVersion: "other.example/v1", kind: "Service", metadata, spec: { selector: { app: text() } } },
+  ]);
 }
 
-test("skipping workloads that resemble a sound one changes no result", () => {
+test("skipping objects that resemble a sound one changes no result", () => {
   let state = 1;
   const random = () => {
     state = (state * 48_271) % 2_147_483_647;
     return state / 2_147_483_647;
   };
-  const objects = Array.from({ length: 2_000 }, () => workload(random));
+  const objects = Array.from({ length: 3_000 }, () => someObject(random));
   let validated = 0;
   const checker = new ObjectChecker({
     findErrors: (object, kind) => {
