@@ -3,7 +3,8 @@ import { join, resolve } from "node:path";
 import { main } from "@slipway/cli";
 import { renderKind } from "@slipway/cli/testing";
 import { beforeAll, expect, test } from "vitest";
-import { nameOfInput, readInput } from "../../packages/cli/src/launch/input.ts";
+import { nameOfInput } from "../../packages/cli/src/input/name-of-input.ts";
+import { readInput } from "../../packages/cli/src/input/read-input.ts";
 import { streams } from "../support/dev-run.ts";
 import { kindFolder } from "../support/kind-folder.ts";
 

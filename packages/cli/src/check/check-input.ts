@@ -14,7 +14,8 @@ import {
 import { findNearMisses, kubernetesRelease } from "@slipway/objects/check";
 import * as yaml from "@slipway/objects/yaml";
 import type { CliHost } from "../host.ts";
-import { type InputInspector, type InputOptions, readInput } from "../launch/input.ts";
+import type { InputInspector, InputOptions } from "../input/options.ts";
+import { readInput } from "../input/read-input.ts";
 import { type Diagnostic, diagnosticsOf } from "../output/diagnostics.ts";
 import { defaultProgram } from "../program/default-program.ts";
 import { createChecker } from "../synth/create-checker.ts";

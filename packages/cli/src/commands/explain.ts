@@ -14,6 +14,7 @@ import type { CliCommand } from "../command.ts";
 import { type ExitCode, exitCodes } from "../exit-codes.ts";
 import { formatExplanation, rowsOf } from "../explain/format-explanation.ts";
 import type { CliHost } from "../host.ts";
+import { readInput } from "../input/read-input.ts";
 import {
   addConnectionFlags,
   type ConnectionFlags,
@@ -22,7 +23,6 @@ import {
   type OutputFormat,
   outputOption,
 } from "../launch/flags.ts";
-import { readInput } from "../launch/input.ts";
 import { formatResourceName } from "../launch/print.ts";
 import { formatData } from "../output/data.ts";
 

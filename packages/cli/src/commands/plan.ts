@@ -3,6 +3,7 @@ import { parseLabelSelector, SlipwayError } from "@slipway/objects";
 import type { CliCommand } from "../command.ts";
 import { type ExitCode, exitCodes } from "../exit-codes.ts";
 import type { CliHost } from "../host.ts";
+import { readInput } from "../input/read-input.ts";
 import { type KindChanges, previewKinds } from "../kinds/kind-changes.ts";
 import { findPolicy } from "../launch/conflict-rules.ts";
 import {
@@ -17,7 +18,6 @@ import {
   type PlanFlags,
 } from "../launch/flags.ts";
 import { printPlan } from "../launch/format-plan.ts";
-import { readInput } from "../launch/input.ts";
 import { toReadOptions } from "../launch/read-flags.ts";
 import { formatError } from "../output/error.ts";
 

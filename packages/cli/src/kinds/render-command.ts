@@ -3,7 +3,7 @@ import { createRenderer } from "@slipway/kinds/sandbox";
 import { formatYamlStream, isJsonObject, type JsonObject, SlipwayError } from "@slipway/objects";
 import { type ExitCode, exitCodes } from "../exit-codes.ts";
 import type { CliHost } from "../host.ts";
-import { parseManifests } from "../launch/parse-manifests.ts";
+import { parseManifests } from "../input/parse-manifests.ts";
 import { formatData } from "../output/data.ts";
 import { isSourceFile } from "./find-modules.ts";
 import { loadKind, readText } from "./kind-input.ts";

@@ -6,10 +6,10 @@ import { type ConnectOptions, connect, readKubeconfig, readKubeconfigFile } from
 import { type KubeClient, type ObjectRef, SlipwayError } from "@slipway/objects";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import type { CliHost } from "../host.ts";
+import { nameOfInput } from "../input/name-of-input.ts";
 import { configOption } from "../kinds/kind-input.ts";
 import { slipwayVersion } from "../version.ts";
 import { type ConflictRule, collectConflictRule } from "./conflict-rules.ts";
-import { nameOfInput } from "./input.ts";
 import { addReadFlags, collect, type ReadFlags } from "./read-flags.ts";
 import { setNamespace } from "./set-namespace.ts";
 

@@ -1,6 +1,6 @@
 import type { Command } from "commander";
+import type { InputOptions } from "../input/options.ts";
 import { configOption } from "../kinds/kind-input.ts";
-import type { InputOptions } from "./input.ts";
 
 /** Flags that say how the input is read. They need no cluster. */
 export interface ReadFlags {

@@ -4,10 +4,10 @@ import { findUnrelatedMember } from "@slipway/deploy";
 import { findOwningSet } from "@slipway/deploy/internal";
 import { formatReference, SlipwayError } from "@slipway/objects";
 import type { CliHost } from "../host.ts";
+import { readInput } from "../input/read-input.ts";
 import { defaultProgram } from "../program/default-program.ts";
 import { allowable } from "../synth/problems.ts";
 import type { ClusterAccess } from "./flags.ts";
-import { readInput } from "./input.ts";
 
 /**
  * Checks that the set named after an input was applied from it. All programs in a folder get the same default name.

@@ -1,0 +1,34 @@
+import { relative } from "node:path";
+import { type Compiled, SlipwayError } from "@slipway/objects";
+import type { CliHost } from "../host.ts";
+import { parseCompiledLines } from "../synth/compiled-lines.ts";
+import type { InputOptions } from "./options.ts";
+
+export function isProgram(path: string): boolean {
+  return /\.[cm]?[jt]s$/.test(path) || /(?:^|\/)cdk8s\.ya?ml$/.test(path);
+}
+
+/** Runs a program in a child process, because it may change process state or exit. */
+export async function runProgram(path: string, host: CliHost, options: InputOptions): Promise<readonly Compiled[]> {
+  const { allow = [], inspector } = options;
+  if (host.runSelf === undefined)
+    throw new SlipwayError(`${path}: programs cannot be run here. Synthesise it first.`, { code: "USAGE" });
+  const { exitCode, stdout } = await host.runSelf([
+    "synth",
+    path,
+    "--stdout",
+    "--format",
+    "compiled",
+    `--judge=${inspector === undefined ? "cluster" : "caller"}`,
+    ...allow.map((code) => `--allow=${code}`),
+  ]);
+  host.interrupted.throwIfAborted(); // Ctrl-C has ended the program too
+  if (exitCode !== 0)
+    throw new SlipwayError(`${path}: synthesis failed, so the cluster was not changed`, { code: "READ_FAILED" });
+  const objectsStart = inspector === undefined ? 0 : stdout.indexOf("\n");
+  inspector?.ran(path, JSON.parse(stdout.slice(0, objectsStart)));
+  return parseCompiledLines(stdout.slice(objectsStart), (file) => {
+    const inside = relative(host.cwd, file);
+    return inside.startsWith("..") ? file : inside;
+  });
+}

@@ -1,0 +1,54 @@
+import { stat } from "node:fs/promises";
+import { resolve } from "node:path";
+import { type Compiled, createValue, SlipwayError } from "@slipway/objects";
+import type { CliHost } from "../host.ts";
+import { describeKind, isKindModule, loadKind, unusedConfig } from "../kinds/kind-input.ts";
+import { defaultProgram } from "../program/default-program.ts";
+import { readManifest, readManifestFile, readManifestFolder } from "./manifests.ts";
+import type { InputOptions } from "./options.ts";
+import { isProgram, runProgram } from "./program.ts";
+
+/** Objects from programs, files, folders and standard input, each with the place where it was made. */
+export async function readInput(
+  paths: readonly string[],
+  host: CliHost,
+  options: InputOptions = {},
+): Promise<readonly Compiled[]> {
+  if (options.config !== undefined && !paths.some((path) => isKindModule(resolve(host.cwd, path))))
+    throw unusedConfig();
+  if (paths.length === 0) {
+    if (defaultProgram(host.cwd) !== undefined) return readInput(["."], host, options);
+    throw usage("no input given. Pass a program, a file or a folder of manifests, or - for standard input.");
+  }
+  const read: (readonly Compiled[])[] = [];
+  for (const path of paths) {
+    const objects = await readPath(path, host, options); // one program at a time
+    if (objects.length === 0 && options.inspector === undefined)
+      host.stderr.write(`warning: ${path === "-" ? "standard input" : path} has no objects\n`);
+    read.push(objects);
+  }
+  return read.flat();
+}
+
+async function readPath(path: string, host: CliHost, options: InputOptions): Promise<readonly Compiled[]> {
+  const { config, onlyNames } = options;
+  if (path === "-") {
+    if (host.readInput === undefined) throw usage("standard input is not available");
+    return readManifest("stdin", host.readInput(), host, options);
+  }
+  const file = resolve(host.cwd, path);
+  if (isKindModule(file)) {
+    const { definition, objects } = await (onlyNames ? describeKind(path, host) : loadKind(path, config, host));
+    const origin = { instance: path, component: definition.spec.kind, transformer: "defineKind" };
+    return objects.map((object) => ({ value: createValue(object), ...origin }));
+  }
+  const found = await stat(file).catch((cause: unknown) => {
+    throw new SlipwayError(`${path}: no such file or folder`, { code: "READ_FAILED", cause });
+  });
+  if (isProgram(file) || defaultProgram(file) !== undefined) return runProgram(path, host, options);
+  return found.isDirectory() ? readManifestFolder(path, host, options) : readManifestFile(path, host, options);
+}
+
+function usage(message: string): SlipwayError {
+  return new SlipwayError(message, { code: "USAGE" });
+}
