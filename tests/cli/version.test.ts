@@ -1,7 +1,9 @@
 import { readFileSync } from "node:fs";
 import { systemHost } from "@slipway/apiserver";
 import { main } from "@slipway/cli";
+import { kubernetesRelease } from "@slipway/objects/check";
 import { expect, test } from "vitest";
+import { versionInfo } from "../../packages/cli/src/version.ts";
 
 test("slipway version is that of its package", async () => {
   const manifest = new URL("../../packages/cli/package.json", import.meta.url);
@@ -22,4 +24,9 @@ test("slipway version is that of its package", async () => {
   };
   expect(await main(["version"], host)).toBe(0);
   expect(output).toBe(`slipway ${version}\n`);
+});
+
+test("the server reports the Kubernetes version that the checks judge by", () => {
+  const { major, minor } = versionInfo();
+  expect(kubernetesRelease).toBe(`Kubernetes ${major}.${minor}`);
 });

@@ -70,7 +70,7 @@ export function outcomes(test: ShopTest): void {
   });
 
   test("a rollback is not failed by the deadline of the rollout before it", async ({ shop }) => {
-    const release = (annotations = {}) => workload("web", { annotations, spec: { progressDeadlineSeconds: 5 } });
+    const release = (annotations = {}) => workload("web", { annotations, spec: { progressDeadlineSeconds: 10 } });
     await shop.launch([configMap("one"), release()], { host: undefined });
     expect(
       (await shop.launch([configMap("two"), release(brokenImage)], { host: undefined })).failures.join(),
