@@ -26,8 +26,11 @@ export interface CliHost {
   readInput?(): Promise<string>;
   /** Shows a question and resolves to the line that is typed. */
   ask?(question: string): Promise<string>;
-  /** Runs `slipway` with these arguments in a child process, forwarding its stderr. */
-  runSelf?(args: readonly string[]): Promise<{ readonly exitCode: number; readonly stdout: string }>;
+  /** Runs `slipway` with these arguments in a child process, forwarding its stderr. `env` is added to its environment. */
+  runSelf?(
+    args: readonly string[],
+    env?: Readonly<Record<string, string>>,
+  ): Promise<{ readonly exitCode: number; readonly stdout: string }>;
 }
 
 /** npm forwards Ctrl-C although the terminal has already sent it, so signals this close together count as one. */
@@ -62,7 +65,7 @@ export function processHost(): CliHost {
     hasColors: process.stdout.isTTY && process.stdout.hasColors(),
     readInput: () => readTextStream(process.stdin, { source: "stdin" }),
     ask: (question) => ask(escapeControls(question), interrupt),
-    runSelf: (args) => runProcess(process.execPath, [process.argv[1] ?? "", ...args]),
+    runSelf: (args, env) => runProcess(process.execPath, [process.argv[1] ?? "", ...args], { ...process.env, ...env }),
     server: systemHost((message, error) => {
       const detail = error instanceof Error ? (error.stack ?? error.message) : String(error);
       inert(stderr).write(`${paint("red", "error")} ${message}: ${detail}\n`);
@@ -73,8 +76,9 @@ export function processHost(): CliHost {
 async function runProcess(
   command: string,
   args: readonly string[],
+  env: NodeJS.ProcessEnv,
 ): Promise<{ readonly exitCode: number; readonly stdout: string }> {
-  const child = spawn(command, args, { stdio: ["ignore", "pipe", "inherit"] });
+  const child = spawn(command, args, { env, stdio: ["ignore", "pipe", "inherit"] });
   const ended = once(child, "close");
   const stdout = await text(child.stdout);
   const [exitCode] = await ended;

@@ -1,9 +1,16 @@
-import type { Construct } from "constructs";
-import type { ApiObject } from "./api-object.ts";
+import { Construct } from "constructs";
+import type { ApiObject, ApiObjectProps } from "./api-object.ts";
+import type { Chart } from "./chart.ts";
+import { ChartDefinition } from "./chart-definition.ts";
 import { hooksOf } from "./helm-hooks.ts";
-import { Include, type IncludedText, TEXT } from "./include.ts";
+import { withoutPreamble } from "./helm-output.ts";
+import { Include, type IncludedText, PARSED, TEXT } from "./include.ts";
 import { Names } from "./names.ts";
 import { renderChart } from "./node/helm-cli.ts";
+import { renderRelease } from "./node/helm-release.ts";
+import { helmTargetFromEnvironment } from "./node/helm-target.ts";
+import { report } from "./node/report.ts";
+import { findChart } from "./tree.ts";
 
 export interface HelmProps {
   /**
@@ -23,7 +30,11 @@ export interface HelmProps {
    * @example "^2.0.0"
    */
   readonly version?: string;
-  /** The namespace passed to Helm. It appears on objects only if the chart's templates set it. @default - none */
+  /**
+   * The namespace of the release. `slipway plan` and `apply` put objects that name none into it, as `helm install` does.
+   * In synthesised files, it appears on objects only if the chart's templates set it.
+   * @default - none; for `plan` and `apply`, that of the enclosing chart or else of the set
+   */
   readonly namespace?: string;
   /**
    * Name of the release.
@@ -42,7 +53,7 @@ export interface HelmProps {
   readonly helmExecutable?: string;
   /**
    * Further flags for `helm template`, such as `--include-crds`: without it the objects of the chart's `crds` folder are
-   * not rendered.
+   * not synthesised. `slipway plan` and `apply` include them unless `--skip-crds` is given.
    * @default []
    */
   readonly helmFlags?: string[];
@@ -56,7 +67,7 @@ export interface HelmProps {
 /** Helm refuses longer release names. */
 const MAX_RELEASE_NAME_LENGTH = 53;
 
-/** Includes the objects that `helm template` renders from a chart. */
+/** Includes the objects that `helm template` renders from a chart. `slipway plan` and `apply` render it for their cluster. */
 export class Helm extends Include {
   readonly releaseName: string;
 
@@ -67,13 +78,32 @@ export class Helm extends Include {
    */
   constructor(scope: Construct, id: string, props: HelmProps) {
     const releaseName = props.releaseName ?? Names.toDnsLabel(scope, { maxLen: MAX_RELEASE_NAME_LENGTH, extra: [id] });
+    const target = helmTargetFromEnvironment();
+    const namespace = props.namespace || namespaceIn(props.helmFlags ?? []);
+    const release =
+      target &&
+      renderRelease(
+        { ...props, releaseName, namespace: namespace ?? (findChart(scope) as Chart | undefined)?.namespace },
+        target,
+        {
+          describe: (template) => `${template || props.chart} (rendered by helm)`,
+          onWarning: (text) => report(`warning: ${text}`),
+        },
+      );
     const included: IncludedText = {
       url: `${props.chart} (rendered by helm)`,
-      [TEXT]: renderChart({ ...props, releaseName }),
+      ...(release === undefined
+        ? { [TEXT]: withoutPreamble(renderChart({ ...props, releaseName })) }
+        : { [PARSED]: { objects: release.objects.map(({ object }) => object), namespace } }),
       ...(props.allowDuplicateKeys === undefined ? {} : { allowDuplicateKeys: props.allowDuplicateKeys }),
     };
     super(scope, id, included);
     this.releaseName = releaseName;
+    if (release === undefined || release.definitions.length === 0) return;
+    // In a scope of their own, so that `apiObjects` is the same as in `slipway synth`.
+    const crds = new Construct(this, "crds");
+    for (const [index, { object }] of release.definitions.entries())
+      new ChartDefinition(crds, String(index), object as unknown as ApiObjectProps);
   }
 
   /**
@@ -83,4 +113,8 @@ export class Helm extends Include {
   get hooks(): ApiObject[] {
     return this.apiObjects.filter((object) => hooksOf({ metadata: object.metadata.toJson() }).length > 0);
   }
+}
+
+function namespaceIn(flags: readonly string[]): string | undefined {
+  return /(?:^|\n)(?:--namespace|-n)[=\n]([^\n]+)/.exec(flags.join("\n"))?.[1];
 }

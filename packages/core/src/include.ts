@@ -22,9 +22,13 @@ export interface IncludeProps {
 /** The key for manifests that are already loaded. `url` is then used only in errors. */
 export const TEXT: unique symbol = Symbol("text of the manifests");
 
-/** Props for constructs that supply the manifest text themselves. */
+/** The key for objects that are already parsed, and for the namespace of those that name none. */
+export const PARSED: unique symbol = Symbol("parsed manifests");
+
+/** Props for constructs that supply the manifests themselves. */
 export interface IncludedText extends IncludeProps {
   readonly [TEXT]?: string;
+  readonly [PARSED]?: { readonly objects: readonly JsonObject[]; readonly namespace: string | undefined };
 }
 
 const { readManifests } = createYamlReader(yamlLibrary);
@@ -44,13 +48,16 @@ export class Include extends Construct {
    */
   constructor(scope: Construct, id: string, props: IncludeProps) {
     super(scope, id);
-    const { [TEXT]: text = loadText(props.url) } = props as IncludedText;
+    const { [TEXT]: text, [PARSED]: parsed } = props as IncludedText;
+    const objects = parsed?.objects ?? read(text ?? loadText(props.url), props).map(({ object }) => object);
     let nameless = 0;
-    for (const { object } of read(text, props)) {
+    for (const object of objects) {
       const metadata = object.metadata as JsonObject | null | undefined;
       const name = metadata?.name ?? `object${nameless++}`;
       const parts = [name, String(object.kind).toLowerCase(), metadata?.namespace];
-      new ApiObject(this, parts.filter(Boolean).join("-"), object as unknown as ApiObjectProps);
+      const namespace = metadata?.namespace ? undefined : parsed?.namespace;
+      const placed = namespace === undefined ? object : { ...object, metadata: { ...metadata, namespace } };
+      new ApiObject(this, parts.filter(Boolean).join("-"), placed as unknown as ApiObjectProps);
     }
   }
 

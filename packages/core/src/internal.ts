@@ -1,5 +1,9 @@
 /** For our own packages, and for users of the drop-in, who reach some of these by deep import. Not part of the public surface. */
+
+export { withoutPreamble } from "./helm-output.ts";
 export { describeMaker, inheritedNamespace } from "./maker.ts";
 export { _child_process } from "./node/child-process.ts";
+export { renderRelease } from "./node/helm-release.ts";
+export { formatHelmTarget, HELM_TARGET_VARIABLE, type HelmTarget } from "./node/helm-target.ts";
 export type { SanitizeOptions } from "./sanitize.ts";
 export { sanitizeValue } from "./sanitize.ts";

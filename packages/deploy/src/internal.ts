@@ -1,5 +1,5 @@
 /** What only Slipway's own packages need. */
 
-export { hasRecord } from "./inventory/record-store.ts";
+export { hasRecord, readRecord } from "./inventory/record-store.ts";
 export { findOwningSet } from "./plan/plan.ts";
 export { compileReadinessRules } from "./readiness/expression-rules.ts";

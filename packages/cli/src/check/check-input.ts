@@ -91,7 +91,10 @@ export async function checkInput(
   const places = new Places(compiled, texts, host.cwd);
   const located = found.map(({ index, code, severity, field, fact }) => {
     const object = formatReference(referenceOf(objects[index] ?? {}));
-    const message = [object, field, fact].filter((part) => part !== "").join(": ");
+    const { transformer, component } = compiled[index] ?? {};
+    const message = [transformer === "cue export" ? `${object} (${component})` : object, field, fact]
+      .filter((part) => part !== "")
+      .join(": ");
     const isAllowed = options.allow?.includes(code) === true;
     const finding = { ...places.of(index, field), severity: isAllowed ? "warning" : severity, code, object, field };
     return { index, finding: { ...finding, message } as const };

@@ -1,7 +1,7 @@
-import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import type { Compiled } from "@slipway/objects";
 import { createFieldLocator } from "@slipway/objects/yaml";
+import { findFieldInTemplate, readLines } from "../input/source-lines.ts";
 import type { Diagnostic } from "../output/diagnostics.ts";
 
 type Place = Pick<Diagnostic, "file" | "line" | "column">;
@@ -12,7 +12,7 @@ export class Places {
   readonly #manifests: ReadonlyMap<string, string>;
   readonly #cwd: string;
   readonly #locators = new Map<string, ReturnType<typeof createFieldLocator>>();
-  readonly #programs = new Map<string, readonly string[]>();
+  readonly #lines = new Map<string, readonly string[]>();
 
   /** @param manifests the text of each manifest, by the file in the locations of its objects */
   constructor(compiled: readonly Compiled[], manifests: ReadonlyMap<string, string>, cwd: string) {
@@ -21,13 +21,17 @@ export class Places {
     this.#cwd = cwd;
   }
 
-  /** In a manifest, the field's key. In a program, the statement that makes the object. */
+  /** In a manifest or template, the field's key. In a program, the statement that makes the object. */
   of(index: number, field: string): Place {
-    const { location, component = "" } = this.#compiled[index] ?? {};
-    if (location === undefined) return { file: component, line: 1, column: 1 };
+    const { location, component = "", instance = "", transformer } = this.#compiled[index] ?? {};
+    if (location === undefined)
+      return { file: transformer === "cue export" ? instance : component, line: 1, column: 1 };
     const { file, line } = location;
+    if (transformer === "helm template" || transformer === "kustomize build")
+      return { file, ...findFieldInTemplate(this.#linesOf(file), line, field) };
     const text = this.#manifests.get(file);
-    if (text === undefined) return { file, line, column: Math.max(this.#lineOf(file, line).search(/\S/), 0) + 1 };
+    if (text === undefined)
+      return { file, line, column: Math.max((this.#linesOf(file)[line - 1] ?? "").search(/\S/), 0) + 1 };
     const locate = this.#locators.get(file) ?? createFieldLocator(text);
     this.#locators.set(file, locate);
     // The objects of a List share the line of their document.
@@ -38,14 +42,9 @@ export class Places {
     return { file, ...locate({ line, item: index - first, field: unquoted }) };
   }
 
-  #lineOf(file: string, line: number): string {
-    if (!this.#programs.has(file)) {
-      try {
-        this.#programs.set(file, readFileSync(resolve(this.#cwd, file), "utf8").split("\n"));
-      } catch {
-        this.#programs.set(file, []); // a tool has named a file that is not on disk, such as one in an archive
-      }
-    }
-    return this.#programs.get(file)?.[line - 1] ?? "";
+  #linesOf(file: string): readonly string[] {
+    const lines = this.#lines.get(file) ?? readLines(resolve(this.#cwd, file));
+    this.#lines.set(file, lines);
+    return lines;
   }
 }

@@ -47,7 +47,11 @@ async function apply(
   host: CliHost,
 ): Promise<ExitCode> {
   const paths = [...(flags.filename ?? []), ...input];
-  const compiled = await readInput(paths, host, toReadOptions(flags));
   await using cluster = await openCluster(flags, paths, host);
+  const compiled = await readInput(paths, host, {
+    ...toReadOptions(flags),
+    target: cluster,
+    adopts: options.adopts || options.onlyAdopts,
+  });
   return await launch(compiled, { cluster, flags, options, question, host });
 }

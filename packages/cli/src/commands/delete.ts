@@ -35,7 +35,7 @@ export const deleteCommand: CliCommand = {
 /** @param paths the input that names the set when no flag does */
 export async function removeSet(paths: readonly string[], flags: RemovalFlags, host: CliHost): Promise<ExitCode> {
   await using cluster = await openCluster(flags, paths, host);
-  if (flags.set === undefined) await verifySet(paths, cluster, host);
+  if (flags.set === undefined) await verifySet(paths, cluster, host, flags);
   const progress = new Progress(host, 0);
   let exitCode: ExitCode = exitCodes.interrupted;
   const events = deleteSet(cluster.client, {

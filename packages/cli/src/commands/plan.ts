@@ -82,8 +82,8 @@ async function readPlan(
   flags: Flags,
   host: CliHost,
 ): Promise<{ readonly found: Plan; readonly destination: Destination; readonly kinds: KindChanges | undefined }> {
-  const compiled = await readInput(paths, host, toReadOptions(flags));
   await using cluster = await openCluster(flags, paths, host);
+  const compiled = await readInput(paths, host, { ...toReadOptions(flags), target: cluster, adopts: flags.adopt });
   const kinds = await previewKinds(compiled, cluster.client, host);
   const found = await createPlan(compiled, cluster.client, {
     ...toPlanOptions(flags),

@@ -26,7 +26,7 @@ async function status(input: string | undefined, flags: Flags, host: CliHost): P
   const readinessRules = await readReadinessRules(flags.readiness, host.cwd);
   const paths = (flags.filename ?? []).concat(input ?? []);
   await using cluster = await openCluster(flags, paths, host);
-  if (flags.set === undefined) await verifySet(paths, cluster, host);
+  if (flags.set === undefined) await verifySet(paths, cluster, host, flags);
   const members = await readStatus(cluster.client, cluster.set, { signal: host.interrupted, readinessRules });
   if (members.length === 0) {
     host.stderr.write(`error: ${describeMissingSet(cluster.set)}\n`);

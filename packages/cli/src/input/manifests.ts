@@ -14,7 +14,10 @@ export async function readManifest(
 ): Promise<readonly Compiled[]> {
   const { inspector } = options;
   try {
-    const text = await reading;
+    const given = await reading;
+    const text = /^(?:Pulled|Digest): /m.test(given)
+      ? (await import("@slipway/core/internal")).withoutPreamble(given)
+      : given;
     inspector?.read(source, text);
     return parseManifests(text, source, host, options);
   } catch (error) {

@@ -1,4 +1,5 @@
-import type { SlipwayError } from "@slipway/objects";
+import type { DeploySet } from "@slipway/deploy";
+import type { KubeClient, SlipwayError } from "@slipway/objects";
 import type { Problem } from "../synth/synthesis.ts";
 
 export interface InputOptions {
@@ -7,12 +8,32 @@ export interface InputOptions {
   readonly allow?: readonly string[] | undefined;
   /** The file with the values for a kind module. */
   readonly config?: string | undefined;
+  /** For an input that is a chart. */
+  readonly chart?: ChartOptions | undefined;
+  /** Charts are rendered for this cluster and set. @default no cluster */
+  readonly target?: RunTarget | undefined;
+  /** Whether the run may take over a release of Helm, which is then rendered as an upgrade. */
+  readonly adopts?: boolean | undefined;
   /** Whether a key with two different values is an error. Otherwise the last one wins. */
   readonly refusesDuplicateKeys?: boolean | undefined;
   /** The caller reads only the names of the objects, so a kind module needs no config. */
   readonly onlyNames?: boolean | undefined;
   /** Is told of problems in place of the user. The reading then goes on past them. */
   readonly inspector?: InputInspector | undefined;
+}
+
+export interface ChartOptions {
+  readonly values?: readonly string[] | undefined;
+  readonly repo?: string | undefined;
+  readonly version?: string | undefined;
+}
+
+/** The run that charts are rendered for. */
+export interface RunTarget {
+  readonly client: KubeClient;
+  readonly set: DeploySet;
+  /** The flags that have selected the cluster. */
+  readonly connection: { readonly kubeconfig?: string | undefined; readonly context?: string | undefined };
 }
 
 /** For a command that reports every problem of an input, each at its place. */

@@ -21,7 +21,9 @@ export function parseManifests(
     return compileManifests(text, reading);
   } catch (error) {
     if (!SlipwayError.isSlipwayError(error) || !/ stands twice |: duplicate field\b/.test(error.message)) throw error;
-    if (options.refusesDuplicateKeys === true) throw withFlagAdvice(error);
+    // Helm lets the last value win, and a user cannot correct what a release has stored.
+    const isFromHelm = /^---\r?\n# Source: /m.test(text);
+    if (options.refusesDuplicateKeys === true && !isFromHelm) throw withFlagAdvice(error);
     const onDuplicateKey = (key: string, line: number): void =>
       reading.onWarning(`${source}:${line}: the key ${JSON.stringify(key)} is repeated, and its last value wins.`);
     return compileManifests(text, { ...reading, onDuplicateKey });

@@ -11,17 +11,24 @@ export function isProgram(path: string): boolean {
 /** Runs a program in a child process, because it may change process state or exit. */
 export async function runProgram(path: string, host: CliHost, options: InputOptions): Promise<readonly Compiled[]> {
   const { allow = [], inspector } = options;
-  if (host.runSelf === undefined)
+  const runSelf = host.runSelf?.bind(host);
+  if (runSelf === undefined)
     throw new SlipwayError(`${path}: programs cannot be run here. Synthesise it first.`, { code: "USAGE" });
-  const { exitCode, stdout } = await host.runSelf([
-    "synth",
-    path,
-    "--stdout",
-    "--format",
-    "compiled",
-    `--judge=${inspector === undefined ? "cluster" : "caller"}`,
-    ...allow.map((code) => `--allow=${code}`),
-  ]);
+  const { withHelmTarget } = await import("./helm-target.ts");
+  const { exitCode, stdout } = await withHelmTarget(options, host, (env) =>
+    runSelf(
+      [
+        "synth",
+        path,
+        "--stdout",
+        "--format",
+        "compiled",
+        `--judge=${inspector === undefined ? "cluster" : "caller"}`,
+        ...allow.map((code) => `--allow=${code}`),
+      ],
+      env,
+    ),
+  );
   host.interrupted.throwIfAborted(); // Ctrl-C has ended the program too
   if (exitCode !== 0)
     throw new SlipwayError(`${path}: synthesis failed, so the cluster was not changed`, { code: "READ_FAILED" });

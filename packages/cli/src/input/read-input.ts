@@ -7,8 +7,9 @@ import { defaultProgram } from "../program/default-program.ts";
 import { readManifest, readManifestFile, readManifestFolder } from "./manifests.ts";
 import type { InputOptions } from "./options.ts";
 import { isProgram, runProgram } from "./program.ts";
+import { findRenderedInput } from "./rendered-input.ts";
 
-/** Objects from programs, files, folders and standard input, each with the place where it was made. */
+/** Objects from programs, charts, kustomizations, CUE, manifests and standard input, each with the place where it was made. */
 export async function readInput(
   paths: readonly string[],
   host: CliHost,
@@ -18,8 +19,16 @@ export async function readInput(
     throw unusedConfig();
   if (paths.length === 0) {
     if (defaultProgram(host.cwd) !== undefined) return readInput(["."], host, options);
-    throw usage("no input given. Pass a program, a file or a folder of manifests, or - for standard input.");
+    throw usage("no input given. Pass a program, a chart, a file or a folder of manifests, or - for standard input.");
   }
+  const [chartFlag] = Object.entries(options.chart ?? {}).find(([, value]) => value !== undefined) ?? [];
+  if (
+    chartFlag !== undefined &&
+    !paths.some((path) => findRenderedInput(path, host.cwd, options.chart)?.type === "chart")
+  )
+    throw usage(
+      `--${chartFlag === "version" ? "chart-version" : chartFlag} is for a Helm chart, and the input is not one.`,
+    );
   const read: (readonly Compiled[])[] = [];
   for (const path of paths) {
     const objects = await readPath(path, host, options); // one program at a time
@@ -42,6 +51,8 @@ async function readPath(path: string, host: CliHost, options: InputOptions): Pro
     const origin = { instance: path, component: definition.spec.kind, transformer: "defineKind" };
     return objects.map((object) => ({ value: createValue(object), ...origin }));
   }
+  const rendered = findRenderedInput(path, host.cwd, options.chart);
+  if (rendered !== undefined) return (await import("./read-rendered.ts")).readRendered(rendered, host, options);
   const found = await stat(file).catch((cause: unknown) => {
     throw new SlipwayError(`${path}: no such file or folder`, { code: "READ_FAILED", cause });
   });

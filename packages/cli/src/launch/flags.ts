@@ -10,7 +10,7 @@ import { nameOfInput } from "../input/name-of-input.ts";
 import { configOption } from "../kinds/kind-input.ts";
 import { slipwayVersion } from "../version.ts";
 import { type ConflictRule, collectConflictRule } from "./conflict-rules.ts";
-import { addReadFlags, collect, type ReadFlags } from "./read-flags.ts";
+import { addChartFlags, addReadFlags, type ChartFlags, collect, type ReadFlags, toChartOptions } from "./read-flags.ts";
 import { setNamespace } from "./set-namespace.ts";
 
 /** Which cluster. */
@@ -51,7 +51,7 @@ async function readContext(
 }
 
 /** Flags that select the cluster and the set. */
-export interface ClusterFlags extends ConnectionFlags {
+export interface ClusterFlags extends ConnectionFlags, ChartFlags {
   readonly namespace?: string;
   readonly set?: string;
 }
@@ -76,7 +76,7 @@ export interface SetFlags extends ClusterFlags {
 }
 
 export function addSetFlags(command: Command): Command {
-  return addClusterFlags(command)
+  return addChartFlags(addClusterFlags(command))
     .argument("[input]", "the program, manifest or folder that the set was applied from; not needed with --set")
     .option("-f, --filename <path>", "the input, as in kubectl", collect)
     .addOption(configOption().hideHelp()) // not needed, but the arguments of apply should work
@@ -174,6 +174,7 @@ export interface Destination {
 
 export interface ClusterAccess extends AsyncDisposable {
   readonly destination: Destination;
+  readonly connection: ConnectionFlags;
   readonly client: KubeClient;
   readonly set: DeploySet;
   readonly holder: string;
@@ -186,7 +187,7 @@ export async function openCluster(
   paths: readonly string[],
   host: CliHost,
 ): Promise<ClusterAccess> {
-  const name = flags.set ?? (await nameOfInput(paths, host));
+  const name = flags.set ?? (await nameOfInput(paths, host, toChartOptions(flags)));
   if (name === undefined || name === "") {
     throw new SlipwayError("the set needs a name. Pass --set <name>, or a single file or folder to name it after.", {
       code: "USAGE",
@@ -196,6 +197,10 @@ export async function openCluster(
   const client = await connect(connectOptions(flags, host));
   return {
     client,
+    connection: {
+      ...(flags.kubeconfig && { kubeconfig: flags.kubeconfig }),
+      ...(flags.context && { context: flags.context }),
+    },
     destination: { context: settings.context, server: settings.server.replace(/(?<=\/\/)[^/]*@/, "") }, // without a password
     set: { name, namespace: flags.namespace ?? (await setNamespace(name, settings, client, host)) },
     holder: `${host.env.USER ?? host.env.LOGNAME ?? `uid-${process.getuid?.()}`}@${hostname()}/${process.pid}`,

@@ -1,9 +1,26 @@
 import type { Command } from "commander";
-import type { InputOptions } from "../input/options.ts";
+import type { ChartOptions, InputOptions } from "../input/options.ts";
 import { configOption } from "../kinds/kind-input.ts";
 
+export interface ChartFlags {
+  readonly values?: readonly string[];
+  readonly repo?: string;
+  readonly chartVersion?: string;
+}
+
+export function addChartFlags(command: Command): Command {
+  return command
+    .option("--values <file>", "a values file for a chart; may be repeated, and the last one wins", collect)
+    .option("--repo <url>", "the repository of a chart that is given by its name")
+    .option("--chart-version <version>", "the version of a chart in a repository or registry (default: the latest)");
+}
+
+export function toChartOptions({ values, repo, chartVersion }: ChartFlags): ChartOptions {
+  return { values, repo, version: chartVersion };
+}
+
 /** Flags that say how the input is read. They need no cluster. */
-export interface ReadFlags {
+export interface ReadFlags extends ChartFlags {
   readonly filename?: readonly string[];
   readonly recursive?: boolean;
   readonly allow?: readonly string[];
@@ -12,8 +29,11 @@ export interface ReadFlags {
 }
 
 export function addReadFlags(command: Command): Command {
-  return command
-    .argument("[input...]", "programs, manifests, folders of manifests, or - for standard input (default: main.ts)")
+  return addChartFlags(command)
+    .argument(
+      "[input...]",
+      "programs, charts, kustomizations, CUE, manifests, folders, or - for standard input (default: main.ts)",
+    )
     .option("-f, --filename <path>", "an input, as in kubectl; may be repeated", collect)
     .option("-R, --recursive", "also read subfolders")
     .option("--allow <code>", "accept problems with this code, as in slipway synth; may be repeated", collect)
@@ -21,8 +41,15 @@ export function addReadFlags(command: Command): Command {
     .addOption(configOption());
 }
 
-export function toReadOptions({ recursive, allow, allowDuplicateKeys, config }: ReadFlags): InputOptions {
-  return { isRecursive: recursive, allow, refusesDuplicateKeys: allowDuplicateKeys !== true, config };
+export function toReadOptions(flags: ReadFlags): InputOptions {
+  const { recursive, allow, allowDuplicateKeys, config } = flags;
+  return {
+    isRecursive: recursive,
+    allow,
+    refusesDuplicateKeys: allowDuplicateKeys !== true,
+    chart: toChartOptions(flags),
+    config,
+  };
 }
 
 export function collect(value: string, before: readonly string[] = []): readonly string[] {

@@ -5,9 +5,11 @@ import { findOwningSet } from "@slipway/deploy/internal";
 import { formatReference, SlipwayError } from "@slipway/objects";
 import type { CliHost } from "../host.ts";
 import { readInput } from "../input/read-input.ts";
+import { findRenderedInput } from "../input/rendered-input.ts";
 import { defaultProgram } from "../program/default-program.ts";
 import { allowable } from "../synth/problems.ts";
 import type { ClusterAccess } from "./flags.ts";
+import { type ChartFlags, toChartOptions } from "./read-flags.ts";
 
 /**
  * Checks that the set named after an input was applied from it. All programs in a folder get the same default name.
@@ -16,19 +18,29 @@ import type { ClusterAccess } from "./flags.ts";
  */
 export async function verifySet(
   paths: readonly string[],
-  { client, set }: ClusterAccess,
+  target: ClusterAccess,
   host: CliHost,
+  flags: ChartFlags,
 ): Promise<void> {
+  const { client, set } = target;
   const path = resolve(host.cwd, paths[0] ?? ".");
   const isFolder =
-    statSync(path, { throwIfNoEntry: false })?.isDirectory() === true && defaultProgram(path) === undefined;
+    statSync(path, { throwIfNoEntry: false })?.isDirectory() === true &&
+    defaultProgram(path) === undefined &&
+    findRenderedInput(path, host.cwd) === undefined;
   const input = paths[0] ?? "the program";
   const name = `set ${set.name} in namespace ${set.namespace}`;
   const remedy = `If you mean that set, pass --set ${set.name}.`;
   // Only the objects' names matter, so accept anything that apply could have accepted.
   const allow = Object.keys(allowable);
   const findMismatch = async (isRecursive: boolean): Promise<string | undefined> => {
-    const compiled = await readInput(paths, host, { allow, isRecursive, onlyNames: true }).catch((cause: unknown) => {
+    const compiled = await readInput(paths, host, {
+      allow,
+      isRecursive,
+      onlyNames: true,
+      target,
+      chart: toChartOptions(flags),
+    }).catch((cause: unknown) => {
       throw new SlipwayError(`cannot check that ${input} matches ${name}. ${remedy}`, { code: "READ_FAILED", cause });
     });
     const options = { set, signal: host.interrupted };

@@ -17,6 +17,8 @@ export interface RenderOptions {
   /** @default "helm" */
   readonly helmExecutable?: string | undefined;
   readonly helmFlags?: readonly string[] | undefined;
+  /** The folder and the environment that Helm runs in. @default those of this process */
+  readonly process?: { readonly cwd?: string; readonly env?: NodeJS.ProcessEnv } | undefined;
 }
 
 /** The output limit of cdk8s, in bytes. If it is exceeded, Helm is run again with a larger buffer. */
@@ -44,7 +46,6 @@ export function renderChart(options: RenderOptions): string {
 
 function runHelm(options: RenderOptions, valueFlags: readonly string[]): string {
   const { chart, releaseName, repo, version, namespace } = options;
-  const program = options.helmExecutable ?? "helm";
   const args = [
     "template",
     ...valueFlags,
@@ -55,14 +56,18 @@ function runHelm(options: RenderOptions, valueFlags: readonly string[]): string 
     releaseName,
     chart,
   ];
-  let run = spawn(program, args, USUAL_OUTPUT);
-  if (hasOverflowed(run)) run = spawn(program, args, MAX_OUTPUT);
-  refuseFailure(run, program);
-  return decode(run.stdout, chart);
+  return decode(callHelm(args, options), chart);
 }
 
-function spawn(program: string, args: readonly string[], maxBuffer: number): SpawnSyncReturns<Buffer> {
-  return _child_process.spawnSync(program, args, { maxBuffer });
+/** @throws {SlipwayError} `READ_FAILED` with Helm's output if it fails or cannot be run. */
+export function callHelm(args: readonly string[], options: RenderOptions): Buffer {
+  const program = options.helmExecutable ?? "helm";
+  const spawn = (maxBuffer: number): SpawnSyncReturns<Buffer> =>
+    _child_process.spawnSync(program, args, { maxBuffer, ...options.process });
+  let run = spawn(USUAL_OUTPUT);
+  if (hasOverflowed(run)) run = spawn(MAX_OUTPUT);
+  refuseFailure(run, program);
+  return run.stdout;
 }
 
 function hasOverflowed({ error }: SpawnSyncReturns<Buffer>): boolean {

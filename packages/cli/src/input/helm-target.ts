@@ -1,0 +1,55 @@
+import { mkdtemp, rm, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { delimiter, join, resolve } from "node:path";
+import { formatHelmTarget, HELM_TARGET_VARIABLE, type HelmTarget } from "@slipway/core/internal";
+import { readRecord } from "@slipway/deploy/internal";
+import { kubernetesRelease } from "@slipway/objects/check";
+import type { CliHost } from "../host.ts";
+import type { InputOptions } from "./options.ts";
+
+/** Without a cluster, charts are rendered for the version of Kubernetes that objects are validated against. */
+export async function helmTargetOf({ target, adopts = false }: InputOptions, host: CliHost): Promise<HelmTarget> {
+  const kubeVersion = `${kubernetesRelease.replace(/^\D+/, "")}.0`;
+  if (target === undefined) return { namespace: "default", kubeVersion };
+  const { client, set, connection } = target;
+  const request = { signal: host.interrupted };
+  const [kinds, { record }] = await Promise.all([client.kinds(request), readRecord(client, set, request)]);
+  const apiVersions = kinds.flatMap(({ group, version, kind }) => {
+    const apiVersion = group === "" ? version : `${group}/${version}`;
+    return [apiVersion, `${apiVersion}/${kind}`];
+  });
+  // A program may run in another folder.
+  const files = connection.kubeconfig
+    ? [connection.kubeconfig]
+    : (host.env.KUBECONFIG ?? "").split(delimiter).filter(Boolean);
+  return {
+    namespace: set.namespace,
+    kubeVersion,
+    cluster: {
+      kubeconfig: files.map((file) => resolve(file)).join(delimiter) || undefined,
+      context: connection.context,
+      apiVersions: [...new Set(apiVersions)],
+      resources: kinds.map(({ resource, group }) => `${resource}.${group}`),
+      // A first run that has failed records objects that it never created.
+      members: [...record.values()].flatMap(({ ref, uid }) => (uid === "" ? [] : `${ref.kind}/${ref.name}`)),
+      adopts,
+    },
+  };
+}
+
+/** Calls `run` with the variables that tell the `Helm` constructs of a program what to render for. */
+export async function withHelmTarget<Result>(
+  options: InputOptions,
+  host: CliHost,
+  run: (env: Readonly<Record<string, string>>) => Promise<Result>,
+): Promise<Result> {
+  const target = await helmTargetOf(options, host);
+  const folder = await mkdtemp(join(tmpdir(), "slipway-target-"));
+  try {
+    const file = join(folder, "target.json"); // the members of a large set would not fit into a variable
+    await writeFile(file, formatHelmTarget(target));
+    return await run({ [HELM_TARGET_VARIABLE]: file });
+  } finally {
+    await rm(folder, { recursive: true, force: true });
+  }
+}
