@@ -34,5 +34,15 @@ export async function main(argv: readonly string[], host: CliHost): Promise<Exit
   const [name = ""] = argv;
   const named = name !== "completion" && Object.hasOwn(commands, name) ? commands[name] : undefined;
   const needed = named === undefined ? Object.values(commands) : [named];
-  return runCommand(await Promise.all(needed.map((load) => load())), argv, host);
+  return runCommand([...(await Promise.all(needed.map((load) => load()))), environments], argv, host);
 }
+
+/** Runs before the action of every command that has `--env`. */
+const environments: CliCommand = {
+  register(program, { cwd }) {
+    program.hook("preAction", async (_, command) => {
+      if (command.options.some(({ long }) => long === "--env"))
+        (await import("./environment/flags.ts")).resolveEnvironment(command, cwd);
+    });
+  },
+};

@@ -3,6 +3,7 @@ import { kubernetesRelease } from "@slipway/objects/check";
 import { Option } from "commander";
 import { checkInput } from "../check/check-input.ts";
 import type { CliCommand } from "../command.ts";
+import { addEnvironmentFlags } from "../environment/flags.ts";
 import { type ExitCode, exitCodes } from "../exit-codes.ts";
 import type { CliHost } from "../host.ts";
 import { addReadFlags, collect, type ReadFlags, toReadOptions } from "../launch/read-flags.ts";
@@ -18,7 +19,7 @@ interface CheckFlags extends ReadFlags {
 
 export const checkCommand: CliCommand = {
   register(program, host, run) {
-    addReadFlags(program.command("check"))
+    addEnvironmentFlags(addReadFlags(program.command("check")))
       .option("--schemas <path>", "file or folder with definitions of custom kinds; may be repeated", collect)
       .option("--strict", "exit with 1 on warnings too")
       .addOption(new Option("-o, --output <format>", "output format").choices(["text", "json", "yaml"]).default("text"))

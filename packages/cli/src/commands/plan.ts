@@ -20,9 +20,10 @@ import {
 import { printPlan } from "../launch/format-plan.ts";
 import { toReadOptions } from "../launch/read-flags.ts";
 import { formatError } from "../output/error.ts";
+import { formatMarkdown } from "../review/format-markdown.ts";
 
 interface Flags extends PlanFlags {
-  readonly output: OutputFormat;
+  readonly output: OutputFormat | "markdown";
   readonly exitCode?: boolean;
 }
 
@@ -30,7 +31,7 @@ export const planCommand: CliCommand = {
   register(program, host, run) {
     addPlanFlags(program.command("plan"))
       .description("Show what apply would do, without changing anything.")
-      .addOption(outputOption())
+      .addOption(outputOption("markdown"))
       .option("--exit-code", "exit like diff: 1 if something would change, 3 on errors")
       .action((input: string[], flags: Flags) => run(() => plan(input, flags, host, false)));
   },
@@ -44,7 +45,7 @@ export const diffCommand: CliCommand = {
         "after",
         "\nExit codes: 0 no differences, 1 differences, 2 invalid usage, 3 an error or a blocked object.",
       )
-      .addOption(outputOption())
+      .addOption(outputOption("markdown"))
       .action((input: string[], flags: Flags) => run(() => plan(input, { ...flags, exitCode: true }, host, true)));
   },
 };
@@ -59,14 +60,15 @@ export async function plan(
   const failure = flags.exitCode === true ? exitCodes.comparisonFailed : exitCodes.failure;
   try {
     const { found, destination, kinds } = await readPlan([...(flags.filename ?? []), ...input], flags, host);
+    const style = {
+      isComplete,
+      hasColors: host.hasColors,
+      now: host.server.now(),
+      destination,
+      section: kinds?.section,
+    };
     host.stdout.write(
-      printPlan(found, flags.output, {
-        isComplete,
-        hasColors: host.hasColors,
-        now: host.server.now(),
-        destination,
-        section: kinds?.section,
-      }),
+      flags.output === "markdown" ? formatMarkdown(found, style) : printPlan(found, flags.output, style),
     );
     if (isBlockedPlan(found) || kinds?.isBlocked === true) return failure;
     return flags.exitCode === true && !isEmptyPlan(found) ? exitCodes.failure : exitCodes.success;

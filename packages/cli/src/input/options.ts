@@ -6,6 +6,8 @@ export interface InputOptions {
   readonly isRecursive?: boolean | undefined;
   /** Problem codes that are passed on to `slipway synth`. */
   readonly allow?: readonly string[] | undefined;
+  /** Are passed to every program. */
+  readonly programArgs?: readonly string[] | undefined;
   /** The file with the values for a kind module. */
   readonly config?: string | undefined;
   /** For an input that is a chart. */

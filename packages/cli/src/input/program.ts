@@ -1,6 +1,8 @@
-import { relative } from "node:path";
+import { relative, resolve } from "node:path";
 import { type Compiled, SlipwayError } from "@slipway/objects";
 import type { CliHost } from "../host.ts";
+import { isKindModule } from "../kinds/kind-input.ts";
+import { defaultProgram } from "../program/default-program.ts";
 import { parseCompiledLines } from "../synth/compiled-lines.ts";
 import type { InputOptions } from "./options.ts";
 
@@ -8,9 +10,22 @@ export function isProgram(path: string): boolean {
   return /\.[cm]?[jt]s$/.test(path) || /(?:^|\/)cdk8s\.ya?ml$/.test(path);
 }
 
+/** @throws {SlipwayError} `USAGE` if there are arguments for a program, and no input would get them. */
+export function checkProgramArgs(paths: readonly string[], cwd: string, { programArgs = [] }: InputOptions): void {
+  if (programArgs.length === 0 || paths.some((path) => namesProgram(path, cwd))) return;
+  const message = `the arguments ${programArgs.join(" ")} are for a program, but the input is ${paths.join(" ")}.`;
+  throw new SlipwayError(message, { code: "USAGE" });
+}
+
+/** Whether `path` is a program that takes arguments, or the folder of one. */
+export function namesProgram(path: string, cwd: string): boolean {
+  const file = resolve(cwd, path);
+  return !isKindModule(file) && (isProgram(file) || defaultProgram(file) !== undefined);
+}
+
 /** Runs a program in a child process, because it may change process state or exit. */
 export async function runProgram(path: string, host: CliHost, options: InputOptions): Promise<readonly Compiled[]> {
-  const { allow = [], inspector } = options;
+  const { allow = [], programArgs = [], inspector } = options;
   const runSelf = host.runSelf?.bind(host);
   if (runSelf === undefined)
     throw new SlipwayError(`${path}: programs cannot be run here. Synthesise it first.`, { code: "USAGE" });
@@ -25,6 +40,7 @@ export async function runProgram(path: string, host: CliHost, options: InputOpti
         "compiled",
         `--judge=${inspector === undefined ? "cluster" : "caller"}`,
         ...allow.map((code) => `--allow=${code}`),
+        ...(programArgs.length === 0 ? [] : ["--", ...programArgs]),
       ],
       env,
     ),

@@ -6,7 +6,7 @@ import { describeKind, isKindModule, loadKind, unusedConfig } from "../kinds/kin
 import { defaultProgram } from "../program/default-program.ts";
 import { readManifest, readManifestFile, readManifestFolder } from "./manifests.ts";
 import type { InputOptions } from "./options.ts";
-import { isProgram, runProgram } from "./program.ts";
+import { checkProgramArgs, isProgram, runProgram } from "./program.ts";
 import { findRenderedInput } from "./rendered-input.ts";
 
 /** Objects from programs, charts, kustomizations, CUE, manifests and standard input, each with the place where it was made. */
@@ -29,6 +29,7 @@ export async function readInput(
     throw usage(
       `--${chartFlag === "version" ? "chart-version" : chartFlag} is for a Helm chart, and the input is not one.`,
     );
+  checkProgramArgs(paths, host.cwd, options);
   const read: (readonly Compiled[])[] = [];
   for (const path of paths) {
     const objects = await readPath(path, host, options); // one program at a time

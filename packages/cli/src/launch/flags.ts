@@ -5,6 +5,7 @@ import { selectConnection } from "@slipway/deploy/client";
 import { type ConnectOptions, connect, readKubeconfig, readKubeconfigFile } from "@slipway/deploy/node";
 import { type KubeClient, type ObjectRef, SlipwayError } from "@slipway/objects";
 import { type Command, InvalidArgumentError, Option } from "commander";
+import { addEnvironmentFlags } from "../environment/flags.ts";
 import type { CliHost } from "../host.ts";
 import { nameOfInput } from "../input/name-of-input.ts";
 import { configOption } from "../kinds/kind-input.ts";
@@ -54,10 +55,12 @@ async function readContext(
 export interface ClusterFlags extends ConnectionFlags, ChartFlags {
   readonly namespace?: string;
   readonly set?: string;
+  /** The words after `--`. */
+  readonly programArgs?: readonly string[];
 }
 
 function addClusterFlags(command: Command): Command {
-  return addConnectionFlags(command)
+  return addEnvironmentFlags(addConnectionFlags(command))
     .option("-n, --namespace <name>", "the namespace of the set, and the default for its objects")
     .option("--set <name>", "the name of the set (default: the name of the input folder or manifest)")
     .addHelpText("after", "\nA set is a named group of objects that are applied, pruned and deleted together.");
@@ -65,8 +68,10 @@ function addClusterFlags(command: Command): Command {
 
 export type OutputFormat = "text" | "json" | "yaml" | "name";
 
-export function outputOption(): Option {
-  return new Option("-o, --output <format>", "output format").choices(["text", "json", "yaml", "name"]).default("text");
+export function outputOption(...more: readonly string[]): Option {
+  return new Option("-o, --output <format>", "output format")
+    .choices(["text", "json", "yaml", "name", ...more])
+    .default("text");
 }
 
 /** The flags of commands that work on an existing set. */

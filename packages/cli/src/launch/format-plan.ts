@@ -213,7 +213,7 @@ function describeRelease({ namespace, name, records, others }: HelmRelease): Row
 }
 
 /** `2 to create, 1 to change, 1 to delete, 96 unchanged` */
-function formatSums(plan: Plan): string {
+export function formatSums(plan: Plan): string {
   const count = (...actions: readonly Change["action"][]): number =>
     changesOf(plan).filter(({ action }) => actions.includes(action)).length;
   const blocked = count("blocked") + plan.removals.filter(({ action }) => action === "blocked").length;

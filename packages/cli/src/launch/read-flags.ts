@@ -26,6 +26,8 @@ export interface ReadFlags extends ChartFlags {
   readonly allow?: readonly string[];
   readonly allowDuplicateKeys?: boolean;
   readonly config?: string;
+  /** The words after `--`. */
+  readonly programArgs?: readonly string[];
 }
 
 export function addReadFlags(command: Command): Command {
@@ -42,13 +44,14 @@ export function addReadFlags(command: Command): Command {
 }
 
 export function toReadOptions(flags: ReadFlags): InputOptions {
-  const { recursive, allow, allowDuplicateKeys, config } = flags;
+  const { recursive, allow, allowDuplicateKeys, config, programArgs } = flags;
   return {
     isRecursive: recursive,
     allow,
     refusesDuplicateKeys: allowDuplicateKeys !== true,
     chart: toChartOptions(flags),
     config,
+    programArgs,
   };
 }
 

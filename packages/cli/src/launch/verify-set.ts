@@ -8,7 +8,7 @@ import { readInput } from "../input/read-input.ts";
 import { findRenderedInput } from "../input/rendered-input.ts";
 import { defaultProgram } from "../program/default-program.ts";
 import { allowable } from "../synth/problems.ts";
-import type { ClusterAccess } from "./flags.ts";
+import type { ClusterAccess, ClusterFlags } from "./flags.ts";
 import { type ChartFlags, toChartOptions } from "./read-flags.ts";
 
 /**
@@ -20,7 +20,7 @@ export async function verifySet(
   paths: readonly string[],
   target: ClusterAccess,
   host: CliHost,
-  flags: ChartFlags,
+  flags: ChartFlags & ClusterFlags,
 ): Promise<void> {
   const { client, set } = target;
   const path = resolve(host.cwd, paths[0] ?? ".");
@@ -39,6 +39,7 @@ export async function verifySet(
       isRecursive,
       onlyNames: true,
       target,
+      programArgs: flags.programArgs,
       chart: toChartOptions(flags),
     }).catch((cause: unknown) => {
       throw new SlipwayError(`cannot check that ${input} matches ${name}. ${remedy}`, { code: "READ_FAILED", cause });

@@ -8,6 +8,7 @@ import { colorDiff, formatDiff } from "./format-diff.ts";
 import { type FolderChange, planFolder, writeFolder } from "./output-folder.ts";
 import { planFiles, planStream } from "./plan.ts";
 import { formatAllowed, formatDoubts, formatErrors, sortProblems } from "./problems.ts";
+import { warnOfSecrets } from "./secret-files.ts";
 import type { SynthHost } from "./synth-host.ts";
 import type { Problem, Synthesis } from "./synthesis.ts";
 import type { Tracing } from "./trace.ts";
@@ -62,6 +63,7 @@ export function deliver(syntheses: readonly Synthesis[], options: DeliveryOption
 }
 
 interface FolderResult {
+  readonly syntheses: readonly Synthesis[];
   readonly folder: string;
   readonly files: ReturnType<typeof planFiles>;
   readonly folders: readonly string[];
@@ -83,6 +85,7 @@ function planFolders(
     const files = planFiles(inFolder, options);
     const folders = options.order === "apply" ? [] : inFolder.flatMap((synthesis) => synthesis.folders);
     return {
+      syntheses: inFolder,
       folder,
       files,
       folders,
@@ -101,7 +104,9 @@ function write(results: readonly FolderResult[], host: SynthHost): ExitCode {
     const short = shortPath(folder, host.cwd);
     for (const { action, name } of plan.changes)
       host.stdout.write(`${short}/${name}${action === "remove" ? " removed" : ""}\n`);
-    host.stderr.write(`${short}: ${summarize(files.length, plan.changes, "removed")}\n`);
+    host.stderr.write(
+      `${warnOfSecrets(result.syntheses, short)}${short}: ${summarize(files.length, plan.changes, "removed")}\n`,
+    );
   }
   return exitCodes.success;
 }

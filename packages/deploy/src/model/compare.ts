@@ -1,16 +1,10 @@
-import {
-  type Difference,
-  diffObjects,
-  isJsonArray,
-  jsonEquals,
-  type KubernetesObject,
-  memberAt,
-} from "@slipway/objects";
+import { type Difference, isJsonArray, jsonEquals, type KubernetesObject, memberAt } from "@slipway/objects";
 import { replaceField } from "./field-path.ts";
+import { diffWithoutPasswords } from "./passwords.ts";
 
 /** The differences between two states of an object, as far as an apply of `body` can cause them. */
 export function compareStates(live: KubernetesObject, next: KubernetesObject, body: KubernetesObject): Difference[] {
-  return diffObjects(comparable(live, body), comparable(next, body));
+  return diffWithoutPasswords(comparable(live, body), comparable(next, body));
 }
 
 /** Removes the fields that the server maintains, leaving what an apply of `body` can change. */

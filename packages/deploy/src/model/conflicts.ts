@@ -1,6 +1,7 @@
 import { type ApiStatusError, type JsonValue, type KubernetesObject, maskSecretPair } from "@slipway/objects";
 import { type FieldSteps, locateField, readField, replaceField } from "./field-path.ts";
 import { managedFieldsOf } from "./managed-fields.ts";
+import { maskPasswords } from "./passwords.ts";
 
 /** A field that another manager has set to another value. */
 export interface Conflict {
@@ -35,7 +36,7 @@ export function conflictsOf(
   body: KubernetesObject,
   live: KubernetesObject | undefined,
 ): readonly Conflict[] {
-  const [shownLive, shownBody] = maskSecretPair(live ?? {}, body);
+  const [shownLive, shownBody] = maskSecretPair(maskPasswords(live ?? {}), maskPasswords(body));
   return (error.status.details?.causes ?? [])
     .filter(({ reason }) => reason === CAUSE)
     .map(({ field = "", message = "" }) => {

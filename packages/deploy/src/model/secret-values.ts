@@ -1,5 +1,6 @@
-import { isSecret, type KubernetesObject, maskSecrets } from "@slipway/objects";
+import { isJsonObject, isSecret, type KubernetesObject, maskSecrets } from "@slipway/objects";
 import type { Change, Removal } from "./change.ts";
+import { maskPasswords, passwordsOf } from "./passwords.ts";
 
 /** Returns one character per byte. Invalid base64 is left for the server to refuse. */
 export function decodeBase64(text: unknown): string {
@@ -13,14 +14,14 @@ export function decodeBase64(text: unknown): string {
 /** Shorter values occur in messages by chance, and replacing them would garble the text. */
 const MIN_LENGTH = 4;
 
-/** Masks the values of `object` in a message if it is a Secret. Webhooks and policies may quote what they were sent. */
+/** Masks the Secret values or passwords of `object` in a message. Webhooks and policies may quote what they were sent. */
 export function withoutSecretValues(message: string, object: KubernetesObject | undefined): string {
-  if (object === undefined || !isSecret(object)) return message;
-  const given = [object.data, object.stringData].flatMap(scalarsOf);
+  if (object === undefined) return message;
+  const given = isSecret(object) ? [object.data, object.stringData].flatMap(scalarsOf) : passwordsOf(object);
   const decoded = given.map((text) =>
     new TextDecoder().decode(Uint8Array.from(decodeBase64(text), (byte) => byte.charCodeAt(0))),
   );
-  return [...given, ...decoded, ...decoded.map((text) => JSON.stringify(text).slice(1, -1))]
+  return [...given, ...decoded, ...[...given, ...decoded].map((text) => JSON.stringify(text).slice(1, -1))]
     .flatMap((value) => value.split("\n"))
     .filter((value) => value.length >= MIN_LENGTH)
     .sort((a, b) => b.length - a.length)
@@ -34,14 +35,14 @@ function scalarsOf(value: unknown): string[] {
     : [String(value)];
 }
 
-/** Returns a copy that is safe to print or log: every Secret in it is masked. */
+/** Returns a copy that is safe to print or log: every Secret and password in it is masked. */
 export function masked<Step extends Change | Removal>(step: Step): Step {
   const copy = maskMembers(step);
   return "target" in copy ? { ...copy, target: maskMembers(copy.target) } : copy;
 }
 
 function maskMembers<Holder extends object>(holder: Holder): Holder {
-  const secrets = Object.entries(holder).filter(([, value]) => isSecret(value) && "metadata" in value);
-  if (secrets.length === 0) return holder;
-  return { ...holder, ...Object.fromEntries(secrets.map(([name, value]) => [name, maskSecrets(value)])) };
+  const objects = Object.entries(holder).filter(([, value]) => isJsonObject(value) && "metadata" in value);
+  const copies = objects.map(([name, value]) => [name, isSecret(value) ? maskSecrets(value) : maskPasswords(value)]);
+  return { ...holder, ...Object.fromEntries(copies) };
 }

@@ -1,0 +1,46 @@
+import { existsSync } from "node:fs";
+import { resolve } from "node:path";
+import { SlipwayError } from "@slipway/objects";
+import type { Command } from "commander";
+import { namesProgram } from "../input/program.ts";
+import { type EnvironmentFlags, selectEnvironment } from "./select.ts";
+
+/** Adds `--env` and `-- ARGS`. `main` calls {@link resolveEnvironment} before the action of such a command. */
+export function addEnvironmentFlags(command: Command): Command {
+  return command
+    .option("--env <name>", "an environment from slipway.environments in package.json")
+    .allowExcessArguments() // counted once those of the program are set apart
+    .addHelpText("after", "\nArguments after -- are passed to the program.");
+}
+
+/** Rewrites the parsed flags and arguments, so that the action sees an environment as if it had been typed out. */
+export function resolveEnvironment(command: Command, cwd: string): void {
+  const declared = command.registeredArguments;
+  const programArgs = findProgramArgs(command, cwd);
+  const words = command.args.slice(0, command.args.length - programArgs.length);
+  const needsInput = declared.some(({ variadic }) => variadic);
+  if (!needsInput && words.length > declared.length) {
+    const message = `"${words[declared.length]}" is one argument too many. Arguments for the program go after --.`;
+    throw new SlipwayError(message, { code: "USAGE" });
+  }
+  command.processedArgs = declared.map(({ variadic }, index) => {
+    if (variadic) return words.slice(index);
+    return index < words.length ? command.processedArgs[index] : undefined;
+  });
+  const flags = command.setOptionValue("programArgs", programArgs).opts<EnvironmentFlags>();
+  const named = command.processedArgs[declared.findIndex((argument) => argument.name() === "input")] ?? [];
+  const inputs = (flags.filename ?? []).concat(named);
+  const needsCluster = command.options.some(({ long }) => long === "--context");
+  for (const [key, value] of Object.entries(selectEnvironment({ flags, inputs, cwd, needsCluster, needsInput })))
+    command.setOptionValue(key, value);
+}
+
+/** Returns the words after `--`, unless they are files and no program is named: `apply -- a.yaml` applies that file. */
+function findProgramArgs(command: Command, cwd: string): readonly string[] {
+  const { rawArgs } = command.parent as Command & { readonly rawArgs: readonly string[] };
+  const after = rawArgs.includes("--") ? rawArgs.slice(rawArgs.indexOf("--") + 1) : [];
+  const { env, filename = [] } = command.opts<EnvironmentFlags>();
+  const before = [...filename, ...command.args.slice(0, command.args.length - after.length)];
+  const areFiles = after.every((word) => word === "-" || existsSync(resolve(cwd, word)));
+  return env === undefined && areFiles && !before.some((path) => namesProgram(path, cwd)) ? [] : after;
+}

@@ -1,0 +1,124 @@
+/** Turns `--env` into the flags that it stands for, and keeps a run from reaching an environment in any other way. */
+import { existsSync } from "node:fs";
+import { relative, resolve } from "node:path";
+import { SlipwayError } from "@slipway/objects";
+import { defaultProgram } from "../program/default-program.ts";
+import { describeChoices, type Environment, findProject, type Project } from "./project.ts";
+
+/** The flags that an environment stands for. */
+export interface EnvironmentFlags {
+  readonly env?: string;
+  readonly context?: string;
+  readonly set?: string;
+  readonly namespace?: string | undefined;
+  readonly filename?: readonly string[];
+  readonly values?: readonly string[];
+  readonly programArgs?: readonly string[];
+}
+
+export interface Invocation {
+  readonly flags: EnvironmentFlags;
+  /** From arguments and `-f`. */
+  readonly inputs: readonly string[];
+  readonly cwd: string;
+  readonly needsCluster: boolean;
+  readonly needsInput: boolean;
+}
+
+/**
+ * Returns the flags to set.
+ *
+ * @throws {SlipwayError} `USAGE` if the run could end up somewhere that the user did not mean.
+ */
+export function selectEnvironment(invocation: Invocation): EnvironmentFlags {
+  const { flags, inputs, cwd } = invocation;
+  if (flags.env === undefined && !invocation.needsCluster) return {};
+  const places = [...inputs.map((path) => resolve(cwd, path)).filter((path) => existsSync(path)), cwd];
+  const project = places.reduce<Project | undefined>((found, place) => found ?? findProject(place, cwd), undefined);
+  if (flags.env === undefined) {
+    if (project !== undefined) checkUnnamed(flags, project);
+    return {};
+  }
+  if (project === undefined)
+    throw usage(`--env ${flags.env}: no package.json here or in a parent folder has slipway.environments.`);
+  const environment = project.environments.find(({ name }) => name === flags.env);
+  if (environment === undefined) {
+    const advice = describeChoices(flags.env, namesOf(project));
+    throw usage(`--env ${flags.env}: ${project.source} has no such environment. ${advice}`);
+  }
+  const values = [...environment.values.map((path) => locate(path, project, cwd)), ...(flags.values ?? [])];
+  return {
+    ...destinationOf(environment, flags, project),
+    ...inputOf(environment, invocation, project),
+    ...(values.length > 0 && { values }),
+    programArgs: [...environment.args, ...(flags.programArgs ?? [])],
+  };
+}
+
+/** A run without `--env` may leave nothing to defaults, and may not reach an environment without its arguments. */
+function checkUnnamed({ context, set, namespace }: EnvironmentFlags, project: Project): void {
+  if (context === undefined || set === undefined) {
+    throw usage(
+      `${project.source} has environments, so pass --env with one of: ${namesOf(project).join(", ")}. ` +
+        "For any other set, pass both --context and --set.",
+    );
+  }
+  const reached = project.environments.find(
+    (each) =>
+      each.context === context && each.set === set && (namespace ?? each.namespace) === (each.namespace ?? namespace),
+  );
+  if (reached === undefined) return;
+  throw usage(
+    `set ${set} in context ${context} is the environment ${reached.name} of ${project.source}. Pass --env ${reached.name}.`,
+  );
+}
+
+function destinationOf(environment: Environment, flags: EnvironmentFlags, project: Project): EnvironmentFlags {
+  for (const key of ["context", "set", "namespace"] as const) {
+    const [given, fixed] = [flags[key], environment[key]];
+    if (given !== undefined && fixed !== undefined && given !== fixed)
+      throw usage(
+        `--${key} ${given} contradicts --env ${environment.name}, whose ${key} is ${fixed}. Remove one of them.`,
+      );
+  }
+  const { context, set, namespace = flags.namespace } = environment;
+  const twin = project.environments.find(
+    (each) => each !== environment && each.context === context && each.set === set && each.namespace === namespace,
+  );
+  if (twin === undefined) return { context, set, namespace };
+  throw usage(
+    `--env ${environment.name} would change the environment ${twin.name}: both have the same context, namespace and set. ` +
+      `Give each its own in ${project.source}.`,
+  );
+}
+
+function inputOf({ name, input }: Environment, invocation: Invocation, project: Project): EnvironmentFlags {
+  const { inputs, cwd, needsInput } = invocation;
+  const filename = input.map((path) => locate(path, project, cwd));
+  if (inputs.length > 0) {
+    const [given, fixed] = [inputs, filename].map((paths) => paths.map((path) => resolve(cwd, path)).join("\0"));
+    if (filename.length === 0 || given === fixed) return {};
+    throw usage(
+      `${inputs.join(" ")} contradicts --env ${name}, whose input is ${filename.join(" ")}. Remove one of them.`,
+    );
+  }
+  if (filename.length > 0) return { filename };
+  if (project.folder === cwd || !needsInput) return {};
+  // Whatever program happens to be in the working folder is not the project's.
+  if (defaultProgram(project.folder) !== undefined) return { filename: [relative(cwd, project.folder)] };
+  throw usage(`--env ${name} has no input. Pass one, or add "input" to the environment in ${project.source}.`);
+}
+
+/** Returns a path of the project as seen from `cwd`. What is no file, such as a chart reference, stays as it is. */
+function locate(path: string, { folder }: Project, cwd: string): string {
+  const isPath = [folder, cwd].some((base) => existsSync(resolve(base, path)));
+  return isPath ? relative(cwd, resolve(folder, path)) || "." : path;
+}
+
+function namesOf({ environments }: Project): string[] {
+  return environments.map(({ name }) => name);
+}
+
+function usage(message: string): SlipwayError {
+  return new SlipwayError(message, { code: "USAGE" });
+}

@@ -1,0 +1,52 @@
+import type { Plan } from "@slipway/deploy";
+import { escapeControls } from "@slipway/objects/compose";
+import { type FormatPlanOptions, formatSums, printPlan } from "../launch/format-plan.ts";
+
+/** GitHub takes comments of up to 65,536 characters. The rest is for the heading, and for text of the pipeline's own. */
+const MAX_BYTES = 58_000;
+const MAX_LINE_LENGTH = 1_000;
+
+/**
+ * Formats a plan as a pull request comment. All text from the input or the cluster is inside one code block, where
+ * neither Markdown, HTML nor mentions have any effect. The names in the heading are DNS labels.
+ */
+export function formatMarkdown(plan: Plan, options: FormatPlanOptions): string {
+  const sums = formatSums(plan);
+  const lines = escapeControls(printPlan(plan, "text", { ...options, hasColors: false }))
+    .trimEnd()
+    .split("\n")
+    .slice(1) // the heading
+    .filter((line) => line !== sums)
+    .map((line) => (line.length > MAX_LINE_LENGTH ? `${line.slice(0, MAX_LINE_LENGTH).toWellFormed()}…` : line));
+  const shown = fit(lines);
+  const text = shown.join("\n");
+  const fence = "`".repeat((text.match(/`+/g) ?? []).reduce((longest, run) => Math.max(longest, run.length), 2) + 1);
+  const omitted = lines.length - shown.length;
+  const paragraphs = [
+    `### Plan for set \`${plan.set.name}\` in namespace \`${plan.set.namespace}\``,
+    `**${sums}**`,
+    `${fence}diff\n${text}\n${fence}`,
+    ...(omitted === 0
+      ? []
+      : [`This comment leaves out ${omitted} of ${lines.length} lines. \`slipway diff\` shows all.`]),
+  ];
+  return `${paragraphs.join("\n\n")}\n`;
+}
+
+/** What a reviewer must not miss comes first: the cluster, what is blocked, what is lost, notes, and other objects. */
+const priorities = [/^Cluster: /, /^!/, /^[-±]/, /^ {2}note: /, /^\S/, /^/];
+
+/** Returns the most important lines that fit into a comment, in their order. */
+function fit(lines: readonly string[]): string[] {
+  const ranked = lines
+    .map((line, index) => ({ line, index, rank: priorities.findIndex((pattern) => pattern.test(line)) }))
+    .sort((a, b) => a.rank - b.rank);
+  let bytes = 0;
+  return ranked
+    .filter(({ line }) => {
+      bytes += Buffer.byteLength(line) + 1;
+      return bytes <= MAX_BYTES;
+    })
+    .sort((a, b) => a.index - b.index)
+    .map(({ line }) => line);
+}
