@@ -252,7 +252,7 @@ export class ProblemSearch {
     if (parts.metadata.annotations === undefined) return;
     const hooks = hooksOf(parts.object);
     if (hooks.length === 0) return;
-    const fact = `it is a Helm hook (${hooks.join(", ")}) and would be applied like any other object.`;
+    const fact = `it is a Helm hook (${hooks.join(", ")}) and is written like any other object. slipway apply treats it as a hook, but kubectl apply creates it at once.`;
     this.#addAt("CHART_HOOK", parts, 'metadata.annotations["helm.sh/hook"]', fact);
   }
 }

@@ -11,19 +11,20 @@ type Mutable<Type> = { -readonly [Name in keyof Type]: Type[Name] };
 /** Returns `documents` with their origins in apply order, stably sorted by weight. Helm hooks are set aside. */
 export function compileDocuments(documents: readonly SynthDocument[], instance: string): Compiled[] {
   const objects: { readonly document: SynthDocument; readonly compiled: Mutable<Compiled> }[] = [];
-  const hooks: Compiled[] = [];
+  const setAside: typeof objects = [];
   for (const document of documents) {
     if (document.value === undefined) continue;
     const compiled = compileDocument(document, instance);
     if (hooksOf(document.value).length === 0) objects.push({ document, compiled });
-    else hooks.push(compiled);
+    else setAside.push({ document, compiled });
   }
+  const hooks = setAside.map(({ compiled }) => compiled);
   const dependenciesOf = objectDependencies(objects.map(({ document, compiled }) => [document.construct, compiled]));
-  for (const { document, compiled } of objects) {
+  for (const { document, compiled } of [...objects, ...setAside]) {
     const dependsOn = dependenciesOf(document.construct);
     if (dependsOn.length > 0) compiled.dependsOn = dependsOn;
-    if (hooks.length > 0) compiled.hooks = hooks;
   }
+  if (hooks.length > 0) for (const { compiled } of objects) compiled.hooks = hooks;
   sort(objects, ({ document }) => kindOf(document.value), "ascending");
   return objects.map(({ compiled }) => compiled);
 }

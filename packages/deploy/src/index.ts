@@ -4,6 +4,7 @@ export { deleteSet, deploy } from "./deploy.ts";
 export type { DeployHost } from "./live/timing.ts";
 export type { Change, Note, Removal } from "./model/change.ts";
 export type { Conflict, ConflictPolicy } from "./model/conflicts.ts";
+export type { HookStep } from "./model/hook.ts";
 export type { DeploySet } from "./model/set.ts";
 export { formatOrigin, type Target } from "./model/target.ts";
 export type { HelmRelease } from "./plan/helm-releases.ts";

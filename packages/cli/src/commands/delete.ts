@@ -5,6 +5,7 @@ import type { CliHost } from "../host.ts";
 import { prepareKindDeletion } from "../kinds/delete-kinds.ts";
 import { confirmed } from "../launch/confirm.ts";
 import { addSetFlags, describeMissingSet, openCluster, type SetFlags } from "../launch/flags.ts";
+import { hooksOption } from "../launch/format-hooks.ts";
 import { printRemovals } from "../launch/format-plan.ts";
 import { formatSummary, Progress } from "../launch/progress.ts";
 import { parseSeconds } from "../launch/seconds.ts";
@@ -13,6 +14,7 @@ import { verifySet } from "../launch/verify-set.ts";
 export interface RemovalFlags extends SetFlags {
   readonly timeout: number;
   readonly yes?: boolean;
+  readonly hooks?: boolean;
 }
 
 export const deleteCommand: CliCommand = {
@@ -25,6 +27,7 @@ export const deleteCommand: CliCommand = {
         parseSeconds,
         600,
       )
+      .addOption(hooksOption())
       .option("-y, --yes", "do not ask for confirmation")
       .action((input: string | undefined, flags: RemovalFlags) =>
         run(() => removeSet((flags.filename ?? []).concat(input ?? []), flags, host)),
@@ -44,11 +47,13 @@ export async function removeSet(paths: readonly string[], flags: RemovalFlags, h
     version: cluster.version,
     timeoutMs: Math.round(flags.timeout * 1000),
     stop: host.interrupted,
-    async confirm(removals) {
-      host.stdout.write(printRemovals(cluster, removals, flags.output ?? "text"));
-      if (removals.length === 0) host.stderr.write(`warning: ${describeMissingSet(cluster.set)}\n`);
+    runsHooks: flags.hooks,
+    async confirm(removals, hooks = []) {
+      const isEmpty = removals.length + hooks.length === 0;
+      host.stdout.write(printRemovals(cluster, removals, flags.output ?? "text", hooks));
+      if (isEmpty) host.stderr.write(`warning: ${describeMissingSet(cluster.set)}\n`);
       const deleteKinds = await prepareKindDeletion(removals, cluster.client, host);
-      const isSure = flags.yes === true || removals.length === 0;
+      const isSure = flags.yes === true || isEmpty;
       if (!(await confirmed(`Delete set ${cluster.set.name}?`, isSure, host))) return false;
       await deleteKinds(flags.timeout * 1000);
       return true;

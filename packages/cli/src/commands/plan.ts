@@ -106,6 +106,7 @@ export function toPlanOptions(flags: PlanFlags): Omit<PlanOptions, "set"> {
     allowEmpty: flags.allowEmpty,
     pruneLimit: flags.pruneLimit,
     prunes: flags.prune,
+    runsHooks: flags.hooks,
   };
 }
 

@@ -11,6 +11,7 @@ import { nameOfInput } from "../input/name-of-input.ts";
 import { configOption } from "../kinds/kind-input.ts";
 import { slipwayVersion } from "../version.ts";
 import { type ConflictRule, collectConflictRule } from "./conflict-rules.ts";
+import { hooksOption } from "./format-hooks.ts";
 import { addChartFlags, addReadFlags, type ChartFlags, collect, type ReadFlags, toChartOptions } from "./read-flags.ts";
 import { setNamespace } from "./set-namespace.ts";
 
@@ -131,6 +132,7 @@ export interface PlanFlags extends InputFlags {
   readonly allowEmpty?: boolean;
   readonly pruneLimit: number;
   readonly prune: boolean;
+  readonly hooks?: boolean;
 }
 
 export function addPlanFlags(command: Command): Command {
@@ -139,7 +141,8 @@ export function addPlanFlags(command: Command): Command {
     .option("--delete <kind/name>", "allow pruning this Namespace, CustomResourceDefinition, volume or claim", collect)
     .option("--allow-empty", "delete everything when the input is empty")
     .option("--prune-limit <fraction>", "the largest fraction of the set that one run may prune", parseShare, 0.5)
-    .option("--no-prune", "keep objects that are no longer in the input");
+    .option("--no-prune", "keep objects that are no longer in the input")
+    .addOption(hooksOption());
 }
 
 export function parseCount(text: string): number {

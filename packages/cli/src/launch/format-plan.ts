@@ -4,6 +4,7 @@ import {
   changesOf,
   formatOrigin,
   type HelmRelease,
+  type HookStep,
   type Plan,
   type Removal,
 } from "@slipway/deploy";
@@ -20,6 +21,7 @@ import {
 import { paint } from "../output/inert.ts";
 import { formatAge } from "./age.ts";
 import type { Destination, OutputFormat } from "./flags.ts";
+import { describeHooks, hooksToJson } from "./format-hooks.ts";
 import { formatLines } from "./format-lines.ts";
 import { alignColumns, print } from "./print.ts";
 
@@ -58,9 +60,11 @@ export interface Row {
 /** Formats a plan as text: one line per changed object, in apply order, followed by the totals. */
 export function formatPlan(plan: Plan, options: FormatPlanOptions): string {
   const rows = [
+    ...describeHooks(plan.hooks, "pre", options.isComplete),
     ...changesOf(plan).flatMap((change) => describeChange(change, options) ?? []),
     ...plan.removals.map(describeRemoval),
     ...plan.releases.map(describeRelease),
+    ...describeHooks(plan.hooks, "post", options.isComplete),
   ];
   const lines = formatRows(rows, options.hasColors);
   const notes = plan.notes.map(({ object, text }) => `  note: ${object}: ${text}`);
@@ -75,7 +79,15 @@ function formatDestination({ server, context }: Destination): string {
   return `Cluster: ${server} (context ${context})`;
 }
 
-const colors = { "+": "green", "~": "yellow", "±": "magenta", "-": "red", "!": "red", o: "dim" } as const;
+const colors = {
+  "+": "green",
+  "~": "yellow",
+  "±": "magenta",
+  "-": "red",
+  "!": "red",
+  o: "dim",
+  ">": "yellow",
+} as const;
 
 export function formatRows(rows: readonly Row[], hasColors = false): string[] {
   const width = Math.min(
@@ -217,13 +229,16 @@ export function formatSums(plan: Plan): string {
   const count = (...actions: readonly Change["action"][]): number =>
     changesOf(plan).filter(({ action }) => actions.includes(action)).length;
   const blocked = count("blocked") + plan.removals.filter(({ action }) => action === "blocked").length;
+  const { hooks = [] } = plan;
+  const blockedHooks = hooks.filter(({ obstacle }) => obstacle !== undefined).length;
   const sums: readonly (readonly [number, string])[] = [
     [count("create"), "to create"],
     [count("change"), "to change"],
     [count("adopt"), "to adopt"],
     [count("recreate"), "to recreate"],
     [plan.removals.filter(({ action }) => action === "delete").length, "to delete"],
-    [blocked, "blocked"],
+    [hooks.length - blockedHooks, hooks.length - blockedHooks === 1 ? "hook to run" : "hooks to run"],
+    [blocked + blockedHooks, "blocked"],
     [count("unchanged"), "unchanged"],
   ];
   const known = sums.filter(([number], index) => number > 0 || index === sums.length - 1);
@@ -265,6 +280,7 @@ export function planToJson(whole: Plan, destination: Destination, section?: Plan
       ...release,
       records: records.map(({ ref }) => ({ ...ref })),
     })),
+    ...hooksToJson(plan.hooks),
     notes: plan.notes.map((note) => ({ ...note })),
   };
 }
@@ -286,9 +302,10 @@ export function printRemovals(
   { set, destination }: { readonly set: Plan["set"]; readonly destination: Destination },
   removals: readonly Removal[],
   format: OutputFormat,
+  hooks: readonly HookStep[] = [],
 ): string {
   const heading =
-    removals.length === 0
+    removals.length + hooks.length === 0
       ? []
       : [`Plan to delete set ${set.name} in namespace ${set.namespace}`, formatDestination(destination)];
   const rows = removals.map((removal) => ({
@@ -296,8 +313,16 @@ export function printRemovals(
     ...(removal.action === "delete" && { facts: [] }),
   }));
   return print(format, {
-    text: () => [...heading, ...formatRows(rows), ""].join("\n"),
-    value: () => ({ cluster: { ...destination }, set: { ...set }, removals: removals.map(removalToJson) }),
+    text: () =>
+      [...heading, ...formatRows([...describeHooks(hooks, "pre"), ...rows, ...describeHooks(hooks, "post")]), ""].join(
+        "\n",
+      ),
+    value: () => ({
+      cluster: { ...destination },
+      set: { ...set },
+      removals: removals.map(removalToJson),
+      ...hooksToJson(hooks),
+    }),
     refs: deletedRefs(removals),
   });
 }

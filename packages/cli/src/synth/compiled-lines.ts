@@ -24,12 +24,17 @@ interface Line {
 export function formatCompiledLines(compiled: readonly Compiled[]): string {
   const indexes = new Map(compiled.map((each, index) => [each, index]));
   const firstUses = new Map<readonly Compiled[], number>();
+  const indexesOf = (some: readonly Compiled[]): number[] => some.flatMap((other) => indexes.get(other) ?? []);
+  const toHookLine = (hook: Compiled): JsonObject => ({
+    ...toLine(hook),
+    dependsOn: hook.dependsOn && indexesOf(hook.dependsOn),
+  });
   const lines = compiled.map((each, index) => {
     const { dependsOn, hooks } = each;
     const line = {
       ...toLine(each),
-      dependsOn: dependsOn && (firstUses.get(dependsOn) ?? dependsOn.flatMap((other) => indexes.get(other) ?? [])),
-      hooks: hooks === undefined || firstUses.has(hooks) ? undefined : hooks.map(toLine),
+      dependsOn: dependsOn && (firstUses.get(dependsOn) ?? indexesOf(dependsOn)),
+      hooks: hooks === undefined || firstUses.has(hooks) ? undefined : hooks.map(toHookLine),
     };
     for (const list of [dependsOn, hooks]) if (list !== undefined && !firstUses.has(list)) firstUses.set(list, index);
     return `${formatJson(line)}\n`;
@@ -58,13 +63,20 @@ export function parseCompiledLines(text: string, showFile: (file: string) => str
     .split("\n")
     .filter((line) => line !== "")
     .map((line) => parseJson(line) as unknown as Line); // as `formatCompiledLines` has written it
-  const compiled: (Compiled & { dependsOn?: Compiled["dependsOn"] })[] = lines.map(fromLine);
-  for (const [index, each] of compiled.entries()) {
-    const dependsOn = lines[index]?.dependsOn;
-    each.dependsOn =
-      typeof dependsOn === "number"
-        ? compiled[dependsOn]?.dependsOn
-        : dependsOn?.flatMap((other) => compiled[other] ?? []);
-  }
+  const compiled = lines.map(fromLine);
+  const link = (
+    items: readonly { dependsOn?: Compiled["dependsOn"]; hooks?: Compiled["hooks"] }[],
+    from: readonly Line[],
+  ): void => {
+    for (const [index, each] of items.entries()) {
+      const { dependsOn, hooks = [] } = from[index] ?? {};
+      each.dependsOn =
+        typeof dependsOn === "number"
+          ? compiled[dependsOn]?.dependsOn
+          : dependsOn?.flatMap((other) => compiled[other] ?? []);
+      link(each.hooks ?? [], hooks);
+    }
+  };
+  link(compiled, lines);
   return compiled;
 }

@@ -35,8 +35,10 @@ export function deliver(syntheses: readonly Synthesis[], options: DeliveryOption
   const isOneStream = stdout || order === "apply";
   const ofObjects = findObjectProblems(syntheses, options.definitions, host.stderr);
   const { judge } = options;
-  const isSkipped = ({ isOfSchemas, isDoubt }: Problem): boolean =>
-    judge !== undefined && isOfSchemas === true && (judge === "caller" || isDoubt !== true);
+  const isSkipped = ({ code, isOfSchemas, isDoubt }: Problem): boolean =>
+    code === "CHART_HOOK"
+      ? judge !== undefined || order === "apply" // the hook is run as one, or left out
+      : judge !== undefined && isOfSchemas === true && (judge === "caller" || isDoubt !== true);
   const { errors, allowed, doubts } = sortProblems(syntheses, { ofObjects, allow, isOneStream, folderOf, isSkipped });
   if (judge === "caller") {
     host.stdout.write(`${JSON.stringify([...errors, ...allowed, ...doubts])}\n${planStream(syntheses, options)}`);

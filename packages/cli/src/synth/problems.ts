@@ -2,7 +2,7 @@ import type { Problem, Synthesis } from "./synthesis.ts";
 
 /** The problem codes that `--allow` accepts, with descriptions. */
 export const allowable: Readonly<Partial<Record<Problem["code"] | "UNMATCHED_REFERENCE", string>>> = {
-  CHART_HOOK: "a Helm hook or test that would be applied like any other object",
+  CHART_HOOK: "a Helm hook or test that is written like any other object",
   DROPPED_NULL: "a null that would mean something to a cluster but is left out",
   DUPLICATE_OBJECT: "several constructs that produce the same object",
   INVALID_ANNOTATION: "an annotation key or value that Kubernetes rejects",

@@ -1,4 +1,5 @@
 import type { Removal } from "../model/change.ts";
+import type { HookStep } from "../model/hook.ts";
 import type { PlanOptions } from "../plan/options.ts";
 import type { Plan } from "../plan/plan.ts";
 import type { ReadinessRules } from "../readiness/readiness.ts";
@@ -31,8 +32,8 @@ export interface DeployOptions extends Omit<PlanOptions, "checksCreations" | "on
 export interface DeleteOptions
   extends Pick<
     DeployOptions,
-    "set" | "timeoutMs" | "holder" | "version" | "host" | "signal" | "stop" | "mayDelete" | "concurrency"
+    "set" | "timeoutMs" | "holder" | "version" | "host" | "signal" | "stop" | "mayDelete" | "concurrency" | "runsHooks"
   > {
   /** As for {@link DeployOptions.confirm}. */
-  readonly confirm?: ((removals: readonly Removal[]) => Promise<boolean>) | undefined;
+  readonly confirm?: ((removals: readonly Removal[], hooks?: readonly HookStep[]) => Promise<boolean>) | undefined;
 }

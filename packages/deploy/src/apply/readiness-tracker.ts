@@ -81,6 +81,12 @@ export class ReadinessTracker {
     await Promise.all(this.#waits.slice(earlier));
   }
 
+  /** Waits until these objects are ready, even if they are being watched already, or until the run cannot go on. */
+  async untilReady(keys: readonly ObjectKey[]): Promise<void> {
+    this.watch(keys);
+    while (this.#run.mayContinue && !this.#isOver && !keys.every((key) => this.isReady(key))) await this.nextProgress();
+  }
+
   async end(): Promise<void> {
     this.#isOver = true;
     await Promise.all(this.#waits);

@@ -1,12 +1,15 @@
 import { deleteRecord, readRecord, type StoredRecord } from "../inventory/record-store.ts";
 import { survey } from "../live/survey.ts";
 import type { Removal } from "../model/change.ts";
+import { type HookStep, isBefore } from "../model/hook.ts";
 import { masked } from "../model/secret-values.ts";
 import { isNamespace } from "../model/target.ts";
 import { confirmRemovals, planRemovals } from "../plan/prune.ts";
+import { keepDeleteHooks, planDeleteHooks } from "./keep-delete-hooks.ts";
 import type { DeleteOptions } from "./options.ts";
 import { removeObjects } from "./remove-objects.ts";
 import type { Run } from "./run.ts";
+import { runHooks } from "./run-hooks.ts";
 
 /** Deletes all members of a set, and then its record. */
 export async function removeSet(run: Run, confirm: DeleteOptions["confirm"]): Promise<void> {
@@ -22,7 +25,8 @@ export async function removeSet(run: Run, confirm: DeleteOptions["confirm"]): Pr
   );
   const pruning = { ...run.context, set, kinds, desired: new Map(), mayDelete, isDeletion: true };
   const removals = await planRemovals(stored.record, present, pruning);
-  if (confirm !== undefined && !(await run.ask(() => confirm(removals.map(masked))))) return;
+  const hooks = await planDeleteHooks(stored.hooks, run);
+  if (confirm !== undefined && !(await run.ask(() => confirm(removals.map(masked), hooks.map(masked))))) return;
   if (stored.parent === undefined) return run.finish();
 
   const isHome = ({ action, ref }: Removal): boolean =>
@@ -32,6 +36,7 @@ export async function removeSet(run: Run, confirm: DeleteOptions["confirm"]): Pr
     const current = await confirmRemovals(removals, stored.record, pruning);
     await removeMembers(
       current.filter((removal) => !isHome(removal)),
+      hooks,
       stored,
       run,
     );
@@ -43,10 +48,32 @@ export async function removeSet(run: Run, confirm: DeleteOptions["confirm"]): Pr
   run.finish();
 }
 
-async function removeMembers(members: readonly Removal[], stored: StoredRecord, run: Run): Promise<void> {
+/** The record and the stored hooks stay until the last hook has succeeded, so that the next run can finish. */
+async function removeMembers(
+  members: readonly Removal[],
+  hooks: readonly HookStep[],
+  read: StoredRecord,
+  run: Run,
+): Promise<void> {
   const { client, signal } = run.context;
-  const gone = await removeObjects(members, run.context);
+  const [before, after] = [hooks.filter(({ event }) => isBefore(event)), hooks.filter(({ event }) => !isBefore(event))];
+  if (!(await runHooks(before, run, { isMember: (key) => read.record.has(key) }))) return;
+  const stored =
+    hooks.length === 0
+      ? read
+      : await run.writeRecord(read.record, { ...read, hooks: { ...read.hooks, owed: ["post-delete"] } });
+  const isNeeded = ({ ref }: Removal): boolean =>
+    isNamespace(ref) && after.some(({ target }) => target.ref.namespace === ref.name);
+  const first = await removeObjects(
+    members.filter((member) => !isNeeded(member)),
+    run.context,
+  );
+  const isDone = await runHooks(after, run);
+  const gone = new Set([...first, ...(isDone ? await removeObjects(members.filter(isNeeded), run.context) : [])]);
   const left = new Map([...stored.record].filter(([key]) => !gone.has(key)));
-  if (left.size === 0) await deleteRecord(client, run.options.set, stored, { signal });
-  else if (gone.size > 0) await run.writeRecord(left, stored);
+  const hasEnded = isDone && (left.size === 0 || run.mayContinue);
+  if (left.size === 0 && isDone) await deleteRecord(client, run.options.set, stored, { signal });
+  else if (gone.size > 0 || (hasEnded && stored.hooks !== undefined))
+    await run.writeRecord(left, hasEnded ? { ...stored, hooks: undefined } : stored);
+  if (hasEnded && stored.hooks?.deleteHooks === "stored") await keepDeleteHooks([], run);
 }

@@ -1,20 +1,25 @@
 import { formatObjectKey, formatReference, type KubernetesObject, type ObjectKey } from "@slipway/objects";
 import { entryOf } from "../inventory/entry.ts";
+import { formatHookState, type HookState } from "../inventory/hook-state.ts";
 import { isSameRecord, type RecordEntry } from "../inventory/record.ts";
 import type { StoredRecord } from "../inventory/record-store.ts";
 import { type DefinedVersion, definedVersions, findVersion } from "../live/definitions.ts";
 import { workAlong } from "../live/timing.ts";
 import { explain } from "../live/verdict.ts";
 import { type Change, isWrite, type Removal } from "../model/change.ts";
+import { type HookEvent, isBefore } from "../model/hook.ts";
 import { formatOrigin, isDefinition, isNamespace } from "../model/target.ts";
 import { nameWebhookBackend } from "../model/webhook-backends.ts";
 import { type Keys, once } from "../plan/graph.ts";
+import { membersBefore } from "../plan/hook-order.ts";
 import { changesOf, isEmptyPlan, type RunPlan } from "../plan/plan.ts";
 import { applyChange } from "./apply-change.ts";
 import { forgetRelease } from "./forget-release.ts";
+import { keepDeleteHooks } from "./keep-delete-hooks.ts";
 import { ReadinessTracker } from "./readiness-tracker.ts";
 import { removeObjects } from "./remove-objects.ts";
 import type { Run } from "./run.ts";
+import { runHooks } from "./run-hooks.ts";
 
 /** In milliseconds. */
 const intervals = {
@@ -36,6 +41,7 @@ export class Rollout {
   readonly #redefined: readonly DefinedVersion[];
   #removals: readonly Removal[];
   #stored: StoredRecord;
+  #hooks: HookState;
   #savedMs = 0;
 
   constructor(plan: RunPlan, run: Run) {
@@ -44,6 +50,7 @@ export class Rollout {
     this.#run = run;
     this.#hasWork = !isEmptyPlan(plan);
     this.#stored = plan.stored;
+    this.#hooks = plan.hookPlan.state;
     this.#removals = plan.removals;
     this.#redefined = changes.flatMap((change) => ("body" in change ? definedVersions(change.body) : []));
     this.#entries = new Map(plan.stored.record);
@@ -71,7 +78,13 @@ export class Rollout {
   async execute(): Promise<void> {
     const run = this.#run;
     if (this.#hasWork) await this.#save();
+    const { deleteHooks } = this.#plan.hookPlan;
+    if (deleteHooks !== undefined && this.#stored.parent !== undefined) {
+      this.#hooks = { ...this.#hooks, deleteHooks: await keepDeleteHooks(deleteHooks, run) };
+      await this.#saveChanges();
+    }
     try {
+      await this.#runHooks(isBefore);
       await this.#applyAll();
       if (this.#removals.length === 0) await this.#saveChanges();
       // Old pods may need what is about to be pruned until the new ones are ready.
@@ -88,16 +101,43 @@ export class Rollout {
       );
     }
     await this.#saveChanges();
+    await this.#runHooks((event) => !isBefore(event));
+  }
+
+  /** The record owes an event until all of its hooks have succeeded. */
+  async #runHooks(isDue: (event: HookEvent) => boolean): Promise<void> {
+    const changes = changesOf(this.#plan);
+    const { events, steps } = this.#plan.hookPlan;
+    for (const event of events.filter(isDue)) {
+      if (!this.#run.mayContinue) return;
+      const some = steps.filter((step) => step.event === event);
+      const hasSucceeded = await runHooks(some, this.#run, {
+        isMember: (key) => changes.some(({ target }) => target.key === key),
+        prepare: async ({ target }) => {
+          if (!isBefore(event)) return;
+          await this.#applyAll(membersBefore(target, changes, this.#plan));
+          if (this.#run.mayContinue) await this.#tracker.untilReady(target.dependsOn ?? []);
+        },
+      });
+      if (!hasSucceeded) return;
+      this.#hooks = { ...this.#hooks, owed: this.#hooks.owed.filter((each) => each !== event) };
+      await this.#saveChanges();
+      if (isBefore(event) && some.length > 0) await this.#plan.surveyAgain();
+    }
   }
 
   /**
    * Goes through the stages, and again whenever something becomes ready. An object that has to wait holds up only those
    * that use it, because the others may be just what its dependencies need.
+   *
+   * @param only the part of the graph that a hook needs
    */
-  async #applyAll(): Promise<void> {
+  async #applyAll(only?: ReadonlySet<ObjectKey>): Promise<void> {
     const { uses, awaits } = this.#plan;
     const run = this.#run;
-    let stages = this.#plan.stages.map(({ items }) => items);
+    let stages = this.#plan.stages.map(({ items }) =>
+      items.filter(({ target: { key } }) => only === undefined || (only.has(key) && !this.#done.has(key))),
+    );
     const lists = new Set(changesOf(this.#plan).map(({ target }) => awaits(target.key)));
     const awaited = run.options.waits === false ? [...new Set([...lists].flat())] : undefined;
     while (run.mayContinue && !this.#tracker.isOver) {
@@ -210,11 +250,14 @@ export class Rollout {
 
   async #saveChanges(): Promise<void> {
     // A generation that someone else has raised is not worth a write by itself.
-    if (!isSameRecord(this.#stored.record, this.#entries, { ignoresGenerations: !this.#hasWork })) await this.#save();
+    const isSame = isSameRecord(this.#stored.record, this.#entries, { ignoresGenerations: !this.#hasWork });
+    const hasNewHooks =
+      this.#stored.parent !== undefined && formatHookState(this.#stored.hooks) !== formatHookState(this.#hooks);
+    if (!isSame || hasNewHooks) await this.#save();
   }
 
   async #save(): Promise<void> {
-    this.#stored = await this.#run.writeRecord(new Map(this.#entries), this.#stored);
+    this.#stored = await this.#run.writeRecord(new Map(this.#entries), { ...this.#stored, hooks: this.#hooks });
     this.#savedMs = this.#run.elapsedMs;
   }
 }

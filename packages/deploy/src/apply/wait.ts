@@ -3,6 +3,7 @@ import { abortScope } from "@slipway/objects/cluster";
 import { definedVersions, findVersion, readDefinition } from "../live/definitions.ts";
 import { mapBounded } from "../live/timing.ts";
 import { groupBy } from "../model/group-by.ts";
+import { isHook } from "../model/hook.ts";
 import { formatOrigin, type Target } from "../model/target.ts";
 import { isJob } from "../model/workloads.ts";
 import { cleanedUp, failureOf, isCompleteJob, outcomeFromEvents, outcomeFromHistory } from "../readiness/outcomes.ts";
@@ -198,7 +199,8 @@ class Wait {
       const { target, latest } = entry;
       const { message } = await this.#diagnose(entry, reader);
       const hasEnded = isJob(target.ref) && latest !== undefined && readinessOf(latest).state === "failed";
-      const remedy = hasEnded ? `. To run it again, pass --recreate Job/${target.ref.name}.` : "";
+      const remedy =
+        hasEnded && !isHook(target.body) ? `. To run it again, pass --recreate Job/${target.ref.name}.` : "";
       this.#options.emit({ type: "failed", ref: target.ref, message: message + remedy, origin: formatOrigin(target) });
     }
   }

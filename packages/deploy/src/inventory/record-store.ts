@@ -10,6 +10,7 @@ import {
 import { type DeployHost, withRetries } from "../live/timing.ts";
 import { hasStatusCode, judge } from "../live/verdict.ts";
 import type { DeploySet } from "../model/set.ts";
+import { type HookState, parseHookState } from "./hook-state.ts";
 import { formatRecord, isRecord, parseRecord, recordName, type SetRecord, SHARD_LABEL, shardNames } from "./record.ts";
 
 /** A record as read, with the state needed to replace it safely. */
@@ -17,6 +18,8 @@ export interface StoredRecord {
   readonly record: SetRecord;
   /** `undefined` when there is no record yet. */
   readonly parent: KubernetesObject | undefined;
+  /** Written back with the next record. */
+  readonly hooks?: HookState | undefined;
 }
 
 const configMap = { group: "", version: "v1", kind: "ConfigMap" } as const;
@@ -57,7 +60,7 @@ export async function readRecord(
       );
     }),
   );
-  return { record: parseRecord([parent, ...shards]), parent };
+  return { record: parseRecord([parent, ...shards]), parent, hooks: parseHookState(parent) };
 }
 
 export interface WriteRecordOptions extends RequestOptions {
@@ -80,7 +83,7 @@ export async function writeRecord(
   previous: StoredRecord,
   { host, fieldManager, version, signal }: WriteRecordOptions,
 ): Promise<StoredRecord> {
-  const { parent, shards } = formatRecord(set, record, version);
+  const { parent, shards } = formatRecord(set, record, version, previous.hooks);
   for (const shard of shards) await client.apply(shard, { fieldManager, signal });
   const options = { fieldManager, signal };
   const { resourceVersion, uid } = previous.parent?.metadata ?? {};
@@ -102,7 +105,7 @@ export async function writeRecord(
   };
   const written = await withRetries(write, { host, signal });
   await deleteSpareShards(client, set, shardNames(written), previous.parent, { signal });
-  return { record, parent: written };
+  return { record, parent: written, hooks: previous.hooks };
 }
 
 async function deleteSpareShards(

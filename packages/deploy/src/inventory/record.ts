@@ -15,6 +15,7 @@ import {
 } from "@slipway/objects";
 import type { DeploySet } from "../model/set.ts";
 import { sha256 } from "./digest.ts";
+import { formatHookState, type HookState } from "./hook-state.ts";
 
 /** What a set has put into the cluster. */
 export interface RecordEntry {
@@ -75,6 +76,7 @@ export function formatRecord(
   set: DeploySet,
   record: SetRecord,
   version: string,
+  hookState?: HookState,
 ): { readonly parent: KubernetesObject; readonly shards: readonly KubernetesObject[] } {
   const pages = paginate(formatEntries(record));
   const annotations = { [TOOLING]: `${OURS}v${version}` };
@@ -94,6 +96,7 @@ export function formatRecord(
           };
         });
   const refs = [...record.values()].map(({ ref }) => ref);
+  const hooks = formatHookState(hookState);
   const parent: KubernetesObject = {
     apiVersion: "v1",
     kind: "ConfigMap",
@@ -111,6 +114,7 @@ export function formatRecord(
     },
     data: {
       format: FORMAT,
+      ...(hooks !== undefined && { hooks }),
       ...(shards.length === 0
         ? { objects: pages[0] ?? "" }
         : { shards: shards.map(({ metadata }) => metadata.name).join("\n") }),

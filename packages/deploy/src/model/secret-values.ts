@@ -1,5 +1,6 @@
 import { isJsonObject, isSecret, type KubernetesObject, maskSecrets } from "@slipway/objects";
 import type { Change, Removal } from "./change.ts";
+import type { HookStep } from "./hook.ts";
 import { maskPasswords, passwordsOf } from "./passwords.ts";
 
 /** Returns one character per byte. Invalid base64 is left for the server to refuse. */
@@ -11,6 +12,11 @@ export function decodeBase64(text: unknown): string {
   }
 }
 
+/** Returns the text of a value in the `data` of a Secret. */
+export function decodeText(value: unknown): string {
+  return new TextDecoder().decode(Uint8Array.from(decodeBase64(value), (byte) => byte.charCodeAt(0)));
+}
+
 /** Shorter values occur in messages by chance, and replacing them would garble the text. */
 const MIN_LENGTH = 4;
 
@@ -18,9 +24,7 @@ const MIN_LENGTH = 4;
 export function withoutSecretValues(message: string, object: KubernetesObject | undefined): string {
   if (object === undefined) return message;
   const given = isSecret(object) ? [object.data, object.stringData].flatMap(scalarsOf) : passwordsOf(object);
-  const decoded = given.map((text) =>
-    new TextDecoder().decode(Uint8Array.from(decodeBase64(text), (byte) => byte.charCodeAt(0))),
-  );
+  const decoded = given.map(decodeText);
   return [...given, ...decoded, ...[...given, ...decoded].map((text) => JSON.stringify(text).slice(1, -1))]
     .flatMap((value) => value.split("\n"))
     .filter((value) => value.length >= MIN_LENGTH)
@@ -36,7 +40,7 @@ function scalarsOf(value: unknown): string[] {
 }
 
 /** Returns a copy that is safe to print or log: every Secret and password in it is masked. */
-export function masked<Step extends Change | Removal>(step: Step): Step {
+export function masked<Step extends Change | Removal | HookStep>(step: Step): Step {
   const copy = maskMembers(step);
   return "target" in copy ? { ...copy, target: maskMembers(copy.target) } : copy;
 }

@@ -30,7 +30,7 @@ export function refuseUnknownKinds(targets: readonly Target[], { awaits }: Order
 /** Waits until the target's kind is served, and returns the target in the scope of that kind. */
 export async function awaitKind(
   target: Target,
-  { client, host, signal }: ExamineContext,
+  { client, host, signal }: Pick<ExamineContext, "client" | "host" | "signal">,
   mayWait: () => boolean,
 ): Promise<Target | Change> {
   for (;;) {

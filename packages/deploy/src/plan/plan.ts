@@ -19,11 +19,13 @@ import { hasStatusCode } from "../live/verdict.ts";
 import { type Change, isWrite, type Note, type Removal } from "../model/change.ts";
 import { defaultPolicy } from "../model/conflicts.ts";
 import { groupBy } from "../model/group-by.ts";
+import type { HookStep } from "../model/hook.ts";
 import { masked } from "../model/secret-values.ts";
 import { checkSet, type DeploySet, fieldManagerOf } from "../model/set.ts";
 import { createTarget, describeProblem, isDefinition, isNamespace, type Target } from "../model/target.ts";
 import { type ExamineContext, examine } from "./examine.ts";
 import { findReleases, type HelmRelease } from "./helm-releases.ts";
+import { type HookPlan, planHooks } from "./hooks.ts";
 import { awaitKind, refuseUnknownKinds } from "./late-kinds.ts";
 import { noteStalePods } from "./marks.ts";
 import { findMismatch, refuseNamesake } from "./namesakes.ts";
@@ -43,11 +45,16 @@ export interface Plan {
   /** Helm releases that will be removed because the set adopts their objects. */
   readonly releases: readonly HelmRelease[];
   readonly notes: readonly Note[];
+  /** The Helm hooks that the run starts, in that order. */
+  readonly hooks?: readonly HookStep[] | undefined;
 }
 
 /** A plan with everything that is needed to carry it out, including the values of Secrets. */
 export interface RunPlan extends Plan, Pick<Order, "uses" | "awaits"> {
   readonly stored: StoredRecord;
+  readonly hookPlan: HookPlan;
+  /** Looks for members that hooks have deleted or overwritten, so that `refresh` examines them again. */
+  readonly surveyAgain: () => Promise<void>;
   readonly confirmRemovals: (removals: readonly Removal[]) => Promise<readonly Removal[]>;
   readonly predecessors: Settled["predecessors"];
   /** Brings a change up to date if it needs values or a kind from other objects. Called once those are ready. */
@@ -68,9 +75,9 @@ export async function createPlan(
   return maskPlan(await planRun(compiled, patient(client, { host, onWarning }), options));
 }
 
-export function maskPlan({ set, stages, removals, releases, notes }: Plan): Plan {
+export function maskPlan({ set, stages, removals, releases, notes, hooks }: Plan): Plan {
   const shown = stages.map((stage) => ({ ...stage, items: stage.items.map(masked) }));
-  return { set, stages: shown, removals: removals.map(masked), releases, notes };
+  return { set, stages: shown, removals: removals.map(masked), releases, notes, hooks: hooks?.map(masked) };
 }
 
 export async function planRun(
@@ -83,7 +90,7 @@ export async function planRun(
   checkSet(set);
   const kinds = await client.kinds({ signal });
   const stored = await readRecord(client, set, { signal });
-  const { targets: given, hooks, ...prepared } = await prepareInput(compiled, client, kinds, options);
+  const { targets: given, hooks, givenHooks, ...prepared } = await prepareInput(compiled, client, kinds, options);
   // An empty input is refused for being empty, unless that is allowed.
   if (options.isNameImplicit === true && (given.length > 0 || options.allowEmpty === true))
     refuseNamesake({ targets: given, hooks }, stored.record, set);
@@ -96,7 +103,11 @@ export async function planRun(
 
   const desired = new Map(all.map(({ key, ref }) => [key, ref]));
   const recorded = [...stored.record].filter(([key]) => !desired.has(key)).map(([, { ref }]) => ref);
-  const present = withoutDoomed(await survey([...desired.values(), ...recorded], client, kinds, signal), all);
+  const hookNamespaces = givenHooks.flatMap(({ target }) => (target && isNamespace(target.ref) ? [target.ref] : []));
+  const present = withoutDoomed(
+    await survey([...desired.values(), ...recorded, ...hookNamespaces], client, kinds, signal),
+    all,
+  );
   const manager = fieldManagerOf(set);
   const isForeign = ({ key }: Target): boolean => {
     const live = present.live.get(key);
@@ -108,8 +119,15 @@ export async function planRun(
   });
   const isLive = (key: ObjectKey): boolean =>
     present.live.has(key) && !present.live.get(key)?.metadata.deletionTimestamp;
-  const context = createContext(targets, { ...options, client, kinds, host, isLive });
-  const state = { present, stored, substitutions };
+  const hookTargets = options.runsHooks === false ? [] : givenHooks.flatMap(({ target }) => target ?? []);
+  const context = createContext([...targets, ...hookTargets.filter(({ key }) => key !== home.key)], {
+    ...options,
+    client,
+    kinds,
+    host,
+    isLive,
+  });
+  const state = { present, stored, substitutions, touched: new Set<ObjectKey>() };
   const examined = await explainTypeErrors(await examineAll(targets, state, context, concurrency));
   await refuseRepeatedItems(examined);
   await refuseMissingNamespaces(examined, present, context);
@@ -119,7 +137,9 @@ export async function planRun(
     prunes && !onlyAdopts && selects === undefined ? await planRemovals(stored.record, present, pruning) : [];
   const { changes, removals, predecessors } = await settleTogether(examined, dropped, context);
   const byKey = new Map(changes.map((change) => [change.target.key, change]));
-  const notes = [...prepared.notes, ...order.notes, ...noteStalePods(all, byKey)];
+  const releases = await findReleases(changes, (key) => desired.has(key), client, { kinds, signal });
+  const hookPlan = await planHooks(givenHooks, { changes, removals, releases, stored, order }, options, context);
+  const notes = [...prepared.notes, ...hookPlan.notes, ...order.notes, ...noteStalePods(all, byKey)];
   return {
     ...order,
     set,
@@ -128,7 +148,15 @@ export async function planRun(
       .filter(({ items }) => items.length > 0),
     removals,
     predecessors,
-    releases: await findReleases(changes, (key) => desired.has(key), client, { kinds, signal }),
+    releases,
+    hooks: hookPlan.steps,
+    hookPlan,
+    async surveyAgain() {
+      const { live } = await survey([...desired.values()], client, kinds, signal);
+      for (const [key, { metadata }] of present.live) {
+        if (hooks.has(key) || live.get(key)?.metadata.uid !== metadata.uid) state.touched.add(key);
+      }
+    },
     notes: onlyAdopts ? [...notes, ...given.filter(({ key }) => !present.live.has(key)).map(noteAbsence)] : notes,
     stored,
     confirmRemovals: (removals) => confirmRemovals(removals, stored.record, pruning),
@@ -203,6 +231,8 @@ interface State {
   readonly present: Survey;
   readonly stored: StoredRecord;
   readonly substitutions: ReadonlyMap<Target, readonly Substitution[]>;
+  /** Members that are no longer as `present` has them. */
+  readonly touched: ReadonlySet<ObjectKey>;
 }
 
 /** Definitions come first, because the server cannot check objects against one that is about to change. */
@@ -260,14 +290,16 @@ async function examineTarget(target: Target, state: State, context: ExamineConte
 async function refresh(change: Change, state: State, planned: ExamineContext, mayWait: () => boolean): Promise<Change> {
   const [given = change.target, substitutions] =
     [...state.substitutions].find(([{ key }]) => key === change.target.key) ?? [];
-  if (substitutions === undefined && given.awaitsKind !== true) return change;
+  const isTouched = state.touched.has(given.key);
+  if (substitutions === undefined && given.awaitsKind !== true && !isTouched) return change;
   const target = given.awaitsKind === true ? await awaitKind(given, planned, mayWait) : given;
   if ("action" in target) return target;
   const { client, signal } = planned;
   const context = { ...planned, kinds: await client.kinds({ signal }), checksCreations: false };
   const filled = await substitute(target, substitutions ?? [], context);
   if ("missing" in filled) return { action: "blocked", target, reason: `${filled.missing} is not set`, conflicts: [] };
-  const live = target === given ? state.present.live.get(target.key) : await client.get(target.ref, { signal });
+  const live =
+    target === given && !isTouched ? state.present.live.get(target.key) : await client.get(target.ref, { signal });
   return examine(filled, live, state.stored.record.get(target.key), context);
 }
 
@@ -365,7 +397,10 @@ export function changesOf(plan: Plan): readonly Change[] {
 
 /** What stops a run before it starts: one object that cannot be applied stops the whole set. */
 export function obstaclesOf(plan: Plan): readonly Change[] {
-  return changesOf(plan).filter(
+  const ofHooks = (plan.hooks ?? []).flatMap(({ target, obstacle }): Change[] =>
+    obstacle === undefined ? [] : [{ action: "blocked", target, reason: obstacle, conflicts: [] }],
+  );
+  return [...changesOf(plan), ...ofHooks].filter(
     (change) => change.action === "blocked" || (change.action === "recreate" && !change.consented),
   );
 }
@@ -378,6 +413,7 @@ export function isBlockedPlan(plan: Plan): boolean {
 /** Whether a run would change anything in the cluster. */
 export function isEmptyPlan(plan: Plan): boolean {
   return (
+    (plan.hooks ?? []).length === 0 &&
     changesOf(plan).every(({ action }) => action === "unchanged") &&
     plan.removals.every(({ action }) => action === "keep")
   );

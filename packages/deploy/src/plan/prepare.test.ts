@@ -108,7 +108,6 @@ test("lists are opened, hooks of Helm are left out, equal copies become one", ()
   const { targets, notes } = run({ apiVersion: "v1", kind: "List", items: [configMap, hook] }, configMap);
   expect(targets.map(({ ref }) => ref.name)).toEqual(["a"]);
   expect(notes.map(({ object, text }) => `${object}: ${text}`)).toEqual([
-    "ConfigMap/h: skipped because it is a Helm hook",
     "ConfigMap/home/a: given twice with the same content, applied once",
   ]);
 });

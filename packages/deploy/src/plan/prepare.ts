@@ -26,6 +26,7 @@ import {
   type ObjectKey,
   openList,
   parseApiVersion,
+  type Reference,
   referenceOf,
   resources,
   type Scope,
@@ -37,6 +38,7 @@ import { aggregatedApiVersion, type DefinedVersion, definedVersions, findVersion
 import type { Note } from "../model/change.ts";
 import { replaceField } from "../model/field-path.ts";
 import { groupBy } from "../model/group-by.ts";
+import { eventsOf, isHook, withGeneratedName } from "../model/hook.ts";
 import { decodeBase64 } from "../model/secret-values.ts";
 import type { DeploySet } from "../model/set.ts";
 import { createTarget, describeProblem, keyOf, originOf, type Target } from "../model/target.ts";
@@ -49,10 +51,19 @@ export interface Prepared {
   /** One for each object, in input order. */
   readonly targets: readonly Target[];
   readonly notes: readonly Note[];
-  /** Helm hooks. They are not applied, but they are in the input, so they are not pruned either. */
+  readonly givenHooks: readonly GivenHook[];
+  /** Helm hooks. They are not members, but they are in the input, so they are not pruned either. */
   readonly hooks: ReadonlySet<ObjectKey>;
   /** Custom kinds whose status was dropped because their definition is unknown. It may be ordinary data. */
   readonly statusKinds: readonly GroupKind[];
+}
+
+/** A Helm hook of the input, with either its target or what is wrong with it. */
+export interface GivenHook {
+  readonly reference: Reference;
+  readonly events: readonly string[];
+  readonly target?: Target | undefined;
+  readonly problem?: string | undefined;
 }
 
 export interface PrepareOptions {
@@ -93,9 +104,9 @@ export function prepare(compiled: readonly Compiled[], options: PrepareOptions):
   const accepted: Accepted[] = [];
   let hasClash = false;
   for (const source of sources) {
+    if (isHook(source.object)) continue;
     try {
       const body = prepareObject(source, context);
-      if (body === undefined) continue;
       const target = {
         ...createTarget(body, source.compiled),
         ...(awaitsKind(body, source.compiled, context) && { awaitsKind: true }),
@@ -115,8 +126,17 @@ export function prepare(compiled: readonly Compiled[], options: PrepareOptions):
   if (problems.length > 0) throw new SlipwayError(problems.join("\n"), { code: "INVALID_OBJECT" });
   if (hasClash) throw new DuplicateIdentitiesError(findClashes(sources, context));
   const related = withConfigChecksums(withAutoscalers(withDependencies([...targets.values()], accepted)), options.set);
+  const givenHooks = sources
+    .filter(({ object }) => isHook(object))
+    .map((source) => {
+      const hook = prepareHook(source, context);
+      if (hook.target === undefined) return hook;
+      const [target] = withDependencies([hook.target], [...accepted, { ...source, key: hook.target.key }]);
+      return { ...hook, target };
+    });
   return {
     targets: related,
+    givenHooks,
     notes: context.notes,
     hooks: context.hooks,
     statusKinds: [...context.statusKinds.values()],
@@ -191,17 +211,21 @@ function note({ notes }: Context, object: JsonObject, text: string): void {
   notes.push({ object: formatReference(referenceOf(object)), text });
 }
 
-/** `undefined` for an object that is not applied. */
-function prepareObject({ compiled, object }: Source, context: Context): KubernetesObject | undefined {
-  if (memberAt(object, "metadata", "annotations", "helm.sh/hook") !== undefined) {
-    note(context, object, "skipped because it is a Helm hook");
-    try {
-      context.hooks.add(keyOf(withNamespace(readIdentity(object), compiled, context)));
-    } catch (error) {
-      if (!(error instanceof InputProblem)) throw error; // without a name or a known kind, it cannot be a member
-    }
-    return undefined;
+/** An invalid hook is an error only for a caller that runs hooks. */
+function prepareHook({ compiled, object: given }: Source, context: Context): GivenHook {
+  const object = withGeneratedName(given);
+  const hook = { reference: referenceOf(object), events: eventsOf(object) };
+  try {
+    context.hooks.add(keyOf(withNamespace(readIdentity(object), compiled, context)));
+    const body = prepareObject({ compiled, object }, { ...context, notes: [] });
+    return { ...hook, reference: referenceOf(body), target: createTarget(body, compiled) };
+  } catch (error) {
+    if (!(error instanceof InputProblem)) throw error;
+    return { ...hook, problem: describeProblem(originOf(compiled), hook.reference, error.message) };
   }
+}
+
+function prepareObject({ compiled, object }: Source, context: Context): KubernetesObject {
   const identified = readIdentity(object);
   if (isRecord(identified)) {
     throw new InputProblem("is the record of a set. Remove it from the input; slipway maintains it.");
@@ -256,8 +280,8 @@ export function describeUnknownKind({ group, kind }: GroupKind): string {
 
 /** Whether the kind is unknown, but may be registered by something that the object depends on. */
 function awaitsKind(object: KubernetesObject, { dependsOn = [] }: Compiled, context: Context): boolean {
-  if (context.awaitsKinds !== true || (dependsOn.length === 0 && !declaresOrder(object) && !expectsMissingKind(object)))
-    return false;
+  const mayWait = dependsOn.length > 0 || declaresOrder(object) || expectsMissingKind(object) || isHook(object);
+  if (context.awaitsKinds !== true || !mayWait) return false;
   const kind = gvkOf(object);
   const known = [...context.kinds, ...context.defined];
   const isBuiltIn = known.some((each) => each.group === kind.group && builtInScope(each) !== undefined);
@@ -437,7 +461,9 @@ function toScope({ group, kind, namespaced }: ApiResource): GroupKind & { readon
 }
 
 function findClashes(sources: readonly Source[], { set, scopeOf }: Context): readonly Duplicate[] {
-  const compiled = sources.map((source) => ({ ...source.compiled, value: createValue(source.object) }));
+  const compiled = sources
+    .filter(({ object }) => !isHook(object))
+    .map((source) => ({ ...source.compiled, value: createValue(source.object) }));
   return duplicates(compiled, {
     defaultNamespace: set.namespace,
     isClusterWide: (kind) => scopeOf(kind) === "Cluster",

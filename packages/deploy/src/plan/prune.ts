@@ -13,6 +13,7 @@ import {
   parseApiVersion,
   referenceOf,
 } from "@slipway/objects";
+import { deleteHooksRef } from "../inventory/delete-hooks.ts";
 import { asksForConsent, isMember, keepMark, otherSetOf } from "../inventory/owners.ts";
 import { isRecord, type RecordEntry, recordName, type SetRecord } from "../inventory/record.ts";
 import { contentKinds, listContents } from "../live/contents.ts";
@@ -22,6 +23,7 @@ import { CONCURRENCY, mapBounded } from "../live/timing.ts";
 import { findUnavailableApis } from "../live/unavailable.ts";
 import { hasStatusCode } from "../live/verdict.ts";
 import type { Removal } from "../model/change.ts";
+import { isHook } from "../model/hook.ts";
 import { holdsOthers, isDefinition, isNamespace, keyOf } from "../model/target.ts";
 import type { PlanOptions } from "./options.ts";
 
@@ -233,7 +235,12 @@ const automatic: ReadonlySet<string> = new Set(["ServiceAccount/default", "Confi
 function isExpendable(object: KubernetesObject, { set, manager }: PruneOptions): boolean {
   const { apiVersion, kind, metadata } = object;
   if (metadata.deletionTimestamp !== undefined) return true;
+  if (isHook(object) && isMember(object, undefined, manager) && !holdsOthers({ ...parseApiVersion(apiVersion), kind }))
+    return true; // what a hook of this set has left behind
   if (builtInScope({ ...parseApiVersion(apiVersion), kind }) === undefined) return false;
-  const isBookkeeping = isRecord(object) || (kind === "Lease" && metadata.name === recordName(set));
+  const isBookkeeping =
+    isRecord(object) ||
+    (kind === "Secret" && metadata.name === deleteHooksRef(set).name) ||
+    (kind === "Lease" && metadata.name === recordName(set));
   return isBookkeeping ? isMember(object, undefined, manager) : automatic.has(`${kind}/${metadata.name}`);
 }

@@ -39,7 +39,7 @@ export interface Compiled {
    * the same dependencies share one array, which keeps a dependency between two large charts small.
    */
   readonly dependsOn?: readonly Compiled[] | undefined;
-  /** The Helm hooks of the same input, shared by all its objects. They are neither applied nor pruned. */
+  /** The Helm hooks of the same input, shared by all its objects. They run at their events, and are never pruned. */
   readonly hooks?: readonly Compiled[] | undefined;
 }
 

@@ -1,0 +1,132 @@
+import { formatGroupKind, type KubernetesObject, memberAt, type ObjectKey } from "@slipway/objects";
+import { explain } from "../live/verdict.ts";
+import { type HookStep, withGeneratedName } from "../model/hook.ts";
+import { createTarget, formatOrigin, holdsOthers, isDefinition, type Target } from "../model/target.ts";
+import { isJob } from "../model/workloads.ts";
+import { awaitKind } from "../plan/late-kinds.ts";
+import { type ReadinessRules, readinessOf } from "../readiness/readiness.ts";
+import { deleteObject } from "./apply-change.ts";
+import type { Run } from "./run.ts";
+import { awaitedOf, waitUntilReady } from "./wait.ts";
+import { waitUntilGone } from "./wait-until-gone.ts";
+
+interface Started {
+  readonly step: HookStep;
+  readonly target: Target;
+  readonly live: KubernetesObject;
+  /** Whether the delete policies apply to it. */
+  readonly isDisposable: boolean;
+}
+
+export interface HookOptions {
+  /** Called before each hook, for what it needs. */
+  readonly prepare?: (step: HookStep) => Promise<void>;
+  /** A hook that is also a member of the set is never deleted. */
+  readonly isMember?: (key: ObjectKey) => boolean;
+}
+
+/** Runs the hooks of one event, one at a time, until one fails. Returns whether all have succeeded. */
+export async function runHooks(steps: readonly HookStep[], run: Run, options: HookOptions = {}): Promise<boolean> {
+  const succeeded: Started[] = [];
+  for (const step of steps) {
+    if (run.mayContinue) await options.prepare?.(step);
+    if (!run.mayContinue) break;
+    const started = await start(step, options.isMember?.(step.target.key) === true, run).catch((error: unknown) => {
+      run.context.signal?.throwIfAborted();
+      fail(step, step.target, explain(error, step.target.body), run);
+    });
+    if (started === undefined) break;
+    if (await succeeds(started, run)) succeeded.push(started);
+    else await dispose(started, "hook-failed", run);
+  }
+  // Only now, because a later hook may need an earlier one, such as its ServiceAccount.
+  for (const started of [...succeeded].reverse()) await dispose(started, "hook-succeeded", run);
+  return succeeded.length === steps.length;
+}
+
+async function start(step: HookStep, isMember: boolean, run: Run): Promise<Started> {
+  const { context, options } = run;
+  const { client, host, manager: fieldManager, signal } = context;
+  const suffix = Math.floor(host.random() * 36 ** 5).toString(36);
+  const endMs = run.elapsedMs + Math.min(run.idleMs, context.remainingMs());
+  const mayWait = (): boolean => run.elapsedMs < endMs && !context.isStopping();
+  const planned = createTarget(withGeneratedName(step.target.body, suffix.padStart(5, "0")));
+  const named = planned.ref;
+  context.emit({ type: "waiting", ref: named, message: `running the ${step.event} hook` });
+  const isServed = (await client.kinds({ signal })).some(
+    ({ group, kind }) => group === named.group && kind === named.kind,
+  );
+  const target = isServed ? planned : await awaitKind(planned, context, mayWait);
+  if ("action" in target) throw new Error(`the cluster has no kind ${formatGroupKind(named)}`);
+
+  const { ref, body } = target;
+  const old = await client.get(ref, { signal });
+  const holdsData = old !== undefined && holdsOthers(ref) && options.mayDelete?.(ref) !== true;
+  const isDisposable = !isMember && !holdsData && !isDefinition(ref);
+  // Only a new Job or Pod runs again, whatever its policies say.
+  const isReplaced = isDisposable && (step.deletePolicies.includes("before-hook-creation") || runsToEnd(target));
+  if (old !== undefined && (isReplaced || old.metadata.deletionTimestamp !== undefined)) {
+    await deleteObject(client, ref, old.metadata.uid, "Background", signal);
+    await waitUntilGone(ref, old.metadata.uid, context);
+  }
+  return { step, target, isDisposable, live: await client.apply(body, { fieldManager, force: true, signal }) };
+}
+
+function runsToEnd({ ref }: Target): boolean {
+  return isJob(ref) || (ref.group === "" && ref.kind === "Pod");
+}
+
+/** A Pod that is ready has not finished yet. */
+const rules: ReadinessRules = new Map([
+  [
+    "Pod",
+    (pod: KubernetesObject) => {
+      const readiness = readinessOf(pod);
+      const isRunning = readiness.state === "ready" && memberAt(pod, "status", "phase") !== "Succeeded";
+      return isRunning ? { state: "waiting", message: "Pod is running" } : readiness;
+    },
+  ],
+]);
+
+/** As in Helm, a Job or Pod has to complete, and other objects only have to exist. A definition has to be established. */
+async function succeeds({ step, target, live }: Started, run: Run): Promise<boolean> {
+  const { context } = run;
+  if (!runsToEnd(target) && !isDefinition(target.ref)) {
+    context.emit({ type: "ready", ref: target.ref, message: "created" });
+    return true;
+  }
+  let isReady = false;
+  await waitUntilReady([awaitedOf(target, live, true)], {
+    ...context,
+    idleMs: run.idleMs,
+    runMs: () => run.elapsedMs,
+    rules,
+    emit(event) {
+      isReady ||= event.type === "ready";
+      if (event.type !== "failed") return context.emit(event);
+      const { kind, name, namespace } = target.ref;
+      const hasLog = runsToEnd(target) && !step.deletePolicies.includes("hook-failed");
+      const advice = hasLog ? `. Its output: kubectl logs ${kind.toLowerCase()}/${name} -n ${namespace}` : "";
+      fail(step, target, event.message + advice, run);
+    },
+  });
+  if (isDefinition(target.ref)) await context.client.kinds({ refresh: true, signal: context.signal });
+  return isReady;
+}
+
+function fail(step: HookStep, { ref }: Target, reason: string, { context }: Run): void {
+  const message = `the ${step.event} hook failed: ${reason}`;
+  context.emit({ type: "failed", ref, message, origin: formatOrigin(step.target) });
+}
+
+/** After an interruption everything stays, because a hook may still be running. */
+async function dispose({ step, target, live, isDisposable }: Started, policy: string, run: Run): Promise<void> {
+  const { client, signal, isStopping } = run.context;
+  if (!isDisposable || !step.deletePolicies.includes(policy) || isStopping()) return;
+  try {
+    await deleteObject(client, target.ref, live.metadata.uid, "Background", signal);
+  } catch (error) {
+    signal?.throwIfAborted();
+    fail(step, target, `it could not be deleted: ${explain(error)}`, run);
+  }
+}

@@ -1,0 +1,82 @@
+import {
+  formatJson,
+  formatReference,
+  isJsonArray,
+  type KubeClient,
+  type KubernetesObject,
+  memberAt,
+  normalizeSecret,
+  type ObjectRef,
+  type RequestOptions,
+  SlipwayError,
+} from "@slipway/objects";
+import { explain, hasStatusCode } from "../live/verdict.ts";
+import { decodeText } from "../model/secret-values.ts";
+import { type DeploySet, fieldManagerOf } from "../model/set.ts";
+import { createTarget, type Target } from "../model/target.ts";
+import { parseOrNull } from "./hook-state.ts";
+
+const FORMAT = "1";
+
+/** Deleting a set takes no input, so its delete hooks are stored: in a Secret, because they may hold secret values. */
+export function deleteHooksRef({ name, namespace }: DeploySet): ObjectRef {
+  return { group: "", version: "v1", kind: "Secret", namespace, name: `slipway.hooks.${name}` };
+}
+
+/** Writes only if the stored hooks differ. Without hooks, removes the Secret. */
+export async function storeDeleteHooks(
+  client: KubeClient,
+  set: DeploySet,
+  hooks: readonly Target[],
+  { signal }: RequestOptions,
+): Promise<void> {
+  const ref = deleteHooksRef(set);
+  const live = await client.get(ref, { signal });
+  if (hooks.length === 0) {
+    if (live !== undefined) await client.delete(ref, { signal });
+    return;
+  }
+  if (live !== undefined) checkFormat(live, ref);
+  const text = formatJson(hooks.map(({ body }) => body));
+  if (live !== undefined && decodeText(memberAt(live, "data", "hooks")) === text) return;
+  const secret = normalizeSecret({
+    apiVersion: "v1",
+    kind: "Secret",
+    metadata: { name: ref.name, namespace: ref.namespace },
+    type: "slipway/hooks",
+    stringData: { format: FORMAT, hooks: text },
+  }) as KubernetesObject; // only `data` changes
+  await client.apply(secret, { fieldManager: fieldManagerOf(set), force: true, signal });
+}
+
+/** @throws {SlipwayError} `READ_FAILED` if they cannot be read; `INVALID_OBJECT` for a newer format. */
+export async function readDeleteHooks(
+  client: KubeClient,
+  set: DeploySet,
+  options: RequestOptions,
+): Promise<readonly Target[]> {
+  const ref = deleteHooksRef(set);
+  const unreadable = (fact: string): SlipwayError =>
+    new SlipwayError(
+      `${formatReference(ref)}: the delete hooks of set ${set.name} cannot be read: ${fact}. ` +
+        "To delete the set without them, pass --no-hooks.",
+      { code: "READ_FAILED" },
+    );
+  const live = await client.get(ref, options).catch((error: unknown) => {
+    throw hasStatusCode(error, 403) ? unreadable(explain(error)) : error;
+  });
+  if (live === undefined) throw unreadable("the Secret is missing, and the next apply restores it");
+  checkFormat(live, ref);
+  const bodies = parseOrNull(decodeText(memberAt(live, "data", "hooks")));
+  if (!isJsonArray(bodies) || !bodies.every((body) => typeof memberAt(body, "metadata", "name") === "string"))
+    throw unreadable("the Secret is damaged, and the next apply restores it");
+  return bodies.map((body) => createTarget(body as KubernetesObject)); // as they were stored
+}
+
+function checkFormat(secret: KubernetesObject, ref: ObjectRef): void {
+  const format = decodeText(memberAt(secret, "data", "format"));
+  if (!(Number(format) > Number(FORMAT))) return;
+  throw new SlipwayError(`${formatReference(ref)}: its format is ${Number(format)}. Use a newer version of slipway.`, {
+    code: "INVALID_OBJECT",
+  });
+}

@@ -1,0 +1,60 @@
+import {
+  isJsonArray,
+  type JsonValue,
+  type KubernetesObject,
+  memberAt,
+  parseJson,
+  SlipwayError,
+} from "@slipway/objects";
+import { type HookEvent, isHookEvent } from "../model/hook.ts";
+
+/** What the record of a set says about its Helm hooks. It holds no Secret values. */
+export interface HookState {
+  /** The events whose hooks have yet to succeed. A run that fails or is killed leaves them to the next one. */
+  readonly owed: readonly HookEvent[];
+  /** A hash of the upgrade hooks, because a change to them alone is an upgrade too. */
+  readonly digest?: string | undefined;
+  /** Absent if the set has no delete hooks. */
+  readonly deleteHooks?: "stored" | "unstored" | undefined;
+}
+
+const FORMAT = 1;
+
+/** Returns the text for `data.hooks` of the record, or `undefined` if there is nothing to say. */
+export function formatHookState({ owed, digest, deleteHooks }: HookState = { owed: [] }): string | undefined {
+  if (owed.length === 0 && digest === undefined && deleteHooks === undefined) return undefined;
+  return JSON.stringify({ format: FORMAT, owed, digest, deleteHooks });
+}
+
+/** @throws {SlipwayError} `INVALID_OBJECT` if it is damaged or has a newer format. */
+export function parseHookState(parent: KubernetesObject): HookState | undefined {
+  const text = memberAt(parent, "data", "hooks");
+  if (typeof text !== "string") return undefined;
+  const value = parseOrNull(text);
+  const [format, owed, digest, deleteHooks] = ["format", "owed", "digest", "deleteHooks"].map((name) =>
+    memberAt(value, name),
+  );
+  if (format !== FORMAT || !isJsonArray(owed)) {
+    const fact =
+      typeof format === "number" && format > FORMAT
+        ? `has format ${format}. Use a newer version of slipway.`
+        : "is damaged. Remove that key, and apply the set again.";
+    const { namespace, name } = parent.metadata;
+    throw new SlipwayError(`ConfigMap/${namespace}/${name}: the record of the set: data.hooks ${fact}`, {
+      code: "INVALID_OBJECT",
+    });
+  }
+  return {
+    owed: owed.filter(isHookEvent),
+    digest: typeof digest === "string" ? digest : undefined,
+    deleteHooks: deleteHooks === "stored" || deleteHooks === "unstored" ? deleteHooks : undefined,
+  };
+}
+
+export function parseOrNull(text: string): JsonValue {
+  try {
+    return parseJson(text);
+  } catch {
+    return null;
+  }
+}

@@ -1,0 +1,57 @@
+import { byCodeUnit, type ObjectKey, weightOf } from "@slipway/objects";
+import type { Change } from "../model/change.ts";
+import { createStep, eventsOf, type HookEvent, type HookStep } from "../model/hook.ts";
+import { isDefinition, isNamespace, type Target } from "../model/target.ts";
+import { useEdges } from "./edges.ts";
+import type { Keys } from "./graph.ts";
+import type { Order } from "./order.ts";
+
+type Graph = Pick<Order, "uses" | "awaits">;
+
+/**
+ * Returns the hooks of an event in the order of Helm: by weight, name and kind. With `graph`, the hooks of a chart come
+ * after those of the charts that it depends on.
+ */
+export function stepsOf(event: HookEvent, hooks: readonly Target[], graph?: Graph): readonly HookStep[] {
+  return hooks
+    .filter(({ body }) => eventsOf(body).includes(event))
+    .map((target) => ({
+      step: createStep(event, target),
+      ref: target.ref,
+      depth: graph === undefined ? 0 : withNeeds(target.dependsOn ?? [], graph).size,
+    }))
+    .sort(
+      (a, b) =>
+        a.depth - b.depth ||
+        a.step.weight - b.step.weight ||
+        byCodeUnit(a.ref.name, b.ref.name) ||
+        weightOf(a.ref) - weightOf(b.ref),
+    )
+    .map(({ step }) => step);
+}
+
+/**
+ * Returns the members that are applied before a hook, although the others wait for it: its declared dependencies, new
+ * namespaces and definitions, new objects that it names, and whatever those need in turn.
+ */
+export function membersBefore(hook: Target, changes: readonly Change[], graph: Graph): ReadonlySet<ObjectKey> {
+  const created = changes.filter(({ action }) => action === "create").map(({ target }) => target);
+  const named = useEdges([...created, hook]).filter(({ after }) => after === hook);
+  const foundations = created.filter(
+    ({ ref, key }) => (isNamespace(ref) || isDefinition(ref)) && graph.awaits(key).length === 0,
+  );
+  const keys = [...foundations, ...named.map(({ before }) => before)].map(({ key }) => key);
+  return withNeeds([...keys, ...(hook.dependsOn ?? [])], graph);
+}
+
+function withNeeds(keys: Keys, { uses, awaits }: Graph): ReadonlySet<ObjectKey> {
+  const found = new Set<ObjectKey>();
+  const lists = new Set([keys]); // it grows while it is read, and a shared array is visited once
+  for (const list of lists) {
+    for (const key of list) {
+      found.add(key);
+      lists.add(uses(key)).add(awaits(key));
+    }
+  }
+  return found;
+}
