@@ -42,7 +42,12 @@ export function renderRelease(given: RenderOptions, target: HelmTarget, messages
     return read(renderChart({ ...options, helmFlags: [...capabilities, ...helmFlags] }));
   };
   const first = cluster === undefined ? renderWith([]) : installOrUpgrade(connectedTo(cluster, options), cluster, read);
-  const all = [...first, ...findDependents(first, cluster?.apiVersions ?? [], renderWith)];
+  const dependents = attempt(() => findDependents(first, cluster?.apiVersions ?? [], renderWith));
+  const all = Array.isArray(dependents) ? [...first, ...dependents] : first;
+  if (!Array.isArray(dependents))
+    warnings.add(
+      `${given.chart}: if its templates ask for the APIs of its own crds folder, run again once those exist.`,
+    );
   for (const warning of warnings) messages.onWarning(warning);
   const isDefinition = ({ template }: RenderedObject): boolean => addsDefinitions && isInCrdsFolder(template);
   // Helm leaves a definition alone if the cluster has it, and never deletes one.
@@ -92,6 +97,8 @@ function installOrUpgrade(
 /**
  * `helm install` creates the `crds` folder first, so templates find its APIs among the capabilities. Helm cannot be told
  * of further APIs while it talks to a cluster, so two renders without the cluster show which objects depend on them.
+ *
+ * @throws {SlipwayError} if the chart cannot be rendered without `lookup`.
  */
 function findDependents(
   objects: readonly RenderedObject[],
@@ -102,13 +109,12 @@ function findDependents(
   const added = defined.filter((apiVersion) => !served.includes(apiVersion));
   if (added.length === 0) return [];
   const known = new Set(objects.map(({ object }) => idOf(object)));
-  const after = attempt(() => renderWith([...served, ...added]));
-  const candidates = Array.isArray(after) ? after.filter(({ object }) => !known.has(idOf(object))) : [];
+  const after = renderWith([...served, ...added]);
+  const candidates = after.filter(({ object }) => !known.has(idOf(object)));
   if (candidates.length === 0) return [];
   // Counted by template and kind, because a name may be random.
   const slotOf = ({ object, template }: RenderedObject): string => `${template} ${String(object.kind)}`;
-  const before = attempt(() => renderWith(served));
-  if (!Array.isArray(before) || !Array.isArray(after)) return [];
+  const before = renderWith(served);
   const count = (some: readonly RenderedObject[], slot: string): number =>
     some.filter((each) => slotOf(each) === slot).length;
   const unconditional = new Set(before.map(({ object }) => idOf(object)));
