@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { startTestCluster } from "@slipway/apiserver/testing";
 import { ApiObject, type ApiObjectProps, App, Chart } from "@slipway/core";
 import { type DeployEvent, type DeployOptions, deleteSet, deploy, isEmptyPlan } from "@slipway/deploy";
-import { ApiStatusError, type JsonObject, type KubeClient, type KubernetesObject } from "@slipway/objects";
+import { ApiStatusError, byCodeUnit, type JsonObject, type KubeClient, type KubernetesObject } from "@slipway/objects";
 import { readManifests } from "@slipway/objects/yaml";
 import { afterAll, describe, expect } from "vitest";
 import { formatCompiledLines, parseCompiledLines } from "../../packages/cli/src/synth/compiled-lines.ts";
@@ -163,6 +163,12 @@ describe("a release", () => {
     expect(story(await launch(shop, chart({ migrate: "sleep 1", drain: "sleep 1" })))).toEqual([]);
   });
 
+  test("is unchanged when a hook only has another random name", async ({ shop }) => {
+    await launch(shop, [configMap("a"), hook(job("first"), "pre-upgrade")]);
+    expect(story(await launch(shop, [configMap("a"), hook(job("second"), "pre-upgrade")]))).toEqual([]);
+    expect(shop.writes).toEqual([]);
+  });
+
   test("that was applied without hooks gets no install hook", async ({ shop }) => {
     await launch(
       shop,
@@ -180,7 +186,10 @@ describe("a release", () => {
     const labels = { owner: "helm", name: "shop", version: "1" };
     await shop.create({ apiVersion: "v1", kind: "Secret", metadata: { name: "revision", labels } }, "helm");
     expect((await shop.plan(chart({ version: "two" }), { adopts: true })).hooks?.[0]?.event).toBe("pre-upgrade");
-    expect(story(await launch(shop, chart(), { adopts: true })).sort()).toEqual(["adopted settings", "adopted web"]);
+    expect(story(await launch(shop, chart(), { adopts: true })).sort(byCodeUnit)).toEqual([
+      "adopted settings",
+      "adopted web",
+    ]);
   });
 });
 
@@ -281,7 +290,9 @@ test("a hook waits for the chart that its own chart depends on", async ({ shop }
   );
   new ApiObject(web, "migrate", hook(job("migrate"), "pre-install") as unknown as ApiObjectProps);
   new ApiObject(web, "web", configMap("web") as unknown as ApiObjectProps);
+  new ApiObject(web, "again", hook(job("migrate"), "post-delete") as unknown as ApiObjectProps);
   web.addDependency(db);
+  app.synthYaml(); // hooks may share a name
   const run = await record(
     deploy(
       parseCompiledLines(formatCompiledLines(app.compile()), (file) => file),

@@ -141,3 +141,10 @@ test("neither a Secret's values nor control characters are printed", async () =>
   expect(out).not.toContain("hunter2");
   expect(out).not.toContain("\u001b");
 });
+
+test("Helm hooks may share a name, or have it generated", async () => {
+  const hook = (name: string, event: string): string =>
+    `---\napiVersion: v1\nkind: ConfigMap\nmetadata: {${name}, annotations: {helm.sh/hook: ${event}}}\n`;
+  const text = settings + hook("name: cfg", "pre-install") + hook("generateName: cfg-", "post-install");
+  expect(await places("a.yaml", { "a.yaml": text })).toEqual([]);
+});

@@ -41,6 +41,7 @@ async function slipway(line: string, objects: readonly JsonObject[] = [], change
 }
 
 const secret = { apiVersion: "v1", kind: "Secret", metadata: { name: "s" }, stringData: { a: "hunter2" } };
+const hook = patched(secret, { metadata: { annotations: { "helm.sh/hook": "pre-upgrade" } } });
 const twice = patched(service(80), { spec: { ports: [{ port: 80 }, { port: 80 }] } });
 
 test.for<[string, JsonObject[], number, string]>([
@@ -71,6 +72,10 @@ test.for<[string, JsonObject[], number, string]>([
   ["plan -", [{ settings: configMap("a"), typo: { metadata: {} } }], 1, "kind is missing"],
   ["apply mian.ts", [], 1, "mian.ts: no such file or folder"],
   ["adopt -", [configMap("b")], 0, "nothing to adopt"],
+  ["diff -", [configMap("a", { a: "2" }), hook], 1, "> Secret/ns/s     pre-upgrade hook\n"],
+  ["plan - -o yaml", [configMap("a", { a: "2" }), hook], 0, "hooks:\n  - event: pre-upgrade"],
+  ["apply -", [configMap("a", { a: "2" }), hook], 0, "Secret/ns/s: running the pre-upgrade hook"],
+  ["apply - --no-hooks", [configMap("a", { a: "2" }), hook], 0, "Secret/ns/s: left out: --no-hooks"],
   ["status -o json", [], 0, '"state": "ready"'],
   ["delete -o yaml", [], 0, "- action: delete"],
 ])("%s (row %#)", async ([line, objects, code, text]) => {

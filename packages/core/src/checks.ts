@@ -71,13 +71,15 @@ export class ProblemSearch {
   addDocument(document: SynthDocument, isInDoubt?: boolean): void {
     const parts = this.#partsOf(document);
     if (parts === undefined) return;
-    this.#claim(parts);
+    // Hooks for different events may share a name, with each other and with an ordinary object.
+    const hooks = parts.metadata.annotations === undefined ? [] : hooksOf(parts.object);
+    if (hooks.length === 0) this.#claim(parts);
     this.#checkName(parts);
     this.#checkMap(parts, "labels", "INVALID_LABEL");
     this.#checkMap(parts, "annotations", "INVALID_ANNOTATION");
     if (parts.facts.holdsData) this.#checkData(parts);
     if (isInDoubt ?? !isClean(parts.object)) this.#checkValues(parts);
-    this.#checkHooks(parts);
+    if (hooks.length > 0) this.#addHook(parts, hooks);
   }
 
   #partsOf({ value, path, construct }: SynthDocument): ObjectParts | undefined {
@@ -248,10 +250,7 @@ export class ProblemSearch {
     this.#addAt("INVALID_VALUE", parts, problem.path, `${problem.fact}.`);
   }
 
-  #checkHooks(parts: ObjectParts): void {
-    if (parts.metadata.annotations === undefined) return;
-    const hooks = hooksOf(parts.object);
-    if (hooks.length === 0) return;
+  #addHook(parts: ObjectParts, hooks: readonly string[]): void {
     const fact = `it is a Helm hook (${hooks.join(", ")}) and is written like any other object. slipway apply treats it as a hook, but kubectl apply creates it at once.`;
     this.#addAt("CHART_HOOK", parts, 'metadata.annotations["helm.sh/hook"]', fact);
   }

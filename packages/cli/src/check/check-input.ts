@@ -8,6 +8,7 @@ import {
   isJsonObject,
   type JsonObject,
   jsonEquals,
+  memberAt,
   objectKey,
   referenceOf,
 } from "@slipway/objects";
@@ -130,6 +131,8 @@ function isRedundant(
 function findNameProblems(compiled: readonly Compiled[], objects: readonly JsonObject[]): Found[] {
   const firsts = new Map<string, number>();
   return objects.flatMap((object, index): Found[] => {
+    // A Helm hook may share its name, or have it generated.
+    if (memberAt(object, "metadata", "annotations", "helm.sh/hook") !== undefined) return [];
     const problem = { index, severity: "error", field: "metadata.name" } as const;
     const identity = identityOf(object);
     if (identity === undefined) {

@@ -1,5 +1,7 @@
 import {
   isJsonArray,
+  isJsonObject,
+  type JsonObject,
   type JsonValue,
   type KubernetesObject,
   memberAt,
@@ -12,8 +14,8 @@ import { type HookEvent, isHookEvent } from "../model/hook.ts";
 export interface HookState {
   /** The events whose hooks have yet to succeed. A run that fails or is killed leaves them to the next one. */
   readonly owed: readonly HookEvent[];
-  /** A hash of the upgrade hooks, because a change to them alone is an upgrade too. */
-  readonly digest?: string | undefined;
+  /** A hash of each upgrade hook by its key, because a change to one of them alone is an upgrade too. */
+  readonly digests?: JsonObject | undefined;
   /** Absent if the set has no delete hooks. */
   readonly deleteHooks?: "stored" | "unstored" | undefined;
 }
@@ -21,9 +23,9 @@ export interface HookState {
 const FORMAT = 1;
 
 /** Returns the text for `data.hooks` of the record, or `undefined` if there is nothing to say. */
-export function formatHookState({ owed, digest, deleteHooks }: HookState = { owed: [] }): string | undefined {
-  if (owed.length === 0 && digest === undefined && deleteHooks === undefined) return undefined;
-  return JSON.stringify({ format: FORMAT, owed, digest, deleteHooks });
+export function formatHookState({ owed, digests, deleteHooks }: HookState = { owed: [] }): string | undefined {
+  if (owed.length === 0 && digests === undefined && deleteHooks === undefined) return undefined;
+  return JSON.stringify({ format: FORMAT, owed, digests, deleteHooks });
 }
 
 /** @throws {SlipwayError} `INVALID_OBJECT` if it is damaged or has a newer format. */
@@ -31,7 +33,7 @@ export function parseHookState(parent: KubernetesObject): HookState | undefined 
   const text = memberAt(parent, "data", "hooks");
   if (typeof text !== "string") return undefined;
   const value = parseOrNull(text);
-  const [format, owed, digest, deleteHooks] = ["format", "owed", "digest", "deleteHooks"].map((name) =>
+  const [format, owed, digests, deleteHooks] = ["format", "owed", "digests", "deleteHooks"].map((name) =>
     memberAt(value, name),
   );
   if (format !== FORMAT || !isJsonArray(owed)) {
@@ -46,7 +48,7 @@ export function parseHookState(parent: KubernetesObject): HookState | undefined 
   }
   return {
     owed: owed.filter(isHookEvent),
-    digest: typeof digest === "string" ? digest : undefined,
+    digests: isJsonObject(digests) ? digests : undefined,
     deleteHooks: deleteHooks === "stored" || deleteHooks === "unstored" ? deleteHooks : undefined,
   };
 }

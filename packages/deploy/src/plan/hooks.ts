@@ -59,8 +59,9 @@ export async function planHooks(
   const targets = usable.flatMap(({ target }) => target ?? []);
   const selected = targets.filter((target) => selects?.(target) ?? true);
 
-  const digest = selects === undefined && !onlyAdopts ? digestOf(targets) : before.digest;
-  const hasNewHooks = digest !== undefined && before.digest !== undefined && digest !== before.digest;
+  const digests = digestsOf(selected);
+  // A hook that is merely new proves nothing: its name may be random, or the chart may render it only for upgrades.
+  const hasNewHooks = Object.entries(digests).some(([key, digest]) => (before.digests?.[key] ?? digest) !== digest);
   const due =
     runsHooks && !onlyAdopts && targets.length > 0
       ? dueEvents(situation, hasNewHooks, options.isRollback === true)
@@ -78,22 +79,27 @@ export async function planHooks(
 
   const deleteHooks = targets.filter(({ body }) => eventsOf(body).some((event) => event.endsWith("-delete")));
   const isWhole = prunes && selects === undefined && !onlyAdopts;
+  const hasCreations = situation.changes.some(({ action }) => action === "create") && !due.includes("post-install");
   const describe = ({ events, target }: GivenHook): string | undefined => {
     const reason = whyUnusable(events) ?? (runsHooks ? undefined : "--no-hooks skips Helm hooks");
     if (reason !== undefined) return `left out: ${reason}`;
     if (target === undefined || steps.some((step) => step.target === target)) return undefined;
     if (deleteHooks.includes(target)) return "a Helm hook that is stored, and runs when the set is deleted";
     if (!selected.includes(target)) return "left out: the selector does not match this Helm hook";
-    const isUnseen = before.digest === undefined && due.length === 0 && isForUpgrade(target);
+    if (events.every((event) => event.endsWith("-install")))
+      return hasCreations ? "left out: it is an install hook, and the set already exists" : undefined;
+    const isUnseen = before.digests?.[target.key] === undefined && due.length === 0 && isForUpgrade(target);
     return isUnseen ? "a Helm hook that runs with the next change" : undefined;
   };
+  const seen = { ...(selects !== undefined && before.digests), ...digests };
+  const isSeen = !onlyAdopts && (due.length > 0 || !runsHooks || targets.length === 0);
   return {
     events: due,
     steps: await examineSteps(steps, context),
     state: {
       ...before,
       owed: onlyAdopts ? before.owed : due,
-      digest,
+      ...(isSeen && { digests: Object.keys(seen).length > 0 ? seen : undefined }),
     },
     targets,
     deleteHooks: deleteHooks.length > 0 || (isWhole && before.deleteHooks !== undefined) ? deleteHooks : undefined,
@@ -147,11 +153,12 @@ function isForUpgrade({ body }: Target): boolean {
 }
 
 /** Leaves out metadata and Secrets: charts fill them at random, and the record must not help to guess a password. */
-function digestOf(hooks: readonly Target[]): string | undefined {
-  const parts = hooks
-    .filter(isForUpgrade)
-    .map(({ body }) => (isSecret(body) ? "" : formatJson(sortMembers({ ...body, metadata: null }))));
-  return parts.length === 0 ? undefined : sha256(parts.sort().join("\n")).slice(0, 22);
+function digestsOf(hooks: readonly Target[]): Record<string, string> {
+  const entries = hooks.filter(isForUpgrade).map(({ key, body }) => {
+    const content = isSecret(body) ? "" : formatJson(sortMembers({ ...body, metadata: null }));
+    return [key, sha256(content).slice(0, 22)];
+  });
+  return Object.fromEntries(entries);
 }
 
 /** Finds the hooks that the server would refuse, or that would replace an object of another owner. */
