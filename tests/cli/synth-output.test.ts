@@ -377,6 +377,17 @@ describe("--check", () => {
   });
 });
 
+test.concurrent("warns when it writes the values of Secrets, and only then", async ({ expect }) => {
+  const project = await projectWith({
+    charts: { a: [object("Secret", "a", { stringData: { password: "x" } }), object("Secret", "empty")] },
+  });
+  expect((await project.synth(["main.ts"])).stderr).toContain(
+    "warning: dist holds the values of 1 Secret, unencrypted.",
+  );
+  expect((await project.synth(["main.ts", "--check"])).stderr).not.toContain("warning");
+  expect((await project.synth(["main.ts", "--stdout"])).stderr).toBe("");
+});
+
 test("it is among the commands", async () => {
   let output = "";
   const stream = {

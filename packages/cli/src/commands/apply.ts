@@ -1,4 +1,5 @@
 import type { PlanOptions } from "@slipway/deploy";
+import { Option } from "commander";
 import type { CliCommand } from "../command.ts";
 import type { ExitCode } from "../exit-codes.ts";
 import type { CliHost } from "../host.ts";
@@ -7,12 +8,16 @@ import { addInputFlags, addPlanFlags, type InputFlags, openCluster, type PlanFla
 import { addRunFlags, launch, type RunFlags } from "../launch/launch.ts";
 import { toReadOptions } from "../launch/read-flags.ts";
 import { readinessOption } from "../launch/readiness-rules.ts";
+import { holdToPlan } from "../review/hold-to-plan.ts";
 import { plan, toInputOptions, toPlanOptions } from "./plan.ts";
 
 export const applyCommand: CliCommand = {
   register(program, host, run) {
     addRunFlags(addPlanFlags(program.command("apply")))
       .option("--dry-run", "show the plan and change nothing, like slipway plan")
+      .addOption(
+        new Option("--plan <file>", "apply only if it does what this file from plan --out says").conflicts("dryRun"),
+      )
       .addOption(readinessOption())
       .description("Apply objects in order, wait until they are ready, and prune what is no longer in the input.")
       .addHelpText(
@@ -41,7 +46,7 @@ export const adoptCommand: CliCommand = {
 
 async function apply(
   input: readonly string[],
-  flags: InputFlags & RunFlags,
+  flags: InputFlags & RunFlags & { readonly plan?: string },
   options: Omit<PlanOptions, "set">,
   question: string,
   host: CliHost,
@@ -53,5 +58,6 @@ async function apply(
     target: cluster,
     adopts: options.adopts || options.onlyAdopts,
   });
-  return await launch(compiled, { cluster, flags, options, question, host });
+  const review = flags.plan === undefined ? undefined : await holdToPlan(flags.plan, compiled, cluster, host);
+  return await launch(compiled, { cluster, flags, options, question, review, host });
 }

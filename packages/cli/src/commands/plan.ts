@@ -21,10 +21,12 @@ import { printPlan } from "../launch/format-plan.ts";
 import { toReadOptions } from "../launch/read-flags.ts";
 import { formatError } from "../output/error.ts";
 import { formatMarkdown } from "../review/format-markdown.ts";
+import { type ReadInput, readTwice, savePlan, withRandomNotes } from "../review/save-plan.ts";
 
 interface Flags extends PlanFlags {
   readonly output: OutputFormat | "markdown";
   readonly exitCode?: boolean;
+  readonly out?: string;
 }
 
 export const planCommand: CliCommand = {
@@ -32,6 +34,7 @@ export const planCommand: CliCommand = {
     addPlanFlags(program.command("plan"))
       .description("Show what apply would do, without changing anything.")
       .addOption(outputOption("markdown"))
+      .option("--out <file>", "save the plan for apply --plan; the file holds no values")
       .option("--exit-code", "exit like diff: 1 if something would change, 3 on errors")
       .action((input: string[], flags: Flags) => run(() => plan(input, flags, host, false)));
   },
@@ -85,7 +88,10 @@ async function readPlan(
   host: CliHost,
 ): Promise<{ readonly found: Plan; readonly destination: Destination; readonly kinds: KindChanges | undefined }> {
   await using cluster = await openCluster(flags, paths, host);
-  const compiled = await readInput(paths, host, { ...toReadOptions(flags), target: cluster, adopts: flags.adopt });
+  const read: ReadInput = (io) =>
+    readInput(paths, io, { ...toReadOptions(flags), target: cluster, adopts: flags.adopt });
+  const { compiled, input } =
+    flags.out === undefined ? { compiled: await read(host), input: [] } : await readTwice(read, host);
   const kinds = await previewKinds(compiled, cluster.client, host);
   const found = await createPlan(compiled, cluster.client, {
     ...toPlanOptions(flags),
@@ -94,7 +100,11 @@ async function readPlan(
     onWarning: (message) => host.stderr.write(`warning: ${message}\n`),
   });
   checkRecreated(flags.recreate, found);
-  return { found, destination: cluster.destination, kinds };
+  if (flags.out !== undefined) {
+    if (isBlockedPlan(found) || kinds?.isBlocked === true) host.stderr.write("error: a blocked plan is not saved\n");
+    else await savePlan(flags.out, found, input, cluster, host);
+  }
+  return { found: withRandomNotes(found, input), destination: cluster.destination, kinds };
 }
 
 /** What the flags allow. */

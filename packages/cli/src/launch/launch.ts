@@ -1,4 +1,4 @@
-import { changesOf, deploy, isBlockedPlan, isEmptyPlan, type PlanOptions } from "@slipway/deploy";
+import { changesOf, deploy, isBlockedPlan, isEmptyPlan, type Plan, type PlanOptions } from "@slipway/deploy";
 import type { Compiled, JsonObject } from "@slipway/objects";
 import type { Command } from "commander";
 import { type ExitCode, exitCodes } from "../exit-codes.ts";
@@ -48,13 +48,15 @@ export interface Launch {
   readonly options: Omit<PlanOptions, "set">;
   /** Asked when the plan has been shown. */
   readonly question: string;
+  /** Throws to refuse a plan, also one that is made again under the lock. Returns the plan to show. */
+  readonly review?: ((plan: Plan) => Plan) | undefined;
   readonly host: CliHost;
 }
 
 /** Applies these objects as the set, showing progress. */
 export async function launch(
   compiled: readonly Compiled[],
-  { cluster, flags, options, question, host }: Launch,
+  { cluster, flags, options, question, review, host }: Launch,
 ): Promise<ExitCode> {
   let progress = new Progress(host, 0);
   let exitCode: ExitCode = exitCodes.interrupted;
@@ -82,7 +84,7 @@ export async function launch(
   for await (const event of events) {
     progress.show(event);
     if (event.type === "planned") {
-      const { plan } = event;
+      const plan = review?.(event.plan) ?? event.plan;
       checkRecreated(flags.recreate, plan); // the run has not started: it asks first
       const style = {
         hasColors: host.hasColors,

@@ -31,6 +31,7 @@ export type SlipwayErrorCode =
   | "INVALID_YAML"
   | "MISSING_NAME"
   | "OUTPUT_COLLISION"
+  | "PLAN_OUTDATED"
   | "PORT_IN_USE"
   | "READ_FAILED"
   | "RENDER_FAILED"

@@ -1,0 +1,87 @@
+/** The file of `plan --out`. It has names and digests, and no values. */
+import { readFile, stat, writeFile } from "node:fs/promises";
+import { resolve } from "node:path";
+import { isJsonObject, type JsonValue, parseJson, SlipwayError, textAt, type ValuePath } from "@slipway/objects";
+import { readTextFile } from "@slipway/objects/node";
+import { type KeySource, keySources } from "./digests.ts";
+
+const KIND = "SlipwayPlan";
+const FORMAT = 1;
+
+export interface SavedObject {
+  /** `Kind/namespace/name`, as the input has it. */
+  readonly object: string;
+  readonly digest: string;
+  /** The fields that the digest leaves out. */
+  readonly random: readonly ValuePath[];
+}
+
+export interface SavedStep {
+  readonly object: string;
+  /** `change spec.replicas` */
+  readonly action: string;
+  readonly digest: string;
+}
+
+export interface SavedPlan {
+  readonly server: string;
+  /** `namespace/name` */
+  readonly set: string;
+  readonly keySource: KeySource;
+  readonly salt: string;
+  /** Tells whether a key is the one that made the digests. */
+  readonly keyCheck: string;
+  /** In the order of the input. */
+  readonly input: readonly SavedObject[];
+  readonly steps: readonly SavedStep[];
+}
+
+/** @throws {SlipwayError} `USAGE` rather than overwrite a file that is no plan. */
+export async function writePlanFile(path: string, cwd: string, plan: SavedPlan): Promise<void> {
+  const file = resolve(cwd, path);
+  const present = await stat(file).catch(() => undefined);
+  if (present?.isFile() === true && present.size > 0 && !(await readFile(file, "utf8")).includes(`"kind": "${KIND}"`))
+    throw new SlipwayError(`--out ${path}: the file exists and is not a plan. Choose another name.`, { code: "USAGE" });
+  await writeFile(file, `${JSON.stringify({ kind: KIND, format: FORMAT, ...plan }, undefined, 2)}\n`).catch(
+    (cause: unknown) => {
+      throw new SlipwayError(`${path}: cannot write the plan`, { code: "STORAGE_FAILED", cause });
+    },
+  );
+}
+
+/** @throws {SlipwayError} `READ_FAILED` if it is no plan; `DATA_FORMAT_TOO_NEW` */
+export async function readPlanFile(path: string, cwd: string): Promise<SavedPlan> {
+  const value = parse(await readTextFile(resolve(cwd, path), { source: path }));
+  if (isJsonObject(value) && value.kind === KIND) {
+    if (typeof value.format === "number" && value.format > FORMAT) {
+      const message = `${path}: the plan has format ${value.format}, and this Slipway reads ${FORMAT}. Upgrade Slipway, or plan again.`;
+      throw new SlipwayError(message, { code: "DATA_FORMAT_TOO_NEW" });
+    }
+    if (value.format === FORMAT && isSavedPlan(value)) return value;
+  }
+  throw new SlipwayError(`${path}: this is not a saved plan, or it is damaged. Make one with slipway plan --out.`, {
+    code: "READ_FAILED",
+  });
+}
+
+function parse(text: string): JsonValue | undefined {
+  try {
+    return parseJson(text);
+  } catch {
+    return undefined;
+  }
+}
+
+function isSavedPlan(value: unknown): value is SavedPlan {
+  const has = (each: unknown, ...names: string[]): boolean =>
+    isJsonObject(each) && names.every((name) => textAt(each, name) !== "");
+  const all = (list: unknown, test: (item: unknown) => boolean): boolean => Array.isArray(list) && list.every(test);
+  const isPath = (path: unknown): boolean => all(path, (step) => typeof step === "string" || typeof step === "number");
+  return (
+    isJsonObject(value) &&
+    has(value, "server", "set", "salt", "keyCheck") &&
+    keySources.some((source) => source === value.keySource) &&
+    all(value.input, (each) => has(each, "object", "digest") && isJsonObject(each) && all(each.random, isPath)) &&
+    all(value.steps, (each) => has(each, "object", "action", "digest"))
+  );
+}
