@@ -1,6 +1,6 @@
 import { defineConfig } from "vitest/config";
 
-/** Soaks and fuzzing: they read the sources like `npm test`, but take too long for it. CI runs them. */
+/** Soaks, fuzzing and tests of whole processes: they read the sources like `npm test`, but take too long for it. CI runs them. */
 export default defineConfig({
   ssr: { resolve: { conditions: ["slipway-source", "module", "node", "default"] } },
   test: {
