@@ -28,7 +28,7 @@ export function resolveEnvironment(command: Command, cwd: string): void {
     return index < words.length ? command.processedArgs[index] : undefined;
   });
   const flags = command.setOptionValue("programArgs", programArgs).opts<EnvironmentFlags>();
-  const named = command.processedArgs[declared.findIndex((argument) => argument.name() === "input")] ?? [];
+  const named = declared[0]?.name() === "revision" && /^\d+$/.test(words[0] ?? "") ? words.slice(1) : words;
   const inputs = (flags.filename ?? []).concat(named);
   const needsCluster = command.options.some(({ long }) => long === "--context");
   for (const [key, value] of Object.entries(selectEnvironment({ flags, inputs, cwd, needsCluster, needsInput })))
