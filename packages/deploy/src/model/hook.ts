@@ -3,7 +3,7 @@ import type { Target } from "./target.ts";
 
 const HOOK = "helm.sh/hook";
 
-export const hookEvents = [
+const hookEvents = [
   "pre-install",
   "pre-upgrade",
   "pre-rollback",
