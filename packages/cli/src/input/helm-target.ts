@@ -37,17 +37,21 @@ export async function helmTargetOf({ target, adopts = false }: InputOptions, hos
   };
 }
 
+/** What every system takes. A longer target is passed in a file. */
+const maxVariableLength = 30_000;
+
 /** Calls `run` with the variables that tell the `Helm` constructs of a program what to render for. */
 export async function withHelmTarget<Result>(
   options: InputOptions,
   host: CliHost,
   run: (env: Readonly<Record<string, string>>) => Promise<Result>,
 ): Promise<Result> {
-  const target = await helmTargetOf(options, host);
+  const text = formatHelmTarget(await helmTargetOf(options, host));
+  if (text.length <= maxVariableLength) return run({ [HELM_TARGET_VARIABLE]: text }); // a pod may have nowhere to write
   const folder = await mkdtemp(join(tmpdir(), "slipway-target-"));
   try {
-    const file = join(folder, "target.json"); // the members of a large set would not fit into a variable
-    await writeFile(file, formatHelmTarget(target));
+    const file = join(folder, "target.json");
+    await writeFile(file, text);
     return await run({ [HELM_TARGET_VARIABLE]: file });
   } finally {
     await rm(folder, { recursive: true, force: true });

@@ -31,7 +31,7 @@ export interface ChartOptions {
 }
 
 /** The run that charts are rendered for. */
-export interface RunTarget {
+interface RunTarget {
   readonly client: KubeClient;
   readonly set: DeploySet;
   /** The flags that have selected the cluster. */

@@ -6,7 +6,7 @@ import { connectedTo, isInstalledByHelm, renderInCluster } from "./helm-cluster.
 import type { HelmTarget, TargetCluster } from "./helm-target.ts";
 import { yamlLibrary } from "./yaml-library.ts";
 
-export interface RenderedObject {
+interface RenderedObject {
   readonly object: JsonObject;
   /** As Helm names it: `shop/templates/web.yaml`. */
   readonly template: string;

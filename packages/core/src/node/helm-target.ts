@@ -25,7 +25,7 @@ export interface TargetCluster {
   readonly adopts: boolean;
 }
 
-/** The variable that names a file with the target of a program's charts. Only the `slipway` command sets it. */
+/** The variable with the target of a program's charts, or the path of a file with it. Only the `slipway` command sets it. */
 export const HELM_TARGET_VARIABLE = "SLIPWAY_HELM_TARGET";
 
 /** The program may use another release of this library than the command. */
@@ -36,9 +36,9 @@ export function formatHelmTarget(target: HelmTarget): string {
 }
 
 export function helmTargetFromEnvironment(): HelmTarget | undefined {
-  const file = process.env[HELM_TARGET_VARIABLE];
-  if (!file) return undefined;
-  const { version, ...target } = JSON.parse(readFileSync(file, "utf8"));
+  const value = process.env[HELM_TARGET_VARIABLE];
+  if (!value) return undefined;
+  const { version, ...target } = JSON.parse(value.startsWith("{") ? value : readFileSync(value, "utf8"));
   if (version === FORMAT_VERSION) return target;
   throw new SlipwayError("the slipway command is newer than the program's library. Install the same version of both.", {
     code: "READ_FAILED",
