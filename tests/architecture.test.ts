@@ -199,6 +199,7 @@ const layers: Readonly<Record<string, readonly string[]>> = {
   "deploy/src": [
     "index.ts internal.ts node",
     "client",
+    "history",
     "deploy.ts status.ts reconcile",
     "apply",
     "plan",

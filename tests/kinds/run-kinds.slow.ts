@@ -88,6 +88,25 @@ test("dev reloads a kind when any of its files is saved, and keeps the last good
   await expect.poll(dev.stderr).toMatch(/Note: IncompatibleSchema: .*default\/a/);
 });
 
+test("a rollback takes the instances of a kind back", async () => {
+  await using _dev = await startDev("--no-definitions");
+  await using client = await open();
+  const texts = () => Promise.all(["a", "b"].map((name) => textOf(client, name)));
+  await write("note.ts", noteModule());
+  expect(await slipway("apply note.ts")).toMatchObject({ code: 0 });
+  for (const name of ["a", "b"]) await order(client, name);
+
+  await write("note.ts", noteModule({ text: 'name === "b" ? "broken" : "two"' }));
+  const failed = await slipway("apply note.ts --rollback-on-failure");
+  expect(failed).toMatchObject({ code: 1, stderr: expect.stringContaining("rolled back to revision 1") });
+  expect(await texts()).toEqual(["one", "one"]);
+
+  await write("note.ts", noteModule({ text: '"three"' }));
+  expect(await slipway("apply note.ts")).toMatchObject({ code: 0 });
+  expect(await slipway("rollback note.ts")).toMatchObject({ code: 0, stderr: expect.stringContaining("2 instances") });
+  expect(await texts()).toEqual(["one", "one"]);
+});
+
 test("a kind is planned, rolled out, undone, resumed and deleted", async () => {
   await using dev = await startDev("--no-definitions");
   await using client = await open();

@@ -14,6 +14,8 @@ const commands: Readonly<Record<string, () => Promise<CliCommand>>> = {
   adopt: async () => (await import("./commands/apply.ts")).adoptCommand,
   delete: async () => (await import("./commands/delete.ts")).deleteCommand,
   status: async () => (await import("./commands/status.ts")).statusCommand,
+  history: async () => (await import("./commands/history.ts")).historyCommand,
+  rollback: async () => (await import("./commands/history.ts")).rollbackCommand,
   explain: async () => (await import("./commands/explain.ts")).explainCommand,
   kinds: async () => (await import("./commands/kinds.ts")).kindsCommand,
   definitions: async () => (await import("./commands/definitions.ts")).definitionsCommand,

@@ -1,6 +1,6 @@
 import type { Compiled, KubeClient } from "@slipway/objects";
 import { abortScope } from "@slipway/objects/cluster";
-import { applySet } from "./apply/apply-set.ts";
+import { applySet, type OnStart } from "./apply/apply-set.ts";
 import { type DeployEvent, EventQueue } from "./apply/events.ts";
 import type { DeleteOptions, DeployOptions } from "./apply/options.ts";
 import { removeSet } from "./apply/remove-set.ts";
@@ -22,6 +22,16 @@ export function deploy(
   options: DeployOptions,
 ): AsyncGenerator<DeployEvent> {
   return eventsOf(options, (run) => applySet(compiled, run), client);
+}
+
+/** Like {@link deploy}, with a step between the confirmation and the first change. */
+export function deployAfter(
+  onStart: OnStart | undefined,
+  compiled: readonly Compiled[],
+  client: KubeClient,
+  options: DeployOptions,
+): AsyncGenerator<DeployEvent> {
+  return eventsOf(options, (run) => applySet(compiled, run, onStart), client);
 }
 
 /** Deletes everything that a set has put into the cluster, in reverse order, and its record at the end. */

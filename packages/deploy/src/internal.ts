@@ -1,6 +1,10 @@
 /** What only Slipway's own packages need. */
 
+export { deployAfter } from "./deploy.ts";
+export { Recorder } from "./history/recorder.ts";
+export { chooseRevision, listRevisions, readRevision, type SetHistory } from "./history/revisions.ts";
 export { hasRecord, readRecord } from "./inventory/record-store.ts";
+export type { Revision } from "./inventory/revision-store.ts";
 export { passwordsOf } from "./model/passwords.ts";
 export { findOwningSet } from "./plan/plan.ts";
 export { compileReadinessRules } from "./readiness/expression-rules.ts";

@@ -1,7 +1,9 @@
 import type { PlanOptions } from "@slipway/deploy";
 import { Option } from "commander";
 import type { CliCommand } from "../command.ts";
-import type { ExitCode } from "../exit-codes.ts";
+import { type ExitCode, exitCodes } from "../exit-codes.ts";
+import { createRecorder, type HistoryFlags, historyLimitOption } from "../history/keep-history.ts";
+import { undoFailure } from "../history/roll-back.ts";
 import type { CliHost } from "../host.ts";
 import { readInput } from "../input/read-input.ts";
 import { addInputFlags, addPlanFlags, type InputFlags, openCluster, type PlanFlags } from "../launch/flags.ts";
@@ -18,13 +20,17 @@ export const applyCommand: CliCommand = {
       .addOption(
         new Option("--plan <file>", "apply only if it does what this file from plan --out says").conflicts("dryRun"),
       )
+      .addOption(
+        new Option("--rollback-on-failure", "if the run fails, go back to the last good revision").conflicts("wait"),
+      )
+      .addOption(historyLimitOption())
       .addOption(readinessOption())
       .description("Apply objects in order, wait until they are ready, and prune what is no longer in the input.")
       .addHelpText(
         "after",
         "\nExamples:\n  slipway apply main.ts\n  slipway apply manifests/ -n shop\n  helm template shop ./chart | slipway apply - --set shop\n",
       )
-      .action((input: string[], flags: PlanFlags & RunFlags & { readonly dryRun?: boolean }) =>
+      .action((input: string[], flags: PlanFlags & RunFlags & HistoryFlags & { readonly dryRun?: boolean }) =>
         run(() =>
           flags.dryRun ? plan(input, flags, host, false) : apply(input, flags, toPlanOptions(flags), "Apply?", host),
         ),
@@ -35,10 +41,11 @@ export const applyCommand: CliCommand = {
 export const adoptCommand: CliCommand = {
   register(program, host, run) {
     addRunFlags(addInputFlags(program.command("adopt")))
+      .addOption(historyLimitOption())
       .addOption(readinessOption())
       .description("Take over existing objects from kubectl, helm or another tool, without creating or pruning any.")
       .addHelpText("after", "\nExample:\n  helm get manifest shop -n shop | slipway adopt - --set shop -n shop\n")
-      .action((input: string[], flags: InputFlags & RunFlags) =>
+      .action((input: string[], flags: InputFlags & RunFlags & HistoryFlags) =>
         run(() => apply(input, flags, { ...toInputOptions(flags), onlyAdopts: true }, "Adopt?", host)),
       );
   },
@@ -46,11 +53,12 @@ export const adoptCommand: CliCommand = {
 
 async function apply(
   input: readonly string[],
-  flags: InputFlags & RunFlags & { readonly plan?: string },
+  flags: InputFlags & RunFlags & HistoryFlags & { readonly plan?: string },
   options: Omit<PlanOptions, "set">,
   question: string,
   host: CliHost,
 ): Promise<ExitCode> {
+  const recorder = createRecorder(flags, options.onlyAdopts === true ? "adopt" : "apply", host);
   const paths = [...(flags.filename ?? []), ...input];
   await using cluster = await openCluster(flags, paths, host);
   const compiled = await readInput(paths, host, {
@@ -59,5 +67,8 @@ async function apply(
     adopts: options.adopts || options.onlyAdopts,
   });
   const review = flags.plan === undefined ? undefined : await holdToPlan(flags.plan, compiled, cluster, host);
-  return await launch(compiled, { cluster, flags, options, question, review, host });
+  const run = { cluster, flags, options, question, review, recorder, host };
+  const exitCode = await launch(compiled, run);
+  if (exitCode === exitCodes.failure && flags.rollbackOnFailure === true) await undoFailure(run);
+  return exitCode;
 }

@@ -1,14 +1,23 @@
-/** `slipway kinds undo` and `slipway kinds resume`. */
+/** `slipway kinds undo`, `slipway kinds resume`, and the part of `slipway rollback` that concerns kinds. */
 import { hasReason } from "@slipway/controller";
 import { connect } from "@slipway/deploy/node";
 import { resumeRollout, undoRollout, withdrawnOf } from "@slipway/kinds/controller";
 import { isPaused, type KindDefinition, kindDefinitionKind } from "@slipway/kinds/definitions";
-import { conditionOf, type KubeClient, type KubernetesObject, SlipwayError, textAt } from "@slipway/objects";
+import {
+  type Compiled,
+  conditionOf,
+  isJsonObject,
+  type KubeClient,
+  type KubernetesObject,
+  SlipwayError,
+  textAt,
+} from "@slipway/objects";
+import { refOf } from "@slipway/objects/cluster";
 import { type ExitCode, exitCodes } from "../exit-codes.ts";
 import type { CliHost } from "../host.ts";
 import { type ConnectionFlags, connectOptions } from "../launch/flags.ts";
 import { assertKindsServed, type Waiting, whileControllerRuns } from "./await-controller.ts";
-import { instanceKindOf, printable } from "./definition-state.ts";
+import { instanceKindOf, isKindDefinition, printable } from "./definition-state.ts";
 import { followRollout } from "./follow-rollout.ts";
 import { countInstances, listSome } from "./format-preview.ts";
 import { keyOf, watchUntil } from "./watch-until.ts";
@@ -37,6 +46,36 @@ export async function undoKind(name: string, flags: SteerFlags, host: CliHost): 
   const moved = items.filter((instance) => revisionOf(instance) === withdrawn);
   const failure = await followReturn(definition, withdrawn, moved, { client, host, timeoutMs: flags.timeout * 1000 });
   return report(kind, failure, host);
+}
+
+/**
+ * A rollout does not wait for instances that were broken before it, but those are what a rollback is for. Call this before
+ * the rollback, and the function that it returns afterwards.
+ */
+export async function prepareReturn(
+  compiled: readonly Compiled[],
+  client: KubeClient,
+  host: CliHost,
+): Promise<(timeoutMs: number) => Promise<ExitCode>> {
+  const signal = host.interrupted;
+  const objects = compiled.map(({ value }) => value.toJSON()).filter(isJsonObject);
+  const kinds: { definition: KindDefinition; left: string; moved: readonly KubernetesObject[] }[] = [];
+  for (const definition of objects.filter(isKindDefinition)) {
+    const present = await client.get(refOf(definition), { signal });
+    const left = textAt(present, "status", "revision");
+    if (left === "") continue;
+    const { items } = await client.list(instanceKindOf(present as KindDefinition), { signal });
+    kinds.push({ definition, left, moved: items.filter((instance) => revisionOf(instance) === left) });
+  }
+  return async (timeoutMs) => {
+    let exitCode: ExitCode = exitCodes.success;
+    for (const { definition, left, moved } of kinds) {
+      if (textAt(await client.get(refOf(definition), { signal }), "status", "revision") === left) continue;
+      const failure = await followReturn(definition, left, moved, { client, host, timeoutMs });
+      if (failure !== undefined) exitCode = report(definition.spec.kind, failure, host);
+    }
+    return exitCode;
+  };
 }
 
 export async function resumeKind(name: string, flags: SteerFlags, host: CliHost): Promise<ExitCode> {

@@ -81,12 +81,13 @@ export interface SetFlags extends ClusterFlags {
   readonly output?: OutputFormat;
 }
 
-export function addSetFlags(command: Command): Command {
-  return addChartFlags(addClusterFlags(command))
+/** @param output `null` if the command has that flag already */
+export function addSetFlags(command: Command, output: Option | null = outputOption()): Command {
+  addChartFlags(addClusterFlags(command))
     .argument("[input]", "the program, manifest or folder that the set was applied from; not needed with --set")
     .option("-f, --filename <path>", "the input, as in kubectl", collect)
-    .addOption(configOption().hideHelp()) // not needed, but the arguments of apply should work
-    .addOption(outputOption());
+    .addOption(configOption().hideHelp()); // not needed, but the arguments of apply should work
+  return output === null ? command : command.addOption(output);
 }
 
 export function describeMissingSet({ name, namespace }: DeploySet): string {
@@ -106,9 +107,16 @@ export interface InputFlags extends ClusterFlags, ReadFlags {
 }
 
 export function addInputFlags(command: Command): Command {
-  return addReadFlags(addClusterFlags(command))
+  addReadFlags(addClusterFlags(command))
     .option("--create-namespace", "create the namespace of the set if it is missing")
     .option("-l, --selector <labels>", "only include objects with these labels; turns off pruning")
+    .option("--applyset-labels", "label every object with applyset.kubernetes.io/part-of");
+  return addChangeFlags(command);
+}
+
+/** How existing objects are changed. */
+export function addChangeFlags(command: Command): Command {
+  return command
     .option("--take <manager>", "take over the fields of this manager; may be repeated", collect)
     .option(
       "--recreate <kind/name>",
@@ -121,7 +129,6 @@ export function addInputFlags(command: Command): Command {
       collectConflictRule,
     )
     .option("--force-conflicts", "the same as --on-conflict take")
-    .option("--applyset-labels", "label every object with applyset.kubernetes.io/part-of")
     .option("--concurrency <number>", "how many objects to work on at once (default: 16)", parseCount);
 }
 
@@ -136,7 +143,11 @@ export interface PlanFlags extends InputFlags {
 }
 
 export function addPlanFlags(command: Command): Command {
-  return addInputFlags(command)
+  return addConsentFlags(addInputFlags(command));
+}
+
+export function addConsentFlags(command: Command): Command {
+  return command
     .option("--adopt", "take over objects that helm, Flux, another set or another tool manages")
     .option("--delete <kind/name>", "allow pruning this Namespace, CustomResourceDefinition, volume or claim", collect)
     .option("--allow-empty", "delete everything when the input is empty")

@@ -1,4 +1,5 @@
-import { changesOf, deploy, isBlockedPlan, isEmptyPlan, type Plan, type PlanOptions } from "@slipway/deploy";
+import { changesOf, isBlockedPlan, isEmptyPlan, type Plan, type PlanOptions } from "@slipway/deploy";
+import { deployAfter, type Recorder } from "@slipway/deploy/internal";
 import type { Compiled, JsonObject } from "@slipway/objects";
 import type { Command } from "commander";
 import { type ExitCode, exitCodes } from "../exit-codes.ts";
@@ -50,19 +51,21 @@ export interface Launch {
   readonly question: string;
   /** Throws to refuse a plan, also one that is made again under the lock. Returns the plan to show. */
   readonly review?: ((plan: Plan) => Plan) | undefined;
+  /** Keeps the run in the history of the set. */
+  readonly recorder?: Recorder | undefined;
   readonly host: CliHost;
 }
 
 /** Applies these objects as the set, showing progress. */
 export async function launch(
   compiled: readonly Compiled[],
-  { cluster, flags, options, question, review, host }: Launch,
+  { cluster, flags, options, question, review, recorder, host }: Launch,
 ): Promise<ExitCode> {
   let progress = new Progress(host, 0);
   let exitCode: ExitCode = exitCodes.interrupted;
   const kinds = await previewKinds(compiled, cluster.client, host);
   let isConfirmed = false;
-  const events = deploy(compiled, cluster.client, {
+  const events = deployAfter(recorder?.begin.bind(recorder), compiled, cluster.client, {
     ...options,
     set: cluster.set,
     holder: cluster.holder,
@@ -115,6 +118,8 @@ export async function launch(
           )
         : [];
       failures.push(...stalls);
+      if (!host.interrupted.aborted)
+        await recorder?.conclude(summary.failed + stalls.length > 0 ? "failed" : flags.wait ? "succeeded" : "applied");
       if (dataFormat !== undefined)
         host.stdout.write(formatData({ ...planned, failures, summary: { ...summary } }, dataFormat));
       if (!host.interrupted.aborted)

@@ -3,12 +3,22 @@ import { changesOf, isEmptyPlan, maskPlan, obstaclesOf, planRun, type RunPlan } 
 import { Rollout } from "./rollout.ts";
 import type { Run } from "./run.ts";
 
+/** A run that is about to carry out its plan. It holds the lease, unless the plan is empty. */
+export interface Started {
+  readonly compiled: readonly Compiled[];
+  readonly plan: RunPlan;
+  readonly run: Run;
+}
+
+export type OnStart = (started: Started) => Promise<void>;
+
 /** Plans, locks the set, applies stage by stage, waits, and prunes. */
-export async function applySet(compiled: readonly Compiled[], run: Run): Promise<void> {
+export async function applySet(compiled: readonly Compiled[], run: Run, onStart?: OnStart): Promise<void> {
   const plan = await proposePlan(compiled, run);
   if (plan === undefined) return;
   const rollout = new Rollout(plan, run);
   if (isEmptyPlan(plan)) {
+    await onStart?.({ compiled, plan, run });
     await rollout.execute(); // needs no lease: at most it adds the fingerprints that an interrupted run left out
     return run.finish();
   }
@@ -16,6 +26,7 @@ export async function applySet(compiled: readonly Compiled[], run: Run): Promise
   if (!run.mayContinue) return run.finish();
   const isExecuted = await run.locked(plan.stored, async (isStale) => {
     const current = isStale ? await proposePlan(compiled, run) : plan;
+    if (current !== undefined) await onStart?.({ compiled, plan: current, run });
     if (current !== undefined) await (isStale ? new Rollout(current, run) : rollout).execute();
     return current !== undefined;
   });

@@ -1,4 +1,5 @@
 import { deleteRecord, readRecord, type StoredRecord } from "../inventory/record-store.ts";
+import { deleteHistory } from "../inventory/revision-store.ts";
 import { survey } from "../live/survey.ts";
 import type { Removal } from "../model/change.ts";
 import { type HookStep, isBefore } from "../model/hook.ts";
@@ -72,6 +73,8 @@ async function removeMembers(
   const gone = new Set([...first, ...(isDone ? await removeObjects(members.filter(isNeeded), run.context) : [])]);
   const left = new Map([...stored.record].filter(([key]) => !gone.has(key)));
   const hasEnded = isDone && (left.size === 0 || run.mayContinue);
+  if (left.size === 0 && isDone && !(await deleteHistory(client, run.options.set, { signal })))
+    run.warn("the history of the set stays, because you are not allowed to delete its Secrets");
   if (left.size === 0 && isDone) await deleteRecord(client, run.options.set, stored, { signal });
   else if (gone.size > 0 || (hasEnded && stored.hooks !== undefined))
     await run.writeRecord(left, hasEnded ? { ...stored, hooks: undefined } : stored);

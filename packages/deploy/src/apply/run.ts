@@ -25,6 +25,8 @@ export class Run {
   readonly counts = { created: 0, changed: 0, deleted: 0, unchanged: 0, failed: 0 };
   /** The objects of the plan, once there is one. */
   targets: readonly Target[] = [];
+  /** The record that the run has written last. */
+  written: SetRecord | undefined;
   readonly #events: EventQueue<DeployEvent>;
   #startMs: number;
   #lease: Lease | undefined;
@@ -108,6 +110,7 @@ export class Run {
     this.#lease?.lost.throwIfAborted();
     const { set, version = defaults.version } = this.options;
     const { client, host, manager, signal } = this.context;
+    this.written = record;
     return writeRecord(client, set, record, previous, { host, fieldManager: manager, version, signal });
   }
 

@@ -139,7 +139,7 @@ export async function deleteRecord(
   await deleteSpareShards(client, set, [], parent, options);
 }
 
-async function deleteIfThere(
+export async function deleteIfThere(
   client: KubeClient,
   ref: ObjectRef,
   options: Parameters<KubeClient["delete"]>[1],

@@ -51,6 +51,8 @@ export interface Plan {
 
 /** A plan with everything that is needed to carry it out, including the values of Secrets. */
 export interface RunPlan extends Plan, Pick<Order, "uses" | "awaits"> {
+  /** Every object of the input as it was prepared, also if the run leaves it out. */
+  readonly input: readonly Target[];
   readonly stored: StoredRecord;
   readonly hookPlan: HookPlan;
   /** Looks for members that hooks have deleted or overwritten, so that `refresh` examines them again. */
@@ -158,6 +160,7 @@ export async function planRun(
       }
     },
     notes: onlyAdopts ? [...notes, ...given.filter(({ key }) => !present.live.has(key)).map(noteAbsence)] : notes,
+    input: all,
     stored,
     confirmRemovals: (removals) => confirmRemovals(removals, stored.record, pruning),
     refresh: (change, mayWait) => refresh(change, state, context, mayWait),

@@ -16,6 +16,7 @@ import {
 import { deleteHooksRef } from "../inventory/delete-hooks.ts";
 import { asksForConsent, isMember, keepMark, otherSetOf } from "../inventory/owners.ts";
 import { isRecord, type RecordEntry, recordName, type SetRecord } from "../inventory/record.ts";
+import { isHistory } from "../inventory/revision-store.ts";
 import { contentKinds, listContents } from "../live/contents.ts";
 import { findVersion } from "../live/definitions.ts";
 import { survey as readLive, type Survey } from "../live/survey.ts";
@@ -234,7 +235,7 @@ const automatic: ReadonlySet<string> = new Set(["ServiceAccount/default", "Confi
 
 function isExpendable(object: KubernetesObject, { set, manager }: PruneOptions): boolean {
   const { apiVersion, kind, metadata } = object;
-  if (metadata.deletionTimestamp !== undefined) return true;
+  if (metadata.deletionTimestamp !== undefined || isHistory(object)) return true;
   if (isHook(object) && isMember(object, undefined, manager) && !holdsOthers({ ...parseApiVersion(apiVersion), kind }))
     return true; // what a hook of this set has left behind
   if (builtInScope({ ...parseApiVersion(apiVersion), kind }) === undefined) return false;

@@ -1,0 +1,85 @@
+import { changesOf, createPlan, isBlockedPlan } from "@slipway/deploy";
+import { type Revision, readRevision } from "@slipway/deploy/internal";
+import { type ExitCode, exitCodes } from "../exit-codes.ts";
+import { previewKinds } from "../kinds/kind-changes.ts";
+import { prepareReturn } from "../kinds/steer-command.ts";
+import { checkRecreated } from "../launch/flags.ts";
+import { printPlan } from "../launch/format-plan.ts";
+import { type Launch, launch } from "../launch/launch.ts";
+import { formatError } from "../output/error.ts";
+import { createRecorder, type HistoryFlags } from "./keep-history.ts";
+
+type Rollback = Pick<Launch, "cluster" | "options" | "host"> & { readonly flags: Launch["flags"] & HistoryFlags };
+
+/** Shows what {@link rollBack} would do. */
+export async function planRollback(revision: Revision, { cluster, flags, options, host }: Rollback): Promise<ExitCode> {
+  const { client, set, destination } = cluster;
+  const signal = host.interrupted;
+  const compiled = await readRevision(client, set, revision, { signal });
+  const kinds = await previewKinds(compiled, client, host);
+  const plan = await createPlan(compiled, client, { ...options, isRollback: true, set, signal });
+  checkRecreated(flags.recreate, plan);
+  const style = { hasColors: host.hasColors, now: host.server.now(), destination, section: kinds?.section };
+  host.stdout.write(printPlan(plan, flags.output, style));
+  return isBlockedPlan(plan) || kinds?.isBlocked === true ? exitCodes.failure : exitCodes.success;
+}
+
+/** Applies a revision like any other input. */
+export async function rollBack(revision: Revision, { cluster, flags, options, host }: Rollback): Promise<ExitCode> {
+  const compiled = await readRevision(cluster.client, cluster.set, revision, { signal: host.interrupted });
+  const recorder = createRecorder(flags, `rollback to ${revision.number}`, host);
+  const awaitInstances = flags.wait ? await prepareReturn(compiled, cluster.client, host) : undefined;
+  const exitCode = await launch(compiled, {
+    cluster,
+    flags,
+    options: { ...options, isRollback: true },
+    question: `Roll back to revision ${revision.number}?`,
+    recorder,
+    host,
+  });
+  if (exitCode !== exitCodes.success || awaitInstances === undefined) return exitCode;
+  return awaitInstances(flags.timeout * 1000);
+}
+
+/** Follows a failed apply: goes back to the last good revision, or says why it does not. */
+export async function undoFailure({ recorder, ...failed }: Rollback & Pick<Launch, "recorder">): Promise<void> {
+  const { flags, options, host } = failed;
+  const say = (text: string): void => void host.stderr.write(`error: ${text}\n`);
+  if (recorder?.plan === undefined) return; // it was blocked, and has said that nothing was changed
+  const { plan, revision, fallback } = recorder;
+  if (revision?.status !== "failed") return say("nothing was rolled back, because this run has added no revision");
+  if (fallback === undefined)
+    return say(`revision ${revision.number} failed, and its objects stay: no earlier revision succeeded`);
+  host.stderr.write(`Revision ${revision.number} failed. Rolling back to revision ${fallback.number}.\n`);
+  // The earlier revision lacks adopted objects, which existed before this run all the same.
+  const hasAdopted = changesOf(plan).some(({ action }) => action === "adopt");
+  if (hasAdopted) host.stderr.write("warning: the rollback prunes nothing, because the run has adopted objects\n");
+  const exitCode = await rollBack(fallback, {
+    ...failed,
+    flags: { ...flags, output: "text", yes: true, recreate: [] },
+    // Only what the user has consented to is passed on.
+    options: {
+      adopts: options.adopts,
+      takesFrom: options.takesFrom,
+      policyOf: options.policyOf,
+      mayRecreate: options.recreates,
+      mayDelete: options.mayDelete,
+      pruneLimit: options.pruneLimit,
+      prunes: options.prunes !== false && !hasAdopted,
+      runsHooks: options.runsHooks,
+      concurrency: options.concurrency,
+    },
+    // Other formats are one document, which describes the failed run.
+    host: flags.output === "text" ? host : { ...host, stdout: host.stderr },
+  }).catch((error: unknown) => {
+    host.interrupted.throwIfAborted();
+    host.stderr.write(formatError(error));
+    return exitCodes.failure;
+  });
+  const { name, namespace } = plan.set;
+  say(
+    exitCode === exitCodes.success
+      ? `revision ${revision.number} failed, so set ${name} was rolled back to revision ${fallback.number}`
+      : `revision ${revision.number} failed, and the rollback did not finish. To try again: slipway rollback ${fallback.number} --set ${name} -n ${namespace}`,
+  );
+}

@@ -1,0 +1,79 @@
+/** The content of a revision. */
+import {
+  type Compiled,
+  createValue,
+  formatJson,
+  isJsonObject,
+  type JsonObject,
+  type KubernetesObject,
+  type ObjectKey,
+  openList,
+  parseJson,
+} from "@slipway/objects";
+import { isHook } from "../model/hook.ts";
+import { keyOf, type Target } from "../model/target.ts";
+import { once } from "../plan/graph.ts";
+
+export type Member = Pick<Target, "key" | "body" | "dependsOn">;
+
+/** Everything that a set consists of at one time. */
+export interface Snapshot {
+  readonly members: readonly Member[];
+  readonly hooks: readonly JsonObject[];
+}
+
+/** Members share lists of dependencies, so each list is stored once. `dependsOn` is an index into `dependencies`. */
+interface Stored extends JsonObject {
+  readonly members: readonly { readonly object: KubernetesObject; readonly dependsOn?: number | undefined }[];
+  /** Lists of indexes into `members`. */
+  readonly dependencies: readonly (readonly number[])[];
+  readonly hooks: readonly JsonObject[];
+}
+
+export function formatSnapshot({ members, hooks }: Snapshot): string {
+  const indexes = new Map(members.map(({ key }, index) => [key, index]));
+  const dependencies: number[][] = [];
+  const store = once((keys: readonly ObjectKey[]) => dependencies.push(keys.flatMap((key) => indexes.get(key) ?? [])));
+  const stored = members.map(({ body, dependsOn }) => ({ object: body, dependsOn: dependsOn && store(dependsOn) - 1 }));
+  return formatJson({ members: stored, dependencies, hooks } satisfies Stored);
+}
+
+export function parseSnapshot(text: string): Snapshot {
+  const { members, dependencies, hooks } = parseJson(text) as Stored; // its digest has been checked
+  const keys = members.map(({ object }) => keyOf(object));
+  const lists = dependencies.map((indexes) => indexes.flatMap((index) => keys[index] ?? []));
+  return {
+    members: members.map(({ object, dependsOn = -1 }) => ({
+      key: keyOf(object),
+      body: object,
+      dependsOn: lists[dependsOn],
+    })),
+    hooks,
+  };
+}
+
+/** The input that makes a set equal to the snapshot. */
+export function toInput({ members, hooks }: Snapshot, name: string): readonly Compiled[] {
+  const compile = (object: JsonObject): Compiled & { dependsOn?: Compiled["dependsOn"] } => ({
+    value: createValue(object),
+    instance: name,
+    component: name,
+    transformer: "revision",
+  });
+  const byKey = new Map(members.map(({ key, body }) => [key, compile(body)]));
+  const resolve = once((keys: readonly ObjectKey[]) => keys.flatMap((key) => byKey.get(key) ?? []));
+  for (const { key, dependsOn } of members) {
+    const compiled = byKey.get(key);
+    if (compiled !== undefined) compiled.dependsOn = dependsOn && resolve(dependsOn);
+  }
+  return [...byKey.values(), ...hooks.map(compile)];
+}
+
+/** Programs list their hooks apart; in manifests they are among the objects. */
+export function hooksOf(compiled: readonly Compiled[]): readonly JsonObject[] {
+  const listed = [...new Set(compiled.map(({ hooks }) => hooks))].flatMap((some) => some ?? []);
+  return [...compiled, ...listed]
+    .map(({ value }) => (value.exists() ? value.toJSON() : null))
+    .filter(isJsonObject)
+    .flatMap((object) => openList(object).filter(isJsonObject).filter(isHook));
+}
