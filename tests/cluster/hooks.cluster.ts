@@ -66,6 +66,7 @@ test("each step of a release leaves the objects that Helm leaves", async () => {
   const steps = [
     upgrade("version=one"),
     upgrade("version=two"),
+    { theirs: ["rollback", "shop"], ours: () => slipway(["rollback"]), succeeds: true },
     upgrade("version=three,migrate=exit 1", false),
     upgrade("version=four,smoke=exit 1", false),
     upgrade("version=five"),
