@@ -1,3 +1,5 @@
+import { existsSync } from "node:fs";
+import { resolve } from "node:path";
 import { chooseRevision, listRevisions, type SetHistory } from "@slipway/deploy/internal";
 import { SlipwayError } from "@slipway/objects";
 import type { CliCommand } from "../command.ts";
@@ -88,7 +90,9 @@ async function rollback(
   host: CliHost,
 ): Promise<ExitCode> {
   const number = /^\d+$/.test(first ?? "") ? Number(first) : undefined;
-  if (number === undefined && first !== undefined && (second !== undefined || flags.set !== undefined)) {
+  // With a set, the input is not read, so a mistyped revision would go unnoticed.
+  const isMistyped = (word: string): boolean => flags.set !== undefined && !existsSync(resolve(host.cwd, word));
+  if (number === undefined && first !== undefined && (second !== undefined || isMistyped(first))) {
     throw new SlipwayError(`"${first}" is not a revision. Pass a number from slipway history.`, { code: "USAGE" });
   }
   const paths = (flags.filename ?? []).concat((number === undefined ? first : second) ?? []);
