@@ -1,5 +1,13 @@
 /** Finds the fields that differ between two readings of one input, such as a password that a chart makes up. */
-import { getMember, isJsonArray, isJsonObject, type JsonValue, jsonEquals, type ValuePath } from "@slipway/objects";
+import {
+  byCodeUnit,
+  getMember,
+  isJsonArray,
+  isJsonObject,
+  type JsonValue,
+  jsonEquals,
+  type ValuePath,
+} from "@slipway/objects";
 
 /** Returns the innermost fields that differ. A map with other keys, or a list of another length, counts as one field. */
 export function findRandomFields(first: JsonValue | undefined, second: JsonValue | undefined): ValuePath[] {
@@ -8,7 +16,11 @@ export function findRandomFields(first: JsonValue | undefined, second: JsonValue
     findRandomFields(...values).map((path) => [step, ...path]);
   if (isJsonArray(first) && isJsonArray(second) && first.length === second.length)
     return first.flatMap((item, index) => inside(index, item, second[index]));
-  if (isJsonObject(first) && isJsonObject(second) && jsonEquals(Object.keys(first).sort(), Object.keys(second).sort()))
+  if (
+    isJsonObject(first) &&
+    isJsonObject(second) &&
+    jsonEquals(Object.keys(first).sort(byCodeUnit), Object.keys(second).sort(byCodeUnit))
+  )
     return Object.keys(first).flatMap((key) => inside(key, getMember(first, key), getMember(second, key)));
   return [[]];
 }
