@@ -109,8 +109,10 @@ async function disturb(
   for (;;) {
     await sleep(random.below(options.disturbMs));
     const { restarts, kills } = servers.counts;
-    const isEnough = writes() >= options.atLeast.writes && restarts + kills >= options.atLeast.ends;
-    if (performance.now() >= end && isEnough) return;
+    if (performance.now() >= end && restarts + kills >= options.atLeast.ends) {
+      if (writes() >= options.atLeast.writes) return;
+      continue; // on a busy machine, further restarts would leave the writers no time to catch up
+    }
     if (performance.now() - told > 30_000) {
       told = performance.now();
       options.tell(`${Math.max(Math.round((end - told) / 1000), 0)} s left: ${JSON.stringify(servers.counts)}`);
