@@ -276,7 +276,7 @@ test("delete hooks of a newer format are refused", async ({ shop }) => {
   await launch(shop, chart());
   const stored = await shop.get("v1", "Secret", "slipway.hooks.shop");
   await shop.client.update(patched(stored ?? {}, { data: { format: btoa("2") } }));
-  await expect(remove(shop)).rejects.toThrow("its format is 2");
+  await expect(remove(shop)).rejects.toMatchObject({ code: "DATA_FORMAT_TOO_NEW" });
 });
 
 test("a hook waits for the chart that its own chart depends on", async ({ shop }) => {

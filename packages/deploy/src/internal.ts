@@ -3,8 +3,10 @@
 export { deployAfter } from "./deploy.ts";
 export { Recorder } from "./history/recorder.ts";
 export { chooseRevision, listRevisions, readRevision, type SetHistory } from "./history/revisions.ts";
+export { recordName } from "./inventory/record.ts";
 export { hasRecord, readRecord } from "./inventory/record-store.ts";
 export type { Revision } from "./inventory/revision-store.ts";
+export { withHooks } from "./model/hook.ts";
 export { passwordsOf } from "./model/passwords.ts";
 export { findOwningSet } from "./plan/plan.ts";
 export { compileReadinessRules } from "./readiness/expression-rules.ts";

@@ -17,6 +17,7 @@ import * as yaml from "@slipway/objects/yaml";
 import type { CliHost } from "../host.ts";
 import type { InputInspector, InputOptions } from "../input/options.ts";
 import { readInput } from "../input/read-input.ts";
+import { transformers } from "../input/rendered-input.ts";
 import { type Diagnostic, diagnosticsOf } from "../output/diagnostics.ts";
 import { defaultProgram } from "../program/default-program.ts";
 import { createChecker } from "../synth/create-checker.ts";
@@ -93,7 +94,7 @@ export async function checkInput(
   const located = found.map(({ index, code, severity, field, fact }) => {
     const object = formatReference(referenceOf(objects[index] ?? {}));
     const { transformer, component } = compiled[index] ?? {};
-    const message = [transformer === "cue export" ? `${object} (${component})` : object, field, fact]
+    const message = [transformer === transformers.cue ? `${object} (${component})` : object, field, fact]
       .filter((part) => part !== "")
       .join(": ");
     const isAllowed = options.allow?.includes(code) === true;

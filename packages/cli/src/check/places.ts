@@ -1,6 +1,7 @@
 import { resolve } from "node:path";
 import type { Compiled } from "@slipway/objects";
 import { createFieldLocator } from "@slipway/objects/yaml";
+import { transformers } from "../input/rendered-input.ts";
 import { findFieldInTemplate, readLines } from "../input/source-lines.ts";
 import type { Diagnostic } from "../output/diagnostics.ts";
 
@@ -25,9 +26,9 @@ export class Places {
   of(index: number, field: string): Place {
     const { location, component = "", instance = "", transformer } = this.#compiled[index] ?? {};
     if (location === undefined)
-      return { file: transformer === "cue export" ? instance : component, line: 1, column: 1 };
+      return { file: transformer === transformers.cue ? instance : component, line: 1, column: 1 };
     const { file, line } = location;
-    if (transformer === "helm template" || transformer === "kustomize build")
+    if (transformer === transformers.chart || transformer === transformers.kustomization)
       return { file, ...findFieldInTemplate(this.#linesOf(file), line, field) };
     const text = this.#manifests.get(file);
     if (text === undefined)

@@ -6,10 +6,11 @@ import type { CliCommand } from "../command.ts";
 import { addEnvironmentFlags } from "../environment/flags.ts";
 import { type ExitCode, exitCodes } from "../exit-codes.ts";
 import type { CliHost } from "../host.ts";
-import { addReadFlags, collect, type ReadFlags, toReadOptions } from "../launch/read-flags.ts";
+import { addReadFlags, type ReadFlags, toReadOptions } from "../launch/read-flags.ts";
 import { formatData } from "../output/data.ts";
 import { counted, formatDiagnostics } from "../output/diagnostics.ts";
 import { refuseAllowing } from "../synth/problems.ts";
+import { collect } from "../usage.ts";
 
 interface CheckFlags extends ReadFlags {
   readonly schemas?: readonly string[];

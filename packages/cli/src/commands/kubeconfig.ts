@@ -5,6 +5,7 @@ import { SlipwayError } from "@slipway/objects";
 import type { CliCommand } from "../command.ts";
 import { exitCodes } from "../exit-codes.ts";
 import type { CliHost } from "../host.ts";
+import { collect } from "../usage.ts";
 
 interface KubeconfigFlags {
   readonly user: string;
@@ -32,10 +33,6 @@ export const kubeconfigCommand: CliCommand = {
       .action((flags: KubeconfigFlags) => run(() => kubeconfig(flags, host)));
   },
 };
-
-function collect(value: string, earlier: readonly string[]): readonly string[] {
-  return [...earlier, value];
-}
 
 async function kubeconfig({ user, group, namespace, data, out }: KubeconfigFlags, host: CliHost): Promise<0> {
   const folder = resolve(host.cwd, data);

@@ -1,8 +1,9 @@
 /** Turns `--env` into the flags that it stands for, and keeps a run from reaching an environment in any other way. */
+
 import { existsSync } from "node:fs";
 import { relative, resolve } from "node:path";
-import { SlipwayError } from "@slipway/objects";
 import { defaultProgram } from "../program/default-program.ts";
+import { usage } from "../usage.ts";
 import { describeChoices, type Environment, findProject, type Project } from "./project.ts";
 
 /** The flags that an environment stands for. */
@@ -117,8 +118,4 @@ function locate(path: string, { folder }: Project, cwd: string): string {
 
 function namesOf({ environments }: Project): string[] {
   return environments.map(({ name }) => name);
-}
-
-function usage(message: string): SlipwayError {
-  return new SlipwayError(message, { code: "USAGE" });
 }

@@ -6,7 +6,7 @@ import type { CliHost } from "../host.ts";
 import { helmTargetOf } from "./helm-target.ts";
 import { toSetName } from "./name-of-input.ts";
 import type { InputOptions } from "./options.ts";
-import type { RenderedInput } from "./rendered-input.ts";
+import { type RenderedInput, transformers } from "./rendered-input.ts";
 import { missingTool, toolFailure } from "./run-tool.ts";
 import { createSourceFinder } from "./source-lines.ts";
 
@@ -45,7 +45,7 @@ export async function readChart(
       value: createValue(object),
       instance: releaseName,
       component: "",
-      transformer: "helm template",
+      transformer: transformers.chart,
       location: locate(fileOf(template), object),
     }));
   } catch (error) {

@@ -2,7 +2,7 @@ import { statSync } from "node:fs";
 import { basename, dirname, isAbsolute, join, resolve } from "node:path";
 import { type Compiled, createValue, isJsonArray, isJsonObject, type JsonValue, parseJson } from "@slipway/objects";
 import type { CliHost } from "../host.ts";
-import type { RenderedInput } from "./rendered-input.ts";
+import { type RenderedInput, transformers } from "./rendered-input.ts";
 import { missingTool, runTool } from "./run-tool.ts";
 
 /** Exports a package or file, and takes every Kubernetes object in it, however deep. Other values are settings. */
@@ -11,7 +11,7 @@ export async function readCue({ path }: RenderedInput, host: CliHost): Promise<r
   const isFolder = statSync(resolve(host.cwd, path)).isDirectory();
   const [folder, instance] = isFolder ? [path, "."] : [dirname(path), `./${basename(path)}`];
   const place = { cwd: resolve(host.cwd, folder), env: host.env, interrupted: host.interrupted };
-  const text = await runTool([..."cue export --out json".split(" "), instance], place, (stderr) =>
+  const text = await runTool(["cue", "export", "--out", "json", instance], place, (stderr) =>
     explain(stderr, path, folder),
   );
   if (text === undefined) throw missingTool(path, "CUE", "cue");
@@ -19,7 +19,7 @@ export async function readCue({ path }: RenderedInput, host: CliHost): Promise<r
     value: createValue(value),
     instance: path,
     component: at || path,
-    transformer: "cue export",
+    transformer: transformers.cue,
   }));
 }
 

@@ -14,7 +14,7 @@ import {
 import { readManifests, readYaml } from "@slipway/objects/yaml";
 import type { CliHost } from "../host.ts";
 import type { InputOptions } from "./options.ts";
-import { kustomizationFiles, type RenderedInput } from "./rendered-input.ts";
+import { kustomizationFiles, type RenderedInput, transformers } from "./rendered-input.ts";
 import { missingTool, runTool } from "./run-tool.ts";
 import { createSourceFinder } from "./source-lines.ts";
 
@@ -31,7 +31,13 @@ export async function readKustomization(
   return objects.map((object) => {
     const origin = origins?.get(idOf(object));
     const location = origin === undefined ? { file, line: 1 } : locate(origin, object);
-    return { value: createValue(object), instance: name, component: "", transformer: "kustomize build", location };
+    return {
+      value: createValue(object),
+      instance: name,
+      component: "",
+      transformer: transformers.kustomization,
+      location,
+    };
   });
 }
 

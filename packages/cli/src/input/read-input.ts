@@ -4,6 +4,7 @@ import { type Compiled, createValue, SlipwayError } from "@slipway/objects";
 import type { CliHost } from "../host.ts";
 import { describeKind, isKindModule, loadKind, unusedConfig } from "../kinds/kind-input.ts";
 import { defaultProgram } from "../program/default-program.ts";
+import { usage } from "../usage.ts";
 import { readManifest, readManifestFile, readManifestFolder } from "./manifests.ts";
 import type { InputOptions } from "./options.ts";
 import { checkProgramArgs, isProgram, runProgram } from "./program.ts";
@@ -59,8 +60,4 @@ async function readPath(path: string, host: CliHost, options: InputOptions): Pro
   });
   if (isProgram(file) || defaultProgram(file) !== undefined) return runProgram(path, host, options);
   return found.isDirectory() ? readManifestFolder(path, host, options) : readManifestFile(path, host, options);
-}
-
-function usage(message: string): SlipwayError {
-  return new SlipwayError(message, { code: "USAGE" });
 }

@@ -13,6 +13,9 @@ export interface RenderedInput {
   readonly name: string;
 }
 
+/** The `transformer` of the objects of each type. `slipway check` chooses by it how to find a field in its source. */
+export const transformers = { chart: "helm template", kustomization: "kustomize build", cue: "cue export" } as const;
+
 export const kustomizationFiles: readonly string[] = ["kustomization.yaml", "kustomization.yml", "Kustomization"];
 
 /** With a repository among the options, a bare name is a chart too. */

@@ -9,10 +9,10 @@ import { addEnvironmentFlags } from "../environment/flags.ts";
 import type { CliHost } from "../host.ts";
 import { nameOfInput } from "../input/name-of-input.ts";
 import { configOption } from "../kinds/kind-input.ts";
+import { collect } from "../usage.ts";
 import { slipwayVersion } from "../version.ts";
 import { type ConflictRule, collectConflictRule } from "./conflict-rules.ts";
-import { hooksOption } from "./format-hooks.ts";
-import { addChartFlags, addReadFlags, type ChartFlags, collect, type ReadFlags, toChartOptions } from "./read-flags.ts";
+import { addChartFlags, addReadFlags, type ChartFlags, type ReadFlags, toChartOptions } from "./read-flags.ts";
 import { setNamespace } from "./set-namespace.ts";
 
 /** Which cluster. */
@@ -154,6 +154,10 @@ export function addConsentFlags(command: Command): Command {
     .option("--prune-limit <fraction>", "the largest fraction of the set that one run may prune", parseShare, 0.5)
     .option("--no-prune", "keep objects that are no longer in the input")
     .addOption(hooksOption());
+}
+
+export function hooksOption(): Option {
+  return new Option("--no-hooks", "do not run Helm hooks");
 }
 
 export function parseCount(text: string): number {

@@ -1,10 +1,5 @@
 import { formatOrigin, type HookStep } from "@slipway/deploy";
 import { formatReference, formatYamlStream, type JsonObject } from "@slipway/objects";
-import { Option } from "commander";
-
-export function hooksOption(): Option {
-  return new Option("--no-hooks", "do not run Helm hooks");
-}
 
 interface HookRow {
   readonly sign: ">" | "!";

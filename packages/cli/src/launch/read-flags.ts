@@ -1,6 +1,7 @@
 import type { Command } from "commander";
 import type { ChartOptions, InputOptions } from "../input/options.ts";
 import { configOption } from "../kinds/kind-input.ts";
+import { collect } from "../usage.ts";
 
 export interface ChartFlags {
   readonly values?: readonly string[];
@@ -53,8 +54,4 @@ export function toReadOptions(flags: ReadFlags): InputOptions {
     config,
     programArgs,
   };
-}
-
-export function collect(value: string, before: readonly string[] = []): readonly string[] {
-  return [...before, value];
 }

@@ -2,8 +2,10 @@
  * The digests of a saved plan. Their key is the UID of an object in the cluster, which the file does not hold, so the
  * file alone cannot confirm a guessed value. For those who can read that UID, guessing a Secret costs a run of scrypt.
  */
+
 import { createHmac, scrypt } from "node:crypto";
 import { promisify } from "node:util";
+import { recordName } from "@slipway/deploy/internal";
 import { ApiStatusError, formatJson, type JsonValue, type ObjectRef, sortMembers } from "@slipway/objects";
 import type { ClusterAccess } from "../launch/flags.ts";
 
@@ -18,7 +20,7 @@ export async function readKey(
   signal: AbortSignal,
 ): Promise<string | undefined> {
   if (source === "none") return "";
-  const name = source === "record" ? `slipway-${set.name}` : source;
+  const name = source === "record" ? recordName(set) : source;
   const place =
     source === "kube-system" ? { kind: "Namespace", namespace: "" } : { kind: "ConfigMap", namespace: set.namespace };
   const ref: ObjectRef = { group: "", version: "v1", ...place, name };

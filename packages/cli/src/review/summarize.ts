@@ -1,6 +1,6 @@
 /** Reduces an input and a plan to what a saved plan holds. Saving and comparing both go through here. */
 import { type Change, changesOf, type Plan } from "@slipway/deploy";
-import { passwordsOf } from "@slipway/deploy/internal";
+import { passwordsOf, withHooks } from "@slipway/deploy/internal";
 import {
   type Compiled,
   formatJson,
@@ -28,8 +28,7 @@ export interface InputObject {
 
 /** Includes hooks and the items of Lists. */
 export function objectsOf(compiled: readonly Compiled[]): JsonObject[] {
-  const hooks = [...new Set(compiled.map((each) => each.hooks ?? []))].flat();
-  return [...new Set([...compiled, ...hooks])]
+  return withHooks(compiled)
     .flatMap(({ value }) => (value.exists() ? openList(value.toJSON()) : []))
     .filter(isJsonObject);
 }

@@ -1,7 +1,7 @@
 import { readKubeconfigFile } from "@slipway/deploy/node";
 import { isJsonObject, type JsonObject, type JsonValue, textAt } from "@slipway/objects";
 import { readYaml } from "@slipway/objects/yaml";
-import { usage } from "./release-flags.ts";
+import { usage } from "../usage.ts";
 
 /** The shape of a configuration: the kinds that it may have, and its fields besides `apiVersion` and `kind`. */
 export interface ConfigType {

@@ -1,7 +1,7 @@
 import { readKubeconfigFile, type Tunnel } from "@slipway/deploy/node";
 import { objectsAt, textAt, valueAt } from "@slipway/objects";
+import { usage } from "../usage.ts";
 import { readConfigFile } from "./config-file.ts";
-import { usage } from "./release-flags.ts";
 
 /** `master` is the former name of `controlplane`. */
 const controlPlane = ["controlplane", "master"];

@@ -2,6 +2,7 @@ import type { LogFormat } from "@slipway/apiserver/generic";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { parseLogFormat, parsePort, parseVerbosity } from "../commands/server-flags.ts";
 import type { AuditFlags } from "../output/audit-file.ts";
+import { collect } from "../usage.ts";
 import type { ReleaseFlagTexts } from "./release-flags.ts";
 
 /** The flags of cozystack-api and of the Kubernetes library that it is built on, and a few of our own. */
@@ -184,10 +185,6 @@ export function describeIgnoredFlags(given: ServeFlags): string[] {
   return [...unsupported, ...incomplete].flatMap(({ flags, why }) =>
     flags.filter(isGiven).map((name) => `--${name} has no effect: ${why}`),
   );
-}
-
-function collect(text: string, earlier: readonly string[] = []): string[] {
-  return [...earlier, text];
 }
 
 /** Comma-separated and repeatable, as in Go's pflag. */

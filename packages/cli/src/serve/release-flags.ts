@@ -1,6 +1,6 @@
 import type { ReleaseFlags } from "@slipway/applications";
-import { SlipwayError } from "@slipway/objects";
 import { type Nanoseconds, parseGoDuration } from "@slipway/objects/go";
+import { usage } from "../usage.ts";
 
 /** The flags as unparsed strings. */
 export interface ReleaseFlagTexts {
@@ -41,8 +41,4 @@ export function readDuration(flag: string, text: string): Nanoseconds {
     if (!(error instanceof RangeError)) throw error;
     throw usage(`invalid duration for ${flag}=${JSON.stringify(text)}: ${error.message}`);
   }
-}
-
-export function usage(message: string): SlipwayError {
-  return new SlipwayError(message, { code: "USAGE" });
 }

@@ -12,9 +12,10 @@ import {
 import type { AggregatedServerOptions } from "@slipway/applications/serve";
 import { certificateInSecret } from "@slipway/applications/serve";
 import type { Rotation } from "../output/rotated-file.ts";
+import { usage } from "../usage.ts";
 import type { AuditBatching, AuditWebhookOptions } from "./audit-webhook.ts";
 import type { ServeFlags } from "./flags.ts";
-import { readDuration, readReleaseFlags, usage } from "./release-flags.ts";
+import { readDuration, readReleaseFlags } from "./release-flags.ts";
 
 export interface ServeSettings
   extends Omit<AggregatedServerOptions, "client" | "host" | "tell" | "signal" | "version"> {

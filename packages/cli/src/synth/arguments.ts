@@ -1,6 +1,6 @@
-import { SlipwayError } from "@slipway/objects";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { configOption } from "../kinds/kind-input.ts";
+import { collect, usage } from "../usage.ts";
 import { helpDetails } from "./help.ts";
 import { type Format, formats, type Order, orders } from "./plan.ts";
 import { refuseAllowing } from "./problems.ts";
@@ -52,10 +52,6 @@ export function addSynthFlags(command: Command): Command {
     .addHelpText("after", helpDetails);
 }
 
-function collect(value: string, before: readonly string[]): readonly string[] {
-  return [...before, value];
-}
-
 function collectAllowable(code: string, before: readonly string[]): readonly string[] {
   const refusal = refuseAllowing(code);
   if (refusal !== undefined) throw new InvalidArgumentError(refusal);
@@ -79,8 +75,4 @@ export function readSynthArguments(command: Command): SynthArguments {
   }
   if (flags.format === "compiled" && !flags.stdout) throw usage("--format compiled requires --stdout.");
   return { ...flags, program, programArgs };
-}
-
-function usage(message: string): SlipwayError {
-  return new SlipwayError(message, { code: "USAGE" });
 }

@@ -9,6 +9,7 @@ import { defaultProgram } from "../program/default-program.ts";
 import { describeFailure, shortPath } from "../program/describe-failure.ts";
 import { findFile } from "../program/find-file.ts";
 import { type ProgramEnd, runProgram } from "../program/run-program.ts";
+import { usage } from "../usage.ts";
 import type { SynthArguments } from "./arguments.ts";
 import { CDK8S_FILE, findCdk8sFile, readCdk8sFile, runCdk8sApp } from "./cdk8s-app.ts";
 import { childHostUrl, DEFINITIONS_VARIABLE, RUNS_VARIABLE } from "./child-host.ts";
@@ -64,10 +65,6 @@ function findProgram(path: string, named: string | undefined): string {
   }
   if (/\.[cm]?[jt]s$/.test(file)) return file;
   throw usage(`${named}: a program is a file that ends in .ts, .mts, .cts, .js, .mjs or .cjs, or a ${CDK8S_FILE}.`);
-}
-
-function usage(message: string): SlipwayError {
-  return new SlipwayError(message, { code: "USAGE" });
 }
 
 async function runFile(file: string, args: SynthArguments, host: SynthHost): Promise<ExitCode> {

@@ -10,7 +10,7 @@ import {
   openList,
   parseJson,
 } from "@slipway/objects";
-import { isHook } from "../model/hook.ts";
+import { isHook, withHooks } from "../model/hook.ts";
 import { keyOf, type Target } from "../model/target.ts";
 import { once } from "../plan/graph.ts";
 
@@ -69,10 +69,8 @@ export function toInput({ members, hooks }: Snapshot, name: string): readonly Co
   return [...byKey.values(), ...hooks.map(compile)];
 }
 
-/** Programs list their hooks apart; in manifests they are among the objects. */
 export function hooksOf(compiled: readonly Compiled[]): readonly JsonObject[] {
-  const listed = [...new Set(compiled.map(({ hooks }) => hooks))].flatMap((some) => some ?? []);
-  return [...compiled, ...listed]
+  return withHooks(compiled)
     .map(({ value }) => (value.exists() ? value.toJSON() : null))
     .filter(isJsonObject)
     .flatMap((object) => openList(object).filter(isJsonObject).filter(isHook));

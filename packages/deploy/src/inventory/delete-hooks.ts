@@ -15,6 +15,7 @@ import { decodeText } from "../model/secret-values.ts";
 import { type DeploySet, fieldManagerOf } from "../model/set.ts";
 import { createTarget, type Target } from "../model/target.ts";
 import { parseOrNull } from "./hook-state.ts";
+import { newerFormat } from "./newer-format.ts";
 
 const FORMAT = "1";
 
@@ -36,7 +37,7 @@ export async function storeDeleteHooks(
     if (live !== undefined) await client.delete(ref, { signal });
     return;
   }
-  if (live !== undefined) checkFormat(live, ref);
+  if (live !== undefined) checkFormat(live);
   const text = formatJson(hooks.map(({ body }) => body));
   if (live !== undefined && decodeText(memberAt(live, "data", "hooks")) === text) return;
   const secret = normalizeSecret({
@@ -49,7 +50,7 @@ export async function storeDeleteHooks(
   await client.apply(secret, { fieldManager: fieldManagerOf(set), force: true, signal });
 }
 
-/** @throws {SlipwayError} `READ_FAILED` if they cannot be read; `INVALID_OBJECT` for a newer format. */
+/** @throws {SlipwayError} `READ_FAILED` if they cannot be read; `DATA_FORMAT_TOO_NEW` */
 export async function readDeleteHooks(
   client: KubeClient,
   set: DeploySet,
@@ -66,17 +67,14 @@ export async function readDeleteHooks(
     throw hasStatusCode(error, 403) ? unreadable(explain(error)) : error;
   });
   if (live === undefined) throw unreadable("the Secret is missing, and the next apply restores it");
-  checkFormat(live, ref);
+  checkFormat(live);
   const bodies = parseOrNull(decodeText(memberAt(live, "data", "hooks")));
   if (!isJsonArray(bodies) || !bodies.every((body) => typeof memberAt(body, "metadata", "name") === "string"))
     throw unreadable("the Secret is damaged, and the next apply restores it");
   return bodies.map((body) => createTarget(body as KubernetesObject)); // as they were stored
 }
 
-function checkFormat(secret: KubernetesObject, ref: ObjectRef): void {
-  const format = decodeText(memberAt(secret, "data", "format"));
-  if (!(Number(format) > Number(FORMAT))) return;
-  throw new SlipwayError(`${formatReference(ref)}: its format is ${Number(format)}. Use a newer version of slipway.`, {
-    code: "INVALID_OBJECT",
-  });
+function checkFormat(secret: KubernetesObject): void {
+  const format = Number(decodeText(memberAt(secret, "data", "format")));
+  if (format > Number(FORMAT)) throw newerFormat(secret, "the list of delete hooks", format);
 }

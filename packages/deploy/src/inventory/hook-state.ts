@@ -9,6 +9,7 @@ import {
   SlipwayError,
 } from "@slipway/objects";
 import { type HookEvent, isHookEvent } from "../model/hook.ts";
+import { newerFormat } from "./newer-format.ts";
 
 /** What the record of a set says about its Helm hooks. It holds no Secret values. */
 export interface HookState {
@@ -28,7 +29,7 @@ export function formatHookState({ owed, digests, deleteHooks }: HookState = { ow
   return JSON.stringify({ format: FORMAT, owed, digests, deleteHooks });
 }
 
-/** @throws {SlipwayError} `INVALID_OBJECT` if it is damaged or has a newer format. */
+/** @throws {SlipwayError} `INVALID_OBJECT` if it is damaged; `DATA_FORMAT_TOO_NEW` */
 export function parseHookState(parent: KubernetesObject): HookState | undefined {
   const text = memberAt(parent, "data", "hooks");
   if (typeof text !== "string") return undefined;
@@ -36,11 +37,9 @@ export function parseHookState(parent: KubernetesObject): HookState | undefined 
   const [format, owed, digests, deleteHooks] = ["format", "owed", "digests", "deleteHooks"].map((name) =>
     memberAt(value, name),
   );
+  if (typeof format === "number" && format > FORMAT) throw newerFormat(parent, "data.hooks", format);
   if (format !== FORMAT || !isJsonArray(owed)) {
-    const fact =
-      typeof format === "number" && format > FORMAT
-        ? `has format ${format}. Use a newer version of slipway.`
-        : "is damaged. Remove that key, and apply the set again.";
+    const fact = "is damaged. Remove that key, and apply the set again.";
     const { namespace, name } = parent.metadata;
     throw new SlipwayError(`ConfigMap/${namespace}/${name}: the record of the set: data.hooks ${fact}`, {
       code: "INVALID_OBJECT",

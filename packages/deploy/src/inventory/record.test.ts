@@ -1,5 +1,6 @@
 import { formatObjectKey } from "@slipway/objects";
 import { expect, test } from "vitest";
+import { parseHookState } from "./hook-state.ts";
 import {
   createRecord,
   formatRecord,
@@ -57,7 +58,16 @@ test("a damaged record is refused, since pruning by half of it would be wrong", 
   const { parent } = formatRecord(set, createRecord([entry("ClusterRole", "a")]), "1.0.0");
   const damaged = { ...parent, data: { format: "1", objects: '["apps","v1"\n' } };
   expect(() => parseRecord([damaged])).toThrow("ConfigMap/shop/slipway-shop: the record of the set: line 1");
-  expect(() => parseRecord([{ ...parent, data: { format: "2" } }])).toThrow("Use a newer version of slipway");
+});
+
+test("a record or its hooks in a newer format are refused with one code", () => {
+  const { parent } = formatRecord(set, createRecord([]), "1.0.0");
+  const tooNew = expect.objectContaining({
+    code: "DATA_FORMAT_TOO_NEW",
+    message: expect.stringMatching(/^ConfigMap\/shop\/slipway-shop: .* has format "?2"?\. Use a newer version/),
+  });
+  expect(() => parseRecord([{ ...parent, data: { format: "2" } }])).toThrow(tooNew);
+  expect(() => parseHookState({ ...parent, data: { hooks: '{"format":2}' } })).toThrow(tooNew);
 });
 
 test("details are optional, follow the items that older versions read, and keep shared dependencies shared", () => {

@@ -16,6 +16,7 @@ import {
 import type { DeploySet } from "../model/set.ts";
 import { sha256 } from "./digest.ts";
 import { formatHookState, type HookState } from "./hook-state.ts";
+import { newerFormat } from "./newer-format.ts";
 
 /** What a set has put into the cluster. */
 export interface RecordEntry {
@@ -195,12 +196,12 @@ export function shardNames(parent: KubernetesObject): readonly string[] {
   return typeof data.shards === "string" ? data.shards.split("\n").filter((name) => name !== "") : [];
 }
 
-/** @throws {SlipwayError} `INVALID_OBJECT` when a ConfigMap holds no entries of a format that is known. */
+/** @throws {SlipwayError} `INVALID_OBJECT` if it is damaged; `DATA_FORMAT_TOO_NEW` */
 export function parseRecord(configMaps: readonly KubernetesObject[]): SetRecord {
   const lines = configMaps.flatMap((configMap) => {
     const data = isJsonObject(configMap.data) ? configMap.data : {};
     if (data.format !== undefined && data.format !== FORMAT) {
-      throw unreadable(configMap, `its format is ${JSON.stringify(data.format)}. Use a newer version of slipway.`);
+      throw newerFormat(configMap, "the record of the set", data.format);
     }
     const text = typeof data.objects === "string" ? data.objects : "";
     return text

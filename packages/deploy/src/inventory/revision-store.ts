@@ -1,4 +1,5 @@
 /** The history of a set. Each revision is a Secret; a large one continues in further Secrets, its parts. */
+
 import {
   type KubeClient,
   type KubernetesObject,
@@ -10,6 +11,7 @@ import {
 import { hasStatusCode } from "../live/verdict.ts";
 import { decodeBase64 } from "../model/secret-values.ts";
 import { type DeploySet, fieldManagerOf } from "../model/set.ts";
+import { newerFormat } from "./newer-format.ts";
 import { recordName } from "./record.ts";
 import { deleteIfThere } from "./record-store.ts";
 
@@ -85,14 +87,9 @@ async function listSecrets(
  */
 export async function readHistory(client: KubeClient, set: DeploySet, options: RequestOptions = {}): Promise<History> {
   const items = await listSecrets(client, set, options);
-  const revisions = items.flatMap(({ metadata: { name, annotations = {} } }) => {
-    const { [FORMAT_KEY]: format = FORMAT, [REVISION_KEY]: text = "" } = annotations;
-    if (format !== FORMAT) {
-      throw new SlipwayError(
-        `Secret/${set.namespace}/${name}: the history of the set has format ${JSON.stringify(format)}. Use a newer version of slipway.`,
-        { code: "DATA_FORMAT_TOO_NEW" },
-      );
-    }
+  const revisions = items.flatMap((item) => {
+    const { [FORMAT_KEY]: format = FORMAT, [REVISION_KEY]: text = "" } = item.metadata.annotations ?? {};
+    if (format !== FORMAT) throw newerFormat(item, "the history of the set", format);
     return parseRevision(text) ?? [];
   });
   return {

@@ -1,4 +1,4 @@
-import { type JsonObject, type KubernetesObject, memberAt } from "@slipway/objects";
+import { type Compiled, type JsonObject, type KubernetesObject, memberAt } from "@slipway/objects";
 import type { Target } from "./target.ts";
 
 const HOOK = "helm.sh/hook";
@@ -29,6 +29,11 @@ export interface HookStep {
 
 export function isHook(object: JsonObject): boolean {
   return memberAt(object, "metadata", "annotations", HOOK) !== undefined;
+}
+
+/** Programs list their hooks apart, and manifests have them among the objects. Returns an input in the second form. */
+export function withHooks(compiled: readonly Compiled[]): readonly Compiled[] {
+  return [...compiled, ...[...new Set(compiled.map(({ hooks }) => hooks))].flatMap((some) => some ?? [])];
 }
 
 /** The events that a hook names, including tests and those that Helm does not know. */

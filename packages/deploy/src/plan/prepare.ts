@@ -38,7 +38,7 @@ import { aggregatedApiVersion, type DefinedVersion, definedVersions, findVersion
 import type { Note } from "../model/change.ts";
 import { replaceField } from "../model/field-path.ts";
 import { groupBy } from "../model/group-by.ts";
-import { eventsOf, isHook, withGeneratedName } from "../model/hook.ts";
+import { eventsOf, isHook, withGeneratedName, withHooks } from "../model/hook.ts";
 import { decodeBase64 } from "../model/secret-values.ts";
 import type { DeploySet } from "../model/set.ts";
 import { createTarget, describeProblem, keyOf, originOf, type Target } from "../model/target.ts";
@@ -183,8 +183,7 @@ interface Source {
 
 /** Every object of the input; items of lists are objects of their own, empty documents are dropped. */
 function readSources(compiled: readonly Compiled[]): Source[] {
-  const hooks = [...new Set(compiled.map(({ hooks }) => hooks))].flatMap((some) => some ?? []);
-  const present = [...compiled, ...hooks].filter(({ value }) => value.exists() && value.toJSON() !== null);
+  const present = withHooks(compiled).filter(({ value }) => value.exists() && value.toJSON() !== null);
   return exportResources(resources(present)).flatMap(({ object }, index) => {
     const source = present[index];
     if (source === undefined) return [];

@@ -1,0 +1,12 @@
+/** Helpers for the command line of any command. */
+import { SlipwayError } from "@slipway/objects";
+
+/** An error that ends the command with exit code 2. */
+export function usage(message: string): SlipwayError {
+  return new SlipwayError(message, { code: "USAGE" });
+}
+
+/** The parser of a flag that may be repeated. */
+export function collect(value: string, before: readonly string[] = []): readonly string[] {
+  return [...before, value];
+}
