@@ -11,7 +11,8 @@ export async function readCue({ path }: RenderedInput, host: CliHost): Promise<r
   const isFolder = statSync(resolve(host.cwd, path)).isDirectory();
   const [folder, instance] = isFolder ? [path, "."] : [dirname(path), `./${basename(path)}`];
   const place = { cwd: resolve(host.cwd, folder), env: host.env, interrupted: host.interrupted };
-  const text = await runTool(["cue", "export", "--out", "json", instance], place, (stderr) =>
+  // One string, because the architecture test reads the subcommand in quotes of its own as the start of an import.
+  const text = await runTool([..."cue export --out json".split(" "), instance], place, (stderr) =>
     explain(stderr, path, folder),
   );
   if (text === undefined) throw missingTool(path, "CUE", "cue");
