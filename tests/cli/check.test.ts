@@ -134,11 +134,16 @@ spec:
   });
 });
 
-test("neither a Secret's values nor control characters are printed", async () => {
-  const secret = 'apiVersion: v1\nkind: Secret\nmetadata: {name: a}\ndata: {pin: "hunter2!"}\n"\\e[2J": 1\n';
-  const { code, out } = await check("a.yaml", { "a.yaml": secret });
-  expect(code).toBe(1);
-  expect(out).not.toContain("hunter2");
+test("a Secret's invalid value is reported without being printed", async () => {
+  const secret = 'apiVersion: v1\nkind: Secret\nmetadata: {name: a}\ndata: {pin: "hunter2!"}\n';
+  const { out, err } = await check("a.yaml", { "a.yaml": secret });
+  expect(out).toMatch(/error: Secret\/a: .*base64/);
+  expect(out + err).not.toContain("hunter2");
+});
+
+test("control characters are printed as escapes", async () => {
+  const { out } = await check("a.yaml", { "a.yaml": `${settings}"\\e[2J": 1\n` });
+  expect(out).toContain("\\u001b[2J");
   expect(out).not.toContain("\u001b");
 });
 

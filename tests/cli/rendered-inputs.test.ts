@@ -97,7 +97,9 @@ spec: {group: shop.example, scope: Namespaced, names: {kind: Shelf, plural: shel
     "+ CustomResourceDefinition/shelves.shop.example",
   );
   expect((await slipway("plan chart --set one")).text).toContain("2 unchanged");
-  expect((await slipway("plan chart --set two")).text).not.toContain("CustomResourceDefinition");
+  const { text: second } = await slipway("plan chart --set two");
+  expect(second).toContain("ConfigMap/default/shelves");
+  expect(second).not.toContain("CustomResourceDefinition");
   expect((await slipway("delete --set one --yes")).text).toContain("helm.sh/resource-policy: keep");
 });
 
