@@ -129,6 +129,17 @@ test("check needs no cluster, and names the field in the template", async () => 
   ]);
 });
 
+test("check renders a chart as the release of its environment", async () => {
+  const eu = { context: "eu", set: "shop-eu", namespace: "shop", input: "chart" };
+  const { slipway, renders } = project({
+    "package.json": JSON.stringify({ slipway: { environments: { eu } } }),
+    "chart/Chart.yaml": "",
+    "bin/helm": print(source("templates/a.yaml", configMap("a"))),
+  });
+  expect(await slipway("check --env eu")).toMatchObject({ code: 0 });
+  expect(renders()).toEqual([expect.stringMatching(/^template --namespace shop .* shop-eu chart /)]);
+});
+
 const cueExport = (objects: unknown): string => print(JSON.stringify(objects));
 const json = (name: string, rest = {}) => ({ apiVersion: "v1", kind: "ConfigMap", metadata: { name }, ...rest });
 const cueError =

@@ -4,6 +4,7 @@ import { Option } from "commander";
 import { checkInput } from "../check/check-input.ts";
 import type { CliCommand } from "../command.ts";
 import { addEnvironmentFlags } from "../environment/flags.ts";
+import type { EnvironmentFlags } from "../environment/select.ts";
 import { type ExitCode, exitCodes } from "../exit-codes.ts";
 import type { CliHost } from "../host.ts";
 import { addReadFlags, type ReadFlags, toReadOptions } from "../launch/read-flags.ts";
@@ -12,7 +13,7 @@ import { counted, formatDiagnostics } from "../output/diagnostics.ts";
 import { refuseAllowing } from "../synth/problems.ts";
 import { collect } from "../usage.ts";
 
-interface CheckFlags extends ReadFlags {
+interface CheckFlags extends ReadFlags, Pick<EnvironmentFlags, "set" | "namespace"> {
   readonly schemas?: readonly string[];
   readonly strict?: boolean;
   readonly output: "text" | "json" | "yaml";
@@ -40,7 +41,8 @@ async function check(input: readonly string[], flags: CheckFlags, host: CliHost)
     const refusal = refuseAllowing(code);
     if (refusal !== undefined) throw new SlipwayError(`--allow ${code}: ${refusal}`, { code: "USAGE" });
   }
-  const report = await checkInput([...filename, ...input], host, { ...toReadOptions(flags), schemas });
+  const set = { name: flags.set, namespace: flags.namespace }; // from --env
+  const report = await checkInput([...filename, ...input], host, { ...toReadOptions(flags), set, schemas });
   const { objects, diagnostics } = report;
   const checked = `${counted(objects, "object")} checked against ${kubernetesRelease}`;
   host.stdout.write(output === "text" ? formatDiagnostics(diagnostics, checked) : formatData(report, output));

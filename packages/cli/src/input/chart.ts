@@ -17,7 +17,7 @@ export async function readChart(
   options: InputOptions,
 ): Promise<readonly Compiled[]> {
   const { values = [], repo, version } = options.chart ?? {};
-  const releaseName = options.target?.set.name ?? toSetName(name);
+  const releaseName = (options.target ?? options).set?.name ?? toSetName(name);
   const isFolder = existsSync(resolve(host.cwd, path, "Chart.yaml"));
   /** Helm starts a template's name with the chart's, which need not be the folder's. */
   const fileOf = (template: string): string =>

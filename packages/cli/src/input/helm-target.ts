@@ -8,9 +8,10 @@ import type { CliHost } from "../host.ts";
 import type { InputOptions } from "./options.ts";
 
 /** Without a cluster, charts are rendered for the version of Kubernetes that objects are validated against. */
-export async function helmTargetOf({ target, adopts = false }: InputOptions, host: CliHost): Promise<HelmTarget> {
+export async function helmTargetOf(options: InputOptions, host: CliHost): Promise<HelmTarget> {
+  const { target, adopts = false } = options;
   const kubeVersion = `${kubernetesRelease.replace(/^\D+/, "")}.0`;
-  if (target === undefined) return { namespace: "default", kubeVersion };
+  if (target === undefined) return { namespace: options.set?.namespace ?? "default", kubeVersion };
   const { client, set, connection } = target;
   const request = { signal: host.interrupted };
   const [kinds, { record }] = await Promise.all([client.kinds(request), readRecord(client, set, request)]);

@@ -14,6 +14,8 @@ export interface InputOptions {
   readonly chart?: ChartOptions | undefined;
   /** Charts are rendered for this cluster and set. @default no cluster */
   readonly target?: RunTarget | undefined;
+  /** Without a target, charts are rendered for this set. @default the chart's name, in the namespace `default` */
+  readonly set?: { readonly name: string | undefined; readonly namespace: string | undefined } | undefined;
   /** Whether the run may take over a release of Helm, which is then rendered as an upgrade. */
   readonly adopts?: boolean | undefined;
   /** Whether a key with two different values is an error. Otherwise the last one wins. */
