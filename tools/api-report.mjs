@@ -42,4 +42,5 @@ If they were never released, or every such program still compiles and runs: npm 
   const added = after.filter((line) => !known.has(line)).length;
   process.stdout.write(`All ${before.length} lines of the API report hold.\n`);
   if (added > 0) process.stdout.write(`It lacks ${added} new ones. Run npm run api, and commit tests/compat/api.\n`);
+  if (added > 0) process.exitCode = 1; // or they could vanish unnoticed after a release
 }
