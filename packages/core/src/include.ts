@@ -31,6 +31,9 @@ export interface IncludedText extends IncludeProps {
   readonly [PARSED]?: { readonly objects: readonly JsonObject[]; readonly namespace: string | undefined };
 }
 
+/** The name of this class is the `transformer` by which a plan knows the objects of a `Helm` construct. */
+class HelmObject extends ApiObject {}
+
 const { readManifests } = createYamlReader(yamlLibrary);
 
 /**
@@ -50,6 +53,7 @@ export class Include extends Construct {
     super(scope, id);
     const { [TEXT]: text, [PARSED]: parsed } = props as IncludedText;
     const objects = parsed?.objects ?? read(text ?? loadText(props.url), props).map(({ object }) => object);
+    const Included = parsed === undefined ? ApiObject : HelmObject;
     let nameless = 0;
     for (const object of objects) {
       const metadata = object.metadata as JsonObject | null | undefined;
@@ -57,7 +61,7 @@ export class Include extends Construct {
       const parts = [name, String(object.kind).toLowerCase(), metadata?.namespace];
       const namespace = metadata?.namespace ? undefined : parsed?.namespace;
       const placed = namespace === undefined ? object : { ...object, metadata: { ...metadata, namespace } };
-      new ApiObject(this, parts.filter(Boolean).join("-"), placed as unknown as ApiObjectProps);
+      new Included(this, parts.filter(Boolean).join("-"), placed as unknown as ApiObjectProps);
     }
   }
 

@@ -20,6 +20,8 @@ export interface Target {
   readonly location: SourceLocation | undefined;
   /** Path of the construct within its chart, if a program made the object. */
   readonly construct: string | undefined;
+  /** A `Helm` construct has rendered it for this run. */
+  readonly isOfHelmConstruct?: boolean | undefined;
   /** From `addDependency`. Targets with the same dependencies share one array. */
   readonly dependsOn?: readonly ObjectKey[] | undefined;
   /** An autoscaler of the input sets its replicas. */
@@ -37,6 +39,7 @@ export function createTarget(body: KubernetesObject, source?: Compiled): Target 
     ref: { ...parseApiVersion(apiVersion), kind, namespace, name },
     body,
     ...originOf(source),
+    ...(source?.transformer === "HelmObject" && { isOfHelmConstruct: true }),
   };
 }
 

@@ -28,6 +28,7 @@ import { findReleases, type HelmRelease } from "./helm-releases.ts";
 import { type HookPlan, planHooks } from "./hooks.ts";
 import { awaitKind, refuseUnknownKinds } from "./late-kinds.ts";
 import { noteStalePods } from "./marks.ts";
+import { guardMoves } from "./moves.ts";
 import { findMismatch, refuseNamesake } from "./namesakes.ts";
 import type { PlanOptions } from "./options.ts";
 import { type Order, orderTargets } from "./order.ts";
@@ -137,7 +138,11 @@ export async function planRun(
   const pruning = { ...options, manager, client, kinds, desired, hooks, isDeletion: false };
   const dropped =
     prunes && !onlyAdopts && selects === undefined ? await planRemovals(stored.record, present, pruning) : [];
-  const { changes, removals, predecessors } = await settleTogether(examined, dropped, context);
+  const { changes, removals, predecessors } = await settleTogether(
+    examined,
+    guardMoves(dropped, examined, options),
+    context,
+  );
   const byKey = new Map(changes.map((change) => [change.target.key, change]));
   const releases = await findReleases(changes, (key) => desired.has(key), client, { kinds, signal });
   const hookPlan = await planHooks(givenHooks, { changes, removals, releases, stored, order }, options, context);
