@@ -306,6 +306,13 @@ test("a hook waits for the chart that its own chart depends on", async ({ shop }
   expect(at("ready", "db")).toBeLessThan(at("waiting", "migrate"));
 });
 
+test("a set that does not become ready says how to run the hooks that follow it", async ({ shop }) => {
+  const container = { name: "main", image: "a", command: ["sh", "-c", "exit 1"] };
+  const spec = { backoffLimit: 0, template: { spec: { containers: [container] } } };
+  const run = await launch(shop, [patched(job("early"), { spec }), hook(configMap("late"), "post-install")]);
+  expect(messages(run, "warning")).toEqual([expect.stringMatching(/post-install hook .*late has not run.*--no-wait/)]);
+});
+
 test("a hook gets the new objects that it names", async ({ shop }) => {
   const migrate = patched(job("migrate"), { spec: { template: { spec: { serviceAccountName: "own" } } } });
   const run = await launch(shop, [configMap("a"), account("own"), hook(migrate, "pre-install")]);

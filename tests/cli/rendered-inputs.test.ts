@@ -84,6 +84,48 @@ test("a chart that joins an existing set is an install, and a failed upgrade is 
   });
 });
 
+/** Each passes the plan, but the second cannot change what the first has made. */
+const failingHooks = (name: string, event: string): string =>
+  ["a", "b"]
+    .map((value) =>
+      configMap(
+        name,
+        `  annotations: {helm.sh/hook: ${event}, helm.sh/hook-delete-policy: hook-failed}\nimmutable: true\ndata: {k: ${value}}\n`,
+      ),
+    )
+    .join("---\n");
+
+test("the next run still has a failed post-install hook that only an install renders, and keeps the objects", async () => {
+  const render = (rest: string, hook = ""): string =>
+    print(source("templates/a.yaml", configMap("seeded", rest)) + hook);
+  const hook = source("templates/hook.yaml", failingHooks("seed", "post-install"));
+  const script = `case "$*" in *--is-upgrade*) ${render("data: {password: first}\n")};;
+*--values*) ${render("data: {password: first}\n", hook)};;
+*) ${render("data: {password: second}\n", hook)};; esac`;
+  const { slipway } = project({ "seeded/Chart.yaml": "", "bin/helm": helm(script) });
+  expect((await slipway("apply seeded --values first --yes")).text).toContain("post-install hook failed");
+  const { text } = await slipway("plan seeded");
+  expect(text).toMatch(/> ConfigMap\/default\/seed +post-install hook/);
+  expect(text).toContain("1 unchanged");
+});
+
+test("a run after a failed pre-install hook is an install, although the set has a namespace by then", async () => {
+  const namespace = "apiVersion: v1\nkind: Namespace\nmetadata: {name: early}\n";
+  const output =
+    source("templates/a.yaml", namespace) + source("templates/b.yaml", failingHooks("early", "pre-install"));
+  const script = `case "$*" in *--is-upgrade*) ${fail("Error: the password is lost")};; esac\n${print(output)}`;
+  const { slipway } = project({ "early/Chart.yaml": "", "bin/helm": helm(script) });
+  expect((await slipway("apply early --yes")).text).toMatch(/Namespace\/early: created.*pre-install hook failed/s);
+  expect((await slipway("plan early")).text).toMatch(/> ConfigMap\/default\/early +pre-install hook/);
+});
+
+test("a set of nothing but hooks is found when it is deleted", async () => {
+  const { slipway } = project({ "lone.yaml": configMap("lone", "  annotations: {helm.sh/hook: post-install}\n") });
+  expect(await slipway("apply lone.yaml --set lone --yes")).toMatchObject({ code: 0 });
+  expect((await slipway("delete --set lone --yes")).text).not.toContain("not found");
+  expect((await slipway("delete --set lone --yes")).text).toContain("not found");
+});
+
 test("a definition of crds/ is created once, belongs to no second set, and outlives its own", async () => {
   const definition = `apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition

@@ -282,3 +282,18 @@ app.synth();
     ]);
   });
 });
+
+test.concurrent("an App of nothing but Helm hooks hands them to apply, but not to a file in apply order", async ({
+  expect,
+}) => {
+  const project = await folder.project({
+    "main.ts": `import { ApiObject, App, Chart } from "@slipway/core";
+const app = new App({ checks: { CHART_HOOK: "ignore" } });
+const metadata = { name: "lone", annotations: { "helm.sh/hook": "post-install" } };
+new ApiObject(new Chart(app, "web"), "a", { apiVersion: "v1", kind: "ConfigMap", metadata });
+app.synth();
+`,
+  });
+  expect((await project.synth(["main.ts", "--stdout", "--format", "compiled"])).stdout).toContain('"name":"lone"');
+  expect(await project.synth(["main.ts", "--stdout", "--order", "apply"])).toMatchObject({ code: 0, stdout: "" });
+});

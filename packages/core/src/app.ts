@@ -197,8 +197,12 @@ export class App extends Construct {
    * @throws like {@link synth}, except for problems that are found while writing.
    */
   compile(): Compiled[] {
+    return this.#compile(false);
+  }
+
+  #compile(keepsLoneHooks: boolean): Compiled[] {
     const charts = this.#chartsForText();
-    return this.#asValidated(() => compileDocuments([...renderCharts(charts)], INSTANCE));
+    return this.#asValidated(() => compileDocuments([...renderCharts(charts)], INSTANCE, keepsLoneHooks));
   }
 
   /** Validation comes after dependencies here, as in cdk8s. */
@@ -238,7 +242,10 @@ export class App extends Construct {
       folders: foldersOf(this.yamlOutputType, options),
       problems: writer.findProblems(),
       recordsConstructMetadata: this.recordConstructMetadata,
-      compile: () => this.compile(),
+      compile: () => {
+        const objects = this.compile();
+        return objects.length > 0 ? objects : this.#compile(true);
+      },
     };
   }
 }

@@ -8,8 +8,16 @@ import { findChart } from "./tree.ts";
 
 type Mutable<Type> = { -readonly [Name in keyof Type]: Type[Name] };
 
-/** Returns `documents` with their origins in apply order, stably sorted by weight. Helm hooks are set aside. */
-export function compileDocuments(documents: readonly SynthDocument[], instance: string): Compiled[] {
+/**
+ * Returns `documents` with their origins in apply order, stably sorted by weight. Helm hooks are set aside.
+ *
+ * @param keepsLoneHooks return the hooks themselves if there is no object to carry them
+ */
+export function compileDocuments(
+  documents: readonly SynthDocument[],
+  instance: string,
+  keepsLoneHooks: boolean,
+): Compiled[] {
   const objects: { readonly document: SynthDocument; readonly compiled: Mutable<Compiled> }[] = [];
   const setAside: typeof objects = [];
   for (const document of documents) {
@@ -19,6 +27,7 @@ export function compileDocuments(documents: readonly SynthDocument[], instance: 
     else setAside.push({ document, compiled });
   }
   const hooks = setAside.map(({ compiled }) => compiled);
+  if (keepsLoneHooks && objects.length === 0) return hooks;
   const dependenciesOf = objectDependencies(objects.map(({ document, compiled }) => [document.construct, compiled]));
   for (const { document, compiled } of [...objects, ...setAside]) {
     const dependsOn = dependenciesOf(document.construct);

@@ -1,4 +1,5 @@
 import { deleteSet } from "@slipway/deploy";
+import { readRecord } from "@slipway/deploy/internal";
 import type { CliCommand } from "../command.ts";
 import { type ExitCode, exitCodes } from "../exit-codes.ts";
 import type { CliHost } from "../host.ts";
@@ -49,8 +50,10 @@ export async function removeSet(paths: readonly string[], flags: RemovalFlags, h
     runsHooks: flags.hooks,
     async confirm(removals, hooks = []) {
       const isEmpty = removals.length + hooks.length === 0;
+      // A set of nothing but hooks has a record too.
+      const isMissing = isEmpty && (await readRecord(cluster.client, cluster.set)).parent === undefined;
       host.stdout.write(printRemovals(cluster, removals, flags.output ?? "text", hooks));
-      if (isEmpty) host.stderr.write(`warning: ${describeMissingSet(cluster.set)}\n`);
+      if (isMissing) host.stderr.write(`warning: ${describeMissingSet(cluster.set)}\n`);
       const deleteKinds = await prepareKindDeletion(removals, cluster.client, host);
       const isSure = flags.yes === true || isEmpty;
       if (!(await confirmed(`Delete set ${cluster.set.name}?`, isSure, host))) return false;

@@ -14,7 +14,7 @@ export async function helmTargetOf(options: InputOptions, host: CliHost): Promis
   if (target === undefined) return { namespace: options.set?.namespace ?? "default", kubeVersion };
   const { client, set, connection } = target;
   const request = { signal: host.interrupted };
-  const [kinds, { record }] = await Promise.all([client.kinds(request), readRecord(client, set, request)]);
+  const [kinds, { record, hooks }] = await Promise.all([client.kinds(request), readRecord(client, set, request)]);
   const apiVersions = kinds.flatMap(({ group, version, kind }) => {
     const apiVersion = group === "" ? version : `${group}/${version}`;
     return [apiVersion, `${apiVersion}/${kind}`];
@@ -33,6 +33,7 @@ export async function helmTargetOf(options: InputOptions, host: CliHost): Promis
       resources: kinds.map(({ resource, group }) => `${resource}.${group}`),
       // A first run that has failed records objects that it never created.
       members: [...record.values()].flatMap(({ ref, uid }) => (uid === "" ? [] : `${ref.kind}/${ref.name}`)),
+      owedEvents: hooks?.owed,
       adopts,
     },
   };

@@ -46,7 +46,10 @@ export function planStream(syntheses: readonly Synthesis[], { format, order }: P
 }
 
 function inApplyOrder(syntheses: readonly Synthesis[]): Omit<OutputFile, "originOf">[] {
-  const compiled = [...syntheses.flatMap((synthesis) => synthesis.compile())];
+  const compiled = syntheses
+    .map((synthesis) => synthesis.compile())
+    .filter((some) => !some.every(isHook)) // an App of nothing but Helm hooks hands them over as objects
+    .flat();
   sort(compiled, kindOf, "ascending");
   const values = compiled.map(({ value }) => value.toJSON());
   const others = syntheses.flatMap((synthesis) => synthesis.files).filter((file) => file.documents === undefined);
@@ -54,6 +57,10 @@ function inApplyOrder(syntheses: readonly Synthesis[]): Omit<OutputFile, "origin
     { name: APPLY_FILE, documents: values.map((value) => ({ value })), text: () => formatYaml(values) },
     ...others,
   ];
+}
+
+function isHook({ value }: Compiled): boolean {
+  return value.lookup(["metadata", "annotations", "helm.sh/hook"]).exists();
 }
 
 function kindOf(compiled: Compiled): { readonly group: string; readonly version: string; readonly kind: string } {

@@ -1,5 +1,6 @@
 import { getMember, isJsonObject, type JsonObject, type JsonValue, SlipwayError } from "@slipway/objects/compose";
 import { createYamlReader } from "@slipway/objects/yaml-reader";
+import { hooksOf } from "../helm-hooks.ts";
 import { isInCrdsFolder, splitByTemplate } from "../helm-output.ts";
 import { type RenderOptions, renderChart } from "./helm-cli.ts";
 import { connectedTo, isInstalledByHelm, renderInCluster } from "./helm-cluster.ts";
@@ -82,12 +83,22 @@ function installOrUpgrade(
 ): RenderedObject[] {
   const render = (isUpgrade: boolean): RenderedObject[] => read(renderInCluster(options, isUpgrade));
   if (cluster.adopts && isInstalledByHelm(options)) return render(true);
-  if (cluster.members.length === 0) return render(false);
+  const { owedEvents = [] } = cluster;
+  // Until its pre-install hooks have succeeded, a set has only the objects that those need.
+  if (cluster.members.length === 0 || owedEvents.includes("pre-install")) return render(false);
   const members = new Set(cluster.members);
   const isInstalled = (objects: readonly RenderedObject[]): boolean =>
     objects.some(({ object, template }) => !isInCrdsFolder(template) && members.has(idOf(object)));
   const upgraded = attempt(() => render(true));
-  if (Array.isArray(upgraded)) return isInstalled(upgraded) ? upgraded : render(false);
+  if (Array.isArray(upgraded)) {
+    if (!isInstalled(upgraded)) return render(false);
+    if (!owedEvents.includes("post-install")) return upgraded;
+    // A chart may render these hooks only for an install. Its objects exist, and an install could give them new passwords.
+    const owedOf = (objects: readonly RenderedObject[]): RenderedObject[] =>
+      objects.filter(({ object }) => hooksOf(object).includes("post-install"));
+    const again = attempt(() => render(false)); // a chart may refuse to be installed over its own objects
+    return Array.isArray(again) ? [...upgraded, ...findAdded(owedOf(upgraded), owedOf(again))] : upgraded;
+  }
   // Many charts refuse an upgrade when they cannot find the Secret of their installation.
   const installed = attempt(() => render(false));
   if (!Array.isArray(installed) || isInstalled(installed)) throw upgraded;
@@ -110,16 +121,18 @@ function findDependents(
   if (added.length === 0) return [];
   const known = new Set(objects.map(({ object }) => idOf(object)));
   const after = renderWith([...served, ...added]);
-  const candidates = after.filter(({ object }) => !known.has(idOf(object)));
-  if (candidates.length === 0) return [];
-  // Counted by template and kind, because a name may be random.
+  const isUnknown = ({ object }: RenderedObject): boolean => !known.has(idOf(object));
+  return after.some(isUnknown) ? findAdded(renderWith(served), after).filter(isUnknown) : [];
+}
+
+/** The objects that only the second of two renders has. They are counted by template and kind, because a name may be random. */
+function findAdded(before: readonly RenderedObject[], after: readonly RenderedObject[]): RenderedObject[] {
   const slotOf = ({ object, template }: RenderedObject): string => `${template} ${String(object.kind)}`;
-  const before = renderWith(served);
   const count = (some: readonly RenderedObject[], slot: string): number =>
     some.filter((each) => slotOf(each) === slot).length;
-  const unconditional = new Set(before.map(({ object }) => idOf(object)));
-  return candidates.filter(
-    (each) => !unconditional.has(idOf(each.object)) && count(after, slotOf(each)) > count(before, slotOf(each)),
+  const known = new Set(before.map(({ object }) => idOf(object)));
+  return after.filter(
+    (each) => !known.has(idOf(each.object)) && count(after, slotOf(each)) > count(before, slotOf(each)),
   );
 }
 

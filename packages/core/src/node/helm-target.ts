@@ -21,6 +21,8 @@ export interface TargetCluster {
   readonly resources: readonly string[];
   /** The objects that the set already has, as `Kind/name`. */
   readonly members: readonly string[];
+  /** The hook events that an earlier run has not finished, such as `post-install`. */
+  readonly owedEvents?: readonly string[] | undefined;
   /** Whether the run may take over releases that Helm has installed. */
   readonly adopts: boolean;
 }

@@ -88,7 +88,7 @@ export class Rollout {
       await this.#applyAll();
       if (this.#removals.length === 0) await this.#saveChanges();
       // Old pods may need what is about to be pruned until the new ones are ready.
-      if (run.options.waits !== false && run.mayContinue) await this.#tracker.waitFor();
+      if (run.options.waits !== false && run.mayContinue) await this.#awaitReadiness();
     } finally {
       await this.#tracker.end();
     }
@@ -102,6 +102,18 @@ export class Rollout {
     }
     await this.#saveChanges();
     await this.#runHooks((event) => !isBefore(event));
+  }
+
+  /** Helm does not wait by default, so the pods of some charts only become ready after a hook that follows the objects. */
+  async #awaitReadiness(): Promise<void> {
+    const run = this.#run;
+    await this.#tracker.waitFor();
+    const held = this.#plan.hookPlan.steps.find(({ event }) => !isBefore(event));
+    if (held === undefined || run.mayContinue || run.options.stop?.aborted === true) return;
+    run.warn(
+      `the ${held.event} hook ${formatReference(held.target.ref)} has not run, because it waits until the set is ready. ` +
+        "If the pods need it first, pass --no-wait.",
+    );
   }
 
   /** The record owes an event until all of its hooks have succeeded. */
