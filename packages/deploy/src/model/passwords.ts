@@ -13,10 +13,25 @@ import {
   textAt,
 } from "@slipway/objects";
 
-/** Matches the end of a name without its separators. Most other names that end in `secret` refer to a Secret. */
-const passwordName =
-  /(?:pass(?:word|wd|phrase)(?:hash)?|token|(?:api|access|secret|private|license|encryption)key|(?:client|shared|jwt|cookie|session|webhook|api)secret)s?$/i;
-const passwordInUrl = /(?<=:\/\/[^\s:/@]{0,256}:)[^\s/@]+(?=@)/g;
+/** How the name of a password ends. Most other names that end in `secret` refer to a Secret. */
+const endings = [
+  "pass[-_.]?(?:word|wd|phrase)(?:[-_.]?hash)?",
+  "(?<![a-z])pass",
+  "pwd",
+  "token",
+  "(?:api|access|secret|private|license|encryption)[-_.]?key(?:[-_.]?base)?",
+  "(?:client|shared|jwt|cookie|session|webhook|api)[-_.]?secret",
+].join("|");
+const passwordName = new RegExp(`(?:${endings})s?$`, "i");
+/** `postgres://user:x@host`, or MySQL's `user:x@tcp(host)`. */
+const passwordInUrl = /(?<=:\/\/[^\s:/@]{0,256}:)[^\s/]+(?=@)|(?<=^[^\s:/@]{1,256}:)\S+(?=@(?:tcp|unix)\()/g;
+/** `password=x` in a connection string or an argument, and `password: x` in embedded YAML or JSON. */
+const passwordInText = new RegExp(
+  String.raw`((?:${endings})(?:["']?(?: *= *|: +)|":))("(?:[^"\\\n]|\\.)+"|'[^'\n]+'|(?<=: +)[^\s"'].*|[^\s;&"'=][^\s;&]*)`,
+  "gi",
+);
+/** A switch, an empty value, or a reference to a variable. */
+const noPassword = /^(?:true|false|null|[|>][-+]?|\{\}|\[\]|\$\(\w+\)|\$\{\w+\})$/;
 
 type Hide = (password: string | number | bigint) => string;
 
@@ -77,13 +92,21 @@ function replace(value: JsonValue, name: string | false, hide: Hide): JsonValue 
   }
   if (value === null || value === "" || typeof value === "boolean") return value;
   if (name !== false && typeof value === "string") return hide(value);
-  if (typeof value === "string")
-    return value.includes("://") ? value.replaceAll(passwordInUrl, (text) => hide(text)) : value;
+  if (typeof value === "string") return replaceInText(value, hide);
   return name === false || /tokens$/i.test(name) ? value : hide(value); // `maxTokens: 100` is a count
 }
 
+function replaceInText(text: string, hide: Hide): string {
+  const withoutUrls = text.includes("@") ? text.replaceAll(passwordInUrl, (password) => hide(password)) : text;
+  return withoutUrls.replaceAll(passwordInText, (whole, name: string, value: string) => {
+    const quote = /^["']/.exec(value)?.[0] ?? "";
+    const password = value.slice(quote.length, value.length - quote.length);
+    return noPassword.test(password) ? whole : `${name}${quote}${hide(password)}${quote}`;
+  });
+}
+
 function isPasswordName(name: string): boolean {
-  return passwordName.test(name.replaceAll(/[-_.]/g, ""));
+  return passwordName.test(name.replaceAll(/(?<=[a-z])(?=Pass$)/g, "-"));
 }
 
 function mapMembers(object: JsonObject, map: (member: JsonValue, key: string) => JsonValue): JsonObject {
