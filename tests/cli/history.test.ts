@@ -1,4 +1,4 @@
-import { mkdtemp, rm } from "node:fs/promises";
+import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { startTestCluster, type TestCluster } from "@slipway/apiserver/testing";
@@ -188,4 +188,58 @@ test("a revision keeps dependencies", async () => {
   const restored = prepare(toInput(parseSnapshot(stored), "1"), options).targets;
   expect(restored.map((each) => each.dependsOn)).toEqual([[targets[2]?.key], [targets[2]?.key], undefined]);
   expect(formatSnapshot({ members: restored, hooks: [] })).toBe(stored);
+});
+
+const claimOf = (name: string, storage: string) => ({
+  apiVersion: "v1",
+  kind: "PersistentVolumeClaim",
+  metadata: { name },
+  spec: { accessModes: ["ReadWriteOnce"], storageClassName: "growing", resources: { requests: { storage } } },
+});
+/** No volume is bound here, so the rules call every claim ready. */
+async function openShopWithClaims() {
+  const shop = await openShop(place);
+  const file = join(place.folder, "rules.json");
+  const rule = { apiVersion: "v1", kind: "PersistentVolumeClaim", current: "true" };
+  await writeFile(file, JSON.stringify([...JSON.parse(await readFile(file, "utf8")), rule]));
+  return shop;
+}
+
+test("--rollback-on-failure keeps what it may not delete, and the rest goes back", async () => {
+  const { home, ok, slipway, value } = await openShopWithClaims();
+  await ok("apply -", [map("a", "1")]);
+  const failed = await slipway("apply - --rollback-on-failure", [
+    map("a", "bad"),
+    map("b", "1"),
+    claimOf("new", "1Gi"),
+  ]);
+  expect(failed).toMatchObject({ code: 1, err: expect.stringContaining("was rolled back to revision 1") });
+  expect(failed.out).toMatch(/new +kept: it is only deleted with --delete/);
+  expect([await value("a"), await value("b")]).toEqual(["1", undefined]);
+  expect(await home.get("v1", "PersistentVolumeClaim", "new")).toBeDefined();
+  expect((await slipway("status")).out).toContain("PersistentVolumeClaim");
+});
+
+test("a claim that has grown keeps its size in a rollback", async () => {
+  const { home, ok, value } = await openShopWithClaims();
+  const storageClass = { apiVersion: "storage.k8s.io/v1", kind: "StorageClass", metadata: { name: "growing" } };
+  await home.client.create({ ...storageClass, provisioner: "example.com/disk", allowVolumeExpansion: true });
+  await ok("apply -", [map("a", "1"), claimOf("data", "900Mi")]);
+  const metadata = { name: "data", namespace: home.namespace };
+  const status = { phase: "Bound", capacity: { storage: "900Mi" } };
+  const bound = { apiVersion: "v1", kind: "PersistentVolumeClaim", metadata, status };
+  await home.client.apply(bound, { fieldManager: "binder", subresource: "status" });
+  await ok("apply -", [map("a", "2"), claimOf("data", "2Gi")]);
+  await ok("rollback");
+  expect(await value("a")).toBe("1");
+  expect(await home.get("v1", "PersistentVolumeClaim", "data")).toMatchObject({ spec: claimOf("data", "2Gi").spec });
+});
+
+test("after a rollback that did not finish, the advice names the cluster", async () => {
+  const { home, ok, slipway } = await openShop(place);
+  await ok("apply -", [map("a", "1")]);
+  const { err } = await slipway("apply - --rollback-on-failure", [{ ...map("a", "bad"), immutable: true }]);
+  expect(err).toMatch(
+    new RegExp(`again: slipway rollback 1 --set shop --context \\S+ -n ${home.namespace} --kubeconfig /`),
+  );
 });

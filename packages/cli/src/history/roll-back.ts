@@ -1,5 +1,6 @@
 import { changesOf, createPlan, isBlockedPlan } from "@slipway/deploy";
 import { type Revision, readRevision } from "@slipway/deploy/internal";
+import type { EnvironmentFlags } from "../environment/select.ts";
 import { type ExitCode, exitCodes } from "../exit-codes.ts";
 import { previewKinds } from "../kinds/kind-changes.ts";
 import { prepareReturn } from "../kinds/steer-command.ts";
@@ -9,7 +10,9 @@ import { type Launch, launch } from "../launch/launch.ts";
 import { formatError } from "../output/error.ts";
 import { createRecorder, type HistoryFlags } from "./keep-history.ts";
 
-type Rollback = Pick<Launch, "cluster" | "options" | "host"> & { readonly flags: Launch["flags"] & HistoryFlags };
+type Rollback = Pick<Launch, "cluster" | "options" | "host"> & {
+  readonly flags: Launch["flags"] & HistoryFlags & Pick<EnvironmentFlags, "env">;
+};
 
 /** Shows what {@link rollBack} would do. */
 export async function planRollback(revision: Revision, { cluster, flags, options, host }: Rollback): Promise<ExitCode> {
@@ -65,6 +68,7 @@ export async function undoFailure({ recorder, ...failed }: Rollback & Pick<Launc
       mayRecreate: options.recreates,
       mayDelete: options.mayDelete,
       pruneLimit: options.pruneLimit,
+      keepsUndeletable: true, // nobody is there to add a flag, and the rest must go back
       prunes: options.prunes !== false && !hasAdopted,
       runsHooks: options.runsHooks,
       concurrency: options.concurrency,
@@ -76,10 +80,21 @@ export async function undoFailure({ recorder, ...failed }: Rollback & Pick<Launc
     host.stderr.write(formatError(error));
     return exitCodes.failure;
   });
-  const { name, namespace } = plan.set;
+  const { name } = plan.set;
   say(
     exitCode === exitCodes.success
       ? `revision ${revision.number} failed, so set ${name} was rolled back to revision ${fallback.number}`
-      : `revision ${revision.number} failed, and the rollback did not finish. To try again: slipway rollback ${fallback.number} --set ${name} -n ${namespace}`,
+      : `revision ${revision.number} failed, and the rollback did not finish. To try again: slipway rollback ${fallback.number} ${formatDestination(failed)}`,
   );
+}
+
+/** The flags that reach the same set again, whatever the current context is. */
+function formatDestination({ cluster: { set, connection, destination }, flags: { env } }: Rollback): string {
+  return [
+    ...(env === undefined ? ["--set", set.name, "--context", destination.context] : ["--env", env]),
+    ...["-n", set.namespace],
+    ...(connection.kubeconfig === undefined ? [] : ["--kubeconfig", connection.kubeconfig]),
+  ]
+    .map((word) => (/^[\w@:./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`))
+    .join(" ");
 }

@@ -5,6 +5,7 @@ import { readRecord } from "../inventory/record-store.ts";
 import { digestOf, type Revision, readContent, readHistory } from "../inventory/revision-store.ts";
 import { checkSet, type DeploySet } from "../model/set.ts";
 import { parseSnapshot, toInput } from "./snapshot.ts";
+import { keepVolumeSizes } from "./volume-sizes.ts";
 
 /** Whether a rollback may go to it without being told to. */
 export function isGood({ status }: Revision): boolean {
@@ -67,5 +68,6 @@ export async function readRevision(
   revision: Revision,
   options: RequestOptions,
 ): Promise<readonly Compiled[]> {
-  return toInput(parseSnapshot(await readContent(client, set, revision, options)), `revision ${revision.number}`);
+  const { members, hooks } = parseSnapshot(await readContent(client, set, revision, options));
+  return toInput({ members: await keepVolumeSizes(members, client, options), hooks }, `revision ${revision.number}`);
 }

@@ -26,6 +26,8 @@ export interface PlanOptions {
   readonly pruneLimit?: number | undefined;
   /** Delete what is no longer in the input. @default true */
   readonly prunes?: boolean | undefined;
+  /** An object that may not be deleted stays in the set, instead of blocking the run. @default false */
+  readonly keepsUndeletable?: boolean | undefined;
   /** Work on these objects of the input only. The others stay as they are, and nothing is deleted. @default all */
   readonly selects?: ((target: Target) => boolean) | undefined;
   /** Only adopt existing objects that are not yet in the set. Implies `adopts` and deletes nothing. @default false */

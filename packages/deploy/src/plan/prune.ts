@@ -28,7 +28,8 @@ import { isHook } from "../model/hook.ts";
 import { holdsOthers, isDefinition, isNamespace, keyOf } from "../model/target.ts";
 import type { PlanOptions } from "./options.ts";
 
-export interface PruneOptions extends Pick<PlanOptions, "set" | "mayDelete" | "allowEmpty" | "pruneLimit" | "signal"> {
+export interface PruneOptions
+  extends Pick<PlanOptions, "set" | "mayDelete" | "allowEmpty" | "pruneLimit" | "keepsUndeletable" | "signal"> {
   readonly manager: string;
   readonly client: KubeClient;
   readonly kinds: readonly ApiResource[];
@@ -60,11 +61,15 @@ export async function planRemovals(
     candidates.filter(({ action }) => action === "delete").map(({ ref }) => formatObjectKey(ref)),
   );
   const tooMany = options.isDeletion ? undefined : refuseAtOnce(deleted.size, record.size, options);
-  return mapBounded(candidates, 2, async (removal): Promise<Removal> => {
+  const removals = await mapBounded(candidates, 2, async (removal): Promise<Removal> => {
     if (removal.action !== "delete") return removal;
     const reason = tooMany ?? (await findSurvivor(removal.ref, deleted, record, options));
     return reason === undefined ? removal : { action: "blocked", ref: removal.ref, reason };
   });
+  if (options.keepsUndeletable !== true) return removals;
+  return removals.map((each) =>
+    each.action === "blocked" ? { action: "keep", ref: each.ref, reason: each.reason } : each,
+  );
 }
 
 /** Checks the planned deletions again just before they happen. A prompt or a rollout may have taken minutes. */
