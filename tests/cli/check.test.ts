@@ -153,3 +153,23 @@ test("Helm hooks may share a name, or have it generated", async () => {
   const text = settings + hook("name: cfg", "pre-install") + hook("generateName: cfg-", "post-install");
   expect(await places("a.yaml", { "a.yaml": text })).toEqual([]);
 });
+
+test("a folder may also hold a package.json and a saved plan", async () => {
+  const plan = JSON.stringify({ kind: "SlipwayPlan", format: 1 }, undefined, 2);
+  const files = { "a.yaml": settings, "package.json": "{}", "package-lock.json": "{}", "plan.json": plan };
+  expect(await check(".", files)).toMatchObject({ code: 0, out: expect.stringContaining("1 object checked") });
+  expect(await places(".", { ...files, "other.json": '{"kind": "Pod"}' })).toHaveLength(1);
+});
+
+test("a message does not quote the password of a custom resource", async () => {
+  const spec = { type: "object", properties: { password: { type: "string", pattern: "^[a-z]+$" } } };
+  const schema = { openAPIV3Schema: { type: "object", properties: { spec } } };
+  const definition = {
+    apiVersion: "apiextensions.k8s.io/v1",
+    kind: "CustomResourceDefinition",
+    spec: { group: "example.com", names: { kind: "Db" }, versions: [{ name: "v1", served: true, schema }] },
+  };
+  const db = "apiVersion: example.com/v1\nkind: Db\nmetadata: {name: a}\nspec: {password: hunter2}\n";
+  const { out } = await check("db.yaml --schemas crd.json", { "db.yaml": db, "crd.json": JSON.stringify(definition) });
+  expect(out).toContain('spec.password: Invalid value: "***"');
+});

@@ -8,5 +8,6 @@ export { hasRecord, readRecord } from "./inventory/record-store.ts";
 export type { Revision } from "./inventory/revision-store.ts";
 export { withHooks } from "./model/hook.ts";
 export { passwordsOf } from "./model/passwords.ts";
+export { withoutSecretValues } from "./model/secret-values.ts";
 export { findOwningSet } from "./plan/plan.ts";
 export { compileReadinessRules } from "./readiness/expression-rules.ts";

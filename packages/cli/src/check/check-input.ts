@@ -91,7 +91,7 @@ export async function checkInput(
   if (objects.length + unreadable.length === 0) warn("the input has no objects");
 
   const places = new Places(compiled, texts, host.cwd);
-  const located = found.map(({ index, code, severity, field, fact }) => {
+  const located = (await withoutPasswords(found, objects)).map(({ index, code, severity, field, fact }) => {
     const object = formatReference(referenceOf(objects[index] ?? {}));
     const { transformer, component } = compiled[index] ?? {};
     const message = [transformer === transformers.cue ? `${object} (${component})` : object, field, fact]
@@ -104,6 +104,16 @@ export async function checkInput(
   located.sort((a, b) => a.index - b.index || a.finding.line - b.finding.line);
   const diagnostics = [...unreadable, ...located.map(({ finding }) => finding)];
   return { kubernetes: kubernetesRelease.replace(/^\D+/, ""), objects: objects.length, diagnostics };
+}
+
+/** A message about a custom resource may quote the value of a field. Those about Secrets never do. */
+async function withoutPasswords(found: readonly Found[], objects: readonly JsonObject[]): Promise<readonly Found[]> {
+  const mayQuote = ({ code, index }: Found): boolean => code === "INVALID_FIELD" && objects[index]?.kind !== "Secret";
+  if (!found.some(mayQuote)) return found;
+  const { withoutSecretValues } = await import("@slipway/deploy/internal");
+  return found.map((each) =>
+    mayQuote(each) ? { ...each, fact: withoutSecretValues(each.fact, objects[each.index]) } : each,
+  );
 }
 
 /** An App names the object and its construct in the message. Here, the place says that. */

@@ -1,8 +1,9 @@
 import { readdir } from "node:fs/promises";
-import { join, resolve } from "node:path";
+import { basename, join, resolve } from "node:path";
 import { byCodeUnit, type Compiled, SlipwayError } from "@slipway/objects";
 import { readTextFile } from "@slipway/objects/node";
 import type { CliHost } from "../host.ts";
+import { isPlanText } from "../review/plan-file.ts";
 import type { InputOptions } from "./options.ts";
 import { parseManifests } from "./parse-manifests.ts";
 
@@ -45,12 +46,18 @@ export async function readManifestFolder(
     throw new SlipwayError(message, { code: "USAGE" });
   }
   const read: (readonly Compiled[])[] = [];
-  for (const name of manifests) read.push(await readManifestFile(join(path, name), host, options));
+  for (const name of manifests) {
+    const source = join(path, name);
+    // A plan that was saved beside its manifests is not one of them.
+    const reading = readTextFile(join(folder, name), { source }).then((text) => (isPlanText(text) ? "" : text));
+    read.push(await readManifest(source, reading, host, options));
+  }
   return read.flat();
 }
 
+/** A folder of manifests needs a `package.json` to have environments. */
 export function isManifest(name: string): boolean {
-  return /\.(?:ya?ml|json)$/.test(name);
+  return /\.(?:ya?ml|json)$/.test(name) && !/^package(?:-lock)?\.json$/.test(basename(name));
 }
 
 /** As in kubectl, subfolders are skipped. Say so, or the user would find out only from missing objects. */

@@ -36,11 +36,16 @@ export interface SavedPlan {
   readonly steps: readonly SavedStep[];
 }
 
+/** Looks only at the beginning, where {@link writePlanFile} puts the kind. */
+export function isPlanText(text: string): boolean {
+  return new RegExp(`^\\s*\\{\\s*"kind":\\s*"${KIND}"`).test(text);
+}
+
 /** @throws {SlipwayError} `USAGE` rather than overwrite a file that is no plan. */
 export async function writePlanFile(path: string, cwd: string, plan: SavedPlan): Promise<void> {
   const file = resolve(cwd, path);
   const present = await stat(file).catch(() => undefined);
-  if (present?.isFile() === true && present.size > 0 && !(await readFile(file, "utf8")).includes(`"kind": "${KIND}"`))
+  if (present?.isFile() === true && present.size > 0 && !isPlanText(await readFile(file, "utf8")))
     throw new SlipwayError(`--out ${path}: the file exists and is not a plan. Choose another name.`, { code: "USAGE" });
   await writeFile(file, `${JSON.stringify({ kind: KIND, format: FORMAT, ...plan }, undefined, 2)}\n`).catch(
     (cause: unknown) => {

@@ -1,4 +1,4 @@
-import { isJsonObject, isSecret, type KubernetesObject, maskSecrets } from "@slipway/objects";
+import { isJsonObject, isSecret, type JsonObject, maskSecrets } from "@slipway/objects";
 import type { Change, Removal } from "./change.ts";
 import type { HookStep } from "./hook.ts";
 import { maskPasswords, passwordsOf } from "./passwords.ts";
@@ -21,7 +21,7 @@ export function decodeText(value: unknown): string {
 const MIN_LENGTH = 4;
 
 /** Masks the Secret values or passwords of `object` in a message. Webhooks and policies may quote what they were sent. */
-export function withoutSecretValues(message: string, object: KubernetesObject | undefined): string {
+export function withoutSecretValues(message: string, object: JsonObject | undefined): string {
   if (object === undefined) return message;
   const given = isSecret(object) ? [object.data, object.stringData].flatMap(scalarsOf) : passwordsOf(object);
   const decoded = given.map(decodeText);
