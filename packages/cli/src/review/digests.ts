@@ -8,10 +8,7 @@ import { promisify } from "node:util";
 import { recordName } from "@slipway/deploy/internal";
 import { ApiStatusError, formatJson, type JsonValue, type ObjectRef, sortMembers } from "@slipway/objects";
 import type { ClusterAccess } from "../launch/flags.ts";
-
-/** Where the key comes from, best first. Whoever may apply a set may read the ConfigMaps in its namespace. */
-export const keySources = ["kube-root-ca.crt", "kube-system", "record", "none"] as const;
-export type KeySource = (typeof keySources)[number];
+import type { KeySource } from "./plan-file.ts";
 
 /** Resolves to `undefined` if the object is missing or may not be read. */
 export async function readKey(

@@ -3,10 +3,13 @@ import { readFile, stat, writeFile } from "node:fs/promises";
 import { resolve } from "node:path";
 import { isJsonObject, type JsonValue, parseJson, SlipwayError, textAt, type ValuePath } from "@slipway/objects";
 import { readTextFile } from "@slipway/objects/node";
-import { type KeySource, keySources } from "./digests.ts";
 
 const KIND = "SlipwayPlan";
 const FORMAT = 1;
+
+/** Where the key comes from, best first. Whoever may apply a set may read the ConfigMaps in its namespace. */
+export const keySources = ["kube-root-ca.crt", "kube-system", "record", "none"] as const;
+export type KeySource = (typeof keySources)[number];
 
 export interface SavedObject {
   /** `Kind/namespace/name`, as the input has it. */

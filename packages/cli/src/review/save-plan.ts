@@ -4,8 +4,8 @@ import type { Note, Plan } from "@slipway/deploy";
 import { type Compiled, SlipwayError } from "@slipway/objects";
 import type { CliHost } from "../host.ts";
 import type { ClusterAccess } from "../launch/flags.ts";
-import { Digests, type KeySource, keySources, readKey } from "./digests.ts";
-import { writePlanFile } from "./plan-file.ts";
+import { Digests, readKey } from "./digests.ts";
+import { type KeySource, keySources, writePlanFile } from "./plan-file.ts";
 import { findRandomFields, formatPath } from "./random-fields.ts";
 import { holdsSecrets, type InputObject, labelOf, objectsOf, summarizeInput, summarizeSteps } from "./summarize.ts";
 
