@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { systemHost } from "@slipway/apiserver";
 import { main } from "@slipway/cli";
-import { kubernetesRelease } from "@slipway/objects/check";
+import { kubernetesRelease } from "@slipway/objects";
 import { expect, test } from "vitest";
 import { versionInfo } from "../../packages/cli/src/version.ts";
 

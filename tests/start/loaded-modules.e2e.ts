@@ -44,3 +44,11 @@ test("synth of a ConfigMap validates it without loading CEL", () => {
   expect(loaded("/apiserver/dist/kubernetes/validation/")).not.toEqual([]);
   expect(loaded("/packages/cel/")).toEqual([]);
 });
+
+test("apply of manifests loads neither the controller of kinds nor any validator", () => {
+  const { stderr, loaded } = run(["apply", "a.json", "--kubeconfig", "absent.yaml"], { "a.json": "[]" });
+  expect(stderr).toContain("absent.yaml");
+  expect(loaded("/deploy/dist/plan/plan.js")).toHaveLength(1);
+  for (const part of ["/packages/cel/", "/kinds-controller.js", "/objects/dist/check/", "/undici/lib/web/"])
+    expect(loaded(part)).toEqual([]);
+});

@@ -117,6 +117,7 @@ export {
   objectKey,
   parseObjectKey,
 } from "./meta/identity.ts";
+export { kubernetesRelease } from "./meta/kubernetes-release.ts";
 export { isEmptySelector, selectorMatches } from "./meta/match-labels.ts";
 export {
   dns1035Label,
@@ -160,6 +161,7 @@ export type { Status, StatusCause, StatusDetails } from "./meta/status-object.ts
 export { BoundedCache } from "./util/bounded-cache.ts";
 export { byCodeUnit } from "./util/order.ts";
 export { shorten } from "./util/shorten.ts";
+export { suggest } from "./util/suggest.ts";
 export { tellFirst } from "./util/tell-first.ts";
 export { goYaml } from "./yaml/go-yaml.ts";
 export { formatYamlKey, formatYamlString } from "./yaml/yaml-string.ts";

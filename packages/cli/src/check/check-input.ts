@@ -1,18 +1,21 @@
 import { dirname, resolve } from "node:path";
-import * as validation from "@slipway/apiserver/validation";
 import * as builtIn from "@slipway/apiserver/validation/built-in";
 import {
+  builtInScope,
   type Compiled,
   formatReference,
+  groupOf,
   identityOf,
   isJsonObject,
   type JsonObject,
   jsonEquals,
+  kubernetesRelease,
   memberAt,
   objectKey,
   referenceOf,
+  textAt,
 } from "@slipway/objects";
-import { findNearMisses, kubernetesRelease } from "@slipway/objects/check";
+import { findNearMisses } from "@slipway/objects/check";
 import * as yaml from "@slipway/objects/yaml";
 import type { CliHost } from "../host.ts";
 import type { InputInspector, InputOptions } from "../input/options.ts";
@@ -20,13 +23,12 @@ import { readInput } from "../input/read-input.ts";
 import { transformers } from "../input/rendered-input.ts";
 import { type Diagnostic, diagnosticsOf } from "../output/diagnostics.ts";
 import { defaultProgram } from "../program/default-program.ts";
-import { createChecker } from "../synth/create-checker.ts";
+import { type CheckerOptions, createChecker } from "../synth/create-checker.ts";
 import { describeUnvalidated } from "../synth/custom-objects.ts";
 import type { DefinitionPlaces } from "../synth/find-definitions.ts";
+import { loadValidation } from "../synth/load-now.ts";
 import type { Problem } from "../synth/synthesis.ts";
 import { Places } from "./places.ts";
-
-const libraries = { loadBuiltInValidation: () => builtIn, loadValidation: () => validation, loadYaml: () => yaml };
 
 interface Finding extends Diagnostic {
   readonly code: string;
@@ -76,7 +78,7 @@ export async function checkInput(
   const objects = compiled.map(({ value }) => value.toJSON()).map((value) => (isJsonObject(value) ? value : {}));
 
   const warn = (message: string): void => void host.stderr.write(`warning: ${message}\n`);
-  const checker = createChecker({ places: definitions, warn, libraries });
+  const checker = createChecker({ places: definitions, warn, libraries: await librariesFor(objects) });
   for (const value of objects) checker.addWritten({ value });
   const fromApps = placeProblems(ofApps, objects);
   const found: Found[] = [
@@ -114,6 +116,20 @@ async function withoutPasswords(found: readonly Found[], objects: readonly JsonO
   return found.map((each) =>
     mayQuote(each) ? { ...each, fact: withoutSecretValues(each.fact, objects[each.index]) } : each,
   );
+}
+
+/** Schemas of custom kinds and CEL take a third of the start, so they are loaded only for objects that need them. */
+async function librariesFor(objects: readonly JsonObject[]): Promise<NonNullable<CheckerOptions["libraries"]>> {
+  const isPlain = objects.every((object) => {
+    const kind = { group: groupOf(textAt(object, "apiVersion")), kind: textAt(object, "kind") };
+    return builtInScope(kind) !== undefined && !builtIn.holdExpressions(kind);
+  });
+  const validation = isPlain ? undefined : await import("@slipway/apiserver/validation");
+  return {
+    loadBuiltInValidation: () => builtIn,
+    loadValidation: () => validation ?? loadValidation(),
+    loadYaml: () => yaml,
+  };
 }
 
 /** An App names the object and its construct in the message. Here, the place says that. */

@@ -1,5 +1,4 @@
-import { SlipwayError } from "@slipway/objects";
-import { kubernetesRelease } from "@slipway/objects/check";
+import { kubernetesRelease, SlipwayError } from "@slipway/objects";
 import { Option } from "commander";
 import { checkInput } from "../check/check-input.ts";
 import type { CliCommand } from "../command.ts";

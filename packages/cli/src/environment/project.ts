@@ -1,8 +1,15 @@
 /** Reads the environments that a project names in its `package.json`. */
 import { existsSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { isJsonArray, isJsonObject, type JsonValue, memberAt, parseJson, SlipwayError } from "@slipway/objects";
-import { suggest } from "@slipway/objects/check";
+import {
+  isJsonArray,
+  isJsonObject,
+  type JsonValue,
+  memberAt,
+  parseJson,
+  SlipwayError,
+  suggest,
+} from "@slipway/objects";
 import { readTextFileSync } from "@slipway/objects/node";
 import { shortPath } from "../output/short-path.ts";
 

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { delimiter, join, resolve } from "node:path";
 import { formatHelmTarget, HELM_TARGET_VARIABLE, type HelmTarget } from "@slipway/core/internal";
 import { readRecord } from "@slipway/deploy/internal";
-import { kubernetesRelease } from "@slipway/objects/check";
+import { kubernetesRelease } from "@slipway/objects";
 import type { CliHost } from "../host.ts";
 import type { InputOptions } from "./options.ts";
 

@@ -3,7 +3,7 @@ import { ObjectChecker } from "@slipway/objects/check";
 import { type DefinitionPlaces, findDefinitions } from "./find-definitions.ts";
 import * as loadNow from "./load-now.ts";
 
-interface CheckerOptions {
+export interface CheckerOptions {
   readonly places: readonly DefinitionPlaces[];
   warn(message: string): void;
   /** @default all errors are reported */

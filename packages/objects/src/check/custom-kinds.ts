@@ -4,9 +4,9 @@ import { memberAt } from "../json/member-at.ts";
 import { maskSecretKey } from "../manifests/mask.ts";
 import { type FieldError, formatFieldErrorBody } from "../meta/field-error.ts";
 import { formatApiVersion, parseApiVersion } from "../meta/gvk.ts";
+import { suggest } from "../util/suggest.ts";
 import type { FieldProblemOptions } from "./field-problems.ts";
 import type { FieldProblem } from "./object-problem.ts";
-import { suggest } from "./suggest.ts";
 
 /** The result of validating a custom resource. */
 export interface CustomFindings {

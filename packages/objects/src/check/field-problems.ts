@@ -1,12 +1,12 @@
 import { itemPath, memberPath } from "../json/field-path.ts";
 import { isJsonArray, isJsonObject, type JsonObject, type JsonValue } from "../json/json.ts";
-import { kubernetesRelease } from "../kubernetes/version.ts";
 import { maskSecretKey } from "../manifests/mask.ts";
+import { kubernetesRelease } from "../meta/kubernetes-release.ts";
 import { parseQuantity } from "../meta/quantity.ts";
 import { shorten } from "../util/shorten.ts";
+import { suggest } from "../util/suggest.ts";
 import type { FieldProblem } from "./object-problem.ts";
 import { fits, type Shape, type Struct } from "./shape.ts";
-import { suggest } from "./suggest.ts";
 
 export interface FieldProblemOptions {
   /** Set for objects whose values must not be logged. */

@@ -1,10 +1,10 @@
 import { type KubernetesKind, kubernetesKinds } from "../kubernetes/kinds.ts";
-import { kubernetesRelease } from "../kubernetes/version.ts";
 import { formatApiVersion, parseApiVersion } from "../meta/gvk.ts";
+import { kubernetesRelease } from "../meta/kubernetes-release.ts";
 import { builtInScope } from "../meta/scope.ts";
+import { suggest } from "../util/suggest.ts";
 import type { FieldProblem, ObjectProblem } from "./object-problem.ts";
 import { removedIn } from "./removed-versions.ts";
-import { suggest } from "./suggest.ts";
 
 /** What is known about an apiVersion and kind without contacting a cluster. */
 export type KindFinding =

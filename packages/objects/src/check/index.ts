@@ -1,4 +1,4 @@
-export { kubernetesRelease } from "../kubernetes/version.ts";
+export { suggest } from "../util/suggest.ts";
 export type { CustomObject } from "./check-objects.ts";
 export {
   type CheckOptions,
@@ -12,4 +12,3 @@ export { readKindDefinition } from "./custom-kinds.ts";
 export { findNearMisses, type NearMiss } from "./near-misses.ts";
 export { formatObjectProblem, type ObjectProblem, type ObjectProblemCode } from "./object-problem.ts";
 export { structOf } from "./shape.ts";
-export { suggest } from "./suggest.ts";

@@ -3,10 +3,10 @@ import type { JsonObject, JsonValue } from "../json/json.ts";
 import { formatReference, referenceOf } from "../manifests/reference.ts";
 import { findNameUses, type NameUse } from "../manifests/uses.ts";
 import { groupOf } from "../meta/identity.ts";
+import { suggest } from "../util/suggest.ts";
 import type { ObjectProblem } from "./object-problem.ts";
 import { namespaceOf, podLabelsOf, podSpecPath } from "./pod-selectors.ts";
 import { PodLabels } from "./selectors.ts";
-import { suggest } from "./suggest.ts";
 
 /** A reference that a cluster accepts, but that probably misses what it is meant for. */
 export type NearMiss = Pick<ObjectProblem, "index" | "field" | "fact">;
