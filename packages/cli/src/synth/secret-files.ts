@@ -6,7 +6,7 @@ export function warnOfSecrets(syntheses: readonly Synthesis[], folder: string): 
   const count = syntheses
     .flatMap(({ files }) => files)
     .flatMap(({ documents = [] }) => documents)
-    .reduce((sum, { value }) => sum + countSecrets(value), 0);
+    .reduce((sum, document) => sum + countSecrets(document.source ?? document.value), 0); // `value` renders the object
   if (count === 0) return "";
   return (
     `warning: ${folder} holds the values of ${count} ${count === 1 ? "Secret" : "Secrets"}, unencrypted. ` +
