@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { connect } from "@slipway/deploy/node";
-import { textAt } from "@slipway/objects";
+import { conditionOf, textAt, valueAt } from "@slipway/objects";
 import { row } from "./lib/statistics.mjs";
 
 /** @param {string} name */
@@ -16,6 +16,7 @@ const pathOf = (name) => fileURLToPath(new URL(name, import.meta.url));
 const bin = pathOf("../packages/cli/dist/bin.js");
 const metadata = { name: "shop", namespace: "default" };
 const instance = { apiVersion: "kro.run/v1alpha1", kind: "Bundle", metadata, spec: { image: "web" } };
+const definitions = { group: "kinds.slipway", version: "v1alpha1", kind: "KindDefinition" };
 const child = { group: "", version: "v1", kind: "ConfigMap", namespace: "default", name: "shop-a" };
 
 export const sizes = [1];
@@ -52,15 +53,21 @@ export async function run({ size, turns }) {
     const client = await until(() => connect({ kubeconfig: join(cwd, ".slipway/kubeconfig"), env: {} }));
     /** @param {string} image */
     const reach = (image) => until(async () => textAt(await client.get(child), "data", "image") === image);
+    const isRolledOut = async () => {
+      const [definition] = (await client.list(definitions)).items;
+      const ready = conditionOf(definition, "Ready");
+      const isCurrent = ready?.status === "True" && ready.observedGeneration === definition?.metadata.generation;
+      return isCurrent && valueAt(definition, "status", "updatedInstances") === 1;
+    };
     await until(() => client.create(instance));
     await reach("web");
     for (let turn = 0; turn < turns; turn++) {
-      await sleep(2_000); // the user types
+      await until(isRolledOut);
       let start = performance.now();
       writeFileSync(join(cwd, "module.ts"), source.replace("spec.image)", `spec.image + ":${turn}")`));
       await reach(`web:${turn}`);
       ours.push(performance.now() - start);
-      await sleep(1_000);
+      await until(isRolledOut);
       start = performance.now();
       execFileSync(process.execPath, [bin, "kinds", "render", "module.ts", "shop.json"], { cwd, stdio: "pipe" });
       peer.push(performance.now() - start);

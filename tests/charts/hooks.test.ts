@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { startTestCluster } from "@slipway/apiserver/testing";
-import { ApiObject, type ApiObjectProps, App, Chart } from "@slipway/core";
+import { ApiObject, App, Chart } from "@slipway/core";
 import { type DeployEvent, type DeployOptions, deleteSet, deploy, isEmptyPlan } from "@slipway/deploy";
 import { ApiStatusError, byCodeUnit, type JsonObject, type KubeClient, type KubernetesObject } from "@slipway/objects";
 import { readManifests } from "@slipway/objects/yaml";
@@ -282,15 +282,13 @@ test("delete hooks of a newer format are refused", async ({ shop }) => {
 test("a hook waits for the chart that its own chart depends on", async ({ shop }) => {
   const app = new App({ checks: { CHART_HOOK: "ignore" } });
   const [db, web] = [new Chart(app, "db"), new Chart(app, "web")];
-  new ApiObject(db, "db", workload("db") as unknown as ApiObjectProps);
-  new ApiObject(
-    db,
-    "seed",
-    hook(configMap("seed"), "pre-install", { "helm.sh/hook-weight": "9" }) as unknown as ApiObjectProps,
-  );
-  new ApiObject(web, "migrate", hook(job("migrate"), "pre-install") as unknown as ApiObjectProps);
-  new ApiObject(web, "web", configMap("web") as unknown as ApiObjectProps);
-  new ApiObject(web, "again", hook(job("migrate"), "post-delete") as unknown as ApiObjectProps);
+  const add = (scope: Chart, id: string, object: JsonObject) =>
+    new ApiObject(scope, id, { ...object, apiVersion: String(object.apiVersion), kind: String(object.kind) });
+  add(db, "db", workload("db"));
+  add(db, "seed", hook(configMap("seed"), "pre-install", { "helm.sh/hook-weight": "9" }));
+  add(web, "migrate", hook(job("migrate"), "pre-install"));
+  add(web, "web", configMap("web"));
+  add(web, "again", hook(job("migrate"), "post-delete"));
   web.addDependency(db);
   app.synthYaml(); // hooks may share a name
   const run = await record(

@@ -2,6 +2,7 @@ import { findBuiltInErrors } from "@slipway/apiserver/validation/built-in";
 import type { JsonObject } from "@slipway/objects";
 import { checkObjects, ObjectChecker } from "@slipway/objects/check";
 import { expect, test } from "vitest";
+import { createRandom } from "../soak/random.ts";
 
 const texts = ["web", "db", "a-1", "", " a", "A_b.c", "a/b", "-a", "1", "a".repeat(62), "a".repeat(64), "a\nb", "http"];
 
@@ -57,11 +58,7 @@ function someObject(random: () => number): JsonObject {
 }
 
 test("skipping objects that resemble a sound one changes no result", () => {
-  let state = 1;
-  const random = () => {
-    state = (state * 48_271) % 2_147_483_647;
-    return state / 2_147_483_647;
-  };
+  const { next: random } = createRandom(1);
   const objects = Array.from({ length: 3_000 }, () => someObject(random));
   let validated = 0;
   const checker = new ObjectChecker({

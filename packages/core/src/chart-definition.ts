@@ -2,7 +2,7 @@ import { ApiObject } from "./api-object.ts";
 
 /** An object of a Helm chart's `crds` folder. It gives way if the program has the same one already. */
 export class ChartDefinition extends ApiObject {
-  override toJson(): any {
+  override toJson(): ReturnType<ApiObject["toJson"]> {
     const namesakes = this.node.root.node
       .findAll()
       .filter((each) => ApiObject.isApiObject(each) && each.kind === this.kind && each.name === this.name);

@@ -102,8 +102,10 @@ export class Helm extends Include {
     if (release === undefined || release.definitions.length === 0) return;
     // In a scope of their own, so that `apiObjects` is the same as in `slipway synth`.
     const crds = new Construct(this, "crds");
-    for (const [index, { object }] of release.definitions.entries())
+    for (const [index, { object }] of release.definitions.entries()) {
+      // The reader has checked apiVersion, kind and metadata.
       new ChartDefinition(crds, String(index), object as unknown as ApiObjectProps);
+    }
   }
 
   /**

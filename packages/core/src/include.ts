@@ -61,6 +61,7 @@ export class Include extends Construct {
       const parts = [name, String(object.kind).toLowerCase(), metadata?.namespace];
       const namespace = metadata?.namespace ? undefined : parsed?.namespace;
       const placed = namespace === undefined ? object : { ...object, metadata: { ...metadata, namespace } };
+      // The reader has checked apiVersion, kind and metadata.
       new Included(this, parts.filter(Boolean).join("-"), placed as unknown as ApiObjectProps);
     }
   }
