@@ -62,6 +62,16 @@ test.for([
   expect((await ask("range", { key: "AA==" })).header.revision).toBe(header.revision);
 });
 
+test("reads that are under way when the data is upgraded fail with that reason", async () => {
+  await using storage = await open("/busy");
+  const read = async (): Promise<void> => {
+    for (;;) await storage.get("/a");
+  };
+  const stopped = expect(read()).rejects.toMatchObject({ code: "DATA_FORMAT_TOO_NEW" });
+  await mark("/busy", "2");
+  await stopped;
+});
+
 test("a running storage stops when the data is upgraded, and a former marker does not count", async () => {
   await using storage = await open("/upgraded");
   await mark("/upgraded", "2");

@@ -110,7 +110,10 @@ export class EtcdReplica {
 
   async #askRevision(): Promise<number> {
     const known = this.map.newest();
-    const { header } = await this.#gateway.call("range", probe);
+    const { header } = await this.#gateway.call("range", probe).catch((error: unknown) => {
+      this.closed.throwIfAborted(); // closing cuts the connections, which says nothing about etcd
+      throw error;
+    });
     if (Number(header.revision) < known) {
       this.#fail(replacedData);
     }
