@@ -207,7 +207,7 @@ class KubectlSequence {
     }
   }
 
-  /** Addresses and folders of this run as the recordings have them. */
+  /** The addresses, folders and administrator of this run as the recordings have them. */
   #neutral(outcome: Outcome): Outcome {
     const { url } = this.#options.cluster;
     const text = (value: string): string =>
@@ -216,6 +216,7 @@ class KubectlSequence {
         .replaceAll(url.replace("https://", ""), "API-SERVER")
         .replaceAll(join(this.#folder, "tmp"), "TMP")
         .replaceAll(join(this.#folder, "work"), "WORKDIR")
+        .replace(/^(Username +)slipway-admin$/m, "$1admin")
         .replace(/TMP\/(LIVE|MERGED)-\d+/g, "TMP/$1");
     return { ...outcome, stdout: text(outcome.stdout), stderr: text(outcome.stderr) };
   }
