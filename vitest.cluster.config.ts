@@ -1,10 +1,22 @@
+import { readdirSync } from "node:fs";
 import { defineConfig } from "vitest/config";
+
+/** With `SLIPWAY_SAMPLE=1`, as in CI, `SLIPWAY_SEED` picks the one long file that runs. `npm run test:long` runs them all. */
+function leftOut(): string[] {
+  if (process.env.SLIPWAY_SAMPLE !== "1") return [];
+  const long = readdirSync(new URL("tests/cluster", import.meta.url)).filter((name) =>
+    name.endsWith(".long.cluster.ts"),
+  );
+  const picked = Math.abs(Number(process.env.SLIPWAY_SEED) || 1) % long.length;
+  return long.sort().flatMap((name, index) => (index === picked ? [] : `tests/cluster/${name}`));
+}
 
 /** Tests against a real cluster: the programs of `testbed/`, real sockets. One file at a time, each with its own cluster. */
 export default defineConfig({
   ssr: { resolve: { conditions: ["slipway-source", "module", "node", "default"] } },
   test: {
     include: ["tests/{cluster,compat}/**/*.cluster.ts"],
+    exclude: leftOut(),
     fileParallelism: false,
     testTimeout: 300_000,
     hookTimeout: 300_000,

@@ -18,6 +18,24 @@ const isolated = [
   "tests/kube-client/connection.test.ts",
 ];
 
+/**
+ * Tests that start many processes or work on huge inputs. `npm test` without arguments leaves them to `npm run test:slow`;
+ * given by name, they run here too.
+ */
+export const heavy: readonly string[] = [
+  "packages/apiserver/src/hostile-{costs,requests}.test.ts",
+  "packages/apiserver/src/node/http/{listener,many-watchers,operation}.test.ts",
+  "packages/apiserver/src/node/storage/{data-folder,sqlite-storage}.test.ts",
+  "tests/cdk8s/large.test.ts",
+  "tests/charts/hooks.test.ts",
+  "tests/cli/{data-folder,dev,history,serve}.test.ts",
+  "tests/cli/synth-{failures,output,problems,programs}.test.ts",
+  "tests/cluster/applies.test.ts",
+  "tests/deploy/rules.test.ts",
+  "tests/house/published.test.ts",
+];
+const leftOut = ["**/node_modules", ...(process.env.SLIPWAY_QUICK === "1" ? heavy : [])];
+
 export default defineConfig({
   ssr: { resolve: { conditions: ["slipway-source", "module", "node", "default"] } },
   test: {
@@ -31,9 +49,9 @@ export default defineConfig({
     projects: [
       {
         extends: true,
-        test: { name: "shared", include: all, exclude: [...isolated, "**/node_modules"], isolate: false },
+        test: { name: "shared", include: all, exclude: [...isolated, ...leftOut], isolate: false },
       },
-      { extends: true, test: { name: "isolated", include: isolated } },
+      { extends: true, test: { name: "isolated", include: isolated, exclude: leftOut } },
     ],
   },
 });

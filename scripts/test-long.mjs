@@ -12,11 +12,23 @@ import { checkNode, ensureBuilt, ensureInstalled, SetupError } from "./setup.mjs
  * @type {Readonly<Record<string, () => Promise<import("./counts.mjs").Counts>>>}
  */
 const suites = {
+  cluster: runLongClusterFiles,
   install: () => runVitest(["--config", "vitest.e2e.config.ts", "tests/start/install"]),
+  kill: () => runVitest(["--config", "vitest.e2e.config.ts", "tests/start/kill.e2e"]),
   "kinds-killed": () => runVitest(["--config", "vitest.slow.config.ts", "tests/kinds/acceptance", "-t", "next leader"]),
   "public-sets": () => runVitest(["--config", "vitest.e2e.config.ts", "tests/start/public-sets"]),
   sandbox: () => runVitest(["tests/kinds/soak"]),
 };
+
+/** At their usual size: cutting off every write of a kind's controller takes too long on a real cluster. */
+async function runLongClusterFiles() {
+  delete process.env.SLIPWAY_LONG;
+  try {
+    return await runVitest(["--config", "vitest.cluster.config.ts", ".long.cluster"]);
+  } finally {
+    process.env.SLIPWAY_LONG = "1";
+  }
+}
 
 const names = process.argv.length > 2 ? process.argv.slice(2) : Object.keys(suites);
 process.env.SLIPWAY_LONG = "1";

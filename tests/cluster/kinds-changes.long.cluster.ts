@@ -1,0 +1,7 @@
+import { changeCases } from "../kinds/changes.ts";
+import { killCases } from "../kinds/kills.ts";
+import { real, usePlatform } from "../kinds/sites.ts";
+
+const platform = usePlatform(real);
+killCases(platform);
+changeCases(platform);
