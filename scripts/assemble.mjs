@@ -5,7 +5,15 @@
  */
 import { readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { dirname, join, relative, sep } from "node:path";
-import { builtFolders, checkNode, ensureBuilt, ensureInstalled, forgetBuild, runScript } from "./setup.mjs";
+import {
+  builtFolders,
+  bundleCommand,
+  checkNode,
+  ensureBuilt,
+  ensureInstalled,
+  forgetBuild,
+  runScript,
+} from "./setup.mjs";
 
 await runScript(async () => {
   checkNode();
@@ -30,6 +38,7 @@ await runScript(async () => {
       await writeFile(file, code.replace(/^\/\/# sourceMappingURL=\S+\s*$/m, ""));
     }
   }
+  await bundleCommand(); // again, from the files as they are packed
   return 0;
 });
 

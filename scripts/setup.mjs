@@ -12,6 +12,7 @@ const modules = join(root, "node_modules");
 const buildStamp = join(modules, ".slipway", "build");
 const dropInScript = join(root, "scripts", "build-drop-in.mjs");
 const dropInDeclarations = join(root, "scripts", "drop-in-declarations.mjs");
+const commandScript = join(root, "scripts", "bundle-command.mjs");
 
 /** A failure that a person can do something about: its message is all there is to say. */
 export class SetupError extends Error {
@@ -64,8 +65,8 @@ export async function ensureInstalled(folder = root) {
 }
 
 /**
- * Compiles the packages, and bundles the drop-in, when a source, a package.json or a compiler setting is not the one of
- * the last build. Progress goes to stderr.
+ * Compiles the packages, and bundles the drop-in and the command, when a source, a package.json or a compiler setting is
+ * not the one of the last build. Progress goes to stderr.
  *
  * @throws {SetupError} when the compiler or the bundler does not succeed.
  */
@@ -82,7 +83,14 @@ export async function ensureBuilt() {
   assertSuccess(code, "The sources do not compile; the errors are above.");
   const bundled = await run(process.execPath, [dropInScript], { cwd: root, stdio: ["ignore", 2, 2] });
   assertSuccess(bundled, "The drop-in cannot be bundled; the reason is above.");
+  await bundleCommand();
   await writeStamp(buildStamp, wanted);
+}
+
+/** @throws {SetupError} when the bundler does not succeed. */
+export async function bundleCommand() {
+  const code = await run(process.execPath, [commandScript], { cwd: root, stdio: ["ignore", 2, 2] });
+  assertSuccess(code, "The command cannot be bundled; the reason is above.");
 }
 
 /** Makes the next build a full one, for when something other than the compiler changes its output. */
@@ -174,6 +182,7 @@ async function readPackages(path) {
  */
 async function describeSources(packages) {
   const files = [join(root, "tsconfig.json"), join(root, "tsconfig.base.json"), dropInScript, dropInDeclarations];
+  files.push(commandScript);
   for (const folder of packages) {
     files.push(...["package.json", "tsconfig.json"].map((name) => join(folder, name)).filter(existsSync));
     const entries = readdirSync(join(folder, "src"), { recursive: true, withFileTypes: true });

@@ -1,19 +1,33 @@
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 
 const repository = resolve(import.meta.dirname, "../..");
 
-/** Runs the command in a new folder. V8's coverage report lists every script that it loaded, however it was loaded. */
-function run(args: readonly string[], files: Readonly<Record<string, string>> = {}) {
-  const cwd = mkdtempSync(join(tmpdir(), "slipway-modules-"));
-  onTestFinished(() => rmSync(cwd, { recursive: true }));
-  symlinkSync(join(repository, "node_modules"), join(cwd, "node_modules"));
+const bin = "packages/cli/dist/bin.js";
+
+function newFolder(): string {
+  const folder = mkdtempSync(join(tmpdir(), "slipway-modules-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  symlinkSync(join(repository, "node_modules"), join(folder, "node_modules"));
+  return folder;
+}
+
+/**
+ * Runs the command in a new folder, by default from its separate modules. V8's coverage report lists every script that it
+ * loaded, however it was loaded.
+ */
+function run(
+  args: readonly string[],
+  files: Readonly<Record<string, string>> = {},
+  command: readonly string[] = ["--enable-source-maps", join(repository, bin)],
+) {
+  const cwd = newFolder();
   for (const [name, text] of Object.entries(files)) writeFileSync(join(cwd, name), text);
   const coverage = join(cwd, "coverage");
-  const { status, stderr } = spawnSync(process.execPath, [join(repository, "packages/cli/dist/bin.js"), ...args], {
+  const { status, stderr } = spawnSync(process.execPath, [...command, ...args], {
     cwd,
     env: { ...process.env, NODE_V8_COVERAGE: coverage },
     encoding: "utf8",
@@ -51,4 +65,54 @@ test("apply of manifests loads neither the controller of kinds nor any validator
   expect(loaded("/deploy/dist/plan/plan.js")).toHaveLength(1);
   for (const part of ["/packages/cel/", "/kinds-controller.js", "/objects/dist/check/", "/undici/lib/web/"])
     expect(loaded(part)).toEqual([]);
+});
+
+const manifest = { "a.yaml": "{ apiVersion: v1, kind: ConfigMap, metadata: { name: a } }" };
+
+/** A copy of the command as it is installed: without the compiler's notes, and before its first run. */
+function install() {
+  const root = newFolder();
+  const filter = (path: string) => !/\.(?:cache|map|d\.ts)$/.test(path);
+  for (const path of ["packages/cli/package.json", "packages/cli/dist"])
+    cpSync(join(repository, path), join(root, path), { recursive: true, filter });
+  const folder = join(root, "packages/cli/dist/bundle");
+  const { script } = JSON.parse(readFileSync(join(folder, "bundle.json"), "utf8"));
+  writeFileSync(join(folder, "bundle.json"), JSON.stringify({ script, builtFrom: "" }));
+  return { root, folder, command: [join(root, bin)] };
+}
+
+test("a build runs from the bundle, which loads no package that the command does not need", () => {
+  const { status, stderr, loaded } = run(["check", "a.yaml"], manifest, [join(repository, bin)]);
+  expect(status, stderr).toBe(0);
+  expect(loaded("/dist/bundle/")).toHaveLength(1);
+  for (const part of ["/objects/dist/", "/apiserver/dist/", "/node_modules/"]) expect(loaded(part)).toEqual([]);
+});
+
+test("the bundle is ignored once the compiler has written any package again", () => {
+  const { root, command } = install();
+  expect(run(["check", "a.yaml"], manifest, command).loaded("/dist/bundle/")).toHaveLength(1);
+  writeFileSync(join(root, "packages/cli/.tsbuildinfo"), "{}");
+  const { status, stderr, loaded } = run(["check", "a.yaml"], manifest, command);
+  expect(status, stderr).toBe(0);
+  expect(loaded("/dist/bundle/")).toEqual([]);
+});
+
+test("compiled code is saved by the first run that succeeds, used by the next, and replaced when it is damaged", () => {
+  const { root, folder, command } = install();
+  writeFileSync(join(root, "a.yaml"), manifest["a.yaml"]);
+  const check = (file: string) => spawnSync(process.execPath, [...command, "check", file], { cwd: root }).status;
+  const caches = () => readdirSync(folder).filter((name) => name.includes(".cache"));
+  expect(check("absent.yaml")).not.toBe(0);
+  expect(caches()).toEqual([]);
+
+  expect(check("a.yaml")).toBe(0);
+  expect(caches()).toHaveLength(1);
+  const cache = join(folder, caches()[0] ?? "");
+  const { ino } = statSync(cache);
+  expect(check("a.yaml")).toBe(0);
+  expect(statSync(cache).ino).toBe(ino);
+
+  writeFileSync(cache, readFileSync(cache).subarray(0, 1000));
+  expect(check("a.yaml")).toBe(0);
+  expect(statSync(cache).size).toBeGreaterThan(1000);
 });

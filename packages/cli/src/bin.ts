@@ -1,16 +1,17 @@
 #!/usr/bin/env node
-import { createRequire } from "node:module";
-import process from "node:process";
-import { fileURLToPath } from "node:url";
+import modules from "node:module";
 import { quietly } from "./program/quietly.ts";
-import { keepHeapSmall, tuneForShortRun } from "./v8-flags.ts";
+import { type Bundle, loadBundle } from "./start/bundle.ts";
 
-const [name, ...args] = process.argv.slice(2);
+const require = modules.createRequire(import.meta.url);
+const argv = process.argv.slice(2);
+const [name = "", ...args] = argv;
 
-// `synth` runs often, so it avoids loading the other commands.
+// `synth` runs the user's program, and shares the libraries' modules with it. So it never runs from the bundle.
 process.exitCode = name === "synth" ? await runSynth() : await runMain();
 
 async function runSynth(): Promise<number> {
+  (modules as { enableCompileCache?: () => void }).enableCompileCache?.(); // Node 22.8 and newer
   preload("./synth/synth-alone.js");
   const { synthAlone } = await import("./synth/synth-alone.ts");
   return synthAlone(args);
@@ -19,21 +20,30 @@ async function runSynth(): Promise<number> {
 async function runMain(): Promise<number> {
   if (name === "dev") {
     const { dieWithParent, needsRelaunch, relaunch } = await import("./dev/relaunch.ts");
-    if (needsRelaunch()) return relaunch(fileURLToPath(import.meta.url));
+    if (needsRelaunch()) return relaunch(import.meta.filename);
     dieWithParent();
   }
-  if (name === "dev" || name === "serve") {
-    keepHeapSmall();
-    preload(`./commands/${name}.js`);
-  } else if (name === "apply" || name === "check" || name === "plan" || name === "diff") {
-    preload(`./commands/${name === "diff" ? "plan" : name}.js`);
+  const { keepHeapSmall, tuneForShortRun } = await import("./start/v8-flags.ts");
+  const isServer = name === "dev" || name === "serve";
+  const isShort = ["apply", "check", "plan", "diff"].includes(name);
+  if (isServer) keepHeapSmall(() => bundle?.saveCode?.());
+  // Source maps lead from the compiled modules to the sources; the bundle has none.
+  const bundle: Bundle | undefined =
+    process.sourceMapsEnabled || (name.startsWith("-") && args.includes("synth")) ? undefined : loadBundle(name);
+  if (bundle === undefined && (isServer || isShort)) preload(`./commands/${name === "diff" ? "plan" : name}.js`);
+  const { loadCommands, main, processHost } = bundle?.program ?? (await import("./start/program.ts"));
+  // A run that saves its code leaves V8's flags alone: the next run loads that code before it changes them.
+  if (isShort && bundle?.saveCode === undefined) {
+    await loadCommands(argv);
     tuneForShortRun();
   }
-  const [{ processHost }, { main }] = await Promise.all([import("./host.ts"), import("./main.ts")]);
-  return main(process.argv.slice(2), processHost());
+  const exitCode = await main(argv, processHost());
+  // Only a run that did the command's work has compiled the code for it.
+  if (exitCode === 0 && !args.includes("--help") && !args.includes("-h")) bundle?.saveCode?.();
+  return exitCode;
 }
 
 /** A command has hundreds of modules. `require` reads them without the thread pool round trips that `import` makes for each. */
 function preload(module: string): void {
-  quietly(() => createRequire(import.meta.url)(module));
+  quietly(() => require(module));
 }

@@ -33,10 +33,13 @@ const commands: Readonly<Record<string, () => Promise<CliCommand>>> = {
 
 /** Runs `slipway` with these arguments, without the name of the program. Resolves to the exit code; never rejects. */
 export async function main(argv: readonly string[], host: CliHost): Promise<ExitCode> {
-  const [name = ""] = argv;
+  return runCommand([...(await loadCommands(argv)), environments], argv, host);
+}
+
+/** Loads the command that the arguments name, or all of them if they name none. */
+export function loadCommands([name = ""]: readonly string[]): Promise<CliCommand[]> {
   const named = name !== "completion" && Object.hasOwn(commands, name) ? commands[name] : undefined;
-  const needed = named === undefined ? Object.values(commands) : [named];
-  return runCommand([...(await Promise.all(needed.map((load) => load()))), environments], argv, host);
+  return Promise.all((named === undefined ? Object.values(commands) : [named]).map((load) => load()));
 }
 
 /** Runs before the action of every command that has `--env`. */

@@ -7,16 +7,20 @@ const startMs = 2_000;
  * Tunes V8 to keep the heap close to the size of live data. The defaults suit short-lived programs, but a server would
  * hold as much garbage as live data for weeks.
  *
- * Call this only from the process's entry point, before loading anything large.
+ * Call this only from the process's entry point, before loading anything large. `onStarted` is called while the
+ * flags are still those of the start.
  */
-export function keepHeapSmall(): void {
+export function keepHeapSmall(onStarted: () => void): void {
   // Collect when the heap has doubled, instead of V8's fourfold. A lower factor slows down lists, tables and watches
   // too much for the memory it saves.
   setFlagsFromString("--heap-growing-percent=100");
   // Everything loaded at startup survives, so V8 would permanently grow the young generation from 2 to 32 MB. It may
   // still grow later under load, which saves a lot of work with thousands of watchers.
   setFlagsFromString("--semi-space-growth-factor=1");
-  setTimeout(() => setFlagsFromString("--semi-space-growth-factor=2"), startMs).unref();
+  setTimeout(() => {
+    onStarted();
+    setFlagsFromString("--semi-space-growth-factor=2");
+  }, startMs).unref();
   deferParserOptimization();
 }
 

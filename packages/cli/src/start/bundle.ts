@@ -1,0 +1,96 @@
+/**
+ * Loads the command from the one script that `scripts/bundle-command.mjs` makes, instead of from hundreds of modules, and
+ * keeps V8's compiled code beside it. Node's own compile cache needs Node 22, and stores only the code that loading runs.
+ */
+import { createRequire } from "node:module";
+import { quietly } from "../program/quietly.ts";
+
+const require = createRequire(import.meta.url);
+// Importing a built-in module evaluates all of its lazy exports, which for these loads streams and promises too.
+const fs: typeof import("node:fs") = require("node:fs");
+const { dirname, join }: typeof import("node:path") = require("node:path");
+const { pathToFileURL }: typeof import("node:url") = require("node:url");
+const { Script }: typeof import("node:vm") = require("node:vm");
+
+const folder = join(import.meta.dirname, "..", "bundle");
+
+export interface Bundle {
+  readonly program: typeof import("./program.ts");
+  /**
+   * Saves the code that V8 has compiled so far; absent if that is done or impossible. V8 accepts it only under the flags
+   * that are set at this call.
+   */
+  readonly saveCode: (() => void) | undefined;
+}
+
+/** Changes whenever the compiler writes a package of a checkout. An installation has no notes of the compiler. */
+export function describeBuild(): string {
+  const packages = join(folder, "..", "..", "..");
+  const notes = fs.readdirSync(packages, { withFileTypes: true }).flatMap((entry) => {
+    const file = join(packages, entry.name, ".tsbuildinfo");
+    const stats = entry.isDirectory() ? fs.statSync(file, { throwIfNoEntry: false }) : undefined;
+    return stats === undefined ? [] : [`${entry.name} ${stats.size} ${stats.mtimeMs}`];
+  });
+  return notes.sort().join(", ");
+}
+
+/** Returns `undefined` if there is no bundle, or if it was made from other compiled files than those that are there now. */
+export function loadBundle(command: string): Bundle | undefined {
+  const manifest = read(join(folder, "bundle.json"))?.toString();
+  if (!manifest) return undefined;
+  const { script: name, builtFrom } = JSON.parse(manifest) as { script: string; builtFrom: string };
+  const filename = join(folder, name);
+  const source = builtFrom === describeBuild() ? read(filename)?.toString("latin1") : undefined;
+  if (source === undefined) return undefined;
+
+  // V8 compares only the length of the source, so the script's name has its hash.
+  const cache = `${filename}.${encodeURIComponent(command)}.${process.version}-${process.arch}.cache`;
+  const cachedData = read(cache);
+  const script = new Script(source, { filename, ...(cachedData && { cachedData }) });
+  const program = {} as Bundle["program"];
+  script.runInThisContext()(program, (id: string) => quietly(() => require(id)), importMetaOf);
+
+  let isSaved = script.cachedDataRejected === false || !isWritable();
+  const saveCode = (): void => {
+    if (!isSaved) writeIfPossible(cache, script.createCachedData());
+    isSaved = true;
+  };
+  return { program, saveCode: isSaved ? undefined : saveCode };
+}
+
+function importMetaOf(path: string): Pick<ImportMeta, "url" | "filename" | "dirname"> {
+  const filename = join(folder, path);
+  return { url: pathToFileURL(filename).href, filename, dirname: dirname(filename) };
+}
+
+function read(file: string): Buffer | undefined {
+  try {
+    return fs.readFileSync(file);
+  } catch {
+    return undefined;
+  }
+}
+
+function isWritable(): boolean {
+  try {
+    fs.accessSync(folder, fs.constants.W_OK);
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+/** Atomic, because other commands may be reading the file. A cache that cannot be written fails no command. */
+function writeIfPossible(file: string, content: Buffer): void {
+  const draft = `${file}.${process.pid}`;
+  try {
+    try {
+      fs.writeFileSync(draft, content);
+      fs.renameSync(draft, file);
+    } finally {
+      fs.rmSync(draft, { force: true });
+    }
+  } catch {
+    // The next run tries again.
+  }
+}
