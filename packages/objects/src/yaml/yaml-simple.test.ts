@@ -11,6 +11,7 @@ test.for([
   },
   { rule: "what people write", text: "# c\na: b # d\n\ne:\n  - 1\n  # f\n  -\n    g: h\n  -\ni:\n" },
   { rule: "lists in brackets", text: 'a: [b, yes]\nc: [["d"], ["e", "f, [g]"]]\n' },
+  { rule: "mappings in braces", text: `a: {b: 1, c: [d e, {f: 'g'}]}\nh:\n- { "i": .j }\n` },
   { rule: "wrapped scalars", text: "a: b\n  c\nd: \"e\n  \\ f\"\ng:\n- 'h\n  i'\n" },
   { rule: "blocks", text: "a: |\n  x\n\n    y\n\nb: |-\n  z\nc:\n- |\n  w\n- v\n" },
 ])("it reads $rule", ({ text }) => {
@@ -20,7 +21,11 @@ test.for([
 test.for(
   [
     "a: [b: c]\n",
-    "a: [1]\n",
+    "a: {b}\n",
+    "a: {b: 1, b: 2}\n",
+    "a: {__proto__: 1}\n",
+    "a: [b,\n  c]\n",
+    `a: ${"[".repeat(200)}${"]".repeat(200)}\n`,
     'a: ["b",]\n',
     "a: b\n\n  c\n",
     "a: &b c\n",
@@ -153,5 +158,37 @@ describe("whatever it reads, the parser reads it as the same", () => {
       { numRuns: 20_000 },
     );
     expect(simple).toBeGreaterThan(200);
+  });
+
+  test("random flow collections", () => {
+    const word = fc.constantFrom(
+      ...["x", "x y", "x -y", "1", "-1", "0777", "1e3", "1_0", ".5", ".a.b", "a/b", "yes", "null", "2001-01-01", "--p"],
+      ...["''", "'it''s'", "'a, b]'", '"a\\n}"', '"a\\""', "", "-", "- x", "...", "a:b", "a: b", "x # c", "*a", "'x"],
+    );
+    const comma = fc.constantFrom(", ", ", ", ",", " , ", " ", ",\n  ");
+    const name = fc.constantFrom("a: ", "b: ", "c:  ", "d/e: ", '"f g": ', "on: ", "h:", "");
+    const { flow } = fc.letrec<{ flow: string; value: string }>((tie) => ({
+      value: fc.oneof({ maxDepth: 3 }, word, tie("flow")),
+      flow: fc
+        .tuple(fc.boolean(), fc.array(fc.tuple(name, tie("value")), { maxLength: 3 }), comma, fc.constantFrom("", " "))
+        .map(([isList, members, between, pad]) => {
+          const inside = pad + members.map(([key, value]) => (isList ? value : key + value)).join(between) + pad;
+          return isList ? `[${inside}]` : `{${inside}}`;
+        }),
+    }));
+    const before = fc.constantFrom("a: ", "a:\n- ", "a:\n  - b: ");
+    const after = fc.constantFrom("", "", "\nz: 1", "\n  z: 1", "\n   z", " z", ": z", " # c");
+    let simple = 0;
+    fc.assert(
+      fc.property(before, flow, after, (...parts) => {
+        const text = `${parts.join("")}\n`;
+        const read = readSimpleYaml(text);
+        if (read === undefined) return;
+        simple += 1;
+        expect(byParser(text)).toBe(formatJson([read.value]));
+      }),
+      { numRuns: 5_000, seed: 1 },
+    );
+    expect(simple).toBeGreaterThan(500);
   });
 });

@@ -5,6 +5,7 @@ import { resolvePlainScalar } from "./yaml-scalar.ts";
 /** Characters that rule out the fast path, including tabs, CR and any other Unicode whitespace or line break. */
 const otherCharacter = /[^\n\x20-\x7e\xa1-\u167f\u1681-\u1fff\u2010-\u2027\u2030-\u205e\u2060-\u2fff\u3001-\ud7ff]/;
 const entry = /(?:[A-Za-z_][\w./-]{0,250}|"[^"\\\n]{0,250}"):(?: +|(?=\n))/y;
+const flowScalar = /[\w./-]+(?: [\w./-]+)*|"(?:[^"\\\n]|\\.)*"|'(?:[^'\n]|'')*'/y;
 const MAX_DEPTH = 100;
 /** Regular expressions that try alternatives for each character run out of stack on many millions of them. */
 const MAX_LINE = 100_000;
@@ -14,7 +15,7 @@ const notSimple = new Error("not simple");
 
 /**
  * A fast path for common YAML, many times faster than the parser. Supports block mappings and lists, wrapped
- * scalars, `|` blocks and simple flow lists, with the same results as the parser. Returns `undefined` for anything
+ * scalars, `|` blocks and simple flow collections on one line, with the same results as the parser. Returns `undefined` for anything
  * else, valid or not.
  *
  * @param text must end with a line break.
@@ -82,12 +83,16 @@ class SimpleReader {
     this.#enter();
     const object: MutableJsonObject = {};
     while (this.#indent === indent && !this.#isItem()) {
-      const key = this.#key();
-      const name = this.#isWide ? ownText(key) : key;
-      if (name === "__proto__" || Object.hasOwn(object, name)) throw notSimple;
+      const name = this.#newKey(object);
       object[name] = this.#value(entry.lastIndex, indent, true);
     }
     return this.#leave(object, indent);
+  }
+
+  #newKey(object: MutableJsonObject): string {
+    const key = this.#key();
+    if (key === "__proto__" || Object.hasOwn(object, key)) throw notSimple;
+    return this.#isWide ? ownText(key) : key;
   }
 
   /** Reads a key and leaves `entry.lastIndex` just after it. */
@@ -139,10 +144,64 @@ class SimpleReader {
     const text = this.#text.slice(start, end).trimEnd();
     if (text === "|" || text === "|-") return this.#block(end + 1, indent, text === "|");
     this.#goTo(end + 1);
+    if (text.startsWith("[") || text.startsWith("{")) return this.#flowLine(start, start + text.length);
     if (text !== "") return scalar(this.#indent > indent ? this.#folded(text, end, indent) : text);
     if (this.#isItem() && (this.#indent > indent || (ofKey && this.#indent === indent)))
       return this.#list(this.#indent);
     return this.#indent > indent ? this.#mapping(this.#indent) : null;
+  }
+
+  /** Reads a flow collection that fills the text from `start` to `end`, and leaves the position as it is. */
+  #flowLine(start: number, end: number): JsonValue {
+    if (end - start > MAX_LINE) throw notSimple;
+    const next = this.#offset;
+    this.#offset = start;
+    const value = this.#flow();
+    if (this.#offset !== end) throw notSimple;
+    this.#offset = next;
+    return value;
+  }
+
+  #flow(): JsonValue {
+    if (this.#takes("[")) {
+      const items: JsonValue[] = [];
+      this.#flowMembers("]", () => items.push(this.#flow()));
+      return items;
+    }
+    if (this.#takes("{")) {
+      const object: MutableJsonObject = {};
+      this.#flowMembers("}", () => {
+        const name = this.#newKey(object);
+        this.#offset = entry.lastIndex;
+        object[name] = this.#flow();
+      });
+      return object;
+    }
+    flowScalar.lastIndex = this.#offset;
+    const [text] = flowScalar.exec(this.#text) ?? [];
+    if (text === undefined) throw notSimple;
+    this.#offset += text.length;
+    return scalar(text);
+  }
+
+  #flowMembers(close: string, readMember: () => void): void {
+    this.#enter();
+    if (!this.#takes(close)) {
+      do {
+        this.#offset += this.#blanks(this.#offset);
+        readMember();
+      } while (this.#takes(","));
+      if (!this.#takes(close)) throw notSimple;
+    }
+    this.#depth -= 1;
+  }
+
+  /** Advances past `character` if only spaces come before it. */
+  #takes(character: string): boolean {
+    const offset = this.#offset + this.#blanks(this.#offset);
+    if (this.#text[offset] !== character) return false;
+    this.#offset = offset + 1;
+    return true;
   }
 
   /** Joins a scalar that was wrapped at spaces, as in generated CRDs. Its first line is `first`, which ends at `end`. */
@@ -154,7 +213,7 @@ class SimpleReader {
       lines.push(this.#text.slice(this.#offset, start).trimEnd());
     }
     const text = lines.join(" ");
-    if (text.includes(" #") || first.startsWith("[") || lines.some((line) => line.endsWith("\\"))) throw notSimple;
+    if (text.includes(" #") || lines.some((line) => line.endsWith("\\"))) throw notSimple;
     return text;
   }
 
@@ -209,11 +268,6 @@ function scalar(text: string): JsonValue {
     case 0x27:
       if (!singleQuoted.test(text)) throw notSimple;
       return text.slice(1, -1).replaceAll("''", "'");
-    case 0x5b:
-      return flowList(text);
-    case 0x7b:
-      if (text !== "{}") throw notSimple;
-      return {};
   }
   const comment = text.indexOf(" #");
   const plain = comment === -1 ? text : text.slice(0, comment).trimEnd();
@@ -222,15 +276,4 @@ function scalar(text: string): JsonValue {
   const { type, value } = resolvePlainScalar(plain);
   if (type === "float" && !Number.isFinite(value)) throw notSimple;
   return value;
-}
-
-const words = /^\[[A-Za-z][\w./-]*(?:, *[A-Za-z][\w./-]*)*\]$/;
-/** At most 99 lists in all, so that they do not nest deep either. */
-const quotedTexts = /^(?=(?:[^[]*\[){1,99}[^[]*$)(?:"[^"\\]*"|[[\], ])+$/;
-
-/** Reads a single-line flow list of plain words, or of JSON-style lists and double-quoted strings. */
-function flowList(text: string): JsonValue {
-  if (words.test(text)) return text.slice(1, -1).split(/, */).map(scalar);
-  if (!quotedTexts.test(text)) throw notSimple;
-  return JSON.parse(text);
 }
