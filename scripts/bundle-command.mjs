@@ -15,8 +15,11 @@ import { root } from "./setup.mjs";
 const dist = join(root, "packages", "cli", "dist");
 const folder = join(dist, "bundle");
 
-/** Packages that are slow to load and that most commands need. All others stay where npm has put them. */
-const inlined = ["@noble/hashes", "commander", "re2js", "undici", "yaml"];
+/** Packages that are slow to load and often needed, with their dependencies. All others stay where npm has put them. */
+const inlined = [
+  ...["@noble/hashes", "commander", "re2js", "undici", "yaml"],
+  ...["prom-client", "@opentelemetry/api", "tdigest", "bintrees"],
+];
 
 /** Modules whose calls of `require` only defer loading, so that what they load belongs in the bundle. */
 const deferring = /[\\/](?:undici-parts|load-now)\.js$/;
@@ -30,6 +33,9 @@ const lazyExternals = {
     if (importer?.startsWith(OUTSIDE)) return { id, external: true };
     const isInside = /^[.\0]|^@slipway\//.test(id) || inlined.some((name) => `${id}/`.startsWith(`${name}/`));
     if (importer === undefined || isInside) return undefined;
+    // Package managers such as pnpm show the bundle only the direct dependencies.
+    if (importer.includes(`${sep}node_modules${sep}`, root.length) && !isBuiltin(id) && !id.startsWith("node:"))
+      throw new Error(`${importer} needs ${id}. Add it to the inlined packages.`);
     return `${OUTSIDE}${isBuiltin(id) ? id.replace(/^(?:node:)?/, "node:") : id}.cjs`;
   },
   load: (id) =>
