@@ -27,6 +27,7 @@ export async function run({ size, turns, log }) {
       // A small difference between short runs needs more turns.
       check("slipway synth with all checks", "deployments", { size, turns: turns * 3, work }),
       check("slipway synth with all checks, no two objects alike", "distinct deployments", { size, turns, work }),
+      againstCdk8s({ size, turns, work }),
     ];
   } finally {
     rmSync(work, { recursive: true });
@@ -48,6 +49,18 @@ function check(name, variant, { size, turns, work }) {
     peer.push(time([program, variant, `${size}`], work));
   }
   return row({ name, size, unit: "ms", peerName: "the same program run by node", ours, peer });
+}
+
+function againstCdk8s({ size, turns, work }) {
+  const variant = "distinct deployments";
+  const flags = ["--library=cdk8s", `--program=${variant}`, `--size=${size}`];
+  const [ours, peer] = [[], []];
+  for (let turn = 0; turn < turns; turn += 1) {
+    ours.push(time([...synth, pathOf("core/large-app.mjs"), "--", variant, `${size}`], work));
+    peer.push(time([pathOf("core/child.mjs"), ...flags], work));
+  }
+  const name = "Deployments that all differ, slipway synth with all checks";
+  return row({ name, size, unit: "ms", peerName: "cdk8s, which checks nothing", ours, peer });
 }
 
 async function watch(turns, work) {

@@ -84,7 +84,14 @@ export async function run({ size, turns, log }) {
 /** Only the time of the whole process for Deployments, against cdk8s and the floor. */
 export function compareWholeProcess(options) {
   const rows = compare({ ...comparisons[0], ours: [core], measuresHeap: false }, options);
-  return rows.filter(({ name }) => name.endsWith("whole process"));
+  const distinct = compare(
+    { name: "Deployments that all differ", program: "distinct deployments", ours: [core] },
+    options,
+  );
+  return [
+    ...rows.filter(({ name }) => name.endsWith("whole process")),
+    ...distinct.filter(({ name }) => name.includes("whole process")),
+  ];
 }
 
 function compare({ name, program, ours, peer, charts, measuresHeap }, { size, turns, log, work }) {
