@@ -39,6 +39,7 @@ import {
   SlipwayError,
 } from "@slipway/objects";
 import { CleanUp, giveUpAfterAbort } from "@slipway/objects/cluster";
+import type { LocalCharts } from "./charts/local-charts.ts";
 import {
   type DefinitionFile,
   type FileProblem,
@@ -67,6 +68,8 @@ export interface ControlPlaneOptions extends ControllerChoice, StorageOptions {
   readonly definitionsFolder?: string | undefined;
   /** Whether those definitions are examples, which never replace anything. @default false */
   readonly areExamples?: boolean | undefined;
+  /** The charts that Helm installs. @default all releases are simulated */
+  readonly charts?: LocalCharts | undefined;
   readonly host: ServerHost;
   /** Ends the start when it aborts; afterwards it has no effect. */
   readonly signal?: AbortSignal | undefined;
@@ -132,7 +135,11 @@ async function start(options: ControlPlaneOptions, stack: CleanUp): Promise<Cont
       storage,
       host,
       definitions: await readCustomResourceDefinitions(),
-      admission: [definitionWarnings(flags, () => cluster.server.catalog), tenantHosts(() => cluster.client)],
+      admission: [
+        definitionWarnings(flags, () => cluster.server.catalog),
+        tenantHosts(() => cluster.client),
+        ...(options.charts ? [options.charts.admission(() => cluster.client)] : []),
+      ],
       garbageCollection,
       namespaceController: false, // one of the controllers below
       https: stack.use(createHttpsClient()),
@@ -181,7 +188,13 @@ async function start(options: ControlPlaneOptions, stack: CleanUp): Promise<Cont
     clientKey: admin.key,
   });
   stack.use(
-    runControllers(cluster, { ...options, certificates, url: listener.url, isShared: options.etcd !== undefined }),
+    runControllers(cluster, {
+      ...options,
+      certificates,
+      kubeconfig,
+      url: listener.url,
+      isShared: options.etcd !== undefined,
+    }),
   );
   await storage.assertRoom?.().catch((error: unknown) => host.logError("data folder", error));
   options.signal?.throwIfAborted();

@@ -66,8 +66,8 @@ export async function bringIn(
 }
 
 /** `status.inventory` of a HelmRelease that has installed these objects. */
-export function fluxInventory({ present }: ChartObjects): JsonObject {
-  const entries = present.map(({ apiVersion, kind, metadata: { namespace = "", name = "" } }) => {
+export function fluxInventory(objects: readonly KubernetesObject[]): JsonObject {
+  const entries = objects.map(({ apiVersion, kind, metadata: { namespace = "", name = "" } }) => {
     const { group, version } = parseApiVersion(apiVersion);
     return { id: [namespace, name.replaceAll(":", "__"), group, kind].join("_"), v: version };
   });

@@ -102,6 +102,13 @@ function verdictOf(object: KubernetesObject): Verdict {
   const unmet = conditions.find(
     ({ type, status }) => (type === "Ready" || type === "WorkloadsReady") && status !== "True",
   );
+  if (
+    unmet === undefined &&
+    isRelease(ref) &&
+    textAt(object, "status", "lastAttemptedRevision").endsWith("+simulated")
+  ) {
+    return { ...general, message: "simulated: no chart is installed" };
+  }
   if (unmet === undefined)
     return conditions.length > 0 ? general : { state: "waiting", message: "Flux has not reported a status yet" };
   const hasFailed = general.state === "failed" || textAt(unmet, "reason").endsWith("Failed");

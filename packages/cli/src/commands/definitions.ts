@@ -2,6 +2,7 @@ import { readdir, stat } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { byCodeUnit, SlipwayError } from "@slipway/objects";
 import { Option } from "commander";
+import { initDefinition } from "../charts/init-definition.ts";
 import type { CliCommand } from "../command.ts";
 import { readRegularFile } from "../definition-files.ts";
 import { type ExitCode, exitCodes } from "../exit-codes.ts";
@@ -17,9 +18,14 @@ interface LintFlags {
 
 export const definitionsCommand: CliCommand = {
   register(program, host, run) {
-    program
-      .command("definitions")
-      .description("Work with the definitions of a platform's kinds.")
+    const definitions = program.command("definitions").description("Work with the definitions of a platform's kinds.");
+    definitions
+      .command("init")
+      .description("Print an ApplicationDefinition for a Helm chart. Its schema allows only the values that the chart declares.")
+      .argument("<chart>", "the folder of the chart, with values.yaml or values.schema.json")
+      .option("--kind <name>", "the kind that tenants order (default: from the name of the chart)")
+      .action((chart: string, { kind }: { readonly kind?: string }) => run(() => initDefinition(chart, kind, host)));
+    definitions
       .command("lint")
       .description(
         "Check ApplicationDefinitions and CustomResourceDefinitions without a cluster. Exits with 1 on errors.",

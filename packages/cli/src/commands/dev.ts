@@ -3,6 +3,7 @@ import { basename, join, resolve } from "node:path";
 import type { LogFormat } from "@slipway/apiserver";
 import { SlipwayError } from "@slipway/objects";
 import { Option } from "commander";
+import type { LocalCharts } from "../charts/local-charts.ts";
 import type { CliCommand } from "../command.ts";
 import { type ControlPlane, type ControlPlaneOptions, startControlPlane } from "../control-plane.ts";
 import type { FileProblem } from "../definition-files.ts";
@@ -26,6 +27,8 @@ interface DevFlags extends AuditFlags, ControllerChoice, StorageFlags {
   /** `false`: none. @default those of {@link example} */
   readonly definitions?: string | false;
   readonly config?: string;
+  readonly charts?: readonly string[];
+  readonly platformValues?: string;
   readonly verbosity: number;
   readonly logFormat: LogFormat;
 }
@@ -47,6 +50,15 @@ export const devCommand: CliCommand = {
         },
       )
       .option("--no-definitions", "do not load the example platform")
+      .option(
+        "--charts <[name=]folder>",
+        "install releases with helm from the charts in this folder, and upgrade them on save; NAME= maps a chart reference to one chart (repeatable)",
+        (value: string, earlier: readonly string[] = []) => [...earlier, value],
+      )
+      .option(
+        "--platform-values <file>",
+        "with --charts: the values of the Secret cozystack-values, such as _cluster and _namespace",
+      )
       .addOption(configOption())
       .addOption(
         new Option(
@@ -68,7 +80,7 @@ export const devCommand: CliCommand = {
     addStorageFlags(command)
       .addHelpText(
         "after",
-        "\nExamples:\n  slipway dev\n  slipway dev --definitions web-app.ts\n  slipway dev --definitions crds/\n  slipway dev --port 0 --data /tmp/platform --no-definitions\n  slipway dev --storage etcd://127.0.0.1:2379 --data /tmp/server-a",
+        "\nExamples:\n  slipway dev\n  slipway dev --definitions web-app.ts\n  slipway dev --definitions crds/\n  slipway dev --charts charts/\n  slipway dev --port 0 --data /tmp/platform --no-definitions\n  slipway dev --storage etcd://127.0.0.1:2379 --data /tmp/server-a",
       )
       .action((flags: DevFlags) =>
         run(() => {
@@ -97,6 +109,7 @@ async function dev(flags: DevFlags, host: CliHost): Promise<0> {
     throw unusedConfig();
   }
   await readConfig(flags.config, host); // fails before anything has started
+  using charts = await openCharts(flags, host);
   await using audit = await openAuditFile(flags, host);
   const { server, requestLog } = serverLog(host, { verbosity, format: logFormat });
   const starting = start({
@@ -107,6 +120,7 @@ async function dev(flags: DevFlags, host: CliHost): Promise<0> {
     log: (line) => host.stdout.write(`  render: ${printable(line)}\n`),
     workloads,
     releases,
+    charts,
     ...(await readStorageFlags(flags, host.cwd)),
     host: server,
     signal: host.interrupted,
@@ -124,7 +138,13 @@ async function dev(flags: DevFlags, host: CliHost): Promise<0> {
     host.stderr.write(describeProblems("upgraded", controlPlane.upgraded, host.cwd));
     host.stderr.write(describeProblems("warning", controlPlane.warnings, host.cwd));
     host.stderr.write(describeProblems("not served", controlPlane.problems, host.cwd));
-    const surroundings = { ...flags, hasExample, dataFolder: resolve(host.cwd, data), cwd: host.cwd };
+    const surroundings = {
+      ...flags,
+      chartCount: charts?.count,
+      hasExample,
+      dataFolder: resolve(host.cwd, data),
+      cwd: host.cwd,
+    };
     const ended = Promise.race([aborted(host.interrupted), aborted(controlPlane.failed)]);
     const heading = describeServer(controlPlane, surroundings);
     // Examples do not hold up the start. The user's own kinds are served by the time anything is printed.
@@ -141,6 +161,20 @@ async function dev(flags: DevFlags, host: CliHost): Promise<0> {
     await controlPlane[Symbol.asyncDispose]();
   }
   return exitCodes.success;
+}
+
+async function openCharts(flags: DevFlags, host: CliHost): Promise<LocalCharts | undefined> {
+  const { charts, platformValues, data, workloads, releases } = flags;
+  const usage = (message: string): SlipwayError => new SlipwayError(message, { code: "USAGE" });
+  if (charts === undefined) {
+    if (platformValues === undefined) return undefined;
+    throw usage("--platform-values has no effect on simulated releases. Add --charts FOLDER.");
+  }
+  if (releases === "external")
+    throw usage("--charts and --releases external would both install releases. Pass only one.");
+  if (workloads !== "simulated") throw usage(`--charts needs simulated workloads. Remove --workloads ${workloads}.`);
+  const { openLocalCharts } = await import("../charts/local-charts.ts");
+  return openLocalCharts({ charts, platformValues, dataFolder: resolve(host.cwd, data) }, host);
 }
 
 /** @throws {SlipwayError} as {@link startControlPlane}; a taken port names the flag that chooses another. */

@@ -6,6 +6,7 @@ import { type KubernetesObject, textAt } from "@slipway/objects";
 import { kubernetesKinds } from "@slipway/objects/kubernetes";
 import type { ControlPlane } from "../control-plane.ts";
 import { printable } from "../kinds/definition-state.ts";
+import { counted } from "../output/diagnostics.ts";
 import { shortPath } from "../output/short-path.ts";
 import type { ControllerChoice } from "./controllers.ts";
 import type { StorageFlags } from "./storage-flags.ts";
@@ -16,6 +17,8 @@ export const example: string = fileURLToPath(new URL("../../examples/platform", 
 interface Surroundings extends ControllerChoice, StorageFlags {
   /** Whether the example platform is loaded. */
   readonly hasExample: boolean;
+  /** How many charts `--charts` has found. */
+  readonly chartCount?: number | undefined;
   readonly dataFolder: string;
   readonly cwd: string;
 }
@@ -51,10 +54,12 @@ export function describeFirstSteps(definitions: readonly KubernetesObject[], sur
     .join("\n");
 }
 
-function describeControllers({ workloads, releases }: ControllerChoice): string {
+function describeControllers({ workloads, releases, chartCount }: Surroundings): string {
   if (workloads === "none") return "No controller runs here: Deployments get no pods, and READY stays Unknown.";
   if (workloads === "external")
     return "No controller runs here: start a kube-controller-manager, and slipway node for pods.";
+  if (chartCount !== undefined)
+    return `Workloads are simulated: pods become ready, but no container runs. Helm installs from ${counted(chartCount, "local chart")}.`;
   return releases === "external"
     ? "Workloads are simulated: pods become ready, but no container runs. HelmReleases wait for Flux."
     : "Workloads are simulated: pods and releases become ready, but no container runs.";

@@ -2,6 +2,7 @@ import { hostname } from "node:os";
 import type { Cluster, ServerHost } from "@slipway/apiserver";
 import type { Certificates } from "@slipway/apiserver/node";
 import { tenantChart } from "@slipway/applications";
+import type { LocalCharts } from "../charts/local-charts.ts";
 
 export interface ControllerChoice {
   /**
@@ -18,6 +19,8 @@ interface ControllerOptions extends ControllerChoice {
   readonly certificates: Certificates;
   readonly host: ServerHost;
   readonly url: string;
+  readonly kubeconfig: string;
+  readonly charts?: LocalCharts | undefined;
   /** Servers that share their storage elect one of them to run the controllers. */
   readonly isShared: boolean;
 }
@@ -29,7 +32,7 @@ export function runControllers(cluster: Cluster, options: ControllerOptions): As
 }
 
 async function load(cluster: Cluster, options: ControllerOptions): Promise<AsyncDisposable> {
-  const { workloads, releases, certificates, url, isShared } = options;
+  const { workloads, releases, certificates, url, isShared, charts } = options;
   const { hostWithTimers, runAsLeader, startControllers, startSystemControllers } = await import(
     "@slipway/apiserver/controllers"
   );
@@ -44,7 +47,7 @@ async function load(cluster: Cluster, options: ControllerOptions): Promise<Async
       client,
       host,
       set: "simulated",
-      releases,
+      releases: charts === undefined ? releases : "external",
       issueSecretToken: cluster.issueSecretToken,
       signRequest: certificates.signRequest,
       certificate: certificates.ca,
@@ -52,8 +55,10 @@ async function load(cluster: Cluster, options: ControllerOptions): Promise<Async
       server,
       chart: tenantChart,
     });
+    const installer = charts?.start(client, host, options.kubeconfig);
     return {
       async [Symbol.asyncDispose]() {
+        await installer?.[Symbol.asyncDispose]();
         await Promise.all([namespaces, others].map((each) => each[Symbol.asyncDispose]()));
       },
     };

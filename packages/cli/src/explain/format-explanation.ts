@@ -25,7 +25,7 @@ export function formatExplanation({ tree, causes, derivedNames, unlisted }: Expl
   const sections = [
     rows.map(
       ({ label, state, message }) =>
-        `${label.padEnd(width)}  ${state.padEnd(7)}  ${state === "ready" ? "" : brief(message)}`,
+        `${label.padEnd(width)}  ${state.padEnd(7)}  ${state === "ready" && !message.startsWith("simulated") ? "" : brief(message)}`,
     ),
     section("Derived names:", derivedNames.map(formatDerivedName)),
     section(

@@ -1,0 +1,124 @@
+/** `slipway dev --charts`: the user's charts, kept up to date, and the controller that installs them. */
+import { existsSync, statSync } from "node:fs";
+import { dirname, join, resolve } from "node:path";
+import type { AdmissionStep } from "@slipway/apiserver/generic";
+import { CachedClient, type ControllerHost, runController } from "@slipway/controller";
+import { helmReleases } from "@slipway/controller/kinds";
+import { type JsonObject, type KubeClient, type KubernetesObject, SlipwayError } from "@slipway/objects";
+import { readRegularFile } from "../definition-files.ts";
+import type { CliHost } from "../host.ts";
+import { printable } from "../kinds/definition-state.ts";
+import { SourceWatcher } from "../kinds/source-watcher.ts";
+import { type ChartFolder, type ChartSource, digestChart, findCharts } from "./find-charts.ts";
+import { findHelm } from "./helm.ts";
+import { lineageAdmission } from "./lineage.ts";
+import { ReleaseController } from "./release-controller.ts";
+import { parseValues } from "./release-values.ts";
+
+export interface LocalCharts extends Disposable {
+  /** How many there were at the start. */
+  readonly count: number;
+  admission(client: () => KubeClient): AdmissionStep;
+  /** Reconciles all HelmReleases until it is disposed of. */
+  start(client: KubeClient, host: ControllerHost, kubeconfig: string): AsyncDisposable;
+}
+
+interface ChartFlags {
+  readonly charts: readonly string[];
+  readonly platformValues?: string | undefined;
+  readonly dataFolder: string;
+}
+
+/** @throws {SlipwayError} `READ_FAILED` if a folder, the file of values or helm is missing, and `INVALID_YAML`. */
+export async function openLocalCharts(flags: ChartFlags, cli: CliHost): Promise<LocalCharts> {
+  const sources = flags.charts.map((text) => parseSource(text, cli.cwd));
+  const valuesFile = flags.platformValues && resolve(cli.cwd, flags.platformValues);
+  let platformValues = await readPlatformValues(flags.platformValues, cli.cwd);
+  const program = await findHelm(cli, join(flags.dataFolder, "helm-cache"));
+  const running = new Map<string, KubernetesObject>();
+  const digests = new Map<ChartFolder, Promise<string>>();
+  let reconcileAll = (): void => {};
+
+  async function onSave(paths: ReadonlySet<string>): Promise<void> {
+    digests.clear();
+    if ([...paths].some(mayMoveCharts)) found = found.then(() => findCharts(sources, enter));
+    if (valuesFile && paths.has(valuesFile)) {
+      platformValues = await readPlatformValues(flags.platformValues, cli.cwd).catch((error: Error) => {
+        cli.stderr.write(`  warning: ${error.message}\n`);
+        return platformValues;
+      });
+    }
+    reconcileAll();
+  }
+  const watcher = new SourceWatcher((paths) => void onSave(paths), (error) => cli.server.logError("--charts", error));
+  const enter = (folder: string): boolean => {
+    if (folder !== flags.dataFolder) watcher.add(folder);
+    return folder !== flags.dataFolder;
+  };
+  if (valuesFile) enter(dirname(valuesFile));
+  let found = findCharts(sources, enter);
+
+  return {
+    count: (await found).count,
+    admission: (client) => lineageAdmission(running, client),
+    start(client, host, kubeconfig) {
+      const stop = new AbortController();
+      const cluster = new CachedClient({ client, host, signal: stop.signal, fieldManager: "helm-controller" });
+      const controller = new ReleaseController({
+        program,
+        kubeconfig,
+        running,
+        platformValues: () => platformValues,
+        chartsFor: async (reference) => (await found).byReference.get(reference) ?? [],
+        digestOf(chart) {
+          const digest = digests.get(chart) ?? digestChart(chart, enter);
+          digests.set(chart, digest);
+          return digest;
+        },
+        report: ({ metadata }, message) =>
+          cli.stdout.write(`  ${metadata.namespace}/${metadata.name}: ${printable(message)}\n`),
+      });
+      const queue = runController(controller, cluster);
+      reconcileAll = () => {
+        for (const { metadata } of cluster.objects(helmReleases).all())
+          queue.add(`${metadata.namespace}/${metadata.name}`);
+      };
+      return {
+        async [Symbol.asyncDispose]() {
+          stop.abort();
+          await queue.stop();
+          await cluster.ended();
+        },
+      };
+    },
+    [Symbol.dispose]: () => watcher[Symbol.dispose](),
+  };
+}
+
+/** Searching a large checkout takes a while, and most saves are of templates. */
+function mayMoveCharts(path: string): boolean {
+  return !/\/templates\/[^/]+$|\/values\.yaml$|\.(?:log|out|txt|md|tpl|sw.)$/.test(path);
+}
+
+function parseSource(text: string, cwd: string): ChartSource {
+  const [, reference, path = text] = (existsSync(resolve(cwd, text)) ? null : /^([^=/]+)=(.+)$/s.exec(text)) ?? [];
+  const folder = resolve(cwd, path);
+  const refuse = (problem: string): SlipwayError =>
+    new SlipwayError(`--charts ${text}: ${problem}`, { code: "READ_FAILED" });
+  if (!existsSync(folder) || !statSync(folder).isDirectory())
+    throw refuse(`${path} is not a folder. Check the path; unpack a chart archive first.`);
+  if (reference !== undefined && !existsSync(join(folder, "Chart.yaml")))
+    throw refuse(`${path} has no Chart.yaml. Name the folder of one chart.`);
+  return { folder, reference };
+}
+
+async function readPlatformValues(file: string | undefined, cwd: string): Promise<JsonObject> {
+  if (file === undefined) return {};
+  const text = await readRegularFile(resolve(cwd, file)).catch((cause: unknown) => {
+    throw new SlipwayError(`--platform-values ${file}: cannot be read. Check the path.`, {
+      code: "READ_FAILED",
+      cause,
+    });
+  });
+  return parseValues(text, file);
+}
