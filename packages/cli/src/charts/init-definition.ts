@@ -1,7 +1,16 @@
 /** `slipway definitions init` */
 import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { formatJson, isJsonObject, type JsonObject, JsonSyntaxError, objectAt, parseJson, SlipwayError, textAt } from "@slipway/objects";
+import {
+  formatJson,
+  isJsonObject,
+  type JsonObject,
+  JsonSyntaxError,
+  objectAt,
+  parseJson,
+  SlipwayError,
+  textAt,
+} from "@slipway/objects";
 import { createFieldLocator } from "@slipway/objects/yaml";
 import { readRegularFile } from "../definition-files.ts";
 import { type ExitCode, exitCodes } from "../exit-codes.ts";
@@ -30,7 +39,11 @@ export async function initDefinition(folder: string, chosenKind: string | undefi
   const valuesText = (await read("values.yaml")) ?? "";
   const schemaFile = join(folder, "values.schema.json");
   const declared = parseSchema((await read("values.schema.json")) ?? "{}", schemaFile);
-  const { schema, leftOut } = valuesSchema(parseValues(valuesText, join(folder, "values.yaml")), declared, commentsOf(valuesText));
+  const { schema, leftOut } = valuesSchema(
+    parseValues(valuesText, join(folder, "values.yaml")),
+    declared,
+    commentsOf(valuesText),
+  );
   const description = textAt(chart, "description");
   const singular = kind.toLowerCase();
   const text = formatData(
@@ -39,7 +52,12 @@ export async function initDefinition(folder: string, chosenKind: string | undefi
       kind: "ApplicationDefinition",
       metadata: { name: singular },
       spec: {
-        application: { kind, singular, plural: pluralOf(singular), openAPISchema: `${formatJson({ ...(description && { description }), ...schema }, true)}\n` },
+        application: {
+          kind,
+          singular,
+          plural: pluralOf(singular),
+          openAPISchema: `${formatJson({ ...(description && { description }), ...schema }, true)}\n`,
+        },
         release: { prefix: `${singular}-`, chartRef: { kind: "OCIRepository", name, namespace: "cozy-system" } },
       },
     },
@@ -47,10 +65,14 @@ export async function initDefinition(folder: string, chosenKind: string | undefi
   );
   host.stdout.write(text);
   if (leftOut.length > 0) {
-    host.stderr.write(`note: tenants cannot set these values, because the chart does not tell their shape: ${leftOut.toSorted().join(", ")}\n`);
+    host.stderr.write(
+      `note: tenants cannot set these values, because the chart does not tell their shape: ${leftOut.toSorted().join(", ")}\n`,
+    );
   }
   if (declared.additionalProperties === false && objectAt(declared, "properties")._cluster === undefined) {
-    host.stderr.write(`warning: ${schemaFile} refuses the values _cluster and _namespace, which a platform may add. Declare them there.\n`);
+    host.stderr.write(
+      `warning: ${schemaFile} refuses the values _cluster and _namespace, which a platform may add. Declare them there.\n`,
+    );
   }
   const { diagnostics } = await lintFiles([{ file: "stdout", text }]);
   for (const { severity, message } of diagnostics) host.stderr.write(`${severity}: ${message}\n`);
@@ -84,6 +106,9 @@ function commentsOf(text: string): (path: string) => string {
     if (!lines[line - 1]?.startsWith(`${field.split(".").at(-1)}:`, column - 1)) return "";
     const before = lines.slice(0, line - 1);
     const comment = before.slice(before.findLastIndex((each) => !each.startsWith(start)) + 1);
-    return comment.map((each) => each.replace(/^\s*#+\s*(?:-- )?/, "")).join(" ").trim();
+    return comment
+      .map((each) => each.replace(/^\s*#+\s*(?:-- )?/, ""))
+      .join(" ")
+      .trim();
   };
 }

@@ -50,7 +50,10 @@ export async function openLocalCharts(flags: ChartFlags, cli: CliHost): Promise<
     }
     reconcileAll();
   }
-  const watcher = new SourceWatcher((paths) => void onSave(paths), (error) => cli.server.logError("--charts", error));
+  const watcher = new SourceWatcher(
+    (paths) => void onSave(paths),
+    (error) => cli.server.logError("--charts", error),
+  );
   const enter = (folder: string): boolean => {
     if (folder !== flags.dataFolder) watcher.add(folder);
     return folder !== flags.dataFolder;

@@ -1,5 +1,16 @@
 /** From a chart's values, and its JSON Schema if it has one, to the closed schema of an application's spec. */
-import { getMember, isJsonArray, isJsonObject, type JsonObject, type JsonValue, listAt, objectAt, objectsAt, textsAt, valueAt } from "@slipway/objects";
+import {
+  getMember,
+  isJsonArray,
+  isJsonObject,
+  type JsonObject,
+  type JsonValue,
+  listAt,
+  objectAt,
+  objectsAt,
+  textsAt,
+  valueAt,
+} from "@slipway/objects";
 
 export interface ValuesSchema {
   readonly schema: JsonObject;
@@ -8,7 +19,22 @@ export interface ValuesSchema {
 }
 
 /** Keywords that mean the same in JSON Schema and in Kubernetes. Helm still checks the others. */
-const keptKeywords = ["title", "description", "enum", "pattern", "minimum", "maximum", "multipleOf", "minLength", "maxLength", "minItems", "maxItems", "minProperties", "maxProperties", "x-kubernetes-validations"];
+const keptKeywords = [
+  "title",
+  "description",
+  "enum",
+  "pattern",
+  "minimum",
+  "maximum",
+  "multipleOf",
+  "minLength",
+  "maxLength",
+  "minItems",
+  "maxItems",
+  "minProperties",
+  "maxProperties",
+  "x-kubernetes-validations",
+];
 
 /** References can repeat or contain themselves without end. */
 const maxDepth = 20;
@@ -18,12 +44,21 @@ const maxNodes = 20_000;
  * @param declared `values.schema.json`, or `{}`
  * @param commentOf the comment above a value in `values.yaml`, by a path such as `image.tag`
  */
-export function valuesSchema(values: JsonObject, declared: JsonObject, commentOf: (path: string) => string): ValuesSchema {
+export function valuesSchema(
+  values: JsonObject,
+  declared: JsonObject,
+  commentOf: (path: string) => string,
+): ValuesSchema {
   const leftOut: string[] = [];
   let nodes = 0;
 
   /** @param samples values that the schema must accept; outside of lists and maps, only the default */
-  function convert(given: JsonValue | undefined, samples: readonly JsonValue[], path: string, above: readonly unknown[]): JsonObject | undefined {
+  function convert(
+    given: JsonValue | undefined,
+    samples: readonly JsonValue[],
+    path: string,
+    above: readonly unknown[],
+  ): JsonObject | undefined {
     const isEndless = above.length > maxDepth || ++nodes > maxNodes || (isJsonObject(given) && above.includes(given));
     const source = flatten(given, declared, 0);
     const shape = isEndless || given === false ? undefined : shapeOf(source, samples, path, [...above, given]);
@@ -43,9 +78,18 @@ export function valuesSchema(values: JsonObject, declared: JsonObject, commentOf
     };
   }
 
-  function shapeOf(source: JsonObject, samples: readonly JsonValue[], path: string, above: readonly unknown[]): JsonObject | undefined {
+  function shapeOf(
+    source: JsonObject,
+    samples: readonly JsonValue[],
+    path: string,
+    above: readonly unknown[],
+  ): JsonObject | undefined {
     const types = typesOf(source, samples, declared);
-    if (types.length === 2 && types.includes("string") && types.some((type) => type === "integer" || type === "number")) {
+    if (
+      types.length === 2 &&
+      types.includes("string") &&
+      types.some((type) => type === "integer" || type === "number")
+    ) {
       return { "x-kubernetes-int-or-string": true };
     }
     const [type, ...others] = types;
@@ -56,7 +100,12 @@ export function valuesSchema(values: JsonObject, declared: JsonObject, commentOf
     return items && { type, items };
   }
 
-  function objectShape(source: JsonObject, samples: readonly JsonObject[], path: string, above: readonly unknown[]): JsonObject | undefined {
+  function objectShape(
+    source: JsonObject,
+    samples: readonly JsonObject[],
+    path: string,
+    above: readonly unknown[],
+  ): JsonObject | undefined {
     const named = objectAt(source, "properties");
     const hasNames = Object.keys(named).length > 0;
     if (!hasNames && isJsonObject(source.additionalProperties)) {
@@ -76,8 +125,15 @@ export function valuesSchema(values: JsonObject, declared: JsonObject, commentOf
     });
     if (properties.length === 0 && path !== "") return undefined;
     leftOut.push(...missing);
-    const required = textsAt(source, "required").filter((name) => properties.some(([each, schema]) => each === name && schema.default === undefined));
-    return { type: "object", additionalProperties: false, ...(required.length > 0 && { required }), properties: Object.fromEntries(properties) };
+    const required = textsAt(source, "required").filter((name) =>
+      properties.some(([each, schema]) => each === name && schema.default === undefined),
+    );
+    return {
+      type: "object",
+      additionalProperties: false,
+      ...(required.length > 0 && { required }),
+      properties: Object.fromEntries(properties),
+    };
   }
 
   const { default: _, ...schema } = convert({ ...declared, type: "object" }, [values], "", []) ?? {};
@@ -87,7 +143,10 @@ export function valuesSchema(values: JsonObject, declared: JsonObject, commentOf
 /** An empty object is no default for one with required fields. */
 function withValidDefaults(schema: JsonObject): JsonObject {
   if (!isJsonObject(schema.properties)) return schema;
-  const properties = Object.entries(schema.properties).map(([name, each]) => [name, withValidDefaults(each as JsonObject)]);
+  const properties = Object.entries(schema.properties).map(([name, each]) => [
+    name,
+    withValidDefaults(each as JsonObject),
+  ]);
   const { default: _, ...rest } = schema;
   return { ...(schema.required === undefined ? schema : rest), properties: Object.fromEntries(properties) };
 }

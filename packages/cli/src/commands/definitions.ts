@@ -21,7 +21,9 @@ export const definitionsCommand: CliCommand = {
     const definitions = program.command("definitions").description("Work with the definitions of a platform's kinds.");
     definitions
       .command("init")
-      .description("Print an ApplicationDefinition for a Helm chart. Its schema allows only the values that the chart declares.")
+      .description(
+        "Print an ApplicationDefinition for a Helm chart. Its schema allows only the values that the chart declares.",
+      )
       .argument("<chart>", "the folder of the chart, with values.yaml or values.schema.json")
       .option("--kind <name>", "the kind that tenants order (default: from the name of the chart)")
       .action((chart: string, { kind }: { readonly kind?: string }) => run(() => initDefinition(chart, kind, host)));
