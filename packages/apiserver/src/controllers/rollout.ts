@@ -39,7 +39,7 @@ export interface Limits {
   readonly unavailable: number;
 }
 
-/** @see Kubernetes, ResolveFenceposts in pkg/controller/deployment/util */
+/** Percentages round in favour of more pods. If neither limit leaves room, one pod may be unavailable. */
 export function limitsOf(deployment: KubernetesObject): Limits {
   const replicas = replicasOf(deployment);
   if (textAt(deployment, "spec", "strategy", "type") === "Recreate") return { surge: 0, unavailable: 0 };
@@ -49,7 +49,21 @@ export function limitsOf(deployment: KubernetesObject): Limits {
   return { surge, unavailable: surge === 0 && unavailable === 0 ? 1 : unavailable };
 }
 
-/** How many pods the new ReplicaSet may have now. */
+function clamp(value: number, least: number, most: number): number {
+  return Math.max(least, Math.min(value, most));
+}
+
+/** Hands out up to `total`, first come, first served. */
+function allowance(total: number): (asked: number) => number {
+  let left = total;
+  return (asked) => {
+    const granted = clamp(asked, 0, left);
+    left -= granted;
+    return granted;
+  };
+}
+
+/** How many pods the new ReplicaSet may have now: all that fit beside the others. The limit never shrinks it. */
 export function newReplicas(
   deployment: KubernetesObject,
   sets: readonly KubernetesObject[],
@@ -58,65 +72,52 @@ export function newReplicas(
   const wanted = replicasOf(deployment);
   if (textAt(deployment, "spec", "strategy", "type") === "Recreate") return wanted;
   const present = current === undefined ? 0 : replicasOf(current);
-  if (present >= wanted) return wanted;
-  const room = wanted + limitsOf(deployment).surge - sum(sets, replicasOf);
-  return present + Math.max(0, Math.min(room, wanted - present));
+  const others = sum(sets, replicasOf) - present;
+  return Math.min(wanted, Math.max(present, wanted + limitsOf(deployment).surge - others));
 }
 
-/** Returns the new size of each old ReplicaSet that can be scaled down. */
+/**
+ * Returns the new size of each old ReplicaSet that can be scaled down. The minimum must survive on two counts: of the pods
+ * that are available, and of those together with the old ones that may yet become so. The oldest sets shrink first.
+ */
 export function oldReplicas(
   deployment: KubernetesObject,
   current: KubernetesObject,
   old: readonly KubernetesObject[],
 ): ReadonlyMap<KubernetesObject, number> {
-  const least = replicasOf(deployment) - limitsOf(deployment).unavailable;
-  const all = [...old, current];
-  const missing = replicasOf(current) - counted("availableReplicas")(current);
-  const kept = new Map<KubernetesObject, number>();
-  let spare = sum(all, replicasOf) - least - missing;
-  const keep = (set: KubernetesObject, fewer: number): void => {
-    if (fewer <= 0) return;
-    kept.set(set, (kept.get(set) ?? replicasOf(set)) - fewer);
-  };
-  const oldestFirst = old.toSorted((a, b) => createdAt(a) - createdAt(b));
-  for (const set of oldestFirst) {
-    const unhealthy = Math.min(replicasOf(set) - counted("availableReplicas")(set), Math.max(0, spare));
-    keep(set, unhealthy);
-    spare -= Math.max(0, unhealthy);
-  }
-  let healthy = sum(all, counted("availableReplicas")) - least;
-  for (const set of oldestFirst) {
-    const fewer = Math.min(kept.get(set) ?? replicasOf(set), Math.max(0, healthy));
-    keep(set, fewer);
-    healthy -= fewer;
-  }
-  return kept;
+  const available = counted("availableReplicas");
+  const owedByOld = replicasOf(deployment) - limitsOf(deployment).unavailable - available(current);
+  const takeUnavailable = allowance(sum(old, replicasOf) - owedByOld);
+  const takeAvailable = allowance(sum(old, available) - owedByOld);
+  const sizes = old
+    .toSorted((a, b) => createdAt(a) - createdAt(b))
+    .map((set) => {
+      const size = replicasOf(set) - takeUnavailable(replicasOf(set) - available(set));
+      return [set, size - takeAvailable(size)] as const;
+    });
+  return new Map(sizes.filter(([set, size]) => size < replicasOf(set)));
 }
 
-/** Scales the ReplicaSets of an ongoing rollout in proportion to their sizes. */
+/**
+ * Scales the ReplicaSets of an ongoing rollout so that each keeps its share of the pods. The largest goes first and makes
+ * up for rounding. Among equals, the newer one grows first and the older one shrinks first.
+ */
 export function proportionalReplicas(
   deployment: KubernetesObject,
   sets: readonly KubernetesObject[],
 ): ReadonlyMap<KubernetesObject, number> {
   const wanted = replicasOf(deployment);
-  const most = wanted === 0 ? 0 : wanted + limitsOf(deployment).surge;
-  const present = sum(sets, replicasOf);
-  let left = most - present;
-  const bySize = sets.toSorted(
-    (a, b) => replicasOf(b) - replicasOf(a) || Math.sign(left) * (createdAt(b) - createdAt(a)),
-  );
-  const sizes = new Map<KubernetesObject, number>();
-  for (const set of bySize) {
-    const before = Number(noteOf(set, maxReplicasNote)) || present || 1;
-    const exact = (replicasOf(set) * most) / before - replicasOf(set);
-    const rounded = Math.round(exact);
-    const share = left > 0 ? Math.min(Math.max(rounded, 0), left) : Math.max(Math.min(rounded, 0), left);
-    sizes.set(set, replicasOf(set) + share);
-    left -= share;
-  }
-  const [largest] = bySize;
-  if (largest !== undefined) sizes.set(largest, Math.max(0, (sizes.get(largest) ?? 0) + left));
-  return sizes;
+  const [from, to] = [sum(sets, replicasOf), wanted === 0 ? 0 : wanted + limitsOf(deployment).surge];
+  const direction = Math.sign(to - from);
+  const take = allowance(Math.abs(to - from));
+  const sizes = sets
+    .toSorted((a, b) => replicasOf(b) - replicasOf(a) || direction * (createdAt(b) - createdAt(a)))
+    .map((set) => {
+      const fair = Math.round((replicasOf(set) * to) / (Number(noteOf(set, maxReplicasNote)) || from || 1));
+      return [set, replicasOf(set) + direction * take(direction * (fair - replicasOf(set)))] as const;
+    });
+  const remainder = direction * take(Number.POSITIVE_INFINITY);
+  return new Map(sizes.map(([set, size], index) => [set, index === 0 ? Math.max(0, size + remainder) : size]));
 }
 
 export const revisionNote = "deployment.kubernetes.io/revision";
@@ -155,14 +156,26 @@ function countsOf(
   };
 }
 
+type Verdict = Readonly<Record<"type" | "status" | "reason" | "message", string>>;
+
 /** Adds or replaces a condition. A changed condition moves to the end of the list. */
 export function withDeploymentCondition(
   conditions: readonly JsonObject[],
-  { type, status, reason, message }: Readonly<Record<"type" | "status" | "reason" | "message", string>>,
+  verdict: Verdict,
   now: string,
 ): readonly JsonObject[] {
+  const isKnown = conditions.some(
+    ({ type, status, reason }) => type === verdict.type && status === verdict.status && reason === verdict.reason,
+  );
+  return isKnown ? conditions : renew(conditions, verdict, now);
+}
+
+function renew(
+  conditions: readonly JsonObject[],
+  { type, status, reason, message }: Verdict,
+  now: string,
+): JsonObject[] {
   const before = conditions.find((each) => each.type === type);
-  if (before?.status === status && before.reason === reason) return conditions;
   const lastTransitionTime = before?.status === status ? (before.lastTransitionTime ?? now) : now;
   const next = { type, status, lastUpdateTime: now, lastTransitionTime, reason, message };
   return [...conditions.filter((each) => each !== before), next];
@@ -174,83 +187,80 @@ export function isComplete(deployment: KubernetesObject, counts: JsonObject): bo
   return ["replicas", "updatedReplicas", "availableReplicas"].every((name) => (counts[name] ?? 0) === wanted);
 }
 
-function isProgressing(deployment: KubernetesObject, counts: JsonObject): boolean {
-  const [before, after] = [(name: string) => counted(name)(deployment), (name: string) => numberAt(counts, name) ?? 0];
-  return (
-    after("updatedReplicas") > before("updatedReplicas") ||
-    after("replicas") - after("updatedReplicas") < before("replicas") - before("updatedReplicas") ||
-    after("readyReplicas") > before("readyReplicas") ||
-    after("availableReplicas") > before("availableReplicas")
-  );
+/** Numbers that rise as a rollout advances. */
+function milestonesOf(counts: JsonObject): readonly number[] {
+  const count = (name: string): number => numberAt(counts, name) ?? 0;
+  const updated = count("updatedReplicas");
+  return [updated, updated - count("replicas"), count("readyReplicas"), count("availableReplicas")];
 }
 
-/**
- * Returns a Deployment's status and the time left until its progress deadline.
- *
- * @see Kubernetes, syncRolloutStatus and calculateStatus in pkg/controller/deployment
- */
+const availability = {
+  enough: { status: "True", reason: "MinimumReplicasAvailable", message: "Deployment has minimum availability." },
+  short: {
+    status: "False",
+    reason: "MinimumReplicasUnavailable",
+    message: "Deployment does not have minimum availability.",
+  },
+} as const;
+
+/** What the Progressing condition says in the phases that change it. */
+const news = {
+  complete: { status: "True", reason: "NewReplicaSetAvailable", message: "has successfully progressed." },
+  advanced: { status: "True", reason: "ReplicaSetUpdated", message: "is progressing." },
+  overdue: { status: "False", reason: "ProgressDeadlineExceeded", message: "has timed out progressing." },
+} as const;
+
+/** Has no `phase` if there is nothing new to say, and no `overdueInMs` if no deadline is running. */
+function progressOf(
+  deployment: KubernetesObject,
+  counts: JsonObject,
+  now: Date,
+): { readonly phase?: keyof typeof news; readonly overdueInMs?: number } {
+  const seconds = numberAt(deployment, "spec", "progressDeadlineSeconds");
+  const last = conditionOf(deployment, "Progressing");
+  // Pods that fail or are added after a rollout do not start another.
+  const isOver = last?.reason === news.complete.reason && counts.replicas === counts.updatedReplicas;
+  if (seconds === undefined || isOver || valueAt(deployment, "spec", "paused") === true) return {};
+  if (isComplete(deployment, counts)) return { phase: "complete" };
+  const reached = milestonesOf(objectAt(deployment, "status"));
+  if (milestonesOf(counts).some((value, index) => value > (reached[index] ?? 0)))
+    return { phase: "advanced", overdueInMs: seconds * 1000 };
+  const overdueInMs = Date.parse(textAt(last, "lastUpdateTime")) + seconds * 1000 - now.getTime();
+  if (Number.isNaN(overdueInMs)) return {};
+  return overdueInMs > 0 ? { overdueInMs } : { phase: "overdue" };
+}
+
+/** Returns a Deployment's status and the time left until its progress deadline. */
 export function rolloutStatus(
   deployment: KubernetesObject,
   sets: readonly KubernetesObject[],
   current: KubernetesObject | undefined,
   now: Date,
 ): { readonly status: JsonObject; readonly overdueInMs: number | undefined } {
-  const time = `${now.toISOString().slice(0, 19)}Z`;
   const counts = countsOf(deployment, sets, current);
-  const isAvailable =
-    (numberAt(counts, "availableReplicas") ?? 0) >= replicasOf(deployment) - limitsOf(deployment).unavailable;
-  let conditions = withDeploymentCondition(
-    objectsAt(deployment, "status", "conditions"),
-    isAvailable
-      ? {
-          type: "Available",
-          status: "True",
-          reason: "MinimumReplicasAvailable",
-          message: "Deployment has minimum availability.",
-        }
-      : {
-          type: "Available",
-          status: "False",
-          reason: "MinimumReplicasUnavailable",
-          message: "Deployment does not have minimum availability.",
-        },
-    time,
-  );
+  const lacking = replicasOf(deployment) - (numberAt(counts, "availableReplicas") ?? 0);
   const failure = sets.map((set) => conditionOf(set, "ReplicaFailure")).find((each) => each !== undefined);
-  if (failure === undefined) conditions = conditions.filter(({ type }) => type !== "ReplicaFailure");
-  else {
-    const [reason, message] = [textAt(failure, "reason"), textAt(failure, "message")];
-    conditions = withDeploymentCondition(conditions, { type: "ReplicaFailure", status: "True", reason, message }, time);
-  }
-  const deadline = numberAt(deployment, "spec", "progressDeadlineSeconds");
-  const isPaused = valueAt(deployment, "spec", "paused") === true;
-  const progress = conditionOf(deployment, "Progressing");
-  const isDone = counts.replicas === counts.updatedReplicas && progress?.reason === "NewReplicaSetAvailable";
-  let overdueInMs: number | undefined;
-  if (deadline !== undefined && !isPaused && !isDone) {
-    const name =
-      current === undefined ? `Deployment "${deployment.metadata.name}"` : `ReplicaSet "${current.metadata.name}"`;
-    const set = (status: string, reason: string, what: string): void => {
-      const condition = { type: "Progressing", status, reason, message: `${name} ${what}` };
-      conditions = withDeploymentCondition(conditions, condition, time);
-    };
-    const since = Date.parse(textAt(progress, "lastUpdateTime"));
-    overdueInMs = Number.isNaN(since) ? undefined : since + deadline * 1000 - now.getTime();
-    if (isComplete(deployment, counts)) {
-      set("True", "NewReplicaSetAvailable", "has successfully progressed.");
-      overdueInMs = undefined;
-    } else if (isProgressing(deployment, counts)) {
-      // Any progress resets the deadline.
-      const others = conditions.filter(({ type }) => type !== "Progressing");
-      const since = progress?.status === "True" ? (progress.lastTransitionTime ?? time) : time;
-      const message = `${name} is progressing.`;
-      const moved = { type: "Progressing", status: "True", lastUpdateTime: time, lastTransitionTime: since };
-      conditions = [...others, { ...moved, reason: "ReplicaSetUpdated", message }];
-      overdueInMs = deadline * 1000;
-    } else if (overdueInMs !== undefined && overdueInMs <= 0) {
-      set("False", "ProgressDeadlineExceeded", "has timed out progressing.");
-      overdueInMs = undefined;
-    }
+  const { phase, overdueInMs } = progressOf(deployment, counts, now);
+  const subject =
+    current === undefined ? `Deployment "${deployment.metadata.name}"` : `ReplicaSet "${current.metadata.name}"`;
+  const verdicts: readonly (Verdict | undefined)[] = [
+    { type: "Available", ...availability[lacking > limitsOf(deployment).unavailable ? "short" : "enough"] },
+    failure && {
+      type: "ReplicaFailure",
+      status: "True",
+      reason: textAt(failure, "reason"),
+      message: textAt(failure, "message"),
+    },
+    phase && { type: "Progressing", ...news[phase], message: `${subject} ${news[phase].message}` },
+  ];
+  const time = `${now.toISOString().slice(0, 19)}Z`;
+  let conditions: readonly JsonObject[] = objectsAt(deployment, "status", "conditions").filter(
+    ({ type }) => type !== "ReplicaFailure" || failure !== undefined,
+  );
+  for (const verdict of verdicts.filter((each) => each !== undefined)) {
+    // The deadline counts from the last advance, so each one is recorded.
+    const record = verdict.reason === news.advanced.reason ? renew : withDeploymentCondition;
+    conditions = record(conditions, verdict, time);
   }
   return { status: { ...counts, conditions }, overdueInMs };
 }
