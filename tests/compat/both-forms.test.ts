@@ -1,4 +1,5 @@
 import { type AdmissionStep, type Caller, mastersOnly, type ServedKind, writeObject } from "@slipway/apiserver";
+import type { AdmissionStep as Step } from "@slipway/apiserver/generic";
 import { startTestCluster } from "@slipway/apiserver/testing";
 import { Budget } from "@slipway/objects";
 import { expect, test } from "vitest";
@@ -39,4 +40,17 @@ test("an authorizer of an Access gets no more members, and mastersOnly answers i
   await cluster.request("GET", "/apis?a=b");
   expect(seen).toEqual(['{"isResource":false,"verb":"get","path":"/apis"}']);
   expect(mastersOnly()(user, { isResource: false, verb: "get", path: "/apis" })).toBe(false);
+});
+
+test("a step that is an instance of a class keeps its `this`", async () => {
+  class Recorder implements Step {
+    readonly names: string[] = [];
+    async validate(_caller: Caller, { name }: { name: string }): Promise<void> {
+      this.names.push(name);
+    }
+  }
+  const recorder = new Recorder();
+  await using cluster = await startTestCluster({ admission: [recorder] });
+  await cluster.client.create(settings);
+  expect(recorder.names).toContain("a");
 });
