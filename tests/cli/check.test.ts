@@ -173,3 +173,8 @@ test("a message does not quote the password of a custom resource", async () => {
   const { out } = await check("db.yaml --schemas crd.json", { "db.yaml": db, "crd.json": JSON.stringify(definition) });
   expect(out).toContain('spec.password: Invalid value: "***"');
 });
+
+test("a wrong --schemas path is an error even if no object needs a definition", async () => {
+  const { code, err } = await check("a.yaml --schemas crsd", { "a.yaml": settings });
+  expect([code, err]).toEqual([1, expect.stringContaining("crsd: cannot be read")]);
+});

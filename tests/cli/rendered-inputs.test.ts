@@ -122,6 +122,7 @@ test("a run after a failed pre-install hook is an install, although the set has 
 test("a set of nothing but hooks is found when it is deleted", async () => {
   const { slipway } = project({ "lone.yaml": configMap("lone", "  annotations: {helm.sh/hook: post-install}\n") });
   expect(await slipway("apply lone.yaml --set lone --yes")).toMatchObject({ code: 0 });
+  expect(await slipway("status --set lone")).toEqual({ code: 0, text: "Set lone has no objects.\n" });
   expect((await slipway("delete --set lone --yes")).text).not.toContain("not found");
   expect((await slipway("delete --set lone --yes")).text).toContain("not found");
 });

@@ -65,6 +65,7 @@ export function outcomes(test: ShopTest): void {
     await shop.launch([failing]);
     const uid = await shop.read(failing, "metadata", "uid");
     expect((await shop.launch([failing])).failures.join()).toContain("--recreate Job/migrate");
+    expect((await shop.launch([failing], { waits: false })).failures.join()).toContain("--recreate Job/migrate");
     expect((await shop.launch([failing], again)).summary).toMatchObject({ changed: 1, failed: 1 });
     expect(await shop.read(failing, "metadata", "uid")).not.toBe(uid);
   });

@@ -25,7 +25,7 @@ import { type Diagnostic, diagnosticsOf } from "../output/diagnostics.ts";
 import { defaultProgram } from "../program/default-program.ts";
 import { type CheckerOptions, createChecker } from "../synth/create-checker.ts";
 import { describeUnvalidated } from "../synth/custom-objects.ts";
-import type { DefinitionPlaces } from "../synth/find-definitions.ts";
+import { assertReadable, type DefinitionPlaces } from "../synth/find-definitions.ts";
 import { loadValidation } from "../synth/load-now.ts";
 import type { Problem } from "../synth/synthesis.ts";
 import { Places } from "./places.ts";
@@ -57,6 +57,7 @@ export async function checkInput(
   host: CliHost,
   { schemas, ...options }: InputOptions & { readonly schemas: readonly string[] },
 ): Promise<CheckReport> {
+  for (const path of schemas) assertReadable(resolve(host.cwd, path));
   const texts = new Map<string, string>();
   const unreadable: Finding[] = [];
   const ofApps: Problem[] = [];

@@ -1,4 +1,5 @@
 import { readStatus } from "@slipway/deploy";
+import { readRecord } from "@slipway/deploy/internal";
 import { formatReference } from "@slipway/objects";
 import type { CliCommand } from "../command.ts";
 import { type ExitCode, exitCodes } from "../exit-codes.ts";
@@ -28,14 +29,16 @@ async function status(input: string | undefined, flags: Flags, host: CliHost): P
   await using cluster = await openCluster(flags, paths, host);
   if (flags.set === undefined) await verifySet(paths, cluster, host, flags);
   const members = await readStatus(cluster.client, cluster.set, { signal: host.interrupted, readinessRules });
-  if (members.length === 0) {
+  // A set of nothing but hooks has a record, and no members.
+  if (members.length === 0 && (await readRecord(cluster.client, cluster.set)).parent === undefined) {
     host.stderr.write(`error: ${describeMissingSet(cluster.set)}\n`);
     return exitCodes.failure;
   }
   const rows = members.map(({ ref, state, message }) => [formatReference(ref), state, message]);
   host.stdout.write(
     print(flags.output ?? "text", {
-      text: () => `${alignColumns(rows).join("\n")}\n`,
+      text: () =>
+        rows.length === 0 ? `Set ${cluster.set.name} has no objects.\n` : `${alignColumns(rows).join("\n")}\n`,
       value: () => ({
         set: { ...cluster.set },
         objects: members.map(({ ref, ...state }) => ({ object: { ...ref }, ...state })),

@@ -44,6 +44,11 @@ export function* findDefinitions({ named, programFolder }: DefinitionPlaces, rea
   if (existsSync(crds) && !named.includes(crds)) yield* search(crds);
 }
 
+/** Definitions are read only when an object needs one, so a wrong path could go unnoticed. */
+export function assertReadable(path: string): void {
+  list(path);
+}
+
 function orWarn({ warn }: Reader, read: () => JsonObject[]): JsonObject[] {
   try {
     return read();

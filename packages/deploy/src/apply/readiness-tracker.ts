@@ -1,6 +1,7 @@
 import type { KubernetesObject, ObjectKey } from "@slipway/objects";
 import { type Change, isWrite } from "../model/change.ts";
-import { hasReadiness } from "../readiness/readiness.ts";
+import { isJob } from "../model/workloads.ts";
+import { hasReadiness, readinessOf } from "../readiness/readiness.ts";
 import type { Run } from "./run.ts";
 import { type Awaited, awaitedOf, waitUntilReady } from "./wait.ts";
 
@@ -11,6 +12,7 @@ export class ReadinessTracker {
   readonly #unready: Set<ObjectKey>;
   /** Applied or unchanged, and not watched yet. */
   readonly #unwatched = new Map<ObjectKey, Awaited>();
+  readonly #failedJobs: ObjectKey[] = [];
   readonly #waits: Promise<void>[] = [];
   #onProgress: () => void = () => {};
   #isOver = false;
@@ -34,6 +36,7 @@ export class ReadinessTracker {
       this.#markReady(key);
       return;
     }
+    if (isJob(target.ref) && readinessOf(live).state === "failed") this.#failedJobs.push(key);
     const onReady = (isComplete: boolean): void => {
       if (isComplete) this.#onComplete(target.key);
       this.#markReady(key);
@@ -85,6 +88,11 @@ export class ReadinessTracker {
   async untilReady(keys: readonly ObjectKey[]): Promise<void> {
     this.watch(keys);
     while (this.#run.mayContinue && !this.#isOver && !keys.every((key) => this.isReady(key))) await this.nextProgress();
+  }
+
+  /** A Job that has failed stays failed, so even a run that does not wait knows its outcome. */
+  async reportFailedJobs(): Promise<void> {
+    await this.waitFor(this.#failedJobs);
   }
 
   async end(): Promise<void> {

@@ -89,6 +89,7 @@ export class Rollout {
       if (this.#removals.length === 0) await this.#saveChanges();
       // Old pods may need what is about to be pruned until the new ones are ready.
       if (run.options.waits !== false && run.mayContinue) await this.#awaitReadiness();
+      else if (run.mayContinue) await this.#tracker.reportFailedJobs();
     } finally {
       await this.#tracker.end();
     }
