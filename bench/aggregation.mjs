@@ -6,7 +6,7 @@ import { fileURLToPath } from "node:url";
 import { connect } from "../packages/deploy/dist/node/index.js";
 import { startRealCluster } from "../testbed/dist/index.js";
 import { measure, seed, serverOf, target, workloads } from "./aggregation/workloads.mjs";
-import { memoryMb } from "./lib/process-figures.mjs";
+import { cpuMs, memoryMb } from "./lib/process-figures.mjs";
 import { row } from "./lib/statistics.mjs";
 
 const root = fileURLToPath(new URL("..", import.meta.url));
@@ -78,6 +78,17 @@ async function compare({ cluster, client, ours }, { size, turns, log }) {
     }
     log(name);
   }
+  const [mine, theirs] = [[], []];
+  const cpuOfGet = async (pid, resource) => {
+    const before = cpuMs(pid);
+    await measure(aggregator, resource, { ...workloads.get, count: 2000 });
+    return (cpuMs(pid) - before) / 2000;
+  };
+  for (let turn = 0; turn < turns; turn++) {
+    theirs.push(await cpuOfGet(peerPid, releases));
+    mine.push(await cpuOfGet(ours.child.pid, applications));
+  }
+  rows.push(row({ name: "get, CPU of the server", size, unit: "ms", peerName, ours: mine, peer: theirs }));
   return [...rows, memory("memory after all of it")];
 }
 

@@ -117,7 +117,7 @@ const tasks = {
     return { p50: median(latencies), bytes };
   },
   /** Opens watches from the list's version, then makes changes one by one; each counts until the last watcher has it. */
-  async watch({ watchers, changes, name }) {
+  async watch({ watchers, changes, name, isBusy = false }) {
     const annotate = (change) => {
       const patch = { metadata: { annotations: { change: String(change) } } };
       const type = { "content-type": "application/merge-patch+json" };
@@ -142,6 +142,10 @@ const tasks = {
     await started;
     const latencies = [];
     for (let change = 1; change <= changes; change++) {
+      if (isBusy) {
+        const other = { apiVersion: "v1", kind: "ConfigMap", metadata: { generateName: "other-" } };
+        await expectStatus(send("POST", "/api/v1/namespaces/default/configmaps", other, json), 201);
+      }
       latencies.push(
         await timed(async () => {
           await annotate(change);

@@ -92,7 +92,7 @@ export class ReleaseCache implements Disposable {
   async #follow(): Promise<PresentReleases> {
     let present: PresentReleases | undefined;
     const together = await followTogether(
-      this.client,
+      this.isRemote ? withLeanReleases(this.client) : this.client,
       selections,
       (selection, change) => present?.apply(selection, change, [...this.#followers.values()]),
       { onError: (error) => this.host.logError("watch of HelmReleases", error) },
@@ -112,6 +112,28 @@ export class ReleaseCache implements Disposable {
     this.#isDisposed = true;
     void this.#present?.then(({ together }) => together.end()).catch(() => {}); // it never began
   }
+}
+
+/** Leaves out the managedFields of releases: they are a third of the cache, and a write starts from a fresh copy. */
+function withLeanReleases(client: KubeClient): KubeClient {
+  const lean = (object: KubernetesObject): KubernetesObject => {
+    if (object.kind !== releaseKind.kind) return object;
+    const { managedFields: _, ...metadata } = object.metadata;
+    return { ...object, metadata };
+  };
+  return {
+    ...client,
+    listMetadata: (kind, options) => client.listMetadata(kind, options),
+    async list(kind, options) {
+      const list = await client.list(kind, options);
+      return { ...list, items: list.items.map(lean) };
+    },
+    async *watch(kind, options) {
+      for await (const event of client.watch(kind, options)) {
+        yield event.type === "BOOKMARK" ? event : { ...event, object: lean(event.object) };
+      }
+    },
+  };
 }
 
 /** A consistent view of the objects that advances one cluster version at a time. */

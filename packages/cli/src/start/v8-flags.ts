@@ -24,6 +24,11 @@ export function keepHeapSmall(onStarted: () => void): void {
   deferParserOptimization();
 }
 
+/** For `serve`, whose heap is mostly a cache that hardly changes: collecting it sooner costs little. Call it after `keepHeapSmall`. */
+export function collectEarly(): void {
+  setFlagsFromString("--heap-growing-percent=25");
+}
+
 /**
  * Tunes V8 for a command that reads its input, keeps it until the end, and exits.
  *

@@ -216,6 +216,15 @@ test("a watch that owes events is reopened", async () => {
   expect(told).toEqual(["first", "second"]);
 });
 
+test("changes that follow each other without a gap are told without a request", async () => {
+  const { write, told, listMetadata } = await withStalledWatch(201);
+  write("Release", "first");
+  write("Release", "second");
+  await vi.advanceTimersByTimeAsync(0);
+  expect(told).toEqual(["first", "second"]);
+  expect(listMetadata).not.toHaveBeenCalled();
+});
+
 test("a large selection is not listed for each change of another, and its late events are not skipped silently", async () => {
   const { write, resume, told, followed, listMetadata } = await withStalledWatch(201);
   write("Monitor", "late");

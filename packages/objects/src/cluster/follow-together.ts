@@ -117,6 +117,8 @@ async function untilShown(client: KubeClient, kind: GroupVersionKind, signal: Ab
 const maxListedObjects = 200;
 /** How long the watch of a larger selection gets to deliver events that the API server is known to have. */
 const deliveryMs = 200;
+/** The same for an optional selection, on top of what the probe took: it holds up every change of the others. */
+const shortDeliveryMs = 20;
 /** A watch that owes events and delivers none for this long is reopened: its connection may be half-open. */
 const stalledMs = 3_000;
 
@@ -163,8 +165,9 @@ class Stream {
 
 /**
  * Merges several watches into one sequence in version order. A change is passed on once all other watches have reached its
- * version. A quiet watch reports its progress only once a minute, so the API server is asked instead (see `#probe`). An event
- * that arrives after its turn aborts `lost`, unless it is about a short-lived object of an optional selection.
+ * version. A quiet watch reports its progress only once a minute, so the API server is asked instead (see `#probe`), unless the
+ * versions leave no gap. An event that arrives after its turn aborts `lost`, unless it is about a short-lived object of an
+ * optional selection.
  */
 class JoinedWatches implements FollowedTogether {
   readonly isPresent = false;
@@ -302,6 +305,7 @@ class JoinedWatches implements FollowedTogether {
   /** Delivers the events that are ready, and probes the streams that hold up the rest. */
   #settle(): void {
     if (this.#ended.signal.aborted) return;
+    this.#passGaplessVersions();
     const version = Math.min(...this.#streams.map(({ position }) => position));
     while ((this.#arrivals[0]?.version ?? Number.POSITIVE_INFINITY) <= version) {
       const arrival = this.#arrivals.shift();
@@ -314,6 +318,17 @@ class JoinedWatches implements FollowedTogether {
       resolve();
     }
     for (const stream of this.#streams) if (stream.position < this.#wanted()) void this.#ask(stream);
+  }
+
+  /** Each version is one write. If that has arrived, the watches of other kinds have nothing to deliver for it. */
+  #passGaplessVersions(): void {
+    for (const { from, version } of this.#arrivals) {
+      for (const stream of this.#streams) {
+        if (stream.position === version - 1 && stream.selection.kind.kind !== from.selection.kind.kind) {
+          stream.position = version;
+        }
+      }
+    }
   }
 
   #tellOf({ from, version, event }: Arrival): void {
@@ -357,8 +372,9 @@ class JoinedWatches implements FollowedTogether {
    * too much for a large one, which counts as up to date when its open watch stays silent after the server has reached the version.
    */
   async #probe(stream: Stream): Promise<number> {
-    const { kind, optional: _, ...selectors } = stream.selection;
+    const { kind, optional, ...selectors } = stream.selection;
     const { signal } = this.#ended;
+    const askedAt = performance.now();
     const { request } = stream;
     const isSmall = stream.arrived.size <= maxListedObjects;
     const list = await this.#client.listMetadata(kind, { ...(isSmall ? selectors : noObjects), signal });
@@ -368,7 +384,9 @@ class JoinedWatches implements FollowedTogether {
       stream.confirmed = version;
       return version;
     }
-    if (await this.#receivesWithin(stream, isSmall ? stalledMs : deliveryMs)) return stream.position;
+    const silenceMs =
+      optional === true ? Math.min(shortDeliveryMs + performance.now() - askedAt, deliveryMs) : deliveryMs;
+    if (await this.#receivesWithin(stream, isSmall ? stalledMs : silenceMs)) return stream.position;
     if (isSmall) request?.end();
     return request?.signal.aborted === false ? version : stream.position;
   }
