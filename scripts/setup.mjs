@@ -74,7 +74,7 @@ export async function ensureBuilt() {
   const packages = await builtFolders();
   const wanted = hashOf(await describeSources(packages));
   const isComplete = (await Promise.all(packages.map(entryFiles))).flat().every((file) => existsSync(file));
-  if (isComplete && (await readStamp(buildStamp)) === wanted) return;
+  if (isComplete && (await readStamp(buildStamp)) === wanted + describeOutput(packages)) return;
 
   tell("Building");
   // The compiler's own notes lie outside dist: without --force it would not see that dist is gone.
@@ -84,7 +84,18 @@ export async function ensureBuilt() {
   const bundled = await run(process.execPath, [dropInScript], { cwd: root, stdio: ["ignore", 2, 2] });
   assertSuccess(bundled, "The drop-in cannot be bundled; the reason is above.");
   await bundleCommand();
-  await writeStamp(buildStamp, wanted);
+  await writeStamp(buildStamp, wanted + describeOutput(packages));
+}
+
+/**
+ * Changes when the command's bundle is gone, or when a run of the compiler alone has made the command ignore it.
+ *
+ * @param {readonly string[]} packages
+ */
+function describeOutput(packages) {
+  const notes = packages.map((folder) => join(folder, ".tsbuildinfo"));
+  const hasBundle = existsSync(join(root, "packages/cli/dist/bundle/bundle.json"));
+  return ` ${hasBundle} ${notes.map((file) => statSync(file, { throwIfNoEntry: false })?.mtimeMs).join()}`;
 }
 
 /** @throws {SetupError} when the bundler does not succeed. */

@@ -96,6 +96,13 @@ describe("the tarball", () => {
       expect(await list(file), file).toEqual(expect.arrayContaining(["package/LICENSE", "package/NOTICE"]));
   });
 
+  test("runs the command from its bundle, which credits the packages inside it", async () => {
+    await user.run("npx slipway version", project);
+    const bundle = join(project, "node_modules/slipway/packages/cli/dist/bundle");
+    expect((await readdir(bundle)).filter((name) => /\.version\..*\.cache$/.test(name))).toHaveLength(1);
+    expect(read(bundle, "LICENSES.txt")).toContain(`undici ${root.dependencies.undici}`);
+  });
+
   test("has entries that load and have types, with no other package of ours installed", async () => {
     const alone = await user.folder("alone");
     await user.run(`npm init -y && npm install ${tarball} @types/node@${root.devDependencies["@types/node"]}`, alone);
