@@ -17,6 +17,8 @@ interface Tier {
   readonly callsNode?: boolean;
   /** May touch the outside anywhere, not only under `node/`. */
   readonly isWiring?: boolean;
+  /** Runs in the browser. The packages of others that it imports are built into it. */
+  readonly isPage?: boolean;
 }
 
 /** The arrows of docs/ARCHITECTURE.md. A tier may import the tiers listed, and nothing else of ours. */
@@ -36,6 +38,7 @@ const tiers: Readonly<Record<string, Tier>> = {
   },
   controller: { ours: ["objects"], others: [] },
   core: { ours: ["objects"], others: ["yaml"], peers: ["constructs"], callsNode: true },
+  dashboard: { ours: [], bundles: ["objects"], others: [], isPage: true },
   deploy: { ours: ["objects"], others: ["@noble/hashes", "undici"], onlyUnderNode: ["undici"] },
   kinds: {
     ours: ["cel", "controller", "core", "deploy", "objects"],
@@ -83,6 +86,7 @@ function importProblem(
       return `imports ${specifier}: not below ${name}`;
     return /\/(node|serve)$/.test(specifier) && !isOutside ? `imports ${specifier}` : undefined;
   }
+  if (tier.isPage === true) return undefined;
   if (path.endsWith("-contract.ts") && testPackages.includes(imported)) return undefined;
   if (![...tier.others, ...(tier.peers ?? [])].includes(imported))
     return `imports ${specifier}: not a package it may use`;
@@ -117,7 +121,7 @@ const packages = resolve(import.meta.dirname, "../packages");
 function readSources(name: string): SourceFile[] {
   const src = join(packages, name, "src");
   return readdirSync(src, { recursive: true, encoding: "utf8" })
-    .filter((path) => /(?<!\.test)\.m?ts$/.test(path))
+    .filter((path) => /(?<!\.test)\.m?tsx?$/.test(path))
     .map((path) => ({ path, text: readFileSync(join(src, path), "utf8") }));
 }
 
@@ -146,7 +150,7 @@ describe.for(Object.entries(tiers).filter(([name]) => present.includes(name)))("
     }
   });
 
-  // A package that bundles others is built by the bundler: it has no tsconfig.json.
+  // A package that bundles others is built by the bundler: `tsc -b` does not compile it.
   test.skipIf(tier.bundles !== undefined)("is compiled after the packages below it", () => {
     const references = readJson(name, "tsconfig.json").references;
     expect(references).toEqual(tier.ours.map((below) => ({ path: `../${below}` })));

@@ -35,9 +35,9 @@ const aliases: Readonly<Record<string, string>> = { controller: "controller/publ
 
 const read = (...path: string[]) => JSON.parse(readFileSync(join(repository, ...path, "package.json"), "utf8"));
 const root = read();
-/** The drop-in is a package of its own, since it is installed under the name cdk8s. */
+/** The drop-in is a package of its own, since it is installed under the name cdk8s. The dashboard is built into `cli`. */
 const packages = readdirSync(join(repository, "packages"))
-  .filter((name) => name !== "cdk8s")
+  .filter((name) => name !== "cdk8s" && name !== "dashboard")
   .map((name) => ({ name, manifest: read("packages", name) }));
 
 const entries = new Map(

@@ -1,0 +1,75 @@
+/** Requests to the Kubernetes API, which the page's own server passes on with the user's rights. */
+import { currentToken, setConnection } from "./session.ts";
+
+// biome-ignore lint/suspicious/noExplicitAny: what the server sends has no static type
+export type Json = any;
+
+interface Cause {
+  readonly field: string;
+  readonly message: string;
+}
+
+export class ApiError extends Error {
+  override name = "ApiError";
+  /** The HTTP status; 0 when the server is unreachable. */
+  readonly code: number;
+  readonly causes: Cause[];
+
+  constructor(code: number, message: string, causes: Cause[] = [], options?: ErrorOptions) {
+    super(message, options);
+    this.code = code;
+    this.causes = causes;
+  }
+}
+
+interface RequestOptions {
+  /** Sent as JSON. */
+  readonly body?: unknown;
+  /** @default "application/json" */
+  readonly contentType?: string | undefined;
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** @throws {ApiError} or, once `signal` is aborted, its reason. */
+export async function request(
+  method: string,
+  path: string,
+  options: RequestOptions = {},
+): Promise<{ body: Json; warnings: string[] }> {
+  const response = await send(method, path, options);
+  const body = await response.json().catch((cause) => unreachable(cause, options.signal));
+  const quoted = (response.headers.get("Warning") ?? "").matchAll(/"((?:\\.|[^"\\])*)"/g);
+  return { body, warnings: [...quoted].map(([, text = ""]) => text.replace(/\\(.)/g, "$1")) };
+}
+
+/** As {@link request}, but leaves the body of a successful response unread. */
+export async function send(method: string, path: string, options: RequestOptions): Promise<Response> {
+  const { body, contentType = "application/json", signal } = options;
+  const response = await fetch(`.${path}`, {
+    method,
+    headers: {
+      Accept: "application/json",
+      "Slipway-Token": currentToken() || "none",
+      ...(body !== undefined && { "Content-Type": contentType }),
+    },
+    body: body === undefined ? null : JSON.stringify(body),
+    signal: signal ?? null,
+    redirect: "manual", // a login proxy redirects when the session has expired
+  }).catch((cause) => unreachable(cause, signal));
+  if (response.status === 401 || response.type === "opaqueredirect") {
+    setConnection("signed-out");
+    throw new ApiError(401, "You are signed out. Sign in again, then retry.");
+  }
+  setConnection(response.status === 502 ? "unreachable" : "connected");
+  if (response.ok) return response;
+  const status: Json = await response.json().catch(() => undefined);
+  const causes = (status?.details?.causes ?? []).map(({ field = "", message = "" }) => ({ field, message }));
+  const message = status?.message ?? `The server answered with status ${response.status}.`;
+  throw new ApiError(response.status === 502 ? 0 : response.status, message, causes);
+}
+
+function unreachable(cause: unknown, signal: AbortSignal | undefined): never {
+  signal?.throwIfAborted();
+  setConnection("unreachable");
+  throw new ApiError(0, "The server cannot be reached.", [], { cause });
+}

@@ -1,0 +1,41 @@
+import type { Json } from "../api.ts";
+
+/** An entry of the catalog: a kind written in TypeScript, or one that an ApplicationDefinition declares. */
+export interface Kind {
+  readonly group: string;
+  readonly version: string;
+  readonly kind: string;
+  readonly plural: string;
+  readonly title: string;
+  readonly description: string;
+  /** The OpenAPI schema of `spec`. */
+  readonly schema: Json;
+  /** The order of the form's fields, as paths under `spec`. */
+  readonly keysOrder?: string[][] | undefined;
+  /** The only name that an instance may have. */
+  readonly fixedName?: string | undefined;
+  readonly isClusterScoped?: boolean | undefined;
+  readonly category?: string | undefined;
+  readonly tags?: readonly string[] | undefined;
+  /** An SVG image in base64. */
+  readonly icon?: string | undefined;
+  /** A tenant's add-on, which is switched on in the tenant and not ordered. */
+  readonly isModule?: boolean | undefined;
+  /** The child Secrets that an instance's users may see. */
+  readonly credentials?: readonly string[] | undefined;
+}
+
+export function pathOf(
+  { group, version, plural, isClusterScoped }: Pick<Kind, "group" | "version" | "plural" | "isClusterScoped">,
+  namespace: string,
+  name?: string,
+): string {
+  const parts = [
+    ...(group === "" ? ["api"] : ["apis", group]),
+    version,
+    ...(isClusterScoped ? [] : ["namespaces", namespace]),
+    plural,
+    ...(name === undefined ? [] : [name]),
+  ];
+  return `/${parts.map(encodeURIComponent).join("/")}`;
+}
