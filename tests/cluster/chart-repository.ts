@@ -11,14 +11,15 @@ export interface ChartRepository extends AsyncDisposable {
   readonly source: object;
 }
 
-/** Serves versions 0.1.0 and 0.2.0 of the chart `hello` on loopback. */
-export async function startChartRepository(helm: string): Promise<ChartRepository> {
+/** Serves versions 0.1.0 and 0.2.0 of the chart `hello` on loopback, and the charts in the folders `others`. */
+export async function startChartRepository(helm: string, ...others: readonly string[]): Promise<ChartRepository> {
   const folder = await mkdtemp(join(tmpdir(), "slipway-charts-"));
   const env = { HELM_CACHE_HOME: folder, HELM_CONFIG_HOME: folder, HELM_DATA_HOME: folder };
   const chart = resolve(import.meta.dirname, "../../testbed/charts/hello");
   for (const version of ["0.1.0", "0.2.0"]) {
     await runProgram(helm, ["package", chart, "--version", version, "--destination", folder], { env });
   }
+  for (const other of others) await runProgram(helm, ["package", other, "--destination", folder], { env });
   await runProgram(helm, ["repo", "index", folder], { env });
   const server = createServer((request, response) => {
     readFile(join(folder, basename(request.url ?? ""))).then(

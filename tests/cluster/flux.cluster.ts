@@ -1,9 +1,15 @@
+import { mkdtemp, readFile, rm, symlink } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { delimiter, dirname, join, resolve } from "node:path";
+import { type KubernetesObject, objectAt } from "@slipway/objects";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { attachFlux, ensurePrograms, type RealCluster, runProgram, startRealCluster } from "../../testbed/src/index.ts";
 import { startDevServer } from "../support/dev-server.ts";
+import { blocksOf, isPrinted, runBlock } from "../support/guide-blocks.ts";
+import { expectChartsInstalled, startWithCharts } from "../support/local-charts.ts";
 import { type ChartRepository, startChartRepository } from "./chart-repository.ts";
 
-const programs = await ensurePrograms(["helm"]);
+const programs = await ensurePrograms(["helm", "kubectl"]);
 
 let cluster: Pick<RealCluster, "kubeconfig" | "run">;
 let charts: ChartRepository;
@@ -50,6 +56,65 @@ describe("on kube-apiserver", () => {
     return () => real[Symbol.asyncDispose]();
   });
   releaseLifeCycle();
+
+  test("the guide Offer a service works with dev --charts, and Flux makes the same objects of its release", async ({
+    onTestFinished,
+  }) => {
+    const repository = resolve(import.meta.dirname, "../..");
+    const folder = await mkdtemp(join(tmpdir(), "slipway-offer-"));
+    onTestFinished(() => rm(folder, { recursive: true, force: true }));
+    for (const name of ["packages", "node_modules"]) await symlink(join(repository, name), join(folder, name));
+    await runProgram(process.execPath, ["scripts/start.mjs", "--help"], { cwd: repository }); // builds the command
+    const path = [dirname(programs.helm), dirname(programs.kubectl), process.env.PATH].join(delimiter);
+    const [create, start, ...blocks] = blocksOf(
+      await readFile(join(repository, "docs/guide/offer-a-service.md"), "utf8"),
+    );
+    expect(await runBlock(create?.text ?? "", folder, path)).toMatchObject({ isRefused: false });
+    expect(start?.text).toBe("npm start -- --charts charts\n");
+    await using web = await startChartRepository(programs.helm, join(folder, "charts/web"));
+    await using _dev = await startWithCharts(folder, programs.helm, ["--charts", "charts"]);
+    const installed =
+      "get deployments,services,serviceaccounts -n tenant-root -l helm.toolkit.fluxcd.io/name=web-shop -o json";
+    const read = async (command: string) => JSON.parse((await runBlock(`kubectl ${command}`, folder, path)).output);
+    let [ours, release] = [{ items: [] }, { spec: {}, status: { inventory: {} } }];
+    const refusals: string[] = [];
+    for (const { text, isRefused, printed } of blocks) {
+      const result = await runBlock(text, folder, path);
+      expect(result.isRefused, text + result.output).toBe(isRefused);
+      if (isRefused) refusals.push(result.output);
+      if (printed !== undefined && !isPrinted(printed, result.output)) expect(result.output).toBe(printed);
+      if (text.startsWith("cat > shop.yaml"))
+        [ours, release] = [await read(installed), await read("get helmrelease web-shop -n tenant-root -o json")];
+    }
+    expect(refusals).toEqual([
+      expect.stringContaining('Did you mean "default"?'),
+      expect.stringContaining("securityContext"),
+    ]);
+
+    // No pod runs on this cluster, so Flux must not wait for one.
+    const metadata = (name: string) => ({ name, namespace: "tenant-root" });
+    const source = { kind: "HelmRepository", name: "web" };
+    await apply(
+      { apiVersion: "v1", kind: "Namespace", metadata: { name: "tenant-root" } },
+      { apiVersion: "v1", kind: "Secret", metadata: metadata("cozystack-values"), stringData: { "values.yaml": "{}" } },
+      { ...web.source, metadata: metadata("web") },
+      {
+        apiVersion: "helm.toolkit.fluxcd.io/v2",
+        kind: "HelmRelease",
+        metadata: metadata("web-shop"),
+        spec: {
+          ...release.spec,
+          chartRef: undefined,
+          chart: { spec: { chart: "web", sourceRef: source } },
+          install: { disableWait: true },
+        },
+      },
+    );
+    await cluster.run(["wait", "--for=condition=Ready", "--timeout=120s", "-n", "tenant-root", "helmrelease/web-shop"]);
+    const theirs = JSON.parse(await cluster.run(installed.split(" ")));
+    expect(ours.items).toHaveLength(3);
+    expect(ours.items.map(asInstalled)).toEqual(theirs.items.map(asInstalled));
+  });
 });
 
 describe("on npm start", () => {
@@ -72,6 +137,23 @@ describe("on npm start", () => {
     expect(await cluster.run(["get", "events"])).toContain("InstallSucceeded");
   });
 });
+
+test("dev --charts works with Helm 3", () => expectChartsInstalled(programs.helm));
+
+/** Without what a cluster assigns, and without the labels of Cozystack's webhook, which the testbed does not run. */
+function asInstalled({ kind, metadata, spec, automountServiceAccountToken }: KubernetesObject): object {
+  const own = (map: object = {}) =>
+    Object.entries(map).filter(([key]) => !/cozystack\.io\/|^deployment\.kubernetes\.io\//.test(key));
+  const { clusterIP: _one, clusterIPs: _all, ...rest } = objectAt(spec);
+  return {
+    kind,
+    name: metadata.name,
+    labels: own(metadata.labels),
+    annotations: own(metadata.annotations),
+    spec: rest,
+    automountServiceAccountToken,
+  };
+}
 
 function releaseLifeCycle(): void {
   test("a HelmRelease of a chart on loopback is installed", async () => {

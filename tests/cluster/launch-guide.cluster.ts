@@ -1,11 +1,10 @@
-import { execFile } from "node:child_process";
 import { copyFile, mkdir, mkdtemp, readFile, rm, symlink } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { afterAll, beforeAll, test } from "vitest";
 import { type RealCluster, startRealCluster } from "../../testbed/src/index.ts";
 import { startDev } from "../support/dev-run.ts";
-import { blocksOf, isPrinted } from "../support/guide-blocks.ts";
+import { blocksOf, isPrinted, runBlock } from "../support/guide-blocks.ts";
 
 const repository = resolve(import.meta.dirname, "../..");
 const guide = await readFile(join(repository, "docs/guide/from-a-program-to-a-cluster.md"), "utf8");
@@ -15,15 +14,6 @@ beforeAll(async () => {
   cluster = await startRealCluster();
 });
 afterAll(() => cluster?.[Symbol.asyncDispose]());
-
-/** Variables that a block exports are passed on to the next one. */
-function runBlock(text: string, cwd: string): Promise<{ readonly isRefused: boolean; readonly output: string }> {
-  const script = `exec 2>&1; [ -f .state ] && . ./.state; set -e; trap 'export -p > .state' EXIT\n${text}`;
-  const options = { cwd, env: { PATH: process.env.PATH, HOME: cwd }, timeout: 200_000 };
-  return new Promise((done) => {
-    execFile("bash", ["-c", script], options, (error, output) => done({ isRefused: error !== null, output }));
-  });
-}
 
 // `npm run test:guide` skips the helm step on a machine without helm, so the embedded cluster is covered here too.
 test.concurrent.for(["real", "embedded"])(

@@ -84,6 +84,7 @@ const readGuide = (name: string): string => readFileSync(join(repository, "docs/
 const guides = (await readdir(join(repository, "docs/guide")))
   .filter((name) => name.endsWith(".md") && blocksOf(readGuide(name)).length > 0)
   .filter((name) => name !== "write-a-kind.md") // it starts from the tarball: see install.e2e.ts
+  .filter((name) => name !== "offer-a-service.md") // every step needs helm: see tests/cluster/flux.cluster.ts
   .sort();
 
 describe.for(guides)("docs/guide/%s", (guide) => {

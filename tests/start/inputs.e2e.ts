@@ -8,6 +8,7 @@ import { basename, delimiter, join, resolve } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { createWorkplace, expectSameAsHelm } from "../support/chart-parity.ts";
 import { type DevServer, startDevServer } from "../support/dev-server.ts";
+import { expectChartsInstalled } from "../support/local-charts.ts";
 
 /** In the folder that `SLIPWAY_TOOLS` names, or on the PATH. */
 function findTool(name: string): string | undefined {
@@ -60,6 +61,11 @@ app.synth();`,
 test("a chart with lookup, capabilities and crds leaves what Helm 4 leaves", async ({ skip }) => {
   skip(helm === "", missing("helm 4"));
   await expectSameAsHelm(helm, server.kubeconfig);
+});
+
+test("dev --charts works with Helm 4", async ({ skip }) => {
+  skip(helm === "", missing("helm 4"));
+  await expectChartsInstalled(helm);
 });
 
 test("a chart comes from an archive or a repository, and its errors name the template", async ({ skip }) => {

@@ -1,3 +1,5 @@
+import { execFile } from "node:child_process";
+
 export interface Block {
   readonly title: string;
   readonly text: string;
@@ -20,12 +22,13 @@ export function blocksOf(markdown: string, language: "sh" | "bash" = "sh"): Bloc
     }));
 }
 
-/** Columns are as wide as their content, ages pass, and each cluster has its own address. */
+/** Columns are as wide as their content, ages pass, generated names vary, and each cluster has its own address. */
 function comparable(line: string): string {
   return line
     .trim()
     .replaceAll(/\s+/g, " ")
     .replace(/^Cluster: https:\S+ \(context \S+\)$/, "CLUSTER")
+    .replace(/\b((?:ReplicaSet|Pod|EndpointSlice)\/\S+?)(?:-[b-df-hj-np-tv-xz2-9]{5,10})+ /, "$1 ")
     .replaceAll(/\b\d+s\b/g, "AGE");
 }
 
@@ -44,4 +47,17 @@ export function isPrinted(printed: string, output: string): boolean {
 
 function literal(text: string): string {
   return text.replaceAll(/[.*+?^${}()|[\]\\]/g, "\\$&");
+}
+
+/** Variables that a block exports are passed on to the next one. */
+export function runBlock(
+  text: string,
+  cwd: string,
+  path = process.env.PATH,
+): Promise<{ readonly isRefused: boolean; readonly output: string }> {
+  const script = `exec 2>&1; [ -f .state ] && . ./.state; set -e; trap 'export -p > .state' EXIT\n${text}`;
+  const options = { cwd, env: { PATH: path, HOME: cwd }, timeout: 200_000 };
+  return new Promise((done) => {
+    execFile("bash", ["-c", script], options, (error, output) => done({ isRefused: error !== null, output }));
+  });
 }

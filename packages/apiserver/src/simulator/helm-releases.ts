@@ -18,7 +18,7 @@ import {
   dependenciesOf,
   digestOf,
   finishedStatus,
-  type Outcome,
+  type ReleaseOutcome,
   runningStatus,
   uninstallFinalizer,
   waitingStatus,
@@ -100,7 +100,11 @@ export const simulatedReleases = (chart: SimulatedChart = () => undefined): Cont
   },
 });
 
-function simulatedOutcome(release: KubernetesObject, configDigest: string, failure: string | undefined): Outcome {
+function simulatedOutcome(
+  release: KubernetesObject,
+  configDigest: string,
+  failure: string | undefined,
+): ReleaseOutcome {
   const { name = "", namespace = "", annotations = {} } = release.metadata;
   const version = textAt(release, "spec", "chart", "spec", "version");
   // Match by suffix, because an application stores its user's annotations under a prefix.

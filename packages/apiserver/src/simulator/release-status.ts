@@ -84,7 +84,7 @@ export function runningStatus(release: KubernetesObject, now: string): JsonObjec
 }
 
 /** How an install or an upgrade has ended. */
-export interface Outcome {
+export interface ReleaseOutcome {
   /** Of the Helm release. */
   readonly name: string;
   readonly namespace: string;
@@ -100,12 +100,12 @@ export interface Outcome {
   readonly remark?: string | undefined;
 }
 
-interface Finished {
+interface FinishedAction {
   readonly status: JsonObject;
   readonly event: { readonly type: "Normal" | "Warning"; readonly reason: string; readonly message: string };
 }
 
-export function finishedStatus(release: KubernetesObject, outcome: Outcome, now: string): Finished {
+export function finishedStatus(release: KubernetesObject, outcome: ReleaseOutcome, now: string): FinishedAction {
   const { name, namespace, chartName, chartVersion, configDigest, revision, failure, isRetried, remark } = outcome;
   const action = actionOf(release);
   const { generation } = release.metadata;

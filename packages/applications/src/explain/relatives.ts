@@ -121,8 +121,10 @@ function recordedChildren(instance: KubernetesObject): ObjectRef[] {
 
 /** The objects with these labels, except those that will appear below an owner that has them too. */
 function topmost(objects: readonly Listed[], labels: Readonly<Record<string, string>>): ObjectRef[] {
-  const labelled = objects.filter(({ metadata }) =>
-    Object.entries(labels).every(([key, value]) => metadata.labels?.[key] === value),
+  // Endpoints only copy the labels of their Service.
+  const labelled = objects.filter(
+    ({ ref, metadata }) =>
+      ref.kind !== "Endpoints" && Object.entries(labels).every(([key, value]) => metadata.labels?.[key] === value),
   );
   const uids = new Set(labelled.map(({ metadata }) => metadata.uid));
   return labelled

@@ -138,7 +138,7 @@ export class ReleaseController implements Controller {
     const values = valuesOf(release, cluster);
     if (typeof values === "string") return this.#hold(release, "ValuesError", values, cluster);
     const configDigest = await fluxStatus.digestOf(
-      sortMembers({ ...values, common: objectAt(release, "spec", "commonMetadata") }),
+      sortMembers({ ...values, ...helmNameOf(release), common: objectAt(release, "spec", "commonMetadata") }),
     );
     const chartDigest = await this.#around.digestOf(chart);
     const digests = { lastAttemptedConfigDigest: configDigest, lastAttemptedRevisionDigest: chartDigest };

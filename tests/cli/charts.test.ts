@@ -1,0 +1,104 @@
+import { mkdtemp, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { main } from "@slipway/cli";
+import { objectAt, textAt } from "@slipway/objects";
+import { readYaml } from "@slipway/objects/yaml";
+import { expect, onTestFinished, test } from "vitest";
+import { streams } from "../support/dev-run.ts";
+import { writeFiles } from "../support/local-charts.ts";
+
+async function run(command: string, files: Readonly<Record<string, string>> = {}) {
+  const folder = await mkdtemp(join(tmpdir(), "slipway-charts-"));
+  onTestFinished(() => rm(folder, { recursive: true, force: true }));
+  await writeFiles(folder, { "c/Chart.yaml": "name: web-proxy\nversion: 1.0.0\n", ...files });
+  const { host, stdout, stderr } = streams(folder);
+  const code = await main(command.split(" "), { ...host, env: { PATH: folder } });
+  return { code, stdout: stdout(), stderr: stderr() };
+}
+
+async function init(files: Readonly<Record<string, string>>) {
+  const { code, stdout, stderr } = await run("definitions init c", files);
+  expect(code, stderr).toBe(0);
+  const application = objectAt(readYaml(stdout, { source: "stdout" }), "spec", "application");
+  return { application, schema: JSON.parse(textAt(application, "openAPISchema")), stderr };
+}
+
+const closed = (properties: object) => ({ type: "object", additionalProperties: false, properties });
+
+test("init closes every object of values.yaml, and leaves out what has no shape", async () => {
+  const { application, schema, stderr } = await init({
+    "c/values.yaml": `# How many.
+replicas: 1
+image:
+  # -- The version.
+  tag: ""
+securityContext: {}
+  # runAsUser: 1
+ratio: 0.5
+volumes: []
+token:
+hosts: [{name: a}, {port: 80}]
+_cluster: {host: a}
+`,
+  });
+  expect(application).toMatchObject({ kind: "WebProxy", singular: "webproxy", plural: "webproxies" });
+  expect(schema).toEqual(
+    closed({
+      replicas: { description: "How many.", type: "integer", default: 1 },
+      image: { default: {}, ...closed({ tag: { description: "The version.", type: "string", default: "" } }) },
+      ratio: { type: "number", default: 0.5 },
+      hosts: {
+        type: "array",
+        default: [{ name: "a" }, { port: 80 }],
+        items: closed({ name: { type: "string" }, port: { type: "integer" } }),
+      },
+    }),
+  );
+  expect(stderr).toMatch(/^note: .*: securityContext, token, volumes\n$/);
+});
+
+test("init turns values.schema.json into a schema that Kubernetes takes", async () => {
+  const { schema, stderr } = await init({
+    "c/values.yaml": "port: 80\nlabels: {a: b}\n",
+    "c/values.schema.json": JSON.stringify({
+      $defs: {
+        node: { type: "object", properties: { name: { type: ["string", "null"] }, next: { $ref: "#/$defs/node" } } },
+      },
+      required: ["port", "zone"],
+      properties: {
+        port: { oneOf: [{ type: "integer" }, { type: "string" }] },
+        zone: { const: "east" },
+        weight: { allOf: [{ type: "number" }, { exclusiveMinimum: 0 }] },
+        labels: { type: "object", additionalProperties: { type: "string" } },
+        tree: { $ref: "#/$defs/node" },
+        anything: { type: "object", additionalProperties: true },
+      },
+    }),
+  });
+  expect(schema).toMatchObject({
+    required: ["zone"],
+    ...closed({
+      port: { "x-kubernetes-int-or-string": true, default: 80 },
+      zone: { type: "string", enum: ["east"] },
+      weight: { type: "number", minimum: 0, exclusiveMinimum: true },
+      labels: { type: "object", additionalProperties: { type: "string" }, default: { a: "b" } },
+      tree: closed({ name: { type: "string" } }),
+    }),
+  });
+  expect(stderr).toMatch(/^note: .*: anything, tree.next.next\n$/);
+});
+
+test.for([
+  ["definitions init .", 1, "there is no Chart.yaml"],
+  ["definitions init c --kind web", 2, '"web" cannot be a kind'],
+  ["dev --charts c", 1, "needs the program helm"],
+  ["dev --charts nowhere", 1, "nowhere is not a folder"],
+  ["dev --charts a=.", 1, "has no Chart.yaml"],
+  ["dev --charts c --platform-values none.yaml", 1, "none.yaml: cannot be read"],
+  ["dev --charts c --releases external", 2, "Pass only one"],
+  ["dev --charts c --workloads none", 2, "needs simulated workloads"],
+  ["dev --platform-values a.yaml", 2, "Add --charts"],
+] as const)("%s is refused", async ([command, code, message]) => {
+  expect(await run(command)).toMatchObject({ code, stderr: expect.stringContaining(message) });
+});

@@ -1,0 +1,185 @@
+import { cp, mkdir, mkdtemp, rm, symlink, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { dirname, join, resolve } from "node:path";
+import { main } from "@slipway/cli";
+import { connect } from "@slipway/deploy/node";
+import { conditionOf, type KubernetesObject, objectAt, objectsAt, parseApiVersion, textAt } from "@slipway/objects";
+import { expect } from "vitest";
+import { type ServingRun, streams } from "./dev-run.ts";
+
+/** `slipway dev` in `folder`, with this helm. Its environment names another context, which must have no effect. */
+export async function startWithCharts(folder: string, helm: string, args: readonly string[]): Promise<ServingRun> {
+  const { host, interrupt, stdout, stderr, waitFor } = streams(folder);
+  const env = { PATH: dirname(helm), HOME: folder, HELM_KUBECONTEXT: "production" };
+  const running = main(["dev", "--port=0", ...args], { ...host, env });
+  await Promise.race([waitFor("Workloads are simulated"), running]);
+  expect(stdout(), stderr()).toContain("Workloads are simulated");
+  return {
+    stdout,
+    stderr,
+    async [Symbol.asyncDispose]() {
+      interrupt.abort();
+      expect(await running).toBe(0);
+    },
+  };
+}
+
+export async function writeFiles(folder: string, files: Readonly<Record<string, string>>): Promise<void> {
+  for (const [name, text] of Object.entries(files)) {
+    await mkdir(dirname(join(folder, name)), { recursive: true });
+    await writeFile(join(folder, name), text);
+  }
+}
+
+const library = (greeting: string): string => `{{- define "lib.greeting" }}${greeting}{{ end }}`;
+const releases = "helm.toolkit.fluxcd.io/v2";
+
+/** Laid out like a checkout of Cozystack. */
+const platform = {
+  "values.yaml": "_cluster: {root-host: example.net}\n",
+  "packages/core/platform/Chart.yaml": "apiVersion: v2\nname: platform\nversion: 1.0.0\n",
+  "packages/core/platform/sources/store.yaml": `apiVersion: cozystack.io/v1alpha1
+kind: PackageSource
+metadata: {name: acme.store}
+spec: {variants: [{name: default, components: [{name: main, path: apps/store}]}]}
+`,
+  "packages/library/lib/Chart.yaml": "apiVersion: v2\nname: lib\ntype: library\nversion: 1.0.0\n",
+  "packages/library/lib/templates/_lib.tpl": library("hello"),
+  "packages/apps/store/Chart.yaml": "apiVersion: v2\nname: store\nversion: 1.0.0\n",
+  "packages/apps/store/templates/all.yaml": `apiVersion: v1
+kind: ConfigMap
+metadata: {name: facts}
+data:
+  greeting: {{ include "lib.greeting" . }}
+  host: {{ index .Values._cluster "root-host" }}
+  size: {{ .Values.size | quote }}
+  found: {{ (lookup "v1" "Namespace" "" "tenant-root").metadata.name }}
+---
+apiVersion: v1
+kind: Secret
+metadata: {name: {{ .Release.Name }}-password}
+---
+apiVersion: acme.example/v1
+kind: Shelf
+metadata: {name: first}
+---
+apiVersion: batch/v1
+kind: Job
+metadata: {name: prepare, annotations: {helm.sh/hook: pre-install}}
+spec: {template: {spec: {restartPolicy: Never, containers: [{name: main, image: busybox}]}}}
+{{- range $name, $chart := dict "cache" "mapped" "other" "absent" }}
+---
+apiVersion: ${releases}
+kind: HelmRelease
+metadata: {name: {{ $name }}}
+spec: {interval: 1m, chartRef: {kind: OCIRepository, name: {{ $chart }}}}
+{{- end }}
+`,
+  "store.yaml": `apiVersion: cozystack.io/v1alpha1
+kind: ApplicationDefinition
+metadata: {name: store}
+spec:
+  application:
+    kind: Store
+    singular: store
+    plural: stores
+    openAPISchema: '{"type": "object", "additionalProperties": false, "properties": {"size": {"type": "integer"}}}'
+  release: {prefix: store-, chartRef: {kind: ExternalArtifact, name: acme-store-default-main, namespace: cozy-system}}
+  secrets: {include: [{resourceNames: ["store-{{ .name }}-password"]}]}
+`,
+};
+
+const shelves = {
+  apiVersion: "apiextensions.k8s.io/v1",
+  kind: "CustomResourceDefinition",
+  metadata: { name: "shelves.acme.example" },
+  spec: {
+    group: "acme.example",
+    scope: "Namespaced",
+    names: { kind: "Shelf", plural: "shelves" },
+    versions: [{ name: "v1", served: true, storage: true, schema: { openAPIV3Schema: { type: "object" } } }],
+  },
+};
+
+/** Takes an application through its whole life on `slipway dev --charts`. */
+export async function expectChartsInstalled(helm: string): Promise<void> {
+  const folder = await mkdtemp(join(tmpdir(), "slipway-local-charts-"));
+  await using _folder = { [Symbol.asyncDispose]: () => rm(folder, { recursive: true, force: true }) };
+  await writeFiles(folder, platform);
+  await mkdir(join(folder, "packages/apps/store/charts"));
+  await symlink("../../../library/lib", join(folder, "packages/apps/store/charts/lib"));
+  await cp(resolve(import.meta.dirname, "../../examples/charts/memcached"), join(folder, "example"), {
+    recursive: true,
+  });
+  const args = [
+    "--definitions=store.yaml",
+    "--charts=packages",
+    "--charts=mapped=example",
+    "--platform-values=values.yaml",
+  ];
+  const namespace = "tenant-root";
+  const ref = (apiVersion: string, kind: string, name: string) => ({
+    ...parseApiVersion(apiVersion),
+    kind,
+    namespace,
+    name,
+  });
+  const store = (size: number): KubernetesObject => ({
+    apiVersion: "apps.cozystack.io/v1alpha1",
+    kind: "Store",
+    metadata: { name: "a", namespace },
+    spec: { size },
+  });
+  const how = { fieldManager: "test" };
+  const kubeconfig = join(folder, ".slipway/kubeconfig");
+  {
+    await using dev = await startWithCharts(folder, helm, args);
+    await using client = await connect({ kubeconfig });
+    const ready = (name: string) =>
+      expect.poll(async () =>
+        textAt(conditionOf((await client.get(ref(releases, "HelmRelease", name))) ?? {}, "Ready"), "message"),
+      );
+    const facts = () => expect.poll(async () => objectAt(await client.get(ref("v1", "ConfigMap", "facts")), "data"));
+
+    await client.apply(store(1), how);
+    await ready("store-a").toContain("no CustomResourceDefinition for Shelf (acme.example/v1)");
+    await client.create(shelves, how);
+    await ready("store-a").toBe("Helm install succeeded for release tenant-root/store-a.v1 with chart store@1.0.0");
+    await facts().toEqual({ greeting: "hello", host: "example.net", size: "1", found: namespace });
+    expect(await client.get(ref("batch/v1", "Job", "prepare"))).toMatchObject({ status: { succeeded: 1 } });
+    await ready("cache").toContain("succeeded for release tenant-root/cache.v1 with chart memcached@0.1.0");
+    await ready("other").toContain("simulated, nothing is installed");
+    expect(dev.stdout()).toContain('tenant-root/other: simulated, because --charts has no chart named "absent"');
+    expect((await client.get(ref("v1", "Pod", "cache-1")))?.metadata.labels).toMatchObject({
+      "apps.cozystack.io/application.kind": "Store",
+      "apps.cozystack.io/application.name": "a",
+    });
+    const shown = async () =>
+      (await client.list(ref("core.cozystack.io/v1alpha1", "TenantSecret", ""), { namespace })).items;
+    await expect.poll(shown).toMatchObject([{ metadata: { name: "store-a-password" } }]);
+
+    await writeFiles(folder, { "packages/apps/store/templates/bad.yaml": "# one\n{{ .Values.no.such }}\n" });
+    await ready("store-a").toMatch(/^Helm upgrade failed .*packages\/apps\/store\/templates\/bad.yaml:2:/);
+    await client.apply(store(2), how);
+    await writeFiles(folder, { "packages/library/lib/templates/_lib.tpl": library("welcome") });
+    await rm(join(folder, "packages/apps/store/templates/bad.yaml"));
+    await facts().toMatchObject({ greeting: "welcome", size: "2" });
+    await writeFiles(folder, { "values.yaml": "_cluster: {root-host: example.com}\n" });
+    await facts().toMatchObject({ host: "example.com" });
+    await ready("store-a").toContain("Helm upgrade succeeded");
+    expect(dev.stderr()).toBe("");
+  }
+  await writeFiles(folder, { "packages/library/lib/templates/_lib.tpl": library("again") });
+  await using dev = await startWithCharts(folder, helm, args);
+  await using client = await connect({ kubeconfig });
+  await expect
+    .poll(async () => textAt(await client.get(ref("v1", "ConfigMap", "facts")), "data", "greeting"))
+    .toBe("again");
+  const cache = await client.get(ref(releases, "HelmRelease", "cache"));
+  expect(objectsAt(cache, "status", "history"), "a restart upgrades only what has changed").toHaveLength(1);
+  await client.delete(ref("apps.cozystack.io/v1alpha1", "Store", "a"));
+  await expect.poll(async () => (await client.list(ref(releases, "HelmRelease", ""))).items).toEqual([]);
+  expect(await client.get(ref("v1", "ConfigMap", "facts"))).toBeUndefined();
+  expect(await client.get(ref("apps/v1", "StatefulSet", "cache"))).toBeUndefined();
+  expect(dev.stderr()).toBe("");
+}
