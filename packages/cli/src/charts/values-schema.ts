@@ -66,7 +66,7 @@ export function valuesSchema(
     const hasDefault = !/[[*]/.test(path);
     const { const: only, exclusiveMinimum: above0, exclusiveMaximum: below } = source;
     const description = hasDefault ? commentOf(path) : "";
-    const fallback = samples[0] ?? source.default ?? undefined;
+    const [fallback] = samples; // Helm ignores the defaults of a JSON Schema
     return {
       ...(description && { description }),
       ...Object.fromEntries(Object.entries(source).filter(([keyword]) => keptKeywords.includes(keyword))),
