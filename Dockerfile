@@ -10,14 +10,17 @@ COPY --from=build /packages /packages
 WORKDIR /slipway
 RUN npm init --yes >/dev/null && npm install --omit=dev --ignore-scripts --no-audit /packages/*.tgz
 
-# `--target cozystack-api` fits the unchanged Deployment of cozystack-api, which needs root: it listens on port 443 and
-# mounts its key with mode 0400.
-FROM node:24-slim AS cozystack-api
+FROM node:24-slim AS runtime
 ENV NODE_ENV=production
 # Makes glibc return large buffers to the system after a burst of traffic; see SECURITY.md.
 ENV MALLOC_MMAP_THRESHOLD_=32768
 COPY --from=install /slipway /slipway
-ENTRYPOINT ["node", "/slipway/node_modules/slipway/packages/cli/dist/bin.js", "serve"]
 
-FROM cozystack-api
+# `--target cozystack-api` fits the unchanged Deployment of cozystack-api, which needs root: it listens on port 443 and
+# mounts its key with mode 0400. Cozystack's console and manifests need the flag.
+FROM runtime AS cozystack-api
+ENTRYPOINT ["node", "/slipway/node_modules/slipway/packages/cli/dist/bin.js", "serve", "--cozystack-compatibility=true"]
+
+FROM runtime
 USER 1000:1000
+ENTRYPOINT ["node", "/slipway/node_modules/slipway/packages/cli/dist/bin.js", "serve"]

@@ -19,7 +19,7 @@ spec:
     plural: caches
     singular: cache
     openAPISchema: |
-      {"type": "object",
+      {"type": "object", "additionalProperties": false,
        "properties": {
          "size": {"type": "integer", "default": 1}}}
   release:
@@ -51,7 +51,11 @@ const mistakes: readonly (readonly [severity: string, message: string, input: st
   ["error", "must be of type integer", size('"type": "integer", ‸"default": "1"')],
   ["error", "must be of type integer", size('"type": "integer", "enum": [1, ‸"2"]')],
   ["error", 'Did you mean "integer"?', size('‸"type": "interger"')],
-  ["error", "unknown type", schema(`openAPISchema: '{"properties": {"a.b": {‸"type": "text"}}}'`)],
+  [
+    "error",
+    "unknown type",
+    schema(`openAPISchema: '{"additionalProperties": false, "properties": {"a.b": {‸"type": "text"}}}'`),
+  ],
   ["error", "RE2", size('"type": "string", ‸"pattern": "(?=a)"')],
   ["error", "greater than maximum", size('‸"minimum": 3, "maximum": 2')],
   ["error", "reserved", good.replace('"size"', '‸"_size"')],
@@ -68,6 +72,12 @@ const mistakes: readonly (readonly [severity: string, message: string, input: st
   ["error", "Syntax error", size('"type": "integer", "x-kubernetes-validations": [{‸"rule": "self +"}]')],
   ["warning", 'Did you mean "size"?', good.replace('"object",', '"object", "required": [‸"sizes"],')],
   ["warning", 'Did you mean "storageclass"?', size('"x-cozystack-options": {‸"source": "storageclas"}')],
+  ["warning", "values to the chart in spec. Set", schema(`‸openAPISchema: '{"type": "object"}'`)],
+  [
+    "warning",
+    "in spec.size, spec.size.disks[]. Set",
+    size('"properties": {"disks": {"type": "array", "items": {"type": "object"}}}').replace('"size"', '‸"size"'),
+  ],
   ["warning", "every spec is accepted", schema('‸openAPISchema: ""')],
   ["error", "Flux accepts", annotated("‸release.cozystack.io/helm-install-timeout: 1d")],
   ["warning", "unknown annotation", annotated("‸release.cozystack.io/helm-instal-timeout: 1m")],

@@ -362,7 +362,7 @@ describe("PATCH", () => {
     expect(await values("redis-db")).toEqual({ _cluster: 1, big: 9007199254740993n, resources: null });
     const shown = await merge("db", { spec: { replicas: 3 } });
     expect(shown.text).toContain('"big":9007199254740993');
-    expect(await values("redis-db")).toEqual({ _cluster: 1, big: 9007199254740993n, resources: null, replicas: 3 });
+    expect(await values("redis-db")).toEqual({ _cluster: 1, big: 9007199254740993n, resources: {}, replicas: 3 });
   });
 
   test("of a map that is only a default keeps what the default shows", async () => {
@@ -618,9 +618,38 @@ describe("the schema", () => {
     expect((await platform.request("GET", path("db"))).status).toBe(404);
   });
 
-  test("takes null for absent, and null is what is stored", async () => {
-    await created("db", { replicas: null, resources: null, storageClass: null });
-    expect(await values("redis-db")).toEqual({ replicas: null, resources: null, storageClass: null });
+  test.for([
+    ["POST", undefined, "json"],
+    ["PUT", "db", "json"],
+    ["PATCH", "db", "apply-patch+yaml"],
+  ] as const)("a null is stored as what is shown for it: %s", async ([method, name, type]) => {
+    if (method === "PUT") await created("db");
+    const response = await platform.request(method, `${path(name)}?fieldManager=test`, {
+      headers: { "content-type": `application/${type}` },
+      body: redis("db", { replicas: null, resources: { cpu: null }, extra: null }),
+    });
+    const stored = { replicas: 2, resources: {}, extra: null };
+    expect(await values("redis-db")).toEqual(stored);
+    expect((response.json() as JsonObject).spec).toEqual(expect.objectContaining(stored));
+  });
+
+  test("a PUT is not blamed for unknown fields that are stored", async () => {
+    const stored = await created("db", { old: 1 });
+    expect((await put("db", stored, "?fieldValidation=Strict")).status).toBe(200);
+    const { message } = refusal(await put("db", redis("db", { old: 1, fresh: 1 }), "?fieldValidation=Strict"));
+    expect(message).toMatch(/strict decoding error: unknown field "spec.fresh"$/);
+  });
+
+  test("a strategic merge patch merges objects and finalizers, replaces lists and is validated", async () => {
+    await created("db", { resources: { cpu: "1" }, list: [1, 2], gone: 1 }, { finalizers: ["example.com/a"] });
+    const strategic = (body: JsonValue) => patch("db", "strategic-merge-patch", body);
+    const spec = { resources: { memory: "1Gi" }, list: [3], gone: null };
+    const patched = await strategic({ metadata: { finalizers: ["example.com/b"] }, spec });
+    expect((patched.json() as KubernetesObject).metadata.finalizers).toHaveLength(2);
+    expect(await values("redis-db")).toEqual({ resources: { cpu: "1", memory: "1Gi" }, list: [3] });
+    await strategic({ spec: { resources: { $patch: "replace", cpu: "2" } } });
+    expect(await values("redis-db")).toEqual({ resources: { cpu: "2" }, list: [3] });
+    expect((await strategic({ spec: { replicas: "many" } })).status).toBe(422);
   });
 
   test("what was wrong before blocks no update, what becomes wrong does", async () => {

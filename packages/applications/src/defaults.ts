@@ -7,7 +7,7 @@ import {
   type MutableJsonObject,
   setMember,
 } from "@slipway/objects";
-import type { StructuralSchema } from "@slipway/objects/schema";
+import { memberSchema, type StructuralSchema } from "@slipway/objects/schema";
 
 /**
  * Returns `values` with schema defaults applied, the way Cozystack does it and its charts expect.
@@ -18,6 +18,25 @@ import type { StructuralSchema } from "@slipway/objects/schema";
  */
 export function showDefaults(values: JsonValue | undefined, schema: StructuralSchema): JsonObject {
   return showObject(isJsonObject(values) ? values : {}, schema);
+}
+
+/**
+ * Resolves the nulls that the schema does not allow, as validation does: one with a default becomes that default, and
+ * any other member is removed. Helm would instead delete the chart's own default, or refuse the values.
+ */
+export function resolveNulls(value: JsonValue, schema: StructuralSchema): JsonValue {
+  if (value === null) return schema.nullable ? null : (schema.default ?? null);
+  const { items } = schema;
+  if (isJsonArray(value)) return items === undefined ? value : value.map((item) => resolveNulls(item, items));
+  if (!isJsonObject(value)) return value;
+  const result: MutableJsonObject = {};
+  for (const [name, member] of Object.entries(value)) {
+    if (member === undefined) continue;
+    const property = memberSchema(schema, name);
+    const resolved = property === undefined ? member : resolveNulls(member, property);
+    if (resolved !== null || property === undefined || property.nullable) setMember(result, name, resolved);
+  }
+  return result;
 }
 
 function show(value: JsonValue | undefined, schema: StructuralSchema): JsonValue {

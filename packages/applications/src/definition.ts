@@ -116,7 +116,6 @@ export function examineDefinition(
       ...release,
       ...tuning,
       interval: formatGoDuration(flags.interval),
-      retryInterval: formatGoDuration(flags.retryInterval),
       maxHistory: flags.maxHistory,
     },
   };
@@ -244,6 +243,7 @@ function readHealthChecks(release: JsonObject | undefined, fields: Fields): Heal
 export const annotationKeys = {
   installTimeout: "release.cozystack.io/helm-install-timeout",
   upgradeTimeout: "release.cozystack.io/helm-upgrade-timeout",
+  retryInterval: "release.cozystack.io/helm-retry-interval",
   disableWait: "release.cozystack.io/helm-install-disable-wait",
 } as const;
 
@@ -252,10 +252,10 @@ function readAnnotations(
   annotations: Readonly<Record<string, string>>,
   flags: ReleaseFlags,
   fields: Fields,
-): Pick<ReleaseTemplate, "installTimeout" | "upgradeTimeout" | "disableWait"> {
-  const timeout = (key: string): Nanoseconds => readTimeout(annotations[key] ?? "", key, fields);
-  const install = timeout(annotationKeys.installTimeout);
-  const upgrade = timeout(annotationKeys.upgradeTimeout);
+): Pick<ReleaseTemplate, "installTimeout" | "upgradeTimeout" | "retryInterval" | "disableWait"> {
+  const duration = (key: string): Nanoseconds => readDuration(annotations[key] ?? "", key, fields);
+  const install = duration(annotationKeys.installTimeout);
+  const upgrade = duration(annotationKeys.upgradeTimeout);
   const disableWait = (annotations[annotationKeys.disableWait] ?? "").trim().toLowerCase();
   if (disableWait !== "" && disableWait !== "true" && disableWait !== "false") {
     const raw = JSON.stringify(annotations[annotationKeys.disableWait]);
@@ -264,6 +264,7 @@ function readAnnotations(
   return {
     installTimeout: formatGoDuration(install || flags.installTimeout),
     upgradeTimeout: formatGoDuration(upgrade || install || flags.upgradeTimeout),
+    retryInterval: formatGoDuration(duration(annotationKeys.retryInterval) || flags.retryInterval),
     disableWait: disableWait === "true",
   };
 }
@@ -272,7 +273,7 @@ function readAnnotations(
 export const fluxDuration: RegExp = /^([0-9]+(\.[0-9]+)?(ms|s|m|h))+$/;
 
 /** 0 is unset. */
-function readTimeout(raw: string, key: string, fields: Fields): Nanoseconds {
+function readDuration(raw: string, key: string, fields: Fields): Nanoseconds {
   if (raw === "") return 0n;
   const quoted = JSON.stringify(raw);
   if (!fluxDuration.test(raw)) {

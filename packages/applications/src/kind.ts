@@ -15,10 +15,9 @@ import { applicationGroup, applicationVersion } from "./derived-names.ts";
 import { type ApplicationOptions, applicationLifecycle } from "./lifecycle.ts";
 import { conditionName, dialectWithStatus, publishedCondition, readableSchema, reference } from "./published.ts";
 import { publishedSpec } from "./published-spec.ts";
-import { completeSchema } from "./spec-schema.ts";
 import { applicationColumns } from "./table.ts";
-import { unknownFields } from "./unknown-fields.ts";
-import { shownSpec, visibleValues } from "./values.ts";
+import { unknownFieldsOfSpec } from "./unknown-fields.ts";
+import { shownSpec } from "./values.ts";
 
 export interface ApplicationKind extends ServedKind {
   readonly definition: Definition;
@@ -35,7 +34,6 @@ export function applicationKind(
   options: ApplicationOptions,
 ): ApplicationKind {
   const { kind, plural, singular } = definition;
-  const schema = completeSchema(definition);
   const cache = new MirroredObjects({
     resource: { group: applicationGroup, resource: plural },
     namespaced: true,
@@ -68,7 +66,8 @@ export function applicationKind(
       }),
     ),
     schema: envelope,
-    unknownFields: schema && (({ spec }) => unknownFields(visibleValues(spec), schema, "spec")),
+    unknownFields:
+      options.cozystackCompatibility === true ? undefined : (object) => unknownFieldsOfSpec(definition, object),
     dialect: dialectWithStatus,
     explicitGroupVersion: true,
     table: applicationColumns,

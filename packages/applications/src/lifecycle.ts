@@ -1,23 +1,36 @@
-import type { Lifecycle, ServerHost } from "@slipway/apiserver/generic";
-import { badRequest, forbidden } from "@slipway/objects";
+import type { Caller, Lifecycle, ServerHost } from "@slipway/apiserver/generic";
+import { badRequest, forbidden, type KubernetesObject } from "@slipway/objects";
 import type { KindBackend } from "./backend.ts";
 import type { Definition } from "./definition.ts";
 import { applicationGroup, isTenant, maxNameLength, rootTenant, tenantPrefix } from "./derived-names.ts";
 import { withName } from "./generated-names.ts";
 import { checkCreate, checkUpdate } from "./rules.ts";
+import { unknownFieldsOfSpec } from "./unknown-fields.ts";
 
 export interface ApplicationOptions {
   readonly host: Pick<ServerHost, "now" | "nameSuffix">;
   /** The reason why creation is refused. @default creation is allowed */
   readonly retired?: string | undefined;
+  /**
+   * Whether unknown fields of a spec cause only a warning, even under strict field validation. Cozystack's own
+   * manifests have some. A closed schema still refuses them. @default false
+   */
+  readonly cozystackCompatibility?: boolean | undefined;
 }
 
 /** Names and validates applications. The back end assigns uids and handles finalizers. */
 export function applicationLifecycle(
   definition: Definition,
   backend: Pick<KindBackend, "storedValues">,
-  { host, retired }: ApplicationOptions,
+  { host, retired, cozystackCompatibility = false }: ApplicationOptions,
 ): Lifecycle {
+  const warnOfUnknownFields = (caller: Caller, next: KubernetesObject, current?: KubernetesObject): void => {
+    if (!cozystackCompatibility) return;
+    const stored = new Set(current && unknownFieldsOfSpec(definition, current));
+    for (const path of unknownFieldsOfSpec(definition, next)) {
+      if (!stored.has(path)) caller.warn(`unknown field ${JSON.stringify(path)}`);
+    }
+  };
   return {
     unconditionalUpdate: true,
     // Policies and webhooks written for Cozystack can rely on `status` being present.
@@ -31,6 +44,7 @@ export function applicationLifecycle(
       }
       const application = withName(sent, maxNameLength(definition.release.prefix), host.nameSuffix);
       checkCreate(definition, application);
+      warnOfUnknownFields(caller, application);
       if (isTenant(definition) && !namespace.startsWith(tenantPrefix)) {
         caller.warn(
           `"${namespace}" is not a tenant's namespace, so this Tenant will not open one. Create it in ${rootTenant} or below.`,
@@ -38,8 +52,9 @@ export function applicationLifecycle(
       }
       return application;
     },
-    change(_caller, next, current) {
+    change(caller, next, current) {
       checkUpdate(definition, next, backend.storedValues(current));
+      warnOfUnknownFields(caller, next, current);
       return next;
     },
     end: () => undefined,

@@ -16,6 +16,8 @@ export interface LiveDefinitionsOptions {
   readonly server: Pick<ApiServer, "catalog">;
   readonly flags: ReleaseFlags;
   readonly host: ServerHost;
+  /** Only warns of unknown fields in a spec, and ignores label selectors on TenantNamespaces. @default false */
+  readonly cozystackCompatibility?: boolean | undefined;
   /** Called after a definition has been served, refused or withdrawn. @default no callback */
   readonly onSettled?: (() => void) | undefined;
 }

@@ -17,7 +17,7 @@ import {
   validateFinalizers,
   validateLabels,
 } from "@slipway/objects";
-import { applyDefaults, dropNulls, type StructuralSchema, validate } from "@slipway/objects/schema";
+import { applyDefaults, dropNulls, memberSchema, type StructuralSchema, validate } from "@slipway/objects/schema";
 import type { Definition } from "./definition.ts";
 import {
   applicationGroup,
@@ -38,7 +38,7 @@ const tenantNameRule =
  * Validates a new application: first its name, then the shape of its spec, then schema and metadata together.
  *
  * As with a CustomResourceDefinition, the schema is checked against a copy with defaults applied and disallowed nulls
- * dropped. The spec is stored as sent.
+ * dropped.
  *
  * @throws {ApiStatusError} `Invalid`, or `BadRequest` if the spec is not an object or has reserved keys
  */
@@ -75,8 +75,35 @@ export function checkUpdate(definition: Definition, application: KubernetesObjec
     return old === undefined || !jsonEquals(error.value, old.value);
   };
   const errors = [...metadataErrors(application), ...specErrors(definition, spec).filter(isNew)];
+  if (definition.enforced !== undefined) errors.push(...changedUndeclared(spec, stored, definition.enforced, "spec"));
   if (errors.length === 0) errors.push(...ruleErrors(definition, spec, stored).filter(isNew));
   if (errors.length > 0) throw invalid(kindOf(definition), name, errors);
+}
+
+/** A field that was stored before its schema was closed may stay. Its error names only its key, so a new value needs another. */
+function* changedUndeclared(
+  value: JsonValue | undefined,
+  before: JsonValue | undefined,
+  schema: StructuralSchema,
+  path: string,
+): Generator<FieldError> {
+  const { items } = schema;
+  if (isJsonArray(value) && isJsonArray(before) && items !== undefined) {
+    for (const [index, item] of value.entries()) {
+      yield* changedUndeclared(item, before[index], items, itemPath(path, index));
+    }
+  }
+  if (!isJsonObject(value) || !isJsonObject(before)) return;
+  for (const [name, member] of Object.entries(value)) {
+    const earlier = getMember(before, name);
+    if (earlier === undefined || jsonEquals(member, earlier)) continue;
+    const [property, field] = [memberSchema(schema, name), memberPath(path, name)];
+    if (property !== undefined) yield* changedUndeclared(member, earlier, property, field);
+    else if (schema.additionalProperties === false) {
+      const detail = "the schema does not declare this field. Keep its stored value, or remove it";
+      yield { type: "FieldValueForbidden", field, detail };
+    }
+  }
 }
 
 /** Identifies an error independently of its value. */

@@ -1,5 +1,8 @@
-import { isJsonArray, isJsonObject, type JsonValue } from "@slipway/objects";
+import { isJsonArray, isJsonObject, type JsonValue, type KubernetesObject } from "@slipway/objects";
 import type { StructuralSchema } from "@slipway/objects/schema";
+import type { Definition } from "./definition.ts";
+import { completeSchema } from "./spec-schema.ts";
+import { visibleValues } from "./values.ts";
 
 /** Maximum number of paths to report. Each one can be very long. */
 const maxTold = 100;
@@ -47,4 +50,10 @@ function namesInJunctors(schema: StructuralSchema): ReadonlySet<string> {
   }
   junctorNames.set(schema, names);
   return names;
+}
+
+/** The unknown fields of an application's spec. A partial schema knows of none. */
+export function unknownFieldsOfSpec(definition: Definition, { spec }: KubernetesObject): string[] {
+  const schema = completeSchema(definition);
+  return schema === undefined ? [] : unknownFields(visibleValues(spec), schema, "spec");
 }

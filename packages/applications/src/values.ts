@@ -1,7 +1,14 @@
 import type { WriteHow } from "@slipway/apiserver/generic";
-import { isJsonObject, type JsonObject, type JsonValue, type KubernetesObject, sortMembers } from "@slipway/objects";
+import {
+  isJsonObject,
+  type JsonObject,
+  type JsonValue,
+  jsonEquals,
+  type KubernetesObject,
+  sortMembers,
+} from "@slipway/objects";
 import { carryOverShown, setMembersOfSpec } from "./carry-over.ts";
-import { showDefaults } from "./defaults.ts";
+import { resolveNulls, showDefaults } from "./defaults.ts";
 import type { Definition } from "./definition.ts";
 import { completeSchema } from "./spec-schema.ts";
 
@@ -32,8 +39,15 @@ export function shownSpec(definition: Definition, values: JsonValue | undefined)
   return sortMembers(schema === undefined ? visible : showDefaults(visible, schema));
 }
 
+/** The values to store for a spec that a client sent. A null spec counts as absent. */
+export function sentValues(definition: Definition, spec: JsonValue | undefined): JsonValue | undefined {
+  const schema = completeSchema(definition);
+  if (spec === undefined || spec === null) return undefined;
+  return schema === undefined ? spec : resolveNulls(spec, schema);
+}
+
 /**
- * The values to store after an update. A PUT stores the spec as sent. A patch stores only the fields it sets, so the
+ * The values to store after an update. A PUT stores the whole spec. A patch stores only the fields it sets, so the
  * other fields keep following the schema defaults. Reserved keys survive both.
  */
 export function updatedValues(
@@ -42,10 +56,12 @@ export function updatedValues(
   application: KubernetesObject,
   { patch, sets }: WriteHow,
 ): JsonValue | undefined {
-  const spec = application.spec ?? undefined;
+  const spec = sentValues(definition, application.spec);
   if (patch === true && spec !== undefined) {
     const set = setMembersOfSpec(application, sets?.() ?? {});
-    return carryOverShown(stored, spec, (values) => shownSpec(definition, values), set);
+    const patched = carryOverShown(stored, spec, (values) => shownSpec(definition, values), set);
+    // Nulls that are already stored are resolved only when the release has to be upgraded anyway.
+    return jsonEquals(patched, stored) ? stored : sentValues(definition, patched);
   }
   const reserved = reservedValues(stored);
   return Object.keys(reserved).length === 0 ? spec : { ...reserved, ...visibleValues(spec) };

@@ -109,6 +109,11 @@ describe("Run it in your cluster", () => {
         expect((await send("GET", "/apis/sdn.cozystack.io/v1alpha1/securitygroups")).items).toEqual([]);
       });
     },
+    "Create an application": () =>
+      test("kubectl patch needs no --type", async () => {
+        const patch = '{"spec":{"backup":{"enabled":false},"replicas":3}}';
+        expect(await kubectl(`patch postgres db -n tenant-root -p ${patch} -o jsonpath={.spec.replicas}`)).toBe("3");
+      }),
     "Install with Helm": () =>
       test.for([false, true])(
         "with certManager=%s the chart equals the manifests, which the cluster accepts",

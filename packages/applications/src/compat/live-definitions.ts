@@ -5,7 +5,7 @@ import * as current from "../live-definitions.ts";
 import { type BasicClient, completeClient } from "./client.ts";
 import type { DefinitionSet } from "./definition-set.ts";
 
-export interface LiveDefinitionsOptions extends Pick<current.LiveDefinitionsOptions, "flags" | "host"> {
+export interface LiveDefinitionsOptions extends Pick<current.LiveDefinitionsOptions, "flags" | "host" | "cozystackCompatibility"> {
   readonly client: BasicClient;
   readonly server: Pick<ApiServer, "catalog"> | Pick<ApiServer, "serve">;
   /** @deprecated Read `kinds` and `refused`, or watch the status of the definitions. */
@@ -25,7 +25,7 @@ export interface LiveDefinitions extends current.LiveDefinitions {
  * Resolves once the existing definitions are served. Rejects if they cannot be read.
  */
 export async function serveDefinitions(options: LiveDefinitionsOptions): Promise<LiveDefinitions> {
-  const { server, flags, host, onChange } = options;
+  const { server, flags, host, cozystackCompatibility, onChange } = options;
   const catalog = "catalog" in server ? server.catalog : new Catalog();
   let hasStarted = false;
   const setOf = (): DefinitionSet => ({ kinds: live.kinds, degraded: live.refused });
@@ -38,7 +38,7 @@ export async function serveDefinitions(options: LiveDefinitionsOptions): Promise
     onChange?.(setOf());
   };
   const client = completeClient(options.client);
-  const live = await current.serveDefinitions({ client, server: { catalog }, flags, host, onSettled });
+  const live = await current.serveDefinitions({ client, server: { catalog }, flags, host, cozystackCompatibility, onSettled });
   hasStarted = true;
   onSettled();
   return Object.defineProperty(live, "current", { get: setOf, enumerable: true }) as LiveDefinitions;

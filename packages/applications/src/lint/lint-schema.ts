@@ -11,7 +11,7 @@ import { reservedKeyPrefix } from "../values.ts";
 import { hint } from "./hint.ts";
 
 /** Finds mistakes in a schema that the server accepts, but that would surprise or block its users. */
-export function* lintSchema({ schema, rawSchema }: Definition): Generator<Finding> {
+export function* lintSchema({ schema, rawSchema, isPartial }: Definition): Generator<Finding> {
   if (schema === undefined || rawSchema === undefined) return;
   for (const name of schema.properties.keys()) {
     if (!name.startsWith(reservedKeyPrefix)) continue;
@@ -26,6 +26,39 @@ export function* lintSchema({ schema, rawSchema }: Definition): Generator<Findin
   for (const node of nodesOf({ schema, raw: rawSchema, path: schemaField })) {
     for (const check of [ignoredWords, impossibleConstraints, wrongValues, unknownReferences]) yield* check(node);
   }
+  // A partial schema cannot be closed, and has a warning that says so.
+  if (isPartial !== true) yield* lintOpenObjects(schema);
+}
+
+const shownOpenObjects = 3;
+
+/** Has one finding for the whole schema, because a chart's schema often leaves dozens of objects open. */
+function* lintOpenObjects(schema: StructuralSchema): Generator<Finding> {
+  const open = [...openObjects({ ...schema, type: "object" }, schemaField, "spec")];
+  const [first] = open;
+  if (first === undefined) return;
+  const names = open.slice(0, shownOpenObjects).map(({ name }) => name);
+  const more = open.length > names.length ? ` and ${open.length - names.length} more` : "";
+  yield warningAt(
+    first.path,
+    `tenants can pass undeclared values to the chart in ${names.join(", ")}${more}. ` +
+      'Set "additionalProperties" to false there, or to true if that is intended.',
+  );
+}
+
+/** The objects whose schema says nothing about undeclared fields. `name` is the field that users write. */
+function* openObjects(
+  schema: StructuralSchema,
+  path: string,
+  name: string,
+): Generator<{ readonly path: string; readonly name: string }> {
+  const { type, properties, items, additionalProperties: others, preserveUnknownFields } = schema;
+  if ((type === "object" || properties.size > 0) && others === undefined && !preserveUnknownFields)
+    yield { path, name };
+  for (const [key, property] of properties)
+    yield* openObjects(property, `${path}.properties[${key}]`, `${name}.${key}`);
+  if (items !== undefined) yield* openObjects(items, `${path}.items`, `${name}[]`);
+  if (typeof others === "object") yield* openObjects(others, `${path}.additionalProperties`, `${name}.*`);
 }
 
 /** A subschema, parsed and as written. */

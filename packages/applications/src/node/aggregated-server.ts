@@ -52,6 +52,8 @@ export interface AggregatedServerOptions {
   /** @default webhooks are called without credentials */
   readonly webhookCredentials?: WebhookCredentials | undefined;
   readonly flags: ReleaseFlags;
+  /** Only warns of unknown fields in a spec, and ignores label selectors on TenantNamespaces. @default false */
+  readonly cozystackCompatibility?: boolean | undefined;
   /** The response to `/version`. */
   readonly version: Readonly<Record<string, string>>;
   readonly host: ServerHost;
@@ -95,7 +97,7 @@ export async function startAggregatedServer(options: AggregatedServerOptions): P
 const drainTimeoutMs = 35_000;
 
 async function start(options: AggregatedServerOptions, started: CleanUp): Promise<AggregatedServer> {
-  const { client, flags, host } = options;
+  const { client, flags, host, cozystackCompatibility } = options;
   await awaitDefinitions(options);
   const denied = await awaitPermissions(options);
   const disabledPlugins = [
@@ -122,7 +124,7 @@ async function start(options: AggregatedServerOptions, started: CleanUp): Promis
     }, facts),
   ]);
   const server = await createServer({ ...options, ...facts, disabledPlugins, findNamespace }, access, started);
-  const live = started.use(await serveDefinitions({ client, server, flags, host }));
+  const live = started.use(await serveDefinitions({ client, server, flags, host, cozystackCompatibility }));
   listener = await listen(unblockNamespaceDeletion(server.handle, access.authenticate, findNamespace), {
     host: options.address,
     port: options.port,

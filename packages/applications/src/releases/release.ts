@@ -29,7 +29,7 @@ import {
   toStoredKeys,
 } from "../derived-names.ts";
 import { shownManagers, storedManagers } from "../managed-fields.ts";
-import { shownSpec, visibleValues } from "../values.ts";
+import { sentValues, shownSpec, visibleValues } from "../values.ts";
 import { type ConditionHistory, type MonitorReading, releaseConditions, workloadsReady } from "./conditions.ts";
 
 export const releaseKind: GroupVersionKind = { group: "helm.toolkit.fluxcd.io", version: "v2", kind: "HelmRelease" };
@@ -62,7 +62,7 @@ export function newRelease(definition: Definition, application: KubernetesObject
       ...(namespace === undefined ? {} : { namespace }),
       ...ownedMetadata(definition, application, {}),
     },
-    spec: ownedSpec(definition.release, {}, valuesOf(application)),
+    spec: ownedSpec(definition.release, {}, sentValues(definition, application.spec)),
   };
 }
 
@@ -161,11 +161,6 @@ function ownedMetadata(
     ...(Object.keys(allAnnotations).length === 0 ? {} : { annotations: allAnnotations }),
     ...heldBy({ ...application.metadata, ownerReferences }, live),
   };
-}
-
-/** What to store of a spec: nothing for an absent one, and null counts as absent. */
-function valuesOf(application: KubernetesObject): JsonValue | undefined {
-  return getMember(application, "spec") ?? undefined;
 }
 
 function ownedSpec(template: ReleaseTemplate, live: JsonObject, values: JsonValue | undefined): JsonObject {

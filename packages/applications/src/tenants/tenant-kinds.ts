@@ -17,13 +17,15 @@ import { securityGroupLifecycle } from "./security-group-rules.ts";
 import { securityGroupName, securityGroupSchema, securityGroupTypes } from "./security-group-schema.ts";
 import { securityGroup, securityGroups } from "./security-groups.ts";
 import { tenantModules } from "./tenant-modules.ts";
-import { TenantNamespaces } from "./tenant-namespaces.ts";
+import { ignoringLabelSelectors, TenantNamespaces } from "./tenant-namespaces.ts";
 import { secretSchema, tenantSecretLifecycle, tenantSecrets } from "./tenant-secrets.ts";
 import { ViewStore } from "./view-store.ts";
 import { Views, type ViewsOptions } from "./views.ts";
 
 export interface TenantKindsOptions extends ViewsOptions {
   readonly host: ViewsOptions["host"] & Pick<ServerHost, "nameSuffix" | "now">;
+  /** Whether lists of TenantNamespaces ignore label selectors, with a warning. @default false */
+  readonly cozystackCompatibility?: boolean | undefined;
 }
 
 export interface TenantKinds extends Disposable {
@@ -43,17 +45,21 @@ export function tenantKinds(options: TenantKindsOptions): TenantKinds {
   const choices = new Options(options);
   return {
     kinds: [
-      readable("TenantNamespace", namespaces, {
-        namespaced: false,
-        table: { columns: [column("NAME", ""), column("AGE", "")], cells: nameAndAge() },
-        openApi: {
-          schemaName: `${schemaPrefix}.TenantNamespace`,
-          schema: {
-            description: "TenantNamespace is the namespace of a tenant, for those who may see it.",
-            type: "object",
+      readable(
+        "TenantNamespace",
+        options.cozystackCompatibility === true ? ignoringLabelSelectors(namespaces) : namespaces,
+        {
+          namespaced: false,
+          table: { columns: [column("NAME", ""), column("AGE", "")], cells: nameAndAge() },
+          openApi: {
+            schemaName: `${schemaPrefix}.TenantNamespace`,
+            schema: {
+              description: "TenantNamespace is the namespace of a tenant, for those who may see it.",
+              type: "object",
+            },
           },
         },
-      }),
+      ),
       readable("TenantModule", modules, {
         namespaced: true,
         table: moduleColumns,

@@ -156,6 +156,18 @@ export class TenantNamespaces implements ObjectReader, Disposable {
   }
 }
 
+/** Cozystack's console lists with a selector for the current tenant, but expects all tenants, for its picker. */
+export function ignoringLabelSelectors(reader: ObjectReader): ObjectReader {
+  return {
+    get: (...asked) => reader.get(...asked),
+    watch: (...asked) => reader.watch(...asked),
+    list(caller, request) {
+      if (!request.labels.empty) caller.warn("the label selector is ignored because of --cozystack-compatibility");
+      return reader.list(caller, { ...request, labels: { empty: true, text: "", matches: () => true } });
+    },
+  };
+}
+
 type Rule = ReturnType<RoleIndex["rulesFor"]>["rules"][number];
 
 /** Rules for cluster-scoped resources, for URLs and for resources that the cluster does not serve reveal no tenant. */

@@ -7,7 +7,8 @@ import { type ExitCode, exitCodes } from "../exit-codes.ts";
 import type { CliHost } from "../host.ts";
 import { ControllerChart } from "../install/controller-chart.ts";
 import { writeHelmChart } from "../install/helm-chart.ts";
-import { ServerChart } from "../install/server-chart.ts";
+import { lowestPort, prepareInstallation, prepareWithdrawal } from "../install/prepare-installation.ts";
+import { defaultPort, ServerChart } from "../install/server-chart.ts";
 import { addConnectionFlags, type ClusterFlags, openCluster } from "../launch/flags.ts";
 import { addRunFlags, launch, type RunFlags } from "../launch/launch.ts";
 import { type RemovalFlags, removeSet } from "./delete.ts";
@@ -15,7 +16,9 @@ import { type RemovalFlags, removeSet } from "./delete.ts";
 interface InstallFlags extends ClusterFlags, RunFlags {
   readonly image: string;
   readonly replicas: number;
-  readonly certManager: boolean;
+  readonly port?: number;
+  /** `undefined` if neither flag is given. */
+  readonly certManager: boolean | undefined;
   readonly adopt?: boolean;
   readonly export?: boolean;
   readonly chart?: string;
@@ -35,11 +38,14 @@ export const installCommand: CliCommand = {
           "install slipway controller instead, which runs kinds written in TypeScript",
           "chart",
           "certManager",
+          "port",
         ),
       )
       .requiredOption("--image <name>", "the container image; build it with Slipway's Dockerfile")
       .option("--replicas <number>", "number of replicas", parseReplicas, 2)
       .option("--cert-manager", "let cert-manager issue the serving certificate, instead of the server itself", false)
+      .option("--no-cert-manager", "stop using cert-manager; without either flag, an upgrade changes nothing")
+      .option("--port <number>", `the port of the pods (default: the installed one, or ${defaultPort})`, parsePodPort)
       .option("--adopt", "take over an installation that helm, Flux or another tool manages")
       .option("--export", "print the manifests instead of applying them")
       .option("--chart <folder>", "write an equivalent Helm chart to this folder instead of installing")
@@ -47,7 +53,10 @@ export const installCommand: CliCommand = {
         "after",
         "\nExamples:\n  slipway install --image registry.example.com/slipway:0.1.0\n  slipway install --kinds --image registry.example.com/slipway:0.1.0\n",
       )
-      .action((flags: InstallFlags) => run(() => install(flags, host)));
+      .action((flags: InstallFlags, command: Command) => {
+        const certManager = command.getOptionValueSource("certManager") === "default" ? undefined : flags.certManager;
+        return run(() => install({ ...flags, certManager }, host));
+      });
   },
 };
 
@@ -81,6 +90,12 @@ function parseReplicas(text: string): number {
   return Number(text);
 }
 
+function parsePodPort(text: string): number {
+  const port = Number(text);
+  if (/^\d+$/.test(text) && port >= lowestPort && port <= 65_535) return port;
+  throw new InvalidArgumentError(`Expected a port from ${lowestPort} to 65535, because the pods do not run as root.`);
+}
+
 /** The set of `slipway install`, unless flags name another. */
 export function inUsualPlace<Flags extends ClusterFlags & Pick<InstallFlags, "kinds">>(
   flags: Flags,
@@ -91,19 +106,33 @@ export function inUsualPlace<Flags extends ClusterFlags & Pick<InstallFlags, "ki
 
 async function install(given: InstallFlags, host: CliHost): Promise<ExitCode> {
   const flags = inUsualPlace(given);
+  const { image, replicas, port = defaultPort, certManager = false } = flags;
   if (flags.chart !== undefined) {
-    const { image, replicas, certManager } = flags;
-    await writeHelmChart(resolve(host.cwd, flags.chart), { image, replicas, certManager });
+    await writeHelmChart(resolve(host.cwd, flags.chart), { image, replicas, port, certManager });
     return exitCodes.success;
   }
   const app = new App();
   if (flags.kinds === true) new ControllerChart(app, "controller", flags);
-  else new ServerChart(app, "server", flags);
   if (flags.export === true) {
+    if (flags.kinds !== true) new ServerChart(app, "server", { ...flags, port });
     host.stdout.write(app.synthYaml());
     return exitCodes.success;
   }
   await using cluster = await openCluster(flags, [], host);
-  const options = { adopts: flags.adopt };
-  return await launch(app.compile(), { cluster, flags, options, question: "Install?", host });
+  const apply = (): Promise<ExitCode> =>
+    launch(app.compile(), { cluster, flags, options: { adopts: flags.adopt }, question: "Install?", host });
+  if (flags.kinds === true) return await apply();
+
+  const { client } = cluster;
+  const warn = (text: string): void => void host.stderr.write(`warning: ${text}\n`);
+  const settings = await prepareInstallation({ client, namespace: flags.namespace }, flags, warn);
+  new ServerChart(app, "server", { ...flags, ...settings });
+  const withdraw = await prepareWithdrawal(client, warn);
+  let exitCode: ExitCode = exitCodes.failure;
+  try {
+    exitCode = await apply();
+    return exitCode;
+  } finally {
+    if (exitCode !== exitCodes.success) await withdraw();
+  }
 }

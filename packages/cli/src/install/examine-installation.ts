@@ -1,9 +1,14 @@
 import type { X509Certificate } from "node:crypto";
 import { parseBundle } from "@slipway/apiserver/generic/node";
-import { defaultReleaseFlags, definitionKind, readDefinition } from "@slipway/applications";
 import {
-  apiServiceKind,
-  apiServices,
+  applicationGroup,
+  applicationLabels,
+  defaultReleaseFlags,
+  definitionKind,
+  readDefinition,
+  releaseKind,
+} from "@slipway/applications";
+import {
   certificateRotation,
   certificateSecret,
   delegation,
@@ -15,16 +20,20 @@ import {
 import {
   ApiStatusError,
   conditionOf,
-  type JsonObject,
   type KubeClient,
   type KubernetesObject,
-  objectAt,
   objectsAt,
   textAt,
-  textsAt,
   valueAt,
 } from "@slipway/objects";
 import { isKindAbsent } from "@slipway/objects/cluster";
+import {
+  deploymentKind,
+  type InstallationPlace,
+  issuesOwnCertificate,
+  readApiServices,
+  readPod,
+} from "./read-installation.ts";
 
 export type Finding = {
   /** An error breaks the installation; with a warning it works, but not in full. */
@@ -34,9 +43,7 @@ export type Finding = {
   readonly remedy: string;
 };
 
-export interface Installation {
-  readonly client: KubeClient;
-  readonly namespace: string;
+export interface Installation extends InstallationPlace {
   readonly now: Date;
 }
 
@@ -50,7 +57,9 @@ const checks: Readonly<Record<string, (installation: Installation) => Promise<Fi
   certificate: checkCertificate,
   APIServices: checkApiServices,
   definitions: checkDefinitions,
+  "helm-controller": checkHelmController,
   "chart sources": checkChartSources,
+  "values Secrets": checkValuesSecrets,
 };
 
 /** Everything that is wrong with the `slipway serve` of a cluster. A check that the user may not run is reported too. */
@@ -64,7 +73,7 @@ export async function examineInstallation(installation: Installation): Promise<r
   return (await Promise.all(findings)).flat();
 }
 
-const applyCrds = "Apply its CustomResourceDefinition from the crds folder of @slipway/applications.";
+const applyCrds = "Run slipway install, which adds its CustomResourceDefinition.";
 const backends = [
   ["ApplicationDefinition.cozystack.io", error, "the server cannot start", applyCrds],
   [
@@ -87,22 +96,6 @@ async function checkBackends({ client }: Installation): Promise<Finding[]> {
   return backends
     .filter(([kind]) => !served.has(kind))
     .map(([kind, report, effect, remedy]) => report(`${kind}: not installed, so ${effect}`, remedy));
-}
-
-/** The spec of the server's pods; `undefined` when there is no Deployment. */
-async function readPod({ client, namespace }: Installation): Promise<JsonObject | undefined> {
-  const deployment = await client.get({
-    group: "apps",
-    version: "v1",
-    kind: "Deployment",
-    namespace,
-    name: serverName,
-  });
-  return deployment && objectAt(deployment, "spec", "template", "spec");
-}
-
-function issuesOwnCertificate(pod: JsonObject): boolean {
-  return textsAt(objectsAt(pod, "containers")[0], "args").some((arg) => arg.startsWith("--certificate-secret"));
 }
 
 async function checkPermissions(installation: Installation): Promise<Finding[]> {
@@ -168,12 +161,6 @@ function certificateProblem(
   return `the certificate ${end > now ? "expires" : "expired"} on ${end.toISOString().slice(0, 10)}`;
 }
 
-function readApiServices(client: KubeClient): Promise<(readonly [string, KubernetesObject | undefined])[]> {
-  return Promise.all(
-    apiServices.map(async (name) => [name, await client.get({ ...apiServiceKind, namespace: "", name })] as const),
-  );
-}
-
 async function checkApiServices({ client, namespace }: Installation): Promise<Finding[]> {
   return (await readApiServices(client)).flatMap(([name, apiService]) => {
     if (apiService === undefined) return error(`APIService/${name}: not found`, "Run slipway install.");
@@ -223,7 +210,56 @@ function sharedNames(definition: KubernetesObject, all: readonly KubernetesObjec
   });
 }
 
-const shownSources = 3;
+/** Goes by the containers, because distributions of Flux name and label their Deployments differently. */
+async function checkHelmController({ client }: Installation): Promise<Finding[]> {
+  const controllers = (await client.list(deploymentKind)).items.filter((deployment) =>
+    objectsAt(deployment, "spec", "template", "spec", "containers").some((container) =>
+      ["name", "image"].some((field) => textAt(container, field).includes("helm-controller")),
+    ),
+  );
+  if (controllers.some((deployment) => Number(valueAt(deployment, "status", "availableReplicas")) > 0)) return [];
+  const effect = "so applications are stored but never installed";
+  const { namespace, name } = controllers[0]?.metadata ?? {};
+  return [
+    name === undefined
+      ? warning(
+          `helm-controller: no Deployment runs it, ${effect}`,
+          "Install Flux, unless it runs outside the cluster.",
+        )
+      : warning(
+          `Deployment/${namespace}/${name}: helm-controller has no available pod, ${effect}`,
+          `Check it: kubectl describe deployment -n ${namespace} ${name}`,
+        ),
+  ];
+}
+
+const valuesSecret = "cozystack-values";
+
+async function checkValuesSecrets({ client }: Installation): Promise<Finding[]> {
+  const releases = await client
+    .listMetadata(releaseKind, { labelSelector: `${applicationLabels.group}=${applicationGroup}` })
+    .catch((cause: unknown) => {
+      if (isKindAbsent(cause)) return { items: [] }; // reported with the backends
+      throw cause;
+    });
+  const lacking = new Set(releases.items.map(({ metadata }) => metadata.namespace ?? ""));
+  const secrets = await client.listMetadata(secretKind, { fieldSelector: `metadata.name=${valuesSecret}` });
+  for (const { metadata } of secrets.items) lacking.delete(metadata.namespace ?? "");
+  if (lacking.size === 0) return [];
+  return [
+    warning(
+      `Secret/${valuesSecret}: missing in ${firstFew(lacking)}, so Flux cannot install the applications there`,
+      `Create it: kubectl create secret generic ${valuesSecret} -n ${[...lacking][0]} --from-literal=values.yaml={}`,
+    ),
+  ];
+}
+
+const shownNames = 3;
+
+function firstFew(names: ReadonlySet<string>): string {
+  const more = names.size > shownNames ? `, and ${names.size - shownNames} more` : "";
+  return [...names].slice(0, shownNames).join(", ") + more;
+}
 
 async function checkChartSources({ client }: Installation): Promise<Finding[]> {
   const kinds = (await client.kinds()).filter(({ group }) => group === "source.toolkit.fluxcd.io");
@@ -239,10 +275,9 @@ async function checkChartSources({ client }: Installation): Promise<Finding[]> {
     problems.add(`${kind}/${namespace}/${name} is ${source === undefined ? "missing" : "not ready"}`);
   }
   if (problems.size === 0) return [];
-  const more = problems.size > shownSources ? `, and ${problems.size - shownSources} more` : "";
   return [
     warning(
-      `chart sources: ${[...problems].slice(0, shownSources).join(", ")}${more}`,
+      `chart sources: ${firstFew(problems)}`,
       "Flux cannot install applications that use them. Create or repair the sources, or correct spec.release.chartRef.",
     ),
   ];

@@ -2,6 +2,7 @@ import { mkdir, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { App, Yaml } from "@slipway/core";
 import { slipwayVersion } from "../version.ts";
+import { readOwnCrds } from "./prepare-installation.ts";
 import { ServerChart, type ServerChartProps } from "./server-chart.ts";
 
 /** Placeholders for the values of the chart, chosen to appear nowhere else in the manifests. */
@@ -9,12 +10,14 @@ const placeholders = {
   namespace: "value-of-namespace",
   image: "value.of/image",
   replicas: 902_107,
+  port: 902_108,
 } as const satisfies ServerChartProps;
 
 const expressions: readonly (readonly [placeholder: string, expression: string])[] = [
   [placeholders.namespace, "{{ .Release.Namespace }}"],
   [placeholders.image, '{{ required "image: the image with slipway in it" .Values.image }}'],
   [String(placeholders.replicas), "{{ .Values.replicas }}"],
+  [String(placeholders.port), "{{ .Values.port }}"],
 ];
 
 function template(certManager: boolean): string {
@@ -27,9 +30,9 @@ function template(certManager: boolean): string {
 }
 
 /** The files of a Helm chart that installs the same objects as `slipway install`, by path. */
-function helmChart(
-  values: Pick<ServerChartProps, "image" | "replicas" | "certManager">,
-): Readonly<Record<string, string>> {
+async function helmChart(
+  values: Pick<ServerChartProps, "image" | "replicas" | "port" | "certManager">,
+): Promise<Readonly<Record<string, string>>> {
   const chart = {
     apiVersion: "v2",
     name: "slipway",
@@ -37,7 +40,10 @@ function helmChart(
     version: slipwayVersion,
     appVersion: slipwayVersion,
   };
+  // Helm creates those in `crds` that the cluster lacks, and never deletes them.
+  const crds = (await readOwnCrds()).map((crd) => [`crds/${crd.metadata.name}.yaml`, Yaml.stringify(crd)] as const);
   return {
+    ...Object.fromEntries(crds),
     "Chart.yaml": Yaml.stringify(chart),
     "values.yaml": Yaml.stringify(values),
     "templates/server.yaml": `{{- if .Values.certManager }}\n${template(true)}{{- else }}\n${template(false)}{{- end }}\n`,
@@ -45,7 +51,7 @@ function helmChart(
 }
 
 export async function writeHelmChart(folder: string, values: Parameters<typeof helmChart>[0]): Promise<void> {
-  for (const [path, text] of Object.entries(helmChart(values))) {
+  for (const [path, text] of Object.entries(await helmChart(values))) {
     const file = join(folder, path);
     await mkdir(dirname(file), { recursive: true });
     await writeFile(file, text);

@@ -7,19 +7,23 @@ import {
   serverName,
 } from "@slipway/applications/serve";
 import { ApiObject, type ApiObjectProps, type App, Chart } from "@slipway/core";
-import type { JsonObject } from "@slipway/objects";
+import type { JsonObject, KubernetesObject } from "@slipway/objects";
 
 export interface ServerChartProps {
   readonly namespace: string;
   readonly image: string;
   readonly replicas: number;
+  /** The port that the pods listen on. */
+  readonly port: number;
+  /** CustomResourceDefinitions to include. @default none */
+  readonly crds?: readonly KubernetesObject[] | undefined;
   /** Whether cert-manager issues the serving certificate. @default false: the server issues it */
   readonly certManager?: boolean | undefined;
   /** Whether the Namespace is included. @default true */
   readonly hasNamespace?: boolean | undefined;
 }
 
-const port = 6443;
+export const defaultPort = 6443;
 /** The unprivileged user of the Node image. */
 const userId = 1000;
 const labels = { app: serverName };
@@ -31,6 +35,7 @@ export class ServerChart extends Chart {
     super(scope, id, { labels });
     const objects = [
       ...(props.hasNamespace === false ? [] : [sharedNamespace(props)]),
+      ...(props.crds ?? []).map(keptDefinition),
       ...serverAccess(props),
       ...userRoles,
       ...(props.certManager === true ? certificates(props) : []),
@@ -38,15 +43,30 @@ export class ServerChart extends Chart {
       ...networking,
       ...apiServices(props),
     ];
-    for (const object of objects) {
+    const created = objects.map((object) => {
       const metadata = {
         name: serverName,
         ...(isOfCluster(object) ? {} : { namespace: props.namespace }),
         ...object.metadata,
       };
-      new ApiObject(this, `${object.kind}-${metadata.name}`, { ...object, metadata });
-    }
+      return new ApiObject(this, `${object.kind}-${metadata.name}`, { ...object, metadata });
+    });
+    // An APIService without a ready server blocks the deletion of every namespace.
+    const servers = created.filter(({ kind }) => kind === "Deployment");
+    for (const object of created) if (object.kind === "APIService") object.addDependency(...servers);
   }
+}
+
+const kept = { "helm.sh/resource-policy": "keep" };
+
+/** Uninstalling it would delete the platform's definitions. */
+function keptDefinition({
+  apiVersion,
+  kind,
+  metadata: { name = "", annotations },
+  spec,
+}: KubernetesObject): ApiObjectProps {
+  return { apiVersion, kind, metadata: { name, annotations: { ...annotations, ...kept } }, spec };
 }
 
 /** Other components live in the namespace too, so uninstalling keeps it. */
@@ -54,7 +74,7 @@ function sharedNamespace({ namespace: name }: ServerChartProps): ApiObjectProps 
   return {
     apiVersion: "v1",
     kind: "Namespace",
-    metadata: { name, annotations: { "helm.sh/resource-policy": "keep" } },
+    metadata: { name, annotations: kept },
   };
 }
 
@@ -73,7 +93,6 @@ const networking: readonly ApiObjectProps[] = [
     spec: {
       selector: labels,
       ports: [{ name: "https", port: 443, targetPort: "https" }],
-      trafficDistribution: "PreferClose",
     },
   },
   {
@@ -131,7 +150,7 @@ function certificates({ namespace }: ServerChartProps): ApiObjectProps[] {
 }
 
 function isOfCluster({ kind }: ApiObjectProps): boolean {
-  return kind.startsWith("Cluster") || kind === "Namespace" || kind === "APIService";
+  return kind.startsWith("Cluster") || ["Namespace", "APIService", "CustomResourceDefinition"].includes(kind);
 }
 
 function deployment(props: ServerChartProps): ApiObjectProps {
@@ -172,7 +191,7 @@ function deployment(props: ServerChartProps): ApiObjectProps {
   };
 }
 
-function container({ image, namespace, certManager = false }: ServerChartProps): JsonObject {
+function container({ image, namespace, port, certManager = false }: ServerChartProps): JsonObject {
   const probe = (path: string): JsonObject => ({
     httpGet: { path, port: "https", scheme: "HTTPS" },
     timeoutSeconds: 5,

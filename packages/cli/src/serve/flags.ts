@@ -12,6 +12,7 @@ export interface ServeFlags extends ReleaseFlagTexts, AuditFlags {
   readonly shutdownDelayDuration: string;
   readonly kubeconfig?: string;
   readonly context?: string;
+  readonly cozystackCompatibility?: boolean;
   readonly certificateSecret?: string;
   readonly certDir?: string;
   readonly tlsCertFile?: string;
@@ -69,6 +70,11 @@ export function addServeFlags(command: Command): Command {
     .option("--shutdown-delay-duration <duration>", "how long to keep serving after SIGTERM, while /readyz fails", "0s")
     .option("--http2-max-streams-per-connection <n>", "concurrent requests per connection", parseCount, 1000)
     .option("--disable-http2-serving [bool]", "serve HTTP/1.1 only", parseBoolean)
+    .option(
+      "--cozystack-compatibility [bool]",
+      "only warn of unknown fields in a spec, and ignore label selectors on tenantnamespaces",
+      parseBoolean,
+    )
     .optionsGroup("TLS:")
     .option("--certificate-secret <namespace/name>", "issue and renew the certificate, and keep it in this Secret")
     .option("--tls-cert-file <file>", "PEM certificate; reloaded when it changes")

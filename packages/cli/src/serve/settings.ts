@@ -35,6 +35,7 @@ export interface ServeSettings
 export function readSettings(flags: ServeFlags, cwd: string): ServeSettings {
   return {
     flags: readReleaseFlags(flags),
+    cozystackCompatibility: flags.cozystackCompatibility,
     address: flags.bindAddress,
     port: flags.securePort,
     certificate: readCertificate(flags, cwd),

@@ -535,13 +535,22 @@ test("a silent watch ends after watchIdleMs", async () => {
   expect(await events[Symbol.asyncIterator]().next()).toMatchObject({ done: true });
 });
 
-test("a server without the WatchList feature is listed, and watched from there", async () => {
-  const message = "sendInitialEvents is forbidden for watch unless the WatchList feature gate is enabled";
+const failed = (code: number, message: string) => ({
+  kind: "Status",
+  apiVersion: "v1",
+  status: "Failure",
+  code,
+  message,
+});
+const noProgress = failed(500, "the required storage feature RequestWatchProgress is disabled");
+
+test.for([
+  { status: 422, body: failed(422, "sendInitialEvents is forbidden unless the WatchList feature gate is enabled") },
+  { status: 500, body: noProgress },
+  { status: 200, body: `${JSON.stringify({ type: "ERROR", object: noProgress })}\n` },
+])("a server that refuses a streaming list with $status is listed, and watched from there", async (refusal) => {
   const { client, sent } = wire([
-    {
-      status: 422,
-      body: { kind: "Status", apiVersion: "v1", status: "Failure", reason: "Invalid", code: 422, message },
-    },
+    refusal,
     { body: { metadata: { resourceVersion: "7" }, items: [{ metadata: { name: "a" } }] } },
     { body: "" },
   ]);

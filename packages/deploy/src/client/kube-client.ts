@@ -134,6 +134,7 @@ export function createKubeClient(options: KubeClientOptions): KubeClient {
       return watch({
         kind,
         maxEventBytes,
+        sendInitialEvents: watchOptions.sendInitialEvents === true,
         openScope: () => abortScope(watchOptions.signal),
         idleMs: options.watchIdleMs,
         list: (signal) => on(kind, signal, (resource) => listAll(api, resource, { ...watchOptions, pageSize, signal })),

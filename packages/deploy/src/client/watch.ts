@@ -14,6 +14,8 @@ import { readObject } from "./read-object.ts";
 export interface WatchSource {
   readonly kind: GroupVersionKind;
   readonly maxEventBytes: number;
+  /** Whether the request asks for a streaming list. */
+  readonly sendInitialEvents: boolean;
   /** The watch ends after this many milliseconds without an event or a bookmark. */
   readonly idleMs: number | undefined;
   /** The scope of one watch: below the signal of the caller. */
@@ -46,15 +48,15 @@ export function watch(source: WatchSource): AsyncIterable<WatchEvent> {
 }
 
 async function* watchOnce(source: WatchSource, { signal, end }: AbortScope): AsyncGenerator<WatchEvent, undefined> {
-  const { kind, maxEventBytes, idleMs } = source;
+  const { idleMs } = source;
   const startTimer = () => (idleMs === undefined ? undefined : setTimeout(end, idleMs));
   let idle = startTimer();
   try {
     if (signal.aborted) return;
-    for await (const event of decodeEvents(yield* begin(source, signal), { maxLineBytes: maxEventBytes })) {
+    for await (const event of readEvents(source, signal)) {
       if (signal.aborted) return;
       clearTimeout(idle);
-      yield toWatchEvent(event, kind);
+      yield event;
       idle = startTimer();
     }
   } catch (error) {
@@ -65,20 +67,29 @@ async function* watchOnce(source: WatchSource, { signal, end }: AbortScope): Asy
   }
 }
 
-/** Opens the stream. Where the WatchList feature is off, a list provides the initial events, as in client-go. */
-async function* begin(
-  { open, list }: WatchSource,
-  signal: AbortSignal,
-): AsyncGenerator<WatchEvent, AsyncIterable<Uint8Array>> {
+/**
+ * Reads the stream. If the server cannot stream a list, a list provides the initial events, as in client-go. That is
+ * refused with a status where the WatchList feature is off, and with an ERROR event where etcd is too old for it.
+ */
+async function* readEvents(source: WatchSource, signal: AbortSignal): AsyncGenerator<WatchEvent> {
+  const { kind, maxEventBytes: maxLineBytes, sendInitialEvents, open, list } = source;
+  let hasBegun = false;
   try {
-    return await open(signal);
+    for await (const raw of decodeEvents(await open(signal), { maxLineBytes })) {
+      const event = toWatchEvent(raw, kind);
+      hasBegun = true;
+      yield event;
+    }
+    return;
   } catch (error) {
-    if (!isRefusal(error, 422) || !error.message.includes("WatchList")) throw error;
+    if (hasBegun || !sendInitialEvents || ![400, 422, 500].some((code) => isRefusal(error, code))) throw error;
   }
   const { items, resourceVersion } = await list(signal);
   for (const object of items) yield { type: "ADDED", object };
   yield { type: "BOOKMARK", resourceVersion, initialEventsEnd: true };
-  return open(signal, resourceVersion);
+  for await (const raw of decodeEvents(await open(signal, resourceVersion), { maxLineBytes })) {
+    yield toWatchEvent(raw, kind);
+  }
 }
 
 /** @throws {ApiStatusError} for an ERROR event. */

@@ -14,7 +14,8 @@ import { writeOptions } from "./options.ts";
 export async function patchOne(call: Call): Promise<ApiResponse> {
   const { request, info, target, caller, host } = call;
   const form = formOf(target);
-  const { patches } = target.kind.dialect;
+  const { dialect } = target.kind;
+  const patches = { ...dialect.unlistedPatches, ...dialect.patches };
   const { fieldManager } = target.subresource ?? target.kind;
   const type = patchType(request.headers["content-type"] ?? "");
   if (type === applyPatchType && fieldManager !== undefined) return applyOne(call, fieldManager);

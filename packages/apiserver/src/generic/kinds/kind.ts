@@ -47,7 +47,7 @@ export interface Form {
   readonly schema?: StructuralSchema | undefined;
   /**
    * Returns the paths of unknown fields that are preserved, such as `spec.backup.enabeld`. They are reported according
-   * to `fieldValidation`; a patch reports only the ones it adds. @default none
+   * to `fieldValidation`; an update or a patch reports only the ones it adds. @default none
    */
   readonly unknownFields?: ((object: KubernetesObject) => readonly string[]) | undefined;
   /** The schema of each version of a custom kind, including this one. @default only this version is known */
@@ -117,6 +117,8 @@ export interface Dialect {
   readApplied(applied: JsonObject, form: Form): KubernetesObject;
   /** Parsers for PATCH bodies by media type, excluding server-side apply. */
   readonly patches: Readonly<Record<string, PatchReader>>;
+  /** Patch types that are accepted, but that OpenAPI does not list, so `kubectl apply` never picks them. @default none */
+  readonly unlistedPatches?: Readonly<Record<string, PatchReader>> | undefined;
   /** Returns the object with its fields ordered for storage and responses. */
   arrange(object: KubernetesObject): KubernetesObject;
   printList(type: ObjectType, metadata: JsonObject, items: readonly KubernetesObject[]): JsonObject;

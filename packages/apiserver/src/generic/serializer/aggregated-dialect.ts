@@ -2,7 +2,7 @@ import { badRequest, formatApiVersion, isJsonObject, type JsonObject } from "@sl
 import type { Dialect, Form, ReadObject } from "../kinds/kind.ts";
 import { unsupportedMediaType } from "./body.ts";
 import { customDialect } from "./custom-dialect.ts";
-import { commonPatches } from "./patches.ts";
+import { commonPatches, readStrategicMergePatch } from "./patches.ts";
 import {
   cannotBeHandled,
   isOfForm,
@@ -17,6 +17,7 @@ import {
   unrecognized,
   withIdentity,
 } from "./read-body.ts";
+import { untypedKind } from "./strategic-merge-patch.ts";
 
 /**
  * The dialect of an extension API server, aggregated or standalone. Its kinds are typed like built-in kinds, but
@@ -25,6 +26,8 @@ import {
 export const aggregatedDialect: Dialect = {
   hasOwnRoutes: true,
   patches: commonPatches,
+  // What `kubectl patch` sends without `--type`.
+  unlistedPatches: { "application/strategic-merge-patch+json": (text) => readStrategicMergePatch(text, untypedKind) },
   published: {
     verbs: ["create", "delete", "deletecollection", "get", "list", "patch", "update", "watch"],
     listing: "list or watch",

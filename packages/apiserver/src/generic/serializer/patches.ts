@@ -217,7 +217,7 @@ function sortedWhereMerged(patched: JsonValue, patch: JsonValue): JsonValue {
   return sorted;
 }
 
-/** Parses a strategic merge patch for a built-in type. */
+/** Parses a strategic merge patch for a built-in type, or for `untypedKind`. */
 export function readStrategicMergePatch(text: string, message: string): ReadPatch {
   const { value, duplicates } = parsePatch(text, "");
   if (value !== null && !isJsonObject(value)) {

@@ -233,7 +233,7 @@ export function keptUnknownFields(object: KubernetesObject, { unknownFields }: F
   return unknownFields === undefined ? [] : unknownFields(object).map(unknownField);
 }
 
-/** The same for a patch, which is not blamed for the fields that were already stored. */
+/** The same for an update or a patch, which is not blamed for the fields that were already stored. */
 export function addedUnknownFields(
   object: KubernetesObject,
   current: KubernetesObject | undefined,

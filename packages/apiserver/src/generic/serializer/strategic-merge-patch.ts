@@ -29,6 +29,10 @@ import {
 const retainKeys = "$retainKeys";
 const setElementOrder = "$setElementOrder";
 
+/** The type of a kind without a Go type. Its metadata is merged as in any kind. Elsewhere, lists are replaced. */
+export const untypedKind = "untyped kind";
+const untypedField: TypeField = { type: "untyped value", form: "list", numbers: [], embedded: [], printsNull: false, isRequired: false, listMapKeys: [] };
+
 /**
  * Applies a strategic merge patch: objects are merged, members that are null in the patch are removed, and lists are
  * merged or replaced as the fields of `message` say. Neither argument is changed.
@@ -214,6 +218,10 @@ class FieldPatch {
   }
 
   get #field(): TypeField {
+    if (this.#owner === untypedKind || this.#owner === untypedField.type) {
+      const isMetadata = this.#owner === untypedKind && this.#name === "metadata";
+      return isMetadata ? { ...untypedField, type: "meta.v1.ObjectMeta" } : untypedField;
+    }
     const struct = findType(this.#owner);
     const field = struct?.fields.get(this.#name);
     if (field !== undefined) return field;

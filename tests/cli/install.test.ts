@@ -1,0 +1,137 @@
+import { tmpdir } from "node:os";
+import { startTestCluster, type TestCluster } from "@slipway/apiserver/testing";
+import { readCustomResourceDefinitions } from "@slipway/applications/node";
+import { main } from "@slipway/cli";
+import { type KubernetesObject, objectsAt, textsAt } from "@slipway/objects";
+import { afterEach, beforeEach, expect, test } from "vitest";
+import { serve } from "../kube-client/test-server.ts";
+import { streams } from "../support/dev-run.ts";
+
+let cluster: TestCluster;
+let server: Awaited<ReturnType<typeof serve>>;
+let created: string[];
+/** Interrupts the command once a request has this in its path. */
+let interruption: { path: string; stop: AbortController };
+beforeEach(async () => {
+  cluster = await startTestCluster({ namespaces: ["default", "kube-system"] });
+  created = [];
+  server = await serve(async (request) => {
+    const response = await cluster.server.handle(request);
+    if (response.status === 201 && !request.url.includes("dryRun")) {
+      created.push(request.url);
+      if (request.url.includes(interruption.path)) interruption.stop.abort();
+    }
+    return response;
+  });
+});
+afterEach(async () => {
+  for (const each of [server, cluster]) await each[Symbol.asyncDispose]();
+});
+
+async function slipway(line: string, interruptsAt = "nowhere") {
+  const { host, stdout, stderr } = streams(tmpdir());
+  interruption = { path: interruptsAt, stop: new AbortController() };
+  const interrupted = interruption.stop.signal;
+  const code = await main([...line.split(" "), "--kubeconfig", server.kubeconfig], { ...host, interrupted, canAsk: true, ask: async () => "no" });
+  return { code, text: stdout() + stderr() };
+}
+
+const install = "install --image=example.com/slipway:1 --yes";
+const crds = { group: "apiextensions.k8s.io", version: "v1", kind: "CustomResourceDefinition" };
+const apiServices = { group: "apiregistration.k8s.io", version: "v1", kind: "APIService" };
+const deployment = {
+  group: "apps",
+  version: "v1",
+  kind: "Deployment",
+  namespace: "cozy-system",
+  name: "cozystack-api",
+};
+
+async function addCrd(name: string): Promise<void> {
+  const crd = (await readCustomResourceDefinitions()).find(({ metadata }) => metadata.name?.startsWith(name));
+  await cluster.client.create(crd as KubernetesObject);
+}
+
+/** No controller runs here. */
+async function makeAvailable(ref: typeof deployment): Promise<void> {
+  const counts = { replicas: 2, updatedReplicas: 2, readyReplicas: 2, availableReplicas: 2 };
+  const observedGeneration = (await cluster.client.get(ref))?.metadata.generation;
+  const conditions = [
+    { type: "Available", status: "True" },
+    { type: "Progressing", status: "True", reason: "NewReplicaSetAvailable" },
+  ];
+  await cluster.client.patch({ ...ref, subresource: "status" }, [
+    { op: "add", path: "/status", value: { ...counts, observedGeneration, conditions } },
+  ]);
+}
+
+test("a bare cluster gets the CRDs that it lacks, and no APIService until the server is ready", async () => {
+  await addCrd("workloadmonitors");
+  expect((await slipway(install, "deployments")).text).toContain("until you install Flux");
+  expect(await slipway(`${install} --timeout=1`)).toHaveProperty("code", 1);
+  expect(created.filter((url) => /apiservices|customresourcedefinitions|deployments/.test(url))).toEqual([
+    expect.stringContaining("applicationdefinitions.cozystack.io"),
+    expect.stringContaining("deployments/cozystack-api"),
+  ]);
+  expect(await slipway("uninstall --yes")).toHaveProperty("code", 0);
+  expect((await cluster.client.list(crds)).items).toHaveLength(2);
+});
+
+test("APIServices that do not become available are removed again", async () => {
+  await slipway(install, "deployments");
+  await makeAvailable(deployment);
+  expect((await slipway(install, "apiservices")).text).toMatch(/APIService\/v1alpha1.\w+.cozystack.io was removed/);
+  expect((await cluster.client.list(apiServices, { labelSelector: "app=cozystack-api" })).items).toEqual([]);
+});
+
+test("--cert-manager is refused without cert-manager, and an upgrade keeps it and the port", async () => {
+  expect(await slipway(`${install} --cert-manager`)).toMatchObject({
+    code: 2,
+    text: expect.stringContaining("cert-manager is not installed"),
+  });
+  expect(created).toEqual([]);
+  for (const kind of ["Certificate", "Issuer"]) {
+    const [group, plural] = ["cert-manager.io", `${kind.toLowerCase()}s`];
+    const schema = { openAPIV3Schema: { type: "object", "x-kubernetes-preserve-unknown-fields": true } };
+    const versions = [{ name: "v1", served: true, storage: true, schema }];
+    await cluster.client.create({
+      apiVersion: "apiextensions.k8s.io/v1",
+      kind: crds.kind,
+      metadata: { name: `${plural}.${group}` },
+      spec: { group, scope: "Namespaced", names: { kind, plural }, versions },
+    });
+  }
+  await slipway(`${install} --cert-manager --port=10250`, "deployments");
+  const [container] = objectsAt(await cluster.client.get(deployment), "spec", "template", "spec", "containers");
+  expect(textsAt(container, "args").join(" ")).toMatch(/--secure-port=10250 --tls-cert-file=/);
+  const planOf = async (flags: string) => (await slipway(`install --image=example.com/slipway:2${flags}`)).text;
+  const upgrade = await planOf("");
+  expect(upgrade).toContain('"example.com/slipway:1" → "example.com/slipway:2"');
+  expect(upgrade).not.toMatch(/6443|--certificate-secret/);
+  expect(await planOf(" --no-cert-manager")).toContain("--certificate-secret");
+  expect(await planOf(" --port=443")).toContain("Expected a port from 1024");
+});
+
+test("doctor notices a missing helm-controller and a missing values Secret", async () => {
+  await addCrd("helmreleases");
+  const metadata = {
+    namespace: "default",
+    name: "flux",
+    labels: { "apps.cozystack.io/application.group": "apps.cozystack.io" },
+  };
+  const spec = { interval: "5m", chartRef: { kind: "HelmChart", name: "a" } };
+  await cluster.client.create({ apiVersion: "helm.toolkit.fluxcd.io/v2", kind: "HelmRelease", metadata, spec });
+  const doctor = async () => (await slipway("doctor")).text;
+  expect(await doctor()).toMatch(/helm-controller: no Deployment runs it.*cozystack-values: missing in default,/s);
+  const template = { metadata, spec: { containers: [{ name: "manager", image: "example.com/helm-controller:1" }] } };
+  const selector = { matchLabels: metadata.labels };
+  await cluster.client.create({ apiVersion: "apps/v1", kind: "Deployment", metadata, spec: { selector, template } });
+  expect(await doctor()).toContain("Deployment/default/flux: helm-controller has no available pod");
+  await makeAvailable({ ...deployment, namespace: "default", name: "flux" });
+  await cluster.client.create({
+    apiVersion: "v1",
+    kind: "Secret",
+    metadata: { ...metadata, name: "cozystack-values" },
+  });
+  expect(await doctor()).not.toMatch(/helm-controller|cozystack-values/);
+});
