@@ -32,7 +32,12 @@ async function slipway(line: string, interruptsAt = "nowhere") {
   const { host, stdout, stderr } = streams(tmpdir());
   interruption = { path: interruptsAt, stop: new AbortController() };
   const interrupted = interruption.stop.signal;
-  const code = await main([...line.split(" "), "--kubeconfig", server.kubeconfig], { ...host, interrupted, canAsk: true, ask: async () => "no" });
+  const code = await main([...line.split(" "), "--kubeconfig", server.kubeconfig], {
+    ...host,
+    interrupted,
+    canAsk: true,
+    ask: async () => "no",
+  });
   return { code, text: stdout() + stderr() };
 }
 

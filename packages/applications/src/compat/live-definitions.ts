@@ -5,7 +5,8 @@ import * as current from "../live-definitions.ts";
 import { type BasicClient, completeClient } from "./client.ts";
 import type { DefinitionSet } from "./definition-set.ts";
 
-export interface LiveDefinitionsOptions extends Pick<current.LiveDefinitionsOptions, "flags" | "host" | "cozystackCompatibility"> {
+export interface LiveDefinitionsOptions
+  extends Pick<current.LiveDefinitionsOptions, "flags" | "host" | "cozystackCompatibility"> {
   readonly client: BasicClient;
   readonly server: Pick<ApiServer, "catalog"> | Pick<ApiServer, "serve">;
   /** @deprecated Read `kinds` and `refused`, or watch the status of the definitions. */
@@ -38,7 +39,14 @@ export async function serveDefinitions(options: LiveDefinitionsOptions): Promise
     onChange?.(setOf());
   };
   const client = completeClient(options.client);
-  const live = await current.serveDefinitions({ client, server: { catalog }, flags, host, cozystackCompatibility, onSettled });
+  const live = await current.serveDefinitions({
+    client,
+    server: { catalog },
+    flags,
+    host,
+    cozystackCompatibility,
+    onSettled,
+  });
   hasStarted = true;
   onSettled();
   return Object.defineProperty(live, "current", { get: setOf, enumerable: true }) as LiveDefinitions;

@@ -31,7 +31,15 @@ const setElementOrder = "$setElementOrder";
 
 /** The type of a kind without a Go type. Its metadata is merged as in any kind. Elsewhere, lists are replaced. */
 export const untypedKind = "untyped kind";
-const untypedField: TypeField = { type: "untyped value", form: "list", numbers: [], embedded: [], printsNull: false, isRequired: false, listMapKeys: [] };
+const untypedField: TypeField = {
+  type: "untyped value",
+  form: "list",
+  numbers: [],
+  embedded: [],
+  printsNull: false,
+  isRequired: false,
+  listMapKeys: [],
+};
 
 /**
  * Applies a strategic merge patch: objects are merged, members that are null in the patch are removed, and lists are
