@@ -221,3 +221,14 @@ test("passwords of custom resources are masked in every format", async () => {
     expect(out + err).not.toContain("hunter");
   }
 });
+
+test("a program that is run twice for a saved plan is heard once", async () => {
+  const streamsOfRuns: unknown[] = [];
+  const runSelf: CliHost["runSelf"] = async (_args, _env, stderr = "inherit") => {
+    streamsOfRuns.push(stderr);
+    const object = { value: createValue(b), instance: "", component: "", transformer: "" };
+    return { exitCode: 0, stdout: formatCompiledLines([object]) };
+  };
+  expect(await slipway("plan --out plan.json", () => [], { runSelf })).toMatchObject({ code: 0 });
+  expect(streamsOfRuns).toEqual(["inherit", "ignore"]);
+});

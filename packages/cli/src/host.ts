@@ -30,6 +30,7 @@ export interface CliHost {
   runSelf?(
     args: readonly string[],
     env?: Readonly<Record<string, string>>,
+    stderr?: "inherit" | "ignore",
   ): Promise<{ readonly exitCode: number; readonly stdout: string }>;
 }
 
@@ -65,7 +66,8 @@ export function processHost(): CliHost {
     hasColors: process.stdout.isTTY && process.stdout.hasColors(),
     readInput: () => readTextStream(process.stdin, { source: "stdin" }),
     ask: (question) => ask(escapeControls(question), interrupt),
-    runSelf: (args, env) => runProcess(process.execPath, [process.argv[1] ?? "", ...args], { ...process.env, ...env }),
+    runSelf: (args, env, errors = "inherit") =>
+      runProcess(process.execPath, [process.argv[1] ?? "", ...args], { ...process.env, ...env }, errors),
     server: systemHost((message, error) => {
       const detail = error instanceof Error ? (error.stack ?? error.message) : String(error);
       inert(stderr).write(`${paint("red", "error")} ${message}: ${detail}\n`);
@@ -77,8 +79,9 @@ async function runProcess(
   command: string,
   args: readonly string[],
   env: NodeJS.ProcessEnv,
+  stderr: "inherit" | "ignore",
 ): Promise<{ readonly exitCode: number; readonly stdout: string }> {
-  const child = spawn(command, args, { env, stdio: ["ignore", "pipe", "inherit"] });
+  const child = spawn(command, args, { env, stdio: ["ignore", "pipe", stderr] });
   const ended = once(child, "close");
   const stdout = await text(child.stdout);
   const [exitCode] = await ended;

@@ -20,7 +20,13 @@ export async function readTwice(
   let text: Promise<string> | undefined;
   const once = { ...host, ...(readInput && { readInput: () => (text ??= readInput.call(host)) }) };
   const compiled = await read(once);
-  const [first, second] = [objectsOf(compiled), objectsOf(await read({ ...once, stderr: { write() {} } }))];
+  const runSelf = host.runSelf?.bind(host);
+  const quiet: CliHost = {
+    ...once,
+    stderr: { write() {} },
+    ...(runSelf && { runSelf: (args, env) => runSelf(args, env, "ignore") }),
+  };
+  const [first, second] = [objectsOf(compiled), objectsOf(await read(quiet))];
   if (first.length !== second.length || first.some(({ kind }, index) => kind !== second[index]?.kind)) {
     const message =
       "the plan cannot be saved, because the input has other objects, or another order, each time it is read.";
