@@ -1,17 +1,7 @@
-import { isJsonArray, isJsonObject, type JsonObject, type JsonValue } from "@slipway/objects";
+import { isJsonArray, isJsonObject, type JsonObject, type JsonValue, textAt } from "@slipway/objects";
 import { appliedFields } from "./applied-fields.ts";
 import type { InVersion } from "./converting-field-manager.ts";
-import {
-  FIELD,
-  type FieldSet,
-  intersectFields,
-  isEmptyFieldSet,
-  isMember,
-  type MutableFieldSet,
-  subtractFields,
-  unionFields,
-  unionOfAll,
-} from "./field-set.ts";
+import { type FieldSet, isEmptyFieldSet, isMember, unionFields, unionOfAll } from "./field-set.ts";
 import { type FieldType, granularList, granularMap } from "./field-type.ts";
 import { identifyItems } from "./list-items.ts";
 import type { Manager } from "./managed-fields.ts";
@@ -28,7 +18,6 @@ interface Versions {
  * list item are removed with the item. A map or list that loses everything becomes null.
  *
  * @param owners the current fields of every manager, including the one that applies
- * @see Kubernetes, prune in structured-merge-diff's merge/update.go
  */
 export function giveUpFields(
   object: JsonObject,
@@ -37,63 +26,84 @@ export function giveUpFields(
   { typeOf, convert }: Versions,
 ): JsonObject {
   const type = typeOf(last.apiVersion);
-  const merged = convert(object, last.apiVersion);
-  const previous = withParents(last.fields, type);
+  const whole = convert(object, last.apiVersion);
+  const ownedIn = (apiVersion: string): FieldSet =>
+    unionOfAll(owners.filter((each) => each.apiVersion === apiVersion).map(({ fields }) => fields));
   // A conversion webhook needs a name.
-  const named = (value: JsonValue): JsonObject => {
-    const rest = isJsonObject(value) ? value : {};
-    return isJsonObject(rest.metadata) ? rest : { ...rest, metadata: { name: nameOf(object) } };
+  const convertPart = (value: JsonValue, apiVersion: string): JsonObject => {
+    const part = isJsonObject(value) ? value : {};
+    const metadata = isJsonObject(part.metadata) ? part.metadata : { name: textAt(object, "metadata", "name") };
+    return convert({ ...part, metadata }, apiVersion);
   };
-  let pruned = without(merged, previous, type);
-  // Put back what somebody owns, in the version in which they own it.
-  for (const apiVersion of new Set([last, ...owners].map((each) => each.apiVersion))) {
-    const [whole, ownType] = [convert(object, apiVersion), typeOf(apiVersion)];
-    const owned = unionOfAll(owners.filter((each) => each.apiVersion === apiVersion).map(({ fields }) => fields));
-    const kept = unionFields(fieldsOf(convert(named(pruned), apiVersion), ownType), withParents(owned, ownType));
-    pruned = without(whole, subtractFields(fieldsOf(whole, ownType), kept), ownType);
+
+  let held = ownedIn(last.apiVersion);
+  let rest = release(whole, type, last.fields, held);
+  for (const apiVersion of new Set(owners.map((each) => each.apiVersion))) {
+    if (apiVersion === last.apiVersion || rest === whole) continue;
+    // Paths cannot be converted, but an object can: what these owners hold shows in one that has their fields.
+    const theirType = typeOf(apiVersion);
+    const wanted = unionFields(ownedIn(apiVersion), appliedFields(convertPart(rest, apiVersion), theirType));
+    const sample = select(convert(object, apiVersion), theirType, wanted);
+    held = unionFields(held, appliedFields(convertPart(sample, last.apiVersion), type));
+    rest = release(whole, type, last.fields, held);
   }
-  // A parent that has no field left is lost too.
-  const lost = subtractFields(fieldsOf(merged, type), fieldsOf(convert(named(pruned), last.apiVersion), type));
-  const removed = intersectFields(lost, previous);
-  return isEmptyFieldSet(removed) ? object : convert(named(without(merged, removed, type)), String(object.apiVersion));
+  return rest === whole ? object : convertPart(rest, String(object.apiVersion));
 }
 
-function nameOf({ metadata }: JsonObject): JsonValue | undefined {
-  return isJsonObject(metadata) ? metadata.name : undefined;
+/** A member of a map, or an item of a list. */
+interface Child {
+  readonly value: JsonValue;
+  readonly element: string;
+  readonly type: FieldType;
+  readonly isDeclared: boolean;
 }
 
-function fieldsOf(value: JsonValue, type: FieldType): FieldSet {
-  return withParents(appliedFields(value, type), type);
+/** A field of the schema belongs to whoever owns anything in it. Items and free keys are owned in their own right. */
+function covers(set: FieldSet | undefined, { element, isDeclared }: Child): boolean {
+  const node = set?.[element];
+  return node !== undefined && (isDeclared || isMember(node));
 }
 
-/** Adds each field that the schema declares and that has a descendant in the set. */
-function withParents(set: FieldSet, type: FieldType): FieldSet {
-  const result: MutableFieldSet = { ...set };
-  for (const [element, node = FIELD] of Object.entries(set)) {
-    if (isEmptyFieldSet(node)) continue;
-    const field = element.startsWith("f:") ? type.map?.field(element.slice(2)) : undefined;
-    const inner = withParents(node, field?.type ?? type.list?.items ?? {});
-    result[element] = field?.isDeclared ? { ".": FIELD, ...inner } : inner;
-  }
-  return result;
+/** `value` without what `given` covers and `held` does not. */
+function release(value: JsonValue, type: FieldType, given: FieldSet, held: FieldSet | undefined): JsonValue {
+  if (isEmptyFieldSet(given)) return value;
+  return mapChildren(value, type, (child) => {
+    const inside = given[child.element];
+    if (inside === undefined) return child.value;
+    if (covers(given, child) && !covers(held, child)) return undefined;
+    return release(child.value, child.type, inside, held?.[child.element]);
+  });
 }
 
-function without(value: JsonValue, removed: FieldSet, type: FieldType): JsonValue {
-  if (isEmptyFieldSet(removed)) return value;
-  const rest = (child: JsonValue, node: FieldSet | undefined, childType: FieldType = {}): JsonValue[] => {
-    if (node === undefined) return [child];
-    return isMember(node) ? [] : [without(child, node, childType)];
+/** The part of `value` that `wanted` covers. */
+function select(value: JsonValue, type: FieldType, wanted: FieldSet | undefined): JsonValue {
+  return mapChildren(value, type, (child) =>
+    covers(wanted, child) ? select(child.value, child.type, wanted?.[child.element]) : undefined,
+  );
+}
+
+/** Drops the children for which `change` returns `undefined`. Returns `value` itself if no child changes. */
+function mapChildren(value: JsonValue, type: FieldType, change: (child: Child) => JsonValue | undefined): JsonValue {
+  let isChanged = false;
+  const visit = (child: Child): JsonValue[] => {
+    const next = change(child);
+    isChanged ||= next !== child.value;
+    return next === undefined ? [] : [next];
   };
-  const map = granularMap(type, value);
+  const [map, list] = [granularMap(type, value), granularList(type, value)];
   if (map !== undefined && isJsonObject(value)) {
-    const members = Object.entries(value).flatMap(([name, member]) =>
-      member === undefined ? [] : rest(member, removed[`f:${name}`], map.field(name)?.type).map((kept) => [name, kept]),
+    const members = Object.entries(value).flatMap(([name, member]) => {
+      if (member === undefined) return [];
+      const field = map.field(name);
+      return (field === undefined ? [member] : visit({ ...field, value: member })).map((kept) => [name, kept]);
+    });
+    if (isChanged) return members.length === 0 ? null : Object.fromEntries(members);
+  } else if (list !== undefined && isJsonArray(value)) {
+    const { elements } = identifyItems(value, list);
+    const items = value.flatMap((item, index) =>
+      visit({ value: item, element: String(elements[index]), type: list.items, isDeclared: false }),
     );
-    return members.length === 0 ? null : Object.fromEntries(members);
+    if (isChanged) return items.length === 0 ? null : items;
   }
-  const list = granularList(type, value);
-  if (list === undefined || !isJsonArray(value)) return value;
-  const { elements } = identifyItems(value, list);
-  const items = value.flatMap((item, index) => rest(item, removed[String(elements[index])], list.items));
-  return items.length === 0 ? null : items;
+  return value;
 }
