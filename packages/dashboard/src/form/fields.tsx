@@ -1,0 +1,210 @@
+import { getMember, isJsonArray, isJsonObject, type JsonObject, type JsonValue } from "@slipway/objects";
+import type { ComponentChildren, VNode } from "preact";
+import { useEffect, useState } from "preact/hooks";
+import { withMember } from "./changes.ts";
+import type { FieldProps } from "./field.ts";
+import { ChoiceField, Messages, messagesAt, NumberField, SwitchField, TextField, YamlField } from "./inputs.tsx";
+import { idOf } from "./problems.ts";
+import { blankValue, controlFor, isImmutable, memberSchema, withDefaults } from "./schema.ts";
+import { labelOf } from "./wording.ts";
+
+function Field(given: FieldProps): VNode {
+  const props = { ...given, isLocked: given.isLocked || (given.saved !== undefined && isImmutable(given.schema)) };
+  // While somebody types YAML, its value passes through other types. The control must not change under their hands.
+  const [wasYaml, setWasYaml] = useState(false);
+  const control = wasYaml ? "yaml" : controlFor(props.schema, props.value);
+  switch (control) {
+    case "group":
+      return (
+        <Section {...props}>
+          <Members {...props} />
+        </Section>
+      );
+    case "map":
+      return <MapField {...props} />;
+    case "list":
+      return <ListField {...props} />;
+    case "choice":
+      return <ChoiceField {...props} />;
+    case "switch":
+      return <SwitchField {...props} />;
+    case "number":
+    case "quantity":
+      return <NumberField {...props} isQuantity={control === "quantity"} />;
+    case "text":
+      return <TextField {...props} />;
+    case "yaml": {
+      const onChange = (value: JsonValue | undefined): void => {
+        setWasYaml(true);
+        props.onChange(value);
+      };
+      return <YamlField {...props} onChange={onChange} />;
+    }
+  }
+}
+
+function objectOf(value: JsonValue | undefined): JsonObject {
+  return isJsonObject(value) ? value : {};
+}
+
+/** An optional object or list that has become empty is removed, unless it is saved that way or has a default. */
+function unlessEmpty(value: JsonObject | readonly JsonValue[], props: FieldProps): JsonValue | undefined {
+  const isKept = props.isRequired || props.saved !== undefined || props.schema.default !== undefined;
+  return isKept || Object.keys(value).length > 0 ? value : undefined;
+}
+
+/** The declared fields of an object: simple ones first, then sections. */
+export function Members(props: FieldProps): VNode {
+  const { form, path, schema, value, saved, onChange } = props;
+  const ranks = form.order.map((each) => idOf(each));
+  const members = Object.entries(schema.properties ?? {}).map(([name, own]) => {
+    const rank = ranks.indexOf(idOf([...path, name]));
+    const isSection = ["group", "map", "list"].includes(controlFor(own, undefined));
+    return { name, own, rank: (isSection ? ranks.length + 1 : 0) + (rank < 0 ? ranks.length : rank) };
+  });
+  const change = (name: string, member: JsonValue | undefined): void => {
+    const object = isJsonObject(value) ? value : objectOf(withDefaults({}, schema));
+    onChange(unlessEmpty(withMember(object, name, member), props));
+  };
+  return (
+    <div class="fields">
+      {members
+        .sort((a, b) => a.rank - b.rank)
+        .map(({ name, own }) => (
+          <Field
+            {...props}
+            key={name}
+            path={[...path, name]}
+            label={labelOf(name)}
+            schema={own}
+            value={isJsonObject(value) ? getMember(value, name) : withDefaults(undefined, own)}
+            saved={getMember(objectOf(saved), name)}
+            isRequired={schema.required?.includes(name) === true}
+            onChange={(member) => change(name, member)}
+          />
+        ))}
+    </div>
+  );
+}
+
+/** A part of the form that can be folded. It opens by itself when something in it is wrong. */
+function Section(props: FieldProps & { readonly count?: number; readonly children: ComponentChildren }): VNode {
+  const { form, path, label, schema, isRequired, count = 0, children } = props;
+  const id = idOf(path);
+  const hasProblem = form.problems.some(({ at }) => `${at}/`.startsWith(`${id}/`));
+  const [isOpen, setOpen] = useState(isRequired && schema.default === undefined);
+  useEffect(() => {
+    if (hasProblem) setOpen(true);
+  }, [hasProblem, form.problems]);
+  return (
+    <details class="section field-wide" open={isOpen} onToggle={(event) => setOpen(event.currentTarget.open)}>
+      <summary id={id}>
+        <span class="section-title">{label}</span>
+        {count > 0 && <span class="section-count">{count}</span>}
+        <span class="section-hint">{schema.description}</span>
+      </summary>
+      <Messages messages={messagesAt(form.problems, id)} />
+      {children}
+    </details>
+  );
+}
+
+function Entry(props: FieldProps & { readonly onRemove: () => void }): VNode {
+  return (
+    <div class="entry">
+      <Field {...props} />
+      {!props.isLocked && (
+        <button type="button" class="button" aria-label={`Remove ${props.label}`} onClick={props.onRemove}>
+          Remove
+        </button>
+      )}
+    </div>
+  );
+}
+
+function ListField(props: FieldProps): VNode {
+  const { path, label, value, isLocked, onChange } = props;
+  const items = isJsonArray(value) ? value : [];
+  const schema = props.schema.items ?? {};
+  const blankIfUnset = (item: JsonValue | undefined): JsonValue => item ?? (schema.type === "object" ? {} : "");
+  return (
+    <Section {...props} count={items.length}>
+      {items.map((item, index) => (
+        <Entry
+          {...props}
+          key={`${index} of ${items.length}`}
+          path={[...path, String(index)]}
+          label={`${label} ${index + 1}`}
+          schema={schema}
+          value={item}
+          saved={undefined}
+          isRequired
+          onChange={(next) => onChange(items.with(index, blankIfUnset(next)))}
+          onRemove={() => onChange(unlessEmpty(items.toSpliced(index, 1), props))}
+        />
+      ))}
+      {!isLocked && (
+        <button
+          type="button"
+          class="button"
+          aria-label={`Add to ${label}`}
+          onClick={() => onChange([...items, blankValue(schema)])}
+        >
+          Add
+        </button>
+      )}
+    </Section>
+  );
+}
+
+function MapField(props: FieldProps): VNode {
+  const { path, label, saved, isLocked, onChange } = props;
+  const entries = objectOf(props.value);
+  const schema = memberSchema(props.schema, "") ?? {};
+  const [typed, setTyped] = useState("");
+  const newKey = typed.trim();
+  const canAdd = newKey !== "" && !Object.hasOwn(entries, newKey);
+  const add = (): void => {
+    if (!canAdd) return;
+    onChange(withMember(entries, newKey, blankValue(schema)));
+    setTyped("");
+  };
+  const addOnEnter = (event: KeyboardEvent): void => {
+    if (event.key !== "Enter") return;
+    event.preventDefault();
+    add();
+  };
+  return (
+    <Section {...props} count={Object.keys(entries).length}>
+      {Object.entries(entries).map(([key, member]) => (
+        <Entry
+          {...props}
+          key={key}
+          path={[...path, key]}
+          label={key}
+          schema={schema}
+          value={member}
+          saved={getMember(objectOf(saved), key)}
+          isRequired
+          onChange={(next) => onChange(withMember(entries, key, next ?? (schema.type === "object" ? {} : "")))}
+          onRemove={() => onChange(unlessEmpty(withMember(entries, key, undefined), props))}
+        />
+      ))}
+      {!isLocked && (
+        <div class="field-row">
+          <input
+            type="text"
+            aria-label={`Name of a new entry in ${label}`}
+            placeholder="Name of a new entry"
+            value={typed}
+            onInput={(event) => setTyped(event.currentTarget.value)}
+            onKeyDown={addOnEnter}
+          />
+          <button type="button" class="button" aria-label={`Add to ${label}`} disabled={!canAdd} onClick={add}>
+            Add
+          </button>
+        </div>
+      )}
+    </Section>
+  );
+}

@@ -1,0 +1,247 @@
+import { isJsonObject, type JsonObject, jsonEquals } from "@slipway/objects";
+import type { VNode } from "preact";
+import { useEffect, useRef, useState } from "preact/hooks";
+import type { Kind } from "../catalog/kind.ts";
+import { Members } from "./fields.tsx";
+import { Labelled, messagesAt } from "./inputs.tsx";
+import { nameId, type Problem } from "./problems.ts";
+import { readSaved } from "./requests.ts";
+import { ChangeTable } from "./review.tsx";
+import { type Schema, withDefaults } from "./schema.ts";
+import { type Draft, type Order, useOrder } from "./use-order.ts";
+import { useText } from "./use-text.ts";
+import { masked } from "./wording.ts";
+import { YamlEditor } from "./yaml-editor.tsx";
+import { fromYaml, toYaml } from "./yaml-text.ts";
+import "./form.css";
+
+export interface OrderPageProps {
+  readonly kind: Kind;
+  readonly namespace: string;
+  /** The instance to edit. Without it, a new one is ordered. */
+  readonly name?: string | undefined;
+  readonly onDone: (name: string) => void;
+  readonly onCancel: () => void;
+}
+
+/** Orders or edits an instance: a form with its YAML beside it, then the changes, then the write. */
+export function OrderPage(props: OrderPageProps): VNode {
+  const { kind, namespace, name } = props;
+  return <Loaded {...props} key={[kind.group, kind.plural, namespace, name].join("/")} />;
+}
+
+function Loaded(props: OrderPageProps): VNode {
+  const { kind, namespace, name } = props;
+  const [first, setFirst] = useState<Draft | Error | undefined>(() => {
+    const spec = withDefaults({}, kind.schema as Schema) as JsonObject;
+    return name === undefined ? { name: kind.fixedName ?? "", spec, saved: undefined } : undefined;
+  });
+  useEffect(() => {
+    if (name === undefined || first !== undefined) return;
+    readSaved({ kind, namespace, name }).then((saved) => setFirst({ name, spec: saved.spec, saved }), setFirst);
+  }, [first]);
+  if (first === undefined) return <p role="status">Loading…</p>;
+  if (!(first instanceof Error)) return <OrderForm {...props} first={first} />;
+  return (
+    <div class="notice error" role="alert">
+      <p>{first.message}</p>
+      <button type="button" class="button" onClick={() => setFirst(undefined)}>
+        Try again
+      </button>
+    </div>
+  );
+}
+
+function OrderForm({ kind, namespace, first, onDone, onCancel }: OrderPageProps & { readonly first: Draft }): VNode {
+  const order = useOrder(kind, namespace, first);
+  const { draft, step, isBusy } = order;
+  const isNew = draft.saved === undefined;
+  const problems = step.is === "refused" ? step.problems : noProblems;
+  const setSpec = (spec: unknown): void => order.edit({ spec: (spec ?? {}) as JsonObject });
+
+  const review = (event: SubmitEvent): void => {
+    event.preventDefault();
+    // Text that cannot be read is not in the draft, so going on would drop it.
+    const unreadable = (event.currentTarget as HTMLElement).querySelector<HTMLElement>("[data-unreadable=true]");
+    if (unreadable !== null) reveal(unreadable);
+    else if (!isBusy) void order.review();
+  };
+  const save = async (): Promise<void> => {
+    if (isBusy || !(await order.save())) return;
+    order.discard();
+    onDone(draft.name);
+  };
+  const cancel = (): void => {
+    order.discard();
+    onCancel();
+  };
+
+  return (
+    <div class="order">
+      {step.is === "reviewing" && <Review order={order} onSave={save} />}
+      <form hidden={step.is === "reviewing"} onSubmit={review}>
+        {step.is === "refused" && <Refusal step={step} />}
+        <div class="order-columns">
+          <div class="card order-fields">
+            <Labelled
+              id={nameId}
+              label="Name"
+              description={isNew ? "Lowercase letters, digits and dashes. It cannot be changed later." : undefined}
+              problems={messagesAt(problems, nameId)}
+              isRequired
+              isLocked={!isNew || kind.fixedName !== undefined}
+            >
+              <input
+                id={nameId}
+                type="text"
+                required
+                autocomplete="off"
+                spellcheck={false}
+                disabled={!isNew || kind.fixedName !== undefined}
+                aria-invalid={messagesAt(problems, nameId).length > 0}
+                aria-describedby={`${nameId}:notes`}
+                value={draft.name}
+                onInput={(event) => order.edit({ name: event.currentTarget.value.trim() })}
+              />
+            </Labelled>
+            <Members
+              form={{ namespace, problems, order: kind.keysOrder ?? [] }}
+              path={[]}
+              label="spec"
+              schema={kind.schema as Schema}
+              value={draft.spec}
+              saved={draft.saved?.spec}
+              isRequired
+              isLocked={false}
+              onChange={setSpec}
+            />
+          </div>
+          <YamlPane spec={draft.spec} onChange={setSpec} />
+        </div>
+        <div class="order-actions">
+          <button type="submit" class="button primary" aria-busy={isBusy}>
+            {isBusy ? "Checking…" : "Review"}
+          </button>
+          <button type="button" class="button" onClick={cancel}>
+            Cancel
+          </button>
+          <span class="field-hint">{countOf(order)}</span>
+        </div>
+      </form>
+    </div>
+  );
+}
+
+const noProblems: readonly Problem[] = [];
+
+function countOf({ changes: { length }, draft }: Order): string {
+  if (length === 0) return draft.saved === undefined ? "Everything has its default value." : "Nothing has changed.";
+  return length === 1 ? "1 field changed" : `${length} fields changed`;
+}
+
+function reveal(element: HTMLElement | null): void {
+  for (let up = element; up !== null; up = up.parentElement) if (up instanceof HTMLDetailsElement) up.open = true;
+  element?.focus();
+}
+
+/** Moves the focus to an element whenever `occasion` changes, so that it is seen and read aloud. */
+function useFocus<Element extends HTMLElement>(occasion: unknown): { current: Element | null } {
+  const element = useRef<Element>(null);
+  useEffect(() => element.current?.focus(), [occasion]);
+  return element;
+}
+
+function Refusal({ step }: { readonly step: Extract<Order["step"], { is: "refused" }> }): VNode {
+  return (
+    <div class="notice error order-refusal" role="alert" tabIndex={-1} ref={useFocus<HTMLDivElement>(step)}>
+      <p>{step.problems.length === 0 ? step.message : "Nothing was saved. Correct these fields:"}</p>
+      {step.problems.map(({ field, message, at }) => (
+        <p key={field + message}>
+          <button type="button" onClick={() => reveal(document.getElementById(at))}>
+            {field}
+          </button>{" "}
+          {message}
+        </p>
+      ))}
+    </div>
+  );
+}
+
+function readSpec(text: string): JsonObject {
+  const value = fromYaml(text) ?? {};
+  if (!isJsonObject(value)) throw new Error("Write fields with their values, such as replicas: 2");
+  return value;
+}
+
+function YamlPane({
+  spec,
+  onChange,
+}: {
+  readonly spec: JsonObject;
+  readonly onChange: (spec: unknown) => void;
+}): VNode {
+  const { text, type, problem } = useText(spec, onChange, toYaml, readSpec);
+  const [isAsked, setAsked] = useState(false);
+  const isHidden = !isAsked && !jsonEquals(masked(spec), spec);
+  const onType = (typed: string): void => {
+    setAsked(true);
+    type(typed);
+  };
+  return (
+    <section class="card order-yaml" aria-label="YAML">
+      <h2>spec, as YAML</h2>
+      {problem !== undefined && (
+        <p class="field-problem" role="status" tabIndex={-1} data-unreadable="true">
+          {problem}
+        </p>
+      )}
+      {isHidden ? (
+        <>
+          <pre>{toYaml(masked(spec))}</pre>
+          <button type="button" class="button" onClick={() => setAsked(true)}>
+            Show credentials and edit
+          </button>
+        </>
+      ) : (
+        <YamlEditor text={text} onType={onType} />
+      )}
+    </section>
+  );
+}
+
+function Review({ order, onSave }: { readonly order: Order; readonly onSave: () => void }): VNode {
+  const { draft, changes, step, isBusy } = order;
+  const { warnings = [], clashing = [] } = step.is === "reviewing" ? step : {};
+  const isNew = draft.saved === undefined;
+  return (
+    <section class="card order-review" aria-labelledby="review-title">
+      <h2 id="review-title" tabIndex={-1} ref={useFocus<HTMLHeadingElement>(step)}>
+        {isNew ? `Create ${draft.name}?` : `Save the changes to ${draft.name}?`}
+      </h2>
+      {clashing.length > 0 && (
+        <p class="notice warning" role="alert">
+          Somebody else has changed {clashing.map(({ path }) => path.join(".")).join(", ")} since you began. Nothing was
+          saved. Their values are shown below; saving replaces them with yours.
+        </p>
+      )}
+      {warnings.map((warning) => (
+        <p class="notice" key={warning}>
+          {warning}
+        </p>
+      ))}
+      {changes.length === 0 ? (
+        <p>{countOf(order)}</p>
+      ) : (
+        <ChangeTable changes={changes} before={isNew ? "Default" : "Now"} />
+      )}
+      <div class="order-actions">
+        <button type="button" class="button primary" aria-busy={isBusy} onClick={onSave}>
+          {isNew ? "Create" : "Save"}
+        </button>
+        <button type="button" class="button" onClick={() => order.edit({})}>
+          Back
+        </button>
+      </div>
+    </section>
+  );
+}

@@ -1,0 +1,119 @@
+import { type JsonObject, mergePatch } from "@slipway/objects";
+import { useEffect, useMemo, useState } from "preact/hooks";
+import { ApiError } from "../api.ts";
+import { type Kind, pathOf } from "../catalog/kind.ts";
+import { type Change, changesBetween, clashes, patchOf } from "./changes.ts";
+import { fieldIdFor, nameId, type Problem } from "./problems.ts";
+import { readSaved, type Saved, write } from "./requests.ts";
+import { type Schema, withDefaults, withoutDefaults } from "./schema.ts";
+
+export interface Draft {
+  readonly name: string;
+  readonly spec: JsonObject;
+  /** Absent for a new instance. */
+  readonly saved: Saved | undefined;
+}
+
+export type Step =
+  | { readonly is: "editing" }
+  | { readonly is: "refused"; readonly message: string; readonly problems: readonly Problem[] }
+  | { readonly is: "reviewing"; readonly warnings: readonly string[]; readonly clashing: readonly Change[] };
+
+export interface Order {
+  readonly draft: Draft;
+  /** From the saved instance, or from the defaults. */
+  readonly changes: readonly Change[];
+  readonly step: Step;
+  readonly isBusy: boolean;
+  edit(next: Partial<Draft>): void;
+  /** Has the server check the draft, and shows the changes. */
+  review(): Promise<void>;
+  /** Resolves to whether it is saved. */
+  save(): Promise<boolean>;
+  /** Forgets what was typed. */
+  discard(): void;
+}
+
+/** How often a write is tried while only the status or other fields keep changing. */
+const maxAttempts = 5;
+
+/** The state of one form. What is typed is kept in the tab's session storage, so that signing in again does not lose it. */
+export function useOrder(kind: Kind, namespace: string, first: Draft): Order {
+  const schema = kind.schema as Schema;
+  const defaults = useMemo(() => withDefaults({}, schema) as JsonObject, [schema]);
+  const key = `slipway-draft-v1 ${pathOf(kind, namespace)} ${first.saved?.uid ?? ""}`;
+  const changesOf = ({ saved, spec }: Draft): Change[] => changesBetween(saved?.spec ?? defaults, spec);
+  const [draft, setDraft] = useState(() => {
+    const kept = JSON.parse(sessionStorage.getItem(key) ?? "{}") as { name?: string; patch?: JsonObject };
+    return { ...first, name: kept.name ?? first.name, spec: mergePatch(first.spec, kept.patch ?? {}) as JsonObject };
+  });
+  const [step, setStep] = useState<Step>({ is: "editing" });
+  const [isBusy, setBusy] = useState(false);
+  const changes = changesOf(draft);
+  const typed = JSON.stringify({ name: draft.name, patch: patchOf(changes) });
+  useEffect(() => sessionStorage.setItem(key, typed), [key, typed]);
+
+  /** Sends the draft on top of the latest version. A write that would undo somebody's change becomes a dry run. */
+  async function send(wantsDryRun: boolean): Promise<boolean> {
+    const target = { kind, namespace, name: draft.name };
+    if (draft.saved === undefined) {
+      const warnings = await write(target, withoutDefaults(draft.spec, schema), undefined, wantsDryRun);
+      if (wantsDryRun) setStep({ is: "reviewing", warnings, clashing: [] });
+      return !wantsDryRun;
+    }
+    for (let attempt = 1; ; attempt++) {
+      const saved = await readSaved(target);
+      if (saved.uid !== draft.saved.uid)
+        throw new Error("It was deleted and created again. Open the new one to edit it.");
+      const clashing = clashes(changes, changesBetween(draft.saved.spec, saved.spec));
+      const next = { ...draft, saved, spec: mergePatch(saved.spec, patchOf(changes)) as JsonObject };
+      const isDryRun = wantsDryRun || clashing.length > 0;
+      const left = changesOf(next);
+      try {
+        const warnings = left.length === 0 ? [] : await write(target, patchOf(left), saved, isDryRun);
+        if (!isDryRun) return true;
+        setDraft(next);
+        setStep({ is: "reviewing", warnings, clashing });
+        return false;
+      } catch (error) {
+        if (!(error instanceof ApiError && error.code === 409) || attempt === maxAttempts) throw error;
+      }
+    }
+  }
+
+  function refusal(error: unknown): Step {
+    const message = error instanceof Error ? error.message : String(error);
+    const isTaken = error instanceof ApiError && error.code === 409 && draft.saved === undefined;
+    const causes = error instanceof ApiError ? error.causes.filter(({ field }) => field) : [];
+    const problems = isTaken
+      ? [{ field: "metadata.name", message, at: nameId }]
+      : causes.map((cause) => ({ ...cause, at: fieldIdFor(cause.field, schema, draft.spec) }));
+    return { is: "refused", message, problems };
+  }
+
+  async function run(isDryRun: boolean): Promise<boolean> {
+    setBusy(true);
+    try {
+      return await send(isDryRun);
+    } catch (error) {
+      setStep(refusal(error));
+      return false;
+    } finally {
+      setBusy(false);
+    }
+  }
+
+  return {
+    draft,
+    changes,
+    step,
+    isBusy,
+    edit(next) {
+      setDraft((present) => ({ ...present, ...next }));
+      if (step.is === "reviewing") setStep({ is: "editing" });
+    },
+    review: async () => void (await run(true)),
+    save: () => run(false),
+    discard: () => sessionStorage.removeItem(key),
+  };
+}
