@@ -17,8 +17,8 @@ export function exportLines(root) {
   // The drop-in's API is that of cdk8s, and its own tests compare the two.
   const names = readdirSync(packages).filter((name) => name !== "cdk8s");
   const entries = names.flatMap((name) => {
-    /** @type {{ exports: Record<string, { types?: string }> }} */
-    const { exports } = JSON.parse(readFileSync(join(packages, name, "package.json"), "utf8"));
+    /** @type {{ exports?: Record<string, { types?: string }> }} */
+    const { exports = {} } = JSON.parse(readFileSync(join(packages, name, "package.json"), "utf8"));
     return Object.entries(exports).flatMap(([path, { types }]) =>
       types === undefined ? [] : { name, specifier: name + path.slice(1), file: join(packages, name, types) },
     );
