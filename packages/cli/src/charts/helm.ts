@@ -134,7 +134,7 @@ function runHelm(
 export const missingDefinition = "no CustomResourceDefinition for";
 
 /** Helm's message on one line, with paths that an editor can open, and with a remedy where one is known. */
-export function explainFailure(message: string, chart: ChartFolder, cwd: string): string {
+function explainFailure(message: string, chart: ChartFolder, cwd: string): string {
   const absent = [
     ...Array.from(
       message.matchAll(/no matches for kind "(\w+)" in version "([^"]+)"/g),
