@@ -23,7 +23,11 @@ export interface Bundle {
   readonly saveCode: (() => void) | undefined;
 }
 
-/** Changes whenever the compiler writes a package of a checkout. An installation has no notes of the compiler. */
+/**
+ * Changes whenever the compiler writes a package of a checkout. An installation has no notes of the compiler.
+ *
+ * @public The script that makes the bundle imports it from the compiled file.
+ */
 export function describeBuild(): string {
   const packages = join(folder, "..", "..", "..");
   const notes = fs.readdirSync(packages, { withFileTypes: true }).flatMap((entry) => {
