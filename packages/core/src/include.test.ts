@@ -176,7 +176,7 @@ describe("refused with its place, where cdk8s takes it in part, otherwise or not
     {
       rule: "text",
       text: "hello\n",
-      message: "f.yaml:1:1: a text stands where an object is expected.",
+      message: "f.yaml:1:1: expected an object, but found a string.",
       theirs: "reading 'split'",
     },
     {
@@ -186,9 +186,9 @@ describe("refused with its place, where cdk8s takes it in part, otherwise or not
       theirs: "Maximum call stack size exceeded",
     },
     {
-      rule: "a key that stands twice",
+      rule: "a key that appears twice",
       text: `${configMap}data: {a: "1", a: "2"}\n`,
-      message: 'f.yaml:3:16: the key "a" stands twice in one mapping, first in line 3. Remove one of them.',
+      message: 'f.yaml:3:16: the key "a" appears twice in one mapping, first on line 3. Remove one of them.',
       theirs: "included",
     },
   ])("$rule", ({ text, message, theirs }) => {

@@ -87,7 +87,7 @@ function read(text: string, { url, allowDuplicateKeys = false }: IncludeProps): 
 }
 
 function withAdvice(error: unknown): unknown {
-  if (!SlipwayError.isSlipwayError(error) || !/ stands twice |: duplicate field\b/.test(error.message)) return error;
+  if (!SlipwayError.isSlipwayError(error) || !/ appears twice |: duplicate field\b/.test(error.message)) return error;
   const advice = "allowDuplicateKeys: true takes the last of equal keys, as kubectl does.";
   return new SlipwayError(`${error.message}\n${advice}`, { code: error.code, cause: error.cause });
 }

@@ -62,7 +62,7 @@ describe("what cdk8s reads without a word and in part is an error:", () => {
     },
     { rule: "a bracket that is not closed", text: "a: [1,2\nb: 3\n", problem: "f.yaml:2:1: " },
     { rule: "a tab", text: "a:\n\tb: 1\n", problem: "f.yaml:2:1: tabs are not allowed as indentation. Use blanks." },
-    { rule: "a key that stands twice", text: "a: 1\na: 2\n", problem: "f.yaml:2:1: map keys must be unique." },
+    { rule: "a key that appears twice", text: "a: 1\na: 2\n", problem: "f.yaml:2:1: map keys must be unique." },
     {
       rule: "the second document counts from the start of the file",
       text: "a: 1\n---\nb: 1\nb: 2\n",

@@ -20,7 +20,7 @@ export function parseManifests(
   try {
     return compileManifests(text, reading);
   } catch (error) {
-    if (!SlipwayError.isSlipwayError(error) || !/ stands twice |: duplicate field\b/.test(error.message)) throw error;
+    if (!SlipwayError.isSlipwayError(error) || !/ appears twice |: duplicate field\b/.test(error.message)) throw error;
     // Helm lets the last value win, and a user cannot correct what a release has stored.
     const isFromHelm = /^---\r?\n# Source: /m.test(text);
     if (options.refusesDuplicateKeys === true && !isFromHelm) throw withFlagAdvice(error);

@@ -221,3 +221,8 @@ describe("the order of Flux's ssa package", () => {
     expect(contradictions([weight])).not.toEqual([]);
   });
 });
+
+test("an unknown direction is refused, not taken as ascending", () => {
+  const sortBy = () => sort([], () => ({ group: "", version: "v1", kind: "Pod" }), "desc" as never);
+  expect(sortBy).toThrow('the direction must be "ascending" or "descending", not "desc"');
+});

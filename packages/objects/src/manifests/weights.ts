@@ -1,3 +1,4 @@
+import { SlipwayError } from "../meta/errors.ts";
 import type { GroupVersionKind } from "../meta/gvk.ts";
 
 /** The version is not looked at: an object is the same thing under every version of its group. */
@@ -88,6 +89,8 @@ export type SortDirection = "ascending" | "descending";
 /**
  * Sorts in place by weight: `ascending` to apply, `descending` to delete. Items of one weight keep their order, in both
  * directions.
+ *
+ * @throws {SlipwayError} `USAGE` for any other direction.
  */
 export function sort<Item>(
   items: Item[],
@@ -95,6 +98,11 @@ export function sort<Item>(
   direction: SortDirection,
   own: readonly KindWeight[] = [],
 ): void {
+  // JavaScript callers of earlier releases could leave it out.
+  if (direction !== undefined && direction !== "ascending" && direction !== "descending") {
+    const message = `sort: the direction must be "ascending" or "descending", not "${String(direction)}".`;
+    throw new SlipwayError(message, { code: "USAGE" });
+  }
   const groups = groupByWeight(items, gvkOf, own);
   if (direction === "descending") groups.reverse();
   let index = 0;

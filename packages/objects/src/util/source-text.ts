@@ -44,7 +44,7 @@ export class SourceText {
   /**
    * `source:line:column: message`, and below it the line with a caret under the place:
    *
-   *     web.yaml:3:5: the key "a" stands twice in one mapping, first in line 2. Remove one of them.
+   *     web.yaml:3:5: the key "a" appears twice in one mapping, first on line 2. Remove one of them.
    *       3 |   - a: 2
    *         |     ^
    */

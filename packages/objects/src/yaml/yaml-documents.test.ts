@@ -170,11 +170,11 @@ describe("refusals", () => {
   test.for([
     {
       text: "a: 1\nb: 2\na: 3",
-      message: '3:1: the key "a" stands twice in one mapping, first in line 1. Remove one of them.',
+      message: '3:1: the key "a" appears twice in one mapping, first on line 1. Remove one of them.',
     },
     {
       text: "{1: a, '1': b}",
-      message: '1:8: the key "1" stands twice in one mapping, first in line 1. Remove one of them.',
+      message: '1:8: the key "1" appears twice in one mapping, first on line 1. Remove one of them.',
     },
     { text: "data: &d { self: *d }", message: "1:18: the anchor &d contains itself. Write out what is meant." },
     {
@@ -307,7 +307,7 @@ describe("refusals", () => {
     expect(() => read(text)).toThrow(
       expect.objectContaining({
         message: [
-          'f.yaml:3:1: the key "a" stands twice in one mapping, first in line 2. Remove one of them.',
+          'f.yaml:3:1: the key "a" appears twice in one mapping, first on line 2. Remove one of them.',
           "  3 | a: 2",
           "    | ^",
           "f.yaml:6:4: there is no anchor &none before this. Add one, or correct the name.",

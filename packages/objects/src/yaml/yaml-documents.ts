@@ -477,7 +477,7 @@ class ChunkReader {
         this.#onDuplicateKey(name, this.#lines.position(this.#start + (value ?? key).range[0]).line);
       } else {
         const { line } = this.#lines.position(this.#start + first);
-        const fact = `the key ${quote(name)} stands twice in one mapping, first in line ${line}`;
+        const fact = `the key ${quote(name)} appears twice in one mapping, first on line ${line}`;
         if (jsonEquals(getMember(object, name) ?? null, member)) {
           this.#warning(key.range[0], `${fact}, with the same value. Remove one of them.`);
         } else this.#problem(key.range[0], `${fact}. Remove one of them.`);

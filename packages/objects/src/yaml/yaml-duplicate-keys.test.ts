@@ -22,5 +22,5 @@ test.for<{ text: string; value: JsonValue; duplicates: string[] }>([
 });
 
 test("without anybody to tell they are refused", () => {
-  expect(() => readYaml("a: 1\na: 2\n", { source: "body" })).toThrow("stands twice");
+  expect(() => readYaml("a: 1\na: 2\n", { source: "body" })).toThrow("appears twice");
 });

@@ -43,8 +43,8 @@ test.for([
     problem: "6:13: apiVersion is a number. Quote it.",
   },
   { text: "kind: A\n", problem: "1:1: apiVersion is missing. Every object has one." },
-  { text: "- a\n", problem: "1:1: a list stands where an object is expected." },
-  { text: "# c\nhello\n", problem: "2:1: a text stands where an object is expected." },
+  { text: "- a\n", problem: "1:1: expected an object, but found a list." },
+  { text: "# c\nhello\n", problem: "2:1: expected an object, but found a string." },
   {
     text: '{"kind":"List","apiVersion":"v1","items":[{"apiVersion":"v1","kind":"A","metadata":{"name":18446744073709551616}}]}',
     problem: "1:92: metadata.name is a number. Quote it.",

@@ -61,7 +61,7 @@ function openCollections(value: JsonValue, path: Path): ReturnType<typeof openLi
 
 function* findFaults(value: JsonValue): Generator<Fault> {
   if (!isJsonObject(value)) {
-    yield { path: [], problem: `${describeType(value)} stands where an object is expected.` };
+    yield { path: [], problem: `expected an object, but found ${describeType(value)}.` };
     return;
   }
   for (const name of ["apiVersion", "kind"]) {
@@ -102,7 +102,7 @@ function describeType(value: JsonValue): string {
   if (isJsonArray(value)) return "a list";
   if (isJsonObject(value)) return "a mapping";
   if (value === null) return "null";
-  return `a ${typeof value === "bigint" ? "number" : typeof value === "string" ? "text" : typeof value}`;
+  return `a ${typeof value === "bigint" ? "number" : typeof value}`;
 }
 
 /** Formats `12:9: metadata.name is a boolean. Quote it.` Aliased or merged values use the alias or merge position. */

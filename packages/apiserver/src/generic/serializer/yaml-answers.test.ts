@@ -188,7 +188,7 @@ status: Failure
 describe("bodies in YAML", () => {
   const odd = gadget.replace("  note: <é>\n", "  size: 5\n  colour: red\n");
 
-  test("a key that stands twice is an error with Strict", async () => {
+  test("a key that appears twice is an error with Strict", async () => {
     await using cluster = await start();
     const answer = await post(cluster, odd, "?fieldValidation=Strict");
     expect(answer.json()).toMatchObject({
