@@ -11,7 +11,7 @@ import { root, runScript } from "./setup.mjs";
 
 const slipway = join(root, "packages/cli/dist/bin.js");
 
-/** What the README plants, by what stands there before. */
+/** The mistakes that "Start a project" plants, each with the text that it replaces. */
 const mistakes = [
   ["replicas: 2", 'replicas: "two"'],
   ["port: 80 }", "port: 80000 }"],

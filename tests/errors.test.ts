@@ -9,7 +9,8 @@ const definition = "packages/objects/src/meta/errors.ts";
 const union = /export type SlipwayErrorCode =([^;]*);/;
 
 const codes = [...(union.exec(read(definition))?.[1] ?? "").matchAll(/"([A-Z_]+)"/g)].map(([, code]) => code);
-const rows = read("docs/errors.md")
+const [errors = "", problems = ""] = read("docs/errors.md").split("## Problems in objects");
+const rows = errors
   .split("\n")
   .filter((line) => line.startsWith("| `"))
   .map((line) => line.split("|").map((cell) => cell.trim()));
@@ -39,4 +40,10 @@ const sources = readdirSync(join(root, "packages"), { recursive: true, encoding:
 
 test.for(codes)("%s is thrown somewhere", (code) => {
   expect(sources.some((source) => source.includes(`"${code}"`))).toBe(true);
+});
+
+test("it also has every code of a problem in an object", () => {
+  const [declared = ""] = read("packages/objects/src/check/object-problem.ts").split(";");
+  const all = [...(declared.match(/(?<=")[A-Z_]+(?=")/g) ?? []), "DROPPED_NULL", "UNMATCHED_REFERENCE"];
+  expect(new Set(problems.match(/(?<=`)[A-Z]+_[A-Z_]+(?=`)/g))).toEqual(new Set(all));
 });

@@ -61,7 +61,7 @@ test.for(seeds)("random requests are answered as kube-apiserver answers them: SL
   expect(wrong).toEqual([]);
 });
 
-/** See docs/compatibility.md: kube-apiserver forgets all managers when it cannot read a field in another version. */
+/** See tests/differences.md: kube-apiserver forgets all managers when it cannot read a field in another version. */
 function isAllowed({ path, expected }: Difference): boolean {
   if (path.endsWith("/metadata/managedFields")) return expected === "(absent)";
   return /message$/.test(path) && /Invalid value: \\+"\{/.test(expected);

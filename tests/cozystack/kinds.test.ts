@@ -5,7 +5,7 @@ import { applicationPath, type Platform, releaseKind, shippedDefinitions, startP
 import { comparable, comparableRelease, type RecordedLine, readRecording } from "./recording.ts";
 
 /**
- * Creates that the real server let through and the kind's own schema refuses; `docs/compatibility.md` has them too.
+ * Creates that the real server let through and the kind's own schema refuses; `tests/differences.md` has them too.
  * Their releases are then made behind the server's back, so that reading them is compared as well.
  */
 const refusedBySchema: Readonly<Record<string, string>> = {
@@ -29,7 +29,7 @@ test("the recording covers every kind", () => {
 });
 
 test.for(Object.entries(refusedBySchema))("the compatibility table has %s", ([id, reason]) => {
-  const table = readFileSync(new URL("../../docs/compatibility.md", import.meta.url), "utf8");
+  const table = readFileSync(new URL("../../tests/differences.md", import.meta.url), "utf8");
   expect(table).toContain(`| \`${id}\` | \`${reason}\``);
 });
 

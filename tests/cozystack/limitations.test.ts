@@ -1,4 +1,4 @@
-/** The limitations of cozystack-api that no other file covers. docs/compatibility.md lists all forty with their tests. */
+/** The limitations of cozystack-api that no other file covers. tests/differences.md lists all forty with their tests. */
 import { readFileSync } from "node:fs";
 import { objectsAt, systemHost, textAt } from "@slipway/apiserver";
 import { type TenantKinds, tenantKinds } from "@slipway/applications";
@@ -40,7 +40,7 @@ const watch = (path: string, query = "") => platform.stream(`${path}?watch=true&
 
 test("every limitation has a row, and the file that the row names has its test", () => {
   const file = (path: string) => readFileSync(new URL(`../../${path}`, import.meta.url), "utf8");
-  const rows = [...file("docs/compatibility.md").matchAll(/^\| (L\d+) \|.*\(\.\.\/(\S+)\) \|$/gm)];
+  const rows = [...file("tests/differences.md").matchAll(/^\| (L\d+) \|.*\(\.\.\/(\S+)\) \|$/gm)];
   expect(rows.map(([, id]) => id)).toEqual(Array.from({ length: 40 }, (_, index) => `L${index + 1}`));
   const untested = rows.filter(([, id, path = ""]) => !new RegExp(`\\b${id}\\b.*\\)"`).test(file(path)));
   expect(untested.map(([, id]) => id)).toEqual([]);

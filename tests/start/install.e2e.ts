@@ -24,7 +24,7 @@ beforeAll(async () => {
 });
 afterAll(() => user.remove());
 
-/** The README's commands leave the tarball there, unless a test runs alone. */
+/** The guide's commands leave the tarball there, unless a test runs alone. */
 async function ensurePacked(): Promise<void> {
   if (!existsSync(tarball)) await user.run("npm pack --silent --pack-destination ~", user.clone);
 }
@@ -45,8 +45,9 @@ async function useProject(project: string, manager: string, slipway: string): Pr
   client.close();
 }
 
-test("the commands of the README lead from an empty folder to a program that runs", async () => {
-  const blocks = [...read(repository, "README.md").matchAll(/^```bash\n(.*?)^```$(?:\n\n```text\n(.*?)^```$)?/gms)];
+test("the commands of Start a project lead from an empty folder to a program that runs", async () => {
+  const [guide = ""] = read(repository, "docs/guide/start-a-project.md").split("\n## Types\n");
+  const blocks = [...guide.matchAll(/^```bash\n(.*?)^```$(?:\n\n```text\n(.*?)^```$)?/gms)];
   const stays = "npx slipway dev\n";
   expect(blocks.length).toBe(4);
   let cwd = user.clone;
