@@ -1,6 +1,7 @@
 import { readdir, readFile, writeFile } from "node:fs/promises";
 import { drawChart } from "./chart.mjs";
 import { formatNumber } from "./numbers.mjs";
+import { shownRows } from "./shown-rows.mjs";
 
 const bench = new URL("../", import.meta.url);
 
@@ -15,8 +16,7 @@ export async function writeTables() {
   const chart = drawChart(results);
   await writeFile(new URL("figures.svg", bench), chart.svg);
   const withChart = replaceMarked(text, "chart", `![${chart.words}](figures.svg)`);
-  const tables = Array.from(results, ([name, result]) => formatTable(name, result)).join("\n\n");
-  await writeFile(readme, replaceMarked(withChart, "results", tables));
+  await writeFile(readme, replaceMarked(withChart, "results", formatTable(results)));
 }
 
 function replaceMarked(text, mark, content) {
@@ -24,17 +24,23 @@ function replaceMarked(text, mark, content) {
   return `${before}<!-- ${mark} begin -->\n${content}\n<!-- ${mark} end -->\n${after}`;
 }
 
-function formatTable(name, { machine, rows }) {
+function formatTable(results) {
   const spread = ({ median, low, high }) => `${formatNumber(median)} (${formatNumber(low)}–${formatNumber(high)})`;
-  const lines = rows.map(
-    ({ name: work, size, unit, ours, peer, ratio, peerName }) =>
-      `| ${work} | ${size} | ${unit} | ${spread(ours)} | ${spread(peer)} | ${spread(ratio)} | ${peerName} |`,
-  );
-  return `### ${name}
+  const machines = new Set();
+  const lines = shownRows.flatMap(([benchmark, name, size, title]) => {
+    const { machine, rows = [] } = results.get(benchmark) ?? {};
+    return rows
+      .filter((row) => row.name === name && row.size === size && row.peerName !== "floor")
+      .map(({ unit, ours, peer, ratio, peerName }) => {
+        machines.add(`${machine.cpu}, ${machine.memoryGb} GB, Node ${machine.node}`);
+        const [mine, theirs] = [ours, peer].map(({ median }) => `${formatNumber(median)} ${unit}`);
+        const source = `[${benchmark}](results/${benchmark}.json) at ${machine.commit.slice(0, 7)}`;
+        return `| ${title} | ${mine} | ${theirs} | ${spread(ratio)} | ${peerName} | ${source} |`;
+      });
+  });
+  return `${[...machines].join("; ")}
 
-${machine.cpu}, ${machine.memoryGb} GB, Node ${machine.node}, commit ${machine.commit}
-
-| work | size | unit | ours | peer | ratio | peer is |
-| --- | ---: | --- | ---: | ---: | ---: | --- |
+| work | Slipway | peer | ratio | the peer | from |
+| --- | ---: | ---: | ---: | --- | --- |
 ${lines.join("\n")}`;
 }

@@ -1,0 +1,42 @@
+// @ts-check
+
+const aggregated = "through the aggregator, p50";
+
+/**
+ * The rows that README.md shows: the benchmark, the row's name and size, and its title. All others are in results/.
+ *
+ * @type {readonly (readonly [string, string, number, string])[]}
+ */
+export const shownRows = [
+  ["start", "slipway synth", 1, "`slipway synth`, one object"],
+  ["synth", "Deployments in 40 charts, whole process", 16_000, "Write 16,000 Deployments"],
+  [
+    "synth",
+    "Deployments that all differ, slipway synth with all checks",
+    16_000,
+    "Check and write 16,000 that all differ",
+  ],
+  ["check", "slipway check", 40, "`slipway check`, 40 objects"],
+  ["check", "slipway check", 16_000, "`slipway check`, 16,000 objects"],
+  ["launch", "first apply, with a dry run before it", 1000, "Apply 1,000 new objects"],
+  ["launch", "apply, nothing changed", 1000, "Apply them again"],
+  ["launch", "diff, nothing changed", 1000, "Diff them"],
+  ["kinds", "converge", 1000, "1,000 instances of a kind become ready"],
+  ["kinds", "the controller's peak memory", 1000, "The controller's memory for them"],
+  ["reload", "slipway dev, from a save to the changed child", 1, "From saving a kind to the changed child"],
+  ["start", "restart of slipway dev", 0, "Restart `slipway dev`"],
+  ["server", "create, 1 client, p50", 7000, "`dev`: create an object"],
+  ["server", "list of all, p50", 7000, "`dev`: list 7,000 objects"],
+  ["server", "memory after all of it", 7000, "`dev`: memory with them"],
+  ["aggregation", `list of all, ${aggregated}`, 7000, "`serve`: list 7,000 applications"],
+  ["aggregation", `get, ${aggregated}`, 7000, "`serve`: get one"],
+  ["aggregation", `create, ${aggregated}`, 7000, "`serve`: create one"],
+  ["aggregation", `200 watchers, change to last event, ${aggregated}`, 7000, "`serve`: a change reaches 200 watchers"],
+  [
+    "aggregation",
+    `200 watchers, other kinds change too, ${aggregated}`,
+    7000,
+    "`serve`: the same, while other kinds change",
+  ],
+  ["aggregation", "memory", 7000, "`serve`: memory with 7,000 applications"],
+];
