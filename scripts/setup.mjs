@@ -13,6 +13,8 @@ const buildStamp = join(modules, ".slipway", "build");
 const dropInScript = join(root, "scripts", "build-drop-in.mjs");
 const dropInDeclarations = join(root, "scripts", "drop-in-declarations.mjs");
 const commandScript = join(root, "scripts", "bundle-command.mjs");
+const dashboard = join(root, "packages", "dashboard");
+const page = join(root, "packages", "cli", "dist", "page", "index.html");
 
 /** A failure that a person can do something about: its message is all there is to say. */
 export class SetupError extends Error {
@@ -65,12 +67,35 @@ export async function ensureInstalled(folder = root) {
 }
 
 /**
- * Compiles the packages, and bundles the drop-in and the command, when a source, a package.json or a compiler setting is
+ * Compiles the packages, and bundles the drop-in, the command and the dashboard, when a source, a package.json or a compiler setting is
  * not the one of the last build. Progress goes to stderr.
  *
  * @throws {SetupError} when the compiler or the bundler does not succeed.
  */
 export async function ensureBuilt() {
+  // The page is made from sources alone, so it need not wait for the compiler.
+  const results = await Promise.allSettled([ensureCompiled(), ensurePage()]);
+  for (const result of results) if (result.status === "rejected") throw result.reason;
+}
+
+async function ensurePage() {
+  const stamp = join(modules, ".slipway", "page");
+  const inputs = ["src", "index.html", "package.json", "vite.config.ts"].map((name) => join(dashboard, name));
+  const files = [inputs[0], join(root, "packages", "objects", "src")].flatMap((folder) =>
+    readdirSync(folder, { recursive: true, withFileTypes: true })
+      .filter((entry) => entry.isFile())
+      .map(({ parentPath, name }) => join(parentPath, name)),
+  );
+  const wanted = hashOf(describeFiles([...inputs.slice(1), ...files]).join(""));
+  if (existsSync(page) && (await readStamp(stamp)) === wanted) return;
+  const args = [join(modules, "vite", "bin", "vite.js"), "build", dashboard];
+  const env = { ...process.env, NODE_ENV: "production" };
+  const code = await run(process.execPath, args, { cwd: root, env, stdio: ["ignore", 2, 2] });
+  assertSuccess(code, "The dashboard cannot be bundled; the reason is above.");
+  await writeStamp(stamp, wanted);
+}
+
+async function ensureCompiled() {
   const packages = await builtFolders();
   const wanted = hashOf(await describeSources(packages));
   const isComplete = (await Promise.all(packages.map(entryFiles))).flat().every((file) => existsSync(file));
@@ -200,10 +225,7 @@ async function describeSources(packages) {
     const sources = entries.filter(({ name }) => /(?<!\.test)\.m?ts$/.test(name));
     files.push(...sources.map(({ parentPath, name }) => join(parentPath, name)));
   }
-  const lines = files.sort(byCodeUnit).map((file) => {
-    const { mtimeMs, size } = statSync(file);
-    return `${file.slice(root.length)} ${size} ${mtimeMs}\n`;
-  });
+  const lines = describeFiles(files);
   const tools = await Promise.all(
     ["rolldown", "typescript", "yaml"].map(async (name) => {
       const { version } = await readJson(join(modules, name, "package.json"));
@@ -211,6 +233,14 @@ async function describeSources(packages) {
     }),
   );
   return [...tools, ...lines].join("");
+}
+
+/** @param {string[]} files */
+function describeFiles(files) {
+  return files.sort(byCodeUnit).map((file) => {
+    const { mtimeMs, size } = statSync(file);
+    return `${file.slice(root.length)} ${size} ${mtimeMs}\n`;
+  });
 }
 
 /** @param {string} path */

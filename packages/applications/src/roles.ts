@@ -5,8 +5,6 @@ import { securityGroup } from "./tenants/security-groups.ts";
 import { tenantClusterRoles } from "./tenants/tenant-roles.ts";
 
 const rbac = "rbac.authorization.k8s.io";
-/** Anyone may list tenants, but sees only their own. */
-const tenantsRole = "tenantnamespaces-read";
 
 const read = ["get", "list", "watch"];
 const write = ["create", "delete", "deletecollection", "patch", "update"];
@@ -21,21 +19,31 @@ export const applicationRoles: readonly KubernetesObject[] = [
     { apiGroups: [applicationGroup, securityGroup.group], resources: ["*"], verbs: write },
     { apiGroups: [tenantGroup], resources: ["tenantsecrets"], verbs: [...read, ...write] }, // as for Secrets
   ]),
-  {
-    apiVersion: `${rbac}/v1`,
-    kind: "ClusterRole",
-    metadata: { name: tenantsRole },
-    rules: [{ apiGroups: [tenantGroup], resources: ["tenantnamespaces"], verbs: ["get", "list", "watch"] }],
-  },
-  {
-    apiVersion: `${rbac}/v1`,
-    kind: "ClusterRoleBinding",
-    metadata: { name: tenantsRole },
-    roleRef: { apiGroup: rbac, kind: "ClusterRole", name: tenantsRole },
-    subjects: [{ apiGroup: rbac, kind: "Group", name: "system:authenticated" }],
-  },
+  // Anyone may list tenants, but sees only their own.
+  ...readableByAll(tenantGroup, "tenantnamespaces"),
+  // The definitions are the catalog.
+  ...readableByAll("cozystack.io", "applicationdefinitions"),
   ...tenantClusterRoles,
 ];
+
+function readableByAll(group: string, resource: string): KubernetesObject[] {
+  const name = `${resource}-read`;
+  return [
+    {
+      apiVersion: `${rbac}/v1`,
+      kind: "ClusterRole",
+      metadata: { name },
+      rules: [{ apiGroups: [group], resources: [resource], verbs: read }],
+    },
+    {
+      apiVersion: `${rbac}/v1`,
+      kind: "ClusterRoleBinding",
+      metadata: { name },
+      roleRef: { apiGroup: rbac, kind: "ClusterRole", name },
+      subjects: [{ apiGroup: rbac, kind: "Group", name: "system:authenticated" }],
+    },
+  ];
+}
 
 function clusterRole(to: "view" | "edit", rules: readonly JsonObject[]): KubernetesObject {
   return {

@@ -20,6 +20,7 @@ const commands: Readonly<Record<string, () => Promise<CliCommand>>> = {
   kinds: async () => (await import("./commands/kinds.ts")).kindsCommand,
   definitions: async () => (await import("./commands/definitions.ts")).definitionsCommand,
   dev: async () => (await import("./commands/dev.ts")).devCommand,
+  dashboard: async () => (await import("./commands/dashboard.ts")).dashboardCommand,
   controller: async () => (await import("./commands/controller.ts")).controllerCommand,
   serve: async () => (await import("./commands/serve.ts")).serveCommand,
   install: async () => (await import("./commands/install.ts")).installCommand,

@@ -28,6 +28,8 @@ interface RequestOptions {
   /** @default "application/json" */
   readonly contentType?: string | undefined;
   readonly signal?: AbortSignal | undefined;
+  /** @default "application/json" */
+  readonly accept?: string | undefined;
 }
 
 /** @throws {ApiError} or, once `signal` is aborted, its reason. */
@@ -48,7 +50,7 @@ export async function send(method: string, path: string, options: RequestOptions
   const response = await fetch(`.${path}`, {
     method,
     headers: {
-      Accept: "application/json",
+      Accept: options.accept ?? "application/json",
       "Slipway-Token": currentToken() || "none",
       ...(body !== undefined && { "Content-Type": contentType }),
     },

@@ -1,5 +1,6 @@
 /** What only Slipway's own packages need. */
 
+export { actingAs } from "./client/acting-as.ts";
 export { deployAfter } from "./deploy.ts";
 export { Recorder } from "./history/recorder.ts";
 export { chooseRevision, listRevisions, readRevision, type SetHistory } from "./history/revisions.ts";

@@ -88,7 +88,7 @@ function withReason(message: string, reason: string | undefined, { metadata }: K
 }
 
 /** The general readiness rules, plus what the platform's own kinds report in other ways. */
-function verdictOf(object: KubernetesObject): Verdict {
+export function verdictOf(object: KubernetesObject): Verdict {
   const ref = refOf(object);
   const isReleased = ref.group === applicationGroup || isRelease(ref);
   const general = readinessOf(object, { reportsConditions: isReleased });

@@ -1,2 +1,2 @@
-export { type Explanation, explainObject, type ObjectTree } from "./explain-object.ts";
+export { type Explanation, explainObject, type ObjectTree, verdictOf } from "./explain-object.ts";
 export { findTarget, parseTarget, spellingsOf } from "./find-target.ts";

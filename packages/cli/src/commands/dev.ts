@@ -1,4 +1,5 @@
-import { writeFile } from "node:fs/promises";
+import { createHmac } from "node:crypto";
+import { readFile, writeFile } from "node:fs/promises";
 import { basename, join, resolve } from "node:path";
 import type { LogFormat } from "@slipway/apiserver";
 import { SlipwayError } from "@slipway/objects";
@@ -6,6 +7,7 @@ import { Option } from "commander";
 import type { LocalCharts } from "../charts/local-charts.ts";
 import type { CliCommand } from "../command.ts";
 import { type ControlPlane, type ControlPlaneOptions, startControlPlane } from "../control-plane.ts";
+import { type Dashboard, startDashboard, usualPort } from "../dashboard/listen.ts";
 import type { FileProblem } from "../definition-files.ts";
 import { describeFirstSteps, describeServer, example } from "../dev/banner.ts";
 import type { ControllerChoice } from "../dev/controllers.ts";
@@ -23,6 +25,7 @@ import { aborted, parseLogFormat, parsePort, parseVerbosity, unlessInterrupted }
 
 interface DevFlags extends AuditFlags, ControllerChoice, StorageFlags {
   readonly port: number;
+  readonly dashboardPort?: number;
   readonly data: string;
   /** `false`: none. @default those of {@link example} */
   readonly definitions?: string | false;
@@ -40,6 +43,11 @@ export const devCommand: CliCommand = {
       .command("dev")
       .description("Run a control plane in this process, without a cluster. Ctrl-C stops it.")
       .option("--port <number>", "port on 127.0.0.1; 0 picks a free port", parsePort, 6443)
+      .option(
+        "--dashboard-port <number>",
+        `the dashboard's port (default: ${usualPort} if it is free, and any with --port 0)`,
+        parsePort,
+      )
       .option("--data <folder>", "where objects, certificates and the kubeconfig are kept", ".slipway")
       .option(
         "--definitions <path>",
@@ -138,8 +146,10 @@ async function dev(flags: DevFlags, host: CliHost): Promise<0> {
     host.stderr.write(describeProblems("upgraded", controlPlane.upgraded, host.cwd));
     host.stderr.write(describeProblems("warning", controlPlane.warnings, host.cwd));
     host.stderr.write(describeProblems("not served", controlPlane.problems, host.cwd));
+    await using dashboard = await openDashboard(controlPlane, flags, host);
     const surroundings = {
       ...flags,
+      dashboardLink: dashboard.link,
       chartCount: charts?.count,
       hasExample,
       dataFolder: resolve(host.cwd, data),
@@ -161,6 +171,17 @@ async function dev(flags: DevFlags, host: CliHost): Promise<0> {
     await controlPlane[Symbol.asyncDispose]();
   }
   return exitCodes.success;
+}
+
+/** The token follows from a key in the data folder, so an open page keeps working after a restart. */
+async function openDashboard({ kubeconfig }: ControlPlane, flags: DevFlags, host: CliHost): Promise<Dashboard> {
+  const key = await readFile(resolve(host.cwd, flags.data, "certificates", "ca.key"));
+  return startDashboard({
+    port: flags.dashboardPort ?? (flags.port === 0 ? 0 : undefined),
+    connection: { kubeconfig, env: {} },
+    token: createHmac("sha256", key).update("dashboard").digest("base64url").slice(0, 32),
+    logError: (error) => host.server.logError("dashboard", error),
+  });
 }
 
 async function openCharts(flags: DevFlags, host: CliHost): Promise<LocalCharts | undefined> {

@@ -6,6 +6,7 @@ import type { CliCommand } from "../command.ts";
 import { type ExitCode, exitCodes } from "../exit-codes.ts";
 import type { CliHost } from "../host.ts";
 import { ControllerChart } from "../install/controller-chart.ts";
+import { DashboardChart, dashboardName } from "../install/dashboard-chart.ts";
 import { writeHelmChart } from "../install/helm-chart.ts";
 import { lowestPort, prepareInstallation, prepareWithdrawal } from "../install/prepare-installation.ts";
 import { defaultPort, ServerChart } from "../install/server-chart.ts";
@@ -23,6 +24,7 @@ interface InstallFlags extends ClusterFlags, RunFlags {
   readonly export?: boolean;
   readonly chart?: string;
   readonly kinds?: boolean;
+  readonly dashboard?: boolean;
 }
 
 /** Where other parts of a Cozystack installation look for the server. */
@@ -32,7 +34,9 @@ const setName = "slipway";
 export const installCommand: CliCommand = {
   register(program, host, run) {
     addRunFlags(addInstallationFlags(program.command("install")))
-      .description("Install the Slipway API server (slipway serve) in a cluster, or the controller of kinds.")
+      .description(
+        "Install the Slipway API server (slipway serve) in a cluster, the controller of kinds, or the dashboard.",
+      )
       .addOption(
         kindsOption(
           "install slipway controller instead, which runs kinds written in TypeScript",
@@ -40,6 +44,12 @@ export const installCommand: CliCommand = {
           "certManager",
           "port",
         ),
+      )
+      .addOption(
+        new Option(
+          "--dashboard",
+          `install the dashboard instead, for your login proxy, in the namespace ${dashboardName}`,
+        ).conflicts(["kinds", "chart", "certManager", "port"]),
       )
       .requiredOption("--image <name>", "the container image; build it with Slipway's Dockerfile")
       .option("--replicas <number>", "number of replicas", parseReplicas, 2)
@@ -67,8 +77,9 @@ export const uninstallCommand: CliCommand = {
       .addOption(
         kindsOption("remove the controller of kinds instead; definitions, instances and their children are kept"),
       )
+      .addOption(new Option("--dashboard", "remove the dashboard instead").conflicts("kinds"))
       .option("-y, --yes", "do not ask for confirmation")
-      .action((flags: Omit<RemovalFlags, "timeout"> & Pick<InstallFlags, "kinds">) =>
+      .action((flags: Omit<RemovalFlags, "timeout"> & Pick<InstallFlags, "kinds" | "dashboard">) =>
         run(() => removeSet([], { ...inUsualPlace(flags), timeout: 600 }, host)),
       );
   },
@@ -97,10 +108,12 @@ function parsePodPort(text: string): number {
 }
 
 /** The set of `slipway install`, unless flags name another. */
-export function inUsualPlace<Flags extends ClusterFlags & Pick<InstallFlags, "kinds">>(
+export function inUsualPlace<Flags extends ClusterFlags & Pick<InstallFlags, "kinds" | "dashboard">>(
   flags: Flags,
 ): Flags & { readonly set: string; readonly namespace: string } {
   if (flags.kinds === true) return { ...flags, set: controllerSet.name, namespace: controllerSet.namespace };
+  if (flags.dashboard === true)
+    return { ...flags, set: flags.set ?? dashboardName, namespace: flags.namespace ?? dashboardName };
   return { ...flags, set: flags.set ?? setName, namespace: flags.namespace ?? usualNamespace };
 }
 
@@ -113,15 +126,17 @@ async function install(given: InstallFlags, host: CliHost): Promise<ExitCode> {
   }
   const app = new App();
   if (flags.kinds === true) new ControllerChart(app, "controller", flags);
+  if (flags.dashboard === true) new DashboardChart(app, "dashboard", flags);
+  const isServer = flags.kinds !== true && flags.dashboard !== true;
   if (flags.export === true) {
-    if (flags.kinds !== true) new ServerChart(app, "server", { ...flags, port });
+    if (isServer) new ServerChart(app, "server", { ...flags, port });
     host.stdout.write(app.synthYaml());
     return exitCodes.success;
   }
   await using cluster = await openCluster(flags, [], host);
   const apply = (): Promise<ExitCode> =>
     launch(app.compile(), { cluster, flags, options: { adopts: flags.adopt }, question: "Install?", host });
-  if (flags.kinds === true) return await apply();
+  if (!isServer) return await apply();
 
   const { client } = cluster;
   const warn = (text: string): void => void host.stderr.write(`warning: ${text}\n`);

@@ -19,6 +19,7 @@ interface Surroundings extends ControllerChoice, StorageFlags {
   readonly hasExample: boolean;
   /** How many charts `--charts` has found. */
   readonly chartCount?: number | undefined;
+  readonly dashboardLink: string;
   readonly dataFolder: string;
   readonly cwd: string;
 }
@@ -34,6 +35,7 @@ export function describeServer(
   const builtIn = new Set(kubernetesKinds().map(({ group, kind }) => `${group}/${kind}`)).size;
   return `  Slipway control plane on ${url}   data in ${data}
   ${builtIn} built-in kinds, ${customKinds} custom kinds${platform}
+  Dashboard: ${surroundings.dashboardLink}
 
   export KUBECONFIG=${isAbsolute(config) ? config : `$PWD/${config}`}
 `;

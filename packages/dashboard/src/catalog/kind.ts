@@ -1,4 +1,5 @@
 import type { Json } from "../api.ts";
+import type { Can } from "../shell/rights.ts";
 
 /** An entry of the catalog: a kind written in TypeScript, or one that an ApplicationDefinition declares. */
 export interface Kind {
@@ -38,4 +39,21 @@ export function pathOf(
     ...(name === undefined ? [] : [name]),
   ];
   return `/${parts.map(encodeURIComponent).join("/")}`;
+}
+
+/** Where the user is, and what they may do there. */
+export interface Scope {
+  readonly namespace: string;
+  readonly kinds: readonly Kind[];
+  readonly can: Can;
+}
+
+/** The name of a kind in links, as kubectl writes it. */
+export function idOf({ plural, group }: Pick<Kind, "plural" | "group">): string {
+  return `${plural}.${group}`;
+}
+
+/** The name of a kind in requests to `/slipway/`. */
+export function keyOf({ group, version, kind }: Pick<Kind, "group" | "version" | "kind">): string {
+  return `${group}/${version}/${kind}`;
 }

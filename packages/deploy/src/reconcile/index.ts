@@ -2,7 +2,7 @@
 
 export { mapBounded } from "../live/timing.ts";
 export { type Reader, readingOnce } from "../readiness/reasons.ts";
-export { type ChildRecord, isManagedBy, type Parent, refOfChild } from "./children.ts";
+export { type ChildRecord, isKept, isManagedBy, type Parent, refOfChild } from "./children.ts";
 export type { ReconcileOptions } from "./options.ts";
 export { type Drift, type PassPlan, planPass } from "./plan-pass.ts";
 export { deleteChildren } from "./prune-children.ts";

@@ -1,0 +1,47 @@
+import { randomBytes } from "node:crypto";
+import { SlipwayError } from "@slipway/objects";
+import type { CliCommand } from "../command.ts";
+import { startDashboard, usualPort } from "../dashboard/listen.ts";
+import { openUpstream } from "../dashboard/upstream.ts";
+import { exitCodes } from "../exit-codes.ts";
+import type { CliHost } from "../host.ts";
+import { addConnectionFlags, type ConnectionFlags, connectOptions } from "../launch/flags.ts";
+import { aborted, parsePort } from "./server-flags.ts";
+
+interface DashboardFlags extends ConnectionFlags {
+  readonly port?: number;
+  readonly behindProxy?: boolean;
+  readonly bindAddress?: string;
+}
+
+export const dashboardCommand: CliCommand = {
+  register(program, host, run) {
+    addConnectionFlags(program.command("dashboard"))
+      .description("Serve a page on which to order and inspect a cluster's applications. Ctrl-C stops it.")
+      .option("--port <number>", `the port; 0 picks a free one (default: ${usualPort}, if it is free)`, parsePort)
+      .option("--behind-proxy", "act with the bearer token of each request, and never with the kubeconfig's user")
+      .option("--bind-address <ip>", "with --behind-proxy: the address to listen on (default: 127.0.0.1)")
+      .addHelpText("after", "\nExamples:\n  slipway dashboard\n  slipway dashboard --context production\n")
+      .action((flags: DashboardFlags) => run(() => dashboard(flags, host)));
+  },
+};
+
+async function dashboard(flags: DashboardFlags, host: CliHost): Promise<0> {
+  const { port, bindAddress, behindProxy = false } = flags;
+  if (bindAddress !== undefined && !behindProxy) {
+    const message = "--bind-address would offer your own rights to the network. Add --behind-proxy, or remove it.";
+    throw new SlipwayError(message, { code: "USAGE" });
+  }
+  const connection = connectOptions(flags, host);
+  await using upstream = await openUpstream(connection, behindProxy); // a bad kubeconfig fails before a link is printed
+  await using served = await startDashboard({
+    port,
+    address: bindAddress,
+    connection,
+    token: behindProxy ? undefined : randomBytes(24).toString("base64url"),
+    logError: (error) => host.server.logError("dashboard", error),
+  });
+  host.stdout.write(`  Cluster:   ${upstream.server}\n  Dashboard: ${served.link}\n`);
+  await aborted(host.interrupted);
+  return exitCodes.success;
+}

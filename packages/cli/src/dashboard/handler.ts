@@ -1,0 +1,123 @@
+/** The dashboard's routes: its page, the Kubernetes API, and under `/slipway/` what would take the page many requests. */
+import type { IncomingMessage, ServerResponse } from "node:http";
+import { pipeline } from "node:stream/promises";
+import { createKubeClient, type HttpMethod, type Transport } from "@slipway/deploy/client";
+import type { ConnectOptions } from "@slipway/deploy/node";
+import { ApiStatusError, type GroupVersionKind, SlipwayError } from "@slipway/objects";
+import { watchIdleMs } from "../commands/server-flags.ts";
+import { readCatalog } from "./catalog.ts";
+import { describeInstance } from "./describe-instance.ts";
+import { checkHost, checkToken, forwardedToken, Refusal } from "./guard.ts";
+import { commonHeaders, sendFile, sendJson } from "./responses.ts";
+import { streamInstances } from "./stream-instances.ts";
+import { openUpstream, type Upstream, withToken } from "./upstream.ts";
+
+export interface HandlerOptions {
+  readonly connection: ConnectOptions;
+  /** Whoever has it acts as the kubeconfig's user. Without it, each request must bring its own bearer token. */
+  readonly token: string | undefined;
+  logError(error: unknown): void;
+}
+
+export interface Handler extends AsyncDisposable {
+  answer(request: IncomingMessage, response: ServerResponse): Promise<void>;
+}
+
+const methods: readonly HttpMethod[] = ["GET", "POST", "PUT", "PATCH", "DELETE"];
+/** The limit of kube-apiserver. */
+const maxBodyBytes = 3 * 1024 * 1024;
+
+export async function createHandler({ connection, token, logError }: HandlerOptions): Promise<Handler> {
+  const upstream = await openUpstream(connection, token === undefined);
+
+  async function route(request: IncomingMessage, response: ServerResponse, signal: AbortSignal): Promise<void> {
+    if (token !== undefined) checkHost(request);
+    if (request.url?.startsWith("/") !== true) throw new Refusal(400, "The request has no path.");
+    const url = new URL(`http://dashboard${request.url}`);
+    if (url.pathname === "/healthz") return sendJson(response, {});
+    if (!/^\/(?:api|apis|slipway)\//.test(url.pathname)) return sendFile(response, url.pathname);
+    if (token !== undefined) checkToken(request, token);
+    const transport = token === undefined ? withToken(upstream.transport, forwardedToken(request)) : upstream.transport;
+    if (url.pathname.startsWith("/slipway/")) return answerOwn(url, { ...upstream, transport }, response, signal);
+    return passOn(url, transport, response, signal);
+  }
+
+  return {
+    async answer(request, response) {
+      const left = new AbortController();
+      response.once("close", () => left.abort());
+      for (const [name, value] of Object.entries(commonHeaders)) response.setHeader(name, value);
+      try {
+        await route(request, response, left.signal);
+      } catch (error) {
+        if (left.signal.aborted || response.headersSent) return void response.destroy();
+        const code = statusOf(error);
+        if (code === undefined) logError(error);
+        response.statusCode = code ?? 500;
+        const message = code === undefined ? "The dashboard has failed. See its log." : (error as Error).message;
+        await sendJson(response, { kind: "Status", status: "Failure", code: response.statusCode, message });
+      }
+    },
+    [Symbol.asyncDispose]: () => upstream[Symbol.asyncDispose](),
+  };
+}
+
+function statusOf(error: unknown): number | undefined {
+  if (error instanceof Refusal) return error.status;
+  if (ApiStatusError.isApiStatusError(error)) return error.status.code ?? 500;
+  if (!SlipwayError.isSlipwayError(error)) return undefined;
+  return error.code === "INVALID_OBJECT" ? 404 : 502;
+}
+
+async function answerOwn(url: URL, upstream: Upstream, response: ServerResponse, signal: AbortSignal): Promise<void> {
+  const { transport, server } = upstream;
+  const client = createKubeClient({ transport, watchIdleMs });
+  const kinds = url.searchParams.getAll("kind").map(parseKind);
+  const namespace = url.searchParams.get("namespace") ?? "";
+  const name = url.searchParams.get("name") ?? "";
+  if (url.pathname === "/slipway/context") return sendJson(response, { server, namespace: upstream.namespace });
+  if (url.pathname === "/slipway/catalog") return sendJson(response, await readCatalog(client, transport, signal));
+  if (url.pathname === "/slipway/instances")
+    return streamInstances({ kinds, namespace, name }, client, response, signal);
+  if (url.pathname !== "/slipway/instance" || kinds[0] === undefined) throw new Refusal(404, "There is no such route.");
+  const object = await client.get({ ...kinds[0], namespace, name }, { signal });
+  if (object === undefined) throw new Refusal(404, `${kinds[0].kind} ${name} does not exist.`);
+  return sendJson(response, await describeInstance(object, client, signal));
+}
+
+/** From `GROUP/VERSION/KIND`. */
+function parseKind(text: string): GroupVersionKind {
+  const [, group, version, kind] = /^(\w[\w.-]*)\/(\w+)\/([\w-]+)$/.exec(text) ?? [];
+  if (group && version && kind) return { group, version, kind };
+  throw new Refusal(400, "A kind is written GROUP/VERSION/KIND.");
+}
+
+/** Only the headers named here get through, so a request cannot bring cookies or impersonate anybody. */
+async function passOn(url: URL, transport: Transport, response: ServerResponse, signal: AbortSignal): Promise<void> {
+  const { req: request } = response;
+  const method = methods.find((each) => each === request.method);
+  if (method === undefined) throw new Refusal(405, "The dashboard does not pass this method on.");
+  const { accept = "application/json", "content-type": type } = request.headers;
+  const answer = await transport.send({
+    method,
+    path: url.pathname + url.search,
+    headers: { accept, "user-agent": "slipway-dashboard", ...(type !== undefined && { "content-type": type }) },
+    body: await readBody(request),
+    isOpenEnded: url.searchParams.has("watch"),
+    signal,
+  });
+  const { warning } = answer.headers;
+  response.writeHead(answer.status, warning === undefined ? {} : { warning }).flushHeaders();
+  await pipeline(answer.body, response);
+}
+
+async function readBody(request: IncomingMessage): Promise<string | undefined> {
+  const chunks: Buffer[] = [];
+  let size = 0;
+  for await (const chunk of request as AsyncIterable<Buffer>) {
+    size += chunk.length;
+    if (size <= maxBodyBytes) chunks.push(chunk);
+  }
+  if (size > maxBodyBytes) throw new Refusal(413, "The request is larger than 3 MiB.");
+  return size === 0 ? undefined : Buffer.concat(chunks).toString();
+}

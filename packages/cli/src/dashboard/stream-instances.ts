@@ -1,0 +1,83 @@
+/**
+ * Follows the instances of many kinds in one response, because a browser has only six connections to a server. Each line
+ * is about one kind: `{kind, rows}` replaces its rows, `{kind, row}` sets one, `{kind, gone}` removes one, and
+ * `{kind, error}` says why it cannot be read.
+ */
+import { once, setMaxListeners } from "node:events";
+import type { ServerResponse } from "node:http";
+import { setTimeout as sleep } from "node:timers/promises";
+import { verdictOf } from "@slipway/applications/explain";
+import {
+  ApiStatusError,
+  type GroupVersionKind,
+  type KubeClient,
+  type KubernetesObject,
+  textAt,
+} from "@slipway/objects";
+
+interface Selection {
+  readonly kinds: readonly GroupVersionKind[];
+  /** `""`: all. */
+  readonly namespace: string;
+  /** `""`: all. */
+  readonly name: string;
+}
+
+const retryMs = 2000;
+/** Proxies close a response that is silent for long. */
+const heartbeatMs = 20_000;
+
+export async function streamInstances(
+  { kinds, namespace, name }: Selection,
+  client: KubeClient,
+  response: ServerResponse,
+  signal: AbortSignal,
+): Promise<void> {
+  setMaxListeners(0, signal);
+  response.setMaxListeners(0);
+  await client.kinds({ signal }); // fails while a status can still be sent
+  response.writeHead(200, { "x-accel-buffering": "no" }).flushHeaders();
+  const options = { signal, ...(namespace && { namespace }), ...(name && { fieldSelector: `metadata.name=${name}` }) };
+
+  async function follow(kind: GroupVersionKind): Promise<never> {
+    async function send(message: object): Promise<void> {
+      const line = JSON.stringify({ kind: `${kind.group}/${kind.version}/${kind.kind}`, ...message });
+      if (!response.write(`${line}\n`)) await once(response, "drain", { signal });
+    }
+    for (; ; await sleep(retryMs, undefined, { signal })) {
+      try {
+        const { items, resourceVersion } = await client.list(kind, options);
+        await send({ rows: items.map(rowOf) });
+        for await (const event of client.watch(kind, { ...options, resourceVersion })) {
+          if (event.type !== "BOOKMARK")
+            await send({ [event.type === "DELETED" ? "gone" : "row"]: rowOf(event.object) });
+        }
+      } catch (error) {
+        const code = ApiStatusError.isApiStatusError(error) ? error.status.code : undefined;
+        // The page connects again, and learns then that the user is signed out.
+        if (signal.aborted || code === 401) throw error;
+        if (code !== 410) await send({ error: (error as Error).message });
+      }
+    }
+  }
+
+  const heartbeat = setInterval(() => response.write("\n"), heartbeatMs);
+  try {
+    await Promise.all(kinds.map(follow));
+    response.end();
+  } finally {
+    clearInterval(heartbeat);
+  }
+}
+
+function rowOf(object: KubernetesObject): object {
+  const { name, namespace = "", creationTimestamp: created, resourceVersion } = object.metadata;
+  return {
+    name,
+    namespace,
+    created,
+    resourceVersion,
+    revision: textAt(object, "status", "revision"),
+    ...verdictOf(object),
+  };
+}

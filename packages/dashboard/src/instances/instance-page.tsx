@@ -1,0 +1,201 @@
+import { useEffect, useState } from "preact/hooks";
+import { ApiError, type Json, request } from "../api.ts";
+import { idOf, type Kind, keyOf, type Scope } from "../catalog/kind.ts";
+import { KindIcon } from "../catalog/kind-icon.tsx";
+import { Age, Badge, Copy, counted, Empty, Failure, Heading, Pending, Section } from "../shell/parts.tsx";
+import { goTo, linkTo } from "../shell/route.ts";
+import { useLoaded } from "../shell/use-loaded.ts";
+import { Credentials } from "./credentials.tsx";
+import { DeleteDialog } from "./delete-dialog.tsx";
+import { type Description, flatten } from "./description.ts";
+import { Graph } from "./graph.tsx";
+import { useInstances } from "./use-instances.ts";
+
+export function InstancePage({ kind, name, ...scope }: Scope & { kind: Kind; name: string }) {
+  const { namespace, kinds, can } = scope;
+  const query = String(new URLSearchParams({ kind: keyOf(kind), namespace, name }));
+  // The instance is watched. Its descendants are asked for, more often while they change.
+  const { value, error, refresh } = useLoaded<Description>(
+    query,
+    async (signal) => (await request("GET", `/slipway/instance?${query}`, { signal })).body,
+    ({ tree }) => (flatten(tree).every(({ state }) => state === "ready" || state === "unknown") ? 15_000 : 3000),
+  );
+  const { rows } = useInstances(can("watch", kind, name) ? [keyOf(kind)] : [], namespace, name);
+  useEffect(refresh, [rows?.[0]?.resourceVersion]);
+  const [isDeleting, setDeleting] = useState(false);
+
+  const list = linkTo(namespace, "instances", idOf(kind));
+  const heading = {
+    title: name,
+    icon: <KindIcon kind={kind} />,
+    trail: [
+      ["Instances", linkTo(namespace, "instances")],
+      [kind.title, list],
+    ] as const,
+  };
+  const isGone = error instanceof ApiError && error.code === 404;
+  if (value === undefined || isGone) {
+    return (
+      <>
+        <Heading {...heading} />
+        {isGone ? (
+          <Empty title={value ? "This instance has been deleted" : `There is no such instance in ${namespace}`}>
+            <a class="button" href={list}>
+              See the others
+            </a>
+          </Empty>
+        ) : (
+          <Pending error={error} />
+        )}
+      </>
+    );
+  }
+  const { object, tree, causes, addresses, events } = value;
+  const cause = causes.find(({ state }) => state === "failed") ?? causes[0];
+  const state = tree.state === "terminating" ? tree.state : cause?.state === "failed" ? "failed" : tree.state;
+  const isActive = state !== "terminating";
+  return (
+    <>
+      <Heading
+        {...heading}
+        badge={<Badge state={state} />}
+        summary={
+          <>
+            {kind.title}
+            {kind.isClusterScoped ? "" : ` in ${namespace}`}, created <Age time={object.metadata.creationTimestamp} />
+          </>
+        }
+      >
+        {isActive && can("patch", kind, name) && (
+          <a class="button" href={linkTo(namespace, "edit", idOf(kind), name)}>
+            Edit
+          </a>
+        )}
+        {isActive && can("delete", kind, name) && (
+          <button type="button" class="button danger" onClick={() => setDeleting(true)}>
+            Delete
+          </button>
+        )}
+      </Heading>
+      <Failure error={error} />
+      <div role="status" aria-label="Cause">
+        {cause && (
+          <p class={`notice cause ${state === "failed" ? "error" : "warning"}`}>
+            <strong>
+              {cause.kind} {cause.name}:
+            </strong>{" "}
+            {cause.message}
+            {causes.length > 1 && ` (and ${counted(causes.length - 1, "other object")})`}
+          </p>
+        )}
+      </div>
+      <Section title="Objects">
+        <Graph tree={tree} kinds={kinds} />
+      </Section>
+      <div class="columns">
+        <div>
+          {addresses.length > 0 && (
+            <Section title="Addresses">
+              <dl class="values">
+                {addresses.map(({ source, address }) => (
+                  <div key={address}>
+                    <dt>{source}</dt>
+                    <dd>
+                      {/^https?:\/\/[\w.-]+$/.test(address) ? (
+                        <a href={address} target="_blank" rel="noreferrer">
+                          {address}
+                        </a>
+                      ) : (
+                        <code>{address}</code>
+                      )}
+                      <Copy text={address} label={address} />
+                    </dd>
+                  </div>
+                ))}
+              </dl>
+            </Section>
+          )}
+          <Credentials {...scope} kind={kind} tree={tree} />
+          <Status status={object.status ?? {}} />
+        </div>
+        <Events events={events} />
+      </div>
+      {isDeleting && (
+        <DeleteDialog
+          kind={kind}
+          namespace={namespace}
+          description={value}
+          onClose={() => setDeleting(false)}
+          onDeleted={() => goTo(namespace, "instances", idOf(kind))}
+        />
+      )}
+    </>
+  );
+}
+
+function Status({ status }: { status: Json }) {
+  const facts = Object.entries(status).filter(
+    ([key, fact]) => typeof fact !== "object" && fact !== "" && key !== "observedGeneration",
+  );
+  const conditions: Json[] = (status.conditions ?? []).filter(({ type }: Json) => type.endsWith("Ready"));
+  if (facts.length + conditions.length === 0) return null;
+  return (
+    <Section title="Status">
+      <dl class="values">
+        {conditions.map(({ type, status: holds, reason, message }) => (
+          <div key={type}>
+            <dt>{type}</dt>
+            <dd>
+              <span>{message || reason}</span>
+              <Badge state={holds === "True" ? "ready" : "waiting"}>{holds}</Badge>
+            </dd>
+          </div>
+        ))}
+        {facts.map(([key, fact]) => (
+          <div key={key}>
+            <dt>{key}</dt>
+            <dd>
+              <code>{String(fact)}</code>
+            </dd>
+          </div>
+        ))}
+      </dl>
+    </Section>
+  );
+}
+
+const recentEvents = 6;
+
+function Events({ events }: Pick<Description, "events">) {
+  const [isOpen, setOpen] = useState(false);
+  return (
+    <Section title="Events">
+      {!events?.length ? (
+        <p class="muted">{events ? "Nothing has happened lately." : "You may not read events here."}</p>
+      ) : (
+        <ol class="events">
+          {(isOpen ? events : events.slice(0, recentEvents)).map(
+            ({ source, isWarning, reason, message, count, time }, index) => (
+              <li key={index} class="event">
+                <span>
+                  {isWarning ? <Badge state="failed">{reason}</Badge> : <b>{reason}</b>}{" "}
+                  <span class="muted">{source}</span>
+                </span>
+                <span class="muted">
+                  {count > 1 && `${count}× · `}
+                  <Age time={time} />
+                </span>
+                <p>{message}</p>
+              </li>
+            ),
+          )}
+        </ol>
+      )}
+      {events && events.length > recentEvents && (
+        <button type="button" class="button small" onClick={() => setOpen(!isOpen)}>
+          {isOpen ? "Show fewer" : `Show all ${events.length}`}
+        </button>
+      )}
+    </Section>
+  );
+}

@@ -1,0 +1,74 @@
+import { useState } from "preact/hooks";
+import { idOf, type Kind, keyOf } from "../catalog/kind.ts";
+import { KindIcon } from "../catalog/kind-icon.tsx";
+import { Age, Badge } from "../shell/parts.tsx";
+import { linkTo } from "../shell/route.ts";
+import type { Row } from "./use-instances.ts";
+
+/** The height of a row in instances.css. */
+const rowHeight = 52;
+/** Rows beyond the visible ones, which also give the Tab key somewhere to go. */
+const margin = 6;
+
+interface InstanceTableProps {
+  rows: readonly Row[];
+  kinds: readonly Kind[];
+  namespace: string;
+}
+
+/** Draws only the rows in view. */
+export function InstanceTable({ rows, kinds, namespace }: InstanceTableProps) {
+  const [top, setTop] = useState(0);
+  const count = Math.ceil(Math.max(innerHeight, screen.height) / rowHeight) + 2 * margin;
+  const first = Math.max(0, Math.min(top - margin, rows.length - count));
+  const shown = rows.slice(first, first + count);
+  const padding = {
+    paddingTop: `${first * rowHeight}px`,
+    paddingBottom: `${(rows.length - first - shown.length) * rowHeight}px`,
+  };
+  const byKey = new Map(kinds.map((kind) => [keyOf(kind), kind]));
+  return (
+    <div class="card rows" onScroll={({ currentTarget }) => setTop(Math.floor(currentTarget.scrollTop / rowHeight))}>
+      <div style={padding}>
+        <table aria-label="Instances" aria-rowcount={rows.length + 1}>
+          <thead>
+            <tr aria-rowindex={1}>
+              <th class="column-name">Name</th>
+              <th class="column-kind wide">Kind</th>
+              <th class="column-state">Status</th>
+              <th class="wide">Message</th>
+              <th class="column-age wide">Created</th>
+            </tr>
+          </thead>
+          <tbody>
+            {shown.map((row, index) => {
+              const kind = byKey.get(row.kind);
+              return (
+                kind && (
+                  <tr key={`${row.kind}/${row.name}`} aria-rowindex={first + index + 2}>
+                    <td>
+                      <a class="row-name" href={linkTo(namespace, "instances", idOf(kind), row.name)}>
+                        <KindIcon kind={kind} />
+                        <span>{row.name}</span>
+                      </a>
+                    </td>
+                    <td class="wide">{kind.title}</td>
+                    <td>
+                      <Badge state={row.state} />
+                    </td>
+                    <td class="wide muted" title={row.message}>
+                      {row.state === "ready" ? "" : row.message}
+                    </td>
+                    <td class="wide muted">
+                      <Age time={row.created} />
+                    </td>
+                  </tr>
+                )
+              );
+            })}
+          </tbody>
+        </table>
+      </div>
+    </div>
+  );
+}

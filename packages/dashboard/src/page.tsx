@@ -1,0 +1,89 @@
+import { useEffect, useState } from "preact/hooks";
+import { CatalogPage } from "./catalog/catalog-page.tsx";
+import { idOf, type Kind, type Scope } from "./catalog/kind.ts";
+import { InstancePage } from "./instances/instance-page.tsx";
+import { ListPage } from "./instances/list-page.tsx";
+import { PlatformPage } from "./platform/platform-page.tsx";
+import { RolloutPage } from "./platform/rollout-page.tsx";
+import { Empty, Heading, Pending } from "./shell/parts.tsx";
+import { goTo, linkTo } from "./shell/route.ts";
+
+/** The page that a route names. */
+export function Page({ route: [page, id, name], ...scope }: Scope & { route: readonly string[] }) {
+  const { namespace, kinds, can } = scope;
+  const found = kinds.find((each) => idOf(each) === id);
+  // A form keeps the kind that it began with, whatever a restarting server reports meanwhile.
+  const [first] = useState(found);
+  const kind = first ?? found;
+  if (page === "catalog") return <CatalogPage {...scope} />;
+  if (page === "platform")
+    return id === undefined ? <PlatformPage namespace={namespace} /> : <RolloutPage namespace={namespace} name={id} />;
+  if (page === "instances" && (id === undefined || kind !== undefined)) {
+    return kind && name ? <InstancePage {...scope} kind={kind} name={name} /> : <ListPage {...scope} kind={kind} />;
+  }
+  if (kind && (page === "order" || (page === "edit" && name))) {
+    return (
+      <FormPage kind={kind} namespace={namespace} name={name} isAllowed={can(name ? "patch" : "create", kind, name)} />
+    );
+  }
+  return (
+    <>
+      <Heading title="Not found" />
+      <Empty title="There is no such page">
+        <p>The kind may have been removed, or the link is incomplete.</p>
+        <a class="button" href={linkTo(namespace, "catalog")}>
+          Open the catalog
+        </a>
+      </Empty>
+    </>
+  );
+}
+
+interface FormPageProps {
+  kind: Kind;
+  namespace: string;
+  name: string | undefined;
+  isAllowed: boolean;
+}
+
+/** Loads the form and its editor, which are most of the code, only when they are needed. */
+function FormPage({ kind, namespace, name, isAllowed }: FormPageProps) {
+  const [wasAllowed] = useState(isAllowed);
+  const [form, setForm] = useState<typeof import("./form/order-page.tsx") | Error>();
+  const title = name === undefined ? `Order ${kind.title}` : `Edit ${name}`;
+  useEffect(() => {
+    document.title = `${title} · Slipway`;
+    import("./form/order-page.tsx").then(setForm, setForm);
+  }, []);
+  if (!wasAllowed && !isAllowed) {
+    return (
+      <>
+        <Heading title={title} />
+        <Empty title="You may not do this here">
+          <p>Choose another namespace, or ask the platform team for access to {namespace}.</p>
+        </Empty>
+      </>
+    );
+  }
+  if (form === undefined) return <Pending />;
+  if (form instanceof Error) {
+    return (
+      <Empty title="The form could not be loaded">
+        <button type="button" class="button" onClick={() => location.reload()}>
+          Reload
+        </button>
+      </Empty>
+    );
+  }
+  const show = (instance: string): void => goTo(namespace, "instances", idOf(kind), instance);
+  const cancel = (): void => (name === undefined ? goTo(namespace, "catalog") : show(name));
+  return (
+    <form.OrderPage
+      kind={kind}
+      namespace={namespace}
+      {...(name !== undefined && { name })}
+      onDone={show}
+      onCancel={cancel}
+    />
+  );
+}

@@ -1,0 +1,85 @@
+import type { Json } from "../api.ts";
+import { listIfAvailable } from "../shell/account.ts";
+import { Badge, Empty, Failure, Heading, Pending, Section } from "../shell/parts.tsx";
+import { linkTo } from "../shell/route.ts";
+import { useLoaded } from "../shell/use-loaded.ts";
+import { healthOf, kindDefinitions } from "./definition.ts";
+
+const paths = [kindDefinitions, "/apis/cozystack.io/v1alpha1/applicationdefinitions"];
+
+export function PlatformPage({ namespace }: { namespace: string }) {
+  const { value, error } = useLoaded(
+    "definitions",
+    (signal) => Promise.all(paths.map((path) => listIfAvailable(path, signal))),
+    () => 5000,
+  );
+  const [kinds = [], applications = []] = value ?? [];
+  const broken = [...kinds, ...applications].filter((each) => healthOf(each).state === "failed");
+  const badge = (definition: Json) => <Badge state={healthOf(definition).state}>{healthOf(definition).label}</Badge>;
+  return (
+    <>
+      <Heading title="Platform" summary="The definitions behind the catalog, and their rollouts." />
+      {value === undefined ? <Pending error={error} /> : <Failure error={error} />}
+      {value?.flat().length === 0 && (
+        <Empty title="No definitions">
+          <p>This cluster has none, or you may not read them.</p>
+        </Empty>
+      )}
+      {broken.map((definition) => (
+        <p key={definition.metadata.uid} class="notice error cause">
+          <strong>{definition.metadata.name}:</strong> {healthOf(definition).message}
+        </p>
+      ))}
+      {kinds.length > 0 && (
+        <Section title="Kinds written in TypeScript">
+          <table class="plain">
+            <thead>
+              <tr>
+                <th>Kind</th>
+                <th>Status</th>
+                <th class="wide">Revision</th>
+                <th>Up to date</th>
+              </tr>
+            </thead>
+            <tbody>
+              {kinds.map((definition) => {
+                const { metadata, spec, status: { revision, instances = 0, updatedInstances = 0 } = {} } = definition;
+                return (
+                  <tr key={metadata.name}>
+                    <td>
+                      <a href={linkTo(namespace, "platform", metadata.name)}>{spec.kind}</a>{" "}
+                      <span class="muted wide">{spec.group}</span>
+                    </td>
+                    <td>{badge(definition)}</td>
+                    <td class="wide">
+                      <code>{revision}</code>
+                    </td>
+                    <td>
+                      {instances === 0 ? (
+                        <span class="muted">No instances</span>
+                      ) : (
+                        `${updatedInstances} of ${instances}`
+                      )}
+                    </td>
+                  </tr>
+                );
+              })}
+            </tbody>
+          </table>
+        </Section>
+      )}
+      {applications.length > 0 && (
+        <Section title="ApplicationDefinitions">
+          <ul class="definitions">
+            {applications.map((definition) => (
+              <li key={definition.metadata.name}>
+                <span>{definition.metadata.name}</span>
+                {badge(definition)}
+              </li>
+            ))}
+          </ul>
+        </Section>
+      )}
+    </>
+  );
+}

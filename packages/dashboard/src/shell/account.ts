@@ -1,0 +1,58 @@
+import { ApiError, type Json, request } from "../api.ts";
+import { review } from "./rights.ts";
+
+export interface Account {
+  readonly user: string;
+  readonly server: string;
+  readonly tenants: readonly string[];
+  /** The other namespaces, if the user may list them. */
+  readonly namespaces: readonly string[];
+  /** Where to start. */
+  readonly home: string;
+  readonly runsPlatform: boolean;
+}
+
+/** Resolves to `undefined` if the user may not see it, or the cluster does not have it. */
+export async function ifAvailable<T>(result: Promise<T>): Promise<T | undefined> {
+  try {
+    return await result;
+  } catch (error) {
+    if (error instanceof ApiError && [403, 404, 503].includes(error.code)) return undefined;
+    throw error;
+  }
+}
+
+export async function listIfAvailable(path: string, signal: AbortSignal, accept?: string): Promise<Json[]> {
+  return (await ifAvailable(request("GET", path, { signal, accept })))?.body.items ?? [];
+}
+
+export async function loadAccount(signal: AbortSignal): Promise<Account> {
+  const names = async (path: string): Promise<string[]> =>
+    (await listIfAvailable(path, signal)).map(({ metadata }) => metadata.name).sort((a, b) => a.localeCompare(b));
+  const may = async (verb: string, group: string, resource: string): Promise<boolean> =>
+    (
+      await review(
+        "authorization",
+        "SelfSubjectAccessReview",
+        { resourceAttributes: { verb, group, resource } },
+        signal,
+      )
+    ).allowed;
+  const [{ body: context }, self, tenants, all, ...rights] = await Promise.all([
+    request("GET", "/slipway/context", { signal }),
+    ifAvailable(review("authentication", "SelfSubjectReview", undefined, signal)),
+    names("/apis/core.cozystack.io/v1alpha1/tenantnamespaces"),
+    names("/api/v1/namespaces"),
+    may("list", "kinds.slipway", "kinddefinitions"),
+    may("patch", "cozystack.io", "applicationdefinitions"),
+  ]);
+  const isUsable = context.namespace !== "default" || all.length > 0;
+  return {
+    user: self?.userInfo?.username ?? "",
+    server: context.server,
+    tenants,
+    namespaces: all.filter((name) => !tenants.includes(name)),
+    home: isUsable ? context.namespace : (tenants[0] ?? context.namespace),
+    runsPlatform: rights.includes(true),
+  };
+}
