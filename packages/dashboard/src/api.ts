@@ -62,12 +62,14 @@ export async function send(method: string, path: string, options: RequestOptions
     setConnection("signed-out");
     throw new ApiError(401, "You are signed out. Sign in again, then retry.");
   }
-  setConnection(response.status === 502 ? "unreachable" : "connected");
+  const status: Json = response.ok ? undefined : await response.json().catch(() => undefined);
+  // A gateway that gets no answer has no Status to send.
+  const isUnreachable = response.status === 502 || (response.status > 502 && status === undefined);
+  setConnection(isUnreachable ? "unreachable" : "connected");
   if (response.ok) return response;
-  const status: Json = await response.json().catch(() => undefined);
   const causes = (status?.details?.causes ?? []).map(({ field = "", message = "" }) => ({ field, message }));
   const message = status?.message ?? `The server answered with status ${response.status}.`;
-  throw new ApiError(response.status === 502 ? 0 : response.status, message, causes);
+  throw new ApiError(isUnreachable ? 0 : response.status, message, causes);
 }
 
 function unreachable(cause: unknown, signal: AbortSignal | undefined): never {

@@ -1,6 +1,7 @@
 import { useEffect, useState } from "preact/hooks";
 import { CatalogPage } from "./catalog/catalog-page.tsx";
 import { idOf, type Kind, type Scope } from "./catalog/kind.ts";
+import { KindIcon } from "./catalog/kind-icon.tsx";
 import { InstancePage } from "./instances/instance-page.tsx";
 import { ListPage } from "./instances/list-page.tsx";
 import { PlatformPage } from "./platform/platform-page.tsx";
@@ -50,40 +51,36 @@ interface FormPageProps {
 function FormPage({ kind, namespace, name, isAllowed }: FormPageProps) {
   const [wasAllowed] = useState(isAllowed);
   const [form, setForm] = useState<typeof import("./form/order-page.tsx") | Error>();
-  const title = name === undefined ? `Order ${kind.title}` : `Edit ${name}`;
-  useEffect(() => {
-    document.title = `${title} · Slipway`;
-    import("./form/order-page.tsx").then(setForm, setForm);
-  }, []);
-  if (!wasAllowed && !isAllowed) {
-    return (
-      <>
-        <Heading title={title} />
-        <Empty title="You may not do this here">
-          <p>Choose another namespace, or ask the platform team for access to {namespace}.</p>
-        </Empty>
-      </>
-    );
-  }
-  if (form === undefined) return <Pending />;
-  if (form instanceof Error) {
-    return (
-      <Empty title="The form could not be loaded">
-        <button type="button" class="button" onClick={() => location.reload()}>
-          Reload
-        </button>
-      </Empty>
-    );
-  }
+  useEffect(() => void import("./form/order-page.tsx").then(setForm, setForm), []);
   const show = (instance: string): void => goTo(namespace, "instances", idOf(kind), instance);
   const cancel = (): void => (name === undefined ? goTo(namespace, "catalog") : show(name));
   return (
-    <form.OrderPage
-      kind={kind}
-      namespace={namespace}
-      {...(name !== undefined && { name })}
-      onDone={show}
-      onCancel={cancel}
-    />
+    <>
+      <Heading
+        title={name === undefined ? `Order ${kind.title}` : `Edit ${name}`}
+        trail={[
+          name === undefined
+            ? ["Catalog", linkTo(namespace, "catalog")]
+            : [name, linkTo(namespace, "instances", idOf(kind), name)],
+        ]}
+        icon={<KindIcon kind={kind} />}
+        summary={kind.description}
+      />
+      {!wasAllowed && !isAllowed ? (
+        <Empty title="You may not do this here">
+          <p>Choose another namespace, or ask the platform team for access to {namespace}.</p>
+        </Empty>
+      ) : form === undefined ? (
+        <Pending />
+      ) : form instanceof Error ? (
+        <Empty title="The form could not be loaded">
+          <button type="button" class="button" onClick={() => location.reload()}>
+            Reload
+          </button>
+        </Empty>
+      ) : (
+        <form.OrderPage kind={kind} namespace={namespace} name={name} onDone={show} onCancel={cancel} />
+      )}
+    </>
   );
 }

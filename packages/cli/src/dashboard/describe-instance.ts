@@ -12,6 +12,7 @@ import {
 } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { foreseeDeletion } from "./foresee-deletion.ts";
+import { shownTree, shownVerdict } from "./shown-state.ts";
 
 const maxEvents = 50;
 
@@ -22,7 +23,9 @@ export async function describeInstance(
   signal: AbortSignal,
 ): Promise<object> {
   const read = new Map([[formatObjectKey(refOf(root)), root]]);
-  const { tree, causes } = await explainObject(root, recording(client, read), signal);
+  const explanation = await explainObject(root, recording(client, read), signal);
+  const tree = shownTree(explanation.tree);
+  const causes = explanation.causes.map((cause) => ({ ...cause, ...shownVerdict(cause) }));
   const objectOf = (node: ObjectTree): KubernetesObject | undefined => read.get(formatObjectKey(node));
   const nodes = flatten(tree);
   const objects = nodes.flatMap((node) => objectOf(node) ?? []);

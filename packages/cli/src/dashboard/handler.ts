@@ -9,6 +9,7 @@ import { readCatalog } from "./catalog.ts";
 import { describeInstance } from "./describe-instance.ts";
 import { checkHost, checkToken, forwardedToken, Refusal } from "./guard.ts";
 import { commonHeaders, sendFile, sendJson } from "./responses.ts";
+import { type SchemaCache, schemaFinder } from "./served-schemas.ts";
 import { streamInstances } from "./stream-instances.ts";
 import { openUpstream, type Upstream, withToken } from "./upstream.ts";
 
@@ -29,6 +30,7 @@ const maxBodyBytes = 3 * 1024 * 1024;
 
 export async function createHandler({ connection, token, logError }: HandlerOptions): Promise<Handler> {
   const upstream = await openUpstream(connection, token === undefined);
+  const schemas: SchemaCache = new Map();
 
   async function route(request: IncomingMessage, response: ServerResponse, signal: AbortSignal): Promise<void> {
     if (token !== undefined) checkHost(request);
@@ -38,7 +40,8 @@ export async function createHandler({ connection, token, logError }: HandlerOpti
     if (!/^\/(?:api|apis|slipway)\//.test(url.pathname)) return sendFile(response, url.pathname);
     if (token !== undefined) checkToken(request, token);
     const transport = token === undefined ? withToken(upstream.transport, forwardedToken(request)) : upstream.transport;
-    if (url.pathname.startsWith("/slipway/")) return answerOwn(url, { ...upstream, transport }, response, signal);
+    if (url.pathname.startsWith("/slipway/"))
+      return answerOwn(url, { ...upstream, transport }, schemas, response, signal);
     return passOn(url, transport, response, signal);
   }
 
@@ -69,14 +72,21 @@ function statusOf(error: unknown): number | undefined {
   return error.code === "INVALID_OBJECT" ? 404 : 502;
 }
 
-async function answerOwn(url: URL, upstream: Upstream, response: ServerResponse, signal: AbortSignal): Promise<void> {
+async function answerOwn(
+  url: URL,
+  upstream: Upstream,
+  schemas: SchemaCache,
+  response: ServerResponse,
+  signal: AbortSignal,
+): Promise<void> {
   const { transport, server } = upstream;
   const client = createKubeClient({ transport, watchIdleMs });
   const kinds = url.searchParams.getAll("kind").map(parseKind);
   const namespace = url.searchParams.get("namespace") ?? "";
   const name = url.searchParams.get("name") ?? "";
   if (url.pathname === "/slipway/context") return sendJson(response, { server, namespace: upstream.namespace });
-  if (url.pathname === "/slipway/catalog") return sendJson(response, await readCatalog(client, transport, signal));
+  if (url.pathname === "/slipway/catalog")
+    return sendJson(response, await readCatalog(client, schemaFinder(schemas, transport, signal), signal));
   if (url.pathname === "/slipway/instances")
     return streamInstances({ kinds, namespace, name }, client, response, signal);
   if (url.pathname !== "/slipway/instance" || kinds[0] === undefined) throw new Refusal(404, "There is no such route.");

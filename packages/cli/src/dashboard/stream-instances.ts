@@ -14,6 +14,7 @@ import {
   type KubernetesObject,
   textAt,
 } from "@slipway/objects";
+import { shownVerdict } from "./shown-state.ts";
 
 interface Selection {
   readonly kinds: readonly GroupVersionKind[];
@@ -78,6 +79,6 @@ function rowOf(object: KubernetesObject): object {
     created,
     resourceVersion,
     revision: textAt(object, "status", "revision"),
-    ...verdictOf(object),
+    ...shownVerdict(verdictOf(object)),
   };
 }

@@ -62,41 +62,36 @@ export function CatalogPage({ namespace, kinds, can }: Scope) {
           </Empty>
         )
       )}
-      {categories.map((category) => {
-        const members = matching.filter((kind) => categoryOf(kind) === category);
-        return (
-          members.length > 0 && (
-            <section key={category} class="category">
-              <h2>{category}</h2>
-              <ul class="offers">
-                {members.map((kind) => (
-                  <li key={idOf(kind)} class="card offer">
-                    <KindIcon kind={kind} />
-                    <h3>{kind.title}</h3>
-                    <p class="muted">{kind.description}</p>
-                    <div class="offer-actions">
-                      {can("create", kind) && (
-                        <a
-                          class="button small"
-                          href={linkTo(namespace, "order", idOf(kind))}
-                          aria-label={`Order ${kind.title}`}
-                        >
-                          Order
-                        </a>
-                      )}
-                      {can("list", kind) && (
-                        <a href={linkTo(namespace, "instances", idOf(kind))} aria-label={`Instances of ${kind.title}`}>
-                          Instances
-                        </a>
-                      )}
-                    </div>
-                  </li>
-                ))}
-              </ul>
-            </section>
-          )
-        );
-      })}
+      <ul class="offers">
+        {categories
+          .flatMap((category) => matching.filter((kind) => categoryOf(kind) === category))
+          .map((kind) => (
+            <li key={idOf(kind)} class="card offer">
+              <KindIcon kind={kind} />
+              <div>
+                <h2>{kind.title}</h2>
+                <span class="muted">{categoryOf(kind)}</span>
+              </div>
+              <p class="muted">{kind.description}</p>
+              <div class="offer-actions">
+                {can("create", kind) && (
+                  <a
+                    class="button small"
+                    href={linkTo(namespace, "order", idOf(kind))}
+                    aria-label={`Order ${kind.title}`}
+                  >
+                    Order
+                  </a>
+                )}
+                {can("list", kind) && (
+                  <a href={linkTo(namespace, "instances", idOf(kind))} aria-label={`Instances of ${kind.title}`}>
+                    Instances
+                  </a>
+                )}
+              </div>
+            </li>
+          ))}
+      </ul>
     </>
   );
 }

@@ -49,24 +49,26 @@ export function Credentials({ kind, tree, ...scope }: Scope & { kind: Kind; tree
       </button>
       <Failure error={error} />
       {shown?.length === 0 && <p class="muted">This instance has no credentials.</p>}
-      {shown?.map(({ metadata, data }) => (
-        <dl key={metadata.name} class="values">
-          {Object.entries<string>(data ?? {}).map(([key, encoded]) => {
-            const text = new TextDecoder().decode(Uint8Array.from(atob(encoded), (byte) => byte.charCodeAt(0)));
-            return (
-              <div key={key}>
-                <dt>
-                  {metadata.name} · {key}
-                </dt>
-                <dd>
-                  <code>{text}</code>
-                  <Copy text={text} label={key} />
-                </dd>
-              </div>
-            );
-          })}
-        </dl>
-      ))}
+      {shown
+        ?.filter(({ metadata }) => metadata.labels?.["slipway/secrets-of"] === undefined)
+        .map(({ metadata, data }) => (
+          <dl key={metadata.name} class="values">
+            {Object.entries<string>(data ?? {}).map(([key, encoded]) => {
+              const text = new TextDecoder().decode(Uint8Array.from(atob(encoded), (byte) => byte.charCodeAt(0)));
+              return (
+                <div key={key}>
+                  <dt>
+                    {metadata.name} · {key}
+                  </dt>
+                  <dd>
+                    <code>{text}</code>
+                    <Copy text={text} label={key} />
+                  </dd>
+                </div>
+              );
+            })}
+          </dl>
+        ))}
     </Section>
   );
 }

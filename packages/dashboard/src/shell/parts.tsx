@@ -94,7 +94,7 @@ export function Pending({ error }: { error?: Error | undefined }) {
 
 export function Section({ title, children }: { title: string; children: ComponentChildren }) {
   return (
-    <section class="card section" aria-label={title}>
+    <section class="card panel" aria-label={title}>
       <h2>{title}</h2>
       {children}
     </section>

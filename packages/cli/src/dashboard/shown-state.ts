@@ -1,0 +1,19 @@
+import type { ObjectTree } from "@slipway/applications/explain";
+
+type Verdict = Pick<ObjectTree, "state" | "message">;
+
+/** Kubernetes retries these forever, so a deployment goes on waiting. To a person, they are failures. */
+const retried = /\b(?:\w+BackOff|ErrImage\w+|InvalidImageName|CreateContainer\w*Error)\b/;
+
+export function shownVerdict({ state, message }: Verdict): Verdict {
+  return { state: state === "waiting" && retried.test(message) ? "failed" : state, message };
+}
+
+/** Leaves out the bookkeeping of Kubernetes while nothing is wrong with it. */
+export function shownTree(node: ObjectTree): ObjectTree {
+  const isBookkeeping = ({ kind, state, children }: ObjectTree): boolean =>
+    state === "ready" && children.length === 0 && ["ControllerRevision", "EndpointSlice", "ReplicaSet"].includes(kind);
+  const children = node.children.filter((child) => !isBookkeeping(child)).map(shownTree);
+  const isHeldUp = node.state === "waiting" && children.some(({ state }) => state === "failed");
+  return { ...node, state: isHeldUp ? "failed" : shownVerdict(node).state, children };
+}
