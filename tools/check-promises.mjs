@@ -10,7 +10,7 @@ import { parser, plugin } from "typescript-eslint";
 
 const root = dirname(dirname(fileURLToPath(import.meta.url)));
 
-const sources = ["packages/!(dashboard)/src/**/*.ts", "testbed/src/**/*.ts"];
+const sources = ["packages/*/src/**/*.ts", "testbed/src/**/*.ts"];
 
 process.exitCode = (await findsPlanted()) && (await isSound()) ? 0 : 1;
 
@@ -67,6 +67,7 @@ async function lint(folder, project, patterns) {
   const eslint = new ESLint({
     cwd: folder,
     overrideConfigFile: true,
+    ignorePatterns: ["packages/dashboard/"], // it has compiler settings of its own; Biome checks its promises
     overrideConfig: {
       files: ["**/*.ts"],
       languageOptions: { parser, parserOptions: { project, tsconfigRootDir: folder } },

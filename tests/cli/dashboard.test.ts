@@ -13,7 +13,12 @@ import { type DevRun, type ServingRun, startDev, startServing, streams } from ".
 const definition = resolve(import.meta.dirname, "../../examples/platform/definitions/redis.yaml");
 const redises = "/apis/apps.cozystack.io/v1alpha1/namespaces/tenant-root/redises";
 const query = "kind=apps.cozystack.io/v1alpha1/Redis&namespace=tenant-root";
-const redis = (name: string) => ({ apiVersion: "apps.cozystack.io/v1alpha1", kind: "Redis", metadata: { name }, spec: {} });
+const redis = (name: string) => ({
+  apiVersion: "apps.cozystack.io/v1alpha1",
+  kind: "Redis",
+  metadata: { name },
+  spec: {},
+});
 
 let folder: string;
 let dev: DevRun;
@@ -29,7 +34,11 @@ afterAll(async () => {
 const linkOf = (run: ServingRun) => new URL(/Dashboard: (\S+)/.exec(run.stdout())?.[1] ?? "");
 const tokenOf = (run: ServingRun) => linkOf(run).hash.replace("#token=", "");
 const serve = (...args: string[]) =>
-  startServing(folder, ["dashboard", "--port=0", `--kubeconfig=${join(folder, ".slipway/kubeconfig")}`, ...args], "Dashboard:");
+  startServing(
+    folder,
+    ["dashboard", "--port=0", `--kubeconfig=${join(folder, ".slipway/kubeconfig")}`, ...args],
+    "Dashboard:",
+  );
 
 async function open(run: ServingRun, path: string, headers = {}, body?: object) {
   const all = { "slipway-token": tokenOf(run), "content-type": "application/json", ...headers };
@@ -39,7 +48,11 @@ async function open(run: ServingRun, path: string, headers = {}, body?: object) 
 
 async function ask(...call: Parameters<typeof open>) {
   const response = await open(...call);
-  return { status: response.statusCode, headers: response.headers, body: JSON.parse(JSON.stringify(await json(response))) };
+  return {
+    status: response.statusCode,
+    headers: response.headers,
+    body: JSON.parse(JSON.stringify(await json(response))),
+  };
 }
 
 describe("on loopback", () => {

@@ -32,7 +32,7 @@ export function App() {
   useEffect(() => {
     if (shown.current === place) return;
     shown.current = place;
-    if (page === "catalog") catalog.refresh();
+    if (page === "catalog") for (const each of [catalog, rules]) each.refresh();
     // Arrow keys change a closed select at once, so it must keep the focus.
     if (document.activeElement?.tagName !== "SELECT") main.current?.focus({ preventScroll: true });
     scrollTo(0, 0);

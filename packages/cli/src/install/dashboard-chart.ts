@@ -41,12 +41,14 @@ export class DashboardChart extends Chart {
       containers: [container],
       volumes: [{ name: "ca", configMap: { name: "kube-root-ca.crt" } }],
     };
-    new ApiObject(this, "Namespace", {
-      apiVersion: "v1",
-      kind: "Namespace",
-      // The team's login proxy may live there too.
-      metadata: { name: namespace, annotations: { "helm.sh/resource-policy": "keep" } },
-    });
+    // Any other namespace is the user's own.
+    if (namespace === dashboardName)
+      new ApiObject(this, "Namespace", {
+        apiVersion: "v1",
+        kind: "Namespace",
+        // The team's login proxy may live there too.
+        metadata: { name: namespace, annotations: { "helm.sh/resource-policy": "keep" } },
+      });
     new ApiObject(this, "Deployment", {
       apiVersion: "apps/v1",
       kind: "Deployment",

@@ -10,7 +10,9 @@ test("a rollout shows what has moved, what moves, and the doubling waves to come
     spec: { rollout: { maxWave: 5, hold: ["bank"] } },
     status: { rollout: { revision: "new", waves: 2, wave: ["a/b", "a/c"] } },
   };
-  expect(wavesOf(definition, rows).map(({ title, stage, members, size }) => `${title}: ${size ?? members.length} ${stage}`)).toEqual([
+  expect(
+    wavesOf(definition, rows).map(({ title, stage, members, size }) => `${title}: ${size ?? members.length} ${stage}`),
+  ).toEqual([
     "Wave 1: 1 done",
     "Wave 2: 2 moving",
     "Wave 3: 4 next",
