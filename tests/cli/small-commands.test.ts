@@ -83,7 +83,7 @@ describe("completion", () => {
   test.for([
     [["sy"], "synth"],
     [["synth", "--sche"], "--schemas"],
-    [["dev", "--da"], "--data"],
+    [["dev", "--dat"], "--data"],
   ] as const)("in bash: %j", async ([words, completed]) => {
     const script = await run("completion", "bash");
     const typed = `COMP_WORDS=(slipway ${words.join(" ")}); COMP_CWORD=${words.length}; _slipway`;

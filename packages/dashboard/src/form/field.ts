@@ -4,7 +4,7 @@ import type { Problem } from "./problems.ts";
 import type { Schema } from "./schema.ts";
 
 /** What all fields of a form share. */
-export interface Form {
+interface Form {
   readonly namespace: string;
   readonly problems: readonly Problem[];
   /** The paths of the fields that come first, in order. */

@@ -14,7 +14,7 @@ export interface Draft {
   readonly saved: Saved | undefined;
 }
 
-export type Step =
+type Step =
   | { readonly is: "editing" }
   | { readonly is: "refused"; readonly message: string; readonly problems: readonly Problem[] }
   | { readonly is: "reviewing"; readonly warnings: readonly string[]; readonly clashing: readonly Change[] };

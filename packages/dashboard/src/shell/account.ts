@@ -13,7 +13,7 @@ export interface Account {
 }
 
 /** Resolves to `undefined` if the user may not see it, or the cluster does not have it. */
-export async function ifAvailable<T>(result: Promise<T>): Promise<T | undefined> {
+async function ifAvailable<T>(result: Promise<T>): Promise<T | undefined> {
   try {
     return await result;
   } catch (error) {
