@@ -89,6 +89,41 @@ test("init turns values.schema.json into a schema that Kubernetes takes", async 
   expect(stderr).toMatch(/^note: .*: anything, tree.next.next\n$/);
 });
 
+test("init takes the values that Helm and Kubernetes take", async () => {
+  const { schema, stderr } = await init({
+    "c/values.yaml": `size: 1
+size: 2
+ratio: 1.0
+limits: {cpu: 1, memory: 1Gi}
+requests: {cpu: 0.5}
+volumes: [{name: a, emptyDir: {}}]
+env: [{name: a, value: b}, {name: c, value: null}]
+mode: fast
+`,
+    "c/values.schema.json": '{"properties": {"mode": {"enum": ["fast", null]}}}',
+  });
+  const list = (properties: object) => ({ type: "array", items: closed(properties) });
+  const either = { "x-kubernetes-int-or-string": true };
+  expect(schema.properties).toEqual({
+    size: { type: "integer", default: 2 },
+    ratio: { type: "number", default: 1 },
+    limits: { default: {}, ...closed({ cpu: { ...either, default: 1 }, memory: { ...either, default: "1Gi" } }) },
+    requests: { default: {}, ...closed({ cpu: { type: "number", default: 0.5 } }) },
+    volumes: list({ name: { type: "string" } }),
+    env: list({ name: { type: "string" }, value: { type: "string" } }),
+    mode: { type: "string", enum: ["fast"], default: "fast" },
+  });
+  expect(stderr).toMatch(/^warning: c.values.yaml:2: the key "size" is repeated.*\nnote: .*: volumes\[\].emptyDir\n$/);
+});
+
+test("install --chart replaces its own chart, but no other", async () => {
+  const command = "install --image slipway:1 --chart c";
+  const refused = { code: 2, stderr: expect.stringContaining("Chart.yaml would be overwritten") };
+  expect(await run(command)).toMatchObject(refused);
+  expect(await run(`${command}/d`, { "c/d/values.yaml": "a: 1\n" })).toMatchObject({ code: 2 });
+  expect(await run(command, { "c/Chart.yaml": "name: slipway\n" })).toMatchObject({ code: 0 });
+});
+
 test.for([
   ["definitions init .", 1, "there is no Chart.yaml"],
   ["definitions init c --kind web", 2, '"web" cannot be a kind'],

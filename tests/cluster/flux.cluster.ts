@@ -6,7 +6,7 @@ import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { attachFlux, ensurePrograms, type RealCluster, runProgram, startRealCluster } from "../../testbed/src/index.ts";
 import { startDevServer } from "../support/dev-server.ts";
 import { blocksOf, isPrinted, runBlock } from "../support/guide-blocks.ts";
-import { expectChartsInstalled, startWithCharts } from "../support/local-charts.ts";
+import { expectChartsInstalled, expectMishapsSurvived, startWithCharts } from "../support/local-charts.ts";
 import { type ChartRepository, startChartRepository } from "./chart-repository.ts";
 
 const programs = await ensurePrograms(["helm", "kubectl"]);
@@ -139,6 +139,8 @@ describe("on npm start", () => {
 });
 
 test("dev --charts works with Helm 3", () => expectChartsInstalled(programs.helm));
+
+test("dev --charts survives mishaps with Helm 3", () => expectMishapsSurvived(programs.helm));
 
 /** Without what a cluster assigns, and without the labels of Cozystack's webhook, which the testbed does not run. */
 function asInstalled({ kind, metadata, spec, automountServiceAccountToken }: KubernetesObject): object {

@@ -8,7 +8,7 @@ import { basename, delimiter, join, resolve } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { createWorkplace, expectSameAsHelm } from "../support/chart-parity.ts";
 import { type DevServer, startDevServer } from "../support/dev-server.ts";
-import { expectChartsInstalled } from "../support/local-charts.ts";
+import { expectChartsInstalled, expectMishapsSurvived } from "../support/local-charts.ts";
 
 /** In the folder that `SLIPWAY_TOOLS` names, or on the PATH. */
 function findTool(name: string): string | undefined {
@@ -66,6 +66,11 @@ test("a chart with lookup, capabilities and crds leaves what Helm 4 leaves", asy
 test("dev --charts works with Helm 4", async ({ skip }) => {
   skip(helm === "", missing("helm 4"));
   await expectChartsInstalled(helm);
+});
+
+test("dev --charts survives mishaps with Helm 4", async ({ skip }) => {
+  skip(helm === "", missing("helm 4"));
+  await expectMishapsSurvived(helm);
 });
 
 test("a chart comes from an archive or a repository, and its errors name the template", async ({ skip }) => {

@@ -3,7 +3,15 @@ import { tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import { main } from "@slipway/cli";
 import { connect } from "@slipway/deploy/node";
-import { conditionOf, type KubernetesObject, objectAt, objectsAt, parseApiVersion, textAt } from "@slipway/objects";
+import {
+  conditionOf,
+  type KubeClient,
+  type KubernetesObject,
+  objectAt,
+  objectsAt,
+  parseApiVersion,
+  textAt,
+} from "@slipway/objects";
 import { expect } from "vitest";
 import { type ServingRun, streams } from "./dev-run.ts";
 
@@ -36,7 +44,7 @@ const releases = "helm.toolkit.fluxcd.io/v2";
 
 /** Laid out like a checkout of Cozystack. */
 const platform = {
-  "values.yaml": "_cluster: {root-host: example.net}\n",
+  "shared/values.yaml": "_cluster: {root-host: example.net}\n",
   "packages/core/platform/Chart.yaml": "apiVersion: v2\nname: platform\nversion: 1.0.0\n",
   "packages/core/platform/sources/store.yaml": `apiVersion: cozystack.io/v1alpha1
 kind: PackageSource
@@ -106,6 +114,7 @@ export async function expectChartsInstalled(helm: string): Promise<void> {
   const folder = await mkdtemp(join(tmpdir(), "slipway-local-charts-"));
   await using _folder = { [Symbol.asyncDispose]: () => rm(folder, { recursive: true, force: true }) };
   await writeFiles(folder, platform);
+  await symlink("shared/values.yaml", join(folder, "values.yaml"));
   await mkdir(join(folder, "packages/apps/store/charts"));
   await symlink("../../../library/lib", join(folder, "packages/apps/store/charts/lib"));
   await cp(resolve(import.meta.dirname, "../../examples/charts/memcached"), join(folder, "example"), {
@@ -164,7 +173,7 @@ export async function expectChartsInstalled(helm: string): Promise<void> {
     await writeFiles(folder, { "packages/library/lib/templates/_lib.tpl": library("welcome") });
     await rm(join(folder, "packages/apps/store/templates/bad.yaml"));
     await facts().toMatchObject({ greeting: "welcome", size: "2" });
-    await writeFiles(folder, { "values.yaml": "_cluster: {root-host: example.com}\n" });
+    await writeFiles(folder, { "shared/values.yaml": "_cluster: {root-host: example.com}\n" });
     await facts().toMatchObject({ host: "example.com" });
     await ready("store-a").toContain("Helm upgrade succeeded");
     expect(dev.stderr()).toBe("");
@@ -182,4 +191,63 @@ export async function expectChartsInstalled(helm: string): Promise<void> {
   expect(await client.get(ref("v1", "ConfigMap", "facts"))).toBeUndefined();
   expect(await client.get(ref("apps/v1", "StatefulSet", "cache"))).toBeUndefined();
   expect(dev.stderr()).toBe("");
+}
+
+const hanging = {
+  "deep/charts/db/Chart.yaml": "apiVersion: v2\nname: db\nversion: 1.0.0\n",
+  "deep/charts/db/templates/all.yaml": `apiVersion: v1
+kind: ConfigMap
+metadata: {name: data}
+---
+apiVersion: batch/v1
+kind: Job
+metadata: {name: migrate, annotations: {helm.sh/hook: post-install}}
+spec: {suspend: true, template: {spec: {restartPolicy: Never, containers: [{name: main, image: busybox}]}}}
+`,
+};
+
+/** Stops the server during a first installation, and then breaks the chart, replaces its folder and forgets `--charts`. */
+export async function expectMishapsSurvived(helm: string): Promise<void> {
+  const folder = await mkdtemp(join(tmpdir(), "slipway-local-charts-"));
+  await using _folder = { [Symbol.asyncDispose]: () => rm(folder, { recursive: true, force: true }) };
+  await writeFiles(folder, hanging);
+  const namespace = "default";
+  const ref = { ...parseApiVersion(releases), kind: "HelmRelease", namespace, name: "db" };
+  const release = (size: number): KubernetesObject => ({
+    apiVersion: releases,
+    kind: "HelmRelease",
+    metadata: { name: "db", namespace },
+    spec: { interval: "1m", chartRef: { kind: "OCIRepository", name: "db" }, values: { size } },
+  });
+  const how = { fieldManager: "test" };
+  const during = async (args: readonly string[], steps: (client: KubeClient) => Promise<void>): Promise<void> => {
+    await using dev = await startWithCharts(folder, helm, args);
+    await using client = await connect({ kubeconfig: join(folder, ".slipway/kubeconfig") });
+    await steps(client);
+    expect(dev.stderr()).toBe("");
+  };
+  const ready = (client: KubeClient) =>
+    expect.poll(async () => textAt(conditionOf((await client.get(ref)) ?? {}, "Ready"), "message"));
+
+  await during(["--charts=deep/charts"], async (client) => {
+    await client.apply(release(1), how);
+    await expect
+      .poll(() => client.get({ group: "batch", version: "v1", kind: "Job", namespace, name: "migrate" }))
+      .toBeDefined();
+  });
+  await during([], async (client) => {
+    await client.apply(release(2), how);
+    await ready(client).toContain("Start the server with --charts");
+  });
+  await writeFiles(folder, { "deep/charts/db/templates/bad.yaml": '{{ fail "first" }}' });
+  await during(["--charts=deep/charts"], async (client) => {
+    await ready(client).toMatch(/: first$/);
+    await rm(join(folder, "deep"), { recursive: true });
+    await ready(client).toContain("Restore the chart");
+    await writeFiles(folder, { "deep/charts/db/templates/bad.yaml": '{{ fail "second" }}', ...hanging });
+    await ready(client).toMatch(/: second$/);
+    await client.delete(ref);
+    await expect.poll(() => client.get(ref)).toBeUndefined();
+    expect(await client.get({ group: "", version: "v1", kind: "ConfigMap", namespace, name: "data" })).toBeUndefined();
+  });
 }

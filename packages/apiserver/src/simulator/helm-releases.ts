@@ -67,6 +67,11 @@ export const simulatedReleases = (chart: SimulatedChart = () => undefined): Cont
     const isSettled = numberAt(release, "status", "observedGeneration") === generation;
     if (isSettled || valueAt(release, "spec", "suspend") === true) return undefined;
     const now = cluster.host.now();
+    if (finalizers.includes(uninstallFinalizer)) {
+      const message = "Helm installed this release, so a change cannot be simulated. Start the server with --charts.";
+      await cluster.writeStatus(release, waitingStatus(release, "ArtifactFailed", message, formatTime(now)));
+      return undefined;
+    }
     const missing = awaitedDependency(release, cluster);
     if (missing !== undefined) {
       await cluster.writeStatus(release, waitingStatus(release, "DependencyNotReady", missing, formatTime(now)));

@@ -118,7 +118,7 @@ function runHelm(
   const all = [...args, `--kubeconfig=${kubeconfig}`, `--namespace=${namespace}`, ...user, "--", name, ...operands];
   signal.throwIfAborted();
   return new Promise((resolve) => {
-    // Helm 4 can ignore SIGTERM while it waits for a hook. A revision that stays pending is removed before the next run.
+    // Helm 4 can ignore SIGTERM while it waits for a hook. A revision that stays pending is unlocked before the next run.
     const kill = (): void => void child.kill("SIGKILL");
     const child = execFile("helm", all, { cwd, env, maxBuffer: 2 ** 29 }, (error, stdout, stderr) => {
       signal.removeEventListener("abort", kill);

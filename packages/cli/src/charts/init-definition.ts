@@ -18,7 +18,7 @@ import type { CliHost } from "../host.ts";
 import { lintFiles } from "../lint/lint-files.ts";
 import { formatData } from "../output/data.ts";
 import { parseValues } from "./release-values.ts";
-import { valuesSchema } from "./values-schema.ts";
+import { type Spelling, valuesSchema } from "./values-schema.ts";
 
 export async function initDefinition(folder: string, chosenKind: string | undefined, host: CliHost): Promise<ExitCode> {
   const read = async (name: string): Promise<string | undefined> => {
@@ -39,11 +39,13 @@ export async function initDefinition(folder: string, chosenKind: string | undefi
   const valuesText = (await read("values.yaml")) ?? "";
   const schemaFile = join(folder, "values.schema.json");
   const declared = parseSchema((await read("values.schema.json")) ?? "{}", schemaFile);
-  const { schema, leftOut } = valuesSchema(
-    parseValues(valuesText, join(folder, "values.yaml")),
-    declared,
-    commentsOf(valuesText),
+  const valuesFile = join(folder, "values.yaml");
+  const values = parseValues(valuesText, valuesFile, (key, line) =>
+    host.stderr.write(
+      `warning: ${valuesFile}:${line}: the key ${JSON.stringify(key)} is repeated. Helm uses the last value.\n`,
+    ),
   );
+  const { schema, leftOut } = valuesSchema(values, declared, spellingsOf(valuesText));
   const description = textAt(chart, "description");
   const singular = kind.toLowerCase();
   const text = formatData(
@@ -95,20 +97,23 @@ function pluralOf(singular: string): string {
   return /(?:[sxz]|[cs]h)$/.test(singular) ? `${singular}es` : `${singular.replace(/(?<![aeiou])y$/, "ie")}s`;
 }
 
-/** Finds the comment lines directly above a key, at the key's own indentation. */
-function commentsOf(text: string): (path: string) => string {
+/** The comment of a key is the lines directly above it, at the key's own indentation. */
+function spellingsOf(text: string): (path: string) => Spelling | undefined {
   const locate = createFieldLocator(text);
   const lines = text.split(/\r?\n/);
   return (field) => {
-    if (field === "") return "";
+    if (field === "") return undefined;
     const { line, column } = locate({ line: 1, field });
     const start = `${" ".repeat(column - 1)}#`;
-    if (!lines[line - 1]?.startsWith(`${field.split(".").at(-1)}:`, column - 1)) return "";
+    const key = `${field.split(".").at(-1)}:`;
+    const rest = lines[line - 1]?.slice(column - 1) ?? "";
+    if (!rest.startsWith(key)) return undefined;
     const before = lines.slice(0, line - 1);
-    const comment = before.slice(before.findLastIndex((each) => !each.startsWith(start)) + 1);
-    return comment
+    const comment = before
+      .slice(before.findLastIndex((each) => !each.startsWith(start)) + 1)
       .map((each) => each.replace(/^\s*#+\s*(?:-- )?/, ""))
       .join(" ")
       .trim();
+    return { comment, isDecimal: /^\s+[-+]?\d+\.\d/.test(rest.slice(key.length)) };
   };
 }

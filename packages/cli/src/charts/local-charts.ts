@@ -1,6 +1,6 @@
 /** `slipway dev --charts`: the user's charts, kept up to date, and the controller that installs them. */
-import { existsSync, statSync } from "node:fs";
-import { dirname, join, resolve } from "node:path";
+import { existsSync, realpathSync, statSync } from "node:fs";
+import { dirname, join, resolve, sep } from "node:path";
 import type { AdmissionStep } from "@slipway/apiserver/generic";
 import { CachedClient, type ControllerHost, runController } from "@slipway/controller";
 import { helmReleases } from "@slipway/controller/kinds";
@@ -58,7 +58,8 @@ export async function openLocalCharts(flags: ChartFlags, cli: CliHost): Promise<
     if (folder !== flags.dataFolder) watcher.add(folder);
     return folder !== flags.dataFolder;
   };
-  if (valuesFile) enter(dirname(valuesFile));
+  const named = [...sources.map(({ folder }) => folder), ...(valuesFile ? [valuesFile, realpathSync(valuesFile)] : [])];
+  const replacements = watchPaths(named, cli.cwd, () => void onSave(new Set(named)));
   let found = findCharts(sources, enter);
 
   return {
@@ -94,8 +95,31 @@ export async function openLocalCharts(flags: ChartFlags, cli: CliHost): Promise<
         },
       };
     },
-    [Symbol.dispose]: () => watcher[Symbol.dispose](),
+    [Symbol.dispose]() {
+      watcher[Symbol.dispose]();
+      replacements[Symbol.dispose]();
+    },
   };
+}
+
+/** Watches from the folders above, so that it goes on when a path is deleted and made again, as by `git switch`. */
+function watchPaths(paths: readonly string[], cwd: string, onChange: () => void): Disposable {
+  const stepsTo = (path: string): string[] =>
+    dirname(path).startsWith(cwd + sep) ? [...stepsTo(dirname(path)), path] : [path];
+  const steps = new Set(paths.flatMap(stepsTo));
+  const watchAll = (): void => {
+    for (const step of steps) watcher.add(dirname(step));
+  };
+  const watcher = new SourceWatcher(
+    (changed) => {
+      if (![...changed].some((path) => steps.has(path))) return;
+      watchAll();
+      onChange();
+    },
+    () => {}, // a folder above may be unreadable
+  );
+  watchAll();
+  return watcher;
 }
 
 /** Searching a large checkout takes a while, and most saves are of templates. */

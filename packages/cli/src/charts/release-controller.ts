@@ -31,6 +31,7 @@ import {
   upgradeRelease,
 } from "./helm.ts";
 import { supplyPlatformValues, valuesOf } from "./release-values.ts";
+import { unlock } from "./unlock.ts";
 
 export interface ReleaseSurroundings extends Omit<HelmCall, "signal"> {
   chartsFor(reference: string): Promise<readonly ChartFolder[]>;
@@ -273,20 +274,6 @@ function withoutSimulation(release: KubernetesObject): KubernetesObject {
     (each) => !textAt(each, "chartVersion").endsWith("+simulated"),
   );
   return { ...release, status: { ...objectAt(release, "status"), history } };
-}
-
-/** Removes the revision that a killed Helm left pending, since it would block the next one. Returns the latest revision. */
-async function unlock({ namespace, name }: NamespacedName, cluster: CachedClient): Promise<number> {
-  const { client, signal } = cluster;
-  const { items } = await client.listMetadata(secrets, { namespace, labelSelector: `owner=helm,name=${name}`, signal });
-  let latest = 0;
-  for (const {
-    metadata: { labels = {}, name = "" },
-  } of items) {
-    if (labels.status?.startsWith("pending-")) await client.delete({ ...secrets, namespace, name }, { signal });
-    else latest = Math.max(latest, Number(labels.version));
-  }
-  return latest;
 }
 
 async function withNamespaces(

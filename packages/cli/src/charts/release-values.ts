@@ -23,9 +23,16 @@ export interface ReleaseValues {
   readonly flags: readonly string[];
 }
 
-/** @throws {SlipwayError} `INVALID_YAML` */
-export function parseValues(text: string, source: string): JsonObject {
-  const [{ value } = { value: {} }, ...others] = readYamlDocuments(text, { source });
+/**
+ * @param onDuplicateKey lets the last value of a repeated key win, as in Helm
+ * @throws {SlipwayError} `INVALID_YAML`
+ */
+export function parseValues(
+  text: string,
+  source: string,
+  onDuplicateKey?: (key: string, line: number) => void,
+): JsonObject {
+  const [{ value } = { value: {} }, ...others] = readYamlDocuments(text, { source, onDuplicateKey });
   if (isJsonObject(value) && others.length === 0) return value;
   throw new SlipwayError(`${source}: values must be one YAML document that holds a map.`, { code: "INVALID_YAML" });
 }
@@ -71,7 +78,10 @@ export function valuesOf(release: KubernetesObject, cluster: Pick<CachedClient, 
       continue;
     }
     try {
-      merged = mergeValues(merged, parseValues(text, key));
+      merged = mergeValues(
+        merged,
+        parseValues(text, key, () => {}),
+      );
     } catch (error) {
       if (!SlipwayError.isSlipwayError(error)) throw error;
       return `${problem}: it is not a YAML map`; // the parser's message could quote a secret

@@ -18,11 +18,20 @@ export interface ValuesSchema {
   readonly leftOut: readonly string[];
 }
 
+/** What `values.yaml` tells about a value beyond its data. */
+export interface Spelling {
+  readonly comment: string;
+  /** As in `1.0`, which is an integer once it is read. */
+  readonly isDecimal: boolean;
+}
+
+/** Kubernetes takes a number or a string for these, such as `1` or `500m`, whichever the chart happens to have. */
+const intOrStringPaths = /(?:^|\.)(?:(?:limits|requests)\.(?:cpu|memory)|maxSurge|maxUnavailable|minAvailable)$/;
+
 /** Keywords that mean the same in JSON Schema and in Kubernetes. Helm still checks the others. */
 const keptKeywords = [
   "title",
   "description",
-  "enum",
   "pattern",
   "minimum",
   "maximum",
@@ -42,12 +51,12 @@ const maxNodes = 20_000;
 
 /**
  * @param declared `values.schema.json`, or `{}`
- * @param commentOf the comment above a value in `values.yaml`, by a path such as `image.tag`
+ * @param spellingOf takes a path such as `image.tag`
  */
 export function valuesSchema(
   values: JsonObject,
   declared: JsonObject,
-  commentOf: (path: string) => string,
+  spellingOf: (path: string) => Spelling | undefined,
 ): ValuesSchema {
   const leftOut: string[] = [];
   let nodes = 0;
@@ -61,19 +70,25 @@ export function valuesSchema(
   ): JsonObject | undefined {
     const isEndless = above.length > maxDepth || ++nodes > maxNodes || (isJsonObject(given) && above.includes(given));
     const source = flatten(given, declared, 0);
+    const omissions = leftOut.length;
     const shape = isEndless || given === false ? undefined : shapeOf(source, samples, path, [...above, given]);
     if (shape === undefined) return undefined;
     const hasDefault = !/[[*]/.test(path);
     const { const: only, exclusiveMinimum: above0, exclusiveMaximum: below } = source;
-    const description = hasDefault ? commentOf(path) : "";
-    const [fallback] = samples; // Helm ignores the defaults of a JSON Schema
+    const description = hasDefault ? spellingOf(path)?.comment : "";
+    const [sample] = samples; // Helm ignores the defaults of a JSON Schema
+    const isWhole = leftOut.length === omissions && !holdsNull(sample);
+    // The schema would refuse a list or a map with parts that it leaves out. The chart supplies it all the same.
+    const fallback = shape.properties !== undefined ? sample && {} : isWhole ? sample : undefined;
+    const choices = listAt(source, "enum").filter((each) => each !== null);
     return {
       ...(description && { description }),
       ...Object.fromEntries(Object.entries(source).filter(([keyword]) => keptKeywords.includes(keyword))),
+      ...(choices.length > 0 && { enum: choices }),
       ...(only !== undefined && { enum: [only] }),
       ...(typeof above0 === "number" && { minimum: above0, exclusiveMinimum: true }),
       ...(typeof below === "number" && { maximum: below, exclusiveMaximum: true }),
-      ...(hasDefault && fallback !== undefined && { default: shape.properties === undefined ? fallback : {} }),
+      ...(hasDefault && fallback !== undefined && { default: fallback }),
       ...shape,
     };
   }
@@ -84,7 +99,12 @@ export function valuesSchema(
     path: string,
     above: readonly unknown[],
   ): JsonObject | undefined {
-    const types = typesOf(source, samples, declared);
+    // Further values that the chart would take. A type that the schema states wins over them.
+    const likely = samples.flatMap((each): JsonValue[] => {
+      if (typeof each === "number" && spellingOf(path)?.isDecimal) return [0.5];
+      return intOrStringPaths.test(path) && (typeof each === "string" || Number.isInteger(each)) ? ["1", 1] : [];
+    });
+    const types = typesOf(source, [...samples, ...likely], declared);
     if (
       types.length === 2 &&
       types.includes("string") &&
@@ -138,6 +158,10 @@ export function valuesSchema(
 
   const { default: _, ...schema } = convert({ ...declared, type: "object" }, [values], "", []) ?? {};
   return { schema: withValidDefaults(schema), leftOut };
+}
+
+function holdsNull(value: JsonValue | undefined): boolean {
+  return typeof value === "object" && (value === null || Object.values(value).some(holdsNull));
 }
 
 /** An empty object is no default for one with required fields. */

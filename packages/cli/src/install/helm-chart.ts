@@ -1,6 +1,8 @@
-import { mkdir, writeFile } from "node:fs/promises";
+import { existsSync } from "node:fs";
+import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { App, Yaml } from "@slipway/core";
+import { SlipwayError } from "@slipway/objects";
 import { slipwayVersion } from "../version.ts";
 import { readOwnCrds } from "./prepare-installation.ts";
 import { ServerChart, type ServerChartProps } from "./server-chart.ts";
@@ -50,8 +52,16 @@ async function helmChart(
   };
 }
 
+/** Replaces an earlier copy of this chart, but nobody else's files. */
 export async function writeHelmChart(folder: string, values: Parameters<typeof helmChart>[0]): Promise<void> {
-  for (const [path, text] of Object.entries(await helmChart(values))) {
+  const files = await helmChart(values);
+  const taken = Object.keys(files).filter((path) => existsSync(join(folder, path)));
+  const present = await readFile(join(folder, "Chart.yaml"), "utf8").catch(() => "");
+  if (taken.length > 0 && !/^name: slipway\r?$/m.test(present)) {
+    const fact = `this is not Slipway's chart, and ${taken.join(", ")} would be overwritten`;
+    throw new SlipwayError(`--chart ${folder}: ${fact}. Name a new folder.`, { code: "USAGE" });
+  }
+  for (const [path, text] of Object.entries(files)) {
     const file = join(folder, path);
     await mkdir(dirname(file), { recursive: true });
     await writeFile(file, text);
