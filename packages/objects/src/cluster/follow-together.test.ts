@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { expect, onTestFinished, test, vi } from "vitest";
 import type { KubernetesObject } from "../meta/object.ts";
-import { expired } from "../meta/status.ts";
+import { badRequest, expired } from "../meta/status.ts";
 import { followTogether } from "./follow-together.ts";
 import type { KubeClient, ObjectList, WatchEvent } from "./kube-client.ts";
 
@@ -236,6 +236,54 @@ test("a large selection is not listed for each change of another, and its late e
   resume();
   await vi.advanceTimersByTimeAsync(0);
   expect(followed.lost.aborted).toBe(true);
+});
+
+test("a late event is told in its turn if nothing has overtaken it", async () => {
+  const { write, resume, told, followed } = await withStalledWatch(201);
+  write("Service", "unrelated");
+  write("Release", "first");
+  write("Monitor", "second");
+  await vi.advanceTimersByTimeAsync(1_000);
+  resume();
+  await vi.advanceTimersByTimeAsync(1_000);
+  expect([told, followed.lost.aborted]).toEqual([["first", "second"], false]);
+});
+
+test("a cluster that is behind a version it has shown is reported, and is not asked without a pause", async () => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const cluster = new FarCluster((value) => new Promise((resolve) => setTimeout(resolve, 1, value)));
+  const onError = vi.fn();
+  const following = followTogether(cluster.client(), [{ kind: kinds[0] ?? fail() }], () => {}, { onError });
+  await vi.advanceTimersByTimeAsync(1);
+  const followed = await following;
+  onTestFinished(() => followed.end());
+  void followed.reached(100);
+  await vi.advanceTimersByTimeAsync(1_500);
+  expect(onError.mock.calls.map(String)).toEqual(Array(2).fill(expect.stringContaining("is at version 1, although")));
+});
+
+test("an optional selection does without a field selector that the cluster does not know", async () => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const cluster = new FarCluster(async (value) => value);
+  const far = cluster.client();
+  const list: KubeClient["list"] = async (kind, options) => {
+    if (options?.fieldSelector?.startsWith("spec.")) throw badRequest('"spec.type" is not a known field selector');
+    return far.list(kind, options);
+  };
+  const told: unknown[] = [];
+  const followed = await followTogether(
+    { ...far, list, listMetadata: list },
+    [{ kind: kinds[0] ?? fail() }, { kind: kinds[2] ?? fail(), fieldSelector: "spec.type=A", optional: true }],
+    (_, { object }) => told.push(object?.metadata.name),
+    noErrors,
+  );
+  onTestFinished(() => followed.end());
+  cluster.write({ kind: "Service", name: "first", isDeletion: false });
+  cluster.write({ kind: "Release", name: "second", isDeletion: false });
+  await vi.advanceTimersByTimeAsync(5_000);
+  expect([told, followed.lost.aborted]).toEqual([["first", "second"], false]);
 });
 
 function fail(): never {

@@ -1,3 +1,4 @@
+import { ApiStatusError } from "../meta/errors.ts";
 import type { GroupVersionKind } from "../meta/gvk.ts";
 import type { KubernetesObject } from "../meta/object.ts";
 import { type AbortScope, abortScope, pause, untilAborted } from "./abort-scope.ts";
@@ -6,7 +7,10 @@ import { isExpired, isRefusal } from "./watch-errors.ts";
 
 export interface FollowedSelection extends Pick<ObjectSelection, "labelSelector" | "fieldSelector"> {
   readonly kind: GroupVersionKind;
-  /** Whether to continue with the other selections if this one is unavailable. @default false */
+  /**
+   * Whether to continue with the other selections if this one is unavailable. Its field selector is dropped where the
+   * cluster does not know the field. @default false
+   */
   readonly optional?: boolean | undefined;
 }
 
@@ -132,7 +136,7 @@ interface Arrival {
 /** One selection, and how far its watch has come. */
 class Stream {
   readonly index: number;
-  readonly selection: FollowedSelection;
+  selection: FollowedSelection;
   /** As told. */
   readonly present = new Map<string, KubernetesObject>();
   /** The versions that have arrived last. */
@@ -253,6 +257,15 @@ class JoinedWatches implements FollowedTogether {
       stream.position = stream.received;
     } catch (error) {
       if (optional !== true || !isRefusal(error)) throw error;
+      // Services, for example, cannot be selected by their type before Kubernetes 1.31.
+      if (
+        selectors.fieldSelector !== undefined &&
+        ApiStatusError.isApiStatusError(error) &&
+        error.status.code === 400
+      ) {
+        stream.selection = { ...stream.selection, fieldSelector: undefined };
+        return this.#list(stream);
+      }
       stream.refused = error.message;
       stream.position = Number.POSITIVE_INFINITY;
       void untilShown(this.#client, kind, this.#ended.signal).then(() => this.#lose());
@@ -285,12 +298,15 @@ class JoinedWatches implements FollowedTogether {
     const version = event.type === "BOOKMARK" ? Number(event.resourceVersion) : versionOf(event.object);
     if (version <= from.received) return;
     from.received = version;
-    if (version <= from.position) {
-      const isHarmless = event.type === "BOOKMARK" || (from.selection.optional === true && version <= from.confirmed);
-      if (!isHarmless) this.#lose();
-      return;
+    if (event.type !== "BOOKMARK") {
+      if (from.selection.optional === true && version <= from.confirmed) return;
+      if (version <= this.#version) {
+        this.#lose();
+        return;
+      }
     }
-    from.position = version;
+    // A probe may have gone further. The event is still in time, but it shows that the watch has come no further.
+    from.position = event.type === "BOOKMARK" ? Math.max(from.position, version) : version;
     if (event.type !== "BOOKMARK") {
       const key = keyOf(event.object);
       if (event.type === "DELETED") from.arrived.delete(key);
@@ -375,10 +391,15 @@ class JoinedWatches implements FollowedTogether {
     const { kind, optional, ...selectors } = stream.selection;
     const { signal } = this.#ended;
     const askedAt = performance.now();
+    const wanted = this.#wanted();
     const { request } = stream;
     const isSmall = stream.arrived.size <= maxListedObjects;
     const list = await this.#client.listMetadata(kind, { ...(isSmall ? selectors : noObjects), signal });
     const version = Number(list.resourceVersion);
+    if (version < wanted) {
+      const fact = `${kind.kind}: the cluster is at version ${version}, although it has shown version ${wanted}`;
+      throw new Error(`${fact}. Keep these kinds in one etcd, and restart the server after restoring etcd.`);
+    }
     if (stream.position >= version) return version;
     if (isSmall && stream.hasAll(list.items, version)) {
       stream.confirmed = version;
