@@ -1,12 +1,14 @@
 import { mkdtemp, readFile, rm, symlink } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { delimiter, dirname, join, resolve } from "node:path";
-import { type KubernetesObject, objectAt } from "@slipway/objects";
+import { connect } from "@slipway/deploy/node";
+import { conditionOf, type KubernetesObject, objectAt, textAt } from "@slipway/objects";
+import { refOf } from "@slipway/objects/cluster";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { attachFlux, ensurePrograms, type RealCluster, runProgram, startRealCluster } from "../../testbed/src/index.ts";
 import { startDevServer } from "../support/dev-server.ts";
 import { blocksOf, isPrinted, runBlock } from "../support/guide-blocks.ts";
-import { expectChartsInstalled, expectMishapsSurvived, startWithCharts } from "../support/local-charts.ts";
+import { expectChartsInstalled, expectMishapsSurvived, startWithCharts, writeFiles } from "../support/local-charts.ts";
 import { type ChartRepository, startChartRepository } from "./chart-repository.ts";
 
 const programs = await ensurePrograms(["helm", "kubectl"]);
@@ -114,6 +116,50 @@ describe("on kube-apiserver", () => {
     const theirs = JSON.parse(await cluster.run(installed.split(" ")));
     expect(ours.items).toHaveLength(3);
     expect(ours.items.map(asInstalled)).toEqual(theirs.items.map(asInstalled));
+  });
+
+  test("dev --charts shortens a long name as Flux does, and also refuses a template that repeats a key", async ({
+    onTestFinished,
+  }) => {
+    const folder = await mkdtemp(join(tmpdir(), "slipway-repeats-"));
+    onTestFinished(() => rm(folder, { recursive: true, force: true }));
+    for (const [name, key] of Object.entries({ once: "b", twice: "a" })) {
+      await writeFiles(join(folder, "charts", name), {
+        "Chart.yaml": `apiVersion: v2\nname: ${name}\nversion: 0.1.0\n`,
+        "templates/a.yaml": `apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: ${name}\ndata:\n  a: one\n  ${key}: two\n`,
+      });
+    }
+    await using served = await startChartRepository(
+      programs.helm,
+      join(folder, "charts/once"),
+      join(folder, "charts/twice"),
+    );
+    await using _dev = await startWithCharts(folder, programs.helm, ["--charts", "charts"]);
+    await apply({ ...served.source, metadata: { name: "repeats", namespace: "default" } });
+    const outcomesOf = (name: string, chart: string) =>
+      Promise.all(
+        [cluster.kubeconfig, join(folder, ".slipway/kubeconfig")].map(async (kubeconfig) => {
+          await using client = await connect({ kubeconfig });
+          const created = await client.create({
+            apiVersion: "helm.toolkit.fluxcd.io/v2",
+            kind: "HelmRelease",
+            metadata: { name, namespace: "default" },
+            spec: {
+              interval: "1m",
+              chart: { spec: { chart, sourceRef: { kind: "HelmRepository", name: "repeats" } } },
+            },
+          });
+          const read = async () => textAt(conditionOf(await client.get(refOf(created)), "Released"), "message");
+          await expect.poll(read, { timeout: 60_000 }).not.toBe("");
+          return await read();
+        }),
+      );
+    const [theirs, ours] = await outcomesOf("long".repeat(14), "once");
+    expect([ours, ours]).toEqual([theirs, expect.stringContaining("install succeeded")]);
+    expect(await outcomesOf("twice", "twice")).toEqual([
+      expect.stringContaining('mapping key "a" already defined'),
+      expect.stringContaining('charts/twice/templates/a.yaml: mapping key "a" already defined'),
+    ]);
   });
 });
 

@@ -1,5 +1,6 @@
 /** Runs the program helm, 3 or 4, against the dev server. */
 import { execFile } from "node:child_process";
+import { createHash } from "node:crypto";
 import { join } from "node:path";
 import {
   formatJson,
@@ -48,10 +49,10 @@ export async function findHelm(host: CliHost, cache: string): Promise<HelmProgra
 export function helmNameOf(release: KubernetesObject): { readonly name: string; readonly namespace: string } {
   const { name = "", namespace = "" } = release.metadata;
   const target = textAt(release, "spec", "targetNamespace");
-  return {
-    name: textAt(release, "spec", "releaseName") || (target ? `${target}-${name}` : name),
-    namespace: target || namespace,
-  };
+  const full = textAt(release, "spec", "releaseName") || (target ? `${target}-${name}` : name);
+  // Helm takes 53 characters. Flux replaces the end of a longer name with a hash.
+  const hash = createHash("sha256").update(full).digest("hex").slice(0, 12);
+  return { name: full.length > 53 ? `${full.slice(0, 40)}-${hash}` : full, namespace: target || namespace };
 }
 
 export interface Installation {
@@ -88,7 +89,13 @@ export async function upgradeRelease(
   const { stdout, failure } = await runHelm(release, args, [chart.folder], call, values.merged);
   if (failure !== undefined) return { failure: explainFailure(failure, chart, cwd) };
   const manifest = textAt(parseJson(stdout.slice(stdout.indexOf("{"))), "manifest");
-  const manifests = readManifests(manifest, { source: chart.name, skipEmpty: true, onDuplicateKey: () => {} });
+  let duplicate: string | undefined;
+  const onDuplicateKey = (key: string, line: number): void => {
+    const source = manifest.split("\n", line).findLast((each) => each.startsWith("# Source: ")) ?? "";
+    duplicate ??= `${source.slice("# Source: ".length)}: mapping key "${key}" already defined. Remove one: Helm accepts that, but Flux does not.`;
+  };
+  const manifests = readManifests(manifest, { source: chart.name, skipEmpty: true, onDuplicateKey });
+  if (duplicate !== undefined) return { failure: explainFailure(duplicate, chart, cwd) };
   return { objects: manifests.map(({ object }) => object as KubernetesObject) };
 }
 
