@@ -89,7 +89,7 @@ test("APIServices that do not become available are removed again", async () => {
   expect((await cluster.client.list(apiServices, { labelSelector: "app=cozystack-api" })).items).toEqual([]);
 });
 
-test("--cert-manager is refused without cert-manager, and an upgrade keeps it and the port", async () => {
+test("--cert-manager is refused without cert-manager, and an upgrade keeps it, the port and the replicas", async () => {
   expect(await slipway(`${install} --cert-manager`)).toMatchObject({
     code: 2,
     text: expect.stringContaining("cert-manager is not installed"),
@@ -106,13 +106,14 @@ test("--cert-manager is refused without cert-manager, and an upgrade keeps it an
       spec: { group, scope: "Namespaced", names: { kind, plural }, versions },
     });
   }
-  await slipway(`${install} --cert-manager --port=10250`, "deployments");
+  await slipway(`${install} --cert-manager --port=10250 --replicas=5`, "deployments");
   const [container] = objectsAt(await cluster.client.get(deployment), "spec", "template", "spec", "containers");
   expect(textsAt(container, "args").join(" ")).toMatch(/--secure-port=10250 --tls-cert-file=/);
   const planOf = async (flags: string) => (await slipway(`install --image=example.com/slipway:2${flags}`)).text;
   const upgrade = await planOf("");
   expect(upgrade).toContain('"example.com/slipway:1" → "example.com/slipway:2"');
-  expect(upgrade).not.toMatch(/6443|--certificate-secret/);
+  expect(upgrade).not.toMatch(/6443|--certificate-secret|5 → 2/);
+  expect(await planOf(" --replicas=2")).toContain("5 → 2");
   expect(await planOf(" --no-cert-manager")).toContain("--certificate-secret");
   expect(await planOf(" --port=443")).toContain("Expected a port from 1024");
 });

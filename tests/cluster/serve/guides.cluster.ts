@@ -123,6 +123,8 @@ describe("Run it in your cluster", () => {
           const chart = `charts/slipway -n cozy-system --set certManager=${certManager}`;
           await shell(`helm lint --strict ${chart}`);
           expect(new Set(objectsOf(await shell(`helm template ${chart}`)))).toEqual(new Set(objects));
+          // `helm upgrade --reuse-values` from a chart that had no such value.
+          expect(await shell(`helm template ${chart} --set port=null`)).toContain("--secure-port=6443");
           await kubectl("apply --server-side --force-conflicts --dry-run=server --validate=strict", ...objects);
           const { template } = objects.find(({ kind }) => kind === "Deployment").spec;
           await kubectl("label namespace cozy-system pod-security.kubernetes.io/warn=restricted");

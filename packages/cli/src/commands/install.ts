@@ -8,7 +8,12 @@ import type { CliHost } from "../host.ts";
 import { ControllerChart } from "../install/controller-chart.ts";
 import { DashboardChart, dashboardName } from "../install/dashboard-chart.ts";
 import { writeHelmChart } from "../install/helm-chart.ts";
-import { lowestPort, prepareInstallation, prepareWithdrawal } from "../install/prepare-installation.ts";
+import {
+  defaultReplicas,
+  lowestPort,
+  prepareInstallation,
+  prepareWithdrawal,
+} from "../install/prepare-installation.ts";
 import { defaultPort, ServerChart } from "../install/server-chart.ts";
 import { addConnectionFlags, type ClusterFlags, openCluster } from "../launch/flags.ts";
 import { addRunFlags, launch, type RunFlags } from "../launch/launch.ts";
@@ -16,7 +21,8 @@ import { type RemovalFlags, removeSet } from "./delete.ts";
 
 interface InstallFlags extends ClusterFlags, RunFlags {
   readonly image: string;
-  readonly replicas: number;
+  /** `undefined` if the flag is not given. */
+  readonly replicas: number | undefined;
   readonly port?: number;
   /** `undefined` if neither flag is given. */
   readonly certManager: boolean | undefined;
@@ -52,7 +58,7 @@ export const installCommand: CliCommand = {
         ).conflicts(["kinds", "chart", "certManager", "port"]),
       )
       .requiredOption("--image <name>", "the container image; build it with Slipway's Dockerfile")
-      .option("--replicas <number>", "number of replicas", parseReplicas, 2)
+      .option("--replicas <number>", "number of replicas", parseReplicas, defaultReplicas)
       .option("--cert-manager", "let cert-manager issue the serving certificate, instead of the server itself", false)
       .option("--no-cert-manager", "stop using cert-manager; without either flag, an upgrade changes nothing")
       .option("--port <number>", `the port of the pods (default: the installed one, or ${defaultPort})`, parsePodPort)
@@ -64,8 +70,9 @@ export const installCommand: CliCommand = {
         "\nExamples:\n  slipway install --image registry.example.com/slipway:0.1.0\n  slipway install --kinds --image registry.example.com/slipway:0.1.0\n",
       )
       .action((flags: InstallFlags, command: Command) => {
-        const certManager = command.getOptionValueSource("certManager") === "default" ? undefined : flags.certManager;
-        return run(() => install({ ...flags, certManager }, host));
+        const given = <Name extends keyof InstallFlags>(name: Name): InstallFlags[Name] | undefined =>
+          command.getOptionValueSource(name) === "default" ? undefined : flags[name];
+        return run(() => install({ ...flags, certManager: given("certManager"), replicas: given("replicas") }, host));
       });
   },
 };
@@ -119,17 +126,17 @@ export function inUsualPlace<Flags extends ClusterFlags & Pick<InstallFlags, "ki
 
 async function install(given: InstallFlags, host: CliHost): Promise<ExitCode> {
   const flags = inUsualPlace(given);
-  const { image, replicas, port = defaultPort, certManager = false } = flags;
+  const { image, replicas = defaultReplicas, port = defaultPort, certManager = false } = flags;
   if (flags.chart !== undefined) {
     await writeHelmChart(resolve(host.cwd, flags.chart), { image, replicas, port, certManager });
     return exitCodes.success;
   }
   const app = new App();
-  if (flags.kinds === true) new ControllerChart(app, "controller", flags);
-  if (flags.dashboard === true) new DashboardChart(app, "dashboard", flags);
+  if (flags.kinds === true) new ControllerChart(app, "controller", { ...flags, replicas });
+  if (flags.dashboard === true) new DashboardChart(app, "dashboard", { ...flags, replicas });
   const isServer = flags.kinds !== true && flags.dashboard !== true;
   if (flags.export === true) {
-    if (isServer) new ServerChart(app, "server", { ...flags, port });
+    if (isServer) new ServerChart(app, "server", { ...flags, replicas, port });
     host.stdout.write(app.synthYaml());
     return exitCodes.success;
   }

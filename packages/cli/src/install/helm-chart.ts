@@ -5,7 +5,7 @@ import { App, Yaml } from "@slipway/core";
 import { SlipwayError } from "@slipway/objects";
 import { slipwayVersion } from "../version.ts";
 import { readOwnCrds } from "./prepare-installation.ts";
-import { ServerChart, type ServerChartProps } from "./server-chart.ts";
+import { defaultPort, ServerChart, type ServerChartProps } from "./server-chart.ts";
 
 /** Placeholders for the values of the chart, chosen to appear nowhere else in the manifests. */
 const placeholders = {
@@ -19,7 +19,8 @@ const expressions: readonly (readonly [placeholder: string, expression: string])
   [placeholders.namespace, "{{ .Release.Namespace }}"],
   [placeholders.image, '{{ required "image: the image with slipway in it" .Values.image }}'],
   [String(placeholders.replicas), "{{ .Values.replicas }}"],
-  [String(placeholders.port), "{{ .Values.port }}"],
+  // `helm upgrade --reuse-values` does not know the values that a newer chart has added.
+  [String(placeholders.port), `{{ .Values.port | default ${defaultPort} }}`],
 ];
 
 function template(certManager: boolean): string {

@@ -1,8 +1,8 @@
 import { definitionKind, releaseKind } from "@slipway/applications";
 import { readCustomResourceDefinitions } from "@slipway/applications/node";
 import { apiServiceKind, serverName } from "@slipway/applications/serve";
-import { conditionOf, type KubeClient, type KubernetesObject, SlipwayError, textAt } from "@slipway/objects";
-import { flagOf, type InstallationPlace, readApiServices, readPod } from "./read-installation.ts";
+import { conditionOf, type KubeClient, type KubernetesObject, numberAt, SlipwayError, textAt } from "@slipway/objects";
+import { flagOf, type InstallationPlace, readApiServices, readDeployment, readPod } from "./read-installation.ts";
 import { defaultPort, type ServerChartProps } from "./server-chart.ts";
 
 /** The pods run without root. */
@@ -15,7 +15,10 @@ export async function readOwnCrds(): Promise<KubernetesObject[]> {
   return (await readCustomResourceDefinitions()).filter((crd) => textAt(crd, "spec", "group") === definitionKind.group);
 }
 
+export const defaultReplicas = 2;
+
 interface GivenSettings {
+  readonly replicas?: number | undefined;
   readonly port?: number | undefined;
   readonly certManager?: boolean | undefined;
 }
@@ -30,7 +33,7 @@ export async function prepareInstallation(
   place: InstallationPlace,
   given: GivenSettings,
   warn: (text: string) => void,
-): Promise<Pick<ServerChartProps, "port" | "certManager" | "crds">> {
+): Promise<Pick<ServerChartProps, "replicas" | "port" | "certManager" | "crds">> {
   const [kinds, pod, crds] = await Promise.all([place.client.kinds(), readPod(place), crdsToApply(place.client)]);
   const hasCertManager = kinds.some(({ group, kind }) => group === "cert-manager.io" && kind === "Certificate");
   if (given.certManager === true && !hasCertManager) {
@@ -47,6 +50,7 @@ export async function prepareInstallation(
   const installedPort = Number(flagOf(pod, "--secure-port"));
   return {
     crds,
+    replicas: given.replicas ?? (numberAt(await readDeployment(place), "spec", "replicas") || defaultReplicas),
     port: given.port ?? (installedPort >= lowestPort ? installedPort : defaultPort),
     certManager: given.certManager ?? (hasCertManager && flagOf(pod, "--tls-cert-file") !== undefined),
   };

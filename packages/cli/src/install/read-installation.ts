@@ -15,9 +15,13 @@ export interface InstallationPlace {
   readonly namespace: string;
 }
 
+export function readDeployment({ client, namespace }: InstallationPlace): Promise<KubernetesObject | undefined> {
+  return client.get({ ...deploymentKind, namespace, name: serverName });
+}
+
 /** The spec of the server's pods; `undefined` when there is no Deployment. */
-export async function readPod({ client, namespace }: InstallationPlace): Promise<JsonObject | undefined> {
-  const deployment = await client.get({ ...deploymentKind, namespace, name: serverName });
+export async function readPod(place: InstallationPlace): Promise<JsonObject | undefined> {
+  const deployment = await readDeployment(place);
   return deployment && objectAt(deployment, "spec", "template", "spec");
 }
 
