@@ -1,6 +1,7 @@
 import type { ObjectTree } from "@slipway/applications/explain";
 import { isKept } from "@slipway/deploy/reconcile";
 import { formatApiVersion, type KubernetesObject, objectsAt, textAt } from "@slipway/objects";
+import { applicationGroup } from "./served-schemas.ts";
 
 /**
  * What goes with an instance and what stays, in words.
@@ -33,7 +34,7 @@ export function foreseeDeletion(
     const generated = annotations["slipway/generated-secret"];
     if (generated !== undefined && !children.some((child) => child.name === generated))
       stays.push(`Secret ${generated}, with the generated passwords`);
-    for (const child of children) visit(child, isInRelease || group === "apps.cozystack.io" || kind === "HelmRelease");
+    for (const child of children) visit(child, isInRelease || group === applicationGroup || kind === "HelmRelease");
   }
   visit(tree, false);
   return { goes, stays };

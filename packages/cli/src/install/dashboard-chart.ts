@@ -1,4 +1,5 @@
 import { ApiObject, type App, Chart } from "@slipway/core";
+import { usualPort as port } from "../dashboard/listen.ts";
 
 interface DashboardChartProps {
   readonly image: string;
@@ -8,7 +9,6 @@ interface DashboardChartProps {
 
 export const dashboardName = "slipway-dashboard";
 
-const port = 7480;
 const labels = { app: dashboardName };
 
 /** `slipway dashboard` for a team. Its pods get the cluster's CA but no token, so they have no rights of their own. */
