@@ -104,6 +104,12 @@ describe("the tarball", () => {
     expect(read(bundle, "LICENSES.txt")).toContain(`undici ${root.dependencies.undici}`);
   });
 
+  test("serves the dashboard and its script", async () => {
+    const [origin] = await user.start("npx slipway dev --port 0", project, /http:\/\/127\.0\.0\.1:\d+\/(?=#token=)/);
+    const [script = ""] = /assets\/[\w.-]+\.js/.exec(await (await fetch(origin)).text()) ?? [];
+    expect((await fetch(origin + script)).headers.get("content-type")).toContain("javascript");
+  });
+
   test("has entries that load and have types, with no other package of ours installed", async () => {
     const alone = await user.folder("alone");
     await user.run(`npm init -y && npm install ${tarball} @types/node@${root.devDependencies["@types/node"]}`, alone);

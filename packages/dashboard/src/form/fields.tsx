@@ -3,7 +3,16 @@ import type { ComponentChildren, VNode } from "preact";
 import { useEffect, useState } from "preact/hooks";
 import { withMember } from "./changes.ts";
 import type { FieldProps } from "./field.ts";
-import { ChoiceField, Messages, messagesAt, NumberField, SwitchField, TextField, YamlField } from "./inputs.tsx";
+import {
+  ChoiceField,
+  Description,
+  Messages,
+  messagesAt,
+  NumberField,
+  SwitchField,
+  TextField,
+  YamlField,
+} from "./inputs.tsx";
 import { idOf } from "./problems.ts";
 import { blankValue, controlFor, isImmutable, memberSchema, withDefaults } from "./schema.ts";
 import { labelOf } from "./wording.ts";
@@ -97,11 +106,13 @@ function Section(props: FieldProps & { readonly count?: number; readonly childre
     if (hasProblem) setOpen(true);
   }, [hasProblem, form.problems]);
   return (
-    <details class="section field-wide" open={isOpen} onToggle={(event) => setOpen(event.currentTarget.open)}>
+    <details class="fold field-wide" open={isOpen} onToggle={(event) => setOpen(event.currentTarget.open)}>
       <summary id={id}>
-        <span class="section-title">{label}</span>
-        {count > 0 && <span class="section-count">{count}</span>}
-        <span class="section-hint">{schema.description}</span>
+        <span class="fold-title">{label}</span>
+        {count > 0 && <span class="fold-count">{count}</span>}
+        <span class="fold-hint">
+          <Description text={schema.description} />
+        </span>
       </summary>
       <Messages messages={messagesAt(form.problems, id)} />
       {children}
@@ -114,7 +125,7 @@ function Entry(props: FieldProps & { readonly onRemove: () => void }): VNode {
     <div class="entry">
       <Field {...props} />
       {!props.isLocked && (
-        <button type="button" class="button" aria-label={`Remove ${props.label}`} onClick={props.onRemove}>
+        <button type="button" class="button small" aria-label={`Remove ${props.label}`} onClick={props.onRemove}>
           Remove
         </button>
       )}

@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { changesBetween, clashes, patchOf } from "./changes.ts";
 import { fieldIdFor, idOf } from "./problems.ts";
 import { type Schema, withDefaults, withoutDefaults } from "./schema.ts";
-import { labelOf, masked } from "./wording.ts";
+import { labelOf, masked, plainMessage } from "./wording.ts";
 import { fromYaml, toYaml } from "./yaml-text.ts";
 
 const schema: Schema = {
@@ -67,4 +67,14 @@ test("YAML is read as kubectl reads it, and text stays text", () => {
 test("labels are words, and credentials are dots", () => {
   expect(["storageClass", "externalIPs", "cpu"].map(labelOf)).toEqual(["Storage class", "External IPs", "CPU"]);
   expect(masked({ users: [{ name: "a", password: "b" }] })).toEqual({ users: [{ name: "a", password: "••••••••" }] });
+});
+
+test.for([
+  ['Invalid value: "string": spec.replicas in body must be of type integer: "string"', "Must be a whole number."],
+  ["Invalid value: 21: spec.replicas in body should be less than or equal to 20", "Must be less than or equal to 20."],
+  ['Invalid value: "a: b": storageClass is immutable', "storageClass is immutable."],
+  ["Required value", "This is required."],
+  ['Unsupported value: "x": supported values: "y"', 'Unsupported value: "x": supported values: "y"'],
+] as const)("%s is put plainly", ([message, plain]) => {
+  expect(plainMessage(message)).toBe(plain);
 });

@@ -35,6 +35,13 @@ export function Messages({ messages }: { readonly messages: readonly string[] })
   );
 }
 
+/** Schemas mark code with backticks. */
+export function Description({ text = "" }: { readonly text: string | undefined }): VNode {
+  return (
+    <>{text.split(/`([^`]+)`/).map((part, index) => (index % 2 === 0 ? part : <code key={index}>{part}</code>))}</>
+  );
+}
+
 /** A control with its label above it, and its problems and description below. */
 export function Labelled(props: LabelledProps): VNode {
   const { id, label, description, problems, isRequired, isLocked, children } = props;
@@ -45,7 +52,11 @@ export function Labelled(props: LabelledProps): VNode {
       {children}
       <div class="field-notes" id={`${id}:notes`}>
         <Messages messages={problems} />
-        {description && <p class="field-hint">{description}</p>}
+        {description && (
+          <p class="field-hint">
+            <Description text={description} />
+          </p>
+        )}
       </div>
     </div>
   );

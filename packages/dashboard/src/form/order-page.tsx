@@ -2,13 +2,16 @@ import { isJsonObject, type JsonObject, jsonEquals } from "@slipway/objects";
 import type { VNode } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
 import type { Kind } from "../catalog/kind.ts";
+import { Pending } from "../shell/parts.tsx";
+import type { Draft } from "./draft.ts";
 import { Members } from "./fields.tsx";
+import { reveal, useFocus } from "./focus.ts";
 import { Labelled, messagesAt } from "./inputs.tsx";
 import { nameId, type Problem } from "./problems.ts";
 import { readSaved } from "./requests.ts";
-import { ChangeTable } from "./review.tsx";
+import { countOf, Review } from "./review.tsx";
 import { type Schema, withDefaults } from "./schema.ts";
-import { type Draft, type Order, useOrder } from "./use-order.ts";
+import { type Order, useOrder } from "./use-order.ts";
 import { useText } from "./use-text.ts";
 import { masked } from "./wording.ts";
 import { YamlEditor } from "./yaml-editor.tsx";
@@ -40,7 +43,7 @@ function Loaded(props: OrderPageProps): VNode {
     if (name === undefined || first !== undefined) return;
     readSaved({ kind, namespace, name }).then((saved) => setFirst({ name, spec: saved.spec, saved }), setFirst);
   }, [first]);
-  if (first === undefined) return <p role="status">Loading…</p>;
+  if (first === undefined) return <Pending />;
   if (!(first instanceof Error)) return <OrderForm {...props} first={first} />;
   return (
     <div class="notice error" role="alert">
@@ -71,6 +74,12 @@ function OrderForm({ kind, namespace, first, onDone, onCancel }: OrderPageProps 
     order.discard();
     onDone(draft.name);
   };
+  const submit = useRef<HTMLButtonElement>(null);
+  const wasReviewing = useRef(false);
+  useEffect(() => {
+    if (wasReviewing.current && step.is === "editing") submit.current?.focus();
+    wasReviewing.current = step.is === "reviewing";
+  }, [step]);
   const cancel = (): void => {
     order.discard();
     onCancel();
@@ -78,7 +87,9 @@ function OrderForm({ kind, namespace, first, onDone, onCancel }: OrderPageProps 
 
   return (
     <div class="order">
-      {step.is === "reviewing" && <Review order={order} onSave={save} />}
+      {step.is === "reviewing" && (
+        <Review order={order} place={kind.isClusterScoped ? "" : ` in ${namespace}`} onSave={save} />
+      )}
       <form hidden={step.is === "reviewing"} onSubmit={review}>
         {step.is === "refused" && <Refusal step={step} />}
         <div class="order-columns">
@@ -119,7 +130,7 @@ function OrderForm({ kind, namespace, first, onDone, onCancel }: OrderPageProps 
           <YamlPane spec={draft.spec} onChange={setSpec} />
         </div>
         <div class="order-actions">
-          <button type="submit" class="button primary" aria-busy={isBusy}>
+          <button type="submit" ref={submit} class="button primary" aria-busy={isBusy}>
             {isBusy ? "Checking…" : "Review"}
           </button>
           <button type="button" class="button" onClick={cancel}>
@@ -133,23 +144,6 @@ function OrderForm({ kind, namespace, first, onDone, onCancel }: OrderPageProps 
 }
 
 const noProblems: readonly Problem[] = [];
-
-function countOf({ changes: { length }, draft }: Order): string {
-  if (length === 0) return draft.saved === undefined ? "Everything has its default value." : "Nothing has changed.";
-  return length === 1 ? "1 field changed" : `${length} fields changed`;
-}
-
-function reveal(element: HTMLElement | null): void {
-  for (let up = element; up !== null; up = up.parentElement) if (up instanceof HTMLDetailsElement) up.open = true;
-  element?.focus();
-}
-
-/** Moves the focus to an element whenever `occasion` changes, so that it is seen and read aloud. */
-function useFocus<Element extends HTMLElement>(occasion: unknown): { current: Element | null } {
-  const element = useRef<Element>(null);
-  useEffect(() => element.current?.focus(), [occasion]);
-  return element;
-}
 
 function Refusal({ step }: { readonly step: Extract<Order["step"], { is: "refused" }> }): VNode {
   return (
@@ -205,43 +199,6 @@ function YamlPane({
       ) : (
         <YamlEditor text={text} onType={onType} />
       )}
-    </section>
-  );
-}
-
-function Review({ order, onSave }: { readonly order: Order; readonly onSave: () => void }): VNode {
-  const { draft, changes, step, isBusy } = order;
-  const { warnings = [], clashing = [] } = step.is === "reviewing" ? step : {};
-  const isNew = draft.saved === undefined;
-  return (
-    <section class="card order-review" aria-labelledby="review-title">
-      <h2 id="review-title" tabIndex={-1} ref={useFocus<HTMLHeadingElement>(step)}>
-        {isNew ? `Create ${draft.name}?` : `Save the changes to ${draft.name}?`}
-      </h2>
-      {clashing.length > 0 && (
-        <p class="notice warning" role="alert">
-          Somebody else has changed {clashing.map(({ path }) => path.join(".")).join(", ")} since you began. Nothing was
-          saved. Their values are shown below; saving replaces them with yours.
-        </p>
-      )}
-      {warnings.map((warning) => (
-        <p class="notice" key={warning}>
-          {warning}
-        </p>
-      ))}
-      {changes.length === 0 ? (
-        <p>{countOf(order)}</p>
-      ) : (
-        <ChangeTable changes={changes} before={isNew ? "Default" : "Now"} />
-      )}
-      <div class="order-actions">
-        <button type="button" class="button primary" aria-busy={isBusy} onClick={onSave}>
-          {isNew ? "Create" : "Save"}
-        </button>
-        <button type="button" class="button" onClick={() => order.edit({})}>
-          Back
-        </button>
-      </div>
     </section>
   );
 }

@@ -72,8 +72,9 @@ export interface Choice {
 export async function readOption(namespace: string, source: string): Promise<Choice[]> {
   const path = `/apis/core.cozystack.io/v1alpha1/namespaces/${encodeURIComponent(namespace)}/options/${encodeURIComponent(source)}`;
   const answer = await request("GET", path).catch(() => undefined);
-  return objectsAt(answer?.body as JsonObject | undefined, "spec", "items").map((item) => ({
-    value: textAt(item, "value"),
-    label: (textAt(item, "label") || textAt(item, "value")) + (item.default === true ? " (default)" : ""),
-  }));
+  return objectsAt(answer?.body as JsonObject | undefined, "spec", "items").map((item) => {
+    const value = textAt(item, "value");
+    const label = textAt(item, "label") || value;
+    return { value, label: item.default === true && !label.includes("default") ? `${label} (default)` : label };
+  });
 }

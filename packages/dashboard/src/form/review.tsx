@@ -1,6 +1,8 @@
 import type { JsonValue } from "@slipway/objects";
 import type { VNode } from "preact";
 import type { Change } from "./changes.ts";
+import { useFocus } from "./focus.ts";
+import type { Order } from "./use-order.ts";
 import { masked } from "./wording.ts";
 import { toYaml } from "./yaml-text.ts";
 
@@ -18,7 +20,7 @@ interface ChangeTableProps {
   readonly before: string;
 }
 
-export function ChangeTable({ changes, before }: ChangeTableProps): VNode {
+function ChangeTable({ changes, before }: ChangeTableProps): VNode {
   return (
     <table class="changes">
       <thead>
@@ -42,5 +44,54 @@ export function ChangeTable({ changes, before }: ChangeTableProps): VNode {
         ))}
       </tbody>
     </table>
+  );
+}
+
+export function countOf({ changes: { length }, draft }: Order): string {
+  if (length === 0) return draft.saved === undefined ? "Everything has its default value." : "Nothing has changed.";
+  return length === 1 ? "1 field changed" : `${length} fields changed`;
+}
+
+interface ReviewProps {
+  readonly order: Order;
+  /** Follows the instance's name. */
+  readonly place: string;
+  readonly onSave: () => void;
+}
+
+export function Review({ order, place, onSave }: ReviewProps): VNode {
+  const { draft, changes, step, isBusy } = order;
+  const { warnings = [], clashing = [] } = step.is === "reviewing" ? step : {};
+  const isNew = draft.saved === undefined;
+  return (
+    <section class="card order-review" aria-labelledby="review-title">
+      <h2 id="review-title" tabIndex={-1} ref={useFocus<HTMLHeadingElement>(step)}>
+        {isNew ? `Create ${draft.name}${place}?` : `Save the changes to ${draft.name}${place}?`}
+      </h2>
+      {clashing.length > 0 && (
+        <p class="notice warning" role="alert">
+          Somebody else has changed {clashing.map(({ path }) => path.join(".")).join(", ")} since you began. Nothing was
+          saved. Their values are shown below; saving replaces them with yours.
+        </p>
+      )}
+      {changes.length === 0 ? (
+        <p>{countOf(order)}</p>
+      ) : (
+        <ChangeTable changes={changes} before={isNew ? "Default" : "Now"} />
+      )}
+      {warnings.map((warning) => (
+        <p class="notice" key={warning}>
+          {warning}
+        </p>
+      ))}
+      <div class="order-actions">
+        <button type="button" class="button primary" aria-busy={isBusy} onClick={onSave}>
+          {isNew ? "Create" : "Save"}
+        </button>
+        <button type="button" class="button" onClick={() => order.edit({})}>
+          Back
+        </button>
+      </div>
+    </section>
   );
 }

@@ -1,18 +1,13 @@
 import { type JsonObject, mergePatch } from "@slipway/objects";
-import { useEffect, useMemo, useState } from "preact/hooks";
+import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import { ApiError } from "../api.ts";
 import { type Kind, pathOf } from "../catalog/kind.ts";
 import { type Change, changesBetween, clashes, patchOf } from "./changes.ts";
+import { type Draft, forgetDraft, keepDraft, restoreDraft } from "./draft.ts";
 import { fieldIdFor, nameId, type Problem } from "./problems.ts";
-import { readSaved, type Saved, write } from "./requests.ts";
+import { readSaved, write } from "./requests.ts";
 import { type Schema, withDefaults, withoutDefaults } from "./schema.ts";
-
-export interface Draft {
-  readonly name: string;
-  readonly spec: JsonObject;
-  /** Absent for a new instance. */
-  readonly saved: Saved | undefined;
-}
+import { plainMessage } from "./wording.ts";
 
 type Step =
   | { readonly is: "editing" }
@@ -37,28 +32,26 @@ export interface Order {
 /** How often a write is tried while only the status or other fields keep changing. */
 const maxAttempts = 5;
 
-/** The state of one form. What is typed is kept in the tab's session storage, so that signing in again does not lose it. */
+/** The state of one form. */
 export function useOrder(kind: Kind, namespace: string, first: Draft): Order {
   const schema = kind.schema as Schema;
   const defaults = useMemo(() => withDefaults({}, schema) as JsonObject, [schema]);
   const key = `slipway-draft-v1 ${pathOf(kind, namespace)} ${first.saved?.uid ?? ""}`;
   const changesOf = ({ saved, spec }: Draft): Change[] => changesBetween(saved?.spec ?? defaults, spec);
-  const [draft, setDraft] = useState(() => {
-    const kept = JSON.parse(sessionStorage.getItem(key) ?? "{}") as { name?: string; patch?: JsonObject };
-    return { ...first, name: kept.name ?? first.name, spec: mergePatch(first.spec, kept.patch ?? {}) as JsonObject };
-  });
+  const [draft, setDraft] = useState(() => restoreDraft(key, first));
+  const latest = useRef(draft);
+  latest.current = draft;
   const [step, setStep] = useState<Step>({ is: "editing" });
   const [isBusy, setBusy] = useState(false);
   const changes = changesOf(draft);
-  const typed = JSON.stringify({ name: draft.name, patch: patchOf(changes) });
-  useEffect(() => sessionStorage.setItem(key, typed), [key, typed]);
+  useLayoutEffect(() => keepDraft(key, draft.name, changes), [key, draft]);
 
   /** Sends the draft on top of the latest version. A write that would undo somebody's change becomes a dry run. */
   async function send(wantsDryRun: boolean): Promise<boolean> {
     const target = { kind, namespace, name: draft.name };
     if (draft.saved === undefined) {
       const warnings = await write(target, withoutDefaults(draft.spec, schema), undefined, wantsDryRun);
-      if (wantsDryRun) setStep({ is: "reviewing", warnings, clashing: [] });
+      if (wantsDryRun && latest.current === draft) setStep({ is: "reviewing", warnings, clashing: [] });
       return !wantsDryRun;
     }
     for (let attempt = 1; ; attempt++) {
@@ -72,6 +65,7 @@ export function useOrder(kind: Kind, namespace: string, first: Draft): Order {
       try {
         const warnings = left.length === 0 ? [] : await write(target, patchOf(left), saved, isDryRun);
         if (!isDryRun) return true;
+        if (latest.current !== draft) return false; // the user has typed on, and that is not checked yet
         setDraft(next);
         setStep({ is: "reviewing", warnings, clashing });
         return false;
@@ -87,7 +81,11 @@ export function useOrder(kind: Kind, namespace: string, first: Draft): Order {
     const causes = error instanceof ApiError ? error.causes.filter(({ field }) => field) : [];
     const problems = isTaken
       ? [{ field: "metadata.name", message, at: nameId }]
-      : causes.map((cause) => ({ ...cause, at: fieldIdFor(cause.field, schema, draft.spec) }));
+      : causes.map(({ field, message: text }) => ({
+          field,
+          message: plainMessage(text),
+          at: fieldIdFor(field, schema, draft.spec),
+        }));
     return { is: "refused", message, problems };
   }
 
@@ -114,6 +112,6 @@ export function useOrder(kind: Kind, namespace: string, first: Draft): Order {
     },
     review: async () => void (await run(true)),
     save: () => run(false),
-    discard: () => sessionStorage.removeItem(key),
+    discard: () => forgetDraft(key),
   };
 }

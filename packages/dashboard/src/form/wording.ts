@@ -20,3 +20,19 @@ export function masked(value: JsonValue, name = ""): JsonValue {
   if (!isJsonObject(value)) return typeof value === "string" && value !== "" && isCredential(name) ? "••••••••" : value;
   return Object.fromEntries(Object.entries(value).map(([key, member]) => [key, masked(member ?? null, key)]));
 }
+
+const rewordings: readonly (readonly [RegExp, string])[] = [
+  [/^Required value$/, "This is required"],
+  [/^must be of type integer: .*/, "must be a whole number"],
+  [/^must be of type number: .*/, "must be a number"],
+  [/^should match '.*\[KMGTPE\]i.*/, "must be a quantity, such as 2, 500m or 10Gi"],
+  [/^should /, "must "],
+  [/ \(e\.g\. .*regex used for validation is .*/, ""],
+];
+
+/** The server's message as a sentence for somebody who sees the field and its value. */
+export function plainMessage(message: string): string {
+  const fact = message.replace(/^Invalid value: (?:"(?:\\.|[^"\\])*"|[\w.-]+): (?:\S+ in body )?(?=.)/, "");
+  const text = rewordings.reduce((reworded, [pattern, words]) => reworded.replace(pattern, words), fact);
+  return text.replace(/^[a-z](?=[a-z]* )/, (first) => first.toUpperCase()).replace(/(?<=\w)$/, ".");
+}

@@ -9,7 +9,7 @@ import { useLayoutEffect, useRef } from "preact/hooks";
 
 const look = [
   EditorView.theme({
-    "&": { color: "var(--text)", fontSize: "13px", maxHeight: "calc(100vh - 12rem)" },
+    "&": { color: "var(--text)", fontSize: "13px", maxHeight: "calc(100vh - 14rem)" },
     "&.cm-focused": { outline: "2px solid var(--accent)" },
     ".cm-scroller": { fontFamily: "var(--mono)", lineHeight: "1.6" },
     ".cm-content": { caretColor: "var(--text)", minHeight: "10rem" },
@@ -22,6 +22,15 @@ const look = [
     ]),
   ),
 ];
+
+/** To type over coloured text, Chromium writes a style attribute, which the content security policy refuses. */
+const typeOverSelection = EditorView.domEventHandlers({
+  beforeinput({ inputType, data }, editor) {
+    if (inputType !== "insertText" || data === null || editor.state.selection.main.empty) return false;
+    editor.dispatch(editor.state.replaceSelection(data), { userEvent: "input.type", scrollIntoView: true });
+    return true;
+  },
+});
 
 interface YamlEditorProps {
   readonly text: string;
@@ -44,6 +53,7 @@ export function YamlEditor({ text, onType }: YamlEditorProps): VNode {
       keymap.of([...defaultKeymap, ...historyKeymap]),
       yaml(),
       look,
+      typeOverSelection,
       EditorView.lineWrapping,
       EditorView.contentAttributes.of({ "aria-label": "spec as YAML", tabindex: "0" }),
       EditorView.updateListener.of(({ docChanged, transactions, state }) => {

@@ -1,0 +1,119 @@
+import axe from "axe-core";
+import { type Browser, chromium, type Locator, type Page } from "playwright-core";
+import { afterAll, beforeAll, expect, onTestFailed, onTestFinished } from "vitest";
+import { launchOptions } from "../../scripts/chromium.mjs";
+
+export const patience = { timeout: Number(process.env.SLIPWAY_PATIENCE_MS ?? 120_000), interval: 50 };
+
+/** A person with a browser profile of their own. */
+export class Visitor {
+  readonly page: Page;
+  /** The requests that change an object, dry runs apart. */
+  readonly writes: { method: string; body: unknown }[] = [];
+
+  constructor(page: Page) {
+    this.page = page;
+    page.on("request", (request) => {
+      const isWrite = request.method() !== "GET" && !/dryRun=All|\/selfsubject\w+$/.test(request.url());
+      if (isWrite) this.writes.push({ method: request.method(), body: request.postDataJSON() });
+    });
+  }
+
+  /** Follows a bookmark, such as `default/catalog`. */
+  async goTo(route: string): Promise<void> {
+    await this.page.evaluate(`location.hash = ${JSON.stringify(`#/${route}`)}`);
+  }
+
+  button(name: string): Locator {
+    return this.page.getByRole("button", { name, exact: true });
+  }
+
+  link(name: string): Locator {
+    return this.page.getByRole("link", { name, exact: true });
+  }
+
+  heading(name: string): Locator {
+    return this.page.getByRole("heading", { name, exact: true });
+  }
+
+  field(label: string): Locator {
+    return this.page.getByRole("main").getByLabel(label, { exact: true }).filter({ visible: true });
+  }
+
+  /** Waits until the text is visible. */
+  see(text: string | RegExp, within = this.page.getByRole("main")): Promise<void> {
+    return within.getByText(text).filter({ visible: true }).first().waitFor();
+  }
+
+  /** Waits until the page of an instance shows the state. */
+  seeState(state: string): Promise<void> {
+    return this.see(state, this.page.locator(".heading-title"));
+  }
+
+  /** Reviews and confirms a form, and waits for the page of its instance. */
+  async submit(action: "Create" | "Save"): Promise<void> {
+    await this.button("Review").click();
+    const refusal = this.page.locator(".order-refusal");
+    await this.button(action).or(refusal).waitFor();
+    expect(await refusal.allInnerTexts()).toEqual([]);
+    await this.button(action).click();
+    await this.heading("Objects").waitFor();
+  }
+
+  /** Runs axe, in light and dark. */
+  async expectAccessible(): Promise<void> {
+    await this.page.evaluate(`if (!window.axe) { ${axe.source} }; 0`);
+    for (const colorScheme of ["dark", "light"] as const) {
+      await this.page.emulateMedia({ colorScheme });
+      const only = colorScheme === "dark" ? { runOnly: ["color-contrast"] } : {};
+      const options = JSON.stringify({ preload: false, resultTypes: ["violations"], ...only });
+      // A live page can change while axe reads it.
+      const check = async () =>
+        (await this.page.evaluate<axe.Result[]>(`axe.run(${options}).then((all) => all.violations)`)).flatMap(
+          ({ id, nodes }) => nodes.map(({ html, failureSummary }) => `${id}: ${html}\n${failureSummary}`),
+        );
+      await expect.poll(check, patience).toEqual([]);
+    }
+  }
+}
+
+/**
+ * One Chromium for a file. The result opens a link for one test, which then fails on an uncaught error, a dialog, a
+ * violation of the content security policy, or a request to another origin.
+ */
+export function useBrowser(): (link: string) => Promise<Visitor> {
+  let browser: Browser;
+  beforeAll(async () => {
+    browser = await chromium.launch(launchOptions());
+  });
+  afterAll(() => browser?.close());
+  return async (link) => {
+    const context = await browser.newContext({ reducedMotion: "reduce" });
+    context.setDefaultTimeout(patience.timeout);
+    const faults: string[] = [];
+    await context.exposeFunction("reportFault", (fault: string) => faults.push(fault));
+    await context.addInitScript(
+      `addEventListener("securitypolicyviolation", (event) => reportFault(event.violatedDirective + " " + event.blockedURI))`,
+    );
+    context.on("weberror", (error) => faults.push(String(error.error().stack)));
+    context.on("dialog", (dialog) => {
+      faults.push(`dialog: ${dialog.message()}`);
+      void dialog.dismiss();
+    });
+    context.on("request", (request) => {
+      const url = new URL(request.url());
+      if (url.protocol !== "data:" && url.origin !== new URL(link).origin) faults.push(`request: ${url}`);
+    });
+    const page = await context.newPage();
+    let shown = "";
+    onTestFailed(() => void process.stderr.write(`The page showed:\n${shown}\n`));
+    onTestFinished(async () => {
+      shown = await page.locator("body").allInnerTexts().then(String, String);
+      await context.close();
+      expect(faults).toEqual([]);
+    });
+    await page.goto(link);
+    await page.getByRole("navigation", { name: "Main" }).waitFor();
+    return new Visitor(page);
+  };
+}
