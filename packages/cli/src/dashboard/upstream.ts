@@ -10,21 +10,48 @@ export interface Upstream extends AsyncDisposable {
   readonly namespace: string;
 }
 
-/** @param isAnonymous takes only the server and its CA from the kubeconfig, so that the dashboard has no rights of its own */
+/**
+ * After the cluster has refused the user, the kubeconfig is read again, so that signing in again needs no restart.
+ *
+ * @param isAnonymous takes only the server and its CA from the kubeconfig, so that the dashboard has no rights of its own
+ */
 export async function openUpstream(options: ConnectOptions, isAnonymous: boolean): Promise<Upstream> {
+  let settings = await readSettings(options, isAnonymous);
+  let current = createTransport(settings, options);
+  const opened = [current];
+  let isRefused = false;
+
+  async function renew(): Promise<void> {
+    const next = await readSettings(options, isAnonymous).catch(() => settings); // it may be half written
+    // An open form must not end up in another cluster because the current context has changed.
+    if (next.server !== settings.server || JSON.stringify(next) === JSON.stringify(settings)) return;
+    [settings, current] = [next, createTransport(next, options)];
+    opened.push(current);
+  }
+
+  return {
+    transport: {
+      async send(request) {
+        if (isRefused && !isAnonymous) await renew();
+        const answer = await (settings.actAs === undefined ? current : actingAs(current, settings.actAs)).send(request);
+        isRefused = answer.status === 401;
+        return answer;
+      },
+    },
+    server: settings.server,
+    namespace: isAnonymous ? "default" : settings.namespace,
+    async [Symbol.asyncDispose]() {
+      for (const each of opened) await each[Symbol.asyncDispose]();
+    },
+  };
+}
+
+async function readSettings(options: ConnectOptions, isAnonymous: boolean): ReturnType<typeof selectConnection> {
   const kubeconfig = await readKubeconfig(options);
   const users = new Map(
     [...kubeconfig.users].map(([name, user]) => [name, isAnonymous ? { ...user, value: {} } : user]),
   );
-  const selection = { context: options.context, readFile: readKubeconfigFile };
-  const settings = await selectConnection({ ...kubeconfig, users }, selection);
-  const transport = createTransport(settings, options);
-  return {
-    transport: settings.actAs === undefined ? transport : actingAs(transport, settings.actAs),
-    server: settings.server,
-    namespace: isAnonymous ? "default" : settings.namespace,
-    [Symbol.asyncDispose]: () => transport[Symbol.asyncDispose](),
-  };
+  return selectConnection({ ...kubeconfig, users }, { context: options.context, readFile: readKubeconfigFile });
 }
 
 export function withToken(transport: Transport, token: string): Transport {
