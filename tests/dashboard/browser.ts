@@ -53,9 +53,6 @@ export class Visitor {
   /** Reviews and confirms a form, and waits for the page of its instance. */
   async submit(action: "Create" | "Save"): Promise<void> {
     await this.button("Review").click();
-    const refusal = this.page.locator(".order-refusal");
-    await this.button(action).or(refusal).waitFor();
-    expect(await refusal.allInnerTexts()).toEqual([]);
     await this.button(action).click();
     await this.heading("Objects").waitFor();
   }

@@ -170,7 +170,8 @@ test("typed input outlasts a token that the cluster no longer accepts", async ()
   const user = await beginOrder(await site.linkFor(await site.addUser("expiry", "edit")), "expiry", "patient");
   await site.send("DELETE", "/api/v1/namespaces/expiry/serviceaccounts/edit");
   await user.button("Review").click();
-  await user.see("Sign in again.");
+  await user.see("You are signed out.", user.page.locator(".order-refusal"));
+  await user.see("Sign in again.", user.page.locator(".banner"));
   await user.expectAccessible();
   await site.signIn("expiry", "edit");
   await user.page.locator(".banner").waitFor({ state: "detached" });
@@ -186,7 +187,8 @@ test("typed input outlasts the token of a link", async () => {
   await first[Symbol.asyncDispose]();
   await using second = await start(new URL(first.link).port);
   await user.button("Review").click();
-  await user.see("Sign in again.");
+  await user.see("You are signed out.", user.page.locator(".order-refusal"));
+  await user.see("Sign in again.", user.page.locator(".banner"));
   await user.page.goto(second.link);
   await user.page.locator(".banner").waitFor({ state: "detached" });
   await user.submit("Create");

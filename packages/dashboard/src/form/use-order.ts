@@ -30,7 +30,7 @@ export interface Order {
 }
 
 /** How often a write is tried while only the status or other fields keep changing. */
-const maxAttempts = 5;
+const maxAttempts = 10;
 
 /** The state of one form. */
 export function useOrder(kind: Kind, namespace: string, first: Draft): Order {
