@@ -77,8 +77,9 @@ export async function run({ size, turns, log }) {
       await listed(size);
       await page.evaluate("window.isDone = true");
       await scrolling;
-      tasks.push(longestTask(await browser.stopTracing()));
-      log(`first load ${loads.at(-1)} kB, longest task ${tasks.at(-1)} ms`);
+      const { elapsed, cpu } = longestTask(await browser.stopTracing());
+      tasks.push(elapsed);
+      log(`first load ${loads.at(-1)} kB, longest task ${elapsed} ms, most CPU time of a task ${cpu} ms`);
       await page.close();
     }
     await client[Symbol.asyncDispose]();
@@ -129,12 +130,14 @@ async function firstLoad(page, link) {
  * @param {Buffer} trace
  */
 function longestTask(trace) {
-  /** @type {{ name: string, pid: number, tid: number, dur?: number, args?: { name?: string } }[]} */
+  /** @type {{ name: string, pid: number, tid: number, dur?: number, tdur?: number, args?: { name?: string } }[]} */
   const events = JSON.parse(trace.toString()).traceEvents;
   const threads = events.filter(({ args }) => args?.name === "CrRendererMain");
   const tasks = events.filter(
     ({ name, pid, tid }) => name === "RunTask" && threads.some((each) => each.pid === pid && each.tid === tid),
   );
   if (tasks.length === 0) throw new Error("The trace has no task of the page");
-  return tasks.reduce((longest, { dur = 0 }) => Math.max(longest, dur), 0) / 1000;
+  /** @param {"dur" | "tdur"} measure */
+  const longest = (measure) => tasks.reduce((most, task) => Math.max(most, task[measure] ?? 0), 0) / 1000;
+  return { elapsed: longest("dur"), cpu: longest("tdur") };
 }

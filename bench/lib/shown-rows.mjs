@@ -39,4 +39,11 @@ export const shownRows = [
     "`serve`: the same, while other kinds change",
   ],
   ["aggregation", "memory", 7000, "`serve`: memory with 7,000 applications"],
+  ["dashboard", "first load with the catalog, gzipped", 5_000, "Load the dashboard, gzipped"],
+  [
+    "dashboard",
+    "longest task while the list loads, scrolls and updates",
+    5_000,
+    "Longest task in a list of 5,000 instances",
+  ],
 ];

@@ -8,7 +8,7 @@ export const websiteModule = join(import.meta.dirname, "kinds/website.ts");
 const bin = join(repository, "packages/cli/dist/bin.js");
 
 /** The link that `slipway dev` and `slipway dashboard` print. */
-export const linkPattern = /http:\/\/127\.0\.0\.1:\d+\/\S*#token=[\w-]+(?=\s)/;
+const linkPattern = /http:\/\/127\.0\.0\.1:\d+\/\S*#token=[\w-]+(?=\s)/;
 
 export interface Served extends AsyncDisposable {
   readonly link: string;
