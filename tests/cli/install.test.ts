@@ -118,6 +118,13 @@ test("--cert-manager is refused without cert-manager, and an upgrade keeps it, t
   expect(await planOf(" --port=443")).toContain("Expected a port from 1024");
 });
 
+test.for(["--kinds", "--dashboard"])("an upgrade of install %s keeps the replicas", async (part) => {
+  await slipway(`${install} ${part} --replicas=5`, "deployments");
+  const { text } = await slipway(`install ${part} --image=example.com/slipway:2`);
+  expect(text).toContain('"example.com/slipway:1" → "example.com/slipway:2"');
+  expect(text).not.toContain("5 → 2");
+});
+
 test("doctor notices a missing helm-controller and a missing values Secret", async () => {
   await addCrd("helmreleases");
   const metadata = {

@@ -1,6 +1,7 @@
 import { resolve } from "node:path";
 import { App } from "@slipway/core";
-import { controllerSet } from "@slipway/kinds/definitions";
+import { controllerName, controllerSet } from "@slipway/kinds/definitions";
+import { numberAt } from "@slipway/objects";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import type { CliCommand } from "../command.ts";
 import { type ExitCode, exitCodes } from "../exit-codes.ts";
@@ -132,18 +133,26 @@ async function install(given: InstallFlags, host: CliHost): Promise<ExitCode> {
     return exitCodes.success;
   }
   const app = new App();
-  if (flags.kinds === true) new ControllerChart(app, "controller", { ...flags, replicas });
-  if (flags.dashboard === true) new DashboardChart(app, "dashboard", { ...flags, replicas });
+  const [Other, id, name] =
+    flags.kinds === true
+      ? ([ControllerChart, "controller", controllerName] as const)
+      : ([DashboardChart, "dashboard", dashboardName] as const);
   const isServer = flags.kinds !== true && flags.dashboard !== true;
   if (flags.export === true) {
     if (isServer) new ServerChart(app, "server", { ...flags, replicas, port });
+    else new Other(app, id, { ...flags, replicas });
     host.stdout.write(app.synthYaml());
     return exitCodes.success;
   }
   await using cluster = await openCluster(flags, [], host);
   const apply = (): Promise<ExitCode> =>
     launch(app.compile(), { cluster, flags, options: { adopts: flags.adopt }, question: "Install?", host });
-  if (!isServer) return await apply();
+  if (!isServer) {
+    const deployment = { group: "apps", version: "v1", kind: "Deployment", namespace: flags.namespace, name };
+    const installed = numberAt(await cluster.client.get(deployment), "spec", "replicas");
+    new Other(app, id, { ...flags, replicas: flags.replicas ?? (installed || defaultReplicas) });
+    return await apply();
+  }
 
   const { client } = cluster;
   const warn = (text: string): void => void host.stderr.write(`warning: ${text}\n`);

@@ -25,6 +25,7 @@ export async function startDashboard(options: ListenOptions & HandlerOptions): P
   let handler: Promise<Handler> | undefined;
   const server = createServer((request, response) => {
     handler ??= import("./handler.ts").then(({ createHandler }) => createHandler(options));
+    handler.catch(() => (handler = undefined)); // the next request tries again
     handler
       .then((loaded) => loaded.answer(request, response))
       .catch((error: unknown) => {
