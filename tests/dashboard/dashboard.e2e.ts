@@ -1,3 +1,4 @@
+import type { Locator } from "playwright-core";
 import { beforeAll, expect, test } from "vitest";
 import { patience, useBrowser, type Visitor } from "./browser.ts";
 import { serve, slipway } from "./commands.ts";
@@ -93,6 +94,43 @@ test("the form and its YAML follow each other, and unreadable YAML is not droppe
   await expect.poll(() => user.field("Replicas").inputValue(), patience).toBe("4");
   await user.submit("Create");
   await expectOrdered("default", "yaml");
+});
+
+test("a misspelled field in the YAML is named, in an order and in an edit", async () => {
+  for (const user of [await beginOrder(dev.link, "default", "misspelled"), (await beginEdit("mistyped")).user]) {
+    await user.page.getByRole("textbox", { name: "spec as YAML" }).press("ControlOrMeta+End");
+    await user.page.keyboard.insertText("replcas: 4");
+    await user.button("Review").click();
+    await user.button("spec.replcas").click();
+    await user.page.locator(".order-yaml:focus").waitFor();
+    expect(await user.page.locator(".order-refusal p").allInnerTexts()).toEqual([
+      "Nothing was saved. Correct these fields:",
+      "spec.replcas There is no such field. Correct or remove it in the YAML.",
+    ]);
+  }
+});
+
+test("the focus moves to a new entry, and stays in the section when one is removed", async () => {
+  const user = await beginOrder(dev.link, "default", "entries");
+  const { keyboard } = user.page;
+  const section = (label: string) => user.page.locator("summary", { hasText: label });
+  const hasFocus = (element: Locator) => element.and(user.page.locator(":focus")).waitFor();
+  expect(await user.field("Image").getAttribute("aria-required")).toBe("true");
+  await section("Aliases").press("Enter");
+  await user.button("Add to Aliases").press("Enter");
+  await hasFocus(user.field("Aliases 1"));
+  await user.button("Remove Aliases 1").press("Enter");
+  await hasFocus(section("Aliases"));
+  await section("Headers").press("Enter");
+  await user.field("Name of a new entry in Headers").fill("Vary");
+  await user.button("Add to Headers").press("Enter");
+  await hasFocus(user.field("Vary"));
+  await keyboard.type("Accept");
+  await user.submit("Create");
+  expect(user.writes.at(-1)?.body).toHaveProperty("spec", {
+    image: "registry.example.com/typed:1",
+    headers: { Vary: "Accept" },
+  });
 });
 
 test("only changed fields are sent, and somebody's change to another field is kept", async () => {

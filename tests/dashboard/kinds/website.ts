@@ -13,6 +13,8 @@ export default defineKind({
     image: z.string().describe("The container image to run."),
     replicas: z.int().min(1).max(20).default(2),
     region: z.enum(["east", "west"]).meta(immutable).default("east"),
+    aliases: z.array(z.string()).optional(),
+    headers: z.record(z.string(), z.string()).optional(),
   }),
   status: z.object({ url: z.string().optional() }),
   columns: { Image: ".spec.image" },

@@ -3,6 +3,7 @@ import type { ComponentChildren, VNode } from "preact";
 import { useEffect, useState } from "preact/hooks";
 import { withMember } from "./changes.ts";
 import type { FieldProps } from "./field.ts";
+import { reveal, useFocusLater } from "./focus.ts";
 import {
   ChoiceField,
   Description,
@@ -14,7 +15,7 @@ import {
   YamlField,
 } from "./inputs.tsx";
 import { idOf } from "./problems.ts";
-import { blankValue, controlFor, isImmutable, memberSchema, withDefaults } from "./schema.ts";
+import { blankValue, controlFor, isImmutable, memberSchema, orderedMembers, withDefaults } from "./schema.ts";
 import { labelOf } from "./wording.ts";
 
 function Field(given: FieldProps): VNode {
@@ -62,36 +63,29 @@ function unlessEmpty(value: JsonObject | readonly JsonValue[], props: FieldProps
   return isKept || Object.keys(value).length > 0 ? value : undefined;
 }
 
-/** The declared fields of an object: simple ones first, then sections. */
+/** The declared fields of an object. */
 export function Members(props: FieldProps): VNode {
   const { form, path, schema, value, saved, onChange } = props;
-  const ranks = form.order.map((each) => idOf(each));
-  const members = Object.entries(schema.properties ?? {}).map(([name, own]) => {
-    const rank = ranks.indexOf(idOf([...path, name]));
-    const isSection = ["group", "map", "list"].includes(controlFor(own, undefined));
-    return { name, own, rank: (isSection ? ranks.length + 1 : 0) + (rank < 0 ? ranks.length : rank) };
-  });
+  const first = form.order.filter((each) => idOf(each.slice(0, -1)) === idOf(path)).flatMap((each) => each.slice(-1));
   const change = (name: string, member: JsonValue | undefined): void => {
     const object = isJsonObject(value) ? value : objectOf(withDefaults({}, schema));
     onChange(unlessEmpty(withMember(object, name, member), props));
   };
   return (
     <div class="fields">
-      {members
-        .sort((a, b) => a.rank - b.rank)
-        .map(({ name, own }) => (
-          <Field
-            {...props}
-            key={name}
-            path={[...path, name]}
-            label={labelOf(name)}
-            schema={own}
-            value={isJsonObject(value) ? getMember(value, name) : withDefaults(undefined, own)}
-            saved={getMember(objectOf(saved), name)}
-            isRequired={schema.required?.includes(name) === true}
-            onChange={(member) => change(name, member)}
-          />
-        ))}
+      {orderedMembers(schema, first).map(([name, own]) => (
+        <Field
+          {...props}
+          key={name}
+          path={[...path, name]}
+          label={labelOf(name)}
+          schema={own}
+          value={isJsonObject(value) ? getMember(value, name) : withDefaults(undefined, own)}
+          saved={getMember(objectOf(saved), name)}
+          isRequired={schema.required?.includes(name) === true}
+          onChange={(member) => change(name, member)}
+        />
+      ))}
     </div>
   );
 }
@@ -121,11 +115,16 @@ function Section(props: FieldProps & { readonly count?: number; readonly childre
 }
 
 function Entry(props: FieldProps & { readonly onRemove: () => void }): VNode {
+  const remove = (): void => {
+    // The button is about to go, and would take the focus with it.
+    reveal(document.getElementById(idOf(props.path.slice(0, -1))));
+    props.onRemove();
+  };
   return (
     <div class="entry">
       <Field {...props} />
       {!props.isLocked && (
-        <button type="button" class="button small" aria-label={`Remove ${props.label}`} onClick={props.onRemove}>
+        <button type="button" class="button small" aria-label={`Remove ${props.label}`} onClick={remove}>
           Remove
         </button>
       )}
@@ -138,6 +137,11 @@ function ListField(props: FieldProps): VNode {
   const items = isJsonArray(value) ? value : [];
   const schema = props.schema.items ?? {};
   const blankIfUnset = (item: JsonValue | undefined): JsonValue => item ?? (schema.type === "object" ? {} : "");
+  const focusLater = useFocusLater();
+  const add = (): void => {
+    focusLater(idOf([...path, String(items.length)]));
+    onChange([...items, blankValue(schema)]);
+  };
   return (
     <Section {...props} count={items.length}>
       {items.map((item, index) => (
@@ -155,12 +159,7 @@ function ListField(props: FieldProps): VNode {
         />
       ))}
       {!isLocked && (
-        <button
-          type="button"
-          class="button"
-          aria-label={`Add to ${label}`}
-          onClick={() => onChange([...items, blankValue(schema)])}
-        >
+        <button type="button" class="button" aria-label={`Add to ${label}`} onClick={add}>
           Add
         </button>
       )}
@@ -175,8 +174,10 @@ function MapField(props: FieldProps): VNode {
   const [typed, setTyped] = useState("");
   const newKey = typed.trim();
   const canAdd = newKey !== "" && !Object.hasOwn(entries, newKey);
+  const focusLater = useFocusLater();
   const add = (): void => {
     if (!canAdd) return;
+    focusLater(idOf([...path, newKey]));
     onChange(withMember(entries, newKey, blankValue(schema)));
     setTyped("");
   };

@@ -1,9 +1,10 @@
 import { type JsonObject, mergePatch } from "@slipway/objects";
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import { ApiError } from "../api.ts";
 import { changesBetween, clashes, patchOf } from "./changes.ts";
-import { fieldIdFor, idOf } from "./problems.ts";
-import { type Schema, withDefaults, withoutDefaults } from "./schema.ts";
+import { fieldIdFor, idOf, problemsOf } from "./problems.ts";
+import { orderedMembers, type Schema, withDefaults, withoutDefaults } from "./schema.ts";
 import { labelOf, masked, plainMessage } from "./wording.ts";
 import { fromYaml, toYaml } from "./yaml-text.ts";
 
@@ -56,6 +57,42 @@ test.for([
   ["spec.unknown", []],
 ] as const)("a problem with %s is shown at the nearest field", ([field, path]) => {
   expect(fieldIdFor(field, schema, { users: { a: {}, "a.b": { roles: ["x"] } } })).toBe(idOf(path));
+});
+
+test("the note that rules were skipped is not a problem of its own", () => {
+  const skipped = "Invalid value: null: some validation rules were not checked because the object was invalid";
+  const causes = [
+    { field: "spec.replicas", message: "Required value" },
+    { field: "<nil>", message: skipped },
+  ];
+  expect(problemsOf(new ApiError(422, "invalid", causes), schema, {})).toEqual([
+    { field: "spec.replicas", message: "This is required.", at: idOf(["replicas"]) },
+  ]);
+});
+
+test("unknown fields are named, without the object that the server quotes", () => {
+  const unknown = 'strict decoding error: unknown field "spec.limits.cpus", unknown field "spec.typo"';
+  const patched = `Invalid value: ${JSON.stringify('{"spec":{"password":"hunter2"}}')}: ${unknown}`;
+  const message = "There is no such field. Correct or remove it in the YAML.";
+  for (const error of [
+    new ApiError(400, `Wiki in version "v1" cannot be handled as a Wiki: ${unknown}`),
+    new ApiError(422, ` "" is invalid: patch: ${patched}`, [{ field: "patch", message: patched }]),
+  ]) {
+    expect(problemsOf(error, schema, {})).toEqual([
+      { field: "spec.limits.cpus", message, at: idOf(["limits"]) },
+      { field: "spec.typo", message, at: idOf([]) },
+    ]);
+  }
+});
+
+test("fields that need a value come before the others, but after those that the definition puts first", () => {
+  const text = { type: "string" };
+  const list = { type: "array", items: text };
+  const properties = { admins: list, hosts: list, image: { ...text, default: "a" }, motd: text, title: text };
+  const namesOf = (first: string[]) =>
+    orderedMembers({ properties, required: ["hosts", "image", "title"] }, first).map(([name]) => name);
+  expect(namesOf([])).toEqual(["title", "image", "motd", "hosts", "admins"]);
+  expect(namesOf(["admins", "motd"])).toEqual(["motd", "title", "image", "admins", "hosts"]);
 });
 
 test("YAML is read as kubectl reads it, and text stays text", () => {

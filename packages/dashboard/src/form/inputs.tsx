@@ -67,9 +67,16 @@ function partsOf({ form, path, label, schema, isRequired, isLocked }: FieldProps
   const id = idOf(path);
   const problems = [...(ownProblem === undefined ? [] : [ownProblem]), ...messagesAt(form.problems, id)];
   const { description } = schema;
+  const needsValue = isRequired && schema.default === undefined;
   return {
-    frame: { id, label, description, problems, isLocked, isRequired: isRequired && schema.default === undefined },
-    control: { id, disabled: isLocked, "aria-invalid": problems.length > 0, "aria-describedby": `${id}:notes` },
+    frame: { id, label, description, problems, isLocked, isRequired: needsValue },
+    control: {
+      id,
+      disabled: isLocked,
+      "aria-required": needsValue,
+      "aria-invalid": problems.length > 0,
+      "aria-describedby": `${id}:notes`,
+    },
   };
 }
 
@@ -89,6 +96,7 @@ export function SwitchField(props: FieldProps): VNode {
       <input
         {...control}
         type="checkbox"
+        aria-required={false} // on a checkbox, it would mean that it must be checked
         checked={props.value === true}
         onChange={(event) => props.onChange(event.currentTarget.checked)}
       />

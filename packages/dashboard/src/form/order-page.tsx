@@ -7,7 +7,7 @@ import type { Draft } from "./draft.ts";
 import { Members } from "./fields.tsx";
 import { reveal, useFocus } from "./focus.ts";
 import { Labelled, messagesAt } from "./inputs.tsx";
-import { nameId, type Problem } from "./problems.ts";
+import { idOf, nameId, type Problem } from "./problems.ts";
 import { readSaved } from "./requests.ts";
 import { countOf, Review } from "./review.tsx";
 import { type Schema, withDefaults } from "./schema.ts";
@@ -182,7 +182,7 @@ function YamlPane({
     type(typed);
   };
   return (
-    <section class="card order-yaml" aria-label="YAML">
+    <section class="card order-yaml" aria-label="YAML" id={idOf([])} tabIndex={-1}>
       <h2>spec, as YAML</h2>
       {problem !== undefined && (
         <p class="field-problem" role="status" tabIndex={-1} data-unreadable="true">

@@ -1,6 +1,8 @@
 import { getMember, isJsonArray, isJsonObject, type JsonValue } from "@slipway/objects";
+import type { ApiError } from "../api.ts";
 import type { Path } from "./changes.ts";
 import { controlFor, memberSchema, type Schema } from "./schema.ts";
+import { plainMessage } from "./wording.ts";
 
 /** What the server says about a field, and the nearest field that the form shows. */
 export interface Problem {
@@ -15,6 +17,26 @@ export const nameId = "field-name";
 export function idOf(path: Path): string {
   return `field-spec${path.map((name) => `/${encodeURIComponent(name)}`).join("")}`;
 }
+
+/** What a refused write says about the fields of `spec`. */
+export function problemsOf(error: ApiError, schema: Schema, spec: JsonValue): Problem[] {
+  // Unknown fields have no causes of their own. For a patch, the message first quotes the whole object, credentials included.
+  const unknown =
+    /strict decoding error: ((?:unknown field "(?:\\.|[^"\\])*"(?:, )?)+)$/.exec(error.message)?.[1] ?? "";
+  const names = [...unknown.matchAll(/"((?:\\.|[^"\\])*)"/g)];
+  const causes =
+    names.length > 0
+      ? names.map(([, field = ""]) => ({ field, message: "There is no such field. Correct or remove it in the YAML." }))
+      : error.causes.filter(({ field, message }) => field !== "" && !message.includes(rulesSkipped));
+  return causes.map(({ field, message }) => ({
+    field,
+    message: plainMessage(message),
+    at: fieldIdFor(field, schema, spec),
+  }));
+}
+
+/** The server adds this note to other causes. It names nothing to correct. */
+const rulesSkipped = "some validation rules were not checked";
 
 /** @param field such as `spec.users[app].roles[0]` or `spec.users.app.roles[0]` */
 export function fieldIdFor(field: string, schema: Schema, spec: JsonValue): string {

@@ -38,6 +38,20 @@ export function memberSchema({ properties = {}, additionalProperties }: Schema, 
   return typeof additionalProperties === "object" ? additionalProperties : undefined;
 }
 
+/**
+ * The declared fields of an object, as a form shows them: simple ones before sections. Within each, those in `first` lead, then
+ * those that need a value.
+ */
+export function orderedMembers(schema: Schema, first: readonly string[]): [string, Schema][] {
+  const rankOf = ([name, own]: [string, Schema]): number => {
+    const isSection = ["group", "map", "list"].includes(controlFor(own, undefined));
+    const needsValue = schema.required?.includes(name) === true && own.default === undefined;
+    const rank = first.includes(name) ? first.indexOf(name) : first.length + (needsValue ? 0 : 1);
+    return (isSection ? first.length + 2 : 0) + rank;
+  };
+  return Object.entries(schema.properties ?? {}).sort((a, b) => rankOf(a) - rankOf(b));
+}
+
 export function isImmutable(schema: Schema): boolean {
   const rules = schema["x-kubernetes-validations"] ?? [];
   return rules.some(({ rule }) => /^(?:self==oldSelf|oldSelf==self)$/.test(rule.replace(/\s/g, "")));

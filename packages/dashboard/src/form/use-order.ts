@@ -4,10 +4,9 @@ import { ApiError } from "../api.ts";
 import { type Kind, pathOf } from "../catalog/kind.ts";
 import { type Change, changesBetween, clashes, patchOf } from "./changes.ts";
 import { type Draft, forgetDraft, keepDraft, restoreDraft } from "./draft.ts";
-import { fieldIdFor, nameId, type Problem } from "./problems.ts";
+import { nameId, type Problem, problemsOf } from "./problems.ts";
 import { readSaved, write } from "./requests.ts";
 import { type Schema, withDefaults, withoutDefaults } from "./schema.ts";
-import { plainMessage } from "./wording.ts";
 
 type Step =
   | { readonly is: "editing" }
@@ -78,15 +77,8 @@ export function useOrder(kind: Kind, namespace: string, first: Draft): Order {
   function refusal(error: unknown): Step {
     const message = error instanceof Error ? error.message : String(error);
     const isTaken = error instanceof ApiError && error.code === 409 && draft.saved === undefined;
-    const causes = error instanceof ApiError ? error.causes.filter(({ field }) => field) : [];
-    const problems = isTaken
-      ? [{ field: "metadata.name", message, at: nameId }]
-      : causes.map(({ field, message: text }) => ({
-          field,
-          message: plainMessage(text),
-          at: fieldIdFor(field, schema, draft.spec),
-        }));
-    return { is: "refused", message, problems };
+    if (isTaken) return { is: "refused", message, problems: [{ field: "metadata.name", message, at: nameId }] };
+    return { is: "refused", message, problems: error instanceof ApiError ? problemsOf(error, schema, draft.spec) : [] };
   }
 
   async function run(isDryRun: boolean): Promise<boolean> {
