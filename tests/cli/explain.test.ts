@@ -111,6 +111,30 @@ test("explains any object, also for programs to read", async () => {
   });
 });
 
+test("an instance's own failure is named before those of its children", async () => {
+  await using client = await connect({ env: {}, kubeconfig: join(folder, ".slipway/kubeconfig") });
+  const schema = { openAPIV3Schema: { type: "object", "x-kubernetes-preserve-unknown-fields": true } };
+  await client.create({
+    apiVersion: "apiextensions.k8s.io/v1",
+    kind: "CustomResourceDefinition",
+    metadata: { name: "wikis.acme.example" },
+    spec: {
+      group: "acme.example",
+      scope: "Namespaced",
+      names: { kind: "Wiki", plural: "wikis" },
+      versions: [{ name: "v1", served: true, storage: true, schema }],
+    },
+  });
+  const status = {
+    conditions: [{ type: "Stalled", status: "True", reason: "RenderFailed", message: "wiki.ts:9: boom" }],
+    children: [{ apiVersion: "apps/v1", kind: "ReplicaSet", namespace, name: "db" }],
+  };
+  const wiki = { apiVersion: "acme.example/v1", kind: "Wiki", metadata: { namespace, name: "docs" }, status };
+  await expect.poll(() => client.create(wiki)).toBeDefined();
+  const { text } = await run("explain", "wiki/docs", "-n", namespace);
+  expect(text).toMatch(/because:\n {2}Wiki\/docs: .*boom\n {2}Pod\/db-0: /);
+});
+
 test("-f finds the file and line that define an object", async () => {
   const configMap = (name: string) => `apiVersion: v1\nkind: ConfigMap\nmetadata: {name: ${name}}\n`;
   await writeFile(join(folder, "app.yaml"), `${configMap("a")}---\n${configMap("b")}`);

@@ -1,6 +1,7 @@
 import { findReason, type ReadinessState, readinessOf } from "@slipway/deploy";
 import {
   byCodeUnit,
+  conditionOf,
   formatApiVersion,
   formatObjectKey,
   type KubeClient,
@@ -27,7 +28,7 @@ export interface ObjectTree extends ObjectRef, Verdict {
 
 export interface Explanation {
   readonly tree: ObjectTree;
-  /** The objects that are not ready although all their descendants are: the places to look first. */
+  /** The objects that are not ready although all their descendants are, or for a reason of their own. */
   readonly causes: readonly (ObjectRef & Verdict)[];
   readonly derivedNames: readonly DerivedName[];
   /** Resources that could not be searched for children. */
@@ -43,7 +44,10 @@ export async function explainObject(
   const relatives = new Relatives(client, await client.kinds({ signal }), signal);
   const seen = new Set([formatObjectKey(refOf(root))]);
 
+  const failedByItself = new Set<string>();
+
   async function expand(object: KubernetesObject): Promise<ObjectTree> {
+    if (hasOwnFailure(object)) failedByItself.add(formatObjectKey(refOf(object)));
     const children: ObjectTree[] = [];
     for (const ref of await relatives.childrenOf(object)) {
       if (seen.has(formatObjectKey(ref))) continue;
@@ -76,7 +80,7 @@ export async function explainObject(
   const tree = await expand(root);
   return {
     tree,
-    causes: causesOf(tree),
+    causes: causesOf(tree, failedByItself),
     derivedNames: namesOf(tree),
     unlisted: [...relatives.unlisted].sort(byCodeUnit),
   };
@@ -125,10 +129,19 @@ function monitorVerdict(monitor: KubernetesObject): Verdict {
   };
 }
 
-function causesOf({ children, ...node }: ObjectTree): Explanation["causes"] {
+/** Whether it has stalled for a reason other than its children, such as code that throws. */
+function hasOwnFailure(object: KubernetesObject): boolean {
+  const stalled = conditionOf(object, "Stalled");
+  return (
+    stalled?.status === "True" && stalled.reason !== "Waiting" && valueAt(object, "status", "children") !== undefined
+  );
+}
+
+function causesOf({ children, ...node }: ObjectTree, failedByItself: ReadonlySet<string>): Explanation["causes"] {
   // A ready workload may keep failed Pods or Jobs around. A ready release, however, only says that it was installed.
   if (node.state === "ready" && node.group !== applicationGroup && !isRelease(node)) return [];
-  const below = children.flatMap(causesOf);
+  const below = children.flatMap((child) => causesOf(child, failedByItself));
+  if (failedByItself.has(formatObjectKey(node))) return [node, ...below];
   return below.length > 0 || node.state === "ready" || node.state === "unknown" ? below : [node];
 }
 
