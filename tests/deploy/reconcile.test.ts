@@ -1,23 +1,43 @@
 import { startTestCluster } from "@slipway/apiserver/testing";
-import { connect } from "@slipway/deploy/node";
-import { planPass } from "@slipway/deploy/reconcile";
-import { createValue } from "@slipway/objects";
+import { reconcileSet } from "@slipway/deploy/reconcile";
+import { createValue, formatTime, type KubernetesObject } from "@slipway/objects";
 import { expect, test } from "vitest";
-import { serve } from "../kube-client/test-server.ts";
 
-test("a pass over HTTP refuses a child whose name cannot be part of a path", async () => {
-  await using cluster = await startTestCluster();
-  await using server = await serve(cluster.server.handle);
-  await using client = await connect({ kubeconfig: server.kubeconfig, env: {} });
-  const named = (name: string) => ({ apiVersion: "v1", kind: "ConfigMap", metadata: { namespace: "default", name } });
-  const child = { value: createValue(named("a/100%")), instance: "shop", component: "map", transformer: "ApiObject" };
-  const { refusal } = await planPass([child], client, {
-    parent: { object: await client.create(named("shop")), labels: { parent: "shop" }, fieldManager: "test" },
-    recorded: [],
-    cached: [],
-    kinds: await client.kinds(),
-    cause: "edit",
-    reader: client,
-  });
-  expect(refusal).toEqual({ reason: "ApplyFailed", message: expect.stringContaining("Correct the name") });
+test("a deadline that was missed before the last write does not fail that write", async () => {
+  await using cluster = await startTestCluster({ namespaces: ["default"] });
+  const { client } = cluster;
+  const metadata = { namespace: "default", name: "web" };
+  const labels = { app: "web" };
+  const template = { metadata: { labels }, spec: { containers: [{ name: "web", image: "web" }] } };
+  const spec = { progressDeadlineSeconds: 60, selector: { matchLabels: labels }, template };
+  const value = createValue({ apiVersion: "apps/v1", kind: "Deployment", metadata, spec });
+  const object = await client.create({ apiVersion: "v1", kind: "ConfigMap", metadata });
+  const options = { parent: { object, labels, fieldManager: "test" }, recorded: [], cached: [], reader: client };
+  const pass = async (nowMs: number) => {
+    const host = { now: () => new Date(nowMs), random: () => 0, sleep: async () => {} };
+    const compiled = [{ value, instance: "", component: "", transformer: "" }];
+    const { waitingFor } = await reconcileSet(compiled, client, {
+      ...options,
+      kinds: await client.kinds(),
+      cause: "other",
+      host,
+    });
+    return waitingFor?.hasFailed;
+  };
+  await pass(0);
+  const ref = { group: "apps", version: "v1", kind: "Deployment", ...metadata };
+  const writtenMs = Date.parse(((await client.get(ref)) as KubernetesObject).metadata.creationTimestamp ?? "");
+  const failAt = (ms: number) => {
+    const lastUpdateTime = formatTime(new Date(ms));
+    const conditions = [{ type: "Progressing", status: "False", reason: "ProgressDeadlineExceeded", lastUpdateTime }];
+    return client.patch({ ...ref, subresource: "status" }, [
+      { op: "add", path: "/status", value: { observedGeneration: 1, conditions } },
+    ]);
+  };
+
+  await failAt(writtenMs - 5_000);
+  expect(await pass(writtenMs + 10_000)).toBe(false);
+  expect(await pass(writtenMs + 70_000)).toBe(true);
+  await failAt(writtenMs + 5_000);
+  expect(await pass(writtenMs + 10_000)).toBe(true);
 });

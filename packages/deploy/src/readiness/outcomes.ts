@@ -98,3 +98,11 @@ export function failureOf(object: KubernetesObject): LingeringFailure | undefine
   const stalled = conditionOf(object, "Stalled");
   return stalled?.status === "True" ? { id: formatJson(stalled), retryMs: 10_000, mayHeal: false } : undefined;
 }
+
+/** Whether a Deployment's missed deadline is older than the last write of `manager`, and that write may still succeed. */
+export function isEarlierDeadline(object: KubernetesObject, manager: string, nowMs: number): boolean {
+  const failure = failureOf(object);
+  const failedMs = Date.parse(String(conditionOf(object, "Progressing")?.lastUpdateTime));
+  const writtenMs = Date.parse(object.metadata.managedFields?.find((entry) => entry.manager === manager)?.time ?? "");
+  return failure?.mayHeal === true && failedMs <= writtenMs && nowMs - writtenMs <= failure.retryMs;
+}

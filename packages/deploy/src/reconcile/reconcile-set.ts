@@ -18,7 +18,7 @@ import { CONCURRENCY, deployHost, workAlong } from "../live/timing.ts";
 import { explain, hasStatusCode } from "../live/verdict.ts";
 import type { Change } from "../model/change.ts";
 import { describeProblem, type Target } from "../model/target.ts";
-import { isCompleteJob } from "../readiness/outcomes.ts";
+import { isCompleteJob, isEarlierDeadline } from "../readiness/outcomes.ts";
 import { type Readiness, readinessOf } from "../readiness/readiness.ts";
 import { diagnose } from "../readiness/reasons.ts";
 import { type ChildRecord, toChild } from "./children.ts";
@@ -165,7 +165,10 @@ class Pass {
     const reportsConditions = builtInScope(ref) === undefined && Math.abs(ageMs) < firstConditionMs; // the server's clock may be ahead
     this.#objects.set(key, live);
     const readiness = readinessOf(live, { rule: readinessRules?.get(formatGroupKind(ref)), reportsConditions });
-    this.#readiness.set(key, readiness);
+    const isRetrying =
+      readiness.state === "failed" && isEarlierDeadline(live, parent.fieldManager, host.now().getTime());
+    const message = `an earlier attempt failed (${readiness.message})`;
+    this.#readiness.set(key, isRetrying ? { state: "waiting", message } : readiness);
     const entry = entryOf(change, live, this.#plan.entries.get(key), parent.fieldManager);
     const isComplete = entry.jobSpec !== undefined && isCompleteJob(live);
     this.#entries.set(key, isComplete ? { ...entry, isComplete } : entry);
