@@ -5,6 +5,7 @@ import {
   type KubernetesObject,
   memberAt,
   type ObjectRef,
+  objectsAt,
   type RequestOptions,
 } from "@slipway/objects";
 import { abortScope } from "@slipway/objects/cluster";
@@ -103,6 +104,7 @@ export function failureOf(object: KubernetesObject): LingeringFailure | undefine
 export function isEarlierDeadline(object: KubernetesObject, manager: string, nowMs: number): boolean {
   const failure = failureOf(object);
   const failedMs = Date.parse(String(conditionOf(object, "Progressing")?.lastUpdateTime));
-  const writtenMs = Date.parse(object.metadata.managedFields?.find((entry) => entry.manager === manager)?.time ?? "");
+  const write = objectsAt(object, "metadata", "managedFields").find((entry) => entry.manager === manager);
+  const writtenMs = Date.parse(String(write?.time));
   return failure?.mayHeal === true && failedMs <= writtenMs && nowMs - writtenMs <= failure.retryMs;
 }
