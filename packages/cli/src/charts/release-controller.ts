@@ -225,10 +225,12 @@ export class ReleaseController implements Controller {
         (await this.#around.digestOf(installation.chart)) === chartDigest &&
         cluster.objects(helmReleases).get(namespace, name)?.metadata.generation === generation;
       if (!isCurrent) abort();
-      else if (!stop.signal.aborted) cancel = cluster.host.after(graceMs, check);
+      else if (!stop.signal.aborted) cancel = checkLater();
     };
+    // A chart that can no longer be read has changed too.
+    const checkLater = (): (() => void) => cluster.host.after(graceMs, () => void check().catch(abort));
     cluster.signal.throwIfAborted();
-    let cancel = cluster.host.after(graceMs, check);
+    let cancel = checkLater();
     cluster.signal.addEventListener("abort", abort);
     this.#around.running.set(`${target.namespace}/${target.name}`, release);
     try {
