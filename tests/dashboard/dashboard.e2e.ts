@@ -1,3 +1,4 @@
+import { join } from "node:path";
 import type { Locator } from "playwright-core";
 import { beforeAll, expect, test } from "vitest";
 import { patience, useBrowser, type Visitor } from "./browser.ts";
@@ -131,6 +132,50 @@ test("the focus moves to a new entry, and stays in the section when one is remov
     image: "registry.example.com/typed:1",
     headers: { Vary: "Accept" },
   });
+});
+
+test("the cluster gets what the form shows, and a binary credential keeps its bytes", async () => {
+  const { site } = dev;
+  const vaults = "/apis/acme.example/v1/namespaces/default/vaults";
+  const module = join(import.meta.dirname, "kinds/vault.ts");
+  await slipway(site.folder, "apply", module, "--yes", "--kubeconfig", site.kubeconfig);
+  await site.waitForStatus(vaults, 200);
+  const stored = async () => (await site.client.send("GET", `${vaults}/exact`)).text;
+  const user = await open(dev.link);
+  const editor = user.page.getByRole("textbox", { name: "spec as YAML" });
+  await user.goTo("default/order/vaults.acme.example");
+  await user.field("Name").fill("exact");
+  await editor.press("ControlOrMeta+a");
+  await user.page.keyboard.insertText("values: [22:22, 9007199254740993]");
+  await user.field("Sealed").selectOption({ label: "false" });
+  await user.page.locator("summary", { hasText: "Backup" }).click();
+  await user.field("Bucket").fill("on second thought");
+  await user.field("Bucket").fill("");
+  await user.submit("Create");
+  expect(await stored()).toContain('"values":["22:22",9007199254740993]');
+  expect(JSON.parse(await stored()).spec).toEqual({ sealed: false, values: expect.anything() });
+
+  await user.button("Show credentials").click();
+  await user.see("keystore (binary, in base64)");
+  await user.see("/u3+7QAAAAI=");
+
+  await user.link("Edit").click();
+  await user.page.locator("summary", { hasText: "Values" }).click();
+  await user.button("Remove Values 1").click();
+  await user.see("1 field changed");
+  await user.page.reload();
+  await user.submit("Save");
+  expect(await stored()).toContain('"values":[9007199254740993]');
+});
+
+test("a form whose files are gone, as after an upgrade, offers to reload", async () => {
+  const user = await open(dev.link);
+  await user.page.route("**/assets/order-page-*", (route) => route.fulfill({ status: 404 }));
+  await user.goTo("default/order/websites.acme.example");
+  await user.see("The form could not be loaded");
+  await user.page.unrouteAll();
+  await user.button("Reload").click();
+  await user.field("Image").waitFor();
 });
 
 test("only changed fields are sent, and somebody's change to another field is kept", async () => {

@@ -1,4 +1,5 @@
 /** Requests to the Kubernetes API, which the page's own server passes on with the user's rights. */
+import { formatJson, type JsonValue, parseJson } from "@slipway/objects";
 import { currentToken, setConnection } from "./session.ts";
 
 // biome-ignore lint/suspicious/noExplicitAny: what the server sends has no static type
@@ -30,6 +31,8 @@ interface RequestOptions {
   readonly signal?: AbortSignal | undefined;
   /** @default "application/json" */
   readonly accept?: string | undefined;
+  /** Reads integers beyond 2^53 as `bigint`, for an answer that will be written back. */
+  readonly isExact?: boolean | undefined;
 }
 
 /** @throws {ApiError} or, once `signal` is aborted, its reason. */
@@ -39,7 +42,10 @@ export async function request(
   options: RequestOptions = {},
 ): Promise<{ body: Json; warnings: string[] }> {
   const response = await send(method, path, options);
-  const body = await response.json().catch((cause) => unreachable(cause, options.signal));
+  const body = await response
+    .text()
+    .then((text) => (options.isExact ? parseJson(text) : JSON.parse(text)))
+    .catch((cause) => unreachable(cause, options.signal));
   const quoted = (response.headers.get("Warning") ?? "").matchAll(/"((?:\\.|[^"\\])*)"/g);
   return { body, warnings: [...quoted].map(([, text = ""]) => text.replace(/\\(.)/g, "$1")) };
 }
@@ -54,7 +60,7 @@ export async function send(method: string, path: string, options: RequestOptions
       "Slipway-Token": currentToken() || "none",
       ...(body !== undefined && { "Content-Type": contentType }),
     },
-    body: body === undefined ? null : JSON.stringify(body),
+    body: body === undefined ? null : formatJson(body as JsonValue),
     signal: signal ?? null,
     redirect: "manual", // a login proxy redirects when the session has expired
   }).catch((cause) => unreachable(cause, signal));

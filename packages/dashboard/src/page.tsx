@@ -47,11 +47,14 @@ interface FormPageProps {
   isAllowed: boolean;
 }
 
+/** Apart from its `then`, which Vite would move to where it misses a stylesheet that fails to load. */
+const loadForm = () => import("./form/order-page.tsx");
+
 /** Loads the form and its editor, which are most of the code, only when they are needed. */
 function FormPage({ kind, namespace, name, isAllowed }: FormPageProps) {
   const [wasAllowed] = useState(isAllowed);
   const [form, setForm] = useState<typeof import("./form/order-page.tsx") | Error>();
-  useEffect(() => void import("./form/order-page.tsx").then(setForm, setForm), []);
+  useEffect(() => void loadForm().then(setForm, setForm), []);
   const show = (instance: string): void => goTo(namespace, "instances", idOf(kind), instance);
   const cancel = (): void => (name === undefined ? goTo(namespace, "catalog") : show(name));
   return (

@@ -1,5 +1,5 @@
 /** What is typed is kept in the tab's session storage, so that reloading or signing in again does not lose it. */
-import { type JsonObject, mergePatch } from "@slipway/objects";
+import { formatJson, type JsonObject, mergePatch, parseJson } from "@slipway/objects";
 import { type Change, patchOf } from "./changes.ts";
 import type { Saved } from "./requests.ts";
 
@@ -27,11 +27,11 @@ function inStorage<Result>(use: (storage: Storage) => Result): Result | undefine
 
 export function keepDraft(key: string, name: string, changes: readonly Change[]): void {
   const undo = patchOf(changes.map(({ path, before, after }) => ({ path, before: after, after: before })));
-  inStorage((storage) => storage.setItem(key, JSON.stringify({ name, patch: patchOf(changes), undo } satisfies Kept)));
+  inStorage((storage) => storage.setItem(key, formatJson({ name, patch: patchOf(changes), undo } satisfies Kept)));
 }
 
 export function restoreDraft(key: string, { name, spec, saved }: Draft): Draft {
-  const kept = inStorage((storage): Kept => JSON.parse(storage.getItem(key) ?? "{}"));
+  const kept = inStorage((storage) => parseJson(storage.getItem(key) ?? "{}") as Kept);
   return {
     name: kept?.name ?? name,
     spec: mergePatch(spec, kept?.patch ?? {}) as JsonObject,

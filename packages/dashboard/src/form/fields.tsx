@@ -1,4 +1,4 @@
-import { getMember, isJsonArray, isJsonObject, type JsonObject, type JsonValue } from "@slipway/objects";
+import { getMember, isJsonArray, isJsonObject, type JsonObject, type JsonValue, jsonEquals } from "@slipway/objects";
 import type { ComponentChildren, VNode } from "preact";
 import { useEffect, useState } from "preact/hooks";
 import { withMember } from "./changes.ts";
@@ -22,6 +22,8 @@ function Field(given: FieldProps): VNode {
   const props = { ...given, isLocked: given.isLocked || (given.saved !== undefined && isImmutable(given.schema)) };
   // While somebody types YAML, its value passes through other types. The control must not change under their hands.
   const [wasYaml, setWasYaml] = useState(false);
+  // An empty checkbox would look like an answer, although nothing is sent for it.
+  const [needsAnswer] = useState(props.isRequired && props.value === undefined);
   const control = wasYaml ? "yaml" : controlFor(props.schema, props.value);
   switch (control) {
     case "group":
@@ -37,7 +39,11 @@ function Field(given: FieldProps): VNode {
     case "choice":
       return <ChoiceField {...props} />;
     case "switch":
-      return <SwitchField {...props} />;
+      return needsAnswer ? (
+        <ChoiceField {...props} schema={{ ...props.schema, enum: [true, false] }} />
+      ) : (
+        <SwitchField {...props} />
+      );
     case "number":
     case "quantity":
       return <NumberField {...props} isQuantity={control === "quantity"} />;
@@ -60,7 +66,11 @@ function objectOf(value: JsonValue | undefined): JsonObject {
 /** An optional object or list that has become empty is removed, unless it is saved that way or has a default. */
 function unlessEmpty(value: JsonObject | readonly JsonValue[], props: FieldProps): JsonValue | undefined {
   const isKept = props.isRequired || props.saved !== undefined || props.schema.default !== undefined;
-  return isKept || Object.keys(value).length > 0 ? value : undefined;
+  // Defaults alone are no input, and would be refused while a required field is missing.
+  const isAbandoned =
+    props.schema.required?.some((name) => !Object.hasOwn(value, name)) === true &&
+    jsonEquals(value, withDefaults({}, props.schema));
+  return isKept || (Object.keys(value).length > 0 && !isAbandoned) ? value : undefined;
 }
 
 /** The declared fields of an object. */

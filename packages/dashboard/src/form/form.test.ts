@@ -101,6 +101,25 @@ test("YAML is read as kubectl reads it, and text stays text", () => {
   expect(fromYaml(toYaml(texts))).toEqual(texts);
 });
 
+test.for([
+  ["22:22", "22:22"],
+  ["12:30:45", "12:30:45"],
+  [".", "."],
+  ["e3", "e3"],
+  ["123e4567", "123e4567"],
+  ["0o644", 420],
+  ["9007199254740993", 9007199254740993n],
+] as const)("%s in YAML has the value that kubectl gives it", ([text, value]) => {
+  expect(fromYaml(`a: ${text}`)).toEqual({ a: value });
+  for (const each of [text, value, { a: text }, { a: value }]) expect(fromYaml(toYaml(each))).toEqual(each);
+});
+
+test("YAML that would lose something is refused with its line, and empty YAML has no value", () => {
+  expect(() => fromYaml("a: 1\nb: .inf")).toThrow(/^YAML:2:/);
+  expect(() => fromYaml("a: 1\n---\nb: 2")).toThrow("A second document begins in line 3.");
+  for (const text of ["", "# nothing", "null"]) expect(fromYaml(text)).toBeUndefined();
+});
+
 test("labels are words, and credentials are dots", () => {
   expect(["storageClass", "externalIPs", "cpu"].map(labelOf)).toEqual(["Storage class", "External IPs", "CPU"]);
   expect(masked({ users: [{ name: "a", password: "b" }] })).toEqual({ users: [{ name: "a", password: "••••••••" }] });

@@ -1,4 +1,4 @@
-import { type JsonValue, jsonEquals } from "@slipway/objects";
+import { type JsonValue, jsonEquals, parseJson } from "@slipway/objects";
 import type { ComponentChildren, VNode } from "preact";
 import { useEffect, useState } from "preact/hooks";
 import type { FieldProps } from "./field.ts";
@@ -134,7 +134,10 @@ export function ChoiceField(props: FieldProps & { readonly choices?: readonly Ch
 /** A number, or a quantity such as `500m`. Other text is sent as it is, and the server says what is wrong with it. */
 export function NumberField(props: FieldProps & { readonly isQuantity: boolean }): VNode {
   const numeric = props.isQuantity ? /^-?\d{1,15}$/ : /^-?\d{1,15}(?:\.\d+)?$/;
-  const read = (text: string): JsonValue | undefined => (numeric.test(text) ? Number(text) : text || undefined);
+  const read = (text: string): JsonValue | undefined => {
+    if (!props.isQuantity && /^-?[1-9]\d{15,18}$/.test(text)) return parseJson(text); // an int64, which Number would round
+    return numeric.test(text) ? Number(text) : text || undefined;
+  };
   const { text, type } = useText(props.value, props.onChange, plain, (typed) => read(typed.trim()));
   const { frame, control } = partsOf(props);
   return (

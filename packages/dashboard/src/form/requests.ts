@@ -16,7 +16,7 @@ export interface Target {
 }
 
 export async function readSaved({ kind, namespace, name }: Target): Promise<Saved> {
-  const object = (await request("GET", pathOf(kind, namespace, name))).body as JsonObject;
+  const object = (await request("GET", pathOf(kind, namespace, name), { isExact: true })).body as JsonObject;
   const spec = valueAt(object, "spec");
   return {
     uid: textAt(object, "metadata", "uid"),

@@ -1,4 +1,4 @@
-import type { JsonValue } from "@slipway/objects";
+import { formatYamlString, type JsonValue } from "@slipway/objects";
 import type { VNode } from "preact";
 import type { Change } from "./changes.ts";
 import { useFocus } from "./focus.ts";
@@ -7,11 +7,10 @@ import { masked } from "./wording.ts";
 import { toYaml } from "./yaml-text.ts";
 
 function Value({ value, name }: { readonly value: JsonValue | undefined; readonly name: string | undefined }): VNode {
-  return value === undefined ? (
-    <span class="field-hint">not set</span>
-  ) : (
-    <pre>{toYaml(masked(value, name)).trimEnd()}</pre>
-  );
+  if (value === undefined) return <span class="field-hint">not set</span>;
+  const shown = masked(value, name);
+  // With an indent, text of many lines is written as a block.
+  return <pre>{typeof shown === "string" ? formatYamlString(shown, "  ") : toYaml(shown).trimEnd()}</pre>;
 }
 
 interface ChangeTableProps {

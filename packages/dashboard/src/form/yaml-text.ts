@@ -1,23 +1,17 @@
-import type { JsonValue } from "@slipway/objects";
-import { parse, stringify, type Tags } from "yaml";
+/** YAML as kubectl reads it, in which `yes` is true and `22:22` is text. */
+import { formatYamlDocument, type JsonValue } from "@slipway/objects";
+import { createYamlReader } from "@slipway/objects/yaml-reader";
+import * as library from "yaml";
 
-/** Leaves out dates, sets and the like, which JSON does not have. */
-function jsonTags(tags: Tags): Tags {
-  return tags.filter(
-    (each) => typeof each !== "string" && /:(?:map|seq|str|null|bool|int|float|merge)$/.test(each.tag),
-  );
-}
+const reader = createYamlReader(() => library);
 
 export function toYaml(value: JsonValue | undefined): string {
-  return value === undefined ? "" : stringify(value, { version: "1.1", lineWidth: 0, aliasDuplicateObjects: false });
+  return value === undefined ? "" : formatYamlDocument(value);
 }
 
-/**
- * Reads YAML 1.1, in which `yes` is true, as it is for kubectl.
- *
- * @throws {Error} with the line and column
- */
+/** @throws {Error} with the line */
 export function fromYaml(text: string): JsonValue | undefined {
-  const value: unknown = parse(text, { version: "1.1", customTags: jsonTags });
-  return value === null ? undefined : (JSON.parse(JSON.stringify(value)) as JsonValue);
+  const [first, second] = reader.readYamlDocuments(text, { source: "YAML" });
+  if (second !== undefined) throw new Error(`A second document begins in line ${second.line}. Write only one.`);
+  return first?.value;
 }

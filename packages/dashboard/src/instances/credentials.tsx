@@ -27,6 +27,16 @@ function pathsOf({ namespace, kinds, can }: Scope, kind: Kind, tree: Tree): stri
     .map((child) => pathOf(secrets, child.namespace, child.name));
 }
 
+/** `undefined` for bytes that are not UTF-8, such as a keystore. */
+function textOf(base64: string): string | undefined {
+  try {
+    const bytes = Uint8Array.from(atob(base64), (byte) => byte.charCodeAt(0));
+    return new TextDecoder("utf-8", { fatal: true, ignoreBOM: true }).decode(bytes);
+  } catch {
+    return undefined;
+  }
+}
+
 /** Nothing secret is fetched before the user asks for it. */
 export function Credentials({ kind, tree, ...scope }: Scope & { kind: Kind; tree: Tree }) {
   const [shown, setShown] = useState<Json[]>();
@@ -54,11 +64,13 @@ export function Credentials({ kind, tree, ...scope }: Scope & { kind: Kind; tree
         .map(({ metadata, data }) => (
           <dl key={metadata.name} class="values">
             {Object.entries<string>(data ?? {}).map(([key, encoded]) => {
-              const text = new TextDecoder().decode(Uint8Array.from(atob(encoded), (byte) => byte.charCodeAt(0)));
+              const decoded = textOf(encoded);
+              const text = decoded ?? encoded;
               return (
                 <div key={key}>
                   <dt>
                     {metadata.name} · {key}
+                    {decoded === undefined && " (binary, in base64)"}
                   </dt>
                   <dd>
                     <code>{text}</code>
