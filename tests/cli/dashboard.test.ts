@@ -118,7 +118,8 @@ test("behind a proxy, it acts with each request's token and never as the kubecon
     for (const path of [redises, "/slipway/catalog", `/slipway/instances?${query}`])
       expect((await ask(run, path, headers)).status, path).toBe(401);
   }
-  for (const headers of [jane, { "x-forwarded-access-token": token }, { ...jane, "impersonate-user": "joe" }])
+  const large = { ...jane, cookie: `session=${"x".repeat(30_000)}` };
+  for (const headers of [jane, large, { "x-forwarded-access-token": token }, { ...jane, "impersonate-user": "joe" }])
     expect((await ask(run, redises, headers)).body.message).toMatch(/default:jane" cannot list/);
   expect((await ask(run, "/slipway/catalog", { ...jane, "sec-fetch-site": "cross-site" })).status).toBe(403);
 

@@ -23,7 +23,8 @@ export interface Dashboard extends AsyncDisposable {
 export async function startDashboard(options: ListenOptions & HandlerOptions): Promise<Dashboard> {
   const { port, address = "127.0.0.1", token } = options;
   let handler: Promise<Handler> | undefined;
-  const server = createServer((request, response) => {
+  // A login proxy sends a user's groups twice, in the token and in its cookie, which can exceed Node's 16 kB.
+  const server = createServer({ maxHeaderSize: 128 * 1024 }, (request, response) => {
     handler ??= import("./handler.ts").then(({ createHandler }) => createHandler(options));
     handler.catch(() => (handler = undefined)); // the next request tries again
     handler
