@@ -248,7 +248,17 @@ export function kubectlRunner(
 ): RealCluster["run"] {
   // kubectl keeps what it discovers by host and port, and another cluster may have had this port before.
   const env = { KUBECONFIG: kubeconfig, KUBECACHEDIR: join(runtime, "kubectl-cache"), KUBERC: "off" };
-  return (args, options) => runProgram(kubectl, args, { ...options, env: { ...env, ...options?.env } });
+  return async (args, options) => {
+    for (let attempt = 1; ; attempt++) {
+      try {
+        return await runProgram(kubectl, args, { ...options, env: { ...env, ...options?.env } });
+      } catch (error) {
+        // A new CustomResourceDefinition has `conditions: null` for a moment, at which `kubectl wait` gives up.
+        const isTooEarly = args[0] === "wait" && String(error).includes(".status.conditions accessor error: <nil>");
+        if (!isTooEarly || attempt === 100) throw error;
+      }
+    }
+  };
 }
 
 function isSocketHealthy(socketPath: string): Promise<boolean> {
