@@ -14,6 +14,7 @@ import {
   type StatusReason,
 } from "@slipway/objects";
 import { noUsableAnswer } from "./errors.ts";
+import { joinBytes } from "./join-bytes.ts";
 import type { HttpMethod, TransportResponse } from "./transport.ts";
 
 /** Describes a request for error messages. */
@@ -25,21 +26,22 @@ export interface Subject {
   readonly name: string;
 }
 
+const decoder = new TextDecoder();
+
 /**
  * The whole body as text. What is not UTF-8 comes as U+FFFD.
  *
  * @throws {SlipwayError} `READ_FAILED` when it is larger than `maxBytes`.
  */
 export async function readText({ body }: TransportResponse, maxBytes: number): Promise<string> {
-  const decoder = new TextDecoder();
-  const parts: string[] = [];
+  const chunks: Uint8Array[] = [];
   let bytes = 0;
   for await (const chunk of body) {
     bytes += chunk.length;
     if (bytes > maxBytes) throw noUsableAnswer(`the answer is larger than ${maxBytes} bytes. Ask for fewer objects.`);
-    parts.push(decoder.decode(chunk, { stream: true }));
+    chunks.push(chunk);
   }
-  return parts.join("") + decoder.decode();
+  return decoder.decode(joinBytes(chunks));
 }
 
 /** @throws {SlipwayError} `READ_FAILED` when `text` is not a JSON object that can be kept whole. */

@@ -1,5 +1,6 @@
 import { isJsonObject, type JsonObject, JsonSyntaxError, type JsonValue, parseJson } from "@slipway/objects";
 import { noUsableAnswer } from "./errors.ts";
+import { joinBytes } from "./join-bytes.ts";
 
 /** An unvalidated watch event. */
 export interface RawEvent {
@@ -58,8 +59,7 @@ class LineSplitter {
 
   /** Returns the buffered line and starts a new one. */
   rest(): Uint8Array {
-    const [only = new Uint8Array(), ...others] = this.#parts;
-    const line = others.length === 0 ? only : joined(this.#parts, this.#bytes);
+    const line = joinBytes(this.#parts);
     this.#parts = [];
     this.#bytes = 0;
     return line;
@@ -72,16 +72,6 @@ class LineSplitter {
     }
     if (part.length > 0) this.#parts.push(part);
   }
-}
-
-function joined(parts: readonly Uint8Array[], bytes: number): Uint8Array {
-  const whole = new Uint8Array(bytes);
-  let offset = 0;
-  for (const part of parts) {
-    whole.set(part, offset);
-    offset += part.length;
-  }
-  return whole;
 }
 
 /** Spaces, tabs and carriage returns only. */
@@ -97,9 +87,11 @@ function parseEvent(line: Uint8Array): RawEvent {
   throw noUsableAnswer("a line of the watch is no event. Check that the server is a Kubernetes API server.");
 }
 
+const decoder = new TextDecoder("utf-8", { fatal: true });
+
 function parseLine(line: Uint8Array): JsonValue {
   try {
-    return parseJson(new TextDecoder("utf-8", { fatal: true }).decode(line));
+    return parseJson(decoder.decode(line));
   } catch (cause) {
     const reason = cause instanceof JsonSyntaxError ? cause.message : "not UTF-8";
     throw noUsableAnswer(`a line of the watch cannot be read, or was cut off: ${reason}. Watch again.`, { cause });
