@@ -4,7 +4,7 @@ import { type RolloutStatus, statusOf, withdrawnOf } from "../definition/definit
 import { restoredRecordOf } from "../definition/instance-record.ts";
 import { formatKey } from "../definition/names.ts";
 import type { Revision } from "../definition/revision.ts";
-import { rolloutRecordOf } from "../definition/rollout-record.ts";
+import { type RecordedInstances, rolloutRecordOf } from "../definition/rollout-record.ts";
 
 /** Which revisions a definition's instances should run. It follows from the stored definition alone. */
 export interface Assignment {
@@ -15,8 +15,8 @@ export interface Assignment {
   readonly withdrawn: readonly string[];
   /** Absent if the latest revision is withdrawn. */
   readonly rollout: RolloutStatus | undefined;
-  /** By `namespace/name`, what an instance gets back if it is restored. The others get the stable revision. */
-  readonly recorded: ReadonlyMap<string, string>;
+  /** What these instances get back if they are restored. The others get the stable revision. */
+  readonly recorded: readonly RecordedInstances[];
 }
 
 /** The stored revisions of a kind, and which instance runs which. */
@@ -31,8 +31,7 @@ export function assignmentOf(definition: KubernetesObject, stored: readonly stri
   const isUsable = (name: string): boolean => stored.includes(name) && !withdrawn.includes(name);
   // A completed revision counts even while a restore has not brought it back: the latest one is unproven.
   const stable = lastCompleted(definition) ?? (isUsable(latest) ? latest : stored.findLast(isUsable)) ?? latest;
-  const groups = rolloutRecordOf(definition)?.instances ?? [];
-  const recorded = new Map(groups.flatMap(({ revision, keys }) => keys.map((key) => [key, revision] as const)));
+  const recorded = rolloutRecordOf(definition)?.instances ?? [];
   const isCurrent = rollout?.revision === latest && isUsable(latest);
   return { latest, stable, withdrawn, rollout: isCurrent ? rollout : undefined, recorded };
 }
@@ -53,7 +52,7 @@ export function nextRevisionOf(
 ): string {
   if (rollout?.skipped?.includes(key) === true && current === latest) return stable;
   if (rollout?.wave?.includes(key) === true) return latest;
-  const restored = isRestored ? recorded.get(key) : undefined;
+  const restored = isRestored ? recorded.find(({ keys }) => keys.includes(key))?.revision : undefined;
   if (restored !== undefined && !withdrawn.includes(restored)) return restored;
   return stored.includes(current) && !withdrawn.includes(current) ? current : stable;
 }
