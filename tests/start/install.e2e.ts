@@ -73,13 +73,6 @@ test("Write a kind, from an empty folder to its test", async () => {
   await followKindGuide(user, findProgram("kubectl"));
 });
 
-test("npm installs it from git", async () => {
-  const project = await user.folder("npm-git");
-  await user.run(`npm init -y && npm install ${gitUrl} && npx slipway init && npx slipway init other`, project);
-  expect(sourceIn(join(project, "other"))).toBe(sourceIn(project));
-  await useProject(project, "npm", "npx slipway");
-});
-
 describe("the tarball", () => {
   let project: string;
   beforeAll(async () => {
@@ -193,6 +186,13 @@ test("the Dockerfile builds an image whose server and controller start, from a c
 });
 
 describe.runIf(isLong)("the other routes", () => {
+  test("npm installs it from git", async () => {
+    const project = await user.folder("npm-git");
+    await user.run(`npm init -y && npm install ${gitUrl} && npx slipway init && npx slipway init other`, project);
+    expect(sourceIn(join(project, "other"))).toBe(sourceIn(project));
+    await useProject(project, "npm", "npx slipway");
+  });
+
   beforeAll(async () => {
     await user.run("npm install --prefix ~/tools --ignore-scripts pnpm@12.30.1", user.home);
     const pnpm = join(await user.folder("bin"), "pnpm");
