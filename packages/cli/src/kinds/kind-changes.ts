@@ -57,7 +57,7 @@ export async function previewKinds(
   await using renderer = createRenderer();
   const kinds: Previewed[] = [];
   for (const definition of definitions) {
-    const onProgress = printingCounts(`${definition.spec.kind}: checked`, host);
+    const onProgress = printingCounts(definition.spec.kind, host);
     kinds.push({ definition, preview: await previewKind(definition, client, renderer, { signal, onProgress }) });
   }
   const data = kinds.map(({ definition, preview }) => ({ definition: definition.metadata.name, ...preview }));

@@ -35,13 +35,14 @@ export async function prepareKindRollback(
   };
 }
 
-/** Says how far a long task has come. The pauses double from five seconds to a minute, so that the output stays short. */
-export function printingCounts(title: string, { server, stderr }: CliHost): (done: number, total: number) => void {
+/** Says how far the preview of a kind has come. The pauses double from five seconds to a minute, so that the output stays short. */
+export function printingCounts(kind: string, { server, stderr }: CliHost): (done: number, total: number) => void {
   let [lastMs, pauseMs] = [server.now().getTime(), 5_000];
   return (done, total) => {
     const nowMs = server.now().getTime();
     if (nowMs - lastMs < pauseMs) return;
     [lastMs, pauseMs] = [nowMs, Math.min(pauseMs * 2, 60_000)];
-    stderr.write(`${printable(title)} ${done} of ${total} instances\n`);
+    const step = done === 0 ? "reading" : `checked ${done} of`;
+    stderr.write(`${printable(kind)}: ${step} ${total} instances\n`);
   };
 }

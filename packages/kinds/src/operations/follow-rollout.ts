@@ -15,13 +15,15 @@ export async function followRollout(
   const { client, onProgress } = options;
   let [step, last] = ["", "the controller has not reported on it yet"];
   let wave: readonly string[] = [];
+  let unchecked = 0;
   const decide = (definition: KindDefinition | undefined): { readonly failure?: string } | undefined => {
     if (definition === undefined) return { failure: "its definition was deleted" };
     const { state, reason, message } = stateOf(definition);
+    const status = statusOf(definition);
+    unchecked = state === "unseen" ? (status.instances ?? 0) : 0;
     if (state === "unseen") return undefined;
     if (state === "stalled") return { failure: `${reason}: ${message}` };
     last = message;
-    const status = statusOf(definition);
     const { rollout } = status;
     wave = rollout?.wave ?? [];
     const next = `${reason} ${milestoneOf(rollout?.waves ?? 0, status)}`;
@@ -31,6 +33,10 @@ export async function followRollout(
   };
   try {
     const ended = await whileControllerRuns(options, (signal) => {
+      void pause(EXPLAIN_MS, signal).then(() => {
+        if (signal.aborted || unchecked < manyInstances) return;
+        onProgress(`${spec.kind}: waiting for the controller to check ${unchecked} instances`);
+      });
       void explainWaits(spec, () => wave, options, signal);
       return watchDefinition(metadata.name ?? "", client, signal, decide);
     });
@@ -50,6 +56,9 @@ function milestoneOf(waves: number, { updatedInstances = 0, instances = 1 }: Def
 }
 
 const EXPLAIN_MS = 5_000;
+
+/** The controller reports nothing while it checks a revision. With fewer instances, a long silence has another cause. */
+const manyInstances = 100;
 
 /** Says why the first instance of a slow wave that is not ready waits, until the signal aborts. */
 async function explainWaits(

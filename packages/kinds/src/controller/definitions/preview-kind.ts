@@ -43,7 +43,7 @@ export interface KindPreview {
 }
 
 interface PreviewOptions extends RequestOptions {
-  /** Called after each instance that would move. */
+  /** Called after each instance that would move, and with 0 while the instances and their children are read. */
   readonly onProgress?: ((done: number, total: number) => void) | undefined;
 }
 
@@ -100,9 +100,11 @@ export async function previewKind(
   };
   const host = hostWithTimers({ now: () => new Date(), logError: () => {} });
   let onState = (): void => {};
-  const listener = { changed: () => {}, lookupChanged: () => {}, stateChanged: () => onState() };
+  let onRead = (): void => onProgress?.(0, lagging.length);
+  const listener = { changed: () => onRead(), lookupChanged: () => {}, stateChanged: () => onState() };
   const options = { client, childClient: client, host, renderer, signal, kindId: hashOf(name) };
   await using kind = new RunningKind(state, options, listener);
+  kind.instances.onChange(listener.changed);
   await new Promise<void>((resolve, reject) => {
     signal.throwIfAborted();
     signal.addEventListener("abort", () => reject(signal.reason), { once: true });
@@ -112,6 +114,7 @@ export async function previewKind(
     };
     onState();
   });
+  onRead = () => {};
   const reader = readingOnce(client);
   const running = present && (await revisionOf(present as KindDefinition, present)); // its schema is in the CRD
   const moving = await previewInstances(lagging, revision, kind, {

@@ -1,0 +1,56 @@
+import { type KindDefinition, previewKind } from "@slipway/kinds/controller";
+import type { KubeClient } from "@slipway/objects";
+import { expect, test } from "vitest";
+import { embedded, usePlatform } from "./sites.ts";
+
+const platform = usePlatform(embedded);
+const next = { config: { release: "2" } };
+
+test("a preview reports progress while it reads, and then for each instance", async () => {
+  const { admin, renderer } = platform();
+  const kind = await platform().publish();
+  await Promise.all(["a", "b"].map((name) => kind.ready({ hasPods: false }, name)));
+  const steps = new Set<string>();
+  const onProgress = (done: number, total: number) => steps.add(`${done} of ${total}`);
+  await previewKind(kind.with(next) as KindDefinition, admin, renderer, { onProgress });
+  expect([...steps]).toEqual(["0 of 2", "1 of 2", "2 of 2"]);
+});
+
+test("a preview leaves out an instance whose deletion begins after the list", async () => {
+  const { admin, renderer } = platform();
+  const kind = await platform().publish();
+  await Promise.all(["stays", "goes"].map((name) => kind.ready({ hasPods: false }, name)));
+  const goes = kind.at(kind.kind, "goes");
+  await admin.patch(goes, [{ op: "add", path: "/metadata/finalizers", value: ["example.com/hold"] }]);
+  const deleting: KubeClient = {
+    ...admin,
+    async *watch(watched, options) {
+      if (watched.kind === goes.kind) await admin.delete(goes);
+      yield* admin.watch(watched, options);
+    },
+  };
+  const { moving } = await previewKind(kind.with(next) as KindDefinition, deleting, renderer);
+  expect(moving.map(({ instance }) => instance)).toEqual([`${kind.namespace}/stays`]);
+});
+
+test("the children that a pending edit drops are not blamed on the revision", async () => {
+  const { admin, renderer } = platform();
+  const kind = await platform().publish();
+  await kind.ready({ settingsName: "old" });
+  await platform().controller[Symbol.asyncDispose]();
+  const edit = { hasPods: false, settingsName: "new" };
+  await kind.order(edit);
+  let caughtUp: Promise<unknown> | undefined;
+  const slow: typeof renderer = {
+    ...renderer,
+    async render(...args) {
+      caughtUp ??= platform()
+        .restart()
+        .then(() => kind.ready(edit));
+      await caughtUp;
+      return renderer.render(...args);
+    },
+  };
+  const { moving } = await previewKind(kind.with(next) as KindDefinition, admin, slow);
+  expect(moving.map(({ failure }) => failure)).toEqual([undefined]);
+});
