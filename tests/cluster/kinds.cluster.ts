@@ -1,4 +1,7 @@
+import { burstCases } from "../kinds/bursts.ts";
 import { instanceCases } from "../kinds/instances.ts";
 import { real, usePlatform } from "../kinds/sites.ts";
 
-instanceCases(usePlatform(real));
+const platform = usePlatform(real);
+instanceCases(platform);
+burstCases(platform);

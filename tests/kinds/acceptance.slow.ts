@@ -1,3 +1,4 @@
+import { burstCases } from "./bursts.ts";
 import { changeCases } from "./changes.ts";
 import { instanceCases } from "./instances.ts";
 import { killCases } from "./kills.ts";
@@ -6,6 +7,7 @@ import { tenantCases } from "./tenants.ts";
 
 const platform = usePlatform(embedded);
 instanceCases(platform);
+burstCases(platform);
 killCases(platform);
 changeCases(platform);
 tenantCases(platform);

@@ -1,6 +1,7 @@
 /** Finds out what a pass would do to one child. */
 import {
   ApiStatusError,
+  builtInScope,
   formatObjectKey,
   formatReference,
   type KubeClient,
@@ -33,6 +34,8 @@ export interface ExaminedChild {
   readonly change: Change;
   readonly problem?: ChildProblem;
   readonly drift: readonly Drift[];
+  /** Whether its name is taken to be free without a read. @default false */
+  readonly isUnread?: boolean;
 }
 
 export interface PassState extends Pick<ExamineContext, "desired" | "homeNamespace" | "newNamespaces"> {
@@ -54,6 +57,9 @@ export async function examineChild(
   const { key, ref } = target;
   const { parent, signal } = options;
   try {
+    // An aggregated server may ignore the precondition that makes such a creation safe.
+    const isUnread = !state.live.has(key) && builtInScope(ref) !== undefined && (await options.wasFree?.(ref));
+    if (isUnread) return { ...(await examineOwn(target, state, client, options)), isUnread };
     const live = state.live.get(key) ?? (await client.get(ref, { signal }));
     if (
       live !== undefined &&

@@ -1,4 +1,4 @@
-import type { ApiResource, KubernetesObject } from "@slipway/objects";
+import type { ApiResource, KubernetesObject, ObjectRef } from "@slipway/objects";
 import type { DeployHost } from "../live/timing.ts";
 import type { PassCause } from "../plan/prune-rules.ts";
 import type { ReadinessRule, ReadinessRules } from "../readiness/readiness.ts";
@@ -11,6 +11,11 @@ export interface ReconcileOptions {
   readonly recorded: readonly ChildRecord[];
   /** The objects with the parent's labels, from a cache. What is missing there is read from the cluster. */
   readonly cached: readonly KubernetesObject[];
+  /**
+   * Whether a name is known to have been free since the parent last changed. Such a child is not read, and its creation
+   * fails with a conflict if the name has been taken meanwhile. Asked only about built-in kinds. @default none is known
+   */
+  readonly wasFree?: ((ref: ObjectRef) => Promise<boolean>) | undefined;
   /** The last states of Jobs that were deleted since the previous pass. @default none */
   readonly deleted?: readonly KubernetesObject[] | undefined;
   readonly kinds: readonly ApiResource[];

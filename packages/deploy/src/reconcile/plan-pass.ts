@@ -40,6 +40,8 @@ export interface PassPlan {
   /** @default none */
   readonly problems?: readonly ChildProblem[] | undefined;
   readonly changes: readonly Change[];
+  /** The new children whose names were free a while ago, and have not been read since. @default none */
+  readonly unread?: ReadonlySet<ObjectKey> | undefined;
   readonly dropped: readonly Dropped[];
   readonly drift: readonly Drift[];
   readonly order: ApplyOrder;
@@ -92,7 +94,8 @@ export async function planPass(
   const children = options.checksCreations ? await excuseSwaps(examined, live, dropped, options) : examined;
   const problems = children.flatMap(({ problem }) => problem ?? []);
   const [changes, drift] = [children.map(({ change }) => change), children.flatMap((child) => child.drift)];
-  return { refusal: refusalOf(problems, parent), problems, changes, dropped, drift, order, live, entries };
+  const unread = new Set(examined.flatMap(({ isUnread, change }) => (isUnread ? [change.target.key] : [])));
+  return { refusal: refusalOf(problems, parent), problems, changes, unread, dropped, drift, order, live, entries };
 }
 
 /** A dry run cannot know that the pass will delete dropped children to make room in a quota. */

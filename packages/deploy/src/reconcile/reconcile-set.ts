@@ -170,7 +170,7 @@ class Pass {
     }
     if (change.action === "change" && change.differences.some(({ path }) => /^spec\b/.test(path)))
       await this.#options.onEditing?.(change.live);
-    const applied = await applyChange(withPrecondition(change), {
+    const applied = await applyChange(withPrecondition(change, this.#plan), {
       client: this.#client,
       host,
       signal,
@@ -236,8 +236,18 @@ function isLeftToForeignAutoscaler(change: Change): boolean {
   return change.target.isAutoscaled !== true && left.some(({ subresource }) => subresource === "scale");
 }
 
-/** With its uid, an apply fails instead of changing or creating another object of the same name. */
-function withPrecondition(change: Change): Change {
+/**
+ * With its uid, an apply fails instead of changing or creating another object of the same name. With a version that no
+ * object has, it can only create: kube-apiserver compares versions only if the object exists.
+ *
+ * @see https://github.com/kubernetes/kubernetes/issues/106745
+ */
+function withPrecondition(change: Change, { unread }: PassPlan): Change {
+  const { key, body } = change.target;
+  if (unread?.has(key)) {
+    const metadata = { ...body.metadata, resourceVersion: "1" };
+    return { ...change, target: { ...change.target, body: { ...body, metadata } } };
+  }
   if (change.action !== "change" && change.action !== "adopt") return change;
   return { ...change, body: { ...change.body, metadata: { ...change.body.metadata, uid: change.live.metadata.uid } } };
 }

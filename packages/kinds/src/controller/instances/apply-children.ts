@@ -18,6 +18,7 @@ import { type ReconcileOutcome, reconciling, stalled } from "../../definition/ou
 import { setFinalizer } from "../conditions.ts";
 import { adoptChildren } from "./adopt-children.ts";
 import { childrenFinalizer } from "./delete-instance.ts";
+import type { WasFree } from "./free-names.ts";
 import { mayHoldData, noteSecret, saveSecret } from "./generated-secret.ts";
 import { mayMoveDown, takeFromAbove } from "./hand-down.ts";
 import { withListedData } from "./held-data.ts";
@@ -38,6 +39,7 @@ export interface PassContext {
   readonly waitedMs: number;
   /** How many of its requests may be under way at once. */
   readonly concurrency: number;
+  readonly wasFree: WasFree | undefined;
   readonly onWritten: (object: KubernetesObject) => void;
 }
 
@@ -46,7 +48,7 @@ export async function applyRendered(
   request: RenderRequest,
   rendered: Rendered,
   kind: RunningKind,
-  { reader, deleted, waitedMs, concurrency, onWritten }: PassContext,
+  { reader, deleted, waitedMs, concurrency, wasFree, onWritten }: PassContext,
 ): Promise<Report> {
   const { parent, revision } = request;
   const { client, childClient, signal } = kind.options;
@@ -68,6 +70,7 @@ export async function applyRendered(
     mayMove: (child, wanted) => mayMoveDown(child, wanted, parent, kind),
     deleted,
     concurrency,
+    wasFree,
     onWritten,
     diagnoses: waitedMs >= waiting.diagnosis,
     onOrdered: addFinalizer,

@@ -1,6 +1,6 @@
 import type { CachedClient, InformerStore } from "@slipway/controller";
 import type { Parent } from "@slipway/deploy/reconcile";
-import type { ApiResource, KubernetesObject } from "@slipway/objects";
+import { type ApiResource, formatApiVersion, type KubernetesObject, type ObjectRef } from "@slipway/objects";
 import { instanceLabel, secretLabel } from "../../definition/names.ts";
 import { pack, unpack } from "./packed-object.ts";
 import { type WatchFailure, watchFailureOf } from "./watch-failure.ts";
@@ -55,7 +55,7 @@ export class ChildCache {
       const { group, version, kind } = resource;
       const store = cluster.objects({ group, version, kind });
       const watched: Watched = { resource: resourceName(resource), store, places: new Map() };
-      this.#stores.set(`${group === "" ? "" : `${group}/`}${version}/${kind}`, watched);
+      this.#stores.set(`${formatApiVersion(group, version)}/${kind}`, watched);
       store.onStateChange(() => listener.stateChanged());
       store.onChange((packed) => {
         const { namespace = "", name = "", uid } = packed.metadata;
@@ -99,6 +99,12 @@ export class ChildCache {
     // The watches may deliver older states, which must not take the place of these afterwards.
     for (const object of objects) this.wrote(object);
     return { [Symbol.dispose]: () => void this.#assumed.delete(id) };
+  }
+
+  /** Whether the object's resource is watched, and no instance has an object of that name. */
+  lacks({ group, version, kind, namespace, name }: ObjectRef): boolean {
+    const store = this.#stores.get(`${formatApiVersion(group, version)}/${kind}`)?.store;
+    return store !== undefined && store.get(namespace, name) === undefined;
   }
 
   /** The Secrets with the kind's label in a namespace, whose names begin with `prefix`. */

@@ -20,7 +20,7 @@ export function packInstance(instance: KubernetesObject): KubernetesObject {
   return pack(instance, summary);
 }
 
-function summaryOf(packed: KubernetesObject): InstanceSummary {
+export function summaryOf(packed: KubernetesObject): InstanceSummary {
   return packed.summary as InstanceSummary; // as it was packed
 }
 
@@ -49,6 +49,15 @@ export class InstanceCache {
   /** @param keys those that do not exist are left out. @default all */
   summaries(keys?: readonly string[]): readonly InstanceSummary[] {
     return (keys?.flatMap((key) => this.#find(key) ?? []) ?? this.#store.all()).map(summaryOf);
+  }
+
+  /** The cached state itself, which any change replaces. */
+  packedAt(namespace: string, name: string): KubernetesObject | undefined {
+    return this.#store.get(namespace, name);
+  }
+
+  packedIn(namespace: string): readonly KubernetesObject[] {
+    return this.#store.in(namespace);
   }
 
   /** Caches the answer to a write, which the watch reports only later. */

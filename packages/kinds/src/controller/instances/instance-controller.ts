@@ -7,6 +7,7 @@ import { type KindRevisions, nextRevisionOf, revisionFor } from "../../rollout-m
 import { hasUnseenEdit } from "../../rollout-model/instance.ts";
 import { findTransition, type Transition } from "../transition.ts";
 import { Contest } from "./contested-fields.ts";
+import { FreeNames } from "./free-names.ts";
 import { InstanceMemories } from "./instance-memory.ts";
 import { type Report, reportInstance } from "./instance-status.ts";
 import { unpack } from "./packed-object.ts";
@@ -47,6 +48,7 @@ export class InstanceController implements AsyncDisposable {
   readonly #options: InstanceControllerOptions;
   readonly #queue: WorkQueue;
   readonly #memories = new InstanceMemories();
+  readonly #freeNames: FreeNames;
   /** The edited instances, which alone get passes while the watches are listing. */
   readonly #early = new Set<string>();
   #assigned: KindRevisions;
@@ -87,6 +89,7 @@ export class InstanceController implements AsyncDisposable {
         options.onChange();
       },
     });
+    this.#freeNames = new FreeNames(this.kind);
     this.kind.instances.onChange((key) => {
       this.#memories.noteInstance(key, this.kind);
       if (this.kind.isListing && this.kind.instances.summaries([key]).some(hasUnseenEdit)) this.#early.add(key);
@@ -213,6 +216,7 @@ export class InstanceController implements AsyncDisposable {
         metadata: JSON.stringify(metadataForRender(instance)),
         lookupChanges: memory.lookupChanges,
       },
+      wasFree: this.#freeNames.take(instance),
       reader: () => this.reader,
       concurrency: () => Math.max(Math.floor(requestsInFlight / this.#passes), 2),
     };

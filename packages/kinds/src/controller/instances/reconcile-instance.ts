@@ -9,6 +9,7 @@ import type { Revision } from "../../definition/revision.ts";
 import { isPaused, pausedAnnotation } from "../../rollout-model/instance.ts";
 import { applyRendered } from "./apply-children.ts";
 import { finalizeInstance } from "./delete-instance.ts";
+import type { WasFree } from "./free-names.ts";
 import { inheritSecret, isSecretOf } from "./generated-secret.ts";
 import type { InstanceMemory } from "./instance-memory.ts";
 import type { Report } from "./instance-status.ts";
@@ -29,6 +30,7 @@ export interface InstancePass {
   readonly objects: Map<string | undefined, KubernetesObject>;
   /** How long the instance has waited for its children with this spec and this revision, in milliseconds. */
   readonly waitedMs: number;
+  readonly wasFree: WasFree | undefined;
   readonly reader: () => Reader;
   /** How many requests the pass may have under way at once. */
   readonly concurrency: () => number;
@@ -128,14 +130,14 @@ function render(request: RenderRequest, kind: RunningKind): Promise<Rendered | R
 }
 
 async function apply(pass: InstancePass, request: RenderRequest, rendered: Rendered): Promise<Report> {
-  const { kind, memory, objects, waitedMs } = pass;
+  const { kind, memory, objects, waitedMs, wasFree } = pass;
   const deleted = [...memory.deletedJobs];
   const onWritten = (object: KubernetesObject): void => {
     kind.children.wrote(object);
     // `need` and `readyWhen` have not seen what was written, so that must count as a change.
     if (rendered.needs === undefined && rendered.ruleOf === undefined) objects.set(object.metadata.uid, object);
   };
-  const context = { reader: pass.reader(), concurrency: pass.concurrency(), deleted, waitedMs, onWritten };
+  const context = { reader: pass.reader(), concurrency: pass.concurrency(), deleted, waitedMs, wasFree, onWritten };
   const report = await applyRendered(request, rendered, kind, context);
   if (report.record !== undefined) memory.deletedJobs.splice(0, deleted.length);
   memory.appliedLookupChanges = isComplete(rendered) ? pass.inputs.lookupChanges : undefined;
