@@ -36,7 +36,7 @@ test("a preview leaves out an instance whose deletion begins after the list", as
 test("the children that a pending edit drops are not blamed on the revision", async () => {
   const { admin, renderer } = platform();
   const kind = await platform().publish();
-  await kind.ready({ settingsName: "old" });
+  await kind.ready({ hasPods: false, settingsName: "old" });
   await platform().controller[Symbol.asyncDispose]();
   const edit = { hasPods: false, settingsName: "new" };
   await kind.order(edit);
@@ -51,6 +51,7 @@ test("the children that a pending edit drops are not blamed on the revision", as
       return renderer.render(...args);
     },
   };
-  const { moving } = await previewKind(kind.with(next) as KindDefinition, admin, slow);
+  const guarding = kind.with({ ...next, holdsData: ["configmaps"] });
+  const { moving } = await previewKind(guarding as KindDefinition, admin, slow);
   expect(moving.map(({ failure }) => failure)).toEqual([undefined]);
 });
