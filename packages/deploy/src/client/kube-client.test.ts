@@ -525,6 +525,14 @@ test("pageSize asks for pages", async () => {
   expect(sent[0]?.path).toBe("/api/v1/nodes?limit=2");
 });
 
+test("a list is given up at maxItems, unless it ends there", async () => {
+  const page = (next: string) => ({ body: { metadata: { continue: next }, items: [{ metadata: { name: "a" } }] } });
+  const { client, sent } = wire([page("x"), page("")], { pageSize: 2_000 });
+  await expect(client.listMetadata(widgets, { maxItems: 1 })).rejects.toThrow("more than 1 objects");
+  expect((await client.listMetadata(widgets, { maxItems: 1 })).items).toHaveLength(1);
+  expect(sent.map(({ path }) => path.split("?")[1])).toEqual(["limit=1", "limit=1"]);
+});
+
 test("a silent watch ends after watchIdleMs", async () => {
   const send = () => new Promise<never>(() => {});
   const events = createKubeClient({ transport: { send }, watchIdleMs: 1 }).watch({

@@ -254,12 +254,17 @@ async function* pagesOf(
 ): AsyncGenerator<ObjectList> {
   const path = collectionPath(resource, options.namespace ?? "");
   const query = selectionQuery(options);
-  const { resourceVersion = "", resourceVersionMatch } = options;
+  const {
+    resourceVersion = "",
+    resourceVersionMatch,
+    maxItems = Number.POSITIVE_INFINITY,
+    pageSize = maxItems,
+  } = options;
   if (resourceVersion !== "") query.set("resourceVersion", resourceVersion);
   // Together with a version, a limit would ask for exactly that version.
-  else if (options.pageSize !== undefined) query.set("limit", String(options.pageSize));
+  else if (Number.isFinite(pageSize)) query.set("limit", String(Math.min(pageSize, maxItems)));
   if (resourceVersionMatch !== undefined) query.set("resourceVersionMatch", resourceVersionMatch);
-  for (;;) {
+  for (let count = 0; ; ) {
     const answer = await api.read({ method: "GET", path, query, accept, resource, signal: options.signal });
     if (!isJsonObject(answer.metadata) || !(isJsonArray(answer.items) || answer.items === null)) {
       throw noUsableAnswer(`${path}: the answer is no list. Check that the server is a Kubernetes API server.`);
@@ -268,6 +273,8 @@ async function* pagesOf(
     const { resourceVersion: version, continue: next } = answer.metadata;
     yield { items, resourceVersion: typeof version === "string" ? version : "" };
     if (typeof next !== "string" || next === "") return;
+    count += items.length;
+    if (count >= maxItems) throw noUsableAnswer(`${path}: the list has more than ${maxItems} objects. Select fewer.`);
     // The token contains the version, and servers reject requests that specify both.
     query.delete("resourceVersion");
     query.delete("resourceVersionMatch");

@@ -6,7 +6,7 @@ import {
   rolloutAnnotation,
   rolloutRecordOf,
 } from "../definition/rollout-record.ts";
-import { recordOf, recordOfWave, statusAfterRestore } from "./record.ts";
+import { recordOf, statusAfterRestore } from "./record.ts";
 
 const empty = { revision: "new", completedRevisions: ["old"], withdrawn: [], rollout: undefined, instances: [] };
 const definitionWith = (instances: readonly RecordedInstances[]) => ({
@@ -41,29 +41,10 @@ test("the record stays the same while a wave moves", () => {
     ...definitionWith([]),
     status: { revision: "new", rollout: { revision: "new", wave: ["x/a"] } },
   };
-  for (const revision of ["old", "new"]) {
+  for (const revision of ["", "old", "new"]) {
     const instances = [{ key: "x/a", namespace: "x", revision }];
     expect(recordOf(definition as never, instances, "old", new Date()).instances).toEqual([a]);
   }
-});
-
-const moving = { revision: "new", waves: 1, wave: ["x/a"] };
-const skipping = { ...moving, skipped: ["x/b"] };
-
-test.each([
-  ["the same wave", moving, { rollout: moving }, true],
-  ["the next wave", moving, { rollout: { ...moving, waves: 2, wave: ["x/b"] } }, false],
-  ["a stopped wave", moving, { rollout: { ...moving, stopped: { reason: "RolloutStopped", message: "" } } }, false],
-  ["another stable revision", moving, { rollout: moving, completedRevisions: ["older"] }, false],
-  ["a wave with skipped instances", skipping, { rollout: skipping }, false],
-])("whether a record is kept for %s", (_, rollout, status, isKept) => {
-  const stored = { ...empty, rollout, instances: [a] };
-  const definition = {
-    metadata: { annotations: { [rolloutAnnotation]: formatRolloutRecord(stored) } },
-    status: { revision: "new", completedRevisions: ["old"], ...status },
-  };
-  const kept = recordOfWave(definition as never);
-  expect(kept && formatRolloutRecord(kept)).toBe(isKept ? formatRolloutRecord(stored) : undefined);
 });
 
 test("the record of many instances fits into an annotation, and keeps those that are held", () => {

@@ -1,5 +1,5 @@
 /** How a rollout is recorded for a backup, and how it goes on after a restore. */
-import { byCodeUnit, jsonEquals } from "@slipway/objects";
+import { byCodeUnit } from "@slipway/objects";
 import { type DefinitionStatus, statusOf, withdrawnOf } from "../definition/definition-status.ts";
 import type { KindDefinition } from "../definition/kind-definition.ts";
 import { type RecordedInstances, type RolloutRecord, rolloutRecordOf } from "../definition/rollout-record.ts";
@@ -13,19 +13,6 @@ const maxKeyBytes = 128 * 1024;
 
 type Entry = Omit<RecordedInstances, "keys"> & { readonly key: string };
 
-/**
- * The stored record, if it was made for the wave that the definition is in. It may stay while that wave moves, because it
- * counts the wave as moved. Skipped instances are not counted as returned, so with any of those it is never kept.
- */
-export function recordOfWave(definition: KindDefinition): RolloutRecord | undefined {
-  const record = rolloutRecordOf(definition);
-  const { revision, completedRevisions = [], rollout } = statusOf(definition);
-  if (record === undefined || (rollout?.skipped ?? []).length > 0) return undefined;
-  const present = { revision, completedRevisions, withdrawn: withdrawnOf(definition), rollout };
-  const { instances: _, ...recorded } = record;
-  return jsonEquals(recorded, present) ? record : undefined;
-}
-
 /** The record of a definition as it is stored, with these instances. */
 export function recordOf(
   definition: KindDefinition,
@@ -38,8 +25,8 @@ export function recordOf(
   // A wave counts as moved from its start, which is what a restore makes of it. So the record changes once for each wave.
   const wave = new Set(rollout?.revision === latest ? rollout.wave : []);
   const running = instances
-    .filter(({ revision }) => revision !== "")
-    .map((each) => (wave.has(each.key) ? { ...each, revision: latest } : each));
+    .map((each) => (wave.has(each.key) ? { ...each, revision: latest } : each))
+    .filter(({ revision }) => revision !== "");
   const present = running.filter(({ namespace, revision }) => revision !== stable || hold.includes(namespace));
   const [known, existing] = [running, instances].map((some) => new Set(some.map(({ key }) => key)));
   const [today = "", oldest = ""] = [0, keptDays].map((days) =>

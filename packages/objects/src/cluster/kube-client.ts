@@ -30,6 +30,8 @@ export interface ListOptions extends ObjectSelection {
   readonly resourceVersion?: string | undefined;
   /** `Exact`: the state at that version. `NotOlderThan`: that one or a later one. */
   readonly resourceVersionMatch?: "Exact" | "NotOlderThan" | undefined;
+  /** A client that reads in pages rejects with `READ_FAILED` instead of asking for more objects than this. @default no limit */
+  readonly maxItems?: number | undefined;
 }
 
 export interface ObjectList {

@@ -8,6 +8,7 @@ import type { Renderer } from "../../render/renderer.ts";
 import { type KindPhase, kindPhaseOf } from "../../rollout-model/kind-status.ts";
 import { InstanceController } from "../instances/instance-controller.ts";
 import { type KindState, type RunningKind, servedAmong, watchedBy } from "../instances/running-kind.ts";
+import { RecordCache } from "../rollouts/record-cache.ts";
 import { loadRevisions } from "../rollouts/revisions.ts";
 import { RolloutRunner } from "../rollouts/rollout-runner.ts";
 import type { Transition } from "../transition.ts";
@@ -41,6 +42,7 @@ export interface KindStatistics {
 export interface KindRunner {
   readonly controller: InstanceController;
   readonly rollouts: RolloutRunner;
+  readonly records: RecordCache;
   /** The result of {@link watchedBy} when it was started. */
   readonly watched: string;
 }
@@ -136,7 +138,8 @@ export class KindRunners implements AsyncDisposable {
       onError,
       onChange: (key) => this.#onChange(name, key),
     });
-    const runner = { controller, rollouts: new RolloutRunner(controller), watched: watchedBy(state) };
+    const records = new RecordCache(controller.kind.instances);
+    const runner = { controller, rollouts: new RolloutRunner(controller), records, watched: watchedBy(state) };
     this.#running.set(name, runner);
     return runner;
   }

@@ -7,7 +7,6 @@ import { crdLabel } from "../../definition/instance-crd.ts";
 import { type KindDefinition, kindDefinitionKind, kindsNamespace } from "../../definition/kind-definition.ts";
 import { controllerManager } from "../../definition/names.ts";
 import type { ReconcileOutcome } from "../../definition/outcome.ts";
-import { recordOf, recordOfWave } from "../../rollout-model/record.ts";
 import { forgetRevisions, loadRevisions, revisionOf } from "../rollouts/revisions.ts";
 import { findTransition } from "../transition.ts";
 import { acceptDefinition } from "./accept-definition.ts";
@@ -182,13 +181,11 @@ export class KindsController implements AsyncDisposable {
   }
 
   /** Records for backups which revisions are in use, and forgets the old ones that are not. */
-  async #recordRevisions(definition: KindDefinition, { controller: { kind }, rollouts }: KindRunner): Promise<void> {
+  async #recordRevisions(definition: KindDefinition, { controller: { kind }, records }: KindRunner): Promise<void> {
     if (!kind.instances.isComplete || statusOf(definition).rollout === undefined) return;
-    const kept = rollouts.isWaitingForWave(definition) ? recordOfWave(definition) : undefined;
-    if (kept !== undefined) return saveRolloutRecord(definition, kept, this.#cluster); // its copy may be missing
     const instances = kind.instances.summaries();
     const { latest, stable } = loadRevisions(definition, this.#cluster);
-    const record = recordOf(definition, instances, stable, this.#cluster.host.now());
+    const record = records.get(definition, stable, this.#cluster.host.now());
     await saveRolloutRecord(definition, record, this.#cluster);
     const running = [...instances, ...record.instances].map(({ revision }) => revision);
     await forgetRevisions(kind.name, new Set([...running, latest, stable]), this.#cluster);

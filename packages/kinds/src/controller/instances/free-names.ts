@@ -8,6 +8,9 @@ export type WasFree = (ref: ObjectRef) => Promise<boolean>;
 /** A list costs as much as its namespace holds. It is made for at least so many instances, and this share of those there. */
 const minimum = { instances: 3, share: 0.05 } as const;
 
+/** Listing so many objects costs about as much as one get. A longer list, as of other people's Secrets, is given up. */
+const itemsPerGet = 70;
+
 export class FreeNames {
   readonly #kind: RunningKind;
   /**
@@ -20,7 +23,7 @@ export class FreeNames {
     this.#kind = kind;
   }
 
-  /** The check for the first pass over a new instance, if it shares one. Any later pass reads each name by itself. */
+  /** The check that a new instance shares with others, if it does. A state gets it only once, so a retry reads each name. */
   take({ metadata: { namespace = "", name = "" } }: KubernetesObject): WasFree | undefined {
     const packed = this.#kind.instances.packedAt(namespace, name);
     if (namespace === "" || packed === undefined || !isNew(packed)) return undefined;
@@ -34,7 +37,7 @@ export class FreeNames {
     const all = this.#kind.instances.packedIn(namespace);
     const waiting = all.filter((each) => isNew(each) && !this.#checks.has(each));
     if (waiting.length < Math.max(minimum.instances, all.length * minimum.share)) return;
-    const check = checkByLists(namespace, this.#kind);
+    const check = checkByLists(namespace, waiting.length * itemsPerGet, this.#kind);
     for (const each of waiting) this.#checks.set(each, check);
   }
 }
@@ -43,12 +46,16 @@ function isNew(packed: KubernetesObject): boolean {
   return summaryOf(packed).reason === "";
 }
 
-function checkByLists(namespace: string, { children, options: { childClient, signal } }: RunningKind): WasFree {
+function checkByLists(
+  namespace: string,
+  maxItems: number,
+  { children, options: { childClient, signal } }: RunningKind,
+): WasFree {
   const lists = new Map<string, Promise<ReadonlySet<string | undefined> | undefined>>();
   const list = ({ group, version, kind }: ObjectRef): Promise<ReadonlySet<string | undefined> | undefined> =>
-    childClient.listMetadata({ group, version, kind }, { namespace, signal }).then(
+    childClient.listMetadata({ group, version, kind }, { namespace, maxItems, signal }).then(
       ({ items }) => new Set(items.map(({ metadata }) => metadata.name)),
-      () => undefined, // the gets meet the same fault, and report it for each child
+      () => undefined, // gets take its place, and report a fault for each child
     );
   return async (ref) => {
     if (ref.namespace !== namespace) return false;

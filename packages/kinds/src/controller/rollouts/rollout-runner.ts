@@ -58,14 +58,8 @@ export class RolloutRunner {
   mayAdvance(definition: KindDefinition, key: string): boolean {
     const { wave = [], skipped = [] } = statusOf(definition).rollout ?? {};
     if (!wave.includes(key) && !skipped.includes(key)) return false;
-    return !this.isWaitingForWave(definition);
-  }
-
-  /** Whether a wave is moving, and none of its instances has failed. This looks only at the wave. */
-  isWaitingForWave(definition: KindDefinition): boolean {
-    const wave = this.#controller.kind.instances.summaries(statusOf(definition).rollout?.wave ?? []);
-    const rollout = rolloutOf(definition, wave);
-    return isWaveMoving(rollout) && findFailed(rollout) === undefined;
+    const rollout = rolloutOf(definition, this.#controller.kind.instances.summaries(wave));
+    return !isWaveMoving(rollout) || findFailed(rollout) !== undefined;
   }
 
   /** In milliseconds; `undefined` unless a wave is moving. The time begins anew for a new leader, and after an outage. */
