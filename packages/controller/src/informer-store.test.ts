@@ -68,6 +68,17 @@ test("a fresh list reports what has changed and what was written meanwhile, but 
   expect(store.all()).toHaveLength(5);
 });
 
+test("a written object stays in the cache when a list delivers that very object", () => {
+  const store = new InformerStore();
+  const written = object("written", 2);
+  store.wrote(written);
+  store.listing?.();
+  store.changed(written);
+  store.listed?.("2");
+  store.complete();
+  expect(versions(store)).toEqual(["written@2"]);
+});
+
 test("a 403 counts as a missing right only when it lasts", () => {
   const store = new InformerStore();
   const refusal = new ApiStatusError({

@@ -112,10 +112,12 @@ export class InformerStore implements ObjectFollower {
   changed(object: KubernetesObject): void {
     if (this.#gone.has(object.metadata.uid ?? "")) return;
     const known = this.#outdated && this.get(object.metadata.namespace ?? "", object.metadata.name ?? "");
+    // A server ends every watch within an hour, and the next one lists all objects again.
+    const isNews = known === undefined || this.#unreported.has(known) || !jsonEquals(known, object);
+    this.#unreported.delete(object); // in one process, the watch delivers the very object that the write has returned
     this.#remember(object);
     this.#watched = Math.max(this.#watched, versionOf(object));
-    // A server ends every watch within an hour, and the next one lists all objects again.
-    if (known === undefined || this.#unreported.has(known) || !jsonEquals(known, object)) this.#tell(object);
+    if (isNews) this.#tell(object);
   }
 
   deleted(object: KubernetesObject): void {
