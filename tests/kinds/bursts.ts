@@ -57,6 +57,26 @@ export function burstCases(open: () => Platform): void {
       expect(await app.child({ group: "", version: "v1", kind }, "c")).toEqual(theirs);
     });
 
+    test("and a later one leave an object alone that takes a name after its get", async () => {
+      const app = await open().publish();
+      const body = { apiVersion: "v1", kind: "ConfigMap", metadata: { namespace: app.namespace, name: "shop" } };
+      let theirs: unknown;
+      await using _ = await orderAtOnce(
+        app,
+        (client) => ({
+          async get(ref, options) {
+            const found = await client.get(ref, options);
+            if (ref.kind === body.kind && ref.name === "shop") theirs ??= await open().admin.create(body);
+            return found;
+          },
+        }),
+        { hasPods: false },
+      );
+      await expect.poll(() => states(app), patience).toEqual(names.map(() => ready));
+      await app.reach(await app.order({ hasPods: false }), taken);
+      expect(await app.child(kinds.configMap)).toEqual(theirs);
+    });
+
     test("cannot share a name", async () => {
       const app = await open().publish();
       await using _ = await orderAtOnce(app, () => ({}), { hasPods: false, settingsName: "shared" });

@@ -10,8 +10,7 @@ const objectsAt = (world: World, at: Place) => tenantKinds.flatMap(({ kind }) =>
 /** Creates by hand what an instance would render, with a password of its own and a field that the kind does not set. */
 export async function runByHand(world: World, at: Place): Promise<void> {
   const isTaken = objectsAt(world, at).length > 0 || world.passwords.has(keyOf(at));
-  if (isTaken || world.controller.isAboutToCreate(keyOf(at)) || world.find("ResourceQuota", { ...at, name: "limits" }))
-    return;
+  if (isTaken || world.find("ResourceQuota", { ...at, name: "limits" })) return;
   const spec = { image: "web:0", replicas: 1, volume: true, note: "by hand" };
   for (const object of childrenOf(at.name ?? "", spec, { release: 0 }, `chosen-for-${keyOf(at)}`) as Live[]) {
     const metadata = { ...at, labels: { legacy: "yes" } };

@@ -30,8 +30,6 @@ export class FaultyController {
   readonly #renderer = createRenderer();
   readonly #log: (line: string) => void;
   readonly #ending: PromiseLike<void>[] = [];
-  /** By `namespace/name`, when a read last found nothing. */
-  readonly #missedAt = new Map<string, number>();
   #process: { controller?: KindsController } | undefined;
   #restart: ReturnType<typeof setTimeout> | undefined;
 
@@ -44,11 +42,6 @@ export class FaultyController {
   /** Whether it runs, and no fault is under way. */
   get isWell(): boolean {
     return this.#process !== undefined && Date.now() >= Math.max(this.outageUntil, ...this.lagsUntil.values());
-  }
-
-  /** Whether a pass may be between finding a name free and applying to it. An object created just then is taken over. */
-  isAboutToCreate(key: string): boolean {
-    return Date.now() - (this.#missedAt.get(key) ?? 0) < 200;
   }
 
   /** The new process remembers nothing. */
@@ -109,8 +102,6 @@ export class FaultyController {
         if (death?.lands === false) throw new Error("killed");
         if (death !== undefined) rest.push({ ...rest.pop(), signal: undefined });
         const answer = await (client[verb] as (...args: unknown[]) => Promise<unknown>)(target, ...rest);
-        if (verb === "get" && answer === undefined)
-          this.#missedAt.set(`${target.namespace}/${target.name}`, Date.now());
         if (isWrite) {
           const { namespace = "", name } = target.metadata ?? target;
           this.writes.push(`${verb} ${target.kind} ${namespace}/${name}`);

@@ -140,7 +140,6 @@ export const steps = {
       const present = world.find("ConfigMap", metadata);
       if (isForeign(present)) return world.remove(present);
       if (present !== undefined || world.find("ResourceQuota", { ...at, name: "limits" })) return;
-      if (world.controller.isAboutToCreate(keyOf(metadata))) return;
       await world.admin.create({ apiVersion: "v1", kind: "ConfigMap", metadata, data: { theirs: "yes" } });
     },
   }),

@@ -1,7 +1,6 @@
 /** Finds out what a pass would do to one child. */
 import {
   ApiStatusError,
-  builtInScope,
   formatObjectKey,
   formatReference,
   type KubeClient,
@@ -21,6 +20,7 @@ import { describeProblem, type Target } from "../model/target.ts";
 import { type ExamineContext, examine } from "../plan/examine.ts";
 import { formerEntriesOf, withKeepMarkOf } from "./adoption.ts";
 import { hasLabelsOf, isControlledByOther, isManagedBy } from "./children.ts";
+import { canCreateOnly } from "./create-only.ts";
 import type { ReconcileOptions } from "./options.ts";
 import { type ChildProblem, faultOf, isRetriedSilently, problemOf } from "./refusal.ts";
 
@@ -57,8 +57,7 @@ export async function examineChild(
   const { key, ref } = target;
   const { parent, signal } = options;
   try {
-    // An aggregated server may ignore the precondition that makes such a creation safe.
-    const isUnread = !state.live.has(key) && builtInScope(ref) !== undefined && (await options.wasFree?.(ref));
+    const isUnread = !state.live.has(key) && canCreateOnly(ref) && (await options.wasFree?.(ref));
     if (isUnread) return { ...(await examineOwn(target, state, client, options)), isUnread };
     const live = state.live.get(key) ?? (await client.get(ref, { signal }));
     if (

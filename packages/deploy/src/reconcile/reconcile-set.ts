@@ -18,6 +18,7 @@ import { isCompleteJob } from "../readiness/outcomes.ts";
 import { type ChildEntry, digestOfValues } from "./applied-values.ts";
 import { ChildReadiness, type JudgingOptions, type Wait } from "./child-readiness.ts";
 import { type ChildRecord, refOfChild, toChild } from "./children.ts";
+import { creatingOnly } from "./create-only.ts";
 import type { Drift } from "./examine-child.ts";
 import { type Dropped, type PassPlan, planPass } from "./plan-pass.ts";
 import { pruneChildren } from "./prune-children.ts";
@@ -170,8 +171,8 @@ class Pass {
     }
     if (change.action === "change" && change.differences.some(({ path }) => /^spec\b/.test(path)))
       await this.#options.onEditing?.(change.live);
-    const applied = await applyChange(withPrecondition(change, this.#plan), {
-      client: this.#client,
+    const applied = await applyChange(withPrecondition(change), {
+      client: change.action === "create" ? creatingOnly(this.#client, !this.#plan.unread?.has(key)) : this.#client,
       host,
       signal,
       manager: parent.fieldManager,
@@ -236,18 +237,8 @@ function isLeftToForeignAutoscaler(change: Change): boolean {
   return change.target.isAutoscaled !== true && left.some(({ subresource }) => subresource === "scale");
 }
 
-/**
- * With its uid, an apply fails instead of changing or creating another object of the same name. With a version that no
- * object has, it can only create: kube-apiserver compares versions only if the object exists.
- *
- * @see https://github.com/kubernetes/kubernetes/issues/106745
- */
-function withPrecondition(change: Change, { unread }: PassPlan): Change {
-  const { key, body } = change.target;
-  if (unread?.has(key)) {
-    const metadata = { ...body.metadata, resourceVersion: "1" };
-    return { ...change, target: { ...change.target, body: { ...body, metadata } } };
-  }
+/** With its uid, an apply fails instead of changing or creating another object of the same name. */
+function withPrecondition(change: Change): Change {
   if (change.action !== "change" && change.action !== "adopt") return change;
   return { ...change, body: { ...change.body, metadata: { ...change.body.metadata, uid: change.live.metadata.uid } } };
 }
