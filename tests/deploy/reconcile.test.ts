@@ -42,6 +42,26 @@ test("a deadline that was missed before the last write does not fail that write"
   expect(await pass(writtenMs + 10_000)).toBe(true);
 });
 
+test("a Job that has completed and is gone gets no new run while another child's name is taken", async () => {
+  await using cluster = await startTestCluster({ namespaces: ["default"] });
+  const { client } = cluster;
+  const metadata = { namespace: "default", name: "web" };
+  const taken = { apiVersion: "v1", kind: "ConfigMap", metadata };
+  const parent = { object: await client.create(taken), labels: { app: "web" }, fieldManager: "test" };
+  const template = { spec: { restartPolicy: "Never", containers: [{ name: "migrate", image: "migrate:2" }] } };
+  const job = { apiVersion: "batch/v1", kind: "Job", metadata, spec: { template } };
+  const compiled = [taken, job].map((each) => ({
+    value: createValue(each),
+    instance: "",
+    component: "",
+    transformer: "",
+  }));
+  const recorded = [{ apiVersion: "batch/v1", kind: "Job", ...metadata, jobSpec: "of migrate:1", isComplete: true }];
+  const options = { parent, recorded, cached: [], reader: client, kinds: await client.kinds() };
+  expect((await reconcileSet(compiled, client, { ...options, cause: "revision" })).refusal?.reason).toBe("NotOwned");
+  expect((await client.list({ group: "batch", version: "v1", kind: "Job" })).items).toEqual([]);
+});
+
 test("refused children are named in the same order, whichever answer comes first", async () => {
   await using cluster = await startTestCluster({ namespaces: ["default"] });
   const { client } = cluster;

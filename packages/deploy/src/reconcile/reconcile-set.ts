@@ -144,7 +144,8 @@ class Pass {
   /** Whether a change has to wait for another child. */
   #isHeldUp({ action, target: { key } }: Change): boolean {
     const { order, live, entries, refusal } = this.#plan;
-    const isRepair = action === "create" && entries.has(key);
+    // A Job that has completed is created again only for a new run.
+    const isRepair = action === "create" && entries.has(key) && entries.get(key)?.isComplete !== true;
     // While a name is taken, the parent may be a duplicate, so it gets nothing new.
     if (action === "create" && !isRepair && refusal?.reason === "NotOwned") return true;
     if (action === "blocked" || (action === "recreate" && this.#problems.length > 0)) return true;
