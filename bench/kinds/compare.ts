@@ -8,7 +8,7 @@ import { mapBounded } from "@slipway/deploy/reconcile";
 import { conditionOf, type KubeClient } from "@slipway/objects";
 import { type RealCluster, startRealCluster } from "../../testbed/src/index.ts";
 import { cpuMs, peakMemoryMb } from "../lib/process-figures.mjs";
-import { row } from "../lib/statistics.mjs";
+import { median, row } from "../lib/statistics.mjs";
 import { childrenOf } from "./children.ts";
 import { bundles, pauseMs, timeEdit, timeEdits, timeRollout } from "./operate.ts";
 
@@ -254,7 +254,10 @@ function rowsOf(size: number, smaller: number | undefined, results: Results): ob
         unit,
         fewer,
         of("ours", figure),
-        of("ours", figure, smaller ?? 0),
+        // A size that has run once is compared with all turns of the smaller one, not with the first.
+        size > largestWithPeers
+          ? [median(of("ours", figure, smaller ?? 0)) ?? []].flat()
+          : of("ours", figure, smaller ?? 0),
       ] as const;
     }),
   ];
