@@ -17,6 +17,10 @@ describe.skipIf(SLIPWAY_HISTORY)("the simulation", () => {
     expect((await replay("1397:0,4,9,10")).violation?.message).toBeUndefined();
   });
 
+  test("a copy restored into another namespace leaves the original's children alone while a new leader reads them", async () => {
+    expect((await replay("816:0,1,4,11,13,14,16,17,19")).violation?.message).toBeUndefined();
+  });
+
   test("a seed always takes the same course", async () => {
     const { trace } = await replay("1");
     expect(trace.join("\n")).toContain("the controller writes: apply Deployment");

@@ -16,7 +16,8 @@ const isGoing = (object: Live | undefined) => object === undefined || object.met
 export const nameOf = ({ kind, metadata }: Live) => `${kind} ${keyOf(metadata)}`;
 
 export function watchInvariants(world: World): void {
-  for (const watch of [traceStatuses, keepsData, sparesForeignObjects, stopsWaves, movesInWaves]) watch(world);
+  const watches = [traceStatuses, keepsData, sparesForeignObjects, keepsChildren, stopsWaves, movesInWaves];
+  for (const watch of watches) watch(world);
 }
 
 function traceStatuses(world: World): void {
@@ -57,6 +58,17 @@ function sparesForeignObjects(world: World): void {
     if (before === undefined || !isForeign(before) || world.removed.has(before.metadata.uid)) return;
     if (contentOf(before) === contentOf(after) || hasConsent(after)) return;
     world.fail("no foreign object is touched", `${nameOf(before)} was ${after ? "changed" : "deleted"}`);
+  });
+}
+
+function keepsChildren(world: World): void {
+  world.onChange((before, after) => {
+    const [was, is] = [before, after].map((object) => object?.metadata.labels?.["slipway/instance"]);
+    if (before === undefined || was === undefined || is === undefined || was === is) return;
+    const uids = objectsAt(before, "metadata", "ownerReferences").map(({ uid }) => uid);
+    const owner = world.all("App").find(({ metadata }) => uids.includes(metadata.uid));
+    if (owner === undefined || owner.metadata.namespace !== before.metadata.namespace) return;
+    world.fail("no instance takes another's child", `${nameOf(owner)} lost ${nameOf(before)}`);
   });
 }
 

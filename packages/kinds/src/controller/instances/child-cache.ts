@@ -42,12 +42,20 @@ interface Watched {
   readonly places: Map<string, Map<string, Place>>;
 }
 
+/** What {@link ChildCache.assume} was given. */
+interface Assumed {
+  /** The instance's. A copy that is restored elsewhere asks under the same id, but for its own namespace. */
+  readonly namespace: string | undefined;
+  /** Packed, by uid. */
+  readonly objects: Map<string | undefined, KubernetesObject>;
+}
+
 /** The objects that carry one kind's label, by the instance that they belong to. */
 export class ChildCache {
   readonly #stores = new Map<string, Watched>();
   readonly #byInstance = new Map<string, readonly Place[]>();
-  /** What {@link assume} was given, packed. By instance, then by uid. */
-  readonly #assumed = new Map<string, Map<string | undefined, KubernetesObject>>();
+  /** By instance. */
+  readonly #assumed = new Map<string, Assumed>();
 
   /** @param cluster selects by the kind's label, and has {@link packChild} as its transform */
   constructor(cluster: CachedClient, resources: readonly ApiResource[], listener: ChildListener) {
@@ -86,16 +94,17 @@ export class ChildCache {
   packedOf({ labels, object: { metadata } }: Parent): readonly KubernetesObject[] {
     const id = labels[instanceLabel] ?? "";
     const assumed = this.#assumed.get(id);
-    if (assumed !== undefined) return [...assumed.values()];
-    return (this.#byInstance.get(id) ?? [])
-      .filter(({ namespace }) => namespace === (metadata.namespace ?? namespace))
-      .flatMap(({ store, namespace, name }) => store.get(namespace, name) ?? []);
+    const labelled =
+      assumed !== undefined && assumed.namespace === metadata.namespace
+        ? [...assumed.objects.values()]
+        : (this.#byInstance.get(id) ?? []).flatMap(({ store, namespace, name }) => store.get(namespace, name) ?? []);
+    return labelled.filter(({ metadata: { namespace } }) => namespace === (metadata.namespace ?? namespace));
   }
 
   /** Until the result is disposed, the instance has these objects and those that are written, whatever the watches say. */
-  assume({ labels }: Parent, objects: readonly KubernetesObject[]): Disposable {
+  assume({ labels, object: { metadata } }: Parent, objects: readonly KubernetesObject[]): Disposable {
     const id = labels[instanceLabel] ?? "";
-    this.#assumed.set(id, new Map());
+    this.#assumed.set(id, { namespace: metadata.namespace, objects: new Map() });
     // The watches may deliver older states, which must not take the place of these afterwards.
     for (const object of objects) this.wrote(object);
     return { [Symbol.dispose]: () => void this.#assumed.delete(id) };
@@ -117,7 +126,7 @@ export class ChildCache {
   wrote(object: KubernetesObject): void {
     const watched = this.#stores.get(`${object.apiVersion}/${object.kind}`);
     const packed = packChild(object);
-    this.#assumed.get(labelledIdOf(packed) ?? "")?.set(object.metadata.uid, packed);
+    this.#assumed.get(labelledIdOf(packed) ?? "")?.objects.set(object.metadata.uid, packed);
     watched?.store.wrote(packed);
     if (watched !== undefined) this.#index(watched, object);
   }
