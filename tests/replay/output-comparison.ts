@@ -22,10 +22,12 @@ function inOrder(all: readonly string[]): string[] {
   return all.map((line) => (line.startsWith("* ") ? (problems.shift() ?? line) : line));
 }
 
-/** When a wait runs into its timeout, the watch behind it does too: whether kubectl still says so as it ends is chance. */
-const cutWatch = /^E reflector\.go:\d+\] "Failed to watch" err="context deadline exceeded"/;
+/** When a wait runs into its timeout, kubectl cuts the watch behind it: whether and how it still says so is chance. */
+const cutWatch =
+  /^[EI] reflector\.go:\d+\] ("Failed to watch" err="context deadline exceeded"|"Warning: watch ended with error" .* err="very short watch: )/;
 
 function lines(text: string): string[] {
+  const hasTimedOut = text.includes("timed out waiting for the condition");
   return text
     .split("\n")
     .map((line) =>
@@ -39,7 +41,7 @@ function lines(text: string): string[] {
         .replace(/kubectl-edit-\d+/g, "kubectl-edit-N")
         .replace(/\beyJ[\w-]+\.[\w-]+\.[\w-]+/g, "TOKEN"),
     )
-    .filter((line) => !cutWatch.test(line));
+    .filter((line) => !(hasTimedOut && cutWatch.test(line)));
 }
 
 /** An age is as wide as it is, and so is the column: around ages the number of spaces is free. */
