@@ -1,7 +1,8 @@
 import { startTestCluster } from "@slipway/apiserver/testing";
 import { type ChildRecord, reconcileSet } from "@slipway/deploy/reconcile";
-import { createValue, formatTime, type KubernetesObject } from "@slipway/objects";
-import { expect, test } from "vitest";
+import { createValue, formatTime, type KubeClient, type KubernetesObject } from "@slipway/objects";
+import { refOf } from "@slipway/objects/cluster";
+import { describe, expect, test } from "vitest";
 
 test("a deadline that was missed before the last write does not fail that write", async () => {
   await using cluster = await startTestCluster({ namespaces: ["default"] });
@@ -115,4 +116,78 @@ test.for([
   await pass("two", recorded);
   await pass("one", recorded);
   expect(JSON.stringify(cached)).toContain('"release":"one"');
+});
+
+describe("with a cache that lags", () => {
+  const metadata = { namespace: "default", name: "web" };
+  const labels = { app: "web" };
+  const settings = { apiVersion: "v1", kind: "ConfigMap", metadata };
+
+  /** Applies `first`. The passes that follow see the children as they were then, unless they are given others. */
+  async function start(client: KubeClient, first: object) {
+    const object = await client.create({ ...settings, metadata: { ...metadata, name: "parent" } });
+    const options = { parent: { object, labels, fieldManager: "test" }, reader: client, kinds: await client.kinds() };
+    const compile = (bodies: object[]) =>
+      bodies.map((body) => ({ value: createValue(body as never), instance: "", component: "", transformer: "" }));
+    const written: KubernetesObject[] = [];
+    const onWritten = (child: KubernetesObject) => void written.push(child);
+    const initial = { ...options, cause: "edit", recorded: [], cached: [], onWritten } as const;
+    const { children: recorded = [] } = await reconcileSet(compile([first]), client, initial);
+    const pass = (bodies: object[], cached = written) =>
+      reconcileSet(compile(bodies), client, { ...options, cause: "edit", recorded, cached });
+    return { pass, ref: refOf(written[0] as KubernetesObject) };
+  }
+
+  test("a child whose change has landed unnoticed is not judged by its former state", async () => {
+    await using cluster = await startTestCluster({ namespaces: ["default"] });
+    const { client } = cluster;
+    const deployment = (image: string) => {
+      const template = { metadata: { labels }, spec: { containers: [{ name: "web", image }] } };
+      const spec = { selector: { matchLabels: labels }, template };
+      return { apiVersion: "apps/v1", kind: "Deployment", metadata, spec };
+    };
+    const { pass, ref } = await start(client, deployment("web:1"));
+    const conditions = [
+      { type: "Available", status: "True" },
+      { type: "Progressing", status: "True", reason: "NewReplicaSetAvailable" },
+    ];
+    const counts = { replicas: 1, updatedReplicas: 1, readyReplicas: 1, availableReplicas: 1 };
+    const ready = await client.patch({ ...ref, subresource: "status" }, [
+      { op: "add", path: "/status", value: { observedGeneration: 1, ...counts, conditions } },
+    ]);
+    expect((await pass([deployment("web:1")], [ready])).waitingFor).toBeUndefined();
+    await pass([deployment("web:2")], [ready]);
+    expect((await pass([deployment("web:2")], [ready])).waitingFor?.message).toContain("generation is 2");
+  });
+
+  test.for([
+    ["has just been marked to be kept", {}, { "helm.sh/resource-policy": "keep" }, true],
+    ["has just lost the consent to prune it", { "slipway/prune": "true" }, {}, true],
+    ["has changed in another way", {}, { note: "edited" }, false],
+  ] as const)("a dropped child that %s", async ([, before, after, stays]) => {
+    await using cluster = await startTestCluster({ namespaces: ["default"] });
+    const { client } = cluster;
+    const { pass, ref } = await start(client, { ...settings, metadata: { ...metadata, annotations: before } });
+    await client.patch(ref, [{ op: "add", path: "/metadata/annotations", value: after }]);
+    await pass([]);
+    expect((await client.get(ref)) !== undefined).toBe(stays);
+  });
+
+  test("a recreation spares somebody else's object that has taken the child's place", async () => {
+    await using cluster = await startTestCluster({ namespaces: ["default"] });
+    const { client } = cluster;
+    const annotations = { "slipway/replace-on-change": "true" };
+    const job = (image: string) => {
+      const template = { spec: { restartPolicy: "Never", containers: [{ name: "migrate", image }] } };
+      return { apiVersion: "batch/v1", kind: "Job", metadata, spec: { template } };
+    };
+    const own = (image: string) => ({ ...job(image), metadata: { ...metadata, annotations } });
+    const { pass, ref } = await start(client, own("first"));
+    await client.delete(ref, { propagationPolicy: "Background" });
+    const theirs = await client.create(job("theirs"));
+    await expect(pass([own("second")])).rejects.toThrow("has been replaced");
+    expect((await client.get(ref))?.metadata).toMatchObject({ uid: theirs.metadata.uid });
+    expect((await client.get(ref))?.metadata.deletionTimestamp).toBeUndefined();
+    expect((await pass([own("second")], [])).refusal?.reason).toBe("NotOwned");
+  });
 });

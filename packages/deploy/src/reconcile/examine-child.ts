@@ -1,6 +1,7 @@
 /** Finds out what a pass would do to one child. */
 import {
   ApiStatusError,
+  failure,
   formatObjectKey,
   formatReference,
   type KubeClient,
@@ -39,7 +40,7 @@ export interface ExaminedChild {
 }
 
 export interface PassState extends Pick<ExamineContext, "desired" | "homeNamespace" | "newNamespaces"> {
-  /** Gains the children that the cache lacks. */
+  /** Gains the children that the cache lacks, and newer states that are read. */
   readonly live: Map<ObjectKey, KubernetesObject>;
   readonly entries: ReadonlyMap<ObjectKey, RecordEntry>;
 }
@@ -96,7 +97,7 @@ async function examineOwn(
   const { parent, kinds, host = deployHost, signal, checksCreations = false } = options;
   const drift = new Map<string, Drift>();
   let lastError: unknown;
-  const planning = planningClient(live.get(target.key), client, options, (error) => {
+  const planning = planningClient(target.key, live, client, options, (error) => {
     lastError = error;
   });
   const present = live.get(target.key);
@@ -147,13 +148,15 @@ async function findObstacle(
   return data && `replacing it would delete data: ${data.fact}. ${remedy}`;
 }
 
-/** @param cached answers the first read. The planner reads again only if that state was stale. */
+/** @param live answers the first read of `key`. The planner reads again if that state was stale, which replaces it. */
 function planningClient(
-  cached: KubernetesObject | undefined,
+  key: ObjectKey,
+  live: PassState["live"],
   client: KubeClient,
   { reader }: ReconcileOptions,
   onRefusal: (error: unknown) => void,
 ): KubeClient {
+  const cached = live.get(key);
   let unread = cached;
   const judge = (error: unknown): never => {
     const fault = hasStatusCode(error, 409) ? undefined : faultOf(error);
@@ -166,8 +169,17 @@ function planningClient(
     async get(ref, options) {
       const object = unread;
       unread = undefined;
-      const isCached = object !== undefined && formatObjectKey(refOf(object)) === formatObjectKey(ref);
-      return isCached && refOf(object).version === ref.version ? object : client.get(ref, options).catch(judge);
+      const isChild = cached !== undefined && formatObjectKey(ref) === key;
+      if (isChild && object !== undefined && refOf(object).version === ref.version) return object;
+      const present = await client.get(ref, options).catch(judge);
+      if (!isChild || present === undefined) return present;
+      if (present.metadata.uid !== cached.metadata.uid) {
+        // Only the cached object is known to be the parent's.
+        const cause = new ApiStatusError(failure("Conflict", `${formatReference(ref)} has been replaced`));
+        throw new Interruption("replaced", { cause });
+      }
+      if (present.metadata.resourceVersion !== cached.metadata.resourceVersion) live.set(key, present);
+      return present;
     },
     // The planner lists Events and autoscalers. Either client may be the one with the right.
     list: (kind, options) =>

@@ -7,9 +7,10 @@ import {
 } from "@slipway/objects";
 import { deleteObject } from "../apply/apply-change.ts";
 import { createRecord, recordedUid } from "../inventory/record.ts";
+import { CONCURRENCY, mapBounded } from "../live/timing.ts";
 import { keyOf, type Target } from "../model/target.ts";
 import { protectContents } from "../plan/prune.ts";
-import { hasPruneConsent, judgeRemoval, mayLoseData } from "../plan/prune-rules.ts";
+import { hasPruneConsent, isKept, judgeRemoval, mayLoseData } from "../plan/prune-rules.ts";
 import { type ChildRecord, indexChildren, refOfChild, toChild } from "./children.ts";
 import type { ReconcileOptions } from "./options.ts";
 import { type Dropped, setOf } from "./plan-pass.ts";
@@ -55,7 +56,8 @@ async function deleteUnused(
   if (due.length === 0) return pruned;
   const { parent, kinds, reader, signal } = options;
   const used = await findUsedByPods(due, reader, { signal });
-  const free = due.filter(({ live }) => !used.has(live));
+  const unused = due.filter(({ live }) => !used.has(live));
+  const free = (await mapBounded(unused, CONCURRENCY, (child) => readAgain(child, client, options))).flat();
   const context = {
     kinds,
     set: setOf(options),
@@ -72,6 +74,13 @@ async function deleteUnused(
     pruned.add(formatObjectKey(removal.ref));
   }
   return pruned;
+}
+
+/** Returns the child as it is now, or nothing if somebody has protected it since the cache saw it. */
+async function readAgain(child: Dropped, client: KubeClient, { signal }: RequestOptions): Promise<readonly Dropped[]> {
+  const live = await client.get(child.ref, { signal });
+  if (live === undefined || live.metadata.uid !== child.live.metadata.uid) return [child]; // its delete finds it gone
+  return isKept(live) || (hasPruneConsent(child.live) && !hasPruneConsent(live)) ? [] : [{ ...child, live }];
 }
 
 /**
