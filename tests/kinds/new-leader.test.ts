@@ -1,5 +1,5 @@
 import { KindsController } from "@slipway/kinds/controller";
-import type { KubeClient } from "@slipway/objects";
+import { ApiStatusError, failure, type KubeClient } from "@slipway/objects";
 import { untilAborted } from "@slipway/objects/cluster";
 import { expect, test } from "vitest";
 import { kinds, patience, stateOf } from "./platform.ts";
@@ -7,8 +7,12 @@ import { embedded, usePlatform } from "./sites.ts";
 
 const platform = usePlatform(embedded);
 
-/** Starts a controller whose list of the children that are ConfigMaps lasts until the result is called. */
-async function restartSlowly(): Promise<() => void> {
+/**
+ * Starts a controller whose list of the children of one kind lasts until the result is called.
+ *
+ * @param forbidden a kind of children that it may not watch
+ */
+async function restartSlowly(slowKind = "ConfigMap", forbidden?: string): Promise<() => void> {
   let release = () => {};
   const released = new Promise<void>((resolve) => {
     release = resolve;
@@ -17,7 +21,8 @@ async function restartSlowly(): Promise<() => void> {
     ...client,
     as: (user) => slow(client.as(user)),
     async *watch(kind, options) {
-      if (kind.kind === "ConfigMap" && options?.labelSelector) await untilAborted(released, options.signal);
+      if (kind.kind === forbidden && options?.labelSelector) throw new ApiStatusError(failure("Forbidden", "no right"));
+      if (kind.kind === slowKind && options?.labelSelector) await untilAborted(released, options.signal);
       yield* client.watch(kind, options);
     },
   });
@@ -54,6 +59,22 @@ test("a new instance waits for the whole list, in which it may find objects to i
 
   release();
   await expect.poll(async () => stateOf(await kind.get(added)), patience).toBe("True Ready");
+});
+
+test("a deleted instance waits for the list of its children, although another resource may not be watched", async () => {
+  const kind = await platform().publish();
+  await kind.ready({ migration: "true" });
+  await kind.ready({ hasPods: false }, "witness");
+  const [shop, witness] = [kind.at(kind.kind, "shop"), kind.at(kind.kind, "witness")];
+  const release = await restartSlowly("Deployment", "Secret");
+
+  await platform().admin.delete(shop);
+  await kind.reach(witness, "False NotAllowed, stalled", "cannot watch");
+  expect((await kind.get(shop))?.metadata.finalizers).toEqual(["slipway/children"]);
+
+  release();
+  await expect.poll(() => kind.get(shop), patience).toBeUndefined();
+  await platform().restart();
 });
 
 /** Runs a controller whose timers never fire and which has one worker, so that its order of work is fixed. */

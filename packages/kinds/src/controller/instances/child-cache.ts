@@ -85,6 +85,11 @@ export class ChildCache {
     return [...this.#stores.values()].every(({ store }) => store.isComplete);
   }
 
+  /** Whether it has all objects that the kind has the right to see. */
+  get hasAllVisible(): boolean {
+    return [...this.#stores.values()].every(({ store }) => store.isComplete || store.isForbidden);
+  }
+
   /** An instance's children and its generated Secret. Anybody can copy labels, so other namespaces do not count. */
   of(parent: Parent): readonly KubernetesObject[] {
     return this.packedOf(parent).map(unpack);

@@ -54,7 +54,7 @@ async function takeSteps(pass: InstancePass): Promise<Report | undefined> {
 
 /** An incomplete cache would make the children look gone. Without the right to see them, Kubernetes collects them. */
 async function finalize({ instance, objects, kind }: InstancePass): Promise<Report | undefined> {
-  if (!kind.isComplete && !kind.isForbidden) return undefined;
+  if (!kind.children.hasAllVisible) return undefined;
   try {
     return await finalizeInstance(instance, [...objects.values()], kind);
   } catch (error) {
