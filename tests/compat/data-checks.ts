@@ -15,7 +15,14 @@ export async function expectServed(client: HttpsClient, served: Fixture["served"
     const { body } = await client.send("GET", path);
     expect(body, path).toMatchObject({ ...rest, metadata: lasting });
     const managers = (managedFields as JsonObject[]).filter(({ subresource }) => subresource === undefined);
-    expect(body.metadata.managedFields ?? [], path).toEqual(expect.arrayContaining(managers));
+    const present: JsonObject[] = body.metadata.managedFields ?? [];
+    for (const entry of managers) {
+      const { time: _time, ...held } = entry;
+      // The kinds' controller may already have added its record to an instance, and with that to its own entry.
+      const isOwn = ({ manager, subresource }: JsonObject) => manager === entry.manager && subresource === undefined;
+      if (entry.manager === "slipway-controller") expect(present.find(isOwn), path).toMatchObject(held);
+      else expect(present, path).toContainEqual(entry);
+    }
     if (!path.includes("/orphan")) expect(body.metadata.ownerReferences, path).toEqual(ownerReferences);
   }
 }
