@@ -202,7 +202,12 @@ export function tenantCases(open: () => Platform): void {
       await app.ready(noPods);
       await app.reach(await app.order(noPods, "odd"), "False ApplyFailed, stalled", "unexpected");
       await app.order(noPods, "mute");
-      await app.reach(await app.republish({ config: { release: "2" } }), "False RollingOut", /waiting for .*mute/);
+      const changed = await app.republish({ config: { release: "2" } });
+      const { status } = await app.reach(changed, "False RollingOut", /waiting for .*mute/);
+      // The deadline must not pass before the rest of the wave has had its turn.
+      await expect
+        .poll(async () => (await app.child(app.kind, "odd"))?.status.revision, patience)
+        .toBe(status.revision);
       open().clock.advance(125_000);
       expect((await app.reach(app.ref, "True Ready")).status.rollout.skipped).toEqual([`${app.namespace}/mute`]);
       expect((await app.child(configMap))?.data.release).toBe("2");
