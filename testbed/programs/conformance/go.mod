@@ -233,7 +233,7 @@ replace k8s.io/mount-utils => k8s.io/mount-utils v0.36.3
 
 replace k8s.io/pod-security-admission => k8s.io/pod-security-admission v0.36.3
 
-replace k8s.io/sample-apiserver => k8s.io/sample-apiserver v0.36.3
+replace k8s.io/sample-apiserver => k8s.io/sample-apiserver v0.35.4
 
 replace k8s.io/sample-cli-plugin => k8s.io/sample-cli-plugin v0.36.3
 
