@@ -2,3 +2,8 @@
 export class TestbedError extends Error {
   override readonly name: string = "TestbedError";
 }
+
+/** A program cannot be built here, because the Go module proxy forbids the download of one of its modules. */
+export class ModuleRefusedError extends TestbedError {
+  override readonly name = "ModuleRefusedError";
+}

@@ -1,6 +1,6 @@
 import { spawn } from "node:child_process";
 import { createInterface } from "node:readline";
-import { TestbedError } from "./errors.ts";
+import { ModuleRefusedError, TestbedError } from "./errors.ts";
 import type { Program } from "./programs.ts";
 
 export interface GoBuildOptions {
@@ -52,7 +52,8 @@ export async function goBuild(program: Program, output: string, options: GoBuild
   });
   signal.throwIfAborted();
   if (code === 0) return;
-  throw new TestbedError(
+  const isRefused = said.some((line) => /: reading \S+: 403 Forbidden$/.test(line));
+  throw new (isRefused ? ModuleRefusedError : TestbedError)(
     `${program.name} ${program.version} could not be built in ${program.folder}. Go says:\n` +
       said.slice(-SHOWN_LINES).join("\n"),
   );

@@ -3,7 +3,7 @@ export { createAuthority } from "./certificates.ts";
 export type { RealCluster, RealClusterOptions } from "./cluster.ts";
 export { kubectlRunner, startRealCluster } from "./cluster.ts";
 export { hasOnlyLoopback } from "./egress.ts";
-export { TestbedError } from "./errors.ts";
+export { ModuleRefusedError, TestbedError } from "./errors.ts";
 export type { ProgramCacheOptions, ProgramPaths } from "./program-cache.ts";
 export { ensurePrograms } from "./program-cache.ts";
 export type { ProgramName } from "./programs.ts";

@@ -70,6 +70,16 @@ test("what Go says of its failure is in the message, and nothing is left in the 
   expect(await filesOfCache()).toEqual([]);
 });
 
+test.for([
+  ["go: a.b/c@v1.0.0: reading https://proxy.example/a.b/c/@v/v1.0.0.zip: 403 Forbidden", "ModuleRefusedError"],
+  ["go: a.b/c@v1.0.0: reading https://proxy.example/a.b/c/@v/v1.0.0.zip: 503 Service Unavailable", "TestbedError"],
+  ["verifying a.b/c@v1.0.0: checksum mismatch", "TestbedError"],
+  ["x.go:1: no such thing", "TestbedError"],
+])("only a forbidden download counts as a refusal: %s", async ([said, name]) => {
+  const env = await withGo(`echo "${said}" >&2; exit 1`);
+  await expect(ensurePrograms(["etcd"], { env, tell })).rejects.toMatchObject({ name });
+});
+
 test("two builds at once do not disturb each other: the program is whole at every moment", async () => {
   const env = await withGo(`printf '#!/bin/sh\\n' > "$out"; sleep 0.3; echo whole >> "$out"; chmod +x "$out"`);
   const both = await Promise.all([ensurePrograms(["etcd"], { env, tell }), ensurePrograms(["etcd"], { env, tell })]);

@@ -30,7 +30,7 @@ interface Recipe {
   readonly package: string;
   /** What of the folder is compiled: another text is another program. @default none, all of it is in modules */
   readonly sources?: readonly string[];
-  /** Built only when it is named: it takes long, and no cluster needs it. @default false */
+  /** Built only when it is named: it takes long, and a plain cluster does not need it. @default false */
   readonly isExtra?: boolean;
   /** Variables of the linker (`-X`) that make the program say its version. @default none */
   readonly stamps?: (version: string) => Readonly<Record<string, string>>;
@@ -80,7 +80,7 @@ const recipes: Readonly<Record<ProgramName, Recipe>> = {
     sources: ["main.go"],
     isExtra: true,
   },
-  "kustomize-controller": { ...flux("kustomize-controller"), isExtra: true },
+  "kustomize-controller": flux("kustomize-controller"),
   "conformance-webhook": {
     folder: "conformance",
     module: "k8s.io/kubernetes",
@@ -117,7 +117,8 @@ function kubernetes(command: string): Recipe {
 }
 
 function flux(controller: string): Recipe {
-  return { folder: controller, module: `github.com/fluxcd/${controller}`, package: `github.com/fluxcd/${controller}` };
+  const module = `github.com/fluxcd/${controller}`;
+  return { folder: controller, module, package: module, isExtra: true };
 }
 
 /** One program as its go.mod has it at this moment. */

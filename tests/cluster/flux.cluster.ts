@@ -10,6 +10,7 @@ import { startDevServer } from "../support/dev-server.ts";
 import { blocksInClone, isPrinted, runBlock } from "../support/guide-blocks.ts";
 import { expectChartsInstalled, expectMishapsSurvived, startWithCharts, writeFiles } from "../support/local-charts.ts";
 import { type ChartRepository, startChartRepository } from "./chart-repository.ts";
+import { hasFlux } from "./flux-programs.ts";
 
 const programs = await ensurePrograms(["helm", "kubectl"]);
 
@@ -51,7 +52,7 @@ async function expectGreeting(data: Readonly<Record<string, string>>): Promise<v
   await cluster.run(["wait", "--for=condition=Ready", "--timeout=60s", "helmrelease/greeting"]);
 }
 
-describe("on kube-apiserver", () => {
+describe.runIf(hasFlux)("on kube-apiserver", () => {
   beforeAll(async () => {
     const real = await startRealCluster({ flux: true });
     cluster = real;
@@ -161,7 +162,7 @@ describe("on kube-apiserver", () => {
   });
 });
 
-describe("on npm start", () => {
+describe.runIf(hasFlux)("on npm start", () => {
   beforeAll(async () => {
     const ours = await startDevServer("--releases=external");
     const flux = await attachFlux(ours.kubeconfig);

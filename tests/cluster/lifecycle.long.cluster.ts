@@ -7,6 +7,7 @@ import { join, resolve } from "node:path";
 import { text } from "node:stream/consumers";
 import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from "vitest";
 import { ensurePrograms, type RunningProgram, startRealCluster, TestbedError } from "../../testbed/src/index.ts";
+import { hasFlux } from "./flux-programs.ts";
 
 const repository = resolve(import.meta.dirname, "../..");
 
@@ -50,7 +51,7 @@ async function expectGone(programs: readonly RunningProgram[]): Promise<void> {
 /** A process that uses the testbed and says what runs as soon as it is ready. */
 const runner = `
   import { startRealCluster } from ${JSON.stringify(join(repository, "testbed/dist/index.js"))};
-  const { programs } = await startRealCluster({ flux: true });
+  const { programs } = await startRealCluster({ flux: ${hasFlux} });
   process.stdout.write(JSON.stringify(programs) + "\\n");
 `;
 
@@ -63,7 +64,8 @@ describe("nothing survives a runner that is killed", () => {
     const child = spawnRunner();
     const [chunk] = await once(child.stdout ?? child, "data");
     const programs: RunningProgram[] = JSON.parse(String(chunk));
-    const names = ["etcd", "kube-apiserver", "kube-controller-manager", "source-controller", "helm-controller"];
+    const flux = hasFlux ? ["source-controller", "helm-controller"] : [];
+    const names = ["etcd", "kube-apiserver", "kube-controller-manager", ...flux];
     expect(new Set(programs.map(({ name }) => name))).toEqual(new Set([...names, "egress-proxy", "supervisor"]));
     expect(programs.filter(isRunning)).toEqual(programs);
     child.kill("SIGKILL");
@@ -120,7 +122,7 @@ test("objects are kept in a data folder, which one cluster uses at a time", asyn
       expect((await stat(cluster.kubeconfig)).mode & 0o777).toBe(0o600);
       await expect(startRealCluster({ data })).rejects.toThrow(`${data} is in use by the cluster of process`);
     }
-    await using cluster = await startRealCluster({ data, flux: true });
+    await using cluster = await startRealCluster({ data, flux: hasFlux });
     expect(await cluster.run(["get", "configmap", "kept", "-o", "name"])).toBe("configmap/kept\n");
     expect(await readdir(cluster.logs)).toContain("kube-apiserver.log");
   } finally {

@@ -12,6 +12,7 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vit
 import { createAuthority, ensurePrograms, type ProgramName, runProgram } from "../../../testbed/src/index.ts";
 import { HttpsClient } from "../../support/control-plane-process.ts";
 import { type ChartRepository, startChartRepository } from "../chart-repository.ts";
+import { hasFlux } from "../flux-programs.ts";
 import {
   apiVersion,
   applyCrds,
@@ -39,9 +40,9 @@ const gone = (what: string) => eventually(async () => expect(await kubectl(`get 
 /** Flux runs for the last tests only: it would keep changing the releases of the others. */
 let startHelmController: () => Promise<unknown>;
 
-usePlatform({ flux: true });
+usePlatform({ flux: hasFlux });
 beforeAll(async () => {
-  startHelmController = await cluster.kill("helm-controller");
+  if (hasFlux) startHelmController = await cluster.kill("helm-controller");
   await applyCrds("packages/applications/crds -R");
   await kubectl("create -f examples/platform/definitions", definition("Greeting"));
   await install(1);
@@ -427,7 +428,7 @@ describe("admission", () => {
   });
 });
 
-describe("Flux behind an application", () => {
+describe.runIf(hasFlux)("Flux behind an application", () => {
   const greetings = `/apis/${apiVersion}/namespaces/default/greetings`;
   const greeting = (spec: object) => ({ apiVersion, kind: "Greeting", metadata: { name: "hi" }, spec });
   const chart = (version: string) => ({
