@@ -210,7 +210,8 @@ describe("three replicas", () => {
     await eventually(() => send("GET", postgreses));
   });
 
-  test("kill -9 of the busy replica loses only its open requests", async () => {
+  /** Returns the requests that have failed, once the replica is replaced. */
+  async function killBusyReplica(): Promise<string[]> {
     const servers = await Promise.all(replicas().map(direct));
     const posts = () => Promise.all(servers.map((server) => metric(server, /^apiserver_request_total.*"POST"/)));
     const before = await posts();
@@ -220,11 +221,21 @@ describe("three replicas", () => {
       expect(await replica?.stop("SIGKILL")).toBeNull();
       await kubectl(`delete pod -n cozy-system ${name}`);
     });
-    expect(failures.length, failures.join("\n")).toBeLessThanOrEqual(workers);
     await eventually(async () => {
       expect(replicas()).toHaveLength(3);
       await kubectl("wait pods --all -n cozy-system --for=condition=Ready");
     });
+    return failures;
+  }
+
+  test("kill -9 of the busy replica loses only its open requests", async () => {
+    const availability = () => kubectl("get apiservice v1alpha1.apps.cozystack.io -o jsonpath={.status}");
+    const before = await availability();
+    let failures = await killBusyReplica();
+    // The aggregator probes every 30 seconds. If a kill cuts off that probe, it refuses all requests until it has probed again,
+    // whatever the other replicas do. The next kill then falls between two probes.
+    if ((await availability()) !== before) failures = await killBusyReplica();
+    expect(failures.length, failures.join("\n")).toBeLessThanOrEqual(workers);
   });
 });
 
