@@ -173,6 +173,29 @@ describe("with a cache that lags", () => {
     expect((await client.get(ref)) !== undefined).toBe(stays);
   });
 
+  test("dropped children are read again with no more requests at once than the pass may make", async () => {
+    await using cluster = await startTestCluster({ namespaces: ["default"] });
+    const { client } = cluster;
+    const parent = { object: await client.create(settings), labels, fieldManager: "test" };
+    const options = { parent, reader: client, kinds: await client.kinds(), cause: "edit", concurrency: 2 } as const;
+    const compiled = ["a", "b", "c", "d"].map((name) => ({
+      value: createValue({ ...settings, metadata: { ...metadata, name } }),
+      instance: "",
+      component: "",
+      transformer: "",
+    }));
+    const cached: KubernetesObject[] = [];
+    const onWritten = (child: KubernetesObject) => void cached.push(child);
+    const first = await reconcileSet(compiled, client, { ...options, recorded: [], cached: [], onWritten });
+    let [open, most] = [0, 0];
+    const get: KubeClient["get"] = (ref, how) => {
+      most = Math.max(most, ++open);
+      return client.get(ref, how).finally(() => open--);
+    };
+    const last = await reconcileSet([], { ...client, get }, { ...options, recorded: first.children ?? [], cached });
+    expect([last.children, most]).toEqual([[], 2]);
+  });
+
   test("a recreation spares somebody else's object that has taken the child's place", async () => {
     await using cluster = await startTestCluster({ namespaces: ["default"] });
     const { client } = cluster;

@@ -54,10 +54,10 @@ async function deleteUnused(
 ): Promise<ReadonlySet<ObjectKey>> {
   const pruned = new Set<ObjectKey>();
   if (due.length === 0) return pruned;
-  const { parent, kinds, reader, signal } = options;
+  const { parent, kinds, reader, signal, concurrency = CONCURRENCY } = options;
   const used = await findUsedByPods(due, reader, { signal });
   const unused = due.filter(({ live }) => !used.has(live));
-  const free = (await mapBounded(unused, CONCURRENCY, (child) => readAgain(child, client, options))).flat();
+  const free = (await mapBounded(unused, concurrency, (child) => readAgain(child, client, options))).flat();
   const context = {
     kinds,
     set: setOf(options),
