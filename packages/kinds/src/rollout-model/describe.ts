@@ -5,6 +5,12 @@ import type { RolloutInstance } from "./instance.ts";
 import { findLagging, isHeldOrSkipped, type KindRollout, phaseOf, type RolloutPhase } from "./phase.ts";
 import { planWaves } from "./waves.ts";
 
+export interface InstanceCounts {
+  readonly instances: number;
+  /** Those that run the latest revision. */
+  readonly updatedInstances: number;
+}
+
 interface RolloutDescription<Instance> {
   readonly phase: RolloutPhase;
   readonly outcome: ReconcileOutcome;
@@ -32,9 +38,10 @@ export function describeRollout<Instance extends RolloutInstance>(
   const others = rollout.instances.filter((each) => !isMoving(each));
   const behind = others.filter((each) => each.revision !== revision);
   const lagging = phase.name === "withdrawn" ? [] : findLagging({ ...rollout, instances: others });
+  const updatedInstances = rollout.instances.filter((each) => each.revision === revision).length;
   return {
     phase,
-    outcome: outcomeOf(phase, rollout),
+    outcome: outcomeOf(phase, rollout, { instances: rollout.instances.length, updatedInstances }),
     waves,
     moved: waves > 1 ? others.filter((each) => each.revision === revision) : [],
     moving: rollout.instances.filter(isMoving),
@@ -45,10 +52,13 @@ export function describeRollout<Instance extends RolloutInstance>(
 }
 
 /** What the conditions of the definition say. */
-export function outcomeOf(phase: RolloutPhase, { kind, settings, status, instances }: KindRollout): ReconcileOutcome {
+export function outcomeOf(
+  phase: RolloutPhase,
+  { kind, settings, status }: KindRollout,
+  counts: InstanceCounts,
+): ReconcileOutcome {
   const { revision, waves = 0, wave = [] } = status;
-  const updated = instances.filter((each) => each.revision === revision).length;
-  const progress = `${updated} of ${instances.length} instances run revision ${revision}`;
+  const progress = `${counts.updatedInstances} of ${counts.instances} instances run revision ${revision}`;
   switch (phase.name) {
     case "checking":
       return reconciling("RollingOut", `${progress}; checking the others`);

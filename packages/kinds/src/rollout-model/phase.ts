@@ -99,6 +99,11 @@ export function isWaveMoving(rollout: KindRollout): boolean {
   return waveOf(rollout).some((each) => each.revision !== revision || (isWatched && !each.isReady));
 }
 
+/** Whether the phase and the next step are the same whatever the instances outside the wave do. They need not be given then. */
+export function dependsOnlyOnWave(rollout: KindRollout): boolean {
+  return rollout.status.isChecked === true && isWaveMoving(rollout);
+}
+
 /** Whether the wave has to stay ready for `minReadySeconds`. The wave is cleared from the status once it has. */
 export function mustStayReady(rollout: KindRollout): boolean {
   const { settings, status } = rollout;

@@ -1,10 +1,11 @@
+import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { KindDefinition } from "../definition/kind-definition.ts";
 import { assignmentOf, revisionFor } from "./assignment.ts";
 import { describeRollout } from "./describe.ts";
 import { type RolloutInstance, rolloutInstanceOf } from "./instance.ts";
 import { afterCheck, afterResume, nextStep } from "./next-step.ts";
-import { phaseOf, rolloutOf } from "./phase.ts";
+import { dependsOnlyOnWave, phaseOf, rolloutOf } from "./phase.ts";
 import { stateOf } from "./reported-state.ts";
 import { describeReturn } from "./return.ts";
 
@@ -153,6 +154,32 @@ describe("the waves that are announced are those that run", () => {
     }
     expect(describeRollout(rollout)).toMatchObject({ phase: { name: "complete" }, upcoming: [] });
   });
+});
+
+test("while a checked wave moves, the phase and the next step are the same without the other instances", () => {
+  const keys = ["a/x", "a/y", "b/x", "b/y"];
+  const traits = fc.subarray(["new", "fresh", "paused", "waiting", "stalled"]);
+  const stored = fc.record({
+    rollout: fc.record({
+      wave: fc.subarray(keys),
+      skipped: fc.subarray(keys),
+      isChecked: fc.boolean(),
+      isWatched: fc.boolean(),
+      stopped: fc.constantFrom(undefined, undefined, undefined, stopped),
+    }),
+    settings: fc.record({ hold: fc.subarray(["a", "b"]), minReadySeconds: fc.constantFrom(0, 60) }),
+  });
+  fc.assert(
+    fc.property(fc.tuple(traits, traits, traits, traits), stored, (states, stored) => {
+      const all = given(
+        states.map((each, index) => [keys[index], ...each].join(" ")),
+        stored,
+      );
+      const wave = { ...all, instances: all.instances.filter(({ key }) => stored.rollout.wave.includes(key)) };
+      fc.pre(dependsOnlyOnWave(wave));
+      expect([phaseOf(wave), nextStep(wave)]).toEqual([phaseOf(all), nextStep(all)]);
+    }),
+  );
 });
 
 test("instances whose children change go first", () => {

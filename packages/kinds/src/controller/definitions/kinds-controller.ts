@@ -21,7 +21,6 @@ import {
 } from "./kind-runners.ts";
 import {
   changesOnlyCounts,
-  countsOf,
   type DefinitionReport,
   describeWatches,
   isReported,
@@ -150,7 +149,7 @@ export class KindsController implements AsyncDisposable {
       return { outcome: blocker ?? describeWatches(kind), status };
     }
     const revisions = loadRevisions(accepted, this.#cluster);
-    const counted = { ...status, ...countsOf(kind.instances.summaries(), latest) };
+    const counted = { ...status, ...kind.instances.revisions.counts(latest) };
     if (blocker !== undefined) return { outcome: blocker, status: counted };
     const { name = "", resourceVersion } = accepted.metadata;
     const isObsolete = (): boolean =>
@@ -183,12 +182,12 @@ export class KindsController implements AsyncDisposable {
   /** Records for backups which revisions are in use, and forgets the old ones that are not. */
   async #recordRevisions(definition: KindDefinition, { controller: { kind }, records }: KindRunner): Promise<void> {
     if (!kind.instances.isComplete || statusOf(definition).rollout === undefined) return;
-    const instances = kind.instances.summaries();
+    const running = kind.instances.revisions.inUse();
     const { latest, stable } = loadRevisions(definition, this.#cluster);
     const record = records.get(definition, stable, this.#cluster.host.now());
     await saveRolloutRecord(definition, record, this.#cluster);
-    const running = [...instances, ...record.instances].map(({ revision }) => revision);
-    await forgetRevisions(kind.name, new Set([...running, latest, stable]), this.#cluster);
+    const recorded = record.instances.map(({ revision }) => revision);
+    await forgetRevisions(kind.name, new Set([...running, ...recorded, latest, stable]), this.#cluster);
   }
 
   /** Unless a change of an instance may end what the definition waits for, it only alters its counts, which need not be prompt. */

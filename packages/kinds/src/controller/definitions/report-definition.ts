@@ -5,7 +5,6 @@ import { type DefinitionStatus, statusOf } from "../../definition/definition-sta
 import { type KindDefinition, kindDefinitionKind } from "../../definition/kind-definition.ts";
 import { controllerManager } from "../../definition/names.ts";
 import { type ReconcileOutcome, reconciling, stalled } from "../../definition/outcome.ts";
-import type { RolloutInstance } from "../../rollout-model/instance.ts";
 import { conditionsFor, writeStatus } from "../conditions.ts";
 import type { RunningKind } from "../instances/running-kind.ts";
 
@@ -19,11 +18,6 @@ export function describeWatches(kind: RunningKind | undefined): ReconcileOutcome
   return kind?.isForbidden
     ? stalled("NotAllowed", `${kind.failure}. Apply the roles that were made with the definition.`)
     : reconciling("Waiting", kind?.failure ?? "reading the instances and their children");
-}
-
-export function countsOf(instances: readonly RolloutInstance[], latest: string): DefinitionStatus {
-  const updated = instances.filter(({ revision }) => revision === latest);
-  return { instances: instances.length, updatedInstances: updated.length };
 }
 
 /** Whether a report differs from the stored status in the numbers of instances, which its message repeats, and in nothing else. */

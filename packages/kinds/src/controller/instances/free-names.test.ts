@@ -6,7 +6,11 @@ const child = { group: "", version: "v1", kind: "ConfigMap", namespace: "shop", 
 
 function namespaceWith(fresh: number, ready: number) {
   const cached = new Map<string, unknown>();
-  const store = { get: (_: string, name: string) => cached.get(name), in: () => [...cached.values()] } as never;
+  const store = {
+    get: (_: string, name: string) => cached.get(name),
+    in: () => [...cached.values()],
+    onChange() {},
+  } as never;
   const put = (name: string, conditions: object[] = []) => {
     const metadata = { namespace: "shop", name };
     const instance = { apiVersion: "a.example/v1", kind: "App", metadata, status: { conditions } } as never;

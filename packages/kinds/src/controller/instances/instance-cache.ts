@@ -3,6 +3,7 @@ import { conditionOf, type KubernetesObject, textAt } from "@slipway/objects";
 import { formatKey, parseKey } from "../../definition/names.ts";
 import { type RolloutInstance, rolloutInstanceOf } from "../../rollout-model/instance.ts";
 import { pack, unpack } from "./packed-object.ts";
+import { RevisionIndex } from "./revision-index.ts";
 
 /** What is known about an instance without unpacking it. Whatever looks at all instances uses only this. */
 export type InstanceSummary = Pick<RolloutInstance, keyof RolloutInstance> & {
@@ -26,11 +27,13 @@ export function summaryOf(packed: KubernetesObject): InstanceSummary {
 
 /** The instances of one kind, by `namespace/name`. */
 export class InstanceCache {
+  readonly revisions: RevisionIndex = new RevisionIndex();
   readonly #store: InformerStore;
 
-  /** @param store has {@link packInstance} as its transform */
+  /** @param store is empty, has {@link packInstance} as its transform, and takes writes only through {@link wrote} */
   constructor(store: InformerStore) {
     this.#store = store;
+    store.onChange((packed) => this.#index(summaryOf(packed).key));
   }
 
   get isComplete(): boolean {
@@ -63,6 +66,13 @@ export class InstanceCache {
   /** Caches the answer to a write, which the watch reports only later. */
   wrote(instance: KubernetesObject): void {
     this.#store.wrote(packInstance(instance));
+    this.#index(formatKey(instance.metadata));
+  }
+
+  /** Reads the store again, because it ignores a state that is older than the one it has. */
+  #index(key: string): void {
+    const packed = this.#find(key);
+    this.revisions.set(key, packed && summaryOf(packed).revision);
   }
 
   #find(key: string): KubernetesObject | undefined {

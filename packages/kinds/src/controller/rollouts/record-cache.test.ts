@@ -1,27 +1,33 @@
 import { expect, test } from "vitest";
+import { InformerStore } from "../../../../controller/src/informer-store.ts";
+import { InstanceCache, packInstance } from "../instances/instance-cache.ts";
 import { RecordCache } from "./record-cache.ts";
 
 const rollout = { revision: "new", waves: 2, wave: ["x/a"] };
+const [morning, evening, nextDay] = ["01T08", "01T20", "02T08"].map((time) => new Date(`2026-01-${time}:00:00Z`));
 
 test.each([
-  ["an instance of the wave moves", { "x/a": "new" }, {}, true],
-  ["an instance of the wave is deleted", { "x/a": undefined }, {}, false],
-  ["a moved instance is ordered anew", { "x/b": "old" }, {}, false],
-  ["the definition is edited", {}, { metadata: { generation: 2 } }, false],
-  ["the next wave begins", {}, { status: { revision: "new", rollout: { ...rollout, wave: ["x/c"] } } }, false],
-])("whether a record is kept when %s", (_, changes, edit, isKept) => {
-  const revisions: Record<string, string | undefined> = { "x/a": "old", "x/b": "new" };
-  let tell = (_key: string) => {};
-  const cache = new RecordCache({
-    onChange(listener: typeof tell) {
-      tell = listener;
-    },
-    summaries: (keys = Object.keys(revisions)) =>
-      keys.flatMap((key) => (revisions[key] ? [{ key, namespace: "x", revision: revisions[key] }] : [])),
-  } as never);
+  ["an instance of the wave moves", { a: "new" }, {}, evening, true],
+  ["another instance changes, and keeps its revision", { b: "new" }, {}, evening, true],
+  ["an instance of the wave is deleted", { a: undefined }, {}, evening, false],
+  ["a moved instance is ordered anew", { b: "old" }, {}, evening, false],
+  ["an instance is ordered", { c: "" }, {}, evening, false],
+  ["the definition is edited", {}, { metadata: { generation: 2 } }, evening, false],
+  ["the next wave begins", {}, { status: { revision: "new", rollout: { ...rollout, wave: ["x/c"] } } }, evening, false],
+  ["a day has passed", {}, {}, nextDay, false],
+])("whether a record is kept when %s", (_, changes, edit, now, isKept) => {
+  const store = new InformerStore();
+  const cache = new RecordCache(new InstanceCache(store));
+  const report = (revisions: Record<string, string | undefined>, resourceVersion: string) => {
+    for (const [name, revision] of Object.entries(revisions)) {
+      const metadata = { namespace: "x", name, uid: name, resourceVersion };
+      const packed = packInstance({ apiVersion: "v1", kind: "Site", metadata, status: { revision: revision ?? "" } });
+      store[revision === undefined ? "deleted" : "changed"](packed);
+    }
+  };
+  report({ a: "old", b: "new" }, "1");
   const definition = { metadata: { generation: 1 }, spec: {}, status: { revision: "new", rollout } };
-  const first = cache.get(definition as never, "old", new Date());
-  Object.assign(revisions, changes);
-  for (const key of Object.keys(changes)) tell(key);
-  expect(cache.get({ ...definition, ...edit } as never, "old", new Date()) === first).toBe(isKept);
+  const first = cache.get(definition as never, "old", morning as Date);
+  report(changes, "2");
+  expect(cache.get({ ...definition, ...edit } as never, "old", now as Date) === first).toBe(isKept);
 });

@@ -4,14 +4,14 @@ import type { RolloutRecord } from "../../definition/rollout-record.ts";
 import { recordOf } from "../../rollout-model/record.ts";
 import type { InstanceCache } from "../instances/instance-cache.ts";
 
-/** Making the record of a rollout sorts all instances. It counts a wave as moved, so it is kept while only that wave changes. */
+/** Making the record of a rollout sorts all instances. It counts a wave as moved, so it is kept while only that wave changes its revision. */
 export class RecordCache {
   readonly #instances: InstanceCache;
   #kept: { readonly inputs: string; readonly record: RolloutRecord } | undefined;
 
   constructor(instances: InstanceCache) {
     this.#instances = instances;
-    instances.onChange((key) => {
+    instances.revisions.onChange((key) => {
       const isMoving = this.#kept?.record.rollout?.wave?.includes(key) && instances.summaries([key]).length > 0;
       if (!isMoving) this.#kept = undefined;
     });
@@ -20,7 +20,16 @@ export class RecordCache {
   get(definition: KindDefinition, stable: string, now: Date): RolloutRecord {
     const { revision, completedRevisions, rollout } = statusOf(definition);
     const { generation } = definition.metadata;
-    const inputs = JSON.stringify([generation, revision, completedRevisions, rollout, withdrawnOf(definition), stable]);
+    const day = now.toISOString().slice(0, 10); // deleted instances are recorded for some days
+    const inputs = JSON.stringify([
+      generation,
+      revision,
+      completedRevisions,
+      rollout,
+      withdrawnOf(definition),
+      stable,
+      day,
+    ]);
     if (this.#kept?.inputs === inputs) return this.#kept.record;
     const record = recordOf(definition, this.#instances.summaries(), stable, now);
     this.#kept = (rollout?.wave ?? []).length > 0 ? { inputs, record } : undefined;

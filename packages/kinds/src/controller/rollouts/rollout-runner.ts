@@ -6,7 +6,14 @@ import type { KindRevisions } from "../../rollout-model/assignment.ts";
 import { outcomeOf } from "../../rollout-model/describe.ts";
 import type { RolloutInstance } from "../../rollout-model/instance.ts";
 import { afterCheck, nextStep, type RolloutClock } from "../../rollout-model/next-step.ts";
-import { findFailed, isWaveMoving, type KindRollout, phaseOf, rolloutOf } from "../../rollout-model/phase.ts";
+import {
+  dependsOnlyOnWave,
+  findFailed,
+  isWaveMoving,
+  type KindRollout,
+  phaseOf,
+  rolloutOf,
+} from "../../rollout-model/phase.ts";
 import { afterWaveLimit, waveLimitMs } from "../../rollout-model/wave-limit.ts";
 import type { InstanceController } from "../instances/instance-controller.ts";
 import { checkRevision } from "./check-revision.ts";
@@ -40,8 +47,11 @@ export class RolloutRunner {
     readonly status: DefinitionStatus;
     readonly delayMs: number | undefined;
   }> {
-    let rollout = rolloutOf(definition, this.#instances(), revisions.stable);
-    if (this.#waveTimeLeft(rollout) === 0) rollout = { ...rollout, status: afterWaveLimit(rollout) };
+    let rollout = rolloutOf(definition, this.#instances(statusOf(definition).rollout?.wave ?? []), revisions.stable);
+    if (!dependsOnlyOnWave(rollout)) rollout = { ...rollout, instances: this.#instances() };
+    if (this.#waveTimeLeft(rollout) === 0) {
+      rollout = { ...rollout, status: afterWaveLimit(rollout), instances: this.#instances() };
+    }
     let step = nextStep(rollout, this.#affected, this.#clock());
     while (step.action === "check") {
       rollout = await this.#check(rollout, step.keys, revisions, isObsolete);
@@ -51,14 +61,15 @@ export class RolloutRunner {
     const phase = phaseOf(after);
     const completedRevisions = completedAfter(definition, revisions, phase.name === "complete");
     const delayMs = step.delayMs ?? this.#waveTimeLeft(after);
-    return { outcome: outcomeOf(phase, after), status: { rollout: step.status, completedRevisions }, delayMs };
+    const counts = this.#controller.kind.instances.revisions.counts(step.status.revision);
+    return { outcome: outcomeOf(phase, after, counts), status: { rollout: step.status, completedRevisions }, delayMs };
   }
 
-  /** Whether the change of an instance may lead to the next step. Unlike a step, this looks only at the wave. */
+  /** Whether the change of an instance may lead to the next step. */
   mayAdvance(definition: KindDefinition, key: string): boolean {
     const { wave = [], skipped = [] } = statusOf(definition).rollout ?? {};
     if (!wave.includes(key) && !skipped.includes(key)) return false;
-    const rollout = rolloutOf(definition, this.#controller.kind.instances.summaries(wave));
+    const rollout = rolloutOf(definition, this.#instances(wave));
     return !isWaveMoving(rollout) || findFailed(rollout) !== undefined;
   }
 
@@ -80,8 +91,8 @@ export class RolloutRunner {
     return { nowMs, informedMs: this.#informedMs };
   }
 
-  #instances(): readonly RolloutInstance[] {
-    return this.#controller.kind.instances.summaries();
+  #instances(keys?: readonly string[]): readonly RolloutInstance[] {
+    return this.#controller.kind.instances.summaries(keys);
   }
 
   async #check(
