@@ -15,9 +15,9 @@ process.exitCode = await runTestSteps([
 ]);
 
 async function buildPrograms() {
-  const code = await run(process.execPath, ["scripts/testbed.mjs", "build"], {
-    cwd: root,
-    stdio: ["ignore", "ignore", 2],
-  });
+  const build = (...names) =>
+    run(process.execPath, ["scripts/testbed.mjs", "build", ...names], { cwd: root, stdio: ["ignore", "ignore", 2] });
+  const code = await build();
   if (code !== 0) throw new SetupError("The real cluster cannot be built; the reason is above.", { exitCode: code });
+  await build("helm-controller", "source-controller"); // tests/cluster/flux-programs.ts judges a failure
 }

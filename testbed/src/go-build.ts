@@ -52,7 +52,8 @@ export async function goBuild(program: Program, output: string, options: GoBuild
   });
   signal.throwIfAborted();
   if (code === 0) return;
-  const isRefused = said.some((line) => /: reading \S+: 403 Forbidden$/.test(line));
+  const errors = said.filter((line) => !line.startsWith("\t")); // details are indented
+  const isRefused = errors.length > 0 && errors.every((line) => /: reading \S+: 403 Forbidden$/.test(line));
   throw new (isRefused ? ModuleRefusedError : TestbedError)(
     `${program.name} ${program.version} could not be built in ${program.folder}. Go says:\n` +
       said.slice(-SHOWN_LINES).join("\n"),

@@ -6,7 +6,7 @@ import { type ProgramName, programNames, usualPrograms } from "./programs.ts";
 
 const usage = `A real Kubernetes cluster on this machine, without containers.
 
-  npm run testbed -- build [NAME…]   builds what is missing, and prints where each program is
+  npm run testbed -- build [NAME…]   builds what is missing (Flux only by name), and prints where each program is
   npm run testbed -- start           starts a cluster and prints its kubeconfig; Ctrl-C ends and removes it
       --port N                       where kube-apiserver listens on 127.0.0.1 (0: any free port)
       --data DIR                     keeps the objects there, for the next start (nothing is kept)

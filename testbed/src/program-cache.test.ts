@@ -73,6 +73,8 @@ test("what Go says of its failure is in the message, and nothing is left in the 
 test.for([
   ["go: a.b/c@v1.0.0: reading https://proxy.example/a.b/c/@v/v1.0.0.zip: 403 Forbidden", "ModuleRefusedError"],
   ["go: a.b/c@v1.0.0: reading https://proxy.example/a.b/c/@v/v1.0.0.zip: 503 Service Unavailable", "TestbedError"],
+  ["a.b/c@v1.0.0: reading https://proxy.example/c.zip: 403 Forbidden\n\tserver response: no", "ModuleRefusedError"],
+  ["a.b/c@v1.0.0: reading https://proxy.example/c.zip: 403 Forbidden\nx.go:1: missing go.sum entry", "TestbedError"],
   ["verifying a.b/c@v1.0.0: checksum mismatch", "TestbedError"],
   ["x.go:1: no such thing", "TestbedError"],
 ])("only a forbidden download counts as a refusal: %s", async ([said, name]) => {
