@@ -234,7 +234,11 @@ describe("three replicas", () => {
     let failures = await killBusyReplica();
     // The aggregator probes every 30 seconds. If a kill cuts off that probe, it refuses all requests until it has probed again,
     // whatever the other replicas do. The next kill then falls between two probes.
-    if ((await availability()) !== before) failures = await killBusyReplica();
+    if ((await availability()) !== before) {
+      const others = failures.filter((each) => !each.endsWith(": 503 service unavailable\n"));
+      expect(others.length, others.join("\n")).toBeLessThanOrEqual(workers);
+      failures = await killBusyReplica();
+    }
     expect(failures.length, failures.join("\n")).toBeLessThanOrEqual(workers);
   });
 });
