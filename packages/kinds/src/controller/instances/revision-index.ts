@@ -1,10 +1,13 @@
 import type { InstanceCounts } from "../../rollout-model/describe.ts";
 
+/** @param hasMoved whether the instance runs another revision. Otherwise it has appeared, or is gone. */
+type Listener = (key: string, hasMoved: boolean) => void;
+
 /** Which revision each instance of a kind runs, so that they can be counted without a look at all of them. */
 export class RevisionIndex {
   readonly #byKey = new Map<string, string>();
   readonly #counts = new Map<string, number>();
-  readonly #listeners: ((key: string) => void)[] = [];
+  readonly #listeners: Listener[] = [];
 
   /** @param revision `""` before the instance's first pass, and `undefined` if it is gone */
   set(key: string, revision: string | undefined): void {
@@ -14,11 +17,10 @@ export class RevisionIndex {
     else this.#byKey.set(key, revision);
     this.#count(before, -1);
     this.#count(revision, 1);
-    for (const listener of this.#listeners) listener(key);
+    for (const listener of this.#listeners) listener(key, before !== undefined && revision !== undefined);
   }
 
-  /** Calls `listener` when an instance appears, is gone, or runs another revision. */
-  onChange(listener: (key: string) => void): void {
+  onChange(listener: Listener): void {
     this.#listeners.push(listener);
   }
 

@@ -3,13 +3,14 @@ import { InformerStore } from "../../../../controller/src/informer-store.ts";
 import { InstanceCache, packInstance } from "../instances/instance-cache.ts";
 import { RecordCache } from "./record-cache.ts";
 
-const rollout = { revision: "new", waves: 2, wave: ["x/a"] };
+const rollout = { revision: "new", waves: 2, wave: ["x/a", "x/deleted"] };
 const [morning, evening, nextDay] = ["01T08", "01T20", "02T08"].map((time) => new Date(`2026-01-${time}:00:00Z`));
 
 test.each([
   ["an instance of the wave moves", { a: "new" }, {}, evening, true],
   ["another instance changes, and keeps its revision", { b: "new" }, {}, evening, true],
   ["an instance of the wave is deleted", { a: undefined }, {}, evening, false],
+  ["a deleted instance of the wave is ordered anew", { deleted: "" }, {}, evening, false],
   ["a moved instance is ordered anew", { b: "old" }, {}, evening, false],
   ["an instance is ordered", { c: "" }, {}, evening, false],
   ["the definition is edited", {}, { metadata: { generation: 2 } }, evening, false],

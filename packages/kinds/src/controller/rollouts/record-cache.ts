@@ -4,16 +4,15 @@ import type { RolloutRecord } from "../../definition/rollout-record.ts";
 import { recordOf } from "../../rollout-model/record.ts";
 import type { InstanceCache } from "../instances/instance-cache.ts";
 
-/** Making the record of a rollout sorts all instances. It counts a wave as moved, so it is kept while only that wave changes its revision. */
+/** Making the record of a rollout sorts all instances. It counts a wave as moved, so it is kept while only that wave moves. */
 export class RecordCache {
   readonly #instances: InstanceCache;
   #kept: { readonly inputs: string; readonly record: RolloutRecord } | undefined;
 
   constructor(instances: InstanceCache) {
     this.#instances = instances;
-    instances.revisions.onChange((key) => {
-      const isMoving = this.#kept?.record.rollout?.wave?.includes(key) && instances.summaries([key]).length > 0;
-      if (!isMoving) this.#kept = undefined;
+    instances.revisions.onChange((key, hasMoved) => {
+      if (!hasMoved || !this.#kept?.record.rollout?.wave?.includes(key)) this.#kept = undefined;
     });
   }
 
