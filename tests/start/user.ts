@@ -4,10 +4,11 @@ import { existsSync } from "node:fs";
 import { cp, mkdir, mkdtemp, realpath, rm } from "node:fs/promises";
 import { homedir, tmpdir } from "node:os";
 import { delimiter, join, resolve } from "node:path";
-import { text } from "node:stream/consumers";
 import { expect, onTestFinished } from "vitest";
 
 export const repository = resolve(import.meta.dirname, "../..");
+/** Less than a test's own limit, which names neither the command nor what it has printed. */
+const COMMAND_LIMIT_MS = 900_000;
 
 /** Somebody with an empty home folder and a clone of the working tree. Their global packages go below that folder. */
 export class User {
@@ -43,8 +44,19 @@ export class User {
   /** Runs shell commands until one fails, and returns what they printed. */
   async attempt(script: string, cwd: string): Promise<{ readonly code: number | null; readonly output: string }> {
     const child = this.#spawn(script, cwd);
-    const [output, [code]] = await Promise.all([text(child.stdout), once(child, "close")]);
-    return { code, output };
+    let output = "";
+    child.stdout.setEncoding("utf8").on("data", (chunk: string) => {
+      output += chunk;
+    });
+    const signal = AbortSignal.timeout(COMMAND_LIMIT_MS);
+    try {
+      const [code] = await once(child, "close", { signal });
+      return { code, output };
+    } catch (error) {
+      if (!signal.aborted || child.pid === undefined) throw error;
+      process.kill(-child.pid, "SIGKILL");
+      throw new Error(`${script} has not ended after ${COMMAND_LIMIT_MS / 1000} s:\n${output}`, { cause: error });
+    }
   }
 
   /** As {@link attempt}, for commands that must succeed. */
@@ -56,7 +68,7 @@ export class User {
 
   /** Starts a server, which runs until the test ends. Resolves to the match once its output matches `ready`. */
   start(script: string, cwd: string, ready: RegExp): Promise<RegExpExecArray> {
-    const child = this.#spawn(script, cwd, true);
+    const child = this.#spawn(script, cwd);
     // When no process holds its output any more. The group itself stays where nothing reaps orphans, as in some containers.
     const closed = new Promise((done) => child.once("close", done));
     onTestFinished(async () => {
@@ -79,7 +91,7 @@ export class User {
     return rm(this.home, { recursive: true, force: true, maxRetries: 5 });
   }
 
-  #spawn(script: string, cwd: string, detached = false) {
+  #spawn(script: string, cwd: string) {
     // Of what npm and the test runner set, only the way to the registry and its cache are kept.
     const inherited = Object.entries(process.env).filter(
       ([name]) =>
@@ -98,6 +110,7 @@ export class User {
       npm_config_prefix: join(this.home, "global"),
       npm_config_yes: "false", // npx must not fetch a command that is missing
     };
-    return spawn("sh", ["-ec", `exec 2>&1\n${script}`], { cwd, env, detached, stdio: ["ignore", "pipe", "inherit"] });
+    const command = ["-ec", `exec 2>&1\n${script}`];
+    return spawn("sh", command, { cwd, env, detached: true, stdio: ["ignore", "pipe", "inherit"] });
   }
 }
