@@ -25,10 +25,14 @@ const headlines = [
  * @param {ReadonlyMap<string, { rows: readonly object[] }>} results By the name of the benchmark.
  */
 export function drawChart(results) {
-  const pairs = headlines.map(({ title, row: [benchmark, name, size], peer, label: peerLabel = peer }) => {
+  const missing = [];
+  const pairs = headlines.flatMap(({ title, row: [benchmark, name, size], peer, label: peerLabel = peer }) => {
     const isRow = (each) => each.name === name && each.size === size && each.peerName.includes(peer);
     const row = results.get(benchmark)?.rows.find(isRow);
-    if (row === undefined) throw new Error(`results/${benchmark}.json has no ${name} of ${size}`);
+    if (row === undefined) {
+      missing.push(`results/${benchmark}.json has no "${name}" of ${size} against ${peer}`);
+      return [];
+    }
     const most = Math.max(row.ours.median, row.peer.median);
     const bar = (label, { median }) => ({ label, share: median / most, value: `${formatNumber(median)} ${row.unit}` });
     return { title, ours: bar("Slipway", row.ours), peer: bar(peerLabel, row.peer) };
@@ -36,7 +40,7 @@ export function drawChart(results) {
   const words = pairs.map(
     ({ title, ours, peer }) => `${title}: ${ours.label} ${ours.value}, ${peer.label} ${peer.value}.`,
   );
-  return { svg: drawPairs(pairs), words: words.join(" ") };
+  return { svg: drawPairs(pairs), words: words.join(" "), missing };
 }
 
 const [width, titleWidth, barWidth, barHeight, pairHeight] = [860, 290, 340, 15, 50];

@@ -14,6 +14,7 @@ export async function writeTables() {
   const readme = new URL("README.md", bench);
   const text = await readFile(readme, "utf8");
   const chart = drawChart(results);
+  for (const reason of chart.missing) process.stderr.write(`  left out of the chart: ${reason}\n`);
   await writeFile(new URL("figures.svg", bench), chart.svg);
   const withChart = replaceMarked(text, "chart", `![${chart.words}](figures.svg)`);
   await writeFile(readme, replaceMarked(withChart, "results", formatTable(results)));
