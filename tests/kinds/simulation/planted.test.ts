@@ -20,7 +20,7 @@ const faults: readonly Fault[] = [
   },
   {
     name: "the generated Secret goes with its instance, although the claim stays",
-    file: "kinds/src/controller/instances/generated-secret.ts",
+    file: "kinds/src/controller/instances/secrets/generated-secret.ts",
     text: '"persistentvolumeclaims", ',
     becomes: "",
     breaks: "no password is lost",
@@ -36,7 +36,7 @@ const faults: readonly Fault[] = [
   },
   {
     name: "a copy of the labels makes an object a child",
-    file: "kinds/src/controller/instances/restore-instance.ts",
+    file: "kinds/src/controller/instances/restore/restore-instance.ts",
     text: "patches.filter((each) => isOwn(each.live))",
     becomes: "patches",
     breaks: "no foreign object is touched",

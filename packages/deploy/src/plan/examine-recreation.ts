@@ -5,8 +5,8 @@ import { compareStates } from "../model/compare.ts";
 import { managedFieldsOf } from "../model/managed-fields.ts";
 import { predict } from "../model/predict.ts";
 import type { Target } from "../model/target.ts";
+import { hasMark, REPLACE_ON_CHANGE } from "./change-annotations.ts";
 import { asRefusal, type ExamineContext } from "./examine-context.ts";
-import { hasMark, REPLACE_ON_CHANGE } from "./marks.ts";
 import { isAboutProbe, probe } from "./probe.ts";
 import { holdsData } from "./prune-rules.ts";
 

@@ -8,11 +8,11 @@ import { managedFieldsOf } from "../model/managed-fields.ts";
 import { formerEntries, type TakeOverOptions } from "../model/take-over.ts";
 import type { Target } from "../model/target.ts";
 import { outcomeFromEvents } from "../readiness/outcomes.ts";
+import { hasMark, REPLACE_ON_CHANGE } from "./change-annotations.ts";
 import { examineChange } from "./examine-change.ts";
 import type { ExamineContext } from "./examine-context.ts";
 import { examineCreation } from "./examine-creation.ts";
 import { examineRecreation, refuseRecreation } from "./examine-recreation.ts";
-import { hasMark, REPLACE_ON_CHANGE } from "./marks.ts";
 
 export type { ExamineContext };
 

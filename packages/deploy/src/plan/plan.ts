@@ -23,18 +23,18 @@ import type { HookStep } from "../model/hook.ts";
 import { masked } from "../model/printable-step.ts";
 import { checkSet, type DeploySet, fieldManagerOf } from "../model/set.ts";
 import { createTarget, describeProblem, isDefinition, isNamespace, type Target } from "../model/target.ts";
+import { noteStalePods } from "./change-annotations.ts";
+import { type Settled, settleTogether } from "./cross-object-checks.ts";
 import { type ExamineContext, examine } from "./examine.ts";
 import { findReleases, type HelmRelease } from "./helm-releases.ts";
 import { type HookPlan, planHooks } from "./hooks.ts";
 import { awaitKind, refuseUnknownKinds } from "./late-kinds.ts";
-import { noteStalePods } from "./marks.ts";
 import { guardMoves } from "./moves.ts";
-import { findMismatch, refuseNamesake } from "./namesakes.ts";
 import type { PlanOptions } from "./options.ts";
 import { type ApplyOrder, orderTargets } from "./order.ts";
 import { type Prepared, prepare } from "./prepare.ts";
 import { confirmRemovals, planRemovals } from "./prune.ts";
-import { type Settled, settleTogether } from "./settle-together.ts";
+import { findMismatch, refuseNamesake } from "./set-name-clash.ts";
 import { readSubstitutions, type Substitution, substitute } from "./substitutions.ts";
 
 /** What a run will do. The values of Secrets are masked, so a plan is safe to print or log. */

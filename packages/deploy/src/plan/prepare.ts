@@ -43,9 +43,9 @@ import { eventsOf, isHook, withGeneratedName, withHooks } from "../model/hook.ts
 import type { DeploySet } from "../model/set.ts";
 import { createTarget, describeProblem, keyOf, originOf, type Target } from "../model/target.ts";
 import { rollsOut, scaleTargetOf } from "../model/workloads.ts";
+import { findMarkProblem, withConfigChecksums } from "./change-annotations.ts";
 import { declaresOrder } from "./edges.ts";
 import { once } from "./graph.ts";
-import { findMarkProblem, withConfigChecksums } from "./marks.ts";
 
 export interface Prepared {
   /** One for each object, in input order. */

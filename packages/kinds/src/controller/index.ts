@@ -8,7 +8,7 @@ export type { KindStatistics, KindsControllerOptions } from "./definitions/kind-
 export { KindsController } from "./definitions/kinds-controller.ts";
 export { type AdoptionPreview, previewAdoption } from "./definitions/preview-adoption.ts";
 export { type KindPreview, previewKind } from "./definitions/preview-kind.ts";
-export { readLiveInstance } from "./instances/live-instance.ts";
+export { readLiveInstance } from "./instances/render/live-instance.ts";
 export type { ChildChange, InstancePreview } from "./rollouts/preview-instance.ts";
 export { revisionOf } from "./rollouts/revisions.ts";
 export type { Transition } from "./transition.ts";

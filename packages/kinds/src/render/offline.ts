@@ -20,7 +20,7 @@ import { SpecResolver } from "../schema/resolve-spec.ts";
 import { servedSchema } from "../schema/served-schema.ts";
 import { describeChild, findForbidden } from "./forbidden-child.ts";
 import { metadataForRender } from "./instance-metadata.ts";
-import { listed, placeOfLookup, type ReadBounds, selectorOf } from "./reads.ts";
+import { listed, placeOfLookup, type ReadBounds, selectorOf } from "./lookup-rules.ts";
 import { type Answer, type Lookup, MAX_LOOKUPS, type Renderer, type RenderInput } from "./renderer.ts";
 import { findLeak } from "./status-leak.ts";
 

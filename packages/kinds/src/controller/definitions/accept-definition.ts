@@ -11,7 +11,7 @@ import { controllerManager } from "../../definition/names.ts";
 import { type ReconcileOutcome, reconciling, stalled } from "../../definition/outcome.ts";
 import type { Revision } from "../../definition/revision.ts";
 import { stateOf } from "../../rollout-model/reported-state.ts";
-import { readinessRulesOf } from "../instances/pass-options.ts";
+import { readinessRulesOf } from "../instances/children/pass-options.ts";
 import { saveRevision } from "../rollouts/revisions.ts";
 import { changesSchema, findCycle, findIncompatibility, findTakenCrd } from "./compatibility.ts";
 

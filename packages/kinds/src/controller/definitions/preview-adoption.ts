@@ -26,12 +26,12 @@ import { findDefinition } from "../../operations/find-definition.ts";
 import type { Renderer } from "../../render/renderer.ts";
 import { assignmentOf, revisionFor } from "../../rollout-model/assignment.ts";
 import { isPaused, pausedAnnotation } from "../../rollout-model/instance.ts";
-import { type AdoptionPlan, planAdoption, valuesOf } from "../instances/adopt-children.ts";
-import { secretWith } from "../instances/generated-secret.ts";
-import { isWantedBy } from "../instances/hand-down.ts";
+import { type AdoptionPlan, planAdoption, valuesOf } from "../instances/children/adopt-children.ts";
+import { isWantedBy } from "../instances/children/hand-down.ts";
 import { parentOf } from "../instances/parent.ts";
 import { RunningKind } from "../instances/running-kind.ts";
-import { type Seed, textOfEntry } from "../instances/seed-secret.ts";
+import { secretWith } from "../instances/secrets/generated-secret.ts";
+import { type Seed, textOfEntry } from "../instances/secrets/seed-secret.ts";
 import { readRevision, revisionOf } from "../rollouts/revisions.ts";
 import { type AdoptedChild, describeAdoption } from "./describe-adoption.ts";
 

@@ -6,15 +6,15 @@ import { metadataForRender } from "../../render/instance-metadata.ts";
 import { type KindRevisions, nextRevisionOf, revisionFor } from "../../rollout-model/assignment.ts";
 import { hasUnseenEdit } from "../../rollout-model/instance.ts";
 import { findTransition, type Transition } from "../transition.ts";
-import { Contest } from "./contested-fields.ts";
-import { FreeNames } from "./free-names.ts";
+import { FreeNames } from "./cache/free-names.ts";
+import { unpack } from "./cache/packed-object.ts";
+import type { PassInputs } from "./cache/pass-cache.ts";
+import { readAhead } from "./cache/read-ahead.ts";
+import { Contest } from "./children/contested-fields.ts";
 import { InstanceMemories } from "./instance-memory.ts";
-import { type Report, reportInstance } from "./instance-status.ts";
-import { unpack } from "./packed-object.ts";
-import type { PassInputs } from "./pass-cache.ts";
-import { readAhead } from "./read-ahead.ts";
 import { type InstancePass, reconcileInstance } from "./reconcile-instance.ts";
 import { type KindOptions, type KindState, RunningKind } from "./running-kind.ts";
+import { type Report, reportInstance } from "./status/instance-status.ts";
 import { deadlineOf, delayAfterFailure, delayWhileWaiting, waitedBy } from "./timing.ts";
 
 export interface InstanceControllerOptions extends KindOptions {

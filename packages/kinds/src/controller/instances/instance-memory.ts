@@ -2,13 +2,13 @@ import type { Parent } from "@slipway/deploy/reconcile";
 import type { KubernetesObject } from "@slipway/objects";
 import type { SecretValues } from "@slipway/objects/secrets";
 import { parseKey } from "../../definition/names.ts";
-import { Contest } from "./contested-fields.ts";
-import { FaultTimer } from "./fault-timer.ts";
+import { PassCache, RenderCache } from "./cache/pass-cache.ts";
+import { Contest } from "./children/contested-fields.ts";
 import { instanceIdOf, parentOf } from "./parent.ts";
-import { PassCache, RenderCache } from "./pass-cache.ts";
-import type { Rendered } from "./render-instance.ts";
+import type { Listing } from "./prune/unlisted-children.ts";
+import type { Rendered } from "./render/render-instance.ts";
 import type { RunningKind } from "./running-kind.ts";
-import type { Listing } from "./unlisted-children.ts";
+import { FaultTimer } from "./status/fault-timer.ts";
 
 interface MaskedRender {
   readonly rendered: Rendered;

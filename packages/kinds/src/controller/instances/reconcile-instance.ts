@@ -7,17 +7,17 @@ import { formatKey } from "../../definition/names.ts";
 import { type ReconcileOutcome, reconciling, stalled } from "../../definition/outcome.ts";
 import type { Revision } from "../../definition/revision.ts";
 import { isPaused, pausedAnnotation } from "../../rollout-model/instance.ts";
-import { applyRendered } from "./apply-children.ts";
-import { finalizeInstance } from "./delete-instance.ts";
-import type { WasFree } from "./free-names.ts";
-import { inheritSecret, isSecretOf } from "./generated-secret.ts";
+import type { WasFree } from "./cache/free-names.ts";
+import type { RenderInputs } from "./cache/pass-cache.ts";
+import { applyRendered } from "./children/apply-children.ts";
+import { finalizeInstance } from "./deletion/delete-instance.ts";
 import type { InstanceMemory } from "./instance-memory.ts";
-import type { Report } from "./instance-status.ts";
-import type { RenderInputs } from "./pass-cache.ts";
-import { isComplete } from "./pass-cause.ts";
-import { type Rendered, type RenderRequest, renderInstance } from "./render-instance.ts";
-import { reclaimChildren } from "./restore-instance.ts";
+import { isComplete } from "./prune/pass-cause.ts";
+import { type Rendered, type RenderRequest, renderInstance } from "./render/render-instance.ts";
+import { reclaimChildren } from "./restore/restore-instance.ts";
 import type { RunningKind } from "./running-kind.ts";
+import { inheritSecret, isSecretOf } from "./secrets/generated-secret.ts";
+import type { Report } from "./status/instance-status.ts";
 
 export interface InstancePass {
   readonly instance: KubernetesObject;

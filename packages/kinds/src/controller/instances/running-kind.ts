@@ -6,11 +6,11 @@ import { authorStatusSchema, type ServedInstances, servedBy } from "../../defini
 import type { KindDefinition } from "../../definition/kind-definition.ts";
 import { controllerManager, kindLabel } from "../../definition/names.ts";
 import type { Renderer } from "../../render/renderer.ts";
-import { ChildCache, type ChildListener, packChild, resourceName } from "./child-cache.ts";
-import { InstanceCache, packInstance } from "./instance-cache.ts";
-import { LookupWatches, type WatchedResource } from "./lookup-watches.ts";
-import { RevisionSpecs } from "./revision-spec.ts";
-import { type WatchFailure, watchFailureOf } from "./watch-failure.ts";
+import { ChildCache, type ChildListener, packChild, resourceName } from "./cache/child-cache.ts";
+import { InstanceCache, packInstance } from "./cache/instance-cache.ts";
+import { LookupWatches, type WatchedResource } from "./cache/lookup-watches.ts";
+import { type WatchFailure, watchFailureOf } from "./cache/watch-failure.ts";
+import { RevisionSpecs } from "./render/revision-spec.ts";
 
 export interface KindOptions {
   /** Reads and writes instances, and reads pods and events. */

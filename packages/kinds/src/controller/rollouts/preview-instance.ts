@@ -23,9 +23,9 @@ import { refOf } from "@slipway/objects/cluster";
 import { SecretValues } from "@slipway/objects/secrets";
 import { formatKey, listSome } from "../../definition/names.ts";
 import type { Revision } from "../../definition/revision.ts";
+import { passOptions, recordedChildren } from "../instances/children/pass-options.ts";
 import { parentOf } from "../instances/parent.ts";
-import { passOptions, recordedChildren } from "../instances/pass-options.ts";
-import { type RenderRequest, renderInstance } from "../instances/render-instance.ts";
+import { type RenderRequest, renderInstance } from "../instances/render/render-instance.ts";
 import type { RunningKind } from "../instances/running-kind.ts";
 
 /** What a revision would do to one instance. Secret values are masked. */

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { InformerStore } from "../../../../controller/src/informer-store.ts";
-import { InstanceCache, packInstance } from "../instances/instance-cache.ts";
+import { InstanceCache, packInstance } from "../instances/cache/instance-cache.ts";
 import { RecordCache } from "./record-cache.ts";
 
 const rollout = { revision: "new", waves: 2, wave: ["x/a", "x/deleted"] };

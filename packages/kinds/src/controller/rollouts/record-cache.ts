@@ -2,7 +2,7 @@ import { statusOf, withdrawnOf } from "../../definition/definition-status.ts";
 import type { KindDefinition } from "../../definition/kind-definition.ts";
 import type { RolloutRecord } from "../../definition/rollout-record.ts";
 import { recordOf } from "../../rollout-model/record.ts";
-import type { InstanceCache } from "../instances/instance-cache.ts";
+import type { InstanceCache } from "../instances/cache/instance-cache.ts";
 
 /** Making the record of a rollout sorts all instances. It counts a wave as moved, so it is kept while only that wave moves. */
 export class RecordCache {

@@ -1,0 +1,82 @@
+import type { InformerStore } from "@slipway/controller";
+import { conditionOf, type KubernetesObject, textAt } from "@slipway/objects";
+import { formatKey, parseKey } from "../../../definition/names.ts";
+import { type RolloutInstance, rolloutInstanceOf } from "../../../rollout-model/instance.ts";
+import { pack, unpack } from "./packed-object.ts";
+import { RevisionIndex } from "./revision-index.ts";
+
+/** What is known about an instance without unpacking it. Whatever looks at all instances uses only this. */
+export type InstanceSummary = Pick<RolloutInstance, keyof RolloutInstance> & {
+  /** That of its `Ready` condition, whichever spec it is about; `""` before the first pass. */
+  readonly reason: string;
+  /** As its status says, whichever spec that is about. */
+  readonly isStalled: boolean;
+};
+
+export function packInstance(instance: KubernetesObject): KubernetesObject {
+  const summary: InstanceSummary = Object.assign(rolloutInstanceOf(instance), {
+    reason: textAt(conditionOf(instance, "Ready"), "reason"),
+    isStalled: conditionOf(instance, "Stalled")?.status === "True",
+  });
+  return pack(instance, summary);
+}
+
+export function summaryOf(packed: KubernetesObject): InstanceSummary {
+  return packed.summary as InstanceSummary; // as it was packed
+}
+
+/** The instances of one kind, by `namespace/name`. */
+export class InstanceCache {
+  readonly revisions: RevisionIndex = new RevisionIndex();
+  readonly #store: InformerStore;
+
+  /** @param store is empty, has {@link packInstance} as its transform, and takes writes only through {@link wrote} */
+  constructor(store: InformerStore) {
+    this.#store = store;
+    store.onChange((packed) => this.#index(summaryOf(packed).key));
+  }
+
+  get isComplete(): boolean {
+    return this.#store.isComplete;
+  }
+
+  onChange(listener: (key: string) => void): void {
+    this.#store.onChange(({ metadata }) => listener(formatKey(metadata)));
+  }
+
+  get(key: string): KubernetesObject | undefined {
+    const packed = this.#find(key);
+    return packed && unpack(packed);
+  }
+
+  /** @param keys those that do not exist are left out. @default all */
+  summaries(keys?: readonly string[]): readonly InstanceSummary[] {
+    return (keys?.flatMap((key) => this.#find(key) ?? []) ?? this.#store.all()).map(summaryOf);
+  }
+
+  /** The cached state itself, which any change replaces. */
+  packedAt(namespace: string, name: string): KubernetesObject | undefined {
+    return this.#store.get(namespace, name);
+  }
+
+  packedIn(namespace: string): readonly KubernetesObject[] {
+    return this.#store.in(namespace);
+  }
+
+  /** Caches the answer to a write, which the watch reports only later. */
+  wrote(instance: KubernetesObject): void {
+    this.#store.wrote(packInstance(instance));
+    this.#index(formatKey(instance.metadata));
+  }
+
+  /** Reads the store again, because it ignores a state that is older than the one it has. */
+  #index(key: string): void {
+    const packed = this.#find(key);
+    this.revisions.set(key, packed && summaryOf(packed).revision);
+  }
+
+  #find(key: string): KubernetesObject | undefined {
+    const { namespace, name } = parseKey(key);
+    return this.#store.get(namespace, name);
+  }
+}

@@ -1,0 +1,149 @@
+import {
+  type ChildRecord,
+  isKept,
+  isKeptByOthers,
+  isManagedBy,
+  isMarkedFor,
+  type PassOptions,
+  type PassResult,
+  type Reader,
+  type ReconcileOptions,
+  reconcileSet,
+  refOfChild,
+} from "@slipway/deploy/reconcile";
+import { formatReference, type KubernetesObject } from "@slipway/objects";
+import { refOf } from "@slipway/objects/cluster";
+import { listSome } from "../../../definition/names.ts";
+import { type ReconcileOutcome, reconciling, stalled } from "../../../definition/outcome.ts";
+import { setFinalizer } from "../../conditions.ts";
+import type { WasFree } from "../cache/free-names.ts";
+import { childrenFinalizer } from "../deletion/delete-instance.ts";
+import { withListedData } from "../prune/held-data.ts";
+import { describeLeftBehind, findUnreachable, leavesNamespaceOpen } from "../prune/left-behind.ts";
+import { markIndirectEdit, reconciledAfter } from "../prune/pass-cause.ts";
+import type { Rendered, RenderRequest } from "../render/render-instance.ts";
+import type { RunningKind } from "../running-kind.ts";
+import { mayHoldData, noteSecret, saveSecret } from "../secrets/generated-secret.ts";
+import type { Report } from "../status/instance-status.ts";
+import { noteSimulated, suggestStandIn } from "../status/stand-in-notes.ts";
+import { deadlineOf, waiting } from "../timing.ts";
+import { adoptChildren } from "./adopt-children.ts";
+import { mayMoveDown, takeFromAbove } from "./hand-down.ts";
+import { passOptions } from "./pass-options.ts";
+
+export interface PassContext {
+  readonly reader: Reader;
+  /** Children that were deleted since the previous pass. */
+  readonly deleted: readonly KubernetesObject[];
+  /** How long the instance has waited for its children with this spec and this revision, in milliseconds. */
+  readonly waitedMs: number;
+  /** How many of its requests may be under way at once. */
+  readonly concurrency: number;
+  readonly wasFree: WasFree | undefined;
+  readonly onWritten: (object: KubernetesObject) => void;
+}
+
+/** Saves generated values, and then moves the children a step toward what was rendered. */
+export async function applyRendered(
+  request: RenderRequest,
+  rendered: Rendered,
+  kind: RunningKind,
+  { reader, deleted, waitedMs, concurrency, wasFree, onWritten }: PassContext,
+): Promise<Report> {
+  const { parent, revision } = request;
+  const { client, childClient, signal } = kind.options;
+  const { definition, kinds } = kind.state;
+  const outlives = mayHoldData(definition.spec.creates, kinds);
+  const secret = await saveSecret(parent, rendered.secret, rendered.generated, childClient, { outlives, signal });
+  if (secret !== undefined && secret !== rendered.secret) onWritten(secret);
+  let instance = secret === undefined ? parent.object : await noteSecret(parent, client, { signal });
+  if (instance !== parent.object) kind.instances.wrote(instance);
+
+  const addFinalizer = async (): Promise<void> => {
+    instance = await setFinalizer(instance, childrenFinalizer, true, client, { signal });
+    kind.instances.wrote(instance);
+  };
+  const options = passOptions(request, rendered, kind, reader);
+  const { children, refusal, waitingFor, drift, ...result } = await reconcileChildren(rendered, kind, {
+    ...options,
+    onEditing: options.cause === "edit" ? undefined : (child) => markIndirectEdit(child, kind),
+    mayMove: (child, wanted) => mayMoveDown(child, wanted, parent, kind),
+    deleted,
+    concurrency,
+    wasFree,
+    onWritten,
+    diagnoses: waitedMs >= waiting.diagnosis,
+    onOrdered: addFinalizer,
+  });
+  const objects = kind.children.of(parent);
+  if (leavesNamespaceOpen(objects)) await addFinalizer();
+  const listed = [...(revision.code.holdsData ?? []), ...(definition.spec.holdsData ?? [])];
+  const record = children && {
+    children: [...withListedData(children, listed, kinds), ...findUnreachable(parent.object, kind.state)],
+    // Even if a child is refused, the record now says what this spec and revision have dropped. Later passes have other causes.
+    reconciled: reconciledAfter(parent.object, revision, rendered),
+  };
+  if (refusal?.foreign?.every((live) => isMarkedFor(live, parent))) {
+    return { ...(await adoptChildren({ ...request, parent: { ...parent, object: instance } }, kind, reader)), record };
+  }
+  if (refusal !== undefined) {
+    const isSwap = refusal.fault === "quota" && (result.hasPruned === true || deleted.length > 0);
+    const fault = result.isHeldAbove ? "handover" : isSwap ? "swap" : refusal.fault;
+    return { outcome: stalled(refusal.reason, refusal.message), record, drift, fault, polls: true };
+  }
+
+  const dropped = children?.filter(({ prune }) => prune !== undefined) ?? [];
+  const unwanted = dropped.length === 0 ? "" : `. No longer wanted: ${listSome(dropped.map(describeDropped))}`;
+  const note = unwanted + describeLeftBehind(record?.children ?? [], objects);
+  const cause = rendered.unserved ?? ([rendered.needs, waitingFor?.message].filter(Boolean).join("; ") || undefined);
+  const report = { own: rendered.needs === undefined ? rendered.status : undefined, record, drift };
+  if (cause === undefined) {
+    const outcome: ReconcileOutcome = {
+      state: "ready",
+      reason: "Ready",
+      message: `All children are ready${noteSimulated(request.cached)}${note}${describeKept(options)}`,
+    };
+    return {
+      ...report,
+      outcome,
+      polls:
+        result.hasForeignAutoscaler === true ||
+        dropped.some(({ prune, holdsData }) => prune !== "AfterNextChange" && holdsData === undefined),
+    };
+  }
+  const awaited = waitingFor?.live ? [waitingFor.live] : rendered.needs === undefined ? [] : request.cached;
+  const remedy = kind.options.lacksOperators && waitedMs >= waiting.diagnosis ? suggestStandIn(awaited) : "";
+  const isStalled = waitingFor?.hasFailed === true || waitedMs >= deadlineOf(definition);
+  return {
+    ...report,
+    outcome: (isStalled ? stalled : reconciling)("Waiting", cause + noteSimulated(awaited) + remedy + note),
+    polls: true,
+    recheckMs: waitingFor?.recheckMs,
+  };
+}
+
+/** Tries again if the names that were in the way could be taken from an instance above. */
+async function reconcileChildren(
+  { children }: Rendered,
+  kind: RunningKind,
+  options: PassOptions,
+): Promise<PassResult & { readonly isHeldAbove?: boolean }> {
+  const { childClient } = kind.options;
+  const result = await reconcileSet(children, childClient, options);
+  const foreign = result.refusal?.foreign;
+  const handover = foreign && (await takeFromAbove(foreign, options.parent, kind));
+  if (handover === "taken") return reconcileSet(children, childClient, options);
+  return { ...result, isHeldAbove: handover === "held" };
+}
+
+/** Names the children that somebody else's mark saves from pruning and from the instance's deletion. */
+function describeKept({ parent, cached }: ReconcileOptions): string {
+  const kept = cached.filter((child) => isManagedBy(parent, child) && isKept(child) && isKeptByOthers(child, parent));
+  return kept.length === 0 ? "" : `. Marked to be kept: ${listSome(kept.map(refOf).map(formatReference))}`;
+}
+
+function describeDropped(child: ChildRecord): string {
+  const name = formatReference(refOfChild(child));
+  if (child.holdsData !== undefined) return `${name} (it holds data and stays until you delete it: ${child.holdsData})`;
+  return child.mayHoldData === undefined ? name : `${name} (it may hold data and stays: ${child.mayHoldData})`;
+}

@@ -1,0 +1,209 @@
+/** Finds out whether deleting a child would delete data. It reads the cluster anew each time, and never a cache. */
+import { hasReason } from "@slipway/controller";
+import {
+  type ChildRecord,
+  describeOwnData,
+  type HeldData,
+  hasPruneConsent,
+  refOfChild,
+} from "@slipway/deploy/reconcile";
+import {
+  type ApiResource,
+  builtInScope,
+  conditionOf,
+  formatReference,
+  type GroupKind,
+  type GroupVersionKind,
+  type KubeClient,
+  type KubernetesObject,
+  type ObjectRef,
+  type ObjectSelection,
+  objectsAt,
+  parseApiVersion,
+  textsAt,
+} from "@slipway/objects";
+import { isKindAbsent, refOf } from "@slipway/objects/cluster";
+import { kindDefinitionKind, kindUser } from "../../../definition/kind-definition.ts";
+import { resourceName } from "../cache/child-cache.ts";
+import type { RunningKind } from "../running-kind.ts";
+
+const claims = { group: "", version: "v1", kind: "PersistentVolumeClaim" } as const;
+const LISTED = "its resource is in holdsData";
+
+/** @param recorded what the instance's status says about the child */
+export async function findHeldData(
+  child: KubernetesObject,
+  recorded: ChildRecord | undefined,
+  kind: RunningKind,
+): Promise<HeldData | undefined> {
+  if (hasPruneConsent(child)) return undefined;
+  const { client, childClient, signal } = kind.options;
+  const { definition, kinds } = kind.state;
+  const search = new DataSearch({ client, childClient, kinds, signal });
+  const shown = await search.within(child, recorded, definition.spec.holdsData ?? []);
+  return shown?.isCertain ? shown : mostCertain([shown, await search.claimOf(child)]);
+}
+
+/** Notes in the records which children the author has listed, so that code which drops both a child and its entry deletes nothing. */
+export function withListedData(
+  children: readonly ChildRecord[],
+  listed: readonly string[],
+  kinds: readonly ApiResource[],
+): readonly ChildRecord[] {
+  if (listed.length === 0) return children;
+  const isListed = (child: ChildRecord): boolean =>
+    child.prune === undefined && listed.includes(resourceNameOf(refOfChild(child), kinds));
+  return children.map((child) => (isListed(child) ? { ...child, holdsData: LISTED } : child));
+}
+
+function resourceOf({ group, kind }: GroupKind, kinds: readonly ApiResource[]): ApiResource | undefined {
+  return kinds.find((each) => each.group === group && each.kind === kind);
+}
+
+export function resourceNameOf(kind: GroupKind, kinds: readonly ApiResource[]): string {
+  const resource = resourceOf(kind, kinds);
+  return resource === undefined ? "" : resourceName(resource);
+}
+
+/** The definition of the kind that `object` is an instance of, if it is one. */
+export async function definitionOf(
+  object: KubernetesObject,
+  { client, kinds, signal }: Pick<Access, "client" | "kinds" | "signal">,
+): Promise<KubernetesObject | undefined> {
+  const ref = refOf(object);
+  const name = builtInScope(ref) === undefined ? resourceNameOf(ref, kinds) : "";
+  return name === "" ? undefined : client.get({ ...kindDefinitionKind, namespace: "", name }, { signal });
+}
+
+function mostCertain(found: readonly (HeldData | undefined)[]): HeldData | undefined {
+  return found.find((each) => each?.isCertain) ?? found.find((each) => each !== undefined);
+}
+
+interface Access {
+  readonly client: KubeClient;
+  readonly childClient: KubeClient;
+  readonly kinds: readonly ApiResource[];
+  readonly signal: AbortSignal;
+}
+
+type Read = KubernetesObject | "absent" | "forbidden";
+
+class DataSearch {
+  readonly #access: Access;
+  /** Whose rights may serve to read an object. The search adds those of the nested kinds that it meets. */
+  readonly #clients: KubeClient[];
+  /** The uids of the objects whose children or owners have been followed. References can form circles. */
+  readonly #seen = { instances: new Set<unknown>(), owners: new Set<unknown>() };
+
+  constructor(access: Access) {
+    this.#access = access;
+    this.#clients = [...new Set([access.childClient, access.client])];
+  }
+
+  /** What an object shows itself, and, if it is an instance of a nested kind, what its children do. */
+  async within(
+    object: KubernetesObject,
+    recorded: ChildRecord | undefined,
+    listed: readonly string[],
+  ): Promise<HeldData | undefined> {
+    const { client, childClient, kinds } = this.#access;
+    if (hasPruneConsent(object) || this.#seen.instances.has(object.metadata.uid)) return undefined;
+    this.#seen.instances.add(object.metadata.uid);
+    const isListed = listed.includes(resourceNameOf(refOf(object), kinds));
+    const own = object.apiVersion === "v1" && object.kind === claims.kind ? "it is a claim" : describeOwnData(object);
+    const fact = recorded?.holdsData ?? (isListed ? LISTED : own);
+    if (fact !== undefined) return { fact, isCertain: true };
+
+    const definition = await definitionOf(object, this.#access);
+    if (definition === undefined) return undefined;
+    if (textsAt(definition, "spec", "creates").length > 0 && conditionOf(object, "Ready") === undefined) {
+      return { fact: "its status does not list its children yet", isCertain: false };
+    }
+    // A preview has only the user's own rights.
+    if (client !== childClient)
+      this.#clients.push(
+        client.as({ name: kindUser(definition.metadata.name ?? ""), groups: ["system:authenticated"] }),
+      );
+    const found: (HeldData | undefined)[] = [];
+    for (const child of objectsAt(object, "status", "children") as readonly ChildRecord[]) {
+      found.push(await this.#withinChild(child, textsAt(definition, "spec", "holdsData")));
+    }
+    return mostCertain(found);
+  }
+
+  async #withinChild(child: ChildRecord, listed: readonly string[]): Promise<HeldData | undefined> {
+    const name = formatReference({ ...refOfChild(child), namespace: "" });
+    const live = await this.#read(refOfChild(child));
+    if (live === "absent") return undefined;
+    if (live === "forbidden") return { fact: `its child ${name} cannot be read`, isCertain: false };
+    const data = await this.within(live, child, listed);
+    return data?.isCertain ? { ...data, fact: `its child ${name} holds data` } : data;
+  }
+
+  /** Follows the owners of every claim that could be the object's. Only a custom object stays in case of doubt. */
+  async claimOf(object: KubernetesObject): Promise<HeldData | undefined> {
+    const all = await this.#list(claims, { namespace: object.metadata.namespace });
+    const found: (HeldData | undefined)[] = [];
+    if (all === undefined)
+      found.push({ fact: "the controller may not list claims, so upgrade its role", isCertain: false });
+    for (const claim of all ?? []) found.push(await this.#follow(claim, claim, object));
+    const data = mostCertain(found);
+    return data?.isCertain || builtInScope(refOf(object)) === undefined ? data : undefined;
+  }
+
+  async #follow(
+    from: KubernetesObject,
+    claim: KubernetesObject,
+    sought: KubernetesObject,
+  ): Promise<HeldData | undefined> {
+    const { name: claimName } = claim.metadata;
+    const found: (HeldData | undefined)[] = [];
+    for (const { apiVersion, kind, name, uid } of from.metadata.ownerReferences ?? []) {
+      if (uid === sought.metadata.uid) return { fact: `it owns the claim ${claimName}`, isCertain: true };
+      if (this.#seen.owners.has(uid)) continue;
+      const ref = { ...parseApiVersion(apiVersion), kind, name, namespace: from.metadata.namespace ?? "" };
+      const owner = await this.#read(ref);
+      if (typeof owner !== "string" && isScratchOf(owner, claim)) continue;
+      this.#seen.owners.add(uid);
+      if (owner === "forbidden") {
+        found.push({
+          fact: `the owners of the claim ${claimName} cannot be read beyond ${kind}/${name}`,
+          isCertain: false,
+        });
+      } else if (owner !== "absent") found.push(await this.#follow(owner, claim, sought));
+    }
+    return mostCertain(found);
+  }
+
+  /** It lists, because that is the only right that the controller has on pods. */
+  async #read(ref: ObjectRef): Promise<Read> {
+    const resource = resourceOf(ref, this.#access.kinds);
+    const namespace = resource?.namespaced === false ? undefined : ref.namespace || undefined;
+    const { group, version, kind } = resource ?? ref;
+    const fieldSelector = `metadata.name=${ref.name.replace(/[\\,=]/g, "\\$&")}`;
+    const items = await this.#list({ group, version, kind }, { namespace, fieldSelector });
+    return items === undefined ? "forbidden" : (items[0] ?? "absent");
+  }
+
+  /** Returns `undefined` if no client can list the kind. */
+  async #list(kind: GroupVersionKind, selection: ObjectSelection): Promise<readonly KubernetesObject[] | undefined> {
+    for (const client of this.#clients) {
+      try {
+        return (await client.list(kind, { ...selection, signal: this.#access.signal })).items;
+      } catch (error) {
+        if (!hasReason(error, "Forbidden") && !isKindAbsent(error)) throw error;
+      }
+    }
+    return undefined;
+  }
+}
+
+/** Whether the claim is an ephemeral volume of a pod, which any restart empties. */
+function isScratchOf(pod: KubernetesObject, claim: KubernetesObject): boolean {
+  return (
+    pod.kind === "Pod" &&
+    objectsAt(pod, "spec", "volumes").some(
+      ({ name, ephemeral }) => ephemeral !== undefined && claim.metadata.name === `${pod.metadata.name}-${name}`,
+    )
+  );
+}

@@ -1,0 +1,58 @@
+/** Tells a tenant's own edit, which alone may delete data, from the other causes of a pass. */
+import type { PassCause } from "@slipway/deploy/reconcile";
+import { type JsonObject, type KubernetesObject, numberAt, objectAt, textAt } from "@slipway/objects";
+import { refOf } from "@slipway/objects/cluster";
+import { controllerManager } from "../../../definition/names.ts";
+import type { Revision } from "../../../definition/revision.ts";
+import type { Rendered, RenderRequest } from "../render/render-instance.ts";
+import type { RunningKind } from "../running-kind.ts";
+import { definitionOf } from "./held-data.ts";
+
+/** On a nested instance: the last generation that its parent has written without a tenant's edit. */
+const indirectAnnotation = "slipway/indirect-edit";
+
+export function isComplete({ unserved, needs }: Rendered): boolean {
+  return unserved === undefined && needs === undefined;
+}
+
+export function causeOf({ parent, revision, mayHaveMissedChanges }: RenderRequest, rendered: Rendered): PassCause {
+  const { object: instance } = parent;
+  // An incomplete input says nothing about what is no longer wanted.
+  if (!isComplete(rendered)) return "other";
+  const reconciled = numberAt(instance, "status", "reconciled", "generation") ?? 0;
+  // After a restore, what the render reads may not be back yet.
+  if (reconciled === 0 && rendered.readsCluster) return "other";
+  if (textAt(instance, "status", "reconciled", "revision") !== revision.name) return "revision";
+  const { generation = 0, annotations } = instance.metadata;
+  if (reconciled === generation) return "other";
+  // What the render drops may then be due to the cluster and not to the edit, so data stays.
+  if (mayHaveMissedChanges === true && rendered.readsCluster) return "indirect edit";
+  const indirect = Number(annotations?.[indirectAnnotation]);
+  return reconciled < indirect && indirect <= generation ? "indirect edit" : "edit";
+}
+
+/** The `status.reconciled` after a pass. Children that were made in part by another revision are of none. */
+export function reconciledAfter(instance: KubernetesObject, revision: Revision, rendered: Rendered): JsonObject {
+  if (isComplete(rendered)) {
+    const otherInput = rendered.listing?.otherInput;
+    return { generation: instance.metadata.generation, revision: revision.name, ...(otherInput && { otherInput }) };
+  }
+  const { otherInput: _, ...before } = objectAt(instance, "status", "reconciled");
+  return before.revision === revision.name ? before : { ...before, revision: "" };
+}
+
+/** Call this before a child's spec is changed. If the child is an instance, it will not take the change for a tenant's edit. */
+export async function markIndirectEdit(child: KubernetesObject, { options, state }: RunningKind): Promise<void> {
+  const { childClient, signal } = options;
+  if ((await definitionOf(child, { ...options, kinds: state.kinds })) === undefined) return;
+  const { generation = 0, resourceVersion = "", annotations } = child.metadata;
+  const value = { ...annotations, [indirectAnnotation]: String(generation + 1) };
+  await childClient.patch(
+    refOf(child),
+    [
+      { op: "replace", path: "/metadata/resourceVersion", value: resourceVersion },
+      { op: "add", path: "/metadata/annotations", value },
+    ],
+    { fieldManager: controllerManager, signal },
+  );
+}

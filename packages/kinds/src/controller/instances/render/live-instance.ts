@@ -1,0 +1,129 @@
+/** Reads what an instance is rendered from, so that its render can be repeated outside the controller. It writes nothing. */
+import { controllerRevisions } from "@slipway/controller/kinds";
+import { isManagedBy } from "@slipway/deploy/reconcile";
+import {
+  isJsonArray,
+  isJsonObject,
+  type JsonObject,
+  type JsonValue,
+  type KubeClient,
+  type KubernetesObject,
+  lastAppliedAnnotation,
+  objectAt,
+  SlipwayError,
+  textAt,
+  textMapAt,
+} from "@slipway/objects";
+import { decodedDataOf, encodeBase64, SecretValues } from "@slipway/objects/secrets";
+import { type KindDefinition, kindsNamespace } from "../../../definition/kind-definition.ts";
+import { formatKey, secretLabel } from "../../../definition/names.ts";
+import { findDefinition } from "../../../operations/find-definition.ts";
+import { selectorOf } from "../../../render/lookup-rules.ts";
+import { placeholderFor } from "../../../render/offline.ts";
+import type { Lookup } from "../../../render/renderer.ts";
+import { listObjectsOf } from "../cache/list-objects.ts";
+import { parentOf } from "../parent.ts";
+import { servedAmong } from "../running-kind.ts";
+import { judgeLookup } from "./allowed-children.ts";
+
+export interface LiveInstance {
+  /** The one that is to be rendered. */
+  readonly definition: KindDefinition;
+  readonly instance: KubernetesObject;
+  /** Its children. In these and in what `read` finds, Secrets have placeholders for values. */
+  readonly observed: readonly KubernetesObject[];
+  /** The config with which the kind was published. */
+  readonly config: JsonObject | undefined;
+  /** Whether the instance runs the code of the given definition. */
+  readonly runsSameCode: boolean;
+  /** Reads the objects that answer a call of `lookup` or `list`. */
+  read(lookup: Lookup): Promise<readonly KubernetesObject[]>;
+  /** Masks the real values of the Secrets read so far, which other objects may repeat. */
+  mask<Value extends JsonValue>(value: Value): Value;
+}
+
+/**
+ * @param source the definition that is to be rendered, which says what may be read; or the kind's name, for the code in the cluster
+ * @throws {SlipwayError} `USAGE` if the cluster has no such kind or instance.
+ */
+export async function readLiveInstance(
+  source: KindDefinition | string,
+  wanted: { readonly namespace: string; readonly name: string },
+  client: KubeClient,
+  signal: AbortSignal,
+): Promise<LiveInstance> {
+  const published = await findDefinition(
+    typeof source === "string" ? source : (source.metadata.name ?? ""),
+    client,
+    signal,
+  );
+  const { group, version, kind, scope, creates, config, bundle } = published.spec;
+  const namespace = scope === "Cluster" ? "" : wanted.namespace;
+  const instance = await client.get({ group, version, kind, namespace, name: wanted.name }, { signal });
+  if (instance === undefined) {
+    throw new SlipwayError(`the cluster has no ${kind} ${formatKey({ ...wanted, namespace })}.`, { code: "USAGE" });
+  }
+  const local = typeof source === "string" ? await withCodeOf(instance, published, client, signal) : source;
+  const parent = parentOf(instance, published.metadata.name ?? "");
+  const kinds = await client.kinds({ signal });
+  const secrets = new SecretValues();
+  const objects = await listObjectsOf(parent, servedAmong(creates, kinds), client, signal);
+  const children = objects.filter((object) => isManagedBy(parent, object));
+  for (const each of objects) if (each.metadata.labels?.[secretLabel]) secrets.addGenerated(decodedDataOf(each));
+  const mask = <Value extends JsonValue>(value: Value): Value => masked(value, secrets) as Value; // only texts change
+  const replaced = (objects: readonly KubernetesObject[]): KubernetesObject[] => {
+    secrets.addObjects(objects);
+    return objects.map(withPlaceholders).map(mask);
+  };
+  const read = async (lookup: Lookup): Promise<readonly KubernetesObject[]> => {
+    const verdict = judgeLookup(lookup, { ...local.spec, kinds, namespace });
+    if (verdict.is !== "allowed") throw new SlipwayError(verdict.message, { code: "RENDER_FAILED" });
+    const { name: _, namespace: place, ...type } = verdict.ref;
+    const selector = selectorOf(lookup);
+    if (typeof selector === "string") throw new SlipwayError(selector, { code: "RENDER_FAILED" });
+    if (lookup.selector === undefined) return replaced([(await client.get(verdict.ref, { signal })) ?? []].flat());
+    return replaced((await client.list(type, { namespace: place, labelSelector: selector.text, signal })).items);
+  };
+  const isLatest = ["", textAt(published, "status", "revision")].includes(textAt(instance, "status", "revision"));
+  const runsSameCode = isLatest && bundle === local.spec.bundle;
+  return { definition: local, instance, observed: replaced(children), config, runsSameCode, read, mask };
+}
+
+/** The definition with the code of the revision that the instance runs. */
+async function withCodeOf(
+  instance: KubernetesObject,
+  definition: KindDefinition,
+  client: KubeClient,
+  signal: AbortSignal,
+): Promise<KindDefinition> {
+  const name = textAt(instance, "status", "revision");
+  if (name === "" || name === textAt(definition, "status", "revision")) return definition;
+  const stored = await client.get({ ...controllerRevisions, namespace: kindsNamespace, name }, { signal });
+  if (stored === undefined)
+    throw new SlipwayError(`revision ${name} is not stored. Pass the module.`, { code: "USAGE" });
+  const { sourceMap: _, config: __, ...settings } = definition.spec;
+  return { ...definition, spec: { ...settings, ...objectAt(stored, "data") } };
+}
+
+/** kubectl's annotation repeats a Secret's values. */
+function withPlaceholders(object: KubernetesObject): KubernetesObject {
+  const { managedFields: _, ...metadata } = object.metadata;
+  if (object.apiVersion !== "v1" || object.kind !== "Secret") return { ...object, metadata };
+  const { [lastAppliedAnnotation]: __, ...annotations } = metadata.annotations ?? {};
+  const data = Object.entries(textMapAt(object, "data")).map(([key, text]) => [
+    key,
+    text && encodeBase64(placeholderFor(key)),
+  ]);
+  return {
+    ...object,
+    metadata: { ...metadata, ...(metadata.annotations && { annotations }) },
+    ...(object.data !== undefined && { data: Object.fromEntries(data) }),
+  };
+}
+
+function masked(value: JsonValue | undefined, secrets: SecretValues): JsonValue | undefined {
+  if (typeof value === "string") return secrets.isRevealedBy(value) ? secrets.mask(value) : value;
+  if (isJsonArray(value)) return value.map((item) => masked(item, secrets) ?? null);
+  if (!isJsonObject(value)) return value;
+  return Object.fromEntries(Object.entries(value).map(([name, member]) => [name, masked(member, secrets)]));
+}

@@ -1,0 +1,25 @@
+import type { ReadinessRule } from "@slipway/deploy";
+import { groupOf, type KubernetesObject } from "@slipway/objects";
+import type { SecretValues } from "@slipway/objects/secrets";
+import type { Verdict } from "../../../guest/protocol.ts";
+
+/** Turns what `readyWhen` has said into the rule for a child. A verdict holds only for the version of the child that it is about. */
+export function ruleFrom(
+  verdicts: readonly Verdict[],
+  child: KubernetesObject,
+  secrets: SecretValues,
+): ReadinessRule | undefined {
+  const own = verdicts.filter(
+    ({ key: [group, kind, namespace, name] }) =>
+      group === groupOf(child.apiVersion) &&
+      kind === child.kind &&
+      name === child.metadata.name &&
+      namespace === (child.metadata.namespace || namespace),
+  );
+  if (own.length === 0) return undefined;
+  return ({ metadata }) => {
+    const isCurrent = own.every(({ version }) => version === metadata.resourceVersion);
+    const waits = isCurrent ? own.find((each) => each.waits !== undefined)?.waits : "it has just been written";
+    return waits === undefined ? { state: "ready", message: "" } : { state: "waiting", message: secrets.mask(waits) };
+  };
+}

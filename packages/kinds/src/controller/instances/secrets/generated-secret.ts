@@ -1,0 +1,184 @@
+import { controllerRef, isLostRace } from "@slipway/controller";
+import type { Parent } from "@slipway/deploy/reconcile";
+import {
+  type ApiResource,
+  builtInScope,
+  formatReference,
+  jsonEquals,
+  type KubeClient,
+  type KubernetesObject,
+  memberAt,
+  type ObjectRef,
+  type RequestOptions,
+  textMapAt,
+} from "@slipway/objects";
+import { refOf } from "@slipway/objects/cluster";
+import { encodeBase64 } from "@slipway/objects/secrets";
+import { kindsNamespace } from "../../../definition/kind-definition.ts";
+import { controllerManager, instanceLabel, kindLabel, secretLabel } from "../../../definition/names.ts";
+import { type ReconcileOutcome, stalled } from "../../../definition/outcome.ts";
+import { resourceName } from "../cache/child-cache.ts";
+import { withInstanceId } from "../parent.ts";
+import type { RunningKind } from "../running-kind.ts";
+
+/** On an instance: the name of its generated Secret. It outlasts a restore, so that a lost Secret is noticed. */
+const generatedAnnotation = "slipway/generated-secret";
+
+/** Where the values of `secret(key)` are saved: `webapp-shop-3f9c0a17`. */
+function secretRefOf({ object, labels }: Parent): ObjectRef {
+  const stem = fullStemOf(object)
+    .slice(0, maxStemLength)
+    .replace(/[^a-z0-9]+$/, "");
+  const name = `${stem}-${labels[instanceLabel]?.slice(0, 8)}`;
+  return { group: "", version: "v1", kind: "Secret", namespace: object.metadata.namespace ?? kindsNamespace, name };
+}
+
+const maxStemLength = 200;
+
+function fullStemOf({ kind, metadata }: KubernetesObject): string {
+  return `${kind.toLowerCase()}-${metadata.name}`;
+}
+
+export function isSecretOf(parent: Parent, { kind, metadata }: KubernetesObject): boolean {
+  if (kind !== "Secret" || metadata.labels?.[secretLabel] !== parent.labels[instanceLabel]) return false;
+  const { namespace, name } = secretRefOf(parent);
+  return metadata.namespace === namespace && metadata.name === name;
+}
+
+/** Reads the instance's Secret from the cluster. Without one, new values may be made only if it has never had any. */
+export async function readSecret(
+  parent: Parent,
+  { state, options: { childClient, signal } }: RunningKind,
+): Promise<{ readonly secret: KubernetesObject | undefined } | ReconcileOutcome> {
+  if (!state.definition.spec.creates.includes("secrets")) {
+    return stalled("NotAllowed", 'secret() saves its values in a Secret: add "secrets" to `creates`.');
+  }
+  const ref = secretRefOf(parent);
+  const secret = await childClient.get(ref, { signal });
+  if (secret !== undefined && !isSecretOf(parent, secret)) {
+    return stalled("NotOwned", `${formatReference(ref)} already exists, and was not generated for this instance.`);
+  }
+  const name = notedSecretOf(parent);
+  if (secret !== undefined || name === undefined) return { secret };
+  const fact = `${formatReference({ ...ref, name })} held this instance's generated values, and is gone.`;
+  const remedy = `Restore it, or remove the annotation ${generatedAnnotation} to have new values generated.`;
+  return stalled("SecretLost", `${fact} ${remedy}`);
+}
+
+/** The name in the instance's annotation, if an instance of this name can have such a Secret in some namespace. */
+function notedSecretOf(parent: Parent): string | undefined {
+  const noted = parent.object.metadata.annotations?.[generatedAnnotation];
+  return noted?.slice(0, -8) === secretRefOf(parent).name.slice(0, -8) ? noted : undefined;
+}
+
+/**
+ * The Secret that the instance had in the namespace from which it was restored. The Secret's own name and labels must show
+ * that it was generated for an instance of this kind and name. The annotation only chooses among such Secrets.
+ */
+export function findFormerSecret(parent: Parent, kind: RunningKind): KubernetesObject | undefined {
+  const { object: instance } = parent;
+  const { namespace } = instance.metadata;
+  const [own, noted] = [secretRefOf(parent).name, notedSecretOf(parent)];
+  const isNew = memberAt(instance, "status", "children") === undefined;
+  // A name that is cut short could be that of another instance's Secret.
+  if (namespace === undefined || fullStemOf(instance).length >= maxStemLength - 1) return undefined;
+  if (noted === own || (noted === undefined && !isNew)) return undefined;
+  const found = kind.children.secretsIn(namespace, fullStemOf(instance)).filter((secret) => {
+    const { name, labels } = secret.metadata;
+    const former = withInstanceId(parent, labels?.[secretLabel] ?? "");
+    return name !== own && name === (noted ?? name) && isSecretOf(former, secret);
+  });
+  return found.length === 1 ? found[0] : undefined;
+}
+
+/** Copies the Secret from before a restore to the name that it has in this namespace. Returns the copy, if it makes one. */
+export async function inheritSecret(parent: Parent, kind: RunningKind): Promise<KubernetesObject | undefined> {
+  const former = findFormerSecret(parent, kind);
+  const { childClient, signal } = kind.options;
+  if (former === undefined || (await childClient.get(secretRefOf(parent), { signal })) !== undefined) return undefined;
+  const copy = { apiVersion: "v1", kind: "Secret", metadata: metadataOf(parent), data: textMapAt(former, "data") };
+  const created = await childClient.create(copy, { fieldManager: controllerManager, signal });
+  kind.children.wrote(created);
+  return created;
+}
+
+/** Deletes the Secret from before a restore, if the instance's own has the same values. */
+export async function dropFormerSecret(parent: Parent, former: KubernetesObject, kind: RunningKind): Promise<void> {
+  const { childClient, signal } = kind.options;
+  const own = kind.children.of(parent).find((object) => isSecretOf(parent, object));
+  if (own === undefined || !jsonEquals(own.data, former.data)) return;
+  await childClient
+    .delete(refOf(former), { preconditions: { uid: former.metadata.uid }, signal })
+    .catch((error: unknown) => (isLostRace(error) ? undefined : Promise.reject(error)));
+}
+
+/** The instance's Secret as it would be with these values. */
+export function secretWith(parent: Parent, values: Readonly<Record<string, string>>): KubernetesObject {
+  const data = Object.fromEntries(Object.entries(values).map(([key, value]) => [key, encodeBase64(value)]));
+  return { apiVersion: "v1", kind: "Secret", metadata: metadataOf(parent), data };
+}
+
+function metadataOf(parent: Parent): KubernetesObject["metadata"] {
+  const { namespace, name } = secretRefOf(parent);
+  const labels = { [kindLabel]: parent.labels[kindLabel] ?? "", [secretLabel]: parent.labels[instanceLabel] ?? "" };
+  return { namespace, name, labels };
+}
+
+/**
+ * Whether a kind's instances may leave data behind that their passwords protect. A resource that is not served counts,
+ * because it is a custom one.
+ */
+export function mayHoldData(creates: readonly string[], kinds: readonly ApiResource[]): boolean {
+  return creates.some((name) => {
+    const resource = kinds.find((each) => resourceName(each) === name);
+    return resource === undefined || builtInScope(resource) === undefined || holdsData.has(name);
+  });
+}
+
+const holdsData: ReadonlySet<string> = new Set(["persistentvolumeclaims", "persistentvolumes", "statefulsets.apps"]);
+
+/**
+ * Adds new values to the instance's Secret, and keeps its owner right. It never overwrites a value that it has not seen:
+ * a concurrent write makes it reject with a conflict.
+ *
+ * @param outlives whether the Secret stays when the instance is deleted
+ */
+export async function saveSecret(
+  parent: Parent,
+  present: KubernetesObject | undefined,
+  generated: Readonly<Record<string, string>>,
+  client: KubeClient,
+  { outlives, signal }: RequestOptions & { readonly outlives: boolean },
+): Promise<KubernetesObject | undefined> {
+  const owners = outlives ? [] : [controllerRef(parent.object)];
+  const added = Object.entries(generated).map(([key, value]) => [key, encodeBase64(value)]);
+  if (added.length === 0 && (present === undefined || jsonEquals(present.metadata.ownerReferences ?? [], owners))) {
+    return present;
+  }
+  const secret = {
+    apiVersion: "v1",
+    kind: "Secret",
+    ...present,
+    metadata: { ...metadataOf(parent), ...present?.metadata, ownerReferences: owners },
+    data: { ...textMapAt(present, "data"), ...Object.fromEntries(added) },
+  };
+  // Not the children's manager, which would make it one of them.
+  return client[present === undefined ? "create" : "update"](secret, { fieldManager: controllerManager, signal });
+}
+
+/** Records on the instance that its Secret exists. Returns the instance. */
+export async function noteSecret(
+  parent: Parent,
+  client: KubeClient,
+  { signal }: RequestOptions,
+): Promise<KubernetesObject> {
+  const { object: instance } = parent;
+  const { annotations, resourceVersion = "" } = instance.metadata;
+  const { name } = secretRefOf(parent);
+  if (annotations?.[generatedAnnotation] === name) return instance;
+  const operations = [
+    { op: "replace", path: "/metadata/resourceVersion", value: resourceVersion },
+    { op: "add", path: "/metadata/annotations", value: { ...annotations, [generatedAnnotation]: name } },
+  ] as const;
+  return client.patch(refOf(instance), operations, { fieldManager: controllerManager, signal });
+}

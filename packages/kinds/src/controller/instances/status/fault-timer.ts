@@ -1,0 +1,31 @@
+import { conditionOf, type KubernetesObject } from "@slipway/objects";
+import { reconciling } from "../../../definition/outcome.ts";
+import type { Report } from "./instance-status.ts";
+
+/** How long anything but an outage may take to pass, in milliseconds. */
+export const briefFaultMs = 30_000;
+
+/** Lets an instance wait, instead of stalling, while a fault may still pass. */
+export class FaultTimer {
+  #present: { readonly fault: Report["fault"]; readonly sinceMs: number } | undefined;
+
+  /**
+   * @param reported the instance, if its status is about the same spec and revision as `report`
+   * @param deadlineMs how long an outage may last
+   */
+  soften(report: Report, reported: KubernetesObject | undefined, nowMs: number, deadlineMs: number): Report {
+    const before = reported === undefined ? undefined : this.#present;
+    const fault = report.fault === "quota" && before?.fault === "swap" ? "swap" : report.fault;
+    this.#present = fault && { fault, sinceMs: before?.fault === fault ? before.sinceMs : nowMs };
+    if (this.#present === undefined || fault === "quota") return report;
+    const stall = conditionOf(reported, "Stalled");
+    const lastedMs = nowMs - this.#present.sinceMs;
+    const isLasting = lastedMs >= (fault === "outage" ? deadlineMs : briefFaultMs);
+    if (isLasting || (stall?.status === "True" && stall.reason === report.outcome.reason)) return report;
+    return {
+      ...report,
+      outcome: reconciling("Waiting", report.outcome.message),
+      recheckMs: Math.max(lastedMs / 2, 500),
+    };
+  }
+}

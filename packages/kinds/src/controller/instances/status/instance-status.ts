@@ -1,0 +1,129 @@
+import { hasReason } from "@slipway/controller";
+import type { Fault, PassResult } from "@slipway/deploy/reconcile";
+import {
+  type Condition,
+  conditionOf,
+  formatTime,
+  type JsonObject,
+  type KubernetesObject,
+  objectAt,
+  objectsAt,
+  setCondition,
+  textAt,
+} from "@slipway/objects";
+import { restoredRecordOf } from "../../../definition/instance-record.ts";
+import { controllerManager } from "../../../definition/names.ts";
+import type { ReconcileOutcome } from "../../../definition/outcome.ts";
+import { stalled } from "../../../definition/outcome.ts";
+import type { Revision } from "../../../definition/revision.ts";
+import { controllerStatusFields } from "../../../definition/status-schema.ts";
+import { conditionsFor, writeStatus } from "../../conditions.ts";
+import { saveRecord } from "../restore/restore-instance.ts";
+import type { RunningKind } from "../running-kind.ts";
+
+/** What one pass over an instance has found. */
+export interface Report {
+  readonly outcome: ReconcileOutcome;
+  /** The author's fields. @default those of the previous pass stay */
+  readonly own?: JsonObject | undefined;
+  /** `children` and `reconciled`, where they change. */
+  readonly record?: JsonObject | undefined;
+  readonly drift?: PassResult["drift"] | undefined;
+  /** Whether to look again although nothing changes, because what it waits for is not watched. */
+  readonly polls: boolean;
+  /**
+   * Present if the cause of a stall may pass by itself. `swap`: a quota is full, and a child was just deleted. `handover`: an
+   * instance above this one still holds a child's name.
+   */
+  readonly fault?: Fault | "swap" | "handover" | undefined;
+  /** The latest time for that, in milliseconds from now. @default none */
+  readonly recheckMs?: number | undefined;
+}
+
+/** The revision that an instance should run, and the latest one of its kind. */
+interface InstanceRevision {
+  readonly revision: Revision | undefined;
+  readonly latest: string;
+  /** Whether the spec or the revision has changed since the last report. @default false */
+  readonly isNew?: boolean | undefined;
+}
+
+/**
+ * Writes an instance's status if it has changed, and records an Event when the instance stalls or recovers.
+ *
+ * @param report without one, only `UpToDate` is renewed
+ * @returns the instance as it is now
+ */
+export async function reportInstance(
+  instance: KubernetesObject,
+  report: Report | undefined,
+  assigned: InstanceRevision,
+  kind: RunningKind,
+): Promise<KubernetesObject> {
+  const { client, host, signal } = kind.options;
+  const status = statusOf(instance, report, assigned, formatTime(host.now()));
+  // The record is written first, so that a backup has it. A restored one is needed until the instance has been ready.
+  const restored = restoredRecordOf(instance);
+  const noted = await saveRecord(instance, status, kind, restored);
+  let written: KubernetesObject | undefined;
+  try {
+    written = await writeStatus(noted, status, client, { signal, guard: "uid" });
+  } catch (error) {
+    // Only the server evaluates the CEL rules of a status.
+    const isRefused = hasReason(error, "Invalid") || hasReason(error, "RequestEntityTooLarge");
+    if (!isRefused || report?.own === undefined) throw error;
+    const outcome = stalled("RenderFailed", `render returned an invalid status: ${(error as Error).message}`); // checked
+    return reportInstance(noted, { ...report, outcome, own: undefined }, assigned, kind);
+  }
+  if (written === undefined) return instance;
+  if (written !== noted) kind.instances.wrote(written);
+  if (restored !== undefined && conditionOf(written, "Ready")?.status === "True")
+    await saveRecord(written, status, kind);
+  if (written === noted) return instance;
+  const [before, after] = [instance, written].map((each) => conditionOf(each, "Stalled"));
+  const [reason, message] = [textAt(after, "reason"), textAt(conditionOf(written, "Ready"), "message")];
+  const isStalled = after?.status === "True";
+  if (isStalled ? before?.status !== "True" || before.reason !== reason : before?.status === "True") {
+    const type = isStalled ? "Warning" : "Normal";
+    await kind.cluster.recordEvent(written, { type, reason, message, component: controllerManager });
+  }
+  return written;
+}
+
+function statusOf(
+  instance: KubernetesObject,
+  report: Report | undefined,
+  { revision, latest, isNew = false }: InstanceRevision,
+  now: string,
+): JsonObject {
+  const present = objectAt(instance, "status");
+  const kept = Object.entries(present).filter(
+    ([name]) => report?.own === undefined || Object.hasOwn(controllerStatusFields, name),
+  );
+  const { generation: observedGeneration } = instance.metadata;
+  // An instance that is paused or being deleted runs no code, so it does not move.
+  const isIdle = report === undefined || report.outcome.reason === "Paused" || report.outcome.reason === "Deleting";
+  const runs = isIdle ? textAt(present, "revision") : (revision?.name ?? "");
+  const upToDate: Condition =
+    runs === latest
+      ? { type: "UpToDate", status: "True", reason: "LatestRevision", message: "", observedGeneration }
+      : {
+          type: "UpToDate",
+          status: "False",
+          reason: "OlderRevision",
+          message: `The latest revision is ${latest}`,
+          observedGeneration,
+        };
+  const conditions =
+    report === undefined
+      ? (objectsAt(present, "conditions") as readonly Condition[]) // only this controller writes them
+      : conditionsFor(instance, report.outcome, now, isNew && !isIdle);
+  return {
+    ...Object.fromEntries(kept),
+    ...report?.own,
+    ...report?.record,
+    ...(runs !== "" && { revision: runs }),
+    observedGeneration,
+    conditions: setCondition(conditions, upToDate, now),
+  };
+}
