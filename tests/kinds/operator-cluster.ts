@@ -44,7 +44,8 @@ export function moduleOf(body: string, members = ""): string {
   return folder.kind(
     `thing-${count++}.ts`,
     `spec: ${JSON.stringify(open)}, creates: ["stores.operator.example", "configmaps"], rollout: { pruneLimit: 1 }, ${members}
-    render(chart, { name, spec, observed, lookup }) {
+    render(chart, context) {
+      const { name, spec, observed, lookup } = context;
       const add = (apiVersion, kind) => (name, more) => new ApiObject(chart, kind + name, { apiVersion, kind, metadata: { name }, ...more });
       const [store, settings, inner] = [add("operator.example/v1", "Store"), add("v1", "ConfigMap"), add("acme.example/v1", "Inner")];
       ${body}

@@ -79,7 +79,7 @@ function asJson(value: object | undefined): JsonObject | undefined {
   return value && JSON.parse(JSON.stringify(value));
 }
 
-interface Rendering extends Pick<Parameters<typeof renderOffline>[2], "read"> {
+interface Rendering extends Pick<Parameters<typeof renderOffline>[2], "read" | "inVersion"> {
   readonly renderer: Renderer;
   readonly module: string;
   readonly observed: readonly JsonObject[];
@@ -89,7 +89,7 @@ interface Rendering extends Pick<Parameters<typeof renderOffline>[2], "read"> {
 export async function renderInstance(
   { definition: { spec }, files }: Pick<BuiltKind, "definition" | "files">,
   instance: JsonObject,
-  { renderer, module, observed, read }: Rendering,
+  { renderer, module, observed, read, inVersion }: Rendering,
 ): Promise<RenderedKind> {
   const revision = hash("sha256", `${spec.bundle} ${spec.sourceMap}`);
   const { children, status, problems, waiting } = await renderOffline(spec, instance, {
@@ -97,6 +97,7 @@ export async function renderInstance(
     revision,
     observed,
     read,
+    inVersion,
   });
   const objects = children.map(({ value }) => value.toJSON() as LiveObject);
   const [errors, warnings] = [[...problems], [] as string[]];

@@ -51,6 +51,7 @@ export async function runKindsController(flags: ControllerFlags, cli: CliHost): 
       onPass,
       onError,
       onTransition,
+      onDataDeleted: (definition, instance, message) => record("Deleting data", { definition, instance, message }),
     });
     [leading, isReady] = [controller, false];
     tell("leading: this process runs the kinds of the cluster");

@@ -4,7 +4,8 @@ import { loadKind, mayNameKind } from "@slipway/inputs";
 import { buildKind } from "@slipway/kinds/build";
 import { readLiveInstance } from "@slipway/kinds/controller";
 import { buildModule } from "@slipway/kinds/publish";
-import { SlipwayError } from "@slipway/objects";
+import { conditionOf, type KubernetesObject, SlipwayError, textAt } from "@slipway/objects";
+import { listFirst } from "@slipway/objects/internal";
 import type { ExitCode } from "../exit-codes.ts";
 import { connectOptions, contextNamespace } from "../flags/set-flags.ts";
 import type { CliHost } from "../host.ts";
@@ -22,16 +23,25 @@ export async function renderLive(path: string, key: string, flags: RenderFlags, 
   await using client = await connect(connectOptions(flags, host));
   const namespace = given ?? (await contextNamespace(flags, host));
   const live = await readLiveInstance(source, { namespace, name }, client, host.interrupted);
-  const { instance, observed, config, read, mask } = live;
+  const { instance, observed, config, read, inVersion, mask } = live;
   if (!isName && !live.runsSameCode) host.stderr.write(`warning: ${key} runs other code than ${path} has now.\n`);
   const kind = isName
     ? { definition: live.definition, files: [] }
     : await (flags.config === undefined ? buildModule(module, config) : loadKind(path, flags.config, host));
-  return await printRendered(kind, [instance], { module, observed, read }, flags, host, mask).catch(
+  return await printRendered(kind, [instance], { module, observed, read, inVersion }, flags, host, mask).catch(
     (error: unknown) => {
       throw SlipwayError.isSlipwayError(error) && error.code === "RENDER_FAILED"
-        ? new SlipwayError(mask(error.message), { code: error.code })
+        ? new SlipwayError(mask(error.message) + notePlaceholders(live.replacedSecrets, instance), { code: error.code })
         : error;
     },
   );
+}
+
+/** Says that a replay has seen other values than the controller, because its failure may be due to them. */
+function notePlaceholders(secrets: ReadonlySet<string> | undefined, instance: KubernetesObject): string {
+  const names = [...(secrets ?? [])].map((name) => `Secret/${name}`);
+  if (names.length === 0) return "";
+  const reason = textAt(conditionOf(instance, "Ready"), "reason");
+  const fact = `This replay has placeholders for the values of ${listFirst(names, 3)}, which may be why it fails.`;
+  return `\n${fact}${reason && ` In the cluster, the instance says ${reason}.`}`;
 }

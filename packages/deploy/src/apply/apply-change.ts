@@ -18,11 +18,15 @@ import type { AppliedAction } from "./events.ts";
 import type { RunContext } from "./run-context.ts";
 import { waitUntilGone } from "./wait-until-gone.ts";
 
-export interface ApplyContext extends RunContext {
-  readonly takesFrom: readonly string[];
-  /** This run has changed the definition of the kind. */
-  readonly hasNewSchema: boolean;
+/** What one write needs, in a run over a set and in a pass over children alike. */
+interface WriteContext extends Pick<RunContext, "client" | "host" | "manager" | "signal"> {
+  /** @default none */
+  readonly takesFrom?: readonly string[];
+  /** This run has changed the definition of the kind. @default false */
+  readonly hasNewSchema?: boolean;
 }
+
+export interface ApplyContext extends RunContext, WriteContext {}
 
 export interface Applied {
   readonly action: AppliedAction;
@@ -41,26 +45,27 @@ export async function applyChange(change: Change, context: ApplyContext): Promis
       return { action: "created", object: await create(change.target, change.after, context) };
     case "change":
     case "adopt":
-      return { action: change.action === "adopt" ? "adopted" : "changed", object: await update(change, context) };
+      return { action: change.action === "adopt" ? "adopted" : "changed", object: await updateObject(change, context) };
     case "recreate":
       if (!change.consented) throw new Error(change.fields.join("; "));
       return { action: "recreated", object: await recreate(change, context) };
   }
 }
 
-async function update(
+/** Changes or adopts an object that exists. */
+export async function updateObject(
   change: Extract<Change, { action: "change" | "adopt" }>,
-  context: ApplyContext,
+  context: WriteContext,
 ): Promise<KubernetesObject> {
   const { action, target, live, body, force, handOver } = change;
-  if (action === "adopt" || context.takesFrom.length > 0) await takeOver(target.ref, action === "change", context);
+  if (action === "adopt" || context.takesFrom?.length) await takeOver(target.ref, action === "change", context);
   await moveVersions(target.ref, live, target.body.apiVersion, context);
   if (handOver !== undefined)
     await patchLive(target.ref, (current) => handOverPatch(current, context.manager, handOver), context);
   return apply(body, force, context);
 }
 
-async function apply(body: KubernetesObject, force: boolean, context: ApplyContext): Promise<KubernetesObject> {
+async function apply(body: KubernetesObject, force: boolean, context: WriteContext): Promise<KubernetesObject> {
   const { client, host, manager: fieldManager, signal, hasNewSchema } = context;
   // A server keeps using the old schema for a moment after its definition has changed, and does not tell when it stops.
   for (let delayMs = 250; ; delayMs *= 2) {
@@ -77,7 +82,7 @@ async function apply(body: KubernetesObject, force: boolean, context: ApplyConte
 export async function patchLive(
   ref: ObjectRef,
   patchOf: (live: KubernetesObject) => readonly JsonPatchOperation[] | undefined,
-  { client, host, manager: fieldManager, signal }: RunContext,
+  { client, host, manager: fieldManager, signal }: WriteContext,
 ): Promise<void> {
   const attempt = async (): Promise<void> => {
     const live = await client.get(ref, { signal });
@@ -92,8 +97,8 @@ export async function patchLive(
 }
 
 /** Makes the set the owner of its predecessors' fields, so that the apply can remove those that are no longer wanted. */
-function takeOver(ref: ObjectRef, isMember: boolean, context: ApplyContext): Promise<void> {
-  const { manager, takesFrom } = context;
+function takeOver(ref: ObjectRef, isMember: boolean, context: WriteContext): Promise<void> {
+  const { manager, takesFrom = [] } = context;
   const patchOf = (live: KubernetesObject): readonly JsonPatchOperation[] | undefined => {
     const owner = isMember ? undefined : ownerOf(live, manager);
     return takeOverPatch(live, { manager, isMember, from: new Set([...takesFrom, ...(owner?.managers ?? [])]) });
@@ -106,7 +111,7 @@ async function moveVersions(
   ref: ObjectRef,
   { metadata }: KubernetesObject,
   apiVersion: string,
-  context: ApplyContext,
+  context: WriteContext,
 ): Promise<void> {
   if (builtInScope(ref) !== undefined) return;
   const live = { apiVersion, kind: ref.kind, metadata };

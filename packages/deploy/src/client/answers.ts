@@ -33,11 +33,16 @@ const decoder = new TextDecoder();
  *
  * @throws {SlipwayError} `READ_FAILED` when it is larger than `maxBytes`.
  */
-export async function readText({ body }: TransportResponse, maxBytes: number): Promise<string> {
+export async function readText(
+  { body }: TransportResponse,
+  maxBytes: number,
+  onBytes?: (bytes: number) => void,
+): Promise<string> {
   const chunks: Uint8Array[] = [];
   let bytes = 0;
   for await (const chunk of body) {
     bytes += chunk.length;
+    onBytes?.(chunk.length);
     if (bytes > maxBytes) throw noUsableAnswer(`the answer is larger than ${maxBytes} bytes. Ask for fewer objects.`);
     chunks.push(chunk);
   }

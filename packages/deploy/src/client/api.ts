@@ -28,6 +28,7 @@ export interface ApiRequest {
   /** @default "application/json" */
   readonly accept?: string | undefined;
   readonly signal?: AbortSignal | undefined;
+  readonly onBytes?: ((bytes: number) => void) | undefined;
   /** The resource to name in error messages. */
   readonly resource?: GroupResource | undefined;
   /** @default "" */
@@ -45,7 +46,8 @@ export class Api {
   /** The object that the server answers with. */
   async read(request: ApiRequest): Promise<JsonObject> {
     const response = await this.#send(request, false);
-    return parseAnswer(await readText(response, this.#options.maxAnswerBytes), `${request.method} ${request.path}`);
+    const text = await readText(response, this.#options.maxAnswerBytes, request.onBytes);
+    return parseAnswer(text, `${request.method} ${request.path}`);
   }
 
   /** Opens a streaming response. Leaving the loop closes it. */

@@ -533,6 +533,16 @@ test("a list is given up at maxItems, unless it ends there", async () => {
   expect(sent.map(({ path }) => path.split("?")[1])).toEqual(["limit=1", "limit=1"]);
 });
 
+test("a list is given up when onBytes throws", async () => {
+  const page = { body: { metadata: { continue: "x" }, items: [] } };
+  const { client, sent } = wire([page, page]);
+  const onBytes = (bytes: number) => {
+    throw new Error(`${bytes} bytes`);
+  };
+  await expect(client.list(widgets, { onBytes })).rejects.toThrow(/^[1-9]\d* bytes/);
+  expect(sent).toHaveLength(1);
+});
+
 test("a silent watch ends after watchIdleMs", async () => {
   const send = () => new Promise<never>(() => {});
   const events = createKubeClient({ transport: { send }, watchIdleMs: 1 }).watch({

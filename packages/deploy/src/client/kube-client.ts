@@ -131,6 +131,7 @@ export function createKubeClient(options: KubeClientOptions): KubeClient {
       return { ...list, items: list.items.map(({ metadata }) => ({ ...own, metadata })) };
     },
     watch(kind, watchOptions = {}) {
+      const accept = watchOptions.needsOnlyMetadata ? METADATA_ONLY : undefined;
       return watch({
         kind,
         maxEventBytes,
@@ -138,7 +139,7 @@ export function createKubeClient(options: KubeClientOptions): KubeClient {
         openScope: () => abortScope(watchOptions.signal),
         idleMs: options.watchIdleMs,
         list: (signal) =>
-          on(kind, signal, async (resource) => pagesOf(api, resource, { ...watchOptions, pageSize, signal })),
+          on(kind, signal, async (resource) => pagesOf(api, resource, { ...watchOptions, pageSize, signal }, accept)),
         open: (signal, afterList) =>
           on(kind, signal, (resource) => {
             const path = collectionPath(resource, watchOptions.namespace ?? "");
@@ -259,13 +260,15 @@ async function* pagesOf(
     resourceVersionMatch,
     maxItems = Number.POSITIVE_INFINITY,
     pageSize = maxItems,
+    onBytes,
+    signal,
   } = options;
   if (resourceVersion !== "") query.set("resourceVersion", resourceVersion);
   // Together with a version, a limit would ask for exactly that version.
   else if (Number.isFinite(pageSize)) query.set("limit", String(Math.min(pageSize, maxItems)));
   if (resourceVersionMatch !== undefined) query.set("resourceVersionMatch", resourceVersionMatch);
   for (let count = 0; ; ) {
-    const answer = await api.read({ method: "GET", path, query, accept, resource, signal: options.signal });
+    const answer = await api.read({ method: "GET", path, query, accept, resource, onBytes, signal });
     if (!isJsonObject(answer.metadata) || !(isJsonArray(answer.items) || answer.items === null)) {
       throw noUsableAnswer(`${path}: the answer is no list. Check that the server is a Kubernetes API server.`);
     }

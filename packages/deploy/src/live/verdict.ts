@@ -9,10 +9,10 @@ import { isUnknownKind } from "../model/unknown-kind.ts";
  * - `unknown kind`: its definition may not be served yet.
  * - `final`: the input, or the rights of the user, have to change.
  */
-export type Verdict = "conflicts" | "retry" | "unknown kind" | "final";
+export type ErrorClass = "conflicts" | "retry" | "unknown kind" | "final";
 
 interface Row {
-  readonly verdict: Verdict;
+  readonly verdict: ErrorClass;
   readonly code: number;
   /** Requires the Status to have no reason, which is how Kubernetes marks unclassified errors. */
   readonly withoutReason?: boolean;
@@ -41,7 +41,7 @@ const rows: readonly Row[] = [
 ];
 
 /** @see `isKindMissing` of the client: a 404 that names no object is about the address. */
-export function judge(error: unknown): Verdict {
+export function judge(error: unknown): ErrorClass {
   if (SlipwayError.isSlipwayError(error) && error.code === "READ_FAILED") return "retry"; // the connection was cut
   if (!ApiStatusError.isApiStatusError(error)) return isUnknownKind(error) ? "unknown kind" : "final";
   if (isDenial(error)) return "final";

@@ -6,13 +6,11 @@ import {
   checkRevisionLimit,
   checkSetLimit,
   describeOwnData,
-  isDue,
   isExpendable,
   isKept,
   judgeClaims,
   judgeMember,
   judgeRemoval,
-  pruneTime,
   type SetPruneContext,
 } from "./prune-rules.ts";
 
@@ -100,18 +98,6 @@ test("pruning everything needs allowEmpty of a set, and the limit 1 of a revisio
   expect(checkSetLimit(1, 1, { ...empty, allowEmpty: true })).toBeUndefined();
   expect(checkRevisionLimit({ deletions: 1, children: 1, wanted: 0 }, 0.9)).toContain("rollout.pruneLimit");
   expect(checkRevisionLimit({ deletions: 1, children: 1, wanted: 0 }, 1)).toBeUndefined();
-});
-
-test.for([
-  [undefined, "edit", "Now", true, true],
-  [undefined, "revision", "WhenReady", false, true],
-  [undefined, "other", "AfterNextChange", false, false],
-  ["AfterNextChange", "other", "AfterNextChange", false, false],
-  ["AfterNextChange", "edit", "WhenReady", false, true],
-  ["WhenReady", "edit", "WhenReady", false, true],
-] as const)("a child recorded as %s, after the cause %s, goes %s", ([before, cause, time, ...due]) => {
-  expect(pruneTime(before, cause)).toBe(time);
-  expect([isDue(time, false), isDue(time, true)]).toEqual(due);
 });
 
 test.for<[string, KubernetesObject, boolean]>([

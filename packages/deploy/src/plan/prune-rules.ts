@@ -244,30 +244,13 @@ export type PruneTime = "Now" | "WhenReady" | "AfterNextChange";
 
 /**
  * Why a parent's children differ from those of the previous pass. An `indirect edit` of the parent was made by its own
- * parent's code, and not asked for by a tenant.
+ * parent's code, or comes with other changes, so that a tenant may not have asked for its effects.
  */
 export type PassCause = "edit" | "indirect edit" | "revision" | "other";
-
-const pruneTimes: Readonly<Record<PassCause, PruneTime>> = {
-  edit: "Now",
-  "indirect edit": "Now",
-  revision: "WhenReady",
-  other: "AfterNextChange",
-};
-
-/** @param before what the record says about the child, if it was dropped earlier */
-export function pruneTime(before: PruneTime | undefined, cause: PassCause): PruneTime {
-  if (before === undefined) return pruneTimes[cause];
-  return before === "AfterNextChange" && cause !== "other" ? "WhenReady" : before;
-}
 
 /** Whether a dropped child is deleted even if it holds data, which only a tenant's own edit can ask for. */
 export function mayLoseData({ prune, sparesData }: { prune: PruneTime; sparesData?: boolean | undefined }): boolean {
   return prune === "Now" && sparesData !== true;
-}
-
-export function isDue(time: PruneTime, areOthersReady: boolean): boolean {
-  return time === "Now" || (time === "WhenReady" && areOthersReady);
 }
 
 /** Says why a new revision must not prune this many of the present `children`, leaving `wanted` ones. */

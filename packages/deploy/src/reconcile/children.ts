@@ -31,7 +31,7 @@ export interface ChildRecord extends StatusNotes {
   readonly order?: number | undefined;
   /** Present if it is no longer wanted. */
   readonly prune?: PruneTime | undefined;
-  /** Present if `prune` is `Now` although no tenant has asked for that, so that it stays if it holds data. */
+  /** Present if no tenant has asked for its pending deletion (`prune` is `Now`) or change, which must then delete no data. */
   readonly sparesData?: boolean | undefined;
   /** Present if the parent may no longer see or delete it. */
   readonly isLeftBehind?: boolean | undefined;

@@ -20,8 +20,9 @@ import { type Conflict, defaultPolicy } from "../model/conflicts.ts";
 import { describeProblem, type Target } from "../model/target.ts";
 import { type ExamineContext, examine } from "../plan/examine.ts";
 import { formerEntriesOf, withKeepMarkOf } from "./adoption.ts";
-import { hasLabelsOf, isControlledByOther, isManagedBy } from "./children.ts";
+import { hasLabelsOf, indexChildren, isControlledByOther, isManagedBy } from "./children.ts";
 import { canCreateOnly } from "./create-only.ts";
+import { isTenantsChange } from "./dropped-child.ts";
 import type { ReconcileOptions } from "./options.ts";
 import { type ChildProblem, faultOf, isRetriedSilently, problemOf } from "./refusal.ts";
 
@@ -135,7 +136,7 @@ async function examineOwn(
 async function findObstacle(
   change: Change,
   isAdopted: boolean,
-  { cause, findData }: ReconcileOptions,
+  { cause, recorded, findData }: ReconcileOptions,
 ): Promise<string | undefined> {
   if (change.action === "blocked") return change.reason;
   if (change.action !== "recreate") return undefined;
@@ -143,7 +144,8 @@ async function findObstacle(
     const remedy = isAdopted ? "Render it as it is, or delete it" : "Delete the child";
     return `${change.fields.join("; ")}. ${remedy} to have it made anew.`;
   }
-  const data = cause === "edit" ? undefined : await findData?.(change.live);
+  const isTenants = isTenantsChange(cause, indexChildren(recorded).get(change.target.key));
+  const data = isTenants ? undefined : await findData?.(change.live);
   const remedy = 'Delete it yourself, or annotate it with slipway/prune: "true".';
   return data && `replacing it would delete data: ${data.fact}. ${remedy}`;
 }

@@ -32,6 +32,8 @@ export interface ReconcileOptions {
   readonly unlisted?: ReadonlySet<string | undefined> | undefined;
   /** Asked before a child is deleted for anything but an `edit`. @default no child holds data */
   readonly findData?: ((child: KubernetesObject) => Promise<HeldData | undefined>) | undefined;
+  /** Called just before a child is pruned or replaced. `why` continues "because". */
+  readonly onDeleting?: ((child: KubernetesObject, why: string) => Promise<void>) | undefined;
   /** The rule for one child, which goes before that for its kind. @default none */
   readonly ruleOf?: ((child: KubernetesObject) => ReadinessRule | undefined) | undefined;
   /** The largest fraction of the children that a revision may drop. With 1 it may drop all. @default 0.5 */

@@ -15,10 +15,11 @@ import type { DeploySet } from "../model/set.ts";
 import { isNamespace, keyOf, type Target } from "../model/target.ts";
 import { type ApplyOrder, orderTargets } from "../plan/order.ts";
 import { prepare } from "../plan/prepare.ts";
-import { checkRevisionLimit, isKept, type PruneTime, pruneTime } from "../plan/prune-rules.ts";
+import { checkRevisionLimit, isKept, type PruneTime } from "../plan/prune-rules.ts";
 import { isCompleteJob } from "../readiness/outcomes.ts";
 import { withValidProof } from "./applied-values.ts";
-import { hasLabelsOf, indexChildren, isManagedBy, toEntry, withOwner } from "./children.ts";
+import { type ChildRecord, hasLabelsOf, indexChildren, isManagedBy, toEntry, withOwner } from "./children.ts";
+import { type DropFacts, decideDropped } from "./dropped-child.ts";
 import { type Drift, type ExaminedChild, examineChild, type PassState } from "./examine-child.ts";
 import type { ReconcileOptions } from "./options.ts";
 import { findRoom } from "./quota-room.ts";
@@ -138,26 +139,33 @@ export function setOf({ parent }: ReconcileOptions): DeploySet {
 /** Only what has both the labels and the manager is a child: controllers and people copy labels to other objects. */
 function findDropped(
   targets: readonly Target[],
-  { parent, cached, recorded, cause, readsCluster, unlisted, pruneLimit }: ReconcileOptions,
+  options: ReconcileOptions,
 ): { readonly dropped: readonly Dropped[]; readonly tooMany: string | undefined } {
+  const { parent, cached, recorded, cause, pruneLimit } = options;
   const wanted = new Set(targets.map(({ key }) => key));
   const known = indexChildren(recorded);
   const children = cached.filter(
     (live) => hasLabelsOf(parent, live) && isManagedBy(parent, live) && live.metadata.deletionTimestamp === undefined,
   );
-  // A child that the record does not know was made by an interrupted pass, or before a restore.
-  const ifUnknown = readsCluster && cause === "other" ? "AfterNextChange" : "WhenReady";
   let byRevision = 0;
   const dropped = children
     .filter((live) => !wanted.has(keyOf(live)) && !isKept(live))
     .map((live): Dropped => {
-      if (unlisted?.has(live.metadata.uid)) return { ref: refOf(live), live, prune: "Now", sparesData: true };
       const child = known.get(keyOf(live));
-      if (cause === "revision" && child !== undefined && child.prune === undefined) byRevision += 1;
-      const prune = child === undefined ? ifUnknown : pruneTime(child.prune, cause);
-      const sparesData = prune === "Now" && (child?.prune === undefined ? cause !== "edit" : child.sparesData);
+      const { prune, sparesData } = decideDropped({ ...factsOf(live, child, options), others: "ready" });
+      if (cause === "revision" && prune === "WhenReady" && child !== undefined && child.prune === undefined)
+        byRevision += 1;
       return { ref: refOf(live), live, prune, ...(sparesData && { sparesData }) };
     });
   const counts = { deletions: byRevision, children: children.length, wanted: targets.length };
   return { dropped, tooMany: checkRevisionLimit(counts, pruneLimit) };
+}
+
+/** What is known about a dropped child before the pass has written anything. */
+export function factsOf(
+  live: KubernetesObject,
+  recorded: ChildRecord | undefined,
+  { cause, unlisted, readsCluster = false }: ReconcileOptions,
+): Omit<DropFacts, "others"> {
+  return { live, recorded, cause, readsCluster, isUnlisted: unlisted?.has(live.metadata.uid) === true };
 }

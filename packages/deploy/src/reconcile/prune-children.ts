@@ -8,52 +8,71 @@ import {
 import { deleteObject } from "../apply/apply-change.ts";
 import { createRecord, recordedUid } from "../inventory/record.ts";
 import { CONCURRENCY, mapBounded } from "../live/timing.ts";
+import { hasStatusCode } from "../live/verdict.ts";
+import type { Removal } from "../model/change.ts";
 import { keyOf, type Target } from "../model/target.ts";
 import { protectContents } from "../plan/prune.ts";
 import { hasPruneConsent, isKept, judgeRemoval, mayLoseData } from "../plan/prune-rules.ts";
 import { type ChildRecord, indexChildren, refOfChild, toChild } from "./children.ts";
+import { type DropFacts, decideDropped } from "./dropped-child.ts";
 import type { ReconcileOptions } from "./options.ts";
-import { type Dropped, setOf } from "./plan-pass.ts";
+import { type Dropped, factsOf, setOf } from "./plan-pass.ts";
 import { findUsedByPods } from "./used-by-pods.ts";
 
-/**
- * Deletes the dropped children whose time has come, unless they hold data. Returns the records of those that stay.
- *
- * @param isDue whether the pass may now delete a child
- */
+/** How far the pass has got with the wanted children. */
+interface Progress extends Pick<DropFacts, "others"> {
+  readonly targets: readonly Target[];
+  /** The dropped children whose deletion lets a wanted one fit into its quota. */
+  readonly room: readonly Dropped[];
+  /** Whether a wanted child may still take the dropped one over. */
+  readonly mayMove: (child: KubernetesObject) => Promise<boolean> | undefined;
+}
+
+/** Deletes the dropped children that `decideDropped` lets go. Returns the records of those that stay. */
 export async function pruneChildren(
   dropped: readonly Dropped[],
-  isDue: (child: Dropped) => boolean,
-  targets: readonly Target[],
+  { others, targets, room, mayMove }: Progress,
   client: KubeClient,
   options: ReconcileOptions,
 ): Promise<readonly ChildRecord[]> {
   const known = indexChildren(options.recorded);
   const records = new Map<ObjectKey, ChildRecord>();
-  const due: Dropped[] = [];
+  const reasons = new Map<ObjectKey, string>();
   for (const child of dropped) {
     const { ref, live, prune, sparesData } = child;
     const key = formatObjectKey(ref);
+    const facts = { ...factsOf(live, known.get(key), options), others, makesRoom: room.includes(child) };
     const isConsented = mayLoseData(child) || hasPruneConsent(live);
-    const data = isDue(child) && !isConsented ? await options.findData?.(live) : undefined;
-    if (isDue(child) && data === undefined) due.push(child);
+    // The search for data takes requests, so it is made only where its result decides.
+    const isDue = decideDropped(facts).goes && !(await mayMove(live));
+    const data = isDue && !isConsented ? await options.findData?.(live) : undefined;
+    const { goes, why } = decideDropped({ ...facts, data });
+    if (isDue && goes) reasons.set(key, why);
     const holdsData = isConsented ? undefined : data?.isCertain ? data.fact : known.get(key)?.holdsData;
     const mayHoldData = data?.isCertain === false ? data.fact : undefined;
     records.set(key, toChild({ ref, uid: recordedUid(live) }, { prune, sparesData, holdsData, mayHoldData }));
   }
-  for (const key of await deleteUnused(due, targets, client, options)) records.delete(key);
+  const due = dropped.filter(({ ref }) => reasons.has(formatObjectKey(ref)));
+  for (const removal of await confirmUnused(due, targets, client, options)) {
+    const key = formatObjectKey(removal.ref);
+    const record = records.get(key);
+    if (removal.action === "blocked" && record) records.set(key, { ...record, mayHoldData: removal.reason });
+    if (removal.action !== "delete") continue;
+    await options.onDeleting?.(removal.live, reasons.get(key) ?? "");
+    await deleteObject(client, removal.ref, removal.live.metadata.uid, "Background", options.signal);
+    records.delete(key);
+  }
   return [...records.values()];
 }
 
-/** Deletes children, except what running pods still use or the rules protect. Returns the deleted ones. */
-async function deleteUnused(
+/** Checks in the cluster that no running pod uses the children, and that none has been protected or contains others' objects. */
+async function confirmUnused(
   due: readonly Dropped[],
   targets: readonly Target[],
   client: KubeClient,
   options: ReconcileOptions,
-): Promise<ReadonlySet<ObjectKey>> {
-  const pruned = new Set<ObjectKey>();
-  if (due.length === 0) return pruned;
+): Promise<readonly Removal[]> {
+  if (due.length === 0) return [];
   const { parent, kinds, reader, signal, concurrency = CONCURRENCY } = options;
   const used = await findUsedByPods(due, reader, { signal });
   const unused = due.filter(({ live }) => !used.has(live));
@@ -67,13 +86,26 @@ async function deleteUnused(
   };
   const entries = free.map(({ ref, live }) => ({ ref, uid: recordedUid(live) }));
   const candidates = free.map(({ ref, live }) => judgeRemoval({ ref, uid: recordedUid(live) }, live, context));
-  const removals = await protectContents(candidates, createRecord(entries), { ...context, client, signal });
-  for (const removal of removals) {
-    if (removal.action !== "delete") continue;
-    await deleteObject(client, removal.ref, removal.live.metadata.uid, "Background", signal);
-    pruned.add(formatObjectKey(removal.ref));
-  }
-  return pruned;
+  return protectContents(candidates, createRecord(entries), {
+    ...context,
+    client: listingVisible(client, options),
+    signal,
+  });
+}
+
+/**
+ * A client that lists what the parent or the reader may see, and nothing for other kinds. No parent may list all that a
+ * Namespace can contain, and a Namespace is pruned only if its author has marked it.
+ */
+function listingVisible(client: KubeClient, { reader }: ReconcileOptions): KubeClient {
+  return {
+    ...client,
+    listMetadata: (kind, options) =>
+      client
+        .listMetadata(kind, options)
+        .catch((error) => (hasStatusCode(error, 403) ? reader.list(kind, options) : Promise.reject(error)))
+        .catch((error) => (hasStatusCode(error, 403) ? { items: [], resourceVersion: "" } : Promise.reject(error))),
+  };
 }
 
 /** Returns the child as it is now, or nothing if somebody has protected it since the cache saw it. */

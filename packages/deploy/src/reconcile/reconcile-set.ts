@@ -7,18 +7,18 @@ import {
   type KubernetesObject,
   type ObjectKey,
 } from "@slipway/objects";
-import { applyChange, deleteObject } from "../apply/apply-change.ts";
+import { deleteObject, updateObject } from "../apply/apply-change.ts";
 import { entryOf, jobSpecOf } from "../inventory/entry.ts";
 import type { RecordEntry } from "../inventory/record.ts";
 import { CONCURRENCY, deployHost, workAlong } from "../live/timing.ts";
 import type { Change } from "../model/change.ts";
 import type { Target } from "../model/target.ts";
-import { isDue, mayLoseData } from "../plan/prune-rules.ts";
 import { isCompleteJob } from "../readiness/outcomes.ts";
 import { type ChildEntry, digestOfValues } from "./applied-values.ts";
 import { ChildReadiness, type JudgingOptions, type Wait } from "./child-readiness.ts";
-import { type ChildRecord, refOfChild, toChild } from "./children.ts";
+import { type ChildRecord, indexChildren, refOfChild, toChild } from "./children.ts";
 import { creatingOnly } from "./create-only.ts";
+import { type DropFacts, isTenantsChange } from "./dropped-child.ts";
 import type { Drift } from "./examine-child.ts";
 import { type Dropped, type PassPlan, planPass } from "./plan-pass.ts";
 import { pruneChildren } from "./prune-children.ts";
@@ -33,8 +33,8 @@ export interface WantedChild {
 export interface PassOptions extends JudgingOptions {
   /** Called before the first write if some children wait for others, because they then have to be deleted in order. */
   readonly onOrdered?: (() => Promise<void>) | undefined;
-  /** Called with the live state of a child whose spec is about to be changed. */
-  readonly onEditing?: ((child: KubernetesObject) => Promise<void>) | undefined;
+  /** Called with the live state of a child whose spec is about to be changed, and whether a tenant alone has asked for that. */
+  readonly onEditing?: ((child: KubernetesObject, isTenants?: boolean) => Promise<void>) | undefined;
   /** Asked before a dropped child is deleted. It stays for now if one of the `wanted` children may take it over. @default never */
   readonly mayMove?: ((child: KubernetesObject, wanted: readonly WantedChild[]) => Promise<boolean>) | undefined;
   /** Called with the server's answer to each write, for the cache. */
@@ -109,19 +109,12 @@ class Pass {
     const refusal = refusalOf(this.#problems, this.#options.parent);
     const waitingFor = await this.#readiness.findWait(targets, this.#leaving);
     const room = refusal?.fault === "quota" ? this.#findRoom() : [];
-    const mayPrune = (child: Dropped): boolean =>
-      !this.#readiness.hasLostReport &&
-      (refusal === undefined
-        ? isDue(child.prune, waitingFor === undefined)
-        : room.includes(child) || this.#options.unlisted?.has(child.live.metadata.uid) === true);
     const wanted = targets.map(({ key, body }) => ({ body, isReady: this.#readiness.isReady(key) }));
-    const due = new Set<Dropped>();
-    for (const child of dropped.filter(mayPrune)) {
-      if (!(await this.#options.mayMove?.(child.live, wanted))) due.add(child);
-    }
+    const mayMove = (child: KubernetesObject): Promise<boolean> | undefined => this.#options.mayMove?.(child, wanted);
+    const progress = { targets, room, mayMove, others: this.#stateOfWanted(refusal, waitingFor) };
     const left = this.#options.isPartial
       ? this.#options.recorded.filter((child) => !byKey.has(formatObjectKey(refOfChild(child))))
-      : await pruneChildren(dropped, (child) => due.has(child), targets, this.#client, this.#options);
+      : await pruneChildren(dropped, progress, this.#client, this.#options);
     const reverted = drift.filter(({ ref }) => this.#readiness.has(formatObjectKey(ref)));
     return {
       children: [...this.#record(targets), ...left],
@@ -133,12 +126,22 @@ class Pass {
     };
   }
 
-  /** The dropped children that go although a quota refuses others: those of an edit, and those that make a swap fit. */
+  #stateOfWanted(refusal: Refusal | undefined, waitingFor: Wait | undefined): DropFacts["others"] {
+    if (this.#readiness.hasLostReport) return "unreported";
+    if (refusal !== undefined) return refusal.fault === "quota" ? "over quota" : "refused";
+    return waitingFor === undefined ? "ready" : "waiting";
+  }
+
+  #isTenantsChange(key: ObjectKey): boolean {
+    const { cause, recorded } = this.#options;
+    return cause === "edit" && isTenantsChange(cause, indexChildren(recorded).get(key));
+  }
+
+  /** The dropped children whose deletion lets the refused ones fit into their quota. */
   #findRoom(): readonly Dropped[] {
     const due = this.#plan.dropped.filter(({ prune }) => prune !== "AfterNextChange");
     const missing = this.#problems.map(({ target }) => target.ref);
-    const swapped = this.#problems.flatMap((problem) => findRoom(problem, missing, due, this.#options.kinds));
-    return [...due.filter(mayLoseData), ...swapped];
+    return this.#problems.flatMap((problem) => findRoom(problem, missing, due, this.#options.kinds));
   }
 
   /** Whether a change has to wait for another child. */
@@ -148,7 +151,7 @@ class Pass {
     const isRepair = action === "create" && entries.has(key) && entries.get(key)?.isComplete !== true;
     // While a name is taken, the parent may be a duplicate, so it gets nothing new.
     if (action === "create" && !isRepair && refusal?.reason === "NotOwned") return true;
-    if (action === "blocked" || (action === "recreate" && this.#problems.length > 0)) return true;
+    if (action === "recreate" && this.#problems.length > 0) return true;
     const isRefused = (other: ObjectKey): boolean => this.#problems.some(({ target }) => target.key === other);
     return (
       order.awaits(key).some((other) => !this.#readiness.isReady(other)) ||
@@ -161,32 +164,26 @@ class Pass {
     const { live } = this.#plan;
     if (change.action === "unchanged") return this.#settle(change, change.isComplete ? undefined : live.get(key));
     this.#deferred.add(key);
-    if (this.#isHeldUp(change)) return;
+    if (change.action === "blocked" || this.#isHeldUp(change)) return;
     const { parent, host = deployHost, signal, onWritten } = this.#options;
     // A successor is created by a later pass, which the deletion of its predecessor triggers.
-    if (change.action === "recreate")
+    if (change.action === "recreate") {
+      await this.#options.onDeleting?.(change.live, "it has to be replaced in order to change");
       await deleteObject(this.#client, ref, change.live.metadata.uid, "Foreground", signal);
+    }
     if (change.action === "recreate" || (change.action === "create" && change.after !== undefined)) {
       this.#leaving.push(change.target);
       return;
     }
     if (change.action === "change" && change.differences.some(({ path }) => /^spec\b/.test(path)))
-      await this.#options.onEditing?.(change.live);
-    const applied = await applyChange(withPrecondition(change), {
-      client: change.action === "create" ? creatingOnly(this.#client, !this.#plan.unread?.has(key)) : this.#client,
-      host,
-      signal,
-      manager: parent.fieldManager,
-      concurrency: CONCURRENCY,
-      remainingMs: () => 0,
-      isStopping: () => false,
-      emit: () => {},
-      takesFrom: [],
-      hasNewSchema: false,
-    });
+      await this.#options.onEditing?.(change.live, this.#isTenantsChange(key));
+    const { fieldManager } = parent;
+    const written = await (change.action === "create"
+      ? creatingOnly(this.#client, !this.#plan.unread?.has(key)).apply(change.target.body, { fieldManager, signal })
+      : updateObject(withPrecondition(change), { client: this.#client, host, signal, manager: fieldManager }));
     this.#deferred.delete(key);
-    if (applied !== undefined) onWritten?.(applied.object);
-    this.#settle(change, applied?.object);
+    onWritten?.(written);
+    this.#settle(change, written);
   }
 
   #fail(target: Target, error: unknown): void {
@@ -228,7 +225,8 @@ class Pass {
       );
       depths.set(key, depth);
       const entry = this.#entries.get(key) ?? entries.get(key) ?? (live.has(key) ? { ref, uid: "" } : undefined);
-      return entry === undefined ? [] : [toChild(entry, { order: depth, ...this.#readiness.notesOn(key) })];
+      const sparesData = this.#deferred.has(key) && live.has(key) && !this.#isTenantsChange(key);
+      return entry === undefined ? [] : [toChild(entry, { order: depth, sparesData, ...this.#readiness.notesOn(key) })];
     });
   }
 }
@@ -239,7 +237,6 @@ function isLeftToForeignAutoscaler(change: Change): boolean {
 }
 
 /** With its uid, an apply fails instead of changing or creating another object of the same name. */
-function withPrecondition(change: Change): Change {
-  if (change.action !== "change" && change.action !== "adopt") return change;
+function withPrecondition(change: Extract<Change, { action: "change" | "adopt" }>): typeof change {
   return { ...change, body: { ...change.body, metadata: { ...change.body.metadata, uid: change.live.metadata.uid } } };
 }

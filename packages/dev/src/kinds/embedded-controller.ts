@@ -19,7 +19,7 @@ interface EmbeddedOptions {
   readonly host: ControllerHost;
   /** This server's name among several that share their storage and elect a leader. @default it is alone */
   readonly identity?: string | undefined;
-  /** Receives what renders print. */
+  /** Receives what renders print, and a line for each deletion of data. */
   readonly log?: ((line: string) => void) | undefined;
   /** Holds the renders that are under way. */
   readonly renders?: Set<Promise<unknown>> | undefined;
@@ -74,6 +74,9 @@ async function start({ client: admin, host, identity, log, renders }: EmbeddedOp
     render: (...args) => tracked(render(...args)),
     ...(specSchema && { specSchema: (...args) => tracked(specSchema(...args)) }),
   };
-  const lead = (): AsyncDisposable => new KindsController({ client, host, renderer, lacksOperators: true });
+  const onDataDeleted = (definition: string, instance: string, message: string): void =>
+    log?.(`${definition} ${instance}: ${message}`);
+  const lead = (): AsyncDisposable =>
+    new KindsController({ client, host, renderer, onDataDeleted, lacksOperators: true });
   stack.use(identity === undefined ? lead() : runAsLeader(lead, { client, host, identity, lease: controllerLease }));
 }

@@ -1,5 +1,6 @@
 import { hasReason } from "@slipway/controller";
 import {
+  ApiStatusError,
   type Condition,
   type JsonObject,
   jsonEquals,
@@ -62,6 +63,15 @@ export async function writeStatus(
     if (hasReason(error, "NotFound")) return undefined;
     throw error;
   }
+}
+
+/** Whether a write was refused for the object's size. kube-apiserver passes etcd's refusals on without a reason. */
+export function isTooLarge(error: unknown): boolean {
+  if (!ApiStatusError.isApiStatusError(error)) return false;
+  return (
+    error.status.code === 413 ||
+    (error.status.code === 500 && /request is too large|larger than max/.test(error.message))
+  );
 }
 
 /** Adds or removes a finalizer. Rejects with a conflict if the object has changed since it was read. */

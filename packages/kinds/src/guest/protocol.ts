@@ -19,10 +19,36 @@ export interface HostCalls {
   stack(stack: string): string;
   log(text: string): void;
   secret(key: string): string;
-  observed(group: string, kind: string, namespace: string, name: string): KubernetesObject | undefined;
+  /** @param version absent in earlier bundles, which get the version that the cluster prefers */
+  observed(
+    group: string,
+    kind: string,
+    namespace: string,
+    name: string,
+    version?: string,
+  ): KubernetesObject | undefined;
   lookup(resource: string, name: string, namespace: string | null): KubernetesObject | undefined;
   /** @param selector in JSON, as the module has written it */
   list(resource: string, selector: string, namespace: string | null): readonly KubernetesObject[];
+  /** Asks a question whose sort has no call of its own. */
+  read(question: Question): readonly KubernetesObject[];
+}
+
+type Texts<Name extends string> = Readonly<Record<Name, string>>;
+
+/** One thing that a render has asked for. `children` stands for all of them, where it is unknown which were observed. */
+export type Question =
+  | { readonly sort: "labels" | "annotations" | "children" }
+  | { readonly sort: "secret"; readonly key: string }
+  | ({ readonly sort: "observed"; readonly version?: string | undefined } & Texts<
+      "group" | "kind" | "namespace" | "name"
+    >)
+  | ({ readonly sort: "lookup"; readonly namespace?: string | undefined } & Texts<"resource" | "name">)
+  | ({ readonly sort: "list"; readonly namespace?: string | undefined } & Texts<"resource" | "name" | "selector">);
+
+/** Each sort is asked in one place, so equal questions have their members in the same order. */
+export function keyOfQuestion(question: Question): string {
+  return JSON.stringify(question);
 }
 
 /** The keyword of a JSON Schema that stands for one of Kubernetes' own types. */
@@ -62,6 +88,8 @@ export interface Rendering {
   /** What `need` lacks. `children` is then incomplete, and `status` empty. */
   readonly needs?: string | undefined;
   readonly verdicts?: readonly Verdict[] | undefined;
+  /** The members of the context that the render has used. Earlier bundles cannot say, and are taken to have used all. */
+  readonly used?: readonly string[] | undefined;
 }
 
 /** What a rule of `readyWhen` says about a child. */

@@ -1,5 +1,5 @@
 import { ApiObject, App, Chart } from "@slipway/core";
-import type { JsonObject } from "@slipway/objects";
+import type { JsonObject, KubernetesObject } from "@slipway/objects";
 import type { ClusterContext, Kind, KindSettings, RenderContext } from "../author/define-kind.ts";
 import { callHost, unavailable } from "./host.ts";
 import { keepOnly } from "./partial-tree.ts";
@@ -17,6 +17,13 @@ export function render(kind: Kind, request: GuestRequest & { readonly call: "ren
   const chart = new Chart(app, `${name}-${kind.kind.toLowerCase()}`, namespace === "" ? {} : { namespace });
   const state = beginRender();
   const observed = new Set<ApiObject>();
+  const used: string[] = [];
+  const context = new Proxy(contextOf(kind, request, observed), {
+    get(target, member) {
+      if (!used.includes(String(member))) used.push(String(member));
+      return Reflect.get(target, member);
+    },
+  });
   /** Whatever is thrown after `need` has lacked a value follows from that. */
   const unlessWaiting = <Result>(work: () => Result): Result | undefined => {
     try {
@@ -26,14 +33,14 @@ export function render(kind: Kind, request: GuestRequest & { readonly call: "ren
       return undefined;
     }
   };
-  const status: unknown = unlessWaiting(() => kind.render(chart, contextOf(kind, request, observed))) ?? {};
+  const status: unknown = unlessWaiting(() => kind.render(chart, context)) ?? {};
   if (status instanceof Promise) throw new Error("render returned a promise. It must be synchronous: remove async.");
   if (typeof status !== "object" || Object.getPrototypeOf(status) !== Object.prototype) {
     throw new Error("render must return the status as a plain object, or nothing.");
   }
   const verdicts = state.rules.map(({ child, rule }) => {
     const key = keyOf(ApiObject.of(child), namespace);
-    const live = callHost("observed", ...key);
+    const live = observe(ApiObject.of(child), namespace);
     return {
       key,
       version: live?.metadata.resourceVersion,
@@ -42,11 +49,15 @@ export function render(kind: Kind, request: GuestRequest & { readonly call: "ren
   });
   const whole =
     state.needs === undefined
-      ? unlessWaiting(() => serialize(app, { status: status as JsonObject, verdicts }))
+      ? unlessWaiting(() => serialize(app, { status: status as JsonObject, verdicts, used }))
       : undefined;
   if (whole !== undefined && state.needs === undefined) return whole;
   keepOnly(app, observed);
-  return serialize(app, { status: {}, verdicts, needs: state.needs });
+  return serialize(app, { status: {}, verdicts, used, needs: state.needs });
+}
+
+function observe(object: ApiObject, namespace: string): KubernetesObject | undefined {
+  return callHost("observed", ...keyOf(object, namespace), object.apiVersion.split("/").at(-1));
 }
 
 function keyOf(object: ApiObject, namespace: string): Verdict["key"] {
@@ -117,7 +128,7 @@ function contextOf(
     observed(child) {
       const object = ApiObject.of(child);
       observed.add(object);
-      return callHost("observed", ...keyOf(object, namespace)) as never;
+      return observe(object, namespace) as never;
     },
     lookup(resource, target, where) {
       checkReads("lookup", resource);

@@ -24,7 +24,7 @@ export async function prepareReturn(
     const left = textAt(present, "status", "revision");
     if (left === "") continue;
     const { items } = await client.list(await instanceKindOf(present as KindDefinition, client, signal), { signal });
-    kinds.push({ definition, left, moved: items.filter((instance) => revisionOf(instance) === left) });
+    kinds.push({ definition, left, moved: items.filter((instance) => revisionNameOf(instance) === left) });
   }
   return async (timeoutMs, onFailure) => {
     for (const { definition, left, moved } of kinds) {
@@ -61,6 +61,6 @@ export async function followReturn(
   return `${hasEnded ? "not ready with the earlier code either" : "timed out waiting for"}: ${listSome(causes, ", ", 5)}`;
 }
 
-export function revisionOf(object: KubernetesObject): string {
+export function revisionNameOf(object: KubernetesObject): string {
   return textAt(object, "status", "revision");
 }

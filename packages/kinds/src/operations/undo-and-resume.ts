@@ -6,7 +6,7 @@ import type { WaitOptions } from "./await-controller.ts";
 import { resumeRollout, undoRollout } from "./change-rollout.ts";
 import { instanceKindOf } from "./definitions.ts";
 import { changeDefinition, findDefinition } from "./find-definition.ts";
-import { followReturn, revisionOf } from "./follow-return.ts";
+import { followReturn, revisionNameOf } from "./follow-return.ts";
 import { followRollout } from "./follow-rollout.ts";
 import { keyOf } from "./watch-until.ts";
 
@@ -29,7 +29,7 @@ export async function undoKind(
   const { withdrawn, restored } = await changeDefinition(name, client, signal, (found) =>
     undoRollout(found, client, { signal }),
   );
-  const moved = items.filter((instance) => revisionOf(instance) === withdrawn);
+  const moved = items.filter((instance) => revisionNameOf(instance) === withdrawn);
   return {
     kind: definition.spec.kind,
     revision: withdrawn,
@@ -61,7 +61,7 @@ export async function resumeKind(
   await changeDefinition(name, client, signal, (found) => resumeRollout(found, client, { skip, signal }));
   return {
     kind,
-    revision: revisionOf(definition),
+    revision: revisionNameOf(definition),
     follow: (timeoutMs) => followRollout(definition, { ...options, timeoutMs }),
   };
 }

@@ -60,5 +60,5 @@ test("a list is ordered by namespace and name, and has a limit", () => {
     at("a-b", "a"),
   ]);
   expect(listed(list(""), Array(1000).fill(at("a", "a")))).toHaveLength(1000);
-  expect(listed(list(""), Array(1001).fill(at("a", "a")))).toContain("the limit is 1000");
+  expect(() => listed(list(""), Array(1001).fill(at("a", "a")))).toThrow("the limit is 1000");
 });

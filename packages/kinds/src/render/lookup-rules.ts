@@ -14,6 +14,8 @@ import {
   SlipwayError,
 } from "@slipway/objects";
 import type { KindSpec } from "../definition/kind-definition.ts";
+import type { ResourceScope, Selection } from "./object-source.ts";
+import { RenderFailure } from "./render-failure.ts";
 import type { Lookup } from "./renderer.ts";
 
 /** As many as a render may have children. */
@@ -29,7 +31,33 @@ export function describeLookup({ resource, name, selector }: Lookup): string {
   return selector === undefined ? `lookup(${quoted}, ${JSON.stringify(name)})` : `list(${quoted})`;
 }
 
-export function isDeclared({ resource }: Lookup, { reads = [], fixedReads = [] }: ReadBounds): boolean {
+/**
+ * Says what a call reads. The sandbox checks some of this too, but the module runs there, so it is not trusted.
+ *
+ * @throws {RenderFailure} if the call is not allowed, or its resource is not served yet.
+ */
+export function selectionOf(lookup: Lookup, scope: ResourceScope, bounds: ReadBounds): Selection {
+  const call = describeLookup(lookup);
+  if (!isDeclared(lookup, bounds)) throw new RenderFailure("NotAllowed", `${call}: add the resource to reads.`);
+  if (
+    (lookup.name === "" && lookup.selector === undefined) ||
+    [lookup.name, lookup.namespace ?? ""].some((text) => /^\.\.?$|[/%]/.test(text) || !text.isWellFormed())
+  ) {
+    throw new RenderFailure("NotAllowed", `${call}: no object can have that name.`);
+  }
+  if (scope === "unserved") throw new RenderFailure("Waiting", `${call}: the cluster does not serve that resource yet`);
+  const place = placeOfLookup(lookup, scope !== "Cluster", bounds);
+  if ("refusal" in place) {
+    const mayBeAllowed = scope === "unknown" && "namespace" in placeOfLookup(lookup, false, bounds);
+    if (mayBeAllowed) return selectionOf(lookup, "Cluster", bounds);
+    throw new RenderFailure("NotAllowed", place.refusal);
+  }
+  const selector = lookup.selector === undefined ? undefined : selectorOf(lookup);
+  if (typeof selector === "string") throw new RenderFailure("RenderFailed", selector);
+  return { lookup, namespace: place.namespace, selector };
+}
+
+function isDeclared({ resource }: Lookup, { reads = [], fixedReads = [] }: ReadBounds): boolean {
   return reads.includes(resource) || fixedReads.some((each) => each.resource === resource);
 }
 
@@ -108,10 +136,15 @@ function invalid(fact: string): never {
   throw new SlipwayError(fact, { code: "INVALID_SELECTOR" });
 }
 
-/** What `list` returns, by namespace and name, or why it is too much. */
-export function listed(lookup: Lookup, found: readonly KubernetesObject[]): KubernetesObject[] | string {
+/**
+ * Returns what `list` has found, by namespace and name.
+ *
+ * @throws {RenderFailure} if there are too many objects.
+ */
+export function listed(lookup: Lookup, found: readonly KubernetesObject[]): KubernetesObject[] {
   if (found.length > MAX_LISTED) {
-    return `${describeLookup(lookup)} finds ${found.length} objects, and the limit is ${MAX_LISTED}. Narrow the selector.`;
+    const fact = `${describeLookup(lookup)} finds ${found.length} objects, and the limit is ${MAX_LISTED}.`;
+    throw new RenderFailure("RenderFailed", `${fact} Narrow the selector.`);
   }
   return found.toSorted(
     ({ metadata: a }, { metadata: b }) =>

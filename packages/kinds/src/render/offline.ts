@@ -13,15 +13,16 @@ import {
 } from "@slipway/objects";
 import { kubernetesKinds } from "@slipway/objects/kubernetes";
 import { SecretValues } from "@slipway/objects/secrets";
-import { parseResource, pluralOf } from "../author/settings.ts";
+import { pluralOf } from "../author/settings.ts";
 import type { KindSpec } from "../definition/kind-definition.ts";
 import { admit, admitMember } from "../schema/admit.ts";
 import { SpecResolver } from "../schema/resolve-spec.ts";
 import { servedSchema } from "../schema/served-schema.ts";
 import { describeChild, findForbidden } from "./forbidden-child.ts";
 import { metadataForRender } from "./instance-metadata.ts";
-import { listed, placeOfLookup, type ReadBounds, selectorOf } from "./lookup-rules.ts";
-import { type Answer, type Lookup, MAX_LOOKUPS, type Renderer, type RenderInput } from "./renderer.ts";
+import { isOfResource, offlineSource } from "./offline-source.ts";
+import type { Lookup, Renderer, RenderInput } from "./renderer.ts";
+import { resolveRender } from "./resolver.ts";
 import { findLeak } from "./status-leak.ts";
 
 export interface OfflineOptions {
@@ -31,6 +32,10 @@ export interface OfflineOptions {
   readonly observed: readonly JsonObject[];
   /** Finds the objects for a call of `lookup` or `list` in a real cluster. @default they are among `observed` */
   readonly read?: ((lookup: Lookup) => Promise<readonly KubernetesObject[]>) | undefined;
+  /** Reads a child in another version from a real cluster. @default it is observed as it was given */
+  readonly inVersion?:
+    | ((child: KubernetesObject, version: string) => Promise<KubernetesObject | undefined>)
+    | undefined;
 }
 
 export interface OfflineRendering {
@@ -53,43 +58,34 @@ export async function renderOffline(
   options: OfflineOptions,
 ): Promise<OfflineRendering> {
   const observed = options.observed.map((object) => ({ apiVersion: "", metadata: {}, ...object }) as KubernetesObject);
-  let input: RenderInput = {
-    ...admitInstance(kind, instance),
-    ...metadataForRender(instance),
-    fixedNamespaces: kind.fixedReads?.map(({ namespace }) => namespace),
-    secrets: {},
-    observed,
-    lookups: [],
+  const { namespace, ...admitted } = admitInstance(kind, instance);
+  const secrets = new SecretValues();
+  const resolving = {
+    renderer: options.renderer,
+    revision: { name: options.revision, code: kind },
+    input: { ...admitted, ...metadataForRender(instance), observed },
+    bounds: { ...kind, namespace },
+    source: offlineSource(observed, options),
+    secrets,
   };
-  for (let round = 0; round < MAX_LOOKUPS; round++) {
-    const result = await options.renderer.render(options.revision, kind, input);
-    if (result.outcome === "failed") throw failure(result.message);
-    if (result.outcome === "needs") {
-      const candidates = (await options.read?.(result.lookup)) ?? observed;
-      const answer = answerFrom(candidates, result.lookup, { ...kind, namespace: input.namespace });
-      input = { ...input, lookups: [...input.lookups, answer] };
-    } else if (Object.keys(result.generated).length > 0) {
-      const placeholders = Object.keys(result.generated).map((key) => [key, placeholderFor(key)]);
-      input = { ...input, secrets: { ...input.secrets, ...Object.fromEntries(placeholders) } };
-    } else {
-      const { children, status, needs, verdicts = [] } = result;
-      const secrets = new SecretValues();
-      secrets.addGenerated(input.secrets);
-      secrets.addObjects(input.lookups.flatMap(({ object, items }) => items ?? object));
-      secrets.addObjects([...observed, ...children.map(({ value }) => value.toJSON())]);
-      const problems = [
-        ...(needs === undefined ? findStatusProblems(kind, status, secrets) : []),
-        ...findChildProblems(kind, input.namespace, children),
-      ];
-      const unready = verdicts.flatMap(({ key: [, kind, , name], waits }) =>
-        waits ? `${kind}/${name}: ${waits}` : [],
-      );
-      const waiting = [...(needs === undefined ? [] : [needs]), ...unready].map((text) => secrets.mask(text));
-      return { children, status, problems, ...(waiting.length > 0 && { waiting }) };
-    }
+  let result = await resolveRender(resolving, {});
+  for (let round = 0; Object.keys(result.generated).length > 0; round += 1) {
+    if (round === maxPlaceholderRounds) throw failure("render calls secret() with other keys each time it runs.");
+    const placeholders = Object.keys(result.known.secrets).map((key) => [key, placeholderFor(key)]);
+    result = await resolveRender(resolving, Object.fromEntries(placeholders), result.fetched);
   }
-  throw failure(`render looks up more than ${MAX_LOOKUPS} objects.`);
+  const { children, status, needs, verdicts = [] } = result;
+  const problems = [
+    ...(needs === undefined ? findStatusProblems(kind, status, secrets) : []),
+    ...findChildProblems(kind, namespace, children),
+  ];
+  const unready = verdicts.flatMap(({ key: [, kind, , name], waits }) => (waits ? `${kind}/${name}: ${waits}` : []));
+  const waiting = [...(needs === undefined ? [] : [needs]), ...unready].map((text) => secrets.mask(text));
+  return { children, status, problems, ...(waiting.length > 0 && { waiting }) };
 }
+
+/** A key of `secret` may depend on the value of another, so one round of placeholders may not be enough. */
+const maxPlaceholderRounds = 100;
 
 function failure(message: string): SlipwayError {
   return new SlipwayError(message, { code: "RENDER_FAILED" });
@@ -124,43 +120,6 @@ export function placeholderFor(key: string): string {
   return (
     `placeholder${key.replace(/[^A-Za-z0-9]/g, "")}`.slice(0, 24).padEnd(24, "0") + hash.toString(16).padStart(8, "0")
   );
-}
-
-/** Only a cluster knows the plural of a custom kind for certain, so this accepts any that starts like it. */
-function isOfResource(object: JsonObject, name: string): boolean {
-  const { resource, group } = parseResource(name);
-  if (groupOf(textAt(object, "apiVersion")) !== group) return false;
-  const builtIn = kubernetesKinds().find((kind) => kind.group === group && kind.kind === object.kind);
-  if (builtIn !== undefined) return builtIn.plural === resource;
-  const singular = textAt(object, "kind").toLowerCase();
-  return (
-    resource.startsWith(singular.slice(0, Math.max(1, singular.length - 3))) && resource.length <= singular.length + 3
-  );
-}
-
-/** An object without a namespace is found in any. */
-function answerFrom(observed: readonly KubernetesObject[], lookup: Lookup, bounds: ReadBounds): Answer {
-  const { resource, group } = parseResource(lookup.resource);
-  const builtIn = kubernetesKinds().find((kind) => kind.group === group && kind.plural === resource);
-  const place = placeOfLookup(lookup, builtIn === undefined || builtInScope(builtIn) !== "Cluster", bounds);
-  // Only a cluster knows the scope of a custom kind, and releases have let a plain lookup pass here.
-  const isPlain = lookup.selector === undefined && bounds.fixedReads === undefined;
-  const isUnscoped = builtIn === undefined && bounds.namespace === "" && bounds.reads?.includes(lookup.resource);
-  if ("refusal" in place && !isPlain && !isUnscoped) throw failure(place.refusal);
-  const wanted = "refusal" in place ? (lookup.namespace ?? bounds.namespace) : place.namespace;
-  const isInPlace = ({ metadata }: KubernetesObject): boolean =>
-    (metadata.namespace ?? wanted) === wanted || (wanted === "" && lookup.selector !== undefined);
-  const found = observed.filter((each) => isOfResource(each, lookup.resource) && isInPlace(each));
-  if (lookup.selector === undefined)
-    return { ...lookup, object: found.find((each) => each.metadata.name === lookup.name) };
-  const selector = selectorOf(lookup);
-  if (typeof selector === "string") throw failure(selector);
-  const items = listed(
-    lookup,
-    found.filter(({ metadata }) => selector.matches(metadata.labels ?? {})),
-  );
-  if (typeof items === "string") throw failure(items);
-  return { ...lookup, object: undefined, items };
 }
 
 function findStatusProblems({ schema }: KindSpec, status: JsonObject, secrets: SecretValues): readonly string[] {

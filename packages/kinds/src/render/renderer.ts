@@ -1,6 +1,6 @@
 import type { Compiled, JsonObject, KubernetesObject } from "@slipway/objects";
 import type { KindCode } from "../definition/kind-definition.ts";
-import type { Verdict } from "../guest/protocol.ts";
+import type { Question, Verdict } from "../guest/protocol.ts";
 
 /** Runs the render functions of kinds, each render in a fresh state and within limits. */
 export interface Renderer extends AsyncDisposable {
@@ -13,9 +13,6 @@ export interface Renderer extends AsyncDisposable {
   /** The JSON Schema of the spec that the code was written for, or why the code cannot be loaded. @default the served one */
   specSchema?(revision: string, code: KindCode): Promise<JsonObject | string>;
 }
-
-/** Each lookup or list costs another render, so their number is limited. */
-export const MAX_LOOKUPS = 100;
 
 export interface RenderInput {
   readonly name: string;
@@ -35,6 +32,8 @@ export interface RenderInput {
   readonly observed: readonly KubernetesObject[];
   /** The answers to `lookup` and `list` so far. The first that fits a call counts. */
   readonly lookups: readonly Answer[];
+  /** The answers to other questions so far, by their JSON. @default none are asked, and children are not converted */
+  readonly answers?: Readonly<Record<string, readonly KubernetesObject[]>> | undefined;
 }
 
 export interface Answer extends Lookup {
@@ -64,6 +63,8 @@ export type RenderResult =
       readonly generated: Readonly<Record<string, string>>;
       /** Whether the render called `observed`. If not, a change of a child needs no new render. */
       readonly observes: boolean;
+      /** Which children the render has observed, and whether it has read labels or annotations. @default unknown */
+      readonly asked?: readonly Question[] | undefined;
       /** `waiting for …`, if `need` lacks a value. `children` is then incomplete, and `status` empty. */
       readonly needs?: string | undefined;
       /** What the rules of `readyWhen` say. @default there are none */
@@ -72,4 +73,10 @@ export type RenderResult =
   /** The render asked for an object that `lookups` does not answer. Read it, and render again. */
   | { readonly outcome: "needs"; readonly lookup: Lookup }
   /** The message starts with the author's file and line where they are known. Generated values are masked. */
-  | { readonly outcome: "failed"; readonly message: string; readonly isNotAllowed?: true | undefined };
+  | {
+      readonly outcome: "failed";
+      readonly message: string;
+      readonly isNotAllowed?: true | undefined;
+      /** The render has asked this, and `answers` lacks it. Add the answer, and render again. */
+      readonly unanswered?: Question | undefined;
+    };

@@ -32,6 +32,8 @@ export interface ListOptions extends ObjectSelection {
   readonly resourceVersionMatch?: "Exact" | "NotOlderThan" | undefined;
   /** A client that reads in pages rejects with `READ_FAILED` instead of asking for more objects than this. @default no limit */
   readonly maxItems?: number | undefined;
+  /** A client that reads over a network calls this with the size of each piece. If it throws, the list is given up. */
+  readonly onBytes?: ((bytes: number) => void) | undefined;
 }
 
 export interface ObjectList {
@@ -50,6 +52,8 @@ export interface WatchOptions extends ObjectSelection {
    * Sends the current state and then an `initialEventsEnd` bookmark, even if `resourceVersion` is set. @default false
    */
   readonly sendInitialEvents?: boolean | undefined;
+  /** Lets a client that has to list the current state leave out all but the metadata of its objects. @default false */
+  readonly needsOnlyMetadata?: boolean | undefined;
 }
 
 export type WatchEvent =

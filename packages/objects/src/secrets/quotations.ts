@@ -8,7 +8,8 @@ export type Span = readonly [number, number];
 /** A part of a value counts from this length on. Shorter ones, such as `svc.cluster.local`, occur by chance. */
 const minPart = 24;
 const blockLength = 16;
-const maxBlocksPerValue = 4_096;
+/** Many long values get fewer samples each, because a sample takes more memory than the text that it stands for. */
+const maxBlocks = { ofOne: 4_096, ofAll: 200_000 } as const;
 
 /** The decoded form of one word of a text. */
 interface Reading {
@@ -23,6 +24,8 @@ export class Quotations {
 
   constructor(values: Iterable<string>, { findsParts }: { readonly findsParts: boolean }) {
     this.#values = [...new Set(values)];
+    const long = this.#values.filter(({ length }) => length > 1_024).length;
+    const maxBlocksPerValue = Math.min(Math.max(maxBlocks.ofAll / long, 128), maxBlocks.ofOne);
     for (const value of findsParts ? this.#values : []) {
       if (value.length < minPart) continue;
       const last = value.length - blockLength;

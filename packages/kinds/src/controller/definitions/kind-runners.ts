@@ -6,7 +6,9 @@ import { hashOf } from "../../definition/hash.ts";
 import { type KindDefinition, kindDefinitionKind, kindUser } from "../../definition/kind-definition.ts";
 import type { Renderer } from "../../render/renderer.ts";
 import { type KindPhase, kindPhaseOf } from "../../rollout-model/kind-status.ts";
+import { RecentLists } from "../instances/cache/recent-lists.ts";
 import { InstanceController } from "../instances/instance-controller.ts";
+import { ReadBudget } from "../instances/render/read-budget.ts";
 import { type KindState, type RunningKind, servedAmong, watchedBy } from "../instances/running-kind.ts";
 import { RecordCache } from "../rollouts/record-cache.ts";
 import { loadRevisions } from "../rollouts/revisions.ts";
@@ -26,6 +28,8 @@ export interface KindsControllerOptions {
   readonly onPass?: ((definition: string, reason: string, seconds: number) => void) | undefined;
   /** Called when an instance, a definition or a rollout has changed its state. */
   readonly onTransition?: ((transition: Transition) => void) | undefined;
+  /** Called just before a child that holds data is pruned or replaced. The message says which, and why. */
+  readonly onDataDeleted?: ((definition: string, instance: string, message: string) => void) | undefined;
   /** Called when a pass over a definition or one of its instances throws, and so writes no status. It is tried again. */
   readonly onError?: ((definition: string) => void) | undefined;
 }
@@ -51,6 +55,7 @@ export class KindRunners implements AsyncDisposable {
   readonly #options: KindsControllerOptions;
   readonly #cluster: CachedClient;
   readonly #onChange: (name: string, key?: string) => void;
+  readonly #shared = { readBudget: new ReadBudget(), recentLists: new RecentLists() };
   readonly #running = new Map<string, KindRunner>();
 
   /** @param onChange called with the key of an instance that has changed, and without one when the state of a watch has */
@@ -134,6 +139,8 @@ export class KindRunners implements AsyncDisposable {
       lacksOperators: this.#options.lacksOperators,
       kindId: hashOf(name),
       onPass: onPass && ((reason, seconds) => onPass(name, reason, seconds)),
+      shared: this.#shared,
+      onDataDeleted: this.#options.onDataDeleted,
       onTransition,
       onError,
       onChange: (key) => this.#onChange(name, key),

@@ -26,6 +26,7 @@ import { RunningKind } from "../instances/running-kind.ts";
 import type { InstancePreview } from "../rollouts/preview-instance.ts";
 import { previewInstances } from "../rollouts/preview-instances.ts";
 import { revisionOf } from "../rollouts/revisions.ts";
+import { runningSecrets } from "../rollouts/running-secrets.ts";
 import { changesSchema, findCycle, findIncompatibility, findTakenCrd } from "./compatibility.ts";
 import { type FormerUse, findFormerUses } from "./former-uses.ts";
 
@@ -121,6 +122,7 @@ export async function previewKind(
     reader: () => reader,
     presentRevision: (instance) =>
       ["", running?.name].includes(textAt(instance, "status", "revision")) ? running : undefined,
+    addRunningSecrets: running && runningSecrets(present as KindDefinition, running, kind),
     patienceMs: { outage: 20_000, authorization: 3_000 },
     onProgress,
   });

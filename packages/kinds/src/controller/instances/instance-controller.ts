@@ -1,8 +1,7 @@
 import { isLostRace, WorkQueue } from "@slipway/controller";
 import { type Reader, readingOnce } from "@slipway/deploy/reconcile";
-import { conditionOf, type KubernetesObject, textAt } from "@slipway/objects";
+import { conditionOf, jsonEquals, type KubernetesObject, memberAt, textAt } from "@slipway/objects";
 import type { Reason } from "../../definition/outcome.ts";
-import { metadataForRender } from "../../render/instance-metadata.ts";
 import { type KindRevisions, nextRevisionOf, revisionFor } from "../../rollout-model/assignment.ts";
 import { hasUnseenEdit } from "../../rollout-model/instance.ts";
 import { findTransition, type Transition } from "../transition.ts";
@@ -12,7 +11,8 @@ import type { PassInputs } from "./cache/pass-cache.ts";
 import { readAhead } from "./cache/read-ahead.ts";
 import { Contest } from "./children/contested-fields.ts";
 import { InstanceMemories } from "./instance-memory.ts";
-import { type InstancePass, reconcileInstance } from "./reconcile-instance.ts";
+import type { InstancePass } from "./instance-pass.ts";
+import { reconcileInstance } from "./reconcile-instance.ts";
 import { type KindOptions, type KindState, RunningKind } from "./running-kind.ts";
 import { type Report, reportInstance } from "./status/instance-status.ts";
 import { deadlineOf, delayAfterFailure, delayWhileWaiting, waitedBy } from "./timing.ts";
@@ -213,7 +213,6 @@ export class InstanceController implements AsyncDisposable {
         generation,
         revision: revision?.name,
         definitionGeneration: kind.state.definition.metadata.generation,
-        metadata: JSON.stringify(metadataForRender(instance)),
         lookupChanges: memory.lookupChanges,
       },
       wasFree: this.#freeNames.take(instance),
@@ -235,6 +234,8 @@ export class InstanceController implements AsyncDisposable {
     const nowMs = this.#options.host.now().getTime();
     const delayMs = delayAfter(report, pass);
     if (report.outcome.state !== "reconciling") memory.renderCache.clear();
+    const isStored = report.applied && jsonEquals(report.record?.children, memberAt(written, "status", "children"));
+    if (isStored) memory.applied = report.applied;
     memory.passCache.save(inputsOf(pass, [...pass.objects.values()], written), nowMs, delayMs);
     this.#options.onPass?.(report.outcome.reason, (nowMs - startMs) / 1000);
     return delayMs;

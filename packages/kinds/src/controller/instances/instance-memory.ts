@@ -5,7 +5,7 @@ import { parseKey } from "../../definition/names.ts";
 import { PassCache, RenderCache } from "./cache/pass-cache.ts";
 import { Contest } from "./children/contested-fields.ts";
 import { instanceIdOf, parentOf } from "./parent.ts";
-import type { Listing } from "./prune/unlisted-children.ts";
+import type { AppliedReads } from "./prune/applied-reads.ts";
 import type { Rendered } from "./render/render-instance.ts";
 import type { RunningKind } from "./running-kind.ts";
 import { FaultTimer } from "./status/fault-timer.ts";
@@ -29,11 +29,10 @@ export interface InstanceMemory {
   readonly faults: FaultTimer;
   /** The number of passes in a row that have failed. */
   failures: number;
+  /** How often a watch has reported the change of something that the last render has fetched. */
   lookupChanges: number;
-  /** The `lookupChanges` that the last pass has acted on. Absent if it was paused, failed or rendered only a part. */
-  appliedLookupChanges?: number | undefined;
-  /** That of the last complete render that was applied. */
-  listing?: Listing | undefined;
+  /** Absent if it is unknown what the present children were made from. */
+  applied?: AppliedReads | undefined;
 }
 
 /** Deleted Jobs pile up while an instance is paused. Events also tell how a Job has ended. */

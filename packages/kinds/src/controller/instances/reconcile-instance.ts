@@ -1,49 +1,26 @@
 /** The steps of one pass over an instance. */
-import { faultOf, isRetriedSilently, type Reader } from "@slipway/deploy/reconcile";
+import { faultOf, isRetriedSilently } from "@slipway/deploy/reconcile";
 import type { KubernetesObject } from "@slipway/objects";
 import { SecretValues } from "@slipway/objects/secrets";
 import { kindsNamespace } from "../../definition/kind-definition.ts";
 import { formatKey } from "../../definition/names.ts";
 import { type ReconcileOutcome, reconciling, stalled } from "../../definition/outcome.ts";
 import type { Revision } from "../../definition/revision.ts";
+import { bytesRead, isCurrent } from "../../render/read-record.ts";
 import { isPaused, pausedAnnotation } from "../../rollout-model/instance.ts";
-import type { WasFree } from "./cache/free-names.ts";
-import type { RenderInputs } from "./cache/pass-cache.ts";
 import { applyRendered } from "./children/apply-children.ts";
 import { finalizeInstance } from "./deletion/delete-instance.ts";
-import type { InstanceMemory } from "./instance-memory.ts";
+import type { InstancePass } from "./instance-pass.ts";
+import { matchingStatus } from "./prune/applied-reads.ts";
 import { isComplete } from "./prune/pass-cause.ts";
-import { type Rendered, type RenderRequest, renderInstance } from "./render/render-instance.ts";
+import { knownStateOf, type Rendered, type RenderRequest, renderInstance } from "./render/render-instance.ts";
 import { reclaimChildren } from "./restore/restore-instance.ts";
 import type { RunningKind } from "./running-kind.ts";
 import { inheritSecret, isSecretOf } from "./secrets/generated-secret.ts";
 import type { Report } from "./status/instance-status.ts";
 
-export interface InstancePass {
-  readonly instance: KubernetesObject;
-  /** The revision that the instance should run, if that is stored. */
-  readonly revision: Revision | undefined;
-  readonly kind: RunningKind;
-  readonly memory: InstanceMemory;
-  readonly inputs: RenderInputs;
-  /** The instance's children and its generated Secret, by uid. The pass adds what it writes. */
-  readonly objects: Map<string | undefined, KubernetesObject>;
-  /** How long the instance has waited for its children with this spec and this revision, in milliseconds. */
-  readonly waitedMs: number;
-  readonly wasFree: WasFree | undefined;
-  readonly reader: () => Reader;
-  /** How many requests the pass may have under way at once. */
-  readonly concurrency: () => number;
-}
-
 /** Returns `undefined` if there is nothing to report, for example because the instance is gone. */
 export async function reconcileInstance(pass: InstancePass): Promise<Report | undefined> {
-  const report = await takeSteps(pass);
-  if (report?.record === undefined) pass.memory.appliedLookupChanges = undefined;
-  return report;
-}
-
-async function takeSteps(pass: InstancePass): Promise<Report | undefined> {
   const { instance, revision, kind } = pass;
   if (instance.metadata.deletionTimestamp !== undefined) return finalize(pass);
   if (isPaused(instance)) return paused;
@@ -52,11 +29,15 @@ async function takeSteps(pass: InstancePass): Promise<Report | undefined> {
   return backOff(pass) ?? renderAndApply(pass, revision);
 }
 
-/** An incomplete cache would make the children look gone. Without the right to see them, Kubernetes collects them. */
-async function finalize({ instance, objects, kind }: InstancePass): Promise<Report | undefined> {
+/**
+ * Deletes an instance's children in order. Waits until the cache has synced, because an unsynced cache would report them as
+ * deleted. Kubernetes collects the children that the kind has no right to see.
+ */
+async function finalize(pass: InstancePass): Promise<Report | undefined> {
+  const { objects, kind } = pass;
   if (!kind.children.hasAllVisible) return undefined;
   try {
-    return await finalizeInstance(instance, [...objects.values()], kind);
+    return await finalizeInstance(pass);
   } catch (error) {
     const secrets = new SecretValues();
     secrets.addObjects(objects.values());
@@ -77,7 +58,7 @@ const withoutRevision: Report = {
   polls: false,
 };
 
-/** A lost connection passes, and says nothing about the instance. All instances are queued when the watch works again. */
+/** Reports a missing right to watch. A lost connection is not reported, because all instances are queued when it is back. */
 function reportWatchFailure(kind: RunningKind): Report | undefined {
   return kind.isForbidden ? { outcome: stalled("NotAllowed", `the kind ${kind.failure}`), polls: false } : undefined;
 }
@@ -88,62 +69,85 @@ function backOff({ memory, kind }: InstancePass): Report | undefined {
   return outcome && { outcome, polls: true };
 }
 
+/** A cached render holds the Secrets that it has read, so one that has read more than this is not cached. */
+const maxCachedBytes = 32 * 2 ** 10;
+
 /** @param reclaims whether to look for objects that a restore has brought back. If there are any, it begins again. */
 async function renderAndApply(pass: InstancePass, revision: Revision, reclaims = true): Promise<Report> {
   const { instance, memory, inputs, kind } = pass;
   const parent = { ...memory.marks, object: instance };
   const cached = [...pass.objects.values()];
-  const objects = { all: cached, generated: cached.filter((object) => isSecretOf(parent, object)) };
-  const kept = memory.renderCache.get(inputs, objects);
+  const generated = cached.filter((object) => isSecretOf(parent, object));
+  const kept = memory.renderCache.get(inputs, generated, () => knownStateOf({ parent, cached }));
   const secrets = kept?.secrets ?? new SecretValues();
-  const mayHaveMissedChanges = memory.appliedLookupChanges !== memory.lookupChanges;
-  const request: RenderRequest = { parent, revision, cached, secrets, mayHaveMissedChanges, previous: memory.listing };
+  const request: RenderRequest = {
+    parent,
+    revision,
+    cached,
+    secrets,
+    applied: matchingStatus(memory.applied, instance),
+  };
   const beginAgain = (written: readonly KubernetesObject[]): Promise<Report> => {
     for (const object of written) pass.objects.set(object.metadata.uid, object);
     return renderAndApply(pass, revision, reclaims && written.some((object) => isSecretOf(parent, object)));
   };
   try {
-    const inherited = objects.generated.length === 0 ? await inheritSecret(parent, kind) : undefined;
+    const inherited = generated.length === 0 ? await inheritSecret(parent, kind) : undefined;
     if (inherited !== undefined) return await beginAgain([inherited]);
-    const rendered = kept?.rendered ?? (await render(request, kind));
+    const rendered = kept?.rendered ?? (await render(request, pass));
     if ("state" in rendered) return masked({ outcome: rendered, polls: true }, secrets);
     const reclaimed = reclaims ? await reclaimChildren(parent, rendered.children, kind) : [];
     if (reclaimed.length > 0) return await beginAgain(reclaimed);
-    if (Object.keys(rendered.generated).length > 0) memory.renderCache.clear();
-    else memory.renderCache.save(inputs, objects, rendered.observes, { rendered, secrets });
+    if (Object.keys(rendered.generated).length === 0 && bytesRead(rendered.reads) <= maxCachedBytes) {
+      memory.renderCache.save(inputs, generated, rendered.reads, { rendered, secrets });
+    }
     return masked(await apply(pass, request, rendered), secrets);
   } catch (error) {
     return masked(reportError(error, kind), secrets);
   }
 }
 
-/** A race is retried at once. Anything else may be meant to stay, so the tenant gets to see it. */
+/** Turns an error into the instance's status. Write conflicts are rethrown, so that the queue retries them. */
 function reportError(error: unknown, { options }: RunningKind): Report {
   if (isRetriedSilently(error) || options.signal.aborted) throw error;
   const message = error instanceof Error ? error.message : String(error);
   return { outcome: stalled("ApplyFailed", message), fault: faultOf(error), polls: true };
 }
 
-function render(request: RenderRequest, kind: RunningKind): Promise<Rendered | ReconcileOutcome> {
-  kind.lookups.forget(formatKey(request.parent.object.metadata));
-  return renderInstance(request, kind);
+/** Renders anew, and watches what this render fetches in place of what the previous one has. */
+function render(
+  request: RenderRequest,
+  { instance, memory, kind }: InstancePass,
+): Promise<Rendered | ReconcileOutcome> {
+  const key = formatKey(instance.metadata);
+  memory.renderCache.clear();
+  kind.lookups.forget(key);
+  return renderInstance({ ...request, onRead: (ref, selector) => kind.lookups.add(key, ref, selector) }, kind);
 }
 
 async function apply(pass: InstancePass, request: RenderRequest, rendered: Rendered): Promise<Report> {
   const { kind, memory, objects, waitedMs, wasFree } = pass;
   const deleted = [...memory.deletedJobs];
+  const { reads, changed, unlisted } = rendered;
+  const written = new Map(objects);
   const onWritten = (object: KubernetesObject): void => {
     kind.children.wrote(object);
-    // `need` and `readyWhen` have not seen what was written, so that must count as a change.
-    if (rendered.needs === undefined && rendered.ruleOf === undefined) objects.set(object.metadata.uid, object);
+    written.set(object.metadata.uid, object);
   };
+  // A partial render leaves children of two renders, which no record describes.
+  memory.applied = isComplete(rendered) ? request.applied && { ...request.applied, changed } : undefined;
   const context = { reader: pass.reader(), concurrency: pass.concurrency(), deleted, waitedMs, wasFree, onWritten };
   const report = await applyRendered(request, rendered, kind, context);
   if (report.record !== undefined) memory.deletedJobs.splice(0, deleted.length);
-  memory.appliedLookupChanges = isComplete(rendered) ? pass.inputs.lookupChanges : undefined;
-  if (report.record !== undefined && isComplete(rendered)) memory.listing = rendered.listing;
+  // The pass's own writes need another pass only if they change something that the render has read.
+  if (isCurrent(reads, knownStateOf({ ...request, cached: [...written.values()] }))) {
+    for (const [uid, object] of written) objects.set(uid, object);
+  }
   memory.contest.note(report.drift ?? [], kind.options.host.now().getTime());
-  return { ...report, ...backOff(pass) };
+  const applied = isComplete(rendered)
+    ? report.record && { reconciled: report.record.reconciled, reads, unlisted }
+    : undefined;
+  return { ...report, applied, ...backOff(pass) };
 }
 
 function masked(report: Report, secrets: SecretValues): Report {

@@ -9,7 +9,9 @@ import type { Renderer } from "../../render/renderer.ts";
 import { ChildCache, type ChildListener, packChild, resourceName } from "./cache/child-cache.ts";
 import { InstanceCache, packInstance } from "./cache/instance-cache.ts";
 import { LookupWatches, type WatchedResource } from "./cache/lookup-watches.ts";
+import { RecentLists } from "./cache/recent-lists.ts";
 import { type WatchFailure, watchFailureOf } from "./cache/watch-failure.ts";
+import { ReadBudget } from "./render/read-budget.ts";
 import { RevisionSpecs } from "./render/revision-spec.ts";
 
 export interface KindOptions {
@@ -24,6 +26,9 @@ export interface KindOptions {
   readonly lacksOperators?: boolean | undefined;
   /** The value of the kind's label. */
   readonly kindId: string;
+  /** What all kinds of a controller share, so that their memory has one limit. @default the kind has its own */
+  readonly shared?: Pick<RunningKind, "readBudget" | "recentLists"> | undefined;
+  readonly onDataDeleted?: ((definition: string, instance: string, message: string) => void) | undefined;
 }
 
 /** What the cluster says about a kind at one moment. */
@@ -64,6 +69,8 @@ export class RunningKind implements AsyncDisposable {
   readonly children: ChildCache;
   readonly lookups: LookupWatches;
   readonly specs: RevisionSpecs;
+  readonly readBudget: ReadBudget;
+  readonly recentLists: RecentLists;
   /** Caches the instances and records their Events, with the controller's own rights. */
   readonly cluster: CachedClient;
   readonly #childCluster: CachedClient;
@@ -82,6 +89,8 @@ export class RunningKind implements AsyncDisposable {
     this.options = { ...options, signal };
     this.served = servedBy(state.crd);
     this.specs = new RevisionSpecs(options.renderer);
+    this.readBudget = options.shared?.readBudget ?? new ReadBudget();
+    this.recentLists = options.shared?.recentLists ?? new RecentLists();
     this.#stop = end;
     // The conditions report a watch that fails, so it needs no line in the log.
     const quiet = { ...shared, host: { ...host, logError: () => {} } };

@@ -27,6 +27,7 @@ import { passOptions, recordedChildren } from "../instances/children/pass-option
 import { parentOf } from "../instances/parent.ts";
 import { type RenderRequest, renderInstance } from "../instances/render/render-instance.ts";
 import type { RunningKind } from "../instances/running-kind.ts";
+import type { AddRunningSecrets } from "./running-secrets.ts";
 
 /** What a revision would do to one instance. Secret values are masked. */
 export interface InstancePreview {
@@ -69,11 +70,12 @@ export async function previewInstance(
   revision: Revision,
   kind: RunningKind,
   reader: Reader,
+  addRunningSecrets: AddRunningSecrets = async () => true,
 ): Promise<PreviewAttempt> {
   const parent = parentOf(instance, kind.name);
   const secrets = new SecretValues();
   const request = { parent, revision, secrets, cached: kind.children.of(parent) };
-  const result = await preview(request, kind, reader).catch((error: unknown): Failure => {
+  const result = await preview(request, kind, reader, addRunningSecrets).catch((error: unknown): Failure => {
     kind.options.signal.throwIfAborted();
     const message = error instanceof Error ? error.message : String(error);
     return { reason: "ApplyFailed", message, fault: faultOf(error) };
@@ -86,7 +88,12 @@ export async function previewInstance(
   return { instance: formatKey(instance.metadata), failure, changes: [], fault };
 }
 
-async function preview(request: RenderRequest, kind: RunningKind, reader: Reader): Promise<InstancePreview | Failure> {
+async function preview(
+  request: RenderRequest,
+  kind: RunningKind,
+  reader: Reader,
+  addRunningSecrets: AddRunningSecrets,
+): Promise<InstancePreview | Failure> {
   const {
     parent: { object: instance },
     secrets,
@@ -100,6 +107,7 @@ async function preview(request: RenderRequest, kind: RunningKind, reader: Reader
     checksCreations: true,
     mayAdopt: (live) => isMarkedFor(live, request.parent),
   });
+  const knowsSecrets = plan.changes.every(({ action }) => action === "unchanged") || (await addRunningSecrets(request));
   if (plan.refusal !== undefined) return plan.refusal;
   const { deletions, losses } = await judgeDropped(plan, options);
   if (losses.length > 0) {
@@ -107,7 +115,7 @@ async function preview(request: RenderRequest, kind: RunningKind, reader: Reader
     const message = `the new code would delete ${listSome(losses, " and ", 3)}. ${remedy}`;
     return { instance: key, failure: { reason: "NotAllowed", message, isNew: true }, changes: [] };
   }
-  const changes = plan.changes.flatMap((change) => describe(change, secrets));
+  const changes = plan.changes.flatMap((change) => describe(change, secrets, knowsSecrets));
   return {
     instance: key,
     changes: [
@@ -167,13 +175,20 @@ export function restartsPods({ group, kind }: ObjectRef, differences: readonly D
   return group === "apps" && workloads.has(kind) && differences.some(({ path }) => path.startsWith("spec.template"));
 }
 
-function describe(change: Change, secrets: SecretValues): readonly ChildChange[] {
+/** @param knowsSecrets whether `secrets` has all that the live child may hold. If not, no live value is shown. */
+function describe(change: Change, secrets: SecretValues, knowsSecrets: boolean): readonly ChildChange[] {
   if (change.action === "unchanged" || change.action === "blocked") return [];
   const { ref } = change.target;
   if (change.action === "create" || change.action === "recreate") {
     return [{ action: change.action, ref, differences: [], restarts: false }];
   }
-  const differences = change.differences.map((difference) => secrets.maskDifference(difference));
+  const differences = change.differences.map((difference) =>
+    secrets.maskDifference(knowsSecrets ? difference : withoutLiveValue(difference)),
+  );
   const restarts = restartsPods(ref, change.differences);
   return differences.length === 0 ? [] : [{ action: "change", ref, differences, restarts }];
+}
+
+function withoutLiveValue(difference: Difference): Difference {
+  return "before" in difference && difference.change !== "reordered" ? { ...difference, before: MASK } : difference;
 }

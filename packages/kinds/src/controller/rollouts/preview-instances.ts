@@ -4,11 +4,14 @@ import type { Revision } from "../../definition/revision.ts";
 import { hasUnseenEdit, rolloutInstanceOf } from "../../rollout-model/instance.ts";
 import type { RunningKind } from "../instances/running-kind.ts";
 import { type InstancePreview, type PreviewAttempt, previewInstance } from "./preview-instance.ts";
+import type { AddRunningSecrets } from "./running-secrets.ts";
 
 interface PreviewOptions {
   readonly reader: () => Reader;
   /** The code that an instance runs today, if it is known. */
   readonly presentRevision: (instance: KubernetesObject) => Revision | undefined;
+  /** Needed wherever the differences are shown. */
+  readonly addRunningSecrets?: AddRunningSecrets | undefined;
   /** How long faults are retried, in milliseconds. */
   readonly patienceMs: Readonly<Record<"outage" | "authorization", number>>;
   /** Ends the work early, with an incomplete result. @default never */
@@ -69,9 +72,9 @@ async function attempt(
   instance: KubernetesObject,
   revision: Revision,
   kind: RunningKind,
-  { reader, presentRevision }: PreviewOptions,
+  { reader, presentRevision, addRunningSecrets }: PreviewOptions,
 ): Promise<PreviewAttempt> {
-  const next = await previewInstance(instance, revision, kind, reader());
+  const next = await previewInstance(instance, revision, kind, reader(), addRunningSecrets);
   const present = presentRevision(instance);
   const isRetried = next.fault === "outage" || next.fault === "authorization";
   if (!next.failure?.isNew || isRetried || present === undefined || rolloutInstanceOf(instance).isReady) return next;

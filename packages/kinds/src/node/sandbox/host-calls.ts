@@ -1,11 +1,15 @@
 import { Buffer } from "node:buffer";
 import { createHash, createHmac, randomInt } from "node:crypto";
-import { type HostCalls, NOT_ALLOWED, notAllowed } from "../../guest/protocol.ts";
+import type { KubernetesObject } from "@slipway/objects";
+import { type HostCalls, keyOfQuestion, NOT_ALLOWED, notAllowed, type Question } from "../../guest/protocol.ts";
+import { findChild } from "../../render/find-child.ts";
 import type { Answer, Lookup, RenderInput } from "../../render/renderer.ts";
 import type { Frame } from "./author-frames.ts";
 
 const ALPHABET = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789";
 const MAX_SECRETS = 1000;
+/** A render that observes more children, or longer names, is taken to have observed all. */
+const MAX_OBSERVED = { count: 2000, length: 1000 } as const;
 const MAX_LOG_LINES = 100;
 const urlParts = "href origin protocol username password host hostname port pathname search hash".split(" ");
 
@@ -13,8 +17,10 @@ const urlParts = "href origin protocol username password host hostname port path
 export interface Effects {
   readonly generated: Map<string, string>;
   readonly logs: string[];
-  observes: boolean;
+  /** The calls of `observed`, by their keys. */
+  readonly observed: Map<string, Question>;
   needs?: Lookup;
+  unanswered?: Question;
 }
 
 /** Answers a bundle's calls. Arguments are whatever the bundle sent, so each call must be safe with any JSON. */
@@ -70,7 +76,7 @@ export function toJson(value: unknown): string {
   }
 }
 
-type InstanceCalls = Pick<HostCalls, "secret" | "observed" | "lookup" | "list">;
+type InstanceCalls = Pick<HostCalls, "secret" | "observed" | "lookup" | "list" | "read">;
 
 function instanceCalls(input: RenderInput, effects: Effects): InstanceCalls {
   return {
@@ -85,20 +91,28 @@ function instanceCalls(input: RenderInput, effects: Effects): InstanceCalls {
       effects.generated.set(key, value);
       return value;
     },
-    observed(group, kind, namespace, name) {
-      effects.observes = true;
-      return input.observed.find(
-        (live) =>
-          live.kind === kind &&
-          live.metadata.name === name &&
-          (live.metadata.namespace || namespace) === namespace &&
-          (live.apiVersion.split("/").at(-2) ?? "") === group,
-      );
+    observed(group, kind, namespace, name, version) {
+      const question = { sort: "observed", group, kind, namespace, name, version } as const;
+      const fits = effects.observed.size < MAX_OBSERVED.count && keyOfQuestion(question).length < MAX_OBSERVED.length;
+      const noted: Question = fits ? question : { sort: "children" };
+      effects.observed.set(keyOfQuestion(noted), noted);
+      const child = findChild(input.observed, question);
+      if (child === undefined || version === undefined || input.answers === undefined) return child;
+      return child.apiVersion.split("/").at(-1) === version ? child : read(question)[0];
     },
+    read,
     lookup: (resource, name, where) => answer("lookup", { resource, name }, where).object,
     list: (resource, selector, where) =>
       answer("list", { resource, name: "", selector: JSON.stringify(JSON.parse(selector)) }, where).items ?? [],
   };
+
+  function read(question: Question): readonly KubernetesObject[] {
+    if (typeof question?.sort !== "string") throw new Error("A question needs a sort.");
+    const known = input.answers?.[keyOfQuestion(question)];
+    if (known !== undefined) return known;
+    if (effects.needs === undefined) effects.unanswered ??= question;
+    throw new Error("The object has not been read yet.");
+  }
 
   function answer(call: "lookup" | "list", wanted: Lookup, where: string | null): Answer {
     const { resource, name, selector } = wanted;

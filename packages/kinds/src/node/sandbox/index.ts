@@ -21,9 +21,13 @@ export function createRenderer({ log }: RendererOptions = {}): Renderer {
     async render(revision, { bundle, sourceMap, config }, input) {
       const outcome = await threads.run({ revision, code: { bundle, sourceMap, config }, input });
       const { effects } = outcome;
+      if (effects?.unanswered !== undefined) {
+        return { outcome: "failed", message: "the render lacks an answer.", unanswered: effects.unanswered };
+      }
       if (effects?.needs !== undefined) return { outcome: "needs", lookup: effects.needs };
       const secrets = new SecretValues();
       secrets.addObjects([...input.observed, ...input.lookups.flatMap(({ object, items }) => items ?? object)]);
+      secrets.addObjects(Object.values(input.answers ?? {}).flat());
       const generated = [...Object.values(input.secrets), ...(effects?.generated.values() ?? [])];
       secrets.addGenerated({ ...input.secrets, ...Object.fromEntries(effects?.generated ?? []) });
       const mask = (text: string): string =>
@@ -54,7 +58,7 @@ export function createRenderer({ log }: RendererOptions = {}): Renderer {
 
 /** @throws if the module has changed the built-in objects that its result is made with. */
 function resultOf(
-  { children, status, needs, verdicts = [] }: Rendering,
+  { children, status, needs, verdicts = [], used }: Rendering,
   instance: string,
   effects: Effects,
   mask: (text: string) => string,
@@ -69,12 +73,14 @@ function resultOf(
     Object.assign(compiled[index] as Compiled, { dependsOn: dependsOn.flatMap((other) => compiled[other] ?? []) });
   }
   const generated = Object.fromEntries(effects.generated);
+  const metadata = (["labels", "annotations"] as const).filter((member) => used?.includes(member) ?? true);
   return {
     outcome: "rendered",
     children: compiled,
     status,
     generated,
-    observes: effects.observes,
+    observes: effects.observed.size > 0,
+    asked: [...metadata.map((sort) => ({ sort })), ...effects.observed.values()],
     ...(needs !== undefined && { needs: mask(`waiting for ${needs}`) }),
     ...(verdicts.length > 0 && {
       verdicts: verdicts.map(({ key: [...key], version, waits }) => ({ key, version, waits: waits && mask(waits) })),

@@ -47,7 +47,7 @@ async function answer(job: Job): Promise<void> {
 async function run(job: Job): Promise<JobResult> {
   const { code, input } = job;
   const revision = `${job.revision} ${code.sourceMap}`; // lines that move make no new revision
-  const effects: Effects = { generated: new Map(), logs: [], observes: false };
+  const effects: Effects = { generated: new Map(), logs: [], observed: new Map() };
   const loaded = revisions.get(revision) ?? (await load(job, effects));
   keep(revision, loaded);
   if ("refusal" in loaded) return loaded.refusal;

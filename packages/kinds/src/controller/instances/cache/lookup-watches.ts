@@ -27,7 +27,9 @@ export class LookupWatches {
     signal: AbortSignal,
     listener: { changed(instanceKey: string): void; stateChanged(): void },
   ) {
-    const names = { watch: (...args: Parameters<KubeClient["watch"]>) => onlyNamesAndLabels(client.watch(...args)) };
+    const names: Pick<KubeClient, "watch"> = {
+      watch: (kind, options) => onlyNamesAndLabels(client.watch(kind, { ...options, needsOnlyMetadata: true })),
+    };
     this.#watches = resources.map(({ group, version, kind, resource, namespace: only }) => {
       const watch = `${group}/${kind}/${only ?? ""}`;
       const known = new Map<string, KubernetesObject["metadata"]>();

@@ -16,7 +16,8 @@ const inputs: PassInputs = {
 test.for([
   [{}, true],
   [{ objects: [at("2"), at("1")] }, true],
-  [{ instance: object({ resourceVersion: "9", labels: { a: "b" } }) }, true],
+  [{ instance: object({ resourceVersion: "9" }) }, true],
+  [{ instance: object({ labels: { a: "b" } }) }, false],
   [{ generation: 2 }, false],
   [{ revision: "b" }, false],
   [{ definitionGeneration: 2 }, false],
@@ -44,15 +45,24 @@ test("a pass is not skipped at first, once it is due, or after one that did not 
   expect(cache.canSkip(inputs, 0)).toBe(false);
 });
 
+const child = (name: string, resourceVersion: string) => object({ name, resourceVersion });
+const known = { secrets: {}, observed: [child("read", "1"), child("other", "2")] };
+const reads = [
+  { question: { sort: "observed", group: "", kind: "A", namespace: "", name: "read" }, digest: "1", bytes: 0 },
+  { question: { sort: "labels" }, digest: "", bytes: 0 },
+] as const;
+
 test.for([
-  ["nothing", true, {}, "1", "2", "kept"],
-  ["a child that it has not read", false, {}, "3", "2", "kept"],
-  ["a child that it has read", true, {}, "3", "2", undefined],
-  ["its Secret", false, {}, "1", "3", undefined],
-  ["the spec", false, { generation: 2 }, "1", "2", undefined],
-  ["a lookup", false, { lookupChanges: 1 }, "1", "2", undefined],
-] as const)("a render, after a change of %s", ([, observes, change, child, secret, wanted]) => {
+  ["nothing", {}, "2", "kept"],
+  ["a child that it has not read", { observed: [child("read", "1"), child("other", "3")] }, "2", "kept"],
+  ["a child that it has read", { observed: [child("read", "3"), child("other", "2")] }, "2", undefined],
+  ["annotations that it has not read", { annotations: { a: "b" } }, "2", "kept"],
+  ["labels that it has read", { labels: { a: "b" } }, "2", undefined],
+  ["its Secret", {}, "3", undefined],
+  ["the spec", { generation: 2 }, "2", undefined],
+  ["a lookup", { lookupChanges: 1 }, "2", undefined],
+] as const)("a render, after a change of %s", ([, change, secret, wanted]) => {
   const cache = new RenderCache<string>();
-  cache.save(inputs, { all: [at("1"), at("2")], generated: [at("2")] }, observes, "kept");
-  expect(cache.get({ ...inputs, ...change }, { all: [at(child), at(secret)], generated: [at(secret)] })).toBe(wanted);
+  cache.save(inputs, [at("2")], reads, "kept");
+  expect(cache.get({ ...inputs, ...change }, [at(secret)], () => ({ ...known, ...change }))).toBe(wanted);
 });

@@ -2,14 +2,14 @@
 import { byCodeUnit, formatJson, type KubernetesObject } from "@slipway/objects";
 import { hashOf } from "../../../definition/hash.ts";
 import { recordAnnotation } from "../../../definition/instance-record.ts";
+import { isCurrent, type ReadRecord } from "../../../render/read-record.ts";
+import type { KnownState } from "../../../render/read-sorts.ts";
 
-/** What a render depends on, apart from the instance's objects. */
+/** What a render depends on, apart from the reads that need no request. */
 export interface RenderInputs {
   readonly generation: number | undefined;
   readonly revision: string | undefined;
   readonly definitionGeneration: number | undefined;
-  /** The labels and annotations that the render gets, in JSON. */
-  readonly metadata?: string | undefined;
   /** How often an object that the instance has looked up has changed. */
   readonly lookupChanges: number;
 }
@@ -49,24 +49,26 @@ export class PassCache {
 
 function fingerprintOf(inputs: PassInputs): string {
   const { metadata, status = {} } = inputs.instance;
-  const { deletionTimestamp = "", finalizers = [] } = metadata;
+  const { deletionTimestamp = "", finalizers = [], labels = {} } = metadata;
   const { [recordAnnotation]: _, ...annotations } = metadata.annotations ?? {}; // a skipped pass renews it too
   const key = keyOf(inputs, inputs.objects);
-  return hashOf(formatJson([key, annotations, deletionTimestamp, finalizers, inputs.watchFailure ?? "", status]));
+  return hashOf(
+    formatJson([key, labels, annotations, deletionTimestamp, finalizers, inputs.watchFailure ?? "", status]),
+  );
 }
 
 /** Keeps a render while its children are awaited, because each of their changes causes a pass. */
 export class RenderCache<Render> {
-  #kept: { readonly key: string; readonly observes: boolean; readonly render: Render } | undefined;
+  #kept: { readonly key: string; readonly reads: ReadRecord; readonly render: Render } | undefined;
 
-  get(inputs: RenderInputs, objects: RenderObjects): Render | undefined {
+  /** @param generated the instance's generated Secret, if it has one. A pass writes it in the version that the render has seen. */
+  get(inputs: RenderInputs, generated: readonly KubernetesObject[], known: () => KnownState): Render | undefined {
     const kept = this.#kept;
-    return kept !== undefined && kept.key === renderKeyOf(inputs, objects, kept.observes) ? kept.render : undefined;
+    return kept?.key === keyOf(inputs, generated) && isCurrent(kept.reads, known()) ? kept.render : undefined;
   }
 
-  /** @param observes whether the render has read its children, so that a change of one needs a new render */
-  save(inputs: RenderInputs, objects: RenderObjects, observes: boolean, render: Render): void {
-    this.#kept = { key: renderKeyOf(inputs, objects, observes), observes, render };
+  save(inputs: RenderInputs, generated: readonly KubernetesObject[], reads: ReadRecord, render: Render): void {
+    this.#kept = { key: keyOf(inputs, generated), reads, render };
   }
 
   clear(): void {
@@ -74,24 +76,7 @@ export class RenderCache<Render> {
   }
 }
 
-interface RenderObjects {
-  readonly all: readonly KubernetesObject[];
-  /** The generated Secret among them, which every render reads. */
-  readonly generated: readonly KubernetesObject[];
-}
-
-function renderKeyOf(inputs: RenderInputs, { all, generated }: RenderObjects, observes: boolean): string {
-  return keyOf(inputs, observes ? all : generated);
-}
-
 function keyOf(inputs: RenderInputs, objects: readonly KubernetesObject[]): string {
   const versions = objects.map(({ metadata }) => metadata.resourceVersion ?? "").sort(byCodeUnit);
-  return [
-    inputs.generation,
-    inputs.revision,
-    inputs.definitionGeneration,
-    inputs.lookupChanges,
-    inputs.metadata,
-    ...versions,
-  ].join();
+  return [inputs.generation, inputs.revision, inputs.definitionGeneration, inputs.lookupChanges, ...versions].join();
 }

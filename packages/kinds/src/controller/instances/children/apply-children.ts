@@ -66,7 +66,7 @@ export async function applyRendered(
   const options = passOptions(request, rendered, kind, reader);
   const { children, refusal, waitingFor, drift, ...result } = await reconcileChildren(rendered, kind, {
     ...options,
-    onEditing: options.cause === "edit" ? undefined : (child) => markIndirectEdit(child, kind),
+    onEditing: async (child, isTenants) => (isTenants ? undefined : markIndirectEdit(child, kind)),
     mayMove: (child, wanted) => mayMoveDown(child, wanted, parent, kind),
     deleted,
     concurrency,

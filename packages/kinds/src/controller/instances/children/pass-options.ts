@@ -5,6 +5,8 @@ import { type ChildRecord, type Reader, type ReconcileOptions, refOfChild } from
 import { formatObjectKey, type KubernetesObject, objectsAt } from "@slipway/objects";
 import { pause, refOf } from "@slipway/objects/cluster";
 import type { KindCode } from "../../../definition/kind-definition.ts";
+import { mayVary } from "../../../render/read-record.ts";
+import { announceDeletion } from "../prune/data-events.ts";
 import { findHeldData } from "../prune/held-data.ts";
 import { causeOf } from "../prune/pass-cause.ts";
 import type { Rendered, RenderRequest } from "../render/render-instance.ts";
@@ -35,11 +37,12 @@ export function passOptions(
     recorded,
     cached: cached.filter((object) => !isSecretOf(parent, object)),
     kinds: state.kinds,
-    cause: causeOf(request, rendered),
+    cause: causeOf(instance, revision.name, rendered),
     isPartial: rendered.needs !== undefined,
-    readsCluster: rendered.readsCluster,
-    unlisted: rendered.listing?.unlisted,
+    readsCluster: mayVary(rendered.reads),
+    unlisted: rendered.unlisted,
     findData: (child) => findHeldData(child, recordOf(child), kind),
+    onDeleting: (child, why) => announceDeletion({ child, recorded: recordOf(child), why }, instance, kind),
     ruleOf: rendered.ruleOf,
     pruneLimit: state.definition.spec.rollout?.pruneLimit,
     readinessRules: readinessRulesOf(revision.code),

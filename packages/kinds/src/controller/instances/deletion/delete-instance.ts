@@ -1,11 +1,12 @@
 import { hasReason } from "@slipway/controller";
 import { deleteChildren, refOfChild } from "@slipway/deploy/reconcile";
-import { formatReference, type KubernetesObject, textsAt } from "@slipway/objects";
+import { formatReference, textsAt } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { controllerManager, listSome } from "../../../definition/names.ts";
 import { reconciling } from "../../../definition/outcome.ts";
 import { setFinalizer } from "../../conditions.ts";
 import { recordedChildren } from "../children/pass-options.ts";
+import type { InstancePass } from "../instance-pass.ts";
 import { isKeptNamespace } from "../prune/left-behind.ts";
 import type { RunningKind } from "../running-kind.ts";
 import type { Report } from "../status/instance-status.ts";
@@ -14,11 +15,8 @@ import type { Report } from "../status/instance-status.ts";
 export const childrenFinalizer = "slipway/children";
 
 /** Deletes the children in order, without the kind's code. Returns `undefined` once the instance is let go. */
-export async function finalizeInstance(
-  instance: KubernetesObject,
-  cached: readonly KubernetesObject[],
-  kind: RunningKind,
-): Promise<Report | undefined> {
+export async function finalizeInstance({ instance, objects, kind }: InstancePass): Promise<Report | undefined> {
+  const cached = [...objects.values()];
   const { client, childClient, signal } = kind.options;
   const finalizers = textsAt(instance, "metadata", "finalizers");
   if (!finalizers.includes(childrenFinalizer)) return undefined;

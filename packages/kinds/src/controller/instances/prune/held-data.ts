@@ -5,6 +5,7 @@ import {
   describeOwnData,
   type HeldData,
   hasPruneConsent,
+  isKept,
   refOfChild,
 } from "@slipway/deploy/reconcile";
 import {
@@ -30,16 +31,29 @@ import type { RunningKind } from "../running-kind.ts";
 const claims = { group: "", version: "v1", kind: "PersistentVolumeClaim" } as const;
 const LISTED = "its resource is in holdsData";
 
-/** @param recorded what the instance's status says about the child */
+/**
+ * Finds the data that keeps a child from being deleted. What is marked `slipway/prune` does not count.
+ *
+ * @param recorded what the instance's status says about the child
+ */
 export async function findHeldData(
   child: KubernetesObject,
   recorded: ChildRecord | undefined,
   kind: RunningKind,
 ): Promise<HeldData | undefined> {
-  if (hasPruneConsent(child)) return undefined;
+  return hasPruneConsent(child) ? undefined : findAnyData(child, recorded, kind, hasPruneConsent);
+}
+
+/** Finds the data that the deletion of a child would take, except in the objects that are exempt. */
+export async function findAnyData(
+  child: KubernetesObject,
+  recorded: ChildRecord | undefined,
+  kind: RunningKind,
+  isExempt: Access["isExempt"] = () => false,
+): Promise<HeldData | undefined> {
   const { client, childClient, signal } = kind.options;
   const { definition, kinds } = kind.state;
-  const search = new DataSearch({ client, childClient, kinds, signal });
+  const search = new DataSearch({ client, childClient, kinds, signal, isExempt });
   const shown = await search.within(child, recorded, definition.spec.holdsData ?? []);
   return shown?.isCertain ? shown : mostCertain([shown, await search.claimOf(child)]);
 }
@@ -84,6 +98,7 @@ interface Access {
   readonly childClient: KubeClient;
   readonly kinds: readonly ApiResource[];
   readonly signal: AbortSignal;
+  readonly isExempt: (object: KubernetesObject) => boolean;
 }
 
 type Read = KubernetesObject | "absent" | "forbidden";
@@ -106,13 +121,16 @@ class DataSearch {
     recorded: ChildRecord | undefined,
     listed: readonly string[],
   ): Promise<HeldData | undefined> {
-    const { client, childClient, kinds } = this.#access;
-    if (hasPruneConsent(object) || this.#seen.instances.has(object.metadata.uid)) return undefined;
+    const { client, childClient, kinds, isExempt } = this.#access;
+    if (isExempt(object) || this.#seen.instances.has(object.metadata.uid)) return undefined;
     this.#seen.instances.add(object.metadata.uid);
     const isListed = listed.includes(resourceNameOf(refOf(object), kinds));
     const own = object.apiVersion === "v1" && object.kind === claims.kind ? "it is a claim" : describeOwnData(object);
     const fact = recorded?.holdsData ?? (isListed ? LISTED : own);
     if (fact !== undefined) return { fact, isCertain: true };
+    // A Namespace, a volume or a CRD is deleted only with the mark.
+    if (hasPruneConsent(object) && isKept({ ...object, metadata: {} }))
+      return { fact: `it is a ${object.kind}`, isCertain: false };
 
     const definition = await definitionOf(object, this.#access);
     if (definition === undefined) return undefined;

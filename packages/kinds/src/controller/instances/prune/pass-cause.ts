@@ -4,29 +4,35 @@ import { type JsonObject, type KubernetesObject, numberAt, objectAt, textAt } fr
 import { refOf } from "@slipway/objects/cluster";
 import { controllerManager } from "../../../definition/names.ts";
 import type { Revision } from "../../../definition/revision.ts";
-import type { Rendered, RenderRequest } from "../render/render-instance.ts";
+import { mayVary } from "../../../render/read-record.ts";
+import type { Rendered } from "../render/render-instance.ts";
 import type { RunningKind } from "../running-kind.ts";
 import { definitionOf } from "./held-data.ts";
+import { otherInputOf } from "./unlisted-children.ts";
 
 /** On a nested instance: the last generation that its parent has written without a tenant's edit. */
 const indirectAnnotation = "slipway/indirect-edit";
 
-export function isComplete({ unserved, needs }: Rendered): boolean {
+export function isComplete({ unserved, needs }: Pick<Rendered, "unserved" | "needs">): boolean {
   return unserved === undefined && needs === undefined;
 }
 
-export function causeOf({ parent, revision, mayHaveMissedChanges }: RenderRequest, rendered: Rendered): PassCause {
-  const { object: instance } = parent;
+/** A pass is an `edit` only if the tenant has changed the spec, and all else that was read is known to be the same. */
+export function causeOf(
+  instance: KubernetesObject,
+  revision: string,
+  rendered: Pick<Rendered, "unserved" | "needs" | "reads" | "changed">,
+): PassCause {
+  const { reads, changed } = rendered;
   // An incomplete input says nothing about what is no longer wanted.
   if (!isComplete(rendered)) return "other";
   const reconciled = numberAt(instance, "status", "reconciled", "generation") ?? 0;
   // After a restore, what the render reads may not be back yet.
-  if (reconciled === 0 && rendered.readsCluster) return "other";
-  if (textAt(instance, "status", "reconciled", "revision") !== revision.name) return "revision";
+  if (reconciled === 0 && mayVary(reads)) return "other";
+  if (textAt(instance, "status", "reconciled", "revision") !== revision) return "revision";
   const { generation = 0, annotations } = instance.metadata;
   if (reconciled === generation) return "other";
-  // What the render drops may then be due to the cluster and not to the edit, so data stays.
-  if (mayHaveMissedChanges === true && rendered.readsCluster) return "indirect edit";
+  if (changed === undefined ? mayVary(reads) : changed.size > 0) return "indirect edit";
   const indirect = Number(annotations?.[indirectAnnotation]);
   return reconciled < indirect && indirect <= generation ? "indirect edit" : "edit";
 }
@@ -34,7 +40,7 @@ export function causeOf({ parent, revision, mayHaveMissedChanges }: RenderReques
 /** The `status.reconciled` after a pass. Children that were made in part by another revision are of none. */
 export function reconciledAfter(instance: KubernetesObject, revision: Revision, rendered: Rendered): JsonObject {
   if (isComplete(rendered)) {
-    const otherInput = rendered.listing?.otherInput;
+    const otherInput = otherInputOf(instance, revision, rendered.reads);
     return { generation: instance.metadata.generation, revision: revision.name, ...(otherInput && { otherInput }) };
   }
   const { otherInput: _, ...before } = objectAt(instance, "status", "reconciled");

@@ -1,66 +1,83 @@
 /** Finds the children that a render has dropped only because `list` returns something else. They are pruned at once. */
 
-import { type ChildRecord, isManagedBy, type Parent, refOfChild } from "@slipway/deploy/reconcile";
-import { type Compiled, formatObjectKey, groupOf, type KubernetesObject, objectsAt, textAt } from "@slipway/objects";
+import { type ChildRecord, type Parent, refOfChild } from "@slipway/deploy/reconcile";
+import {
+  type Compiled,
+  formatObjectKey,
+  groupOf,
+  type KubernetesObject,
+  objectAt,
+  objectsAt,
+  textAt,
+} from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { hashOf } from "../../../definition/hash.ts";
 import type { Revision } from "../../../definition/revision.ts";
 import { metadataForRender } from "../../../render/instance-metadata.ts";
-import type { Answer } from "../../../render/renderer.ts";
+import type { ReadRecord } from "../../../render/read-record.ts";
+import { RenderFailure } from "../../../render/render-failure.ts";
+import { type Resolved, type ResolverOptions, resolveRender } from "../../../render/resolver.ts";
+import type { RecentLists } from "../cache/recent-lists.ts";
+import type { AppliedReads, ChangedReads } from "./applied-reads.ts";
 
-/** What is known about the lists of one complete render. */
-export interface Listing {
-  /** The answers to `list`. */
-  readonly lists: readonly Answer[];
-  /** The uids of the children that a change of these has dropped, now or earlier. */
-  readonly unlisted: ReadonlySet<string | undefined>;
-  /** A hash of the rest of the input, which the status keeps for the next controller. Absent if children were observed. */
-  readonly otherInput: string | undefined;
-}
-
-interface Request {
+interface Comparison {
   readonly parent: Parent;
   readonly revision: Revision;
-  readonly cached: readonly KubernetesObject[];
-  readonly previous?: Listing | undefined;
+  readonly applied?: AppliedReads | undefined;
+  readonly changed: ChangedReads;
 }
 
-interface Render {
-  readonly children: readonly Compiled[];
-  readonly answers: readonly Answer[];
-  readonly observes: boolean;
-}
-
-/** @param renderWith renders the same input with these answers, and returns no children if that fails */
+/** Returns the uids of those children. If more than lists has changed, a render with the earlier lists tells which they are. */
 export async function findUnlisted(
-  { parent, cached, revision, previous }: Request,
-  { children, answers, observes }: Render,
-  renderWith: (answers: readonly Answer[]) => Promise<readonly Compiled[]>,
-): Promise<Listing | undefined> {
-  const { object: instance } = parent;
-  const lists = answers.filter(({ items }) => items !== undefined);
+  comparison: Comparison,
+  { children, reads, fetched, known }: Resolved,
+  options: ResolverOptions,
+  recent: RecentLists,
+): Promise<AppliedReads["unlisted"]> {
+  const { parent, applied, changed } = comparison;
+  const lists = fetched.filter(({ question }) => question.sort === "list");
   if (lists.length === 0) return undefined;
-  const lookups = answers.filter(({ items }) => items === undefined);
-  const input = [instance.metadata.generation, revision.name, metadataForRender(instance), versionsOf(lookups)];
-  const otherInput = observes ? undefined : hashOf(JSON.stringify(input));
-
-  const isWanted = isAmong(children, instance);
-  const dropped = cached.filter((live) => isManagedBy(parent, live) && !isWanted(live));
+  const isWanted = isAmong(children, parent.object);
+  const dropped = known.observed.filter((live) => !isWanted(live));
   let wasRendered = (_: KubernetesObject): boolean => false;
-  if (previous === undefined) {
-    // The previous lists are lost. If all else is the same, only they can have made the difference.
-    if (otherInput === textAt(instance, "status", "reconciled", "otherInput")) wasRendered = isRecordedIn(instance);
-  } else if (dropped.length > 0 && versionsOf(previous.lists) !== versionsOf(lists)) {
-    wasRendered = isAmong(await renderWith([...previous.lists, ...answers]), instance);
+  if (differsOnlyInLists(comparison, reads)) {
+    wasRendered = isRecordedIn(parent.object);
+  } else if (dropped.length > 0 && changed?.has("list")) {
+    const earlier = applied?.reads.flatMap((read) => recent.get(read) ?? []) ?? [];
+    try {
+      const repeated = await resolveRender(options, known.secrets, [...earlier, ...fetched]);
+      wasRendered = isAmong(repeated.children, parent.object);
+    } catch (error) {
+      if (!(error instanceof RenderFailure)) throw error;
+    }
   }
-  const unlisted = dropped.filter((live) => wasRendered(live) || previous?.unlisted.has(live.metadata.uid));
-  return { lists, unlisted: new Set(unlisted.map(({ metadata }) => metadata.uid)), otherInput };
+  for (const list of lists) recent.add(list);
+  const unlisted = dropped.filter((live) => wasRendered(live) || applied?.unlisted?.has(live.metadata.uid));
+  return unlisted.length === 0 ? undefined : new Set(unlisted.map(({ metadata }) => metadata.uid));
 }
 
-function versionsOf(answers: readonly Answer[]): string {
-  return JSON.stringify(
-    answers.map(({ object, items = [object], ...call }) => [call, items.map((each) => each?.metadata.resourceVersion)]),
+function differsOnlyInLists({ parent: { object }, revision, changed }: Comparison, reads: ReadRecord): boolean {
+  const reconciled = objectAt(object, "status", "reconciled");
+  if (changed === undefined) return otherInputOf(object, revision, reads) === textAt(reconciled, "otherInput");
+  const isSameSpec = reconciled.generation === object.metadata.generation && reconciled.revision === revision.name;
+  return isSameSpec && changed.size === 1 && changed.has("list");
+}
+
+/** The sorts of reads that the stored form of `otherInput` accounts for. */
+const storedSorts: ReadonlySet<string> = new Set(["labels", "annotations", "secret", "lookup", "list"]);
+
+/**
+ * A hash of a render's input apart from its lists, which the status keeps for a controller that has no record yet. There is
+ * none if the render has no list, or has read something that the hash does not cover.
+ */
+export function otherInputOf(instance: KubernetesObject, revision: Revision, reads: ReadRecord): string | undefined {
+  const sorts = reads.map(({ question }) => question.sort);
+  if (!sorts.includes("list") || sorts.some((sort) => !storedSorts.has(sort))) return undefined;
+  const lookups = reads.flatMap(({ question: { sort, ...call }, digest }) =>
+    sort === "lookup" ? [[call, [digest || null]]] : [],
   );
+  const input = [instance.metadata.generation, revision.name, metadataForRender(instance), JSON.stringify(lookups)];
+  return hashOf(JSON.stringify(input));
 }
 
 function isAmong(children: readonly Compiled[], instance: KubernetesObject): (live: KubernetesObject) => boolean {

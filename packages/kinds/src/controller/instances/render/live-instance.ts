@@ -18,13 +18,13 @@ import { decodedDataOf, encodeBase64, SecretValues } from "@slipway/objects/secr
 import { type KindDefinition, kindsNamespace } from "../../../definition/kind-definition.ts";
 import { formatKey, secretLabel } from "../../../definition/names.ts";
 import { findDefinition } from "../../../operations/find-definition.ts";
-import { selectorOf } from "../../../render/lookup-rules.ts";
+import { selectionOf } from "../../../render/lookup-rules.ts";
 import { placeholderFor } from "../../../render/offline.ts";
 import type { Lookup } from "../../../render/renderer.ts";
 import { listObjectsOf } from "../cache/list-objects.ts";
 import { parentOf } from "../parent.ts";
 import { servedAmong } from "../running-kind.ts";
-import { judgeLookup } from "./allowed-children.ts";
+import { clusterSource } from "./cluster-source.ts";
 
 export interface LiveInstance {
   /** The one that is to be rendered. */
@@ -38,6 +38,10 @@ export interface LiveInstance {
   readonly runsSameCode: boolean;
   /** Reads the objects that answer a call of `lookup` or `list`. */
   read(lookup: Lookup): Promise<readonly KubernetesObject[]>;
+  /** Reads a child in another version. */
+  inVersion?(child: KubernetesObject, version: string): Promise<KubernetesObject | undefined>;
+  /** The names of the Secrets whose values have been replaced so far. */
+  readonly replacedSecrets?: ReadonlySet<string> | undefined;
   /** Masks the real values of the Secrets read so far, which other objects may repeat. */
   mask<Value extends JsonValue>(value: Value): Value;
 }
@@ -71,22 +75,30 @@ export async function readLiveInstance(
   const children = objects.filter((object) => isManagedBy(parent, object));
   for (const each of objects) if (each.metadata.labels?.[secretLabel]) secrets.addGenerated(decodedDataOf(each));
   const mask = <Value extends JsonValue>(value: Value): Value => masked(value, secrets) as Value; // only texts change
+  const replacedSecrets = new Set(objects.filter(isSecret).map(({ metadata }) => metadata.name ?? ""));
   const replaced = (objects: readonly KubernetesObject[]): KubernetesObject[] => {
     secrets.addObjects(objects);
+    for (const { metadata } of objects.filter(isSecret)) replacedSecrets.add(metadata.name ?? "");
     return objects.map(withPlaceholders).map(mask);
   };
-  const read = async (lookup: Lookup): Promise<readonly KubernetesObject[]> => {
-    const verdict = judgeLookup(lookup, { ...local.spec, kinds, namespace });
-    if (verdict.is !== "allowed") throw new SlipwayError(verdict.message, { code: "RENDER_FAILED" });
-    const { name: _, namespace: place, ...type } = verdict.ref;
-    const selector = selectorOf(lookup);
-    if (typeof selector === "string") throw new SlipwayError(selector, { code: "RENDER_FAILED" });
-    if (lookup.selector === undefined) return replaced([(await client.get(verdict.ref, { signal })) ?? []].flat());
-    return replaced((await client.list(type, { namespace: place, labelSelector: selector.text, signal })).items);
-  };
+  const cluster = clusterSource({ client, kinds, signal });
+  const read = async (lookup: Lookup): Promise<readonly KubernetesObject[]> =>
+    replaced(await cluster.find(selectionOf(lookup, cluster.scopeOf(lookup.resource), { ...local.spec, namespace })));
+  const inVersion = async (child: KubernetesObject, other: string): Promise<KubernetesObject | undefined> =>
+    replaced([(await cluster.inVersion(child, other)) ?? []].flat())[0];
   const isLatest = ["", textAt(published, "status", "revision")].includes(textAt(instance, "status", "revision"));
   const runsSameCode = isLatest && bundle === local.spec.bundle;
-  return { definition: local, instance, observed: replaced(children), config, runsSameCode, read, mask };
+  return {
+    definition: local,
+    instance,
+    observed: replaced(children),
+    config,
+    runsSameCode,
+    read,
+    inVersion,
+    replacedSecrets,
+    mask,
+  };
 }
 
 /** The definition with the code of the revision that the instance runs. */
@@ -108,7 +120,7 @@ async function withCodeOf(
 /** kubectl's annotation repeats a Secret's values. */
 function withPlaceholders(object: KubernetesObject): KubernetesObject {
   const { managedFields: _, ...metadata } = object.metadata;
-  if (object.apiVersion !== "v1" || object.kind !== "Secret") return { ...object, metadata };
+  if (!isSecret(object)) return { ...object, metadata };
   const { [lastAppliedAnnotation]: __, ...annotations } = metadata.annotations ?? {};
   const data = Object.entries(textMapAt(object, "data")).map(([key, text]) => [
     key,
@@ -126,4 +138,8 @@ function masked(value: JsonValue | undefined, secrets: SecretValues): JsonValue 
   if (isJsonArray(value)) return value.map((item) => masked(item, secrets) ?? null);
   if (!isJsonObject(value)) return value;
   return Object.fromEntries(Object.entries(value).map(([name, member]) => [name, masked(member, secrets)]));
+}
+
+function isSecret({ apiVersion, kind }: KubernetesObject): boolean {
+  return apiVersion === "v1" && kind === "Secret";
 }

@@ -3,8 +3,16 @@ import { groupOf, type KubernetesObject } from "@slipway/objects";
 import type { SecretValues } from "@slipway/objects/secrets";
 import type { Verdict } from "../../../guest/protocol.ts";
 
-/** Turns what `readyWhen` has said into the rule for a child. A verdict holds only for the version of the child that it is about. */
-export function ruleFrom(
+/** Turns what `readyWhen` has said into rules for the children. */
+export function rulesFrom(
+  verdicts: readonly Verdict[],
+  secrets: SecretValues,
+): (child: KubernetesObject) => ReadinessRule | undefined {
+  return (child) => ruleFrom(verdicts, child, secrets);
+}
+
+/** A verdict holds only for the version of the child that it is about. */
+function ruleFrom(
   verdicts: readonly Verdict[],
   child: KubernetesObject,
   secrets: SecretValues,

@@ -11,18 +11,23 @@ import {
 import { applyDefaults, dropNulls, prune, validate } from "@slipway/objects/schema";
 import type { SecretValues } from "@slipway/objects/secrets";
 import { decodedDataOf } from "@slipway/objects/secrets";
-import { formatKey, listSome } from "../../../definition/names.ts";
+import { listSome } from "../../../definition/names.ts";
 import { type ReconcileOutcome, reconciling, stalled } from "../../../definition/outcome.ts";
 import type { Revision } from "../../../definition/revision.ts";
 import { metadataForRender } from "../../../render/instance-metadata.ts";
-import { listed, selectorOf } from "../../../render/lookup-rules.ts";
-import { type Answer, type Lookup, MAX_LOOKUPS, type RenderResult } from "../../../render/renderer.ts";
+import type { ReadBounds } from "../../../render/lookup-rules.ts";
+import { bytesRead, type ReadRecord } from "../../../render/read-record.ts";
+import type { KnownState } from "../../../render/read-sorts.ts";
+import { RenderFailure } from "../../../render/render-failure.ts";
+import { findChanged, type ResolverOptions, resolveRender, withoutManagedFields } from "../../../render/resolver.ts";
 import { findLeak } from "../../../render/status-leak.ts";
-import { findUnlisted, type Listing } from "../prune/unlisted-children.ts";
+import type { AppliedReads, ChangedReads } from "../prune/applied-reads.ts";
+import { findUnlisted } from "../prune/unlisted-children.ts";
 import type { RunningKind } from "../running-kind.ts";
 import { isSecretOf, readSecret } from "../secrets/generated-secret.ts";
-import { type Bounds, judgeChild, judgeLookup } from "./allowed-children.ts";
-import { ruleFrom } from "./ready-when.ts";
+import { judgeChild } from "./allowed-children.ts";
+import { type ClusterAccess, clusterSource } from "./cluster-source.ts";
+import { rulesFrom } from "./ready-when.ts";
 
 export interface Rendered {
   /** Without those that cannot be applied before a CRD is installed. */
@@ -34,11 +39,11 @@ export interface Rendered {
   readonly secret: KubernetesObject | undefined;
   /** Values that are not in `secret` yet. */
   readonly generated: Readonly<Record<string, string>>;
-  readonly observes: boolean;
-  /** Present if the render is complete and has used `list`. */
-  readonly listing: Listing | undefined;
-  /** Whether it has used `observed`, `lookup` or `list`, so that the same spec and code may give other children. */
-  readonly readsCluster: boolean;
+  readonly reads: ReadRecord;
+  /** How the answers differ from those of the request's `applied`. */
+  readonly changed: ChangedReads;
+  /** The uids of the children that are dropped only because `list` returns something else. */
+  readonly unlisted: AppliedReads["unlisted"];
   /** `waiting for …`, if `need` lacks a value. `children` is then incomplete, and `status` empty. */
   readonly needs: string | undefined;
   /** The rules of `readyWhen`, if the render has any. */
@@ -52,141 +57,108 @@ export interface RenderRequest {
   readonly cached: readonly KubernetesObject[];
   /** Collects what must be masked in anything that is said about this render. */
   readonly secrets: SecretValues;
-  /** Whether what the render reads may have changed since the children were last applied in full. @default false */
-  readonly mayHaveMissedChanges?: boolean | undefined;
-  /** That of the last complete render that was applied, if it is remembered. */
-  readonly previous?: Listing | undefined;
+  /** What was read for the present children, if that is remembered. */
+  readonly applied?: AppliedReads | undefined;
+  /** @default nothing is watched */
+  readonly onRead?: ClusterAccess["onRead"];
 }
 
 /** Renders an instance with its Secret, its live children and its lookups, and checks the result. It writes nothing. */
 export async function renderInstance(request: RenderRequest, kind: RunningKind): Promise<Rendered | ReconcileOutcome> {
-  const { parent, cached, secrets } = request;
-  const { definition, kinds } = kind.state;
-  const { creates, reads, fixedReads } = definition.spec;
-  const bounds = { creates, reads, fixedReads, kinds, namespace: parent.object.metadata.namespace ?? "" };
-  // Anybody can copy labels to a Secret.
-  secrets.addObjects(cached.filter((object) => isManagedBy(parent, object) || isSecretOf(parent, object)));
+  try {
+    return await withResolver(request, kind.state.definition.spec, kind, (options) => render(request, options, kind));
+  } catch (error) {
+    if (!(error instanceof RenderFailure)) throw error;
+    return error.reason === "Waiting" ? reconciling(error.reason, error.message) : stalled(error.reason, error.message);
+  }
+}
+
+type AllowedReads = Omit<ReadBounds, "namespace">;
+
+/**
+ * Renders an instance only so that `request.secrets` gains the values that its code reads.
+ *
+ * @throws if the render fails, so that values may be missing.
+ */
+export async function collectSecrets(request: RenderRequest, allowed: AllowedReads, kind: RunningKind): Promise<void> {
+  const { secrets } = knownStateOf(request);
+  const { needs } = await withResolver(request, allowed, kind, (options) => resolveRender(options, secrets));
+  if (needs !== undefined) throw new RenderFailure("Waiting", needs);
+}
+
+/** What the render of an instance can read from the caches. Anybody can copy labels, so a child needs the field manager too. */
+export function knownStateOf({ parent, cached }: Pick<RenderRequest, "parent" | "cached">): KnownState {
+  return {
+    ...metadataForRender(parent.object),
+    secrets: decodedDataOf(cached.find((object) => isSecretOf(parent, object))),
+    observed: cached.filter((object) => isManagedBy(parent, object)).map(withoutManagedFields),
+  };
+}
+
+/** Runs `work` within the budget for reads, which may start it a second time. */
+async function withResolver<Result>(
+  request: RenderRequest,
+  { reads, fixedReads }: AllowedReads,
+  kind: RunningKind,
+  work: (options: ResolverOptions) => Promise<Result>,
+): Promise<Result> {
+  const { parent, revision, secrets, applied, onRead } = request;
+  const { renderer, childClient: client, signal } = kind.options;
+  const { name = "", namespace = "" } = parent.object.metadata;
+  const spec = await kind.specs.specOf(parent.object, revision, kind.state.crd);
+  if (typeof spec === "string") throw new RenderFailure("RenderFailed", spec);
+  const input = { name, spec, ...knownStateOf(request) };
+  const source = clusterSource({ client, kinds: kind.state.kinds, signal, onRead });
+  const options = { renderer, revision, input, bounds: { reads, fixedReads, namespace }, source, secrets };
+  const expectedBytes = bytesRead(applied?.reads ?? []);
+  return kind.readBudget.run(namespace || kind.name, expectedBytes, (maxBytes) => work({ ...options, maxBytes }));
+}
+
+async function render(
+  request: RenderRequest,
+  options: ResolverOptions,
+  kind: RunningKind,
+): Promise<Rendered | ReconcileOutcome> {
+  const { parent, cached, secrets, applied } = request;
   let secret = cached.find((object) => isSecretOf(parent, object));
-  let result = await renderWithLookups(request, decodedDataOf(secret), bounds, kind);
-  if ("state" in result) return result;
+  let result = await resolveRender(options, decodedDataOf(secret));
 
   // New values are made only for what the cluster itself lacks, whatever the cache says.
   if (Object.keys(result.generated).length > 0) {
     const live = await readSecret(parent, kind);
     if ("state" in live) return live;
     const values = decodedDataOf(live.secret);
-    if (!jsonEquals(values, decodedDataOf(secret))) result = await renderWithLookups(request, values, bounds, kind);
-    if ("state" in result) return result;
+    if (!jsonEquals(values, decodedDataOf(secret))) result = await resolveRender(options, values, result.fetched);
     secret = live.secret;
   }
 
-  secrets.addObjects(result.children.map(({ value }) => value.toJSON()));
-  const verdicts = result.children.map((child) => ({ child, ...judgeChild(child, bounds) }));
-  const refusals = verdicts.flatMap((verdict) => (verdict.is === "refused" ? [verdict.message] : []));
+  const { definition, kinds } = kind.state;
+  const bounds = { creates: definition.spec.creates, kinds, namespace: options.bounds.namespace };
+  const permissions = result.children.map((child) => ({ child, ...judgeChild(child, bounds) }));
+  const refusals = permissions.flatMap((each) => (each.is === "refused" ? [each.message] : []));
   if (refusals.length > 0) return stalled("NotAllowed", listSome(refusals, " ", 3));
   const leak = findLeak(result.status, secrets);
   if (leak !== undefined) return stalled("RenderFailed", leak);
   const status = result.needs !== undefined ? {} : checkStatus(result.status, request, kind);
   if (typeof status === "string") return stalled("RenderFailed", `render returned an invalid status: ${status}`);
-  const unserved = verdicts.filter((verdict) => verdict.is === "unserved");
-  const children = withoutDependents(result.children, new Set(unserved.map(({ child }) => child)));
-  const { generated, observes } = result;
-  const needs = result.needs && secrets.mask(result.needs);
-  const said = result.verdicts;
-  const ruleOf = said && ((child: KubernetesObject) => ruleFrom(said, child, secrets));
-  const readsCluster = observes || result.answers.length > 0;
-  const renderWith = async (answers: readonly Answer[]): Promise<readonly Compiled[]> => {
-    const other = await renderWithLookups(request, { ...decodedDataOf(secret), ...generated }, bounds, kind, answers);
-    return "state" in other ? [] : other.children;
-  };
+
+  const { generated, reads, needs, verdicts } = result;
+  const unserved = permissions.filter((each) => each.is === "unserved");
+  const changed =
+    applied && new Set([...(applied.changed ?? []), ...(await findChanged(applied.reads, result, options))]);
   const isPartial = needs !== undefined || unserved.length > 0;
-  const listing = isPartial ? undefined : await findUnlisted(request, result, renderWith);
   return {
-    children,
-    listing,
+    children: withoutDependents(result.children, new Set(unserved.map(({ child }) => child))),
     unserved: unserved[0]?.message,
     status,
     secret,
     generated,
-    observes,
-    readsCluster,
-    needs,
-    ruleOf,
+    reads,
+    changed,
+    unlisted: isPartial ? undefined : await findUnlisted({ ...request, changed }, result, options, kind.recentLists),
+    needs: needs && secrets.mask(needs),
+    ruleOf: verdicts && rulesFrom(verdicts, secrets),
   };
-}
-
-/** @param given answers that go before what the cluster says */
-async function renderWithLookups(
-  { parent, revision, cached, secrets }: RenderRequest,
-  values: Readonly<Record<string, string>>,
-  bounds: Bounds,
-  kind: RunningKind,
-  given: readonly Answer[] = [],
-): Promise<
-  (Extract<RenderResult, { outcome: "rendered" }> & { readonly answers: readonly Answer[] }) | ReconcileOutcome
-> {
-  const { renderer } = kind.options;
-  const { metadata } = parent.object;
-  const lookups = [...given];
-  const observed = cached.filter((object) => isManagedBy(parent, object)).map(withoutManagedFields);
-  const spec = await kind.specs.specOf(parent.object, revision, kind.state.crd);
-  if (typeof spec === "string") return stalled("RenderFailed", spec);
-  const input = {
-    name: metadata.name ?? "",
-    namespace: bounds.namespace,
-    spec,
-    observed,
-    ...metadataForRender(parent.object),
-    fixedNamespaces: bounds.fixedReads?.map(({ namespace }) => namespace),
-  };
-  secrets.addGenerated(values);
-  while (lookups.length <= given.length + MAX_LOOKUPS) {
-    const result = await renderer.render(revision.name, revision.code, { ...input, secrets: values, lookups });
-    if (result.outcome === "failed")
-      return stalled(result.isNotAllowed ? "NotAllowed" : "RenderFailed", result.message);
-    if (result.outcome === "rendered") {
-      secrets.addGenerated(result.generated);
-      return { ...result, answers: lookups };
-    }
-    const answer = await read(result.lookup, formatKey(metadata), bounds, kind);
-    if ("state" in answer) return answer;
-    secrets.addObjects(answer.items ?? [answer.object]);
-    lookups.push(answer);
-  }
-  return stalled("RenderFailed", `render looks up more than ${MAX_LOOKUPS} objects.`);
-}
-
-/** Answers a call of `lookup` or `list` from the cluster, and has the instance rendered again when the answer changes. */
-async function read(
-  lookup: Lookup,
-  key: string,
-  bounds: Bounds,
-  kind: RunningKind,
-): Promise<Answer | ReconcileOutcome> {
-  const { childClient, signal } = kind.options;
-  const verdict = judgeLookup(lookup, bounds);
-  if (verdict.is === "refused") return stalled("NotAllowed", verdict.message);
-  if (verdict.is === "unserved") return reconciling("Waiting", verdict.message);
-  if (lookup.selector === undefined) {
-    kind.lookups.add(key, verdict.ref);
-    const object = await childClient.get(verdict.ref, { signal });
-    return { ...lookup, object: object && withoutManagedFields(object) };
-  }
-  const selector = selectorOf(lookup);
-  if (typeof selector === "string") return stalled("RenderFailed", selector);
-  kind.lookups.add(key, verdict.ref, selector);
-  const { namespace, name: _, ...type } = verdict.ref;
-  const items = listed(
-    lookup,
-    (await childClient.list(type, { namespace, labelSelector: selector.text, signal })).items,
-  );
-  if (typeof items === "string") return stalled("RenderFailed", items);
-  return { ...lookup, object: undefined, items: items.map(withoutManagedFields) };
-}
-
-function withoutManagedFields(object: KubernetesObject): KubernetesObject {
-  const { managedFields: _, ...metadata } = object.metadata;
-  return { ...object, metadata };
 }
 
 /** Returns the status as the server will store it, or what is wrong with it. */

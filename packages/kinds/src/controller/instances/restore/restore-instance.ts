@@ -29,6 +29,8 @@ import {
   safeguardsOf,
 } from "../../../definition/instance-record.ts";
 import { controllerManager, instanceLabel, secretLabel } from "../../../definition/names.ts";
+import { mayVary } from "../../../render/read-record.ts";
+import { isTooLarge } from "../../conditions.ts";
 import { parentOf, withInstanceId } from "../parent.ts";
 import type { Rendered } from "../render/render-instance.ts";
 import type { RunningKind } from "../running-kind.ts";
@@ -72,9 +74,9 @@ export async function saveRecord(
     instances.wrote(written);
     return written;
   } catch (error) {
-    // The instance still gets its status if it has changed meanwhile, which causes another pass, or if a policy refuses.
+    // The instance still gets its status if it has changed meanwhile, which causes another pass, or if the record is refused.
     const isRefused = ApiStatusError.isApiStatusError(error) && [400, 403, 422].includes(error.status.code);
-    if (isRefused || isLostRace(error)) return instance;
+    if (isRefused || isTooLarge(error) || isLostRace(error)) return instance;
     throw error;
   }
 }
@@ -114,7 +116,7 @@ export function restoredChildren(instance: KubernetesObject, rendered: Rendered)
     const body = wanted.get(placeOf(instance, child));
     const data = holdsData && { holdsData: "it did before the restore" };
     if (!isJsonObject(body)) {
-      const prune = rendered.readsCluster || rendered.unserved !== undefined ? "AfterNextChange" : "WhenReady";
+      const prune = mayVary(rendered.reads) || rendered.unserved !== undefined ? "AfterNextChange" : "WhenReady";
       return data && rendered.needs === undefined ? [{ ...child, ...data, prune }] : [];
     }
     if (completedSpec !== undefined) return [{ ...child, ...completionOf(body, completedSpec, namespaces) }];

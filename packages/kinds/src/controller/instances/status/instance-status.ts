@@ -17,7 +17,8 @@ import type { ReconcileOutcome } from "../../../definition/outcome.ts";
 import { stalled } from "../../../definition/outcome.ts";
 import type { Revision } from "../../../definition/revision.ts";
 import { controllerStatusFields } from "../../../definition/status-schema.ts";
-import { conditionsFor, writeStatus } from "../../conditions.ts";
+import { conditionsFor, isTooLarge, writeStatus } from "../../conditions.ts";
+import type { AppliedReads } from "../prune/applied-reads.ts";
 import { saveRecord } from "../restore/restore-instance.ts";
 import type { RunningKind } from "../running-kind.ts";
 
@@ -28,6 +29,8 @@ export interface Report {
   readonly own?: JsonObject | undefined;
   /** `children` and `reconciled`, where they change. */
   readonly record?: JsonObject | undefined;
+  /** What was read for `record`, if the render was complete. */
+  readonly applied?: AppliedReads | undefined;
   readonly drift?: PassResult["drift"] | undefined;
   /** Whether to look again although nothing changes, because what it waits for is not watched. */
   readonly polls: boolean;
@@ -69,11 +72,12 @@ export async function reportInstance(
   try {
     written = await writeStatus(noted, status, client, { signal, guard: "uid" });
   } catch (error) {
-    // Only the server evaluates the CEL rules of a status.
-    const isRefused = hasReason(error, "Invalid") || hasReason(error, "RequestEntityTooLarge");
-    if (!isRefused || report?.own === undefined) throw error;
-    const outcome = stalled("RenderFailed", `render returned an invalid status: ${(error as Error).message}`); // checked
-    return reportInstance(noted, { ...report, outcome, own: undefined }, assigned, kind);
+    const smaller = report && reportOfRefusal(report, error);
+    if (smaller !== undefined) return reportInstance(noted, smaller, assigned, kind);
+    if (!isTooLarge(error)) throw error;
+    const event = { type: "Warning", reason: "RenderFailed", message: noRoom, component: controllerManager } as const;
+    await kind.cluster.recordEvent(instance, event);
+    return instance;
   }
   if (written === undefined) return instance;
   if (written !== noted) kind.instances.wrote(written);
@@ -88,6 +92,21 @@ export async function reportInstance(
     await kind.cluster.recordEvent(written, { type, reason, message, component: controllerManager });
   }
   return written;
+}
+
+const noRoom =
+  "the status does not fit beside the spec in one object. Shorten the spec, or the status that render returns.";
+
+/** The report to write in place of one that the server has refused, if leaving out a part can help. */
+function reportOfRefusal(report: Report, error: unknown): Report | undefined {
+  if (isTooLarge(error)) {
+    if (report.outcome.message !== noRoom) return { ...report, outcome: stalled("RenderFailed", noRoom), own: {} };
+    return report.record && { ...report, record: undefined };
+  }
+  // Only the server evaluates the CEL rules of a status.
+  if (!hasReason(error, "Invalid") || report.own === undefined || report.outcome.message === noRoom) return undefined;
+  const outcome = stalled("RenderFailed", `render returned an invalid status: ${(error as Error).message}`); // checked
+  return { ...report, outcome, own: undefined };
 }
 
 function statusOf(

@@ -1,0 +1,54 @@
+import { expect, test } from "vitest";
+import { type DropFacts, decideDropped, isTenantsChange } from "./dropped-child.ts";
+
+const object = (kind: string, annotations = {}) => ({ apiVersion: "v1", kind, metadata: { annotations } });
+const marked = (kind: string) => object(kind, { "slipway/prune": "true" });
+const data = { fact: "it owns a claim", isCertain: true };
+const usual: DropFacts = {
+  live: object("Service"),
+  recorded: {},
+  cause: "other",
+  isUnlisted: false,
+  readsCluster: true,
+  others: "ready",
+};
+
+test.for<[Partial<DropFacts>, string]>([
+  [{ cause: "edit", data, others: "waiting" }, "Now goes: an edit"],
+  [{ cause: "edit", data, others: "over quota" }, "Now goes: an edit"],
+  [{ cause: "edit", others: "refused" }, "Now stays: another child is refused"],
+  [{ cause: "edit", others: "unreported" }, "Now stays: an operator's report"],
+  [{ cause: "edit", live: object("PersistentVolumeClaim") }, "Now stays: it is never pruned"],
+  [{ cause: "edit", data, recorded: { prune: "AfterNextChange" } }, "WhenReady stays: it holds data"],
+  [{ cause: "edit", data, recorded: { prune: "WhenReady" } }, "WhenReady stays: it holds data"],
+  [{ cause: "edit", data, recorded: { prune: "Now", sparesData: true } }, "Now stays: it holds data"],
+  [{ cause: "edit", data, recorded: undefined }, "WhenReady stays: it holds data"],
+  [{ cause: "edit", data, isUnlisted: true }, "Now stays: it holds data"],
+  [{ cause: "edit", recorded: { prune: "AfterNextChange" } }, "WhenReady goes: it is no longer rendered"],
+  [{ cause: "indirect edit", others: "waiting" }, "Now goes: it is no longer rendered"],
+  [{ cause: "indirect edit", data }, "Now stays: it holds data"],
+  [{ cause: "indirect edit", data: { ...data, isCertain: false } }, "Now stays: it may hold data"],
+  [{ cause: "revision" }, "WhenReady goes: it is no longer rendered"],
+  [{ cause: "revision", others: "waiting" }, "WhenReady stays: the other children"],
+  [{ cause: "revision", others: "over quota" }, "WhenReady stays: another child is refused"],
+  [{ cause: "revision", others: "over quota", makesRoom: true }, "WhenReady goes"],
+  [{ cause: "revision", others: "over quota", makesRoom: true, data }, "WhenReady stays: it holds data"],
+  [{ cause: "revision", data, live: marked("Service") }, "WhenReady goes: it is no longer rendered, and is marked"],
+  [{}, "AfterNextChange stays: neither an edit"],
+  [{ live: marked("Service") }, "AfterNextChange stays"],
+  [{ recorded: { prune: "AfterNextChange" } }, "AfterNextChange stays"],
+  [{ recorded: { prune: "Now" }, data }, "Now goes: an edit"],
+  [{ recorded: undefined }, "AfterNextChange stays"],
+  [{ recorded: undefined, readsCluster: false }, "WhenReady goes"],
+  [{ isUnlisted: true, others: "refused" }, "Now goes"],
+  [{ isUnlisted: true, live: marked("Namespace") }, "Now goes"],
+])("%j: %s", ([facts, expected]) => {
+  const { prune, goes, why } = decideDropped({ ...usual, ...facts });
+  expect(`${prune} ${goes ? "goes" : "stays"}: ${why}`).toContain(expected);
+});
+
+test("a change that was pending before an edit is not the tenant's", () => {
+  expect(isTenantsChange("edit", {})).toBe(true);
+  expect(isTenantsChange("edit", { sparesData: true })).toBe(false);
+  expect(isTenantsChange("indirect edit", {})).toBe(false);
+});

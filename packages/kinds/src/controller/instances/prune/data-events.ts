@@ -1,0 +1,39 @@
+import { hasReason } from "@slipway/controller";
+import type { ChildRecord } from "@slipway/deploy/reconcile";
+import { formatReference, type KubernetesObject } from "@slipway/objects";
+import { refOf } from "@slipway/objects/cluster";
+import { controllerManager, formatKey } from "../../../definition/names.ts";
+import type { RunningKind } from "../running-kind.ts";
+import { findAnyData } from "./held-data.ts";
+
+interface Deletion {
+  readonly child: KubernetesObject;
+  readonly recorded: ChildRecord | undefined;
+  /** Continues "because". */
+  readonly why: string;
+}
+
+/**
+ * Leaves an Event and a log line if a child that is about to be deleted holds data. They come before the deletion, so that
+ * a crash cannot lose them, and after a dry run, so that a refused deletion leaves none.
+ */
+export async function announceDeletion(
+  { child, recorded, why }: Deletion,
+  instance: KubernetesObject,
+  kind: RunningKind,
+): Promise<void> {
+  const { childClient, signal, onDataDeleted } = kind.options;
+  const data = await findAnyData(child, recorded, kind);
+  if (data === undefined) return;
+  try {
+    await childClient.delete(refOf(child), { dryRun: true, preconditions: { uid: child.metadata.uid }, signal });
+  } catch (error) {
+    if (hasReason(error, "NotFound")) return;
+    throw error;
+  }
+  const holds = data.isCertain ? "holds" : "may hold";
+  const message = `Deleting ${formatReference(refOf(child))}, which ${holds} data (${data.fact}), because ${why}`;
+  onDataDeleted?.(kind.name, formatKey(instance.metadata), message);
+  const event = { type: "Warning", reason: "DataDeleted", message, component: controllerManager } as const;
+  await kind.cluster.recordEvent(instance, event);
+}

@@ -1,0 +1,23 @@
+import type { KubernetesObject, LabelSelector, Scope } from "@slipway/objects";
+import type { Lookup } from "./renderer.ts";
+
+/** Where the objects that a render reads come from: a cluster, or a list that stands for one. */
+export interface ObjectSource {
+  scopeOf(resource: string): ResourceScope;
+  /** @param onBytes is told the size of each piece of an answer that arrives over a network */
+  find(selection: Selection, onBytes?: (bytes: number) => void): Promise<readonly KubernetesObject[]>;
+  /** Converts a child, or returns it as it is if that cannot be done. Returns `undefined` if the child is gone. */
+  inVersion(child: KubernetesObject, version: string): Promise<KubernetesObject | undefined>;
+}
+
+/** The scope of a custom resource is `unknown` without a cluster, and `unserved` in a cluster that lacks its CRD. */
+export type ResourceScope = Scope | "unknown" | "unserved";
+
+/** A call of `lookup` or `list` that is allowed. */
+export interface Selection {
+  readonly lookup: Lookup;
+  /** `""` for a cluster-scoped resource, and for a list that spans all namespaces. */
+  readonly namespace: string;
+  /** Present for a list. */
+  readonly selector: LabelSelector | undefined;
+}

@@ -1,0 +1,27 @@
+/** The record of what one render has read. It holds no objects, so the controller can keep one for each instance. */
+import type { Question } from "../guest/protocol.ts";
+import { type KnownState, sortOf } from "./read-sorts.ts";
+
+export interface Read {
+  readonly question: Question;
+  /** Differs whenever the answer does. */
+  readonly digest: string;
+  /** The size of what had to be fetched for the answer. */
+  readonly bytes: number;
+}
+
+export type ReadRecord = readonly Read[];
+
+export function bytesRead(record: ReadRecord): number {
+  return record.reduce((sum, { bytes }) => sum + bytes, 0);
+}
+
+/** Whether the same spec and code may give other children at another time. */
+export function mayVary(record: ReadRecord): boolean {
+  return record.some(({ question }) => sortOf(question).isWrittenOnce !== true);
+}
+
+/** Whether the reads that need no request would get the same answers from `known`. Watches report changes of the others. */
+export function isCurrent(record: ReadRecord, known: KnownState): boolean {
+  return record.every(({ question, digest }) => (sortOf(question).digest?.(question, known) ?? digest) === digest);
+}

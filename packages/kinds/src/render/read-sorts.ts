@@ -1,0 +1,69 @@
+/**
+ * How each sort of read is answered. A new sort needs its question in `guest/protocol.ts`, a function that asks it with the
+ * host call `read`, and an entry here. Caching, masking, the limits and the rules for pruning then cover it.
+ */
+import { byCodeUnit, formatJson, type KubernetesObject } from "@slipway/objects";
+import { hashOf } from "../definition/hash.ts";
+import type { Question } from "../guest/protocol.ts";
+import { findChild } from "./find-child.ts";
+import { listed, type ReadBounds, selectionOf } from "./lookup-rules.ts";
+import type { ObjectSource } from "./object-source.ts";
+import type { RenderInput } from "./renderer.ts";
+
+/** What a render can read without a request. */
+export type KnownState = Pick<RenderInput, "labels" | "annotations" | "secrets" | "observed">;
+
+export interface FetchContext {
+  readonly source: ObjectSource;
+  readonly bounds: ReadBounds;
+  readonly known: KnownState;
+  /** Counts the bytes of an answer while it arrives, and throws once there are too many. */
+  readonly onBytes: (bytes: number) => void;
+}
+
+interface ReadSort<Asked> {
+  /** The digest of the answer, for a sort that needs no request. */
+  digest?(question: Asked, known: KnownState): string;
+  /** Gets an answer that the sandbox has asked for. */
+  fetch?(question: Asked, context: FetchContext): Promise<readonly KubernetesObject[]>;
+  /** Whether only the controller writes the answer, so that it is taken to be unchanged after a restart. */
+  readonly isWrittenOnce?: true;
+}
+
+const sorts: { readonly [Asked in Question as Asked["sort"]]: ReadSort<Asked> } = {
+  labels: { digest: (_, { labels }) => digestOfTexts(labels) },
+  annotations: { digest: (_, { annotations }) => digestOfTexts(annotations) },
+  secret: { digest: ({ key }, { secrets }) => hashOf(secrets[key] ?? ""), isWrittenOnce: true },
+  children: { digest: (_, { observed }) => digestOfObjects(observed) },
+  observed: {
+    digest: (question, { observed }) => digestOfObjects([findChild(observed, question) ?? []].flat()),
+    async fetch(question, { source, known }) {
+      const child = findChild(known.observed, question);
+      return [(child && (await source.inVersion(child, question.version ?? ""))) ?? []].flat();
+    },
+  },
+  lookup: {
+    fetch: (lookup, { source, bounds, onBytes }) =>
+      source.find(selectionOf(lookup, source.scopeOf(lookup.resource), bounds), onBytes),
+  },
+  list: {
+    fetch: async (list, { source, bounds, onBytes }) =>
+      listed(list, await source.find(selectionOf(list, source.scopeOf(list.resource), bounds), onBytes)),
+  },
+};
+
+/** A question comes from a bundle, so its sort may be one that this controller does not know. Nothing answers it then. */
+export function sortOf({ sort }: Question): ReadSort<Question> {
+  return Object.hasOwn(sorts, sort) ? sorts[sort] : {};
+}
+
+/** The digest of one stored object is its resourceVersion, and that of no object is empty. */
+export function digestOfObjects(objects: readonly KubernetesObject[]): string {
+  const versions = objects.map((object) => object.metadata.resourceVersion ?? hashOf(formatJson(object)));
+  return versions.length > 1 ? hashOf(versions.sort(byCodeUnit).join()) : (versions[0] ?? "");
+}
+
+function digestOfTexts(texts: Readonly<Record<string, string>> = {}): string {
+  const entries = Object.entries(texts).sort(([a], [b]) => byCodeUnit(a, b));
+  return entries.length === 0 ? "" : hashOf(JSON.stringify(entries));
+}

@@ -1,0 +1,175 @@
+/** Runs a render, answers what it asks for, and records that. Its users differ only in their source of objects. */
+import { formatJson, type KubernetesObject } from "@slipway/objects";
+import type { SecretValues } from "@slipway/objects/secrets";
+import type { Revision } from "../definition/revision.ts";
+import { keyOfQuestion, type Question } from "../guest/protocol.ts";
+import { describeLookup, type ReadBounds } from "./lookup-rules.ts";
+import type { ObjectSource } from "./object-source.ts";
+import { bytesRead, type Read, type ReadRecord } from "./read-record.ts";
+import { digestOfObjects, type KnownState, sortOf } from "./read-sorts.ts";
+import { ReadsTooLarge, RenderFailure } from "./render-failure.ts";
+import type { Answer, Renderer, RenderInput, RenderResult } from "./renderer.ts";
+
+/** Each fetched answer costs another run of the render, so their number is limited. */
+const maxFetches = 100;
+
+/** How much JSON one render may fetch. */
+export const maxReadBytes: number = 16 * 2 ** 20;
+
+export interface ResolverOptions {
+  readonly renderer: Renderer;
+  readonly revision: Revision;
+  readonly input: Pick<RenderInput, "name" | "spec" | "labels" | "annotations" | "observed">;
+  readonly bounds: ReadBounds;
+  readonly source: ObjectSource;
+  /** Gains every secret value that the render can see or has made, also if the render fails. */
+  readonly secrets: SecretValues;
+  /** @default maxReadBytes */
+  readonly maxBytes?: number | undefined;
+}
+
+/** A read, with the objects that were fetched for it. */
+export interface Fetched extends Read {
+  readonly objects: readonly KubernetesObject[];
+}
+
+export interface Resolved extends Extract<RenderResult, { outcome: "rendered" }> {
+  readonly reads: ReadRecord;
+  readonly fetched: readonly Fetched[];
+  /** The state that the render has seen, with the values that it has generated. */
+  readonly known: KnownState;
+}
+
+/**
+ * @param values what `secret(key)` has generated before
+ * @param given answers that take the place of the source's. The first for a question counts.
+ * @throws {RenderFailure} if the code fails, or asks for something that it may not read.
+ */
+export async function resolveRender(
+  options: ResolverOptions,
+  values: RenderInput["secrets"],
+  given: readonly Fetched[] = [],
+): Promise<Resolved> {
+  const { renderer, revision, bounds, secrets } = options;
+  const input = {
+    ...options.input,
+    namespace: bounds.namespace,
+    fixedNamespaces: bounds.fixedReads?.map(({ namespace }) => namespace),
+    secrets: values,
+  };
+  secrets.addGenerated(values);
+  secrets.addObjects(input.observed);
+  const fetched: Fetched[] = [];
+  for (;;) {
+    const result = await renderer.render(revision.name, revision.code, { ...input, ...answersOf(fetched) });
+    if (result.outcome === "rendered") {
+      secrets.addGenerated(result.generated);
+      secrets.addObjects(result.children.map(({ value }) => value.toJSON()));
+      const known = { ...input, secrets: { ...values, ...result.generated } };
+      const reads = recordOf(result.asked ?? assumedQuestions(result.observes), known, fetched);
+      return { ...result, reads, fetched, known };
+    }
+    const question = openQuestionOf(result);
+    if (fetched.length === maxFetches) {
+      throw new RenderFailure("RenderFailed", `render looks up more than ${maxFetches} objects.`);
+    }
+    const answer = findRead(given, question) ?? (await fetchAnswer(question, input, bytesRead(fetched), options));
+    secrets.addObjects(answer.objects);
+    fetched.push(answer);
+  }
+}
+
+/**
+ * The sorts of the reads in `earlier` that would get another answer now. A question that the present render no longer asks
+ * is asked here, and counts as changed if that is refused.
+ */
+export async function findChanged(
+  earlier: ReadRecord,
+  { reads, known }: Resolved,
+  options: ResolverOptions,
+): Promise<ReadonlySet<Question["sort"]>> {
+  const digests = new Map(reads.map(({ question, digest }) => [keyOfQuestion(question), digest]));
+  const askAgain = (question: Question): Promise<string | undefined> =>
+    fetchAnswer(question, known, 0, options).then(
+      ({ digest }) => digest,
+      (error: unknown) => (error instanceof RenderFailure ? undefined : Promise.reject(error)),
+    );
+  const changed = new Set<Question["sort"]>();
+  for (const { question, digest } of earlier) {
+    if (changed.has(question.sort)) continue;
+    const present =
+      digests.get(keyOfQuestion(question)) ?? sortOf(question).digest?.(question, known) ?? (await askAgain(question));
+    if (present !== digest) changed.add(question.sort);
+  }
+  return changed;
+}
+
+function openQuestionOf(result: Exclude<RenderResult, { outcome: "rendered" }>): Question {
+  if (result.outcome === "needs") {
+    const { selector, ...lookup } = result.lookup;
+    return selector === undefined ? { sort: "lookup", ...lookup } : { sort: "list", ...lookup, selector };
+  }
+  if (result.unanswered !== undefined) return result.unanswered;
+  throw new RenderFailure(result.isNotAllowed ? "NotAllowed" : "RenderFailed", result.message);
+}
+
+const encoder = new TextEncoder();
+
+async function fetchAnswer(
+  question: Question,
+  known: KnownState,
+  usedBytes: number,
+  { source, bounds, maxBytes = maxReadBytes }: ResolverOptions,
+): Promise<Fetched> {
+  let bytes = 0;
+  const onBytes = (more: number): void => {
+    bytes += more;
+    if (usedBytes + bytes <= maxBytes) return;
+    const call = "resource" in question ? describeLookup(question) : question.sort;
+    const fact = `${call} takes the render beyond the ${maxBytes / 2 ** 20} MiB that it may read.`;
+    throw new ReadsTooLarge("RenderFailed", `${fact} Read fewer or smaller objects, for example with a selector.`);
+  };
+  const objects = await sortOf(question).fetch?.(question, { source, bounds, known, onBytes });
+  if (objects === undefined) {
+    throw new RenderFailure(
+      "RenderFailed",
+      `this controller cannot read ${JSON.stringify(question.sort)}. Upgrade it.`,
+    );
+  }
+  if (bytes === 0) for (const object of objects) onBytes(encoder.encode(formatJson(object)).length);
+  return { question, bytes, digest: digestOfObjects(objects), objects: objects.map(withoutManagedFields) };
+}
+
+/** Puts the fetched objects into the form in which a renderer takes them. */
+function answersOf(fetched: readonly Fetched[]): Pick<RenderInput, "lookups" | "answers"> {
+  const [lookups, answers]: [Answer[], Record<string, readonly KubernetesObject[]>] = [[], {}];
+  for (const { question, objects } of fetched) {
+    if (question.sort === "lookup") lookups.push({ ...question, object: objects[0] });
+    else if (question.sort === "list") lookups.push({ ...question, object: undefined, items: objects });
+    else answers[keyOfQuestion(question)] = objects;
+  }
+  return { lookups, answers };
+}
+
+/** A renderer that cannot say what a render has asked for is taken to have read all that it was given. */
+function assumedQuestions(observes: boolean): readonly Question[] {
+  return [{ sort: "labels" }, { sort: "annotations" }, ...(observes ? [{ sort: "children" } as const] : [])];
+}
+
+function recordOf(asked: readonly Question[], known: KnownState, fetched: readonly Fetched[]): ReadRecord {
+  const generated = Object.keys(known.secrets).map((key): Question => ({ sort: "secret", key }));
+  const unfetched = [...asked, ...generated].filter((question) => findRead(fetched, question) === undefined);
+  return [
+    ...unfetched.map((question) => ({ question, digest: sortOf(question).digest?.(question, known) ?? "", bytes: 0 })),
+    ...fetched.map(({ objects: _, ...read }) => read),
+  ];
+}
+
+function findRead(answers: readonly Fetched[], question: Question): Fetched | undefined {
+  return answers.find((each) => keyOfQuestion(each.question) === keyOfQuestion(question));
+}
+
+export function withoutManagedFields(object: KubernetesObject): KubernetesObject {
+  const { managedFields: _, ...metadata } = object.metadata;
+  return { ...object, metadata };
+}
