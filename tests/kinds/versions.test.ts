@@ -82,6 +82,19 @@ test("a new version and name change no child, and the plan says who uses the for
   ]);
 });
 
+test("a field that is added, and then renamed, reaches the render although the version stays", async () => {
+  await using cluster = await start([thing("")], {});
+  expect(isReady(await cluster.publish(thing(before)))).toBe(true);
+  await cluster.gets({ count: 1 });
+  await cluster.edit(refs.thing, { spec: { count: 3 } });
+  await cluster.gets({ count: 3 });
+  expect(isReady(await cluster.publish(thing(after, renamed)))).toBe(true);
+  await cluster.gets({ scaling: { replicas: 3 } });
+  await cluster.edit(refs.thing, { spec: { scaling: { replicas: 5 } } });
+  await cluster.gets({ scaling: { replicas: 5 } });
+  expect(cluster.logged).toEqual([]);
+});
+
 test("a held revision gets its own names and defaults, even after both are dropped", async () => {
   await using cluster = await start([thing(`${before}, port: z.int().default(80)`)], {});
   expect(messageOf(await cluster.publish(thing(after, evolved + held)))).toContain("0 of 1 instances run");

@@ -9,5 +9,5 @@ export async function startContractCluster(): Promise<TestCluster> {
   const storage = createMemoryStorage();
   for (const name of ["a", "b"]) await storage.create(`/forgotten/${name}`, new Uint8Array());
   await storage.compact(await storage.revision());
-  return startTestCluster({ storage, definitions: contractDefinitions, namespaces: contractNamespaces });
+  return startTestCluster({ storage, roles: true, definitions: contractDefinitions, namespaces: contractNamespaces });
 }

@@ -7,7 +7,8 @@ import {
   parseJson,
   type WatchEvent,
 } from "@slipway/objects";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { isKindAbsent, refOf } from "@slipway/objects/cluster";
+import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 
 /** A client, and the cluster behind it, which has {@link contractDefinitions} and the namespaces `one` and `two`. */
 export interface ContractCluster extends AsyncDisposable {
@@ -52,6 +53,9 @@ const gadgets: GroupVersionKind = { group: "contract.example", version: "v1", ki
 const regions: GroupVersionKind = { group: "contract.example", version: "v1", kind: "Region" };
 const configMaps: GroupVersionKind = { group: "", version: "v1", kind: "ConfigMap" };
 const nowhere: GroupVersionKind = { group: "contract.example", version: "v1", kind: "Nowhere" };
+
+const mine = { fieldManager: "contract" };
+const patience = { timeout: 20_000 };
 
 function gadget(name: string, spec: JsonObject = {}, metadata: JsonObject = {}): KubernetesObject {
   return { apiVersion: "contract.example/v1", kind: "Gadget", metadata: { name, namespace: "one", ...metadata }, spec };
@@ -552,6 +556,18 @@ export function kubeClientContract(name: string, open: () => Promise<ContractClu
         expect(told(seen)).toEqual(["ADDED abort-a"]);
       });
 
+      test("each loop opens a watch of its own, which can be left while it waits", async () => {
+        const { resourceVersion } = await client.list(gadgets);
+        await client.create(gadget("again-a", {}, labels("again")));
+        const watch = client.watch(gadgets, { ...labelled("again"), resourceVersion });
+        expect(told(await take(watch, 1))).toEqual(["ADDED again-a"]);
+        const events = watch[Symbol.asyncIterator]();
+        expect((await events.next()).value).toMatchObject({ type: "ADDED" });
+        const waiting = events.next();
+        await events.return?.();
+        expect((await waiting).done).toBe(true);
+      });
+
       test("what the consumer throws leaves the loop as it is", async () => {
         await client.create(gadget("throw-a", {}, labels("throw")));
         const problem = new Error("mine");
@@ -559,6 +575,44 @@ export function kubeClientContract(name: string, open: () => Promise<ContractClu
           for await (const _ of client.watch(gadgets, labelled("throw"))) throw problem;
         };
         await expect(loop()).rejects.toBe(problem);
+      });
+    });
+
+    describe("a kind whose definition changes", () => {
+      const withFields = (kind: string, properties: JsonObject) =>
+        definition(kind, "Namespaced", { type: "object", properties: { spec: { type: "object", properties } } });
+
+      /** Serves a kind with one object, and returns a watch that has delivered it. */
+      async function watchNewKind(name: string) {
+        const kind = { ...gadgets, kind: name };
+        const crd = await client.apply(withFields(name, {}), mine);
+        await vi.waitFor(() => client.list(kind), patience);
+        const object = await client.create({ ...gadget("a"), kind: name });
+        const events = client.watch(kind)[Symbol.asyncIterator]();
+        expect((await events.next()).value).toEqual({ type: "ADDED", object });
+        return { kind, crd, rest: () => take({ [Symbol.asyncIterator]: () => events }, Number.POSITIVE_INFINITY) };
+      }
+
+      test("its watches end, and the next one has the new fields and their defaults", async () => {
+        const { kind, rest } = await watchNewKind("Growing");
+        const ending = rest();
+        await client.apply(
+          withFields("Growing", { port: { type: "integer" }, tier: { type: "integer", default: 1 } }),
+          mine,
+        );
+        expect(told(await ending).filter((each) => each !== "end")).toEqual([]);
+        await client.patch(ref(kind, "a"), [{ op: "add", path: "/spec/port", value: 9000 }]);
+        await vi.waitFor(async () => {
+          expect(await take(client.watch(kind), 1)).toMatchObject([{ object: { spec: { port: 9000, tier: 1 } } }]);
+        }, patience);
+      });
+
+      test("when it goes, a watch that has fallen behind still gets the deletions, and then ends", async () => {
+        const { kind, crd, rest } = await watchNewKind("Going");
+        await client.delete(refOf(crd));
+        await expect.poll(() => client.get(refOf(crd)), patience).toBeUndefined();
+        expect(told(await rest()).filter((each) => each !== "end")).toEqual(["DELETED a"]);
+        await expect(take(client.watch(kind), 1)).rejects.toSatisfy(isKindAbsent);
       });
     });
 

@@ -1,5 +1,6 @@
 import { configMaps } from "@slipway/controller/kinds";
 import type { KubernetesObject, OwnerReference, PropagationPolicy } from "@slipway/objects";
+import { refOf } from "@slipway/objects/cluster";
 import { describe, expect, test } from "vitest";
 import { startTestCluster, type TestCluster } from "../testing/testing.ts";
 
@@ -37,6 +38,30 @@ describe("what becomes of dependents when their owner is deleted", () => {
     await expect.poll(() => names(cluster)).toEqual(left);
     if (left.length > 0) expect((await cluster.client.get(ref("child")))?.metadata.ownerReferences).toBeUndefined();
   });
+});
+
+test("an owner is still followed after its CRD has stopped serving the version that was watched", async () => {
+  const schema = { openAPIV3Schema: { type: "object" } };
+  const serving = (version: string) => ({
+    apiVersion: "apiextensions.k8s.io/v1",
+    kind: "CustomResourceDefinition",
+    metadata: { name: "things.acme.example" },
+    spec: {
+      group: "acme.example",
+      scope: "Namespaced",
+      names: { kind: "Thing", plural: "things" },
+      versions: ["v1", "v2"].map((name) => ({ name, served: name === version, storage: name === version, schema })),
+    },
+  });
+  await using cluster = await startTestCluster({ controllers: "basic" });
+  const { client } = cluster;
+  for (const version of ["v1", "v2"]) {
+    await client.apply(serving(version), { fieldManager: "test" });
+    const type = { apiVersion: `acme.example/${version}`, kind: "Thing" };
+    const owner = refOf(await client.create({ ...type, metadata: { name: "owner", namespace: "default" } }));
+    await client.delete(owner, { propagationPolicy: "Foreground" });
+    await expect.poll(() => client.get(owner), { timeout: 20_000 }).toBeUndefined();
+  }
 });
 
 test("an object of two owners loses the one that goes, and ends with the other", async () => {

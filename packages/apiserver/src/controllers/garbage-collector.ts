@@ -103,7 +103,10 @@ export class GarbageCollector {
         this.#queue.add(kindsKey);
         if (!isKindAbsent(error)) host.logError(`watch of ${kind.kind}`, error);
       };
-      this.#watches.push(followObjects(client, kind, follower, { signal: scope.signal, onError }));
+      // Each new watch takes the preferred version, because a CRD can stop serving the one that was watched.
+      const preferred = () => this.#kinds.find((each) => each.group === kind.group && each.kind === kind.kind) ?? kind;
+      const watch: typeof client.watch = (_kind, options) => client.watch(preferred(), options);
+      this.#watches.push(followObjects({ watch }, kind, follower, { signal: scope.signal, onError }));
     });
     return { ...scope, whenComplete };
   }

@@ -31,20 +31,25 @@ export class Catalog {
    * Replaces the kinds served for `owner`, starting with the next request. An empty list withdraws them. The change is
    * atomic: if any name belongs to another owner, nothing changes.
    *
+   * @param keepsWatches whether the new kinds read objects exactly as the present ones do, so that watches can go on
    * @returns the conflicting names; empty on success
    */
-  offer(owner: string, kinds: readonly ServedKind[]): readonly NameClash[] {
+  offer(owner: string, kinds: readonly ServedKind[], keepsWatches = false): readonly NameClash[] {
     const clashes = this.clashesOf(owner, kinds);
     if (clashes.length > 0) return clashes;
     const present = this.#offers.get(owner) ?? [];
-    const next = kinds.map((kind) => present.find((offer) => offer.kind === kind) ?? openOffer(kind));
+    const next = kinds.map((kind) => {
+      const same = present.find((offer) => addressOf(offer.kind) === addressOf(kind));
+      if (same?.kind === kind) return same;
+      return same !== undefined && keepsWatches ? { ...same, kind } : openOffer(kind);
+    });
     if (next.length === 0) this.#offers.delete(owner);
     else this.#offers.set(owner, next);
     const all = [...this.#offers.values()].flat();
     this.#byAddress = new Map(all.map((offer) => [addressOf(offer.kind), offer]));
     this.#kinds = all.map(({ kind }) => kind);
     for (const { kind, end } of present) {
-      if (!kinds.includes(kind)) end();
+      if (!next.some((offer) => offer.end === end)) end();
       if (!kinds.some(({ reader }) => reader === kind.reader)) kind.reader?.retire?.();
     }
     return [];

@@ -18,10 +18,13 @@ import {
   type RequestOptions,
   SlipwayError,
   type UserInfo,
+  type WatchEvent,
+  type WatchOptions,
   type WriteOptions,
 } from "@slipway/objects";
-import { abortScope } from "@slipway/objects/cluster";
+import { type AbortScope, abortScope } from "@slipway/objects/cluster";
 import { type Authorizer, requireAccess } from "./auth/authorization.ts";
+import type { Catalog, Offer } from "./catalog.ts";
 import { groupResource, isNamespaceKind, type ServedKind } from "./kinds/kind.ts";
 import type { Caller, ListRequest, WriteHow } from "./kinds/objects.ts";
 import { compareVersions } from "./kinds/version-priority.ts";
@@ -35,6 +38,7 @@ import {
   writeObject,
 } from "./registry/write-object.ts";
 import type { Verb } from "./request/request-info.ts";
+import { scopedWatch } from "./request/scoped-watch.ts";
 import { readJsonPatchBody, readPatched } from "./serializer/patches.ts";
 import type { ApiServer } from "./server.ts";
 
@@ -85,6 +89,31 @@ function localClient(server: LocalServer, user: UserInfo, authorizer: Authorizer
     requireVerb(target, verb);
     return target;
   };
+  /** Ends when the kind is replaced or withdrawn, because its reader would go on pruning objects to the former schema. */
+  async function* watchEvents(
+    kind: GroupVersionKind,
+    options: WatchOptions | undefined,
+    { signal, end }: AbortScope,
+  ): AsyncGenerator<WatchEvent, undefined> {
+    try {
+      if (signal.aborted) return;
+      const { ended } = findOffer(server.catalog, kind);
+      const reader = readerOf(await targetOf(kind, "watch", placeOf(options)), "watch");
+      const serving = abortScope([signal, ended]);
+      if (serving.signal.aborted) return;
+      const events = reader.watch(callerOf(serving), {
+        ...selection(options),
+        resourceVersion: options?.resourceVersion,
+        sendInitialEvents: options?.sendInitialEvents,
+      });
+      for await (const event of events) {
+        if (signal.aborted) return;
+        yield event;
+      }
+    } finally {
+      end();
+    }
+  }
   return {
     as: (other) => localClient(server, other, server.authorize),
     async get(ref, options) {
@@ -108,31 +137,13 @@ function localClient(server: LocalServer, user: UserInfo, authorizer: Authorizer
         resourceVersion,
       };
     },
-    async *watch(kind, options) {
-      const reader = readerOf(await targetOf(kind, "watch", placeOf(options)), "watch");
-      // Leaving the loop must stop the underlying watch immediately, even while it is waiting for an event.
-      const scope = abortScope(options?.signal);
-      try {
-        if (scope.signal.aborted) return;
-        const events = reader.watch(callerOf(scope), {
-          ...selection(options),
-          resourceVersion: options?.resourceVersion,
-          sendInitialEvents: options?.sendInitialEvents,
-        });
-        for await (const event of events) {
-          if (scope.signal.aborted) return;
-          yield event;
-        }
-      } finally {
-        scope.end();
-      }
-    },
+    watch: (kind, options) => scopedWatch(options?.signal, (scope) => watchEvents(kind, options, scope)),
     async follow(kind, listener) {
+      const { ended } = findOffer(server.catalog, kind);
       const { kind: served } = await targetOf(kind, "watch", placeOf(undefined));
-      const offer = server.catalog.find(served.group, served.version, served.names.plural);
       const followed = await served.reader?.follow?.(listener);
-      if (followed === undefined || offer === undefined) throw methodNotAllowed(groupResource(served), "watch");
-      return Object.assign(followed, { ended: offer.ended });
+      if (followed === undefined) throw methodNotAllowed(groupResource(served), "watch");
+      return Object.assign(followed, { ended });
     },
     async create(object, options) {
       const key = keyOf(object);
@@ -205,6 +216,12 @@ function findKind(kinds: readonly ServedKind[], kind: GroupVersionKind): ServedK
   );
   if (found !== undefined) return found;
   throw notServed(kind.kind, kind);
+}
+
+function findOffer(catalog: Catalog, kind: GroupVersionKind): Offer {
+  const offer = catalog.find(kind.group, kind.version, findKind(catalog.kinds, kind).names.plural);
+  if (offer === undefined) throw notServed(kind.kind, kind);
+  return offer;
 }
 
 function notServed(what: string, { group, version }: GroupVersionKind): SlipwayError {

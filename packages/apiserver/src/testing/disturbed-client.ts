@@ -7,6 +7,7 @@ import {
   type RequestOptions,
 } from "@slipway/objects";
 import { pause } from "@slipway/objects/cluster";
+import { scopedWatch } from "../generic/request/scoped-watch.ts";
 import type { Disturbances } from "./disturbances.ts";
 
 type Place = GroupVersionKind & Partial<Pick<ObjectRef, "namespace" | "name" | "subresource">>;
@@ -66,17 +67,19 @@ export function disturbedClient(
     patch: (ref, operations, options) =>
       send("PATCH", pathOf(ref), options, () => client.patch(ref, operations, options)),
     delete: (ref, options) => send("DELETE", pathOf(ref), options, () => client.delete(ref, options)),
-    watch: (kind, options) => ({
-      async *[Symbol.asyncIterator]() {
-        const delayMs = disturbances.meet("GET", watchUrl(listed(kind, options?.namespace)));
-        const signal = options?.signal ?? new AbortController().signal;
-        for await (const event of client.watch(kind, options)) {
-          if (delayMs > 0) await pause(delayMs, signal).catch(() => {}); // an aborted watch ends without an error
-          if (signal.aborted) return;
-          yield event;
+    watch: (kind, options) =>
+      scopedWatch(options?.signal, async function* ({ signal, end }) {
+        try {
+          const delayMs = disturbances.meet("GET", watchUrl(listed(kind, options?.namespace)));
+          for await (const event of client.watch(kind, { ...options, signal })) {
+            if (delayMs > 0) await pause(delayMs, signal);
+            if (signal.aborted) return;
+            yield event;
+          }
+        } finally {
+          end();
         }
-      },
-    }),
+      }),
     ...(follow && {
       follow: (kind, listener) => send("GET", watchUrl(listed(kind)), undefined, () => follow(kind, listener)),
     }),

@@ -7,6 +7,7 @@ import { createSigningKey, readSigningKey } from "../generic/auth/signing-key.ts
 import { ResourceReader } from "../generic/cacher/reader.ts";
 import type { ApiRequest, ApiResponse, RequestHandler } from "../generic/request/request.ts";
 import type { OperationOptions } from "../generic/request/scope.ts";
+import { scopedWatch } from "../generic/request/scoped-watch.ts";
 import type { ApiServer } from "../generic/server.ts";
 import { createMemoryStorage } from "../generic/storage/memory-storage.ts";
 import type { ObjectStorage } from "../generic/storage/storage.ts";
@@ -284,12 +285,10 @@ class OpenWatches {
     return {
       ...client,
       as: (user) => this.of(client.as(user)),
-      watch: (kind, options) => ({
-        [Symbol.asyncIterator]: () => {
-          const scope = abortScope(options?.signal);
-          return this.#cuttable(client.watch(kind, { ...options, signal: scope.signal }), scope, atCut);
-        },
-      }),
+      watch: (kind, options) =>
+        scopedWatch(options?.signal, (scope) =>
+          this.#cuttable(client.watch(kind, { ...options, signal: scope.signal }), scope, atCut),
+        ),
     };
   }
 

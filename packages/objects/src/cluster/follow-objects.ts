@@ -21,7 +21,7 @@ export interface FollowOptions {
   readonly signal: AbortSignal;
   /** Called with the error when a watch fails, before the next one is opened. */
   readonly onError: (error: unknown) => void;
-  /** The pause between two watches, in milliseconds. It grows up to eightfold while they keep failing. @default 1_000 */
+  /** The pause after a watch that has failed, in milliseconds. It grows up to eightfold while they keep failing. @default 1_000 */
   readonly retryMs?: number | undefined;
   /** @default all objects of the kind */
   readonly selection?: Omit<ObjectSelection, "signal"> | undefined;
@@ -38,18 +38,25 @@ export async function followObjects(
 ): Promise<void> {
   const known = new Map<string, KubernetesObject>();
   let failures = 0;
+  let briefWatches = 0;
   while (!signal.aborted) {
+    const openedMs = Date.now();
+    let pauseMs: number;
     try {
       follower.listing?.();
       const events = client.watch(kind, { ...selection, signal, sendInitialEvents: true });
       await followWatch(events, follower, known, transform, () => {
         failures = 0;
       });
+      // A server ends a watch when its CRD changes. The next one opens at once, unless they keep ending right away.
+      briefWatches = Date.now() - openedMs < retryMs ? briefWatches + 1 : 0;
+      pauseMs = Math.min(2 ** briefWatches - 1, retryMs);
     } catch (error) {
       failures = isExpired(error) ? 0 : failures + 1;
       if (!signal.aborted && !isExpired(error)) onError(error);
+      pauseMs = retryMs * Math.min(2 ** Math.max(failures - 1, 0), 8);
     }
-    if (!signal.aborted) await pause(retryMs * Math.min(2 ** Math.max(failures - 1, 0), 8), signal);
+    if (!signal.aborted) await pause(pauseMs, signal);
   }
 }
 

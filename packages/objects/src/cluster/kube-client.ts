@@ -84,7 +84,7 @@ export interface FollowedObjects {
 }
 
 export interface FollowedKind extends FollowedObjects {
-  /** Aborts when the served kind is replaced. No further changes are delivered. */
+  /** Aborts when the served kind is replaced. Follow the kind again then, because its schema may have changed. */
   readonly ended: AbortSignal;
 }
 
@@ -159,7 +159,10 @@ export interface KubeClient {
   list(kind: GroupVersionKind, options?: ListOptions): Promise<ObjectList>;
   /** Like `list`, but returns only apiVersion, kind and metadata, so Secret values never leave the server. */
   listMetadata(kind: GroupVersionKind, options?: ListOptions): Promise<ObjectList>;
-  /** Ends when the signal aborts or the consumer leaves the loop; refusals and ERROR events are thrown. */
+  /**
+   * Ends when the signal aborts, the consumer leaves the loop or the server ends the watch, as it does when the kind's
+   * definition changes or goes. Refusals and ERROR events are thrown.
+   */
   watch(kind: GroupVersionKind, options?: WatchOptions): AsyncIterable<WatchEvent>;
   /**
    * Calls `listener` for each change before the writer gets its response, preserving order across kinds. Only

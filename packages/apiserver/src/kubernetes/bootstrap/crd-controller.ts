@@ -63,8 +63,8 @@ class DefinitionController {
   readonly #options: DefinitionControllerOptions;
   /** CRDs with a name conflict. They are checked again when another CRD releases its names. */
   readonly #waiting = new Map<string, KubernetesObject>();
-  /** A fingerprint of each served CRD, by name, to detect changes. */
-  readonly #served = new Map<string, string>();
+  /** Each CRD as it is served, by name, to detect changes. */
+  readonly #served = new Map<string, KubernetesObject>();
   readonly #ending = new Set<string>();
 
   constructor(definitions: ServedKind, options: DefinitionControllerOptions) {
@@ -111,14 +111,16 @@ class DefinitionController {
 
   /** @returns whether the served kinds changed */
   #serve(definition: KubernetesObject): boolean {
-    const { name = "", uid, generation, deletionTimestamp } = definition.metadata;
+    const { name = "", uid, deletionTimestamp } = definition.metadata;
     if (!isEstablished(definition)) return false;
     const accepted = withAcceptedNames(definition);
-    const madeOf = JSON.stringify([uid, generation, deletionTimestamp !== undefined, namesOf(accepted)]);
-    if (this.#served.get(name) === madeOf) return false;
-    this.#served.set(name, madeOf);
+    const served = this.#served.get(name);
+    const readsAlike = served?.metadata.uid === uid && jsonEquals(served?.spec, accepted.spec);
+    this.#served.set(name, accepted);
+    if (readsAlike && served?.metadata.deletionTimestamp === deletionTimestamp) return false;
     try {
-      this.#options.server.catalog.offer(ownerOf(name), this.#options.kindsOf(accepted));
+      // Watches outlast the start of a CRD's deletion, so that they report the deletion of its objects.
+      this.#options.server.catalog.offer(ownerOf(name), this.#options.kindsOf(accepted), readsAlike);
       return true;
     } catch (error) {
       this.#options.host.logError(`${ownerOf(name)}: stays served as it was before`, error);

@@ -1,0 +1,20 @@
+import { expect, onTestFinished, test, vi } from "vitest";
+import { abortScope } from "./abort-scope.ts";
+import { followObjects } from "./follow-objects.ts";
+
+test("a watch that the server ends is reopened at once, and only once a second if that keeps happening", async () => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const watch = vi.fn(async function* () {});
+  const { signal, end } = abortScope();
+  const kind = { group: "", version: "v1", kind: "Pod" };
+  const following = followObjects({ watch }, kind, { changed() {}, deleted() {} }, { signal, onError() {} });
+  await vi.advanceTimersByTimeAsync(1);
+  expect(watch).toHaveBeenCalledTimes(2);
+  await vi.advanceTimersByTimeAsync(2_000);
+  watch.mockClear();
+  await vi.advanceTimersByTimeAsync(5_000);
+  expect(watch).toHaveBeenCalledTimes(5);
+  end();
+  await following;
+});
