@@ -4,10 +4,11 @@
  *
  *   {"start": {"name", "command", "args", "env", "log"}}   → {"started": {"name", "pid"}}, later {"exited": {"name", "reason"}}
  *   {"remove": [folders]}                                  what is removed at the end; replaces what was said before
+ *   {"last": {"command", "args"}}                          runs when the programs have ended, before that removal
  *
  * Plain JavaScript, because it runs as a process of its own from sources as well as from a build.
  */
-import { spawn } from "node:child_process";
+import { spawn, spawnSync } from "node:child_process";
 import { closeSync, openSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { createInterface } from "node:readline";
@@ -18,6 +19,8 @@ const ended = new Map();
 const running = new Set();
 /** @type {readonly string[]} */
 let folders = [];
+/** @type {{ command: string, args: string[] } | undefined} */
+let last;
 let isEnding = false;
 
 process.stdout.on("error", () => {}); // nobody reads any more
@@ -31,6 +34,7 @@ createInterface({ input: process.stdin })
 function obey(line) {
   const command = JSON.parse(line);
   if (command.remove !== undefined) folders = command.remove;
+  if (command.last !== undefined) last = command.last;
   if (command.start !== undefined && !isEnding) start(command.start);
 }
 
@@ -59,6 +63,7 @@ async function end() {
   isEnding = true;
   for (const child of running) child.kill("SIGKILL");
   await Promise.all(ended.values());
+  if (last !== undefined) spawnSync(last.command, last.args, { stdio: "ignore" });
   for (const folder of folders) await rm(folder, { recursive: true, force: true, maxRetries: 5 }).catch(() => {});
   process.exit(0);
 }

@@ -48,10 +48,14 @@ export class ApiClient implements Disposable {
 const POLL_INTERVAL_MS = 25;
 
 /** Asks until the answer is yes; failures count as no. Rejects with the signal's reason. */
-export async function poll(isDone: () => Promise<boolean>, signal: AbortSignal): Promise<void> {
+export async function poll(
+  isDone: () => Promise<boolean>,
+  signal: AbortSignal,
+  intervalMs: number = POLL_INTERVAL_MS,
+): Promise<void> {
   for (;;) {
     signal.throwIfAborted();
     if (await isDone().catch(() => false)) return;
-    await sleep(POLL_INTERVAL_MS, undefined, { signal }).catch(() => signal.throwIfAborted());
+    await sleep(intervalMs, undefined, { signal }).catch(() => signal.throwIfAborted());
   }
 }

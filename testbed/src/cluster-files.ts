@@ -1,7 +1,7 @@
 import { mkdir, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { createAuthority, createSigningKey, type KeyPair } from "./certificates.ts";
+import { type CertificateAuthority, createAuthority, createSigningKey, type KeyPair } from "./certificates.ts";
 import { formatEgressSelector } from "./egress.ts";
 import { TestbedError } from "./errors.ts";
 import { formatKubeconfig } from "./kubeconfig.ts";
@@ -30,6 +30,7 @@ export interface ClusterFiles extends ClusterFolders {
   readonly kubeconfig: string;
   readonly controllerManagerKubeconfig: string;
   readonly admin: KeyPair;
+  readonly authority: CertificateAuthority;
   /** PEM. */
   readonly ca: string;
   /** PEM: signs what the aggregator presents to the servers behind it, and nothing else. */
@@ -57,6 +58,11 @@ export async function makeFolders(data: string | undefined): Promise<ClusterFold
   return folders;
 }
 
+/** The folder with a node's private files, its images and its volumes. */
+export function nodeRootOf({ runtime }: ClusterFolders): string {
+  return join(runtime, "root");
+}
+
 /** Notes which process keeps the data folder in use. */
 export async function noteSupervisor({ supervisorNote }: ClusterFolders, pid: number): Promise<void> {
   await writeFile(supervisorNote, `${pid}\n`);
@@ -72,7 +78,7 @@ async function assertNotInUse(folder: string): Promise<void> {
   );
 }
 
-function isRunning(pid: number): boolean {
+export function isRunning(pid: number): boolean {
   try {
     process.kill(pid, 0);
     return true;
@@ -85,14 +91,18 @@ function isRunning(pid: number): boolean {
  * New certificates, and kubeconfigs for the server at `url`. A start over older data renews them: nothing that is kept in
  * etcd depends on them except service account tokens.
  */
-export async function writeClusterFiles(folders: ClusterFolders, url: string): Promise<ClusterFiles> {
+export async function writeClusterFiles(
+  folders: ClusterFolders,
+  url: string,
+  otherAddresses: readonly string[] = [],
+): Promise<ClusterFiles> {
   const authority = createAuthority("testbed-ca");
   const frontProxy = createAuthority("testbed-front-proxy-ca");
   const server = authority.issue({
     usage: "server",
     commonName: "kube-apiserver",
     dnsNames: ["localhost", "kubernetes", "kubernetes.default", "kubernetes.default.svc"],
-    ipAddresses: ["127.0.0.1"],
+    ipAddresses: ["127.0.0.1", ...otherAddresses],
   });
   const admin = authority.issue({ usage: "client", commonName: "admin", organizations: ["system:masters"] });
   const manager = authority.issue({ usage: "client", commonName: "system:kube-controller-manager" });
@@ -109,6 +119,7 @@ export async function writeClusterFiles(folders: ClusterFolders, url: string): P
     kubeconfig: join(folders.data, "kubeconfig"),
     controllerManagerKubeconfig: join(pki, "controller-manager.kubeconfig"),
     admin,
+    authority,
     ca: authority.certificate,
     frontProxyCa: frontProxy.certificate,
   };

@@ -1,13 +1,6 @@
-import { type RequestOptions, request } from "node:http";
 import { join } from "node:path";
 import { ApiClient, poll } from "./api-client.ts";
-import {
-  type ClusterFiles,
-  type ClusterFolders,
-  makeFolders,
-  noteSupervisor,
-  writeClusterFiles,
-} from "./cluster-files.ts";
+import { type ClusterFiles, makeFolders, nodeRootOf, noteSupervisor, writeClusterFiles } from "./cluster-files.ts";
 import {
   apiServerArguments,
   controllerManagerArguments,
@@ -17,15 +10,20 @@ import {
   sourceControllerArguments,
 } from "./command-lines.ts";
 import { helmReleaseFile, sourceDefinitions } from "./definitions.ts";
-import { egressProxy, proxyEnvironment } from "./egress.ts";
+import { egressProxy } from "./egress.ts";
 import { TestbedError } from "./errors.ts";
+import { network } from "./node/network.ts";
+import { ensureNodePrograms, type RealNode, startNode } from "./node/node.ts";
 import { assertFreePort, findFreePorts } from "./ports.ts";
 import { ensurePrograms, type ProgramPaths } from "./program-cache.ts";
 import type { ProgramName } from "./programs.ts";
 import { type RunOptions, runProgram } from "./run-program.ts";
+import { isHealthy, isSocketHealthy, Start, type StartOptions } from "./start.ts";
 import { type ProgramExit, ProgramExitError, type RunningProgram, Supervisor } from "./supervisor.ts";
 
-export interface RealClusterOptions {
+export interface RealClusterOptions extends StartOptions {
+  /** Also runs a node with real pods, which needs root. It excludes `flux` and `data`. @default false */
+  readonly pods?: boolean | undefined;
   /** Also runs Flux's source-controller and helm-controller, with their CustomResourceDefinitions. @default false */
   readonly flux?: boolean | undefined;
   /** Where kube-apiserver listens on 127.0.0.1. @default any free port */
@@ -35,19 +33,12 @@ export interface RealClusterOptions {
    * @default nothing is kept
    */
   readonly data?: string | undefined;
-  /**
-   * Give up when the cluster is not ready after this long, in milliseconds. Building programs is not counted.
-   * @default 240_000
-   */
-  readonly timeoutMs?: number | undefined;
-  /** Aborting ends what was started, and rejects. */
-  readonly signal?: AbortSignal | undefined;
 }
 
-const realClusterDefaults = { timeoutMs: 240_000 } as const satisfies RealClusterOptions;
-
-/** A Kubernetes cluster without nodes, made of the real programs. Disposing ends all of it. */
+/** A Kubernetes cluster made of the real programs. Disposing ends all of it. */
 export interface RealCluster extends AsyncDisposable {
+  /** Is there with `pods`. */
+  readonly node: RealNode | undefined;
   /** `https://127.0.0.1:6443`: kube-apiserver. */
   readonly url: string;
   /** Path. Its user is a member of `system:masters`. */
@@ -87,21 +78,37 @@ const fluxNames = ["source-controller", "helm-controller"] as const;
 const MAX_ATTEMPTS = 5;
 
 /**
- * Starts etcd, kube-apiserver and kube-controller-manager on loopback, and Flux if asked for. Resolves when all of them
+ * Starts etcd, kube-apiserver and kube-controller-manager on loopback, and Flux or a node if asked for. Resolves when all
  * are ready. Programs that are not there yet are built first, which takes minutes: `ensurePrograms` does it beforehand.
  *
  * Every program ends with this process, however that ends. Any number of clusters may run side by side.
  *
  * @throws {TestbedError} when a program cannot be built or ends; the message has the end of its log.
+ * @throws {MachineLacksError} when this machine cannot run pods.
  */
+export function startRealCluster(
+  options: RealClusterOptions & { readonly pods: true },
+): Promise<RealCluster & { readonly node: RealNode }>;
+export function startRealCluster(options?: RealClusterOptions): Promise<RealCluster>;
 export async function startRealCluster(options: RealClusterOptions = {}): Promise<RealCluster> {
-  const { signal } = options;
-  const paths = await ensurePrograms<ProgramName>([...baseNames, ...(options.flux === true ? fluxNames : [])], {
-    signal,
-  });
+  const paths = await ensureClusterPrograms(options);
   if (options.port === undefined) return retryIfPortTaken(() => startOnce(paths, options));
   await assertFreePort(options.port);
   return startOnce(paths, options);
+}
+
+async function ensureClusterPrograms({
+  pods,
+  flux,
+  data,
+  signal,
+}: RealClusterOptions): Promise<ProgramPaths<ProgramName>> {
+  if (pods !== true)
+    return ensurePrograms<ProgramName>([...baseNames, ...(flux === true ? fluxNames : [])], { signal });
+  if (flux === true || data !== undefined) {
+    throw new TestbedError("A cluster with pods runs no Flux and keeps no data. Leave out pods, or flux and data.");
+  }
+  return (await ensureNodePrograms(signal)) as ProgramPaths<ProgramName>;
 }
 
 /** Between the search for a free port and its use, another process may have taken it. */
@@ -116,7 +123,7 @@ export async function retryIfPortTaken<Started>(start: () => Promise<Started>): 
 }
 
 function isPortTaken(error: unknown): boolean {
-  return error instanceof ProgramExitError && error.tail.includes("address already in use");
+  return error instanceof ProgramExitError && /address already in use/i.test(error.tail);
 }
 
 async function startOnce(paths: ProgramPaths<ProgramName>, options: RealClusterOptions): Promise<RealCluster> {
@@ -124,37 +131,45 @@ async function startOnce(paths: ProgramPaths<ProgramName>, options: RealClusterO
   const supervisor = await Supervisor.start(folders.logs);
   supervisor.removeAtEnd([folders.runtime, folders.supervisorNote]);
   try {
-    return await startPrograms(new Start(paths, folders, supervisor, options));
+    return await startPrograms(new Start(paths, folders, supervisor, options), options);
   } catch (error) {
     // The logs stay for whoever reads the message, unless it tells of nothing that is in them.
     const logsAreNews = error instanceof TestbedError && !isPortTaken(error) && error !== options.signal?.reason;
-    if (logsAreNews && options.data === undefined) supervisor.removeAtEnd([]);
+    if (logsAreNews && options.data === undefined) supervisor.removeAtEnd([nodeRootOf(folders)]);
     await supervisor[Symbol.asyncDispose]();
     throw error;
   }
 }
 
-async function startPrograms(start: Start): Promise<RealCluster> {
-  const { options, folders, supervisor, paths } = start;
+async function startPrograms(start: Start, options: RealClusterOptions): Promise<RealCluster> {
+  const { folders, supervisor, paths } = start;
   await noteSupervisor(folders, supervisor.pid);
   const [port = 0, storage = 0, sourceHealth = 0, helmHealth = 0] = await findFreePorts(4);
   const url = `https://127.0.0.1:${options.port ?? port}`;
-  const files = await writeClusterFiles(folders, url);
+  const files = await writeClusterFiles(folders, url, options.pods === true ? [network.node, network.apiService] : []);
   using client = new ApiClient(url, files.ca, files.admin);
   const run = kubectlRunner(paths.kubectl, files);
 
   const startedAtMs = performance.now();
-  await supervisor.start({ name: "egress-proxy", command: process.execPath, args: [egressProxy, files.egressSocket] });
-  await start.program("etcd", etcdArguments(files, { isKept: options.data !== undefined }));
-  await start.ready("etcd", (signal) => poll(() => isSocketHealthy(files.etcdSocket), signal));
-  await start.ready("egress-proxy", (signal) => poll(() => isSocketHealthy(files.egressSocket), signal));
-  await start.program("kube-apiserver", apiServerArguments(files, options.port ?? port));
-  await start.ready("kube-apiserver", (signal) => client.waitFor("/readyz", signal));
-  await Promise.all([
-    startControllerManager(start, files, client),
-    ...(options.flux === true ? [startFlux(start, files, run, { storage, sourceHealth, helmHealth })] : []),
-  ]);
+  const node = options.pods === true ? await startNode(start, files, url, client) : undefined;
+  if (node === undefined) {
+    await supervisor.start({
+      name: "egress-proxy",
+      command: process.execPath,
+      args: [egressProxy, files.egressSocket],
+    });
+    await start.program("etcd", etcdArguments(files, { isKept: options.data !== undefined }));
+    await start.ready("etcd", (signal) => poll(() => isSocketHealthy(files.etcdSocket), signal));
+    await start.ready("egress-proxy", (signal) => poll(() => isSocketHealthy(files.egressSocket), signal));
+    await start.program("kube-apiserver", apiServerArguments(files, options.port ?? port));
+    await start.ready("kube-apiserver", (signal) => client.waitFor("/readyz", signal));
+    await Promise.all([
+      startControllerManager(start, files, client),
+      ...(options.flux === true ? [startFlux(start, files, run, { storage, sourceHealth, helmHealth })] : []),
+    ]);
+  }
   return {
+    node,
     url,
     kubeconfig: files.kubeconfig,
     kubectl: paths.kubectl,
@@ -203,50 +218,6 @@ export async function startFlux(
   await start.ready("helm-controller", (signal) => poll(() => isHealthy(ports.helmHealth), signal));
 }
 
-/** One attempt to start a cluster: what has to be ready is waited for until then, and no longer than the programs run. */
-export class Start {
-  readonly paths: ProgramPaths<ProgramName>;
-  readonly folders: ClusterFolders;
-  readonly supervisor: Supervisor;
-  readonly options: RealClusterOptions;
-  readonly #timeoutMs: number;
-  readonly #deadline: AbortSignal;
-
-  constructor(
-    paths: ProgramPaths<ProgramName>,
-    folders: ClusterFolders,
-    supervisor: Supervisor,
-    options: RealClusterOptions,
-  ) {
-    this.paths = paths;
-    this.folders = folders;
-    this.supervisor = supervisor;
-    this.options = options;
-    this.#timeoutMs = options.timeoutMs ?? realClusterDefaults.timeoutMs;
-    this.#deadline = AbortSignal.timeout(this.#timeoutMs);
-  }
-
-  async program(name: ProgramName, args: readonly string[], env?: Readonly<Record<string, string>>): Promise<void> {
-    await this.supervisor.start({ name, command: this.paths[name], args, env: { ...env, ...proxyEnvironment(name) } });
-  }
-
-  /** Waits for a program to be ready; the work ends with the signal it gets. */
-  async ready(name: ProgramName | "egress-proxy", work: (signal: AbortSignal) => Promise<void>): Promise<void> {
-    const { signal } = this.options;
-    try {
-      await this.supervisor.race(work(AbortSignal.any([this.#deadline, ...(signal === undefined ? [] : [signal])])));
-    } catch (cause) {
-      signal?.throwIfAborted(); // whatever the work makes of it
-      if (!this.#deadline.aborted || cause instanceof ProgramExitError) throw cause;
-      const log = join(this.folders.logs, `${name}.log`);
-      throw new TestbedError(
-        `${name} is not ready after ${this.#timeoutMs / 1000} s. The end of ${log}:\n${await this.supervisor.tail(name)}`,
-        { cause },
-      );
-    }
-  }
-}
-
 export function kubectlRunner(
   kubectl: string,
   { kubeconfig, runtime }: Pick<ClusterFiles, "kubeconfig" | "runtime">,
@@ -264,23 +235,4 @@ export function kubectlRunner(
       }
     }
   };
-}
-
-function isSocketHealthy(socketPath: string): Promise<boolean> {
-  return answersOk({ socketPath, path: "/health" });
-}
-
-export function isHealthy(port: number): Promise<boolean> {
-  return answersOk({ host: "127.0.0.1", port, path: "/readyz" });
-}
-
-function answersOk(address: RequestOptions): Promise<boolean> {
-  return new Promise((resolve, reject) => {
-    const outgoing = request(address, (answer) => {
-      answer.resume();
-      resolve(answer.statusCode === 200);
-    });
-    outgoing.once("error", reject);
-    outgoing.end();
-  });
 }

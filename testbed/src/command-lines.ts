@@ -28,7 +28,11 @@ export function etcdArguments({ data, etcdSocket }: ClusterFiles, { isKept }: { 
   });
 }
 
-export function apiServerArguments({ egressSelector, etcdSocket, pki }: ClusterFiles, port: number): string[] {
+export function apiServerArguments(
+  { egressSelector, etcdSocket, pki }: ClusterFiles,
+  port: number,
+  overrides: Readonly<Record<string, string>> = {},
+): string[] {
   return flags({
     "etcd-servers": `unix://${etcdSocket}`,
     "egress-selector-config-file": egressSelector,
@@ -52,6 +56,7 @@ export function apiServerArguments({ egressSelector, etcdSocket, pki }: ClusterF
     "requestheader-username-headers": "X-Remote-User",
     "requestheader-group-headers": "X-Remote-Group",
     "requestheader-extra-headers-prefix": "X-Remote-Extra-",
+    ...overrides,
   });
 }
 

@@ -7,3 +7,12 @@ export class TestbedError extends Error {
 export class ModuleRefusedError extends TestbedError {
   override readonly name = "ModuleRefusedError";
 }
+
+/** This machine cannot run a node with pods, and the testbed cannot install what is missing. */
+export class MachineLacksError extends TestbedError {
+  override readonly name = "MachineLacksError";
+
+  constructor(missing: readonly string[]) {
+    super(`A node with pods needs what this machine lacks: ${missing.join("; ")}.`);
+  }
+}

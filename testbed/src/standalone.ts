@@ -1,7 +1,7 @@
 import { mkdtemp, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { poll } from "./api-client.ts";
-import { isHealthy, kubectlRunner, retryIfPortTaken, Start, startFlux } from "./cluster.ts";
+import { kubectlRunner, retryIfPortTaken, startFlux } from "./cluster.ts";
 import { makeFolders } from "./cluster-files.ts";
 import { controllerFlags, flags } from "./command-lines.ts";
 import { sourceDefinitions } from "./definitions.ts";
@@ -11,6 +11,7 @@ import { findFreePorts } from "./ports.ts";
 import { ensurePrograms } from "./program-cache.ts";
 import { type ProgramName, readProgram } from "./programs.ts";
 import { runProgram } from "./run-program.ts";
+import { isHealthy, Start } from "./start.ts";
 import { type RunningProgram, Supervisor } from "./supervisor.ts";
 
 /** Programs of the testbed that run without its kube-apiserver. They end when disposed, or with this process. */

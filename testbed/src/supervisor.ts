@@ -4,13 +4,17 @@ import { readFile, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { TestbedError } from "./errors.ts";
+import { runProgram } from "./run-program.ts";
 
-/** A program of a cluster, as it is started. */
-export interface ProgramStart {
-  /** Names the program, and its log. */
-  readonly name: string;
+export interface CommandLine {
   readonly command: string;
   readonly args: readonly string[];
+}
+
+/** A program of a cluster, as it is started. */
+export interface ProgramStart extends CommandLine {
+  /** Names the program, and its log. */
+  readonly name: string;
   /** Beside that of this process. @default nothing */
   readonly env?: Readonly<Record<string, string>> | undefined;
 }
@@ -54,6 +58,7 @@ export class Supervisor implements AsyncDisposable {
   readonly #killed = new Map<string, () => void>();
   #report: (exit: ProgramExit) => void = () => {};
   #folders: readonly string[] = [];
+  #last: CommandLine | undefined;
   #isEnding = false;
 
   private constructor(child: ChildProcess, pid: number, logFolder: string) {
@@ -110,6 +115,12 @@ export class Supervisor implements AsyncDisposable {
     this.#send({ remove: folders });
   }
 
+  /** Sets a command that runs when all programs have ended, before folders are removed. It may run twice. */
+  runAtEnd(last: CommandLine): void {
+    this.#last = last;
+    this.#send({ last });
+  }
+
   /**
    * Settles as `work` does.
    *
@@ -133,6 +144,7 @@ export class Supervisor implements AsyncDisposable {
     this.#child.stdin?.end();
     await this.#gone;
     // Done already, unless the supervisor was killed.
+    if (this.#last !== undefined) await runProgram(this.#last.command, this.#last.args);
     for (const folder of this.#folders) await rm(folder, { recursive: true, force: true, maxRetries: 5 });
   }
 

@@ -1,0 +1,104 @@
+import { existsSync } from "node:fs";
+import { chmod, cp, mkdir, readdir, rename, symlink, writeFile } from "node:fs/promises";
+import { basename, join } from "node:path";
+import type { DebianTools } from "../node/tools.ts";
+import { runProgram } from "../run-program.ts";
+
+/** Each function here fills the folder `layer` with files of an image, and resolves to that folder. */
+
+const users = Object.entries({ root: 0, postgres: 999, node: 1000 });
+
+/** A shell, busybox's other commands, users and `/tmp`. */
+export async function busyboxLayer(layer: string, { root }: DebianTools): Promise<string> {
+  const busybox = join(root, existsSync(join(root, "bin/busybox")) ? "bin" : "usr/bin", "busybox");
+  await cp(busybox, join(layer, "bin/busybox"));
+  for (const name of (await runProgram(busybox, ["--list"])).trim().split("\n")) {
+    if (name !== "busybox") await symlink("busybox", join(layer, "bin", name));
+  }
+  for (const folder of ["etc", "usr/bin"]) await mkdir(join(layer, folder), { recursive: true });
+  await symlink("/bin/busybox", join(layer, "usr/bin/env"));
+  await writeFile(
+    join(layer, "etc/passwd"),
+    users.map(([name, id]) => `${name}:x:${id}:${id}::/tmp:/bin/sh\n`),
+  );
+  await writeFile(
+    join(layer, "etc/group"),
+    users.map(([name, id]) => `${name}:x:${id}:\n`),
+  );
+  await makeSharedFolder(join(layer, "tmp"));
+  return layer;
+}
+
+/** Understands the most common variables of the public image. */
+const startPostgres = `#!/bin/sh -e
+: "\${POSTGRES_PASSWORD:?}" "\${POSTGRES_USER:=postgres}" "\${POSTGRES_DB:=$POSTGRES_USER}"
+mkdir -p "$PGDATA"
+if [ "$(id -u)" = 0 ]; then
+  chown postgres "$PGDATA"
+  exec start-stop-daemon --start --chuid postgres --pidfile /none --exec "$0"
+fi
+if [ ! -e "$PGDATA/PG_VERSION" ]; then
+  printf '%s\\n' "$POSTGRES_PASSWORD" >/tmp/password
+  initdb --no-sync --username "$POSTGRES_USER" --pwfile /tmp/password
+  echo "host all all all scram-sha-256" >>"$PGDATA/pg_hba.conf"
+  [ "$POSTGRES_DB" = postgres ] || printf 'create database "%s"\\n' "$POSTGRES_DB" | postgres --single postgres
+fi
+exec postgres -h '*'
+`;
+
+/** Debian's PostgreSQL with its clients, and the command `start-postgres`. */
+export async function postgresLayer(layer: string, debian: DebianTools): Promise<string> {
+  const filter = (path: string): boolean => !/^(?:bitcode|llvm|man$)/.test(basename(path));
+  const options = { recursive: true, verbatimSymlinks: true, filter };
+  for (const folder of ["usr/lib/postgresql", "usr/share/postgresql", "usr/share/zoneinfo"]) {
+    const source = existsSync(join(debian.root, folder)) ? debian.root : "/";
+    await cp(join(source, folder), join(layer, folder), options);
+  }
+  const [major = ""] = await readdir(join(layer, "usr/lib/postgresql"));
+  const bin = join("/usr/lib/postgresql", major, "bin");
+  const programs = await readdir(join(layer, bin));
+  await mkdir(join(layer, "usr/local/bin"), { recursive: true });
+  for (const name of programs) await symlink(join(bin, name), join(layer, "usr/local/bin", name));
+  await writeFile(join(layer, "usr/local/bin/start-postgres"), startPostgres, { mode: 0o755 });
+  await makeSharedFolder(join(layer, "var/run/postgresql"));
+  await copyLibraries(
+    layer,
+    programs.map((name) => join(layer, bin, name)),
+    debian,
+  );
+  return layer;
+}
+
+/** The Node that runs this process, and the package of `sources`, installed by the steps of the Dockerfile. */
+export async function slipwayLayer(
+  layer: string,
+  sources: string,
+  debian: DebianTools,
+  signal: AbortSignal | undefined,
+): Promise<string> {
+  const cwd = join(layer, "slipway");
+  const env = { npm_config_prefer_offline: "true", npm_config_loglevel: "error" };
+  await mkdir(cwd, { recursive: true });
+  const printed = await runProgram("npm", ["pack"], { cwd: sources, env, signal });
+  await runProgram("tar", ["-xzf", join(sources, printed.trim().split("\n").at(-1) ?? "")], { cwd, signal });
+  await cp(join(cwd, "package/packages/cli/dist/image"), cwd, { recursive: true });
+  await runProgram("npm", ["ci", "--ignore-scripts", "--no-audit"], { cwd, env, signal });
+  await rename(join(cwd, "package"), join(cwd, "node_modules/slipway"));
+  await cp(process.execPath, join(layer, "usr/local/bin/node"));
+  const addons = (await readdir(cwd, { recursive: true })).filter((file) => /-gnu\b.*\.node$/.test(file));
+  await copyLibraries(layer, [process.execPath, ...addons.map((file) => join(cwd, file))], debian);
+  return layer;
+}
+
+/** Copies the shared libraries of programs to `/lib`, and their loader to the path that the programs name. */
+async function copyLibraries(layer: string, programs: readonly string[], { env }: DebianTools): Promise<void> {
+  const listed = await runProgram("ldd", programs, { env });
+  const lines = [...listed.matchAll(/^\t(?:(\S+) => )?(\/.*) \(0x/gm)];
+  const sources = new Map(lines.map(([, name, path = ""]) => [name === undefined ? path : join("lib", name), path]));
+  for (const [target, source] of sources) await cp(source, join(layer, target), { dereference: true });
+}
+
+async function makeSharedFolder(folder: string): Promise<void> {
+  await mkdir(folder, { recursive: true });
+  await chmod(folder, 0o1777);
+}

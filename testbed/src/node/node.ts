@@ -1,0 +1,92 @@
+import { delimiter, dirname, join } from "node:path";
+import { type ApiClient, poll } from "../api-client.ts";
+import type { ClusterFiles } from "../cluster-files.ts";
+import { apiServerArguments, controllerManagerArguments, etcdArguments } from "../command-lines.ts";
+import { ensureWorkloadImages } from "../images/images.ts";
+import { ensurePrograms, type ProgramPaths } from "../program-cache.ts";
+import { type RunOptions, runProgram } from "../run-program.ts";
+import { isSocketHealthy, type Start } from "../start.ts";
+import { apiServerFlags, configureNode } from "./configuration.ts";
+import { network } from "./network.ts";
+import { startSandbox } from "./sandbox.ts";
+import { assertMachineRunsPods, ensureDebianTools, ensureKubernetes } from "./tools.ts";
+import { volumeFolders, volumeObjects } from "./volumes.ts";
+
+/** The one node of a cluster with pods. Only what runs on it can reach pods and Services. */
+export interface RealNode {
+  /** Path of a script that runs its arguments on the node, with `KUBECONFIG` set and kubectl on the PATH. */
+  readonly enter: string;
+  /** Runs a command on the node and resolves to what it printed. */
+  run(command: readonly string[], options?: RunOptions): Promise<string>;
+  /** Loads the images of an archive, as `docker save` writes it. The node cannot pull any. */
+  loadImages(archive: string, signal?: AbortSignal): Promise<void>;
+}
+
+/**
+ * Downloads and builds what a cluster with pods needs, unless it is in the cache.
+ *
+ * @throws {MachineLacksError} when this machine cannot run one.
+ */
+export async function ensureNodePrograms(signal?: AbortSignal): Promise<ProgramPaths<"etcd" | "helm" | "kubectl">> {
+  await assertMachineRunsPods();
+  const folder = await ensureKubernetes(signal);
+  await ensureWorkloadImages(signal);
+  const { etcd } = await ensurePrograms(["etcd"], { signal });
+  return { etcd, helm: join(folder, "helm"), kubectl: join(folder, "kubectl") };
+}
+
+/** Starts a control plane and a node in one sandbox. Resolves when pods can run and find Services. */
+export async function startNode(start: Start, files: ClusterFiles, url: string, client: ApiClient): Promise<RealNode> {
+  const debian = await ensureDebianTools();
+  const sandbox = await startSandbox(start, {
+    ...debian.env,
+    PATH: [dirname(start.paths.kubectl), debian.env.PATH].join(delimiter),
+    KUBECONFIG: files.kubeconfig,
+    KUBECACHEDIR: join(files.runtime, "kubectl-cache"),
+  });
+  const node = nodeAt(sandbox.enter);
+  const programs = await configureNode(files, url, join(debian.root, "usr/lib/cni"));
+  const succeeds = (name: string, ...command: string[]): Promise<void> =>
+    start.ready(name, (signal) => poll(() => node.run(command, { signal }).then(() => true), signal, 250));
+
+  // A Unix socket carries connections from the machine's loopback to kube-apiserver, so one kubeconfig works on both sides.
+  const port = Number(new URL(url).port);
+  const socket = join(files.runtime, "api.sock");
+  const listen = [`TCP4-LISTEN:${port},bind=127.0.0.1,fork,nodelay,backlog=512`, `UNIX-CONNECT:${socket}`];
+  await start.supervisor.start({ name: "relay-outside", command: "socat", args: listen, env: debian.env });
+  await sandbox.start("relay", [`UNIX-LISTEN:${socket},fork,backlog=512`, `TCP4:127.0.0.1:${port},nodelay`], "socat");
+
+  await sandbox.start("containerd", programs.containerd);
+  await sandbox.start("etcd", etcdArguments(files, { isKept: false }), start.paths.etcd);
+  await start.ready("etcd", (signal) => poll(() => isSocketHealthy(files.etcdSocket), signal));
+  await sandbox.start("kube-apiserver", apiServerArguments(files, port, apiServerFlags(files)));
+  await succeeds("containerd", "ctr", "version");
+  await start.ready("containerd", async (signal) => node.loadImages(await ensureWorkloadImages(signal), signal));
+  await start.ready("kube-apiserver", (signal) => client.waitFor("/readyz", signal));
+
+  const plugins = "--flex-volume-plugin-dir=/var/lib/plugins"; // the default is a folder of the machine
+  await sandbox.start("kube-controller-manager", [...controllerManagerArguments(files), plugins]);
+  for (const name of ["kubelet", "kube-scheduler", "kube-proxy", "coredns"] as const) {
+    await sandbox.start(name, programs[name]);
+  }
+  await start.ready("kube-controller-manager", async (signal) => {
+    const input = JSON.stringify({ apiVersion: "v1", kind: "List", items: volumeObjects });
+    await node.run(["mkdir", "-p", "-m", "777", ...volumeFolders], { signal });
+    await node.run(["kubectl", "create", "--validate=false", "-f", "-"], { input, signal });
+    await client.waitFor("/api/v1/namespaces/default/serviceaccounts/default", signal);
+  });
+  await succeeds("kubelet", "kubectl", "wait", "--for=condition=Ready", `node/${network.nodeName}`);
+  await succeeds("kube-proxy", "socat", "/dev/null", `TCP4:${network.apiService}:443,connect-timeout=1`);
+  await succeeds("coredns", "busybox", "nslookup", "-type=a", "kubernetes.default.svc.cluster.local");
+  return node;
+}
+
+function nodeAt(enter: string): RealNode {
+  return {
+    enter,
+    run: (command, options) => runProgram(enter, command, options),
+    async loadImages(archive, signal) {
+      await runProgram(enter, ["ctr", "--namespace=k8s.io", "images", "import", archive], { signal });
+    },
+  };
+}

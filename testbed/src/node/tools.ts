@@ -1,0 +1,134 @@
+import { createHash } from "node:crypto";
+import { accessSync, constants, existsSync } from "node:fs";
+import { mkdir, mkdtemp, readdir, rename, rm, symlink } from "node:fs/promises";
+import { machine } from "node:os";
+import { delimiter, join } from "node:path";
+import { MachineLacksError } from "../errors.ts";
+import { cacheFolder } from "../program-cache.ts";
+import { runProgram } from "../run-program.ts";
+import { readHierarchies } from "./cgroups.ts";
+
+/** The programs of a node come from packages, which are unpacked into the cache. Nothing is installed on the machine. */
+
+const condaPackages = [
+  "coredns==1.8.4",
+  "kubernetes-client==1.34.3",
+  "kubernetes-helm==4.2.0",
+  "kubernetes-node==1.34.3",
+  "kubernetes-server==1.34.3",
+];
+const debianPackages = [
+  "busybox-static",
+  "containerd",
+  "containernetworking-plugins",
+  "iproute2",
+  "iptables",
+  "runc",
+  "socat",
+];
+
+/** Debian's packages, unpacked below `root`, and the environment in which their programs run from there. */
+export interface DebianTools {
+  readonly root: string;
+  readonly env: { readonly PATH: string; readonly LD_LIBRARY_PATH: string; readonly XTABLES_LIBDIR: string };
+}
+
+/** @throws {MachineLacksError} naming everything that a node needs and the testbed cannot install. */
+export async function assertMachineRunsPods(): Promise<void> {
+  if (process.platform !== "linux") throw new MachineLacksError(["Linux"]);
+  const hierarchies = await readHierarchies();
+  const isRoot = process.getuid?.() === 0;
+  const mayUnshare = await runProgram("unshare", ["--net", "--mount", "true"]).then(
+    () => true,
+    () => false,
+  );
+  const needs = {
+    "the user root, with the right to create namespaces": isRoot && mayUnshare,
+    "cgroup v1": hierarchies.length > 0,
+    "the right to create cgroups": !isRoot || hierarchies.every(({ folder }) => isWritable(folder)),
+    "unshare, nsenter and setpriv from util-linux": ["unshare", "nsenter", "setpriv"].every(isOnPath),
+    "micromamba, to download Kubernetes": isOnPath("micromamba") || existsSync(folderOf(condaPackages)),
+    "apt-get, to download containerd": isOnPath("apt-get"),
+    "Go, or etcd in KUBEBUILDER_ASSETS": isOnPath("go") || Boolean(process.env.KUBEBUILDER_ASSETS),
+  };
+  const missing = Object.entries(needs).flatMap(([need, isMet]) => (isMet ? [] : need));
+  if (missing.length > 0) throw new MachineLacksError(missing);
+}
+
+/** Resolves to the folder with Kubernetes' programs, Helm and CoreDNS. */
+export async function ensureKubernetes(signal?: AbortSignal): Promise<string> {
+  const root = await unpackOnce(condaPackages, async (target) => {
+    const source = ["--override-channels", "--channel", "conda-forge"];
+    await runProgram("micromamba", ["create", "--yes", "--prefix", target, ...source, ...condaPackages], { signal });
+  });
+  return join(root, "bin");
+}
+
+export async function ensureDebianTools(signal?: AbortSignal): Promise<DebianTools> {
+  if (!isOnPath("apt-get")) throw new MachineLacksError(["apt-get, to download busybox and PostgreSQL"]);
+  const root = await unpackOnce([...debianPackages, "postgresql"], (target) => unpackDebian(target, signal));
+  const below = (...folders: string[]): string => folders.map((folder) => join(root, folder)).join(delimiter);
+  const libraries = `lib/${machine()}-linux-gnu`;
+  const env = {
+    PATH: [below("usr/sbin", "usr/bin", "sbin", "bin"), process.env.PATH].join(delimiter),
+    LD_LIBRARY_PATH: below(libraries, `usr/${libraries}`),
+    XTABLES_LIBDIR: below(`usr/${libraries}/xtables`),
+  };
+  return { root, env };
+}
+
+/** Unpacks the packages and those of their dependencies that the machine lacks. apt keeps its lists beside `target`. */
+async function unpackDebian(target: string, signal: AbortSignal | undefined): Promise<void> {
+  const downloads = join(target, "..", "apt");
+  await mkdir(join(downloads, "partial"), { recursive: true });
+  const settings = ["Dir::State::Lists", "Dir::Cache", "Dir::Cache::Archives"].map((name) => `${name}=${downloads}`);
+  const options = [...settings, "Debug::NoLocking=true"].flatMap((setting) => ["-o", setting]);
+  const apt = (program: string, ...args: string[]) => runProgram(program, [...options, ...args], { signal });
+  await apt("apt-get", "update");
+  const [, major] = /postgresql-(\d+)/.exec(await apt("apt-cache", "depends", "postgresql")) ?? [];
+  const packages = [...debianPackages, `postgresql-${major}`, `postgresql-client-${major}`];
+  await apt("apt-get", "install", "--download-only", "--reinstall", "--no-install-recommends", "--yes", ...packages);
+  for (const name of await readdir(downloads)) {
+    if (name.endsWith(".deb")) await runProgram("dpkg", ["--extract", join(downloads, name), target], { signal });
+  }
+  // An installation would create these links.
+  for (const name of ["iptables", "iptables-save", "iptables-restore"]) {
+    await symlink("xtables-nft-multi", join(target, "usr/sbin", name));
+  }
+}
+
+/** Fills a folder of the cache unless it is there. The folder appears whole, so several runs may try at once. */
+async function unpackOnce(packages: readonly string[], unpack: (target: string) => Promise<void>): Promise<string> {
+  const folder = folderOf(packages);
+  if (existsSync(folder)) return folder;
+  process.stderr.write(`  Downloading ${packages.join(", ")} …\n`);
+  await mkdir(cacheFolder(process.env), { recursive: true });
+  const unfinished = await mkdtemp(`${folder}-`);
+  try {
+    await unpack(join(unfinished, "root"));
+    await rename(join(unfinished, "root"), folder);
+  } catch (error) {
+    if (!existsSync(folder)) throw error;
+  } finally {
+    await rm(unfinished, { recursive: true, force: true });
+  }
+  return folder;
+}
+
+function folderOf(packages: readonly string[]): string {
+  const hash = createHash("sha256").update(packages.join()).digest("hex").slice(0, 12);
+  return join(cacheFolder(process.env), `${process.platform}-${process.arch}-packages-${hash}`);
+}
+
+function isOnPath(program: string): boolean {
+  return (process.env.PATH ?? "").split(delimiter).some((folder) => existsSync(join(folder, program)));
+}
+
+function isWritable(folder: string): boolean {
+  try {
+    accessSync(folder, constants.W_OK);
+    return true;
+  } catch {
+    return false;
+  }
+}
