@@ -1,0 +1,46 @@
+import { mkdtemp, rm, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import {
+  ensureSlipwayImage,
+  ensureWorkloadImages,
+  kubectlRunner,
+  type RealCluster,
+  runProgram,
+  startRealCluster,
+} from "../../testbed/src/index.ts";
+
+/** The context that `npm run test:pods -- --context` has named. The current context is never used. */
+export const namedContext = process.env.SLIPWAY_PODS_CONTEXT || undefined;
+
+export type PodCluster = Pick<RealCluster, "kubeconfig" | "run"> & AsyncDisposable;
+
+/** A cluster that runs pods and has the testbed's images: that of the named context, or a new one. */
+export async function openCluster(): Promise<PodCluster> {
+  if (namedContext !== undefined) return openContext(namedContext);
+  const image = await ensureSlipwayImage();
+  const cluster = await startRealCluster({ pods: true });
+  await cluster.node.loadImages(image);
+  return cluster;
+}
+
+/** Loads the images into a cluster of kind. Any other cluster must have those of `npm run testbed -- images` already. */
+async function openContext(context: string): Promise<PodCluster> {
+  const kubectl = (...args: string[]) => runProgram("kubectl", [`--context=${context}`, ...args]);
+  if ((await kubectl("get", "deployments", "-A", "-l", "app=slipway-controller", "-o", "name")) !== "") {
+    throw new Error(
+      `The context ${context} runs Slipway's controller, which these tests would replace and remove. ` +
+        `Name another, or run: slipway uninstall --kinds --context ${context}`,
+    );
+  }
+  if (context.startsWith("kind-")) {
+    for (const archive of [await ensureWorkloadImages(), await ensureSlipwayImage()]) {
+      await runProgram("kind", ["load", "image-archive", archive, "--name", context.slice("kind-".length)]);
+    }
+  }
+  const runtime = await mkdtemp(join(tmpdir(), "slipway-context-"));
+  const kubeconfig = join(runtime, "kubeconfig");
+  await writeFile(kubeconfig, await kubectl("config", "view", "--minify", "--flatten"), { mode: 0o600 });
+  const run = kubectlRunner("kubectl", { kubeconfig, runtime });
+  return { kubeconfig, run, [Symbol.asyncDispose]: () => rm(runtime, { recursive: true, force: true }) };
+}
