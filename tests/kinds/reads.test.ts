@@ -72,9 +72,10 @@ test("a child that a list drops goes at once, although a lookup has changed too"
 });
 
 test("an unrelated edit does not replace data that a label would replace", async () => {
-  const body = `settings("db", { immutable: true, data: { tier: context.labels.tier ?? "" } })
-    .metadata.addAnnotation("kustomize.toolkit.fluxcd.io/force", "enabled");`;
-  await using cluster = await startWith([moduleOf(body, 'holdsData: ["configmaps"],')]);
+  const body = `const containers = [{ name: "a", image: context.labels.tier ?? "plain" }];
+    add("batch/v1", "Job")("db", { spec: { template: { spec: { restartPolicy: "Never", containers } } } })
+      .metadata.addAnnotation("slipway/replace-on-change", "true");`;
+  await using cluster = await startWith([moduleOf(body, 'creates: ["jobs.batch"], holdsData: ["jobs.batch"],')]);
   await cluster.reach(refs.thing, isReady);
   await cluster.edit(refs.thing, { metadata: { labels: { tier: "gold" } } });
   await cluster.says("replacing it would delete data");
@@ -82,7 +83,9 @@ test("an unrelated edit does not replace data that a label would replace", async
     await cluster.edit(refs.thing, { spec: { unrelated } });
     await cluster.says("replacing it would delete data");
   }
-  expect((await cluster.client.get(refs.settings("db")))?.data).toEqual({ tier: "" });
+  expect(JSON.stringify(await cluster.client.get({ ...refs.store("db"), group: "batch", kind: "Job" }))).toContain(
+    "plain",
+  );
 });
 
 test("a marked Namespace goes, unless it holds somebody's claim", async () => {

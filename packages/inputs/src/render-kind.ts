@@ -7,7 +7,7 @@ import type { LiveObject } from "@slipway/kinds";
 import { type BuiltKind, buildKind, describeChild, renderOffline } from "@slipway/kinds/build";
 import { createRenderer, type Renderer } from "@slipway/kinds/sandbox";
 import { type Compiled, type JsonObject, SlipwayError } from "@slipway/objects";
-import { checkObjects } from "@slipway/objects/check";
+import { checkObjects, findNearMisses } from "@slipway/objects/check";
 import { escapeControls } from "@slipway/objects/compose";
 import { readManifests } from "@slipway/objects/yaml";
 import { findDefinitions } from "./synth/find-definitions.ts";
@@ -110,7 +110,10 @@ export async function renderInstance(
       ...readImportedDefinitions([join(dirname(module), "imports"), ...files.map(dirname)], objects, warn),
     ],
   });
-  for (const { code, severity, index, field, fact } of found) {
+  const cutOff = findNearMisses(objects)
+    .filter(({ index }) => objects[index]?.kind === "Service")
+    .map((miss) => ({ ...miss, code: "UNMATCHED_REFERENCE", severity: "warning" }));
+  for (const { code, severity, index, field, fact } of [...found, ...cutOff]) {
     if (code === "UNUSED_NAMESPACE" && spec.scope === "Namespaced") continue; // the child is refused already
     const parts = [describeChild(children[index] as Compiled), field, fact];
     (severity === "error" ? errors : warnings).push(parts.filter(Boolean).join(": "));

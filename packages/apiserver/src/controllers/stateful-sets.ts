@@ -123,9 +123,9 @@ class Round {
     const { name: setName = "", namespace } = set.metadata;
     const name = `${setName}-${ordinal}`;
     const { current, update, all } = this.#revisions;
-    const partition = numberAt(set, "spec", "updateStrategy", "rollingUpdate", "partition") ?? 0;
+    const partition = numberAt(set, "spec", "updateStrategy", "rollingUpdate", "partition");
     const isKept =
-      partition > 0
+      partition !== undefined
         ? ordinal < start + partition
         : current !== update && ordinal < start + (numberAt(set, "status", "currentReplicas") ?? 0);
     const wanted = isKept ? current : update;

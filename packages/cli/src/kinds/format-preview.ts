@@ -48,6 +48,7 @@ function formatRevision(kind: string, preview: KindPreview, options: FormatPlanO
     [count(({ action }) => action === "delete"), "with deletions"],
     [count(({ action }) => action === "generate"), "with new secret values"],
     [count(({ action }) => action === "keep"), "with objects left behind"],
+    [changing.filter(({ warnings }) => warnings !== undefined).length, "with warnings"],
     [failing.filter(({ failure }) => failure?.isNew).length, "would fail"],
     [failing.filter(({ failure }) => !failure?.isNew).length, "failing already"],
     [moving.length - changing.length - failing.length, "unchanged"],
@@ -77,7 +78,7 @@ interface Group {
 /** Effects count as the same if they differ only in the instance's own name and namespace. */
 function groupAlike(previews: readonly InstancePreview[]): Group[] {
   const groups = new Map<string, { readonly instances: string[]; readonly exact: Set<string> }>();
-  for (const { instance, failure, waits, changes } of previews) {
+  for (const { instance, failure, waits, warnings, changes } of previews) {
     const [name = "", namespace] = instance.split("/").reverse();
     const local = changes.map(({ ref, ...change }) => ({
       ...change,
@@ -87,6 +88,7 @@ function groupAlike(previews: readonly InstancePreview[]): Group[] {
     const general = text({
       failure: failure && { ...failure, message: generalize(failure.message, name, namespace) },
       waits: waits && generalize(waits, name, namespace),
+      warnings: generalize(warnings, name, namespace),
       changes: local.map((change) => ({
         ...change,
         ref: { ...change.ref, name: generalize(change.ref.name, name, namespace) },
@@ -100,7 +102,7 @@ function groupAlike(previews: readonly InstancePreview[]): Group[] {
     const group = groups.get(general) ?? { instances: [], exact: new Set() };
     groups.set(general, group);
     group.instances.push(instance);
-    group.exact.add(text({ failure, waits, changes: local }));
+    group.exact.add(text({ failure, waits, warnings, changes: local }));
   }
   return [...groups].map(([general, { instances, exact }]) => ({
     instances,
@@ -119,9 +121,13 @@ function generalize(value: unknown, name: string, namespace = name): unknown {
   return Object.fromEntries(Object.entries(value).map(([key, item]) => [key, generalize(item, name, namespace)]));
 }
 
-function formatGroup({ instances, effect: { failure, waits, changes } }: Group, options: FormatPlanOptions): string[] {
+function formatGroup(
+  { instances, effect: { failure, waits, warnings, changes } }: Group,
+  options: FormatPlanOptions,
+): string[] {
   const { isComplete = false, hasColors } = options;
   const rows = changes.map((change) => describeChange(change, isComplete));
+  if (warnings !== undefined) rows.push({ sign: "o", name: "Warning", facts: warnings.map(printable) });
   if (waits !== undefined) {
     rows.push({ sign: "o", name: "Waiting", facts: [printable(waits), "its other changes are not known before that"] });
   }

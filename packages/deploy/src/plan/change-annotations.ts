@@ -1,4 +1,5 @@
 import {
+  byCodeUnit,
   formatJson,
   formatReference,
   isJsonObject,
@@ -19,7 +20,7 @@ import { once } from "./graph.ts";
 /** On a Job: delete and create it when its spec changes. */
 export const REPLACE_ON_CHANGE = "slipway/replace-on-change";
 /** On a workload: replace its pods when a ConfigMap or Secret of the set that they use changes. */
-const RESTART_ON_CONFIG_CHANGE = "slipway/restart-on-config-change";
+export const RESTART_ON_CONFIG_CHANGE = "slipway/restart-on-config-change";
 /** In the pod template of such a workload. */
 const CONFIG_CHECKSUM = "slipway/config-checksum";
 
@@ -69,20 +70,29 @@ export function withConfigChecksums(targets: readonly Target[], set: DeploySet):
     const sum = checksum(
       edges
         .map(({ before }) => sumOf(before))
-        .sort()
+        .sort(byCodeUnit)
         .join(),
     );
-    const path = [...(podTemplatePath(target.ref) ?? []), "metadata"];
-    const [metadata, annotations] = [path, [...path, "annotations"]].map((steps) => {
-      const value = memberAt(target.body, ...steps);
-      return isJsonObject(value) ? value : {};
-    });
-    const body = replaceField(target.body, path, {
-      ...metadata,
-      annotations: { ...annotations, [CONFIG_CHECKSUM]: sum },
-    });
-    return { ...target, body: body as KubernetesObject }; // only its pod template differs
+    return withPodAnnotation(target, CONFIG_CHECKSUM, sum);
   });
+}
+
+export function withPodAnnotation(target: Target, name: string, value: string): Target {
+  const path = [...(podTemplatePath(target.ref) ?? []), "metadata"];
+  const [metadata, annotations] = [path, [...path, "annotations"]].map((steps) => {
+    const member = memberAt(target.body, ...steps);
+    return isJsonObject(member) ? member : {};
+  });
+  const body = replaceField(target.body, path, {
+    ...metadata,
+    annotations: { ...annotations, [name]: value },
+  });
+  return { ...target, body: body as KubernetesObject }; // only its pod template differs
+}
+
+/** Whether a workload's author has neither asked for restarts, nor said with "false" that its pods need none. */
+export function mayKeepOldValues({ ref, body }: Target): boolean {
+  return rollsOut(ref) && body.metadata.annotations?.[RESTART_ON_CONFIG_CHANGE] === undefined;
 }
 
 /** Names the workloads whose configuration changes while their pods stay. */
@@ -95,7 +105,7 @@ export function noteStalePods(targets: readonly Target[], changes: ReadonlyMap<O
     const change = changes.get(after.key);
     const hasNewPods =
       change?.action === "create" || change?.action === "recreate" || touches(change, /^spec\.template\b/);
-    if (!rollsOut(after.ref) || hasNewPods || !touches(changes.get(before.key), data)) return [];
+    if (!mayKeepOldValues(after) || hasNewPods || !touches(changes.get(before.key), data)) return [];
     const text =
       `its running pods keep the old values of ${formatReference(before.ref)}, unless they reload mounted files. ` +
       `To restart them, annotate it with ${RESTART_ON_CONFIG_CHANGE}: "true".`;
@@ -104,7 +114,7 @@ export function noteStalePods(targets: readonly Target[], changes: ReadonlyMap<O
 }
 
 /** FNV-1a. It is short on purpose: 32 bits notice a change, but cannot identify a strong secret. */
-function checksum(text: string): string {
+export function checksum(text: string): string {
   let hash = 0x811c9dc5;
   for (let index = 0; index < text.length; index += 1) hash = Math.imul(hash ^ text.charCodeAt(index), 0x01000193);
   return (hash >>> 0).toString(16).padStart(8, "0");

@@ -1,6 +1,7 @@
 /** The engine for controllers: one pass at a time, without waiting. */
 
 export { mapBounded } from "../live/timing.ts";
+export { noteStalePods } from "../plan/change-annotations.ts";
 export { describeOwnData, hasPruneConsent, isKept, mayLoseData, type PassCause } from "../plan/prune-rules.ts";
 export { type Reader, readingOnce } from "../readiness/reasons.ts";
 export {
@@ -30,3 +31,4 @@ export { type PassOptions, type PassResult, reconcileSet, type WantedChild } fro
 export { type Fault, faultOf, isRetriedSilently, type Refusal } from "./refusal.ts";
 export { completionOf, isRestoredWith, reclaimPatch } from "./restored-children.ts";
 export { recordedReadiness } from "./status-notes.ts";
+export { findCutOffServices } from "./workloads/cut-off-services.ts";

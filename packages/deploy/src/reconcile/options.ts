@@ -34,6 +34,15 @@ export interface ReconcileOptions {
   readonly findData?: ((child: KubernetesObject) => Promise<HeldData | undefined>) | undefined;
   /** Called just before a child is pruned or replaced. `why` continues "because". */
   readonly onDeleting?: ((child: KubernetesObject, why: string) => Promise<void>) | undefined;
+  /**
+   * Reads a ConfigMap or Secret that a workload uses and that is no child, or returns `undefined` if that is not allowed.
+   * `restarts` says whether the workload asks to be restarted when it changes. @default none is read
+   */
+  readonly readConfig?:
+    | ((ref: ObjectRef, restarts: boolean) => Promise<KubernetesObject | "absent" | undefined>)
+    | undefined;
+  /** For how long after its start a running Job may keep its successor waiting, in milliseconds. @default 0 */
+  readonly deadlineMs?: number | undefined;
   /** The rule for one child, which goes before that for its kind. @default none */
   readonly ruleOf?: ((child: KubernetesObject) => ReadinessRule | undefined) | undefined;
   /** The largest fraction of the children that a revision may drop. With 1 it may drop all. @default 0.5 */

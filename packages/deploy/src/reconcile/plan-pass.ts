@@ -25,6 +25,7 @@ import type { ReconcileOptions } from "./options.ts";
 import { findRoom } from "./quota-room.ts";
 import { type ChildProblem, faultOf, type Refusal, refusalOf } from "./refusal.ts";
 import { findUsedByPods } from "./used-by-pods.ts";
+import { followConfig } from "./workloads/follow-config.ts";
 
 /** A child that is no longer wanted. */
 export interface Dropped {
@@ -43,6 +44,8 @@ export interface PassPlan {
   readonly changes: readonly Change[];
   /** The new children whose names were free a while ago, and have not been read since. @default none */
   readonly unread?: ReadonlySet<ObjectKey> | undefined;
+  /** For each workload that follows live configuration, the checksums to record once it is applied. @default none */
+  readonly followed?: ReadonlyMap<ObjectKey, Readonly<Record<string, string>>> | undefined;
   readonly dropped: readonly Dropped[];
   readonly drift: readonly Drift[];
   readonly order: ApplyOrder;
@@ -91,12 +94,26 @@ export async function planPass(
     homeNamespace: setOf(options).namespace,
     newNamespaces: new Set(absentNamespaces.map(({ ref }) => ref.name)),
   };
-  const examined = await mapBounded(targets, concurrency, (target) => examineChild(target, state, client, options));
+  const { followed, ...restarting } = await followConfig(targets, live, options);
+  const examined = await mapBounded(restarting.targets, concurrency, (target) =>
+    examineChild(target, state, client, options),
+  );
   const children = options.checksCreations ? await excuseSwaps(examined, live, dropped, options) : examined;
   const problems = children.flatMap(({ problem }) => problem ?? []);
   const [changes, drift] = [children.map(({ change }) => change), children.flatMap((child) => child.drift)];
   const unread = new Set(examined.flatMap(({ isUnread, change }) => (isUnread ? [change.target.key] : [])));
-  return { refusal: refusalOf(problems, parent), problems, changes, unread, dropped, drift, order, live, entries };
+  return {
+    refusal: refusalOf(problems, parent),
+    problems,
+    changes,
+    unread,
+    followed,
+    dropped,
+    drift,
+    order,
+    live,
+    entries,
+  };
 }
 
 /** A dry run cannot know that the pass will delete dropped children to make room in a quota. */

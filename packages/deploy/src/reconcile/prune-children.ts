@@ -24,14 +24,14 @@ interface Progress extends Pick<DropFacts, "others"> {
   readonly targets: readonly Target[];
   /** The dropped children whose deletion lets a wanted one fit into its quota. */
   readonly room: readonly Dropped[];
-  /** Whether a wanted child may still take the dropped one over. */
-  readonly mayMove: (child: KubernetesObject) => Promise<boolean> | undefined;
+  /** Whether a wanted child may still take the dropped one over, or waits for it to finish. */
+  readonly isNeeded: (child: KubernetesObject) => Promise<boolean>;
 }
 
 /** Deletes the dropped children that `decideDropped` lets go. Returns the records of those that stay. */
 export async function pruneChildren(
   dropped: readonly Dropped[],
-  { others, targets, room, mayMove }: Progress,
+  { others, targets, room, isNeeded }: Progress,
   client: KubeClient,
   options: ReconcileOptions,
 ): Promise<readonly ChildRecord[]> {
@@ -44,7 +44,7 @@ export async function pruneChildren(
     const facts = { ...factsOf(live, known.get(key), options), others, makesRoom: room.includes(child) };
     const isConsented = mayLoseData(child) || hasPruneConsent(live);
     // The search for data takes requests, so it is made only where its result decides.
-    const isDue = decideDropped(facts).goes && !(await mayMove(live));
+    const isDue = decideDropped(facts).goes && !(await isNeeded(live));
     const data = isDue && !isConsented ? await options.findData?.(live) : undefined;
     const { goes, why } = decideDropped({ ...facts, data });
     if (isDue && goes) reasons.set(key, why);

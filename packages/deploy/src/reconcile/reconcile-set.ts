@@ -3,6 +3,7 @@ import {
   byCodeUnit,
   type Compiled,
   formatObjectKey,
+  type JsonObject,
   type KubeClient,
   type KubernetesObject,
   type ObjectKey,
@@ -13,6 +14,7 @@ import type { RecordEntry } from "../inventory/record.ts";
 import { CONCURRENCY, deployHost, workAlong } from "../live/timing.ts";
 import type { Change } from "../model/change.ts";
 import type { Target } from "../model/target.ts";
+import { rollsOut } from "../model/workloads.ts";
 import { isCompleteJob } from "../readiness/outcomes.ts";
 import { type ChildEntry, digestOfValues } from "./applied-values.ts";
 import { ChildReadiness, type JudgingOptions, type Wait } from "./child-readiness.ts";
@@ -24,6 +26,9 @@ import { type Dropped, type PassPlan, planPass } from "./plan-pass.ts";
 import { pruneChildren } from "./prune-children.ts";
 import { findRoom } from "./quota-room.ts";
 import { type ChildProblem, faultOf, isRetriedSilently, problemOf, type Refusal, refusalOf } from "./refusal.ts";
+import { healStatefulSet } from "./workloads/heal-stateful-set.ts";
+import { findRunningPredecessors, retryAdvice } from "./workloads/running-jobs.ts";
+import { findStalePods } from "./workloads/stale-pods.ts";
 
 export interface WantedChild {
   readonly body: KubernetesObject;
@@ -47,6 +52,8 @@ export interface PassResult {
   readonly refusal: Refusal | undefined;
   readonly waitingFor: Wait | undefined;
   readonly drift: readonly Drift[];
+  /** Sentences about pods that keep old values. @default none */
+  readonly notes?: readonly string[] | undefined;
   /** Whether the pass has deleted dropped children. */
   readonly hasPruned?: boolean | undefined;
   /** Whether replicas are left to an autoscaler that is no child, so that no watch tells when it goes. */
@@ -69,7 +76,7 @@ export async function reconcileSet(
   if (plan.refusal !== undefined && plan.problems === undefined)
     return { children: undefined, refusal: plan.refusal, waitingFor: undefined, drift: [] };
   if (plan.changes.some(({ target }) => plan.order.awaits(target.key).length > 0)) await options.onOrdered?.();
-  return new Pass(plan, client, options).run();
+  return new Pass(plan, await findRunningPredecessors(plan, options), client, options).run();
 }
 
 class Pass {
@@ -78,12 +85,20 @@ class Pass {
   readonly #options: PassOptions;
   readonly #entries = new Map<ObjectKey, RecordEntry>();
   readonly #readiness: ChildReadiness;
+  /** The running Jobs, by the key of the successor that waits for each. */
+  readonly #predecessors: ReadonlyMap<ObjectKey, Wait>;
+  /** The children, with what this pass has written. */
+  readonly #live: Map<ObjectKey, KubernetesObject>;
+  /** What the records of workloads keep about the ConfigMaps and Secrets of their pods. */
+  readonly #configs = new Map<ObjectKey, JsonObject>();
   readonly #deferred = new Set<ObjectKey>();
   readonly #leaving: Target[] = [];
   readonly #problems: ChildProblem[];
   readonly #errors: unknown[] = [];
 
-  constructor(plan: PassPlan, client: KubeClient, options: PassOptions) {
+  constructor(plan: PassPlan, predecessors: ReadonlyMap<ObjectKey, Wait>, client: KubeClient, options: PassOptions) {
+    this.#predecessors = predecessors;
+    this.#live = new Map(plan.live);
     this.#plan = plan;
     this.#problems = [...(plan.problems ?? [])];
     this.#client = client;
@@ -107,11 +122,15 @@ class Pass {
     // In the order of the server's answers, the message would change from one pass to the next.
     this.#problems.sort((a, b) => byCodeUnit(a.target.key, b.target.key));
     const refusal = refusalOf(this.#problems, this.#options.parent);
-    const waitingFor = await this.#readiness.findWait(targets, this.#leaving);
+    const workloads = targets.filter(({ key, ref }) => rollsOut(ref) && this.#readiness.has(key));
+    const notes = await this.#noteConfigs(workloads);
+    const waitingFor = await this.#findWait(targets, await this.#heal(workloads));
     const room = refusal?.fault === "quota" ? this.#findRoom() : [];
     const wanted = targets.map(({ key, body }) => ({ body, isReady: this.#readiness.isReady(key) }));
-    const mayMove = (child: KubernetesObject): Promise<boolean> | undefined => this.#options.mayMove?.(child, wanted);
-    const progress = { targets, room, mayMove, others: this.#stateOfWanted(refusal, waitingFor) };
+    const isNeeded = async (child: KubernetesObject): Promise<boolean> =>
+      [...this.#predecessors.values()].some(({ live }) => live === child) ||
+      (await this.#options.mayMove?.(child, wanted)) === true;
+    const progress = { targets, room, isNeeded, others: this.#stateOfWanted(refusal, waitingFor) };
     const left = this.#options.isPartial
       ? this.#options.recorded.filter((child) => !byKey.has(formatObjectKey(refOfChild(child))))
       : await pruneChildren(dropped, progress, this.#client, this.#options);
@@ -120,10 +139,40 @@ class Pass {
       children: [...this.#record(targets), ...left],
       refusal,
       waitingFor,
+      notes,
       drift: reverted,
       hasPruned: left.length < dropped.length,
       hasForeignAutoscaler: changes.some(isLeftToForeignAutoscaler),
     };
+  }
+
+  /** Records the configuration of the applied workloads, and returns a sentence for each whose pods keep old values. */
+  async #noteConfigs(workloads: readonly Target[]): Promise<readonly string[]> {
+    const notes: string[] = [];
+    for (const target of workloads) {
+      const { started, note } = (await findStalePods(target, this.#live, this.#options)) ?? {};
+      this.#configs.set(target.key, { startedConfig: started, followedConfig: this.#plan.followed?.get(target.key) });
+      if (note !== undefined) notes.push(note);
+    }
+    return notes;
+  }
+
+  /** Returns advice if a StatefulSet cannot be healed. */
+  async #heal(workloads: readonly Target[]): Promise<string | undefined> {
+    let advice: string | undefined;
+    for (const { key } of workloads) {
+      const live = this.#readiness.isReady(key) ? undefined : this.#live.get(key);
+      advice ??= live && (await healStatefulSet(live, this.#client, this.#options));
+    }
+    return advice;
+  }
+
+  async #findWait(targets: readonly Target[], advice: string | undefined): Promise<Wait | undefined> {
+    const [running] = this.#predecessors.values();
+    const wait = await this.#readiness.findWait(targets, this.#leaving);
+    if (wait === undefined || (running !== undefined && !wait.hasFailed)) return running;
+    const remedy = retryAdvice(wait) ?? advice;
+    return remedy === undefined ? wait : { ...wait, message: `${wait.message.replace(/\.$/, "")}. ${remedy}` };
   }
 
   #stateOfWanted(refusal: Refusal | undefined, waitingFor: Wait | undefined): DropFacts["others"] {
@@ -151,7 +200,7 @@ class Pass {
     const isRepair = action === "create" && entries.has(key) && entries.get(key)?.isComplete !== true;
     // While a name is taken, the parent may be a duplicate, so it gets nothing new.
     if (action === "create" && !isRepair && refusal?.reason === "NotOwned") return true;
-    if (action === "recreate" && this.#problems.length > 0) return true;
+    if (this.#predecessors.has(key) || (action === "recreate" && this.#problems.length > 0)) return true;
     const isRefused = (other: ObjectKey): boolean => this.#problems.some(({ target }) => target.key === other);
     return (
       order.awaits(key).some((other) => !this.#readiness.isReady(other)) ||
@@ -182,6 +231,7 @@ class Pass {
       ? creatingOnly(this.#client, !this.#plan.unread?.has(key)).apply(change.target.body, { fieldManager, signal })
       : updateObject(withPrecondition(change), { client: this.#client, host, signal, manager: fieldManager }));
     this.#deferred.delete(key);
+    this.#live.set(key, written);
     onWritten?.(written);
     this.#settle(change, written);
   }
@@ -226,7 +276,9 @@ class Pass {
       depths.set(key, depth);
       const entry = this.#entries.get(key) ?? entries.get(key) ?? (live.has(key) ? { ref, uid: "" } : undefined);
       const sparesData = this.#deferred.has(key) && live.has(key) && !this.#isTenantsChange(key);
-      return entry === undefined ? [] : [toChild(entry, { order: depth, sparesData, ...this.#readiness.notesOn(key) })];
+      return entry === undefined
+        ? []
+        : [toChild(entry, { order: depth, sparesData, ...this.#configs.get(key), ...this.#readiness.notesOn(key) })];
     });
   }
 }

@@ -1,8 +1,8 @@
-import { findUses, type KubernetesObject, type ObjectRef, type RequestOptions, textAt } from "@slipway/objects";
+import { findUses, type KubernetesObject, type ObjectRef, type RequestOptions } from "@slipway/objects";
 import { groupBy } from "../model/group-by.ts";
 import type { Reader } from "../readiness/reasons.ts";
+import { activePodsIn } from "./workloads/pods.ts";
 
-const pods = { group: "", version: "v1", kind: "Pod" } as const;
 const usedByPods: ReadonlySet<string> = new Set(["ConfigMap", "PersistentVolumeClaim", "Secret", "ServiceAccount"]);
 
 /** The `live` objects among `dropped` that running pods use. */
@@ -14,9 +14,7 @@ export async function findUsedByPods(
   const used = new Set<unknown>();
   const candidates = dropped.filter(({ ref }) => ref.group === "" && usedByPods.has(ref.kind));
   for (const [namespace, some] of groupBy(candidates, ({ ref }) => ref.namespace)) {
-    const running = (await reader.list(pods, { namespace, signal })).items.filter(
-      (pod) => !["Succeeded", "Failed"].includes(textAt(pod, "status", "phase")),
-    );
+    const running = await activePodsIn(namespace, { reader, signal });
     for (const { before } of findUses([...some.map(({ live }) => live), ...running])) used.add(before);
   }
   return used;

@@ -86,6 +86,7 @@ async function renderAndApply(pass: InstancePass, revision: Revision, reclaims =
     cached,
     secrets,
     applied: matchingStatus(memory.applied, instance),
+    onRead: (ref, selector) => kind.lookups.add(formatKey(instance.metadata), ref, selector),
   };
   const beginAgain = (written: readonly KubernetesObject[]): Promise<Report> => {
     for (const object of written) pass.objects.set(object.metadata.uid, object);
@@ -119,10 +120,9 @@ function render(
   request: RenderRequest,
   { instance, memory, kind }: InstancePass,
 ): Promise<Rendered | ReconcileOutcome> {
-  const key = formatKey(instance.metadata);
   memory.renderCache.clear();
-  kind.lookups.forget(key);
-  return renderInstance({ ...request, onRead: (ref, selector) => kind.lookups.add(key, ref, selector) }, kind);
+  kind.lookups.forget(formatKey(instance.metadata));
+  return renderInstance(request, kind);
 }
 
 async function apply(pass: InstancePass, request: RenderRequest, rendered: Rendered): Promise<Report> {

@@ -2,8 +2,10 @@ import type { Change } from "@slipway/deploy";
 import {
   type Fault,
   faultOf,
+  findCutOffServices,
   isMarkedFor,
   mayLoseData,
+  noteStalePods,
   type PassPlan,
   planPass,
   type Reader,
@@ -37,6 +39,8 @@ export interface InstancePreview {
   readonly failure?: { readonly reason: string; readonly message: string; readonly isNew: boolean } | undefined;
   /** What `need` lacks. The changes are then only those that can be made without it. */
   readonly waits?: string | undefined;
+  /** Risks that no wave can see, such as pods that keep old values. @default none */
+  readonly warnings?: readonly string[] | undefined;
   /** Empty if its children stay as they are. */
   readonly changes: readonly ChildChange[];
 }
@@ -115,6 +119,18 @@ async function preview(
     const message = `the new code would delete ${listSome(losses, " and ", 3)}. ${remedy}`;
     return { instance: key, failure: { reason: "NotAllowed", message, isNew: true }, changes: [] };
   }
+  const cutOff = options.isPartial ? [] : await findCutOffServices(plan, options);
+  const certain = cutOff.filter(({ isCertain }) => isCertain).map(({ message }) => secrets.mask(message));
+  if (certain.length > 0) {
+    const message = `the new code would cut off ${listSome(certain, "; ", 3)}. Make the Service and its pods agree.`;
+    return { instance: key, failure: { reason: "NotAllowed", message, isNew: true }, changes: [] };
+  }
+  const byKey = new Map(plan.changes.map((change) => [change.target.key, change]));
+  const stale = noteStalePods(
+    plan.changes.map(({ target }) => target),
+    byKey,
+  );
+  const warnings = [...cutOff.map(({ message }) => message), ...stale.map(({ object, text }) => `${object}: ${text}`)];
   const changes = plan.changes.flatMap((change) => describe(change, secrets, knowsSecrets));
   return {
     instance: key,
@@ -124,6 +140,7 @@ async function preview(
       ...deletions,
       ...(options.isPartial ? [] : leftBehind(instance, plan)),
     ],
+    ...(warnings.length > 0 && { warnings: warnings.map((each) => secrets.mask(each)) }),
     ...(rendered.needs !== undefined && { waits: secrets.mask(rendered.needs) }),
   };
 }

@@ -84,7 +84,11 @@ async function attempt(
 }
 
 function withoutDifferences(preview: PreviewAttempt): PreviewAttempt {
-  return { ...preview, changes: preview.changes.map((change) => ({ ...change, differences: [] })) };
+  return {
+    ...preview,
+    warnings: undefined,
+    changes: preview.changes.map((change) => ({ ...change, differences: [] })),
+  };
 }
 
 function withoutFault({ fault, ...preview }: PreviewAttempt): InstancePreview {

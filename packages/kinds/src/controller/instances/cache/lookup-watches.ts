@@ -19,7 +19,8 @@ export class LookupWatches {
   readonly #readers = new Map<string, Map<string, LabelSelector[]>>();
   readonly #places = new Map<string, Set<string>>();
   readonly #failures = new Map<string, WatchFailure | undefined>();
-  readonly #watches: readonly Promise<void>[];
+  readonly #watches = new Map<string, Promise<void>>();
+  readonly #follow: (watch: string, resource: WatchedResource) => Promise<void>;
 
   constructor(
     client: KubeClient,
@@ -30,8 +31,7 @@ export class LookupWatches {
     const names: Pick<KubeClient, "watch"> = {
       watch: (kind, options) => onlyNamesAndLabels(client.watch(kind, { ...options, needsOnlyMetadata: true })),
     };
-    this.#watches = resources.map(({ group, version, kind, resource, namespace: only }) => {
-      const watch = `${group}/${kind}/${only ?? ""}`;
+    this.#follow = (watch, { group, version, kind, resource, namespace: only }) => {
       const known = new Map<string, KubernetesObject["metadata"]>();
       const note = ({ metadata }: KubernetesObject, exists: boolean): void => {
         const { namespace = "", name = "", labels = {}, uid, resourceVersion } = metadata;
@@ -62,7 +62,16 @@ export class LookupWatches {
         { changed: (object) => note(object, true), deleted: (object) => note(object, false), complete },
         { signal, onError, selection: { namespace: only } },
       );
-    });
+    };
+    this.watch(resources);
+  }
+
+  /** Starts the watches that are not running yet. */
+  watch(resources: readonly WatchedResource[]): void {
+    for (const resource of resources) {
+      const watch = `${resource.group}/${resource.kind}/${resource.namespace ?? ""}`;
+      if (!this.#watches.has(watch)) this.#watches.set(watch, this.#follow(watch, resource));
+    }
   }
 
   get failure(): WatchFailure | undefined {
@@ -91,7 +100,7 @@ export class LookupWatches {
   }
 
   async ended(): Promise<void> {
-    await Promise.all(this.#watches);
+    await Promise.all(this.#watches.values());
   }
 
   /** @param states the object's labels after and before a change */

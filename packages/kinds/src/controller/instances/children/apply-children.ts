@@ -98,10 +98,14 @@ export async function applyRendered(
   const cause = rendered.unserved ?? ([rendered.needs, waitingFor?.message].filter(Boolean).join("; ") || undefined);
   const report = { own: rendered.needs === undefined ? rendered.status : undefined, record, drift };
   if (cause === undefined) {
+    const stale = (result.notes ?? [])
+      .slice(0, 5)
+      .map((each) => `. ${each}`)
+      .join("");
     const outcome: ReconcileOutcome = {
       state: "ready",
       reason: "Ready",
-      message: `All children are ready${noteSimulated(request.cached)}${note}${describeKept(options)}`,
+      message: `All children are ready${noteSimulated(request.cached)}${note}${describeKept(options)}${stale}`,
     };
     return {
       ...report,

@@ -13,6 +13,8 @@ import type { Rendered, RenderRequest } from "../render/render-instance.ts";
 import { restoredChildren } from "../restore/restore-instance.ts";
 import type { RunningKind } from "../running-kind.ts";
 import { isSecretOf } from "../secrets/generated-secret.ts";
+import { deadlineOf } from "../timing.ts";
+import { configReader } from "./read-config.ts";
 
 export function recordedChildren(instance: KubernetesObject): readonly ChildRecord[] {
   return objectsAt(instance, "status", "children") as readonly ChildRecord[]; // only this controller writes them
@@ -43,6 +45,8 @@ export function passOptions(
     unlisted: rendered.unlisted,
     findData: (child) => findHeldData(child, recordOf(child), kind),
     onDeleting: (child, why) => announceDeletion({ child, recorded: recordOf(child), why }, instance, kind),
+    readConfig: configReader(request, kind),
+    deadlineMs: deadlineOf(state.definition),
     ruleOf: rendered.ruleOf,
     pruneLimit: state.definition.spec.rollout?.pruneLimit,
     readinessRules: readinessRulesOf(revision.code),

@@ -26,7 +26,12 @@ export async function announceDeletion(
   const data = await findAnyData(child, recorded, kind);
   if (data === undefined) return;
   try {
-    await childClient.delete(refOf(child), { dryRun: true, preconditions: { uid: child.metadata.uid }, signal });
+    await childClient.delete(refOf(child), {
+      dryRun: true,
+      propagationPolicy: "Background",
+      preconditions: { uid: child.metadata.uid },
+      signal,
+    });
   } catch (error) {
     if (hasReason(error, "NotFound")) return;
     throw error;

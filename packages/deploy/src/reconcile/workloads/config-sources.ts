@@ -1,0 +1,71 @@
+/** The ConfigMaps and Secrets that a workload's containers read, and checksums of what they read there. */
+import {
+  formatJson,
+  formatObjectKey,
+  type JsonObject,
+  type KubernetesObject,
+  type ObjectKey,
+  type ObjectRef,
+  objectAt,
+  objectsAt,
+  sortMembers,
+  textAt,
+} from "@slipway/objects";
+import { findNameUses } from "@slipway/objects/internal";
+import { groupBy } from "../../model/group-by.ts";
+import { checksum } from "../../plan/change-annotations.ts";
+
+export interface ConfigSource {
+  readonly ref: ObjectRef;
+  readonly key: ObjectKey;
+  /** `Secret/login` */
+  readonly name: string;
+  /** Whether the pods start without it. */
+  readonly isOptional: boolean;
+  /** Whether the pods read an entry. */
+  reads(entry: string): boolean;
+}
+
+/** By the name of a source. */
+export type Checksums = Readonly<Record<string, string>>;
+
+export function configSourcesOf(workload: KubernetesObject): readonly ConfigSource[] {
+  const uses = findNameUses(workload).filter(
+    ({ kind, field }) => (kind === "ConfigMap" || kind === "Secret") && !field.includes("imagePullSecrets"),
+  );
+  return Array.from(
+    groupBy(uses, ({ kind, name }) => `${kind}/${name}`),
+    ([name, same]) => {
+      const [{ group, kind, namespace }] = same;
+      const ref = { group, version: "v1", kind, namespace, name: same[0].name };
+      const entries = same.map(({ holder }) => entriesOf(holder));
+      const reads = (entry: string): boolean => entries.some((some) => some.length === 0 || some.includes(entry));
+      return {
+        ref,
+        key: formatObjectKey(ref),
+        name,
+        reads,
+        isOptional: same.every(({ holder }) => holder.optional === true),
+      };
+    },
+  );
+}
+
+/** The entries that a reference names. One that names none takes all. */
+function entriesOf(reference: JsonObject): readonly string[] {
+  return [reference, ...objectsAt(reference, "items")].map((each) => textAt(each, "key")).filter(Boolean);
+}
+
+export function checksumOf(
+  object: KubernetesObject | undefined,
+  counts: (entry: string) => boolean,
+  salt: string,
+): string {
+  const entries = Object.entries({ ...objectAt(object, "data"), ...objectAt(object, "binaryData") });
+  return checksum(formatJson([salt, sortMembers(Object.fromEntries(entries.filter(([entry]) => counts(entry))))]));
+}
+
+/** The sources that both know, and that differ. */
+export function changedSources(before: Checksums, now: Checksums): readonly string[] {
+  return Object.keys(now).filter((name) => (before[name] ?? now[name]) !== now[name]);
+}

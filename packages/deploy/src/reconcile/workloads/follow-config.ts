@@ -1,0 +1,69 @@
+/**
+ * Restarts marked workloads when content changes that the parent does not render: a tenant's Secret, or what an operator
+ * writes into a child. The content is first noted in the child's record, so that only a later change restarts pods.
+ */
+import {
+  formatJson,
+  type KubernetesObject,
+  memberAt,
+  type ObjectKey,
+  sortMembers,
+  textAt,
+  textMapAt,
+} from "@slipway/objects";
+import { appliedBy, treeAt } from "../../model/managed-fields.ts";
+import type { Target } from "../../model/target.ts";
+import { rollsOut } from "../../model/workloads.ts";
+import { checksum, hasMark, RESTART_ON_CONFIG_CHANGE, withPodAnnotation } from "../../plan/change-annotations.ts";
+import { indexChildren } from "../children.ts";
+import type { ReconcileOptions } from "../options.ts";
+import { type Checksums, changedSources, checksumOf, configSourcesOf } from "./config-sources.ts";
+
+/** In a pod template, once such content has changed. */
+const liveChecksum = "slipway/live-config-checksum";
+
+/** Returns the targets with the annotation that restarts their pods, and the checksums to record once they are applied. */
+export async function followConfig(
+  given: readonly Target[],
+  live: ReadonlyMap<ObjectKey, KubernetesObject>,
+  options: ReconcileOptions,
+): Promise<{ readonly targets: readonly Target[]; readonly followed: ReadonlyMap<ObjectKey, Checksums> }> {
+  const [targets, followed] = [[...given], new Map<ObjectKey, Checksums>()];
+  for (const [index, target] of given.entries()) {
+    if (!rollsOut(target.ref) || !hasMark(target, RESTART_ON_CONFIG_CHANGE)) continue;
+    const before = textMapAt(indexChildren(options.recorded).get(target.key), "followedConfig");
+    const now: Record<string, string> = {};
+    for (const source of configSourcesOf(target.body)) {
+      const rendered = given.find(({ key }) => key === source.key)?.body;
+      const found = live.get(source.key) ?? (rendered ? "absent" : await options.readConfig?.(source.ref, true));
+      const object = found === "absent" ? undefined : found;
+      const counts = (entry: string): boolean =>
+        source.reads(entry) && !isRendered(entry, rendered, object, options.parent.fieldManager);
+      const present = checksumOf(object, counts, source.name);
+      // A source that has gone restarts nothing, because new pods might not start without it.
+      const startsWithout = found === "absent" && (rendered !== undefined || source.isOptional);
+      const sum = object !== undefined ? present : (before[source.name] ?? (startsWithout ? present : undefined));
+      if (sum !== undefined) now[source.name] = sum;
+    }
+    if (Object.keys(now).length > 0) followed.set(target.key, now);
+    const value =
+      changedSources(before, now).length > 0
+        ? checksum(formatJson(sortMembers([before, now])))
+        : textAt(live.get(target.key), "spec", "template", "metadata", "annotations", liveChecksum);
+    if (value !== "") targets[index] = withPodAnnotation(target, liveChecksum, value);
+  }
+  return { targets, followed };
+}
+
+/** Whether the parent sets an entry or is about to remove it. The checksum of the rendered content covers those. */
+function isRendered(
+  entry: string,
+  rendered: KubernetesObject | undefined,
+  live: KubernetesObject | undefined,
+  manager: string,
+): boolean {
+  const applied = live && appliedBy(live, manager)?.fieldsV1;
+  return ["data", "binaryData"].some(
+    (map) => memberAt(rendered, map, entry) !== undefined || treeAt(applied, [`f:${map}`, `f:${entry}`]) !== undefined,
+  );
+}

@@ -1,0 +1,92 @@
+/** Under `OrderedReady`, Kubernetes never replaces a pod that is not ready, even after its template has been corrected. */
+import { conditionOf, type KubeClient, type KubernetesObject, numberAt, objectsAt, textAt } from "@slipway/objects";
+import { refOf } from "@slipway/objects/cluster";
+import { deployHost } from "../../live/timing.ts";
+import { hasStatusCode } from "../../live/verdict.ts";
+import type { ReconcileOptions } from "../options.ts";
+import { activePodsOf, isStuck } from "./pods.ts";
+
+/** Deletes the pod that holds up a StatefulSet, if one does. Returns advice if the parent may not delete it. */
+export async function healStatefulSet(
+  set: KubernetesObject,
+  client: KubeClient,
+  options: ReconcileOptions,
+): Promise<string | undefined> {
+  if (!isUpdatingInOrder(set)) return undefined;
+  const { host = deployHost, signal } = options;
+  const pod = findFailedPod(set, await activePodsOf(set, options), host.now().getTime());
+  if (pod === undefined) return undefined;
+  const { name, uid, resourceVersion } = pod.metadata;
+  try {
+    await client.delete(refOf(pod), { preconditions: { uid, resourceVersion }, signal });
+  } catch (error) {
+    const rule = '{ apiGroups: [""], resources: ["pods"], verbs: ["delete"] }';
+    if (hasStatusCode(error, 403)) return `The kind would replace the pod ${name} by itself with ${rule} in its rules`;
+    if (!hasStatusCode(error, 404, 409)) throw error;
+  }
+  return undefined;
+}
+
+function isUpdatingInOrder(set: KubernetesObject): boolean {
+  const count = (name: string): number => numberAt(set, "status", name) ?? 0;
+  return (
+    set.apiVersion === "apps/v1" &&
+    set.kind === "StatefulSet" &&
+    textAt(set, "spec", "podManagementPolicy") !== "Parallel" &&
+    textAt(set, "spec", "updateStrategy", "type") !== "OnDelete" &&
+    count("observedGeneration") === set.metadata.generation &&
+    count("updatedReplicas") < count("replicas")
+  );
+}
+
+/** A pod that shows no error counts as failed once it has been unready for so long. */
+const startingMs = 30_000;
+
+/** The unready pod with the lowest ordinal that runs a failed template, which another has replaced since. */
+export function findFailedPod(
+  set: KubernetesObject,
+  own: readonly KubernetesObject[],
+  nowMs: number,
+): KubernetesObject | undefined {
+  if (!isUpdatingInOrder(set) || own.some(({ metadata }) => metadata.deletionTimestamp !== undefined)) return undefined;
+  const [current, update] = ["currentRevision", "updateRevision"].map((name) => textAt(set, "status", name));
+  const partition = numberAt(set, "spec", "updateStrategy", "rollingUpdate", "partition") ?? 0;
+  const start = numberAt(set, "spec", "ordinals", "start") ?? 0;
+  const pods = own.toSorted((a, b) => ordinalOf(a) - ordinalOf(b));
+  return pods.find((pod, index) => {
+    if (isReady(pod) || [update, ""].includes(revisionOf(pod)) || ordinalOf(pod) < start + partition) return false;
+    const [lower, rest] = [pods.slice(0, index), pods.slice(index)];
+    // The successor of the previous pod must show first that the new template works.
+    if (ordinalOf(pod) !== start + index || lower.some((each) => revisionOf(each) === update && !isReady(each)))
+      return false;
+    // A template that was replaced before all pods were ready with it has failed.
+    if (revisionOf(pod) !== current) return true;
+    // The current one may be the last good template. It has failed only if all its pods were down before the update reached any.
+    const unreadyMs = nowMs - Date.parse(textAt(conditionOf(pod, "Ready"), "lastTransitionTime"));
+    return (
+      lower.every((each) => revisionOf(each) === update) &&
+      rest.every((each) => revisionOf(each) === current && !isReady(each)) &&
+      (isStuck(pod) || unreadyMs >= startingMs) &&
+      isOlderThanSpec(pod, set)
+    );
+  });
+}
+
+/** Kubernetes may create a deleted pod from the current template again. Such a pod must not be deleted over and over. */
+function isOlderThanSpec(pod: KubernetesObject, set: KubernetesObject): boolean {
+  return objectsAt(set, "metadata", "managedFields").some(
+    (entry) => entry.operation === "Apply" && textAt(entry, "time") >= textAt(pod, "metadata", "creationTimestamp"),
+  );
+}
+
+function ordinalOf({ metadata }: KubernetesObject): number {
+  return Number(metadata.name?.split("-").at(-1));
+}
+
+function revisionOf(pod: KubernetesObject): string {
+  return textAt(pod, "metadata", "labels", "controller-revision-hash");
+}
+
+function isReady(pod: KubernetesObject): boolean {
+  return conditionOf(pod, "Ready")?.status === "True";
+}

@@ -1,0 +1,65 @@
+/** Lets a running Job finish before its successor starts, because a migration that is killed halfway may lose data. */
+import { formatReference, type KubernetesObject, numberAt, type ObjectKey, objectsAt, textAt } from "@slipway/objects";
+import { refOf } from "@slipway/objects/cluster";
+import { deployHost } from "../../live/timing.ts";
+import type { Change } from "../../model/change.ts";
+import { isJob } from "../../model/workloads.ts";
+import { readinessOf } from "../../readiness/readiness.ts";
+import type { Wait } from "../child-readiness.ts";
+import type { ReconcileOptions } from "../options.ts";
+import type { PassPlan } from "../plan-pass.ts";
+import { activePodsOf, isStuck, type PodReader } from "./pods.ts";
+
+/** For each Job that may not start yet, the wait for its predecessor. */
+export async function findRunningPredecessors(
+  plan: PassPlan,
+  options: ReconcileOptions,
+): Promise<ReadonlyMap<ObjectKey, Wait>> {
+  const { deadlineMs = 0, host = deployHost } = options;
+  const waits = new Map<ObjectKey, Wait>();
+  for (const change of plan.changes.filter(({ target }) => deadlineMs > 0 && isJob(target.ref))) {
+    for (const live of predecessorsOf(change, plan)) {
+      const recheckMs = Date.parse(textAt(live, "status", "startTime")) + deadlineMs - host.now().getTime();
+      if (!(recheckMs > 0 && (await isAtWork(live, options)))) continue;
+      const fact = "it is still running, and its successor starts when it has finished";
+      const message = `${formatReference(refOf(live))}: ${fact}. To end it now: ${deleteCommand(live)}`;
+      waits.set(change.target.key, { message, hasFailed: false, live, recheckMs });
+    }
+  }
+  return waits;
+}
+
+/** A Job with a new name succeeds the dropped ones whose containers have the same names. */
+function predecessorsOf(change: Change, { dropped }: PassPlan): readonly KubernetesObject[] {
+  if (change.action !== "create") return change.action === "recreate" ? [change.live] : [];
+  const shapeOf = (job: KubernetesObject): string =>
+    [
+      job.metadata.namespace,
+      ...objectsAt(job, "spec", "template", "spec", "containers").map(({ name }) => name),
+    ].join();
+  return dropped.flatMap(({ ref, live }) => (isJob(ref) && shapeOf(live) === shapeOf(change.target.body) ? live : []));
+}
+
+/** A Job whose pods cannot start, or that waits to retry, has nothing to finish. */
+async function isAtWork(job: KubernetesObject, options: PodReader): Promise<boolean> {
+  const count = (name: string): number => numberAt(job, "status", name) ?? 0;
+  if (readinessOf(job).state !== "waiting") return false;
+  if (count("active") === 0) return count("succeeded") > 0 && count("failed") === 0;
+  const pods = await activePodsOf(job, options);
+  return pods.length < count("active") || pods.some((pod) => !isStuck(pod) || hasRunningContainer(pod));
+}
+
+function hasRunningContainer(pod: KubernetesObject): boolean {
+  return objectsAt(pod, "status", "containerStatuses").some(
+    (each) => textAt(each, "state", "running", "startedAt") !== "",
+  );
+}
+
+/** Says how to retry a child that is a failed Job. A deleted child comes back. */
+export function retryAdvice({ live, hasFailed }: Wait): string | undefined {
+  return hasFailed && live && isJob(refOf(live)) ? `To run it again: ${deleteCommand(live)}` : undefined;
+}
+
+function deleteCommand({ metadata }: KubernetesObject): string {
+  return `kubectl delete job ${metadata.name} -n ${metadata.namespace}`;
+}

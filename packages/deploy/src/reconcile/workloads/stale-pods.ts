@@ -1,0 +1,70 @@
+/** Notices that the pods of a workload without `slipway/restart-on-config-change` run with values that have changed. */
+import {
+  formatJson,
+  formatReference,
+  formatTime,
+  type JsonObject,
+  type KubernetesObject,
+  type ObjectKey,
+  objectAt,
+  sortMembers,
+  textAt,
+  textMapAt,
+} from "@slipway/objects";
+import { recordedUid } from "../../inventory/record.ts";
+import { deployHost } from "../../live/timing.ts";
+import type { Target } from "../../model/target.ts";
+import { checksum, mayKeepOldValues, RESTART_ON_CONFIG_CHANGE } from "../../plan/change-annotations.ts";
+import { indexChildren } from "../children.ts";
+import type { ReconcileOptions } from "../options.ts";
+import { type Checksums, changedSources, checksumOf, configSourcesOf } from "./config-sources.ts";
+import { activePodsOf } from "./pods.ts";
+
+/** What a workload's record keeps about the values that its pods have started with. */
+interface StartedConfig extends JsonObject {
+  /** A checksum of the live pod template. Another template has other pods. */
+  readonly template: string;
+  readonly sources: Checksums;
+  /** While the values differ: a checksum of the present ones, and when they were first seen. */
+  readonly changed?: { readonly to: string; readonly at: string };
+}
+
+/** @param live the children after the writes of this pass */
+export async function findStalePods(
+  target: Target,
+  live: ReadonlyMap<ObjectKey, KubernetesObject>,
+  options: ReconcileOptions,
+): Promise<{ readonly started: StartedConfig; readonly note?: string } | undefined> {
+  const workload = live.get(target.key);
+  if (workload === undefined || !mayKeepOldValues(target)) return undefined;
+  const recorded = indexChildren(options.recorded);
+  const before = recorded.get(target.key)?.startedConfig;
+  const sources = { ...textMapAt(before, "sources") };
+  const now: Record<string, string> = {};
+  for (const { key, ref, name, reads } of configSourcesOf(target.body)) {
+    const found = live.get(key) ?? (await options.readConfig?.(ref, false));
+    if (typeof found !== "object") continue;
+    // With the uid, a reader of the status cannot test guesses of a password. A repaired Secret has a new one.
+    const salt = ref.kind === "Secret" ? (found.metadata.uid ?? "") : "";
+    now[name] = checksumOf(found, reads, salt);
+    if (salt !== "" && live.has(key) && recorded.get(key)?.uid !== recordedUid(found)) delete sources[name];
+  }
+  if (before === undefined && Object.keys(now).length === 0) return undefined;
+  const template = checksum(formatJson(sortMembers(objectAt(workload, "spec", "template"))));
+  if (template !== textAt(before, "template")) return { started: { template, sources: now } };
+  const current = { started: { template, sources: { ...sources, ...now } } };
+  const stale = changedSources(sources, now);
+  if (stale.length === 0) return current;
+
+  const to = checksum(formatJson(now));
+  const isKnown = textAt(before, "changed", "to") === to;
+  const at = isKnown ? textAt(before, "changed", "at") : formatTime((options.host ?? deployHost).now());
+  const isOld = ({ metadata }: KubernetesObject): boolean =>
+    !metadata.deletionTimestamp && (metadata.creationTimestamp ?? "") <= at;
+  if (isKnown && !(await activePodsOf(workload, options)).some(isOld)) return current;
+  const { kind, name, namespace } = target.ref;
+  const note =
+    `The pods of ${formatReference(target.ref)} keep the old values of ${stale.join(" and ")}, unless they reload mounted files. ` +
+    `Run kubectl rollout restart ${kind.toLowerCase()}/${name} -n ${namespace}, or have the kind annotate it with ${RESTART_ON_CONFIG_CHANGE}: "true"`;
+  return { started: { template, sources: { ...now, ...sources }, changed: { to, at } }, note };
+}
