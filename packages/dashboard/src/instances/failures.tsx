@@ -21,7 +21,7 @@ export function Failures({ kind, rows, namespace, showsCommands }: FailuresProps
   const troubled = new Map(rows.filter(({ trouble }) => trouble !== undefined).map((row) => [nameOf(row), row]));
   const groups = groupFailures(
     kind.kind,
-    [...troubled].map(([key, { trouble }]) => ({ key, trouble })),
+    [...troubled].map(([key, { trouble, revision }]) => ({ key, trouble, revision })),
   );
   if (groups.length === 0) return null;
   return (

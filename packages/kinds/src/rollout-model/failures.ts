@@ -1,4 +1,4 @@
-/** The instances that are not ready, grouped by cause. */
+/** The instances that are not ready, grouped by cause and revision. */
 import { byCodeUnit } from "@slipway/objects";
 import { parseKey } from "../definition/names.ts";
 import type { RolloutInstance } from "./instance.ts";
@@ -8,23 +8,30 @@ export interface FailureGroup {
   readonly reason: string;
   /** Whether these instances have stopped making progress. The others are still waiting. */
   readonly isStalled: boolean;
-  /** The message of the first instance. Those of the others differ only in names and numbers. */
+  /** The message of the first instance. Those of the others differ only in names and amounts. */
   readonly message: string;
+  /** The revision that these instances run, if it is known. */
+  readonly revision?: string | undefined;
   /** `namespace/name`, sorted */
   readonly instances: readonly string[];
   /** The command that shows more about the first instance. */
   readonly next: string;
 }
 
-type Subject = Pick<RolloutInstance, "key" | "trouble">;
+type Subject = Pick<RolloutInstance, "key" | "trouble"> & { readonly revision?: string | undefined };
 
 /** Stalled groups come first, and then the larger ones. */
 export function groupFailures(kind: string, instances: readonly Subject[]): readonly FailureGroup[] {
   const groups = new Map<string, FailureGroup & { readonly instances: string[] }>();
-  for (const { key, trouble } of instances.toSorted((a, b) => byCodeUnit(a.key, b.key))) {
+  for (const { key, trouble, revision } of instances.toSorted((a, b) => byCodeUnit(a.key, b.key))) {
     if (trouble === undefined) continue;
-    const cause = `${trouble.isStalled} ${trouble.reason} ${withoutParticulars(trouble.message, key)}`;
-    const group = groups.get(cause) ?? { ...trouble, instances: [], next: nextCommand(kind, key, trouble.reason) };
+    const cause = `${revision} ${trouble.isStalled} ${trouble.reason} ${withoutParticulars(trouble.message, key)}`;
+    const group = groups.get(cause) ?? {
+      ...trouble,
+      ...(revision && { revision }),
+      instances: [],
+      next: nextCommand(kind, key, trouble.reason),
+    };
     groups.set(cause, group);
     group.instances.push(key);
   }
@@ -33,12 +40,24 @@ export function groupFailures(kind: string, instances: readonly Subject[]): read
   );
 }
 
-/** Blanks each word that has a digit, or the instance's name or namespace as a part, as the names of its children and pods do. */
+/** Text after which a word tells causes apart even if it has digits: a code, a port, a line, an image, a quota or a policy. */
+const beforeCause =
+  /(?:(?:code|status|signal|errno|HTTP|exit|exited with|port|quota|policy|webhook|PodSecurity)[:= ]+["']?|\.[cm]?[jt]s:|image "[^" ]*)$/i;
+
+/** A term such as `x509` or `S3_BUCKET`, as opposed to an amount or a generated name. */
+const term = /^(?:[A-Z][A-Z\d]*_\w+|(?![a-f\d]+$)[A-Za-z]+\d+)$/;
+
+/**
+ * Blanks the words in which instances with the same cause differ: those that have the instance's name or namespace as a part, as the
+ * names of its children and pods do, and amounts, times, addresses and generated names.
+ */
 function withoutParticulars(message: string, key: string): string {
   const own = Object.values(parseKey(key)).map((each) => `-${each.replaceAll(".", "-")}-`);
-  return message.replace(/\w+(?:[.-]\w+)*/g, (word) => {
-    const parts = `-${word.replaceAll(".", "-")}-`;
-    return /\d/.test(word) || own.some((each) => parts.includes(each)) ? "*" : word;
+  return message.replace(/\w+(?:[.-]\w+)*/g, (word, at: number) => {
+    const parts = `-${word.replaceAll(/[._]/g, "-")}-`;
+    if (own.some((each) => parts.includes(each))) return "*";
+    const before = message.slice(Math.max(at - 200, 0), at);
+    return !/\d/.test(word) || term.test(word) || beforeCause.test(before) ? word : "*";
   });
 }
 
