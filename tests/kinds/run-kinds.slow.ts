@@ -62,6 +62,18 @@ async function order(client: KubeClient, name: string, size = "s") {
   await expect.poll(async () => conditionOf(await client.get(noteRef(name)), "Ready")?.status).toBe("True");
 }
 
+test("a save in dev does not wait for minReadySeconds", async () => {
+  const save = (text: string) =>
+    write("note.ts", noteModule({ text }).replace("creates:", "rollout: { minReadySeconds: 3600 }, creates:"));
+  await save('"one"');
+  await using dev = await startDev("note.ts");
+  await using client = await open();
+  for (const name of "ab") await order(client, name);
+  await save('"two"');
+  await expect.poll(() => textOf(client, "b")).toBe("two");
+  expect(dev.stderr()).toBe("");
+});
+
 test("dev reloads a kind when any of its files is saved, and keeps the last good code", async () => {
   await mkdir(join(folder, "kinds/lib"), { recursive: true });
   const module = { prelude: 'import { text } from "./lib/text.ts";', text: "text" };

@@ -13,6 +13,8 @@ export default defineKind({
   }),
   status: z.object({ address: z.string().optional() }),
   creates: ["deployments.apps", "services", "secrets"],
+  // Each wave of a rollout must stay ready this long, which catches pods that fail soon after their start.
+  rollout: { minReadySeconds: 30 },
   render(chart, { name, spec, secret, observed }) {
     const metadata = { name, labels: { app: name } };
     const containers = [{ name: "web", image: spec.image, envFrom: [{ secretRef: { name } }] }];

@@ -121,7 +121,7 @@ export class KindReloader implements AsyncDisposable {
       modules.map(async (module) => {
         try {
           const config: JsonObject | undefined = await readConfig(configFile, { cwd: dirname(module) });
-          return [{ module, kind: await buildModule(module, config) }];
+          return [{ module, kind: withoutMinReady(await buildModule(module, config)) }];
         } catch (error) {
           this.#fail(module, error);
           return [];
@@ -184,6 +184,18 @@ export class KindReloader implements AsyncDisposable {
     if (state === "stalled") onEvent({ type: "stalled", kind, reason, message });
     else if (this.#hasStarted) onEvent({ type: "ready", kind, message });
   }
+}
+
+/** Leaves out `rollout.minReadySeconds`, so that a save reaches all instances without a pause after each wave. */
+function withoutMinReady(built: BuiltKind): BuiltKind {
+  const { minReadySeconds, ...rollout } = built.definition.spec.rollout ?? {};
+  if (minReadySeconds === undefined) return built;
+  const definition = { ...built.definition, spec: { ...built.definition.spec, rollout } };
+  return {
+    ...built,
+    definition,
+    objects: built.objects.map((each) => (each.kind === definition.kind ? definition : each)),
+  };
 }
 
 function mayHoldSources(path: string): boolean {
