@@ -22,12 +22,18 @@ export interface RolloutStatus extends JsonObject {
   readonly waves?: number | undefined;
   /** The instances of the wave that began last. */
   readonly wave?: readonly string[] | undefined;
-  /** Whether the instances of the wave were ready before, so that the rollout waits until they are ready again. */
+  /** Whether the instances of the wave must become ready, because they were before or an abandoned revision has broken them. */
   readonly isWatched?: boolean | undefined;
   /** Since when the whole wave has been ready, while it has to stay so for `minReadySeconds`. */
   readonly readySince?: string | undefined;
   /** The instances that `slipway kinds resume --skip` has left out. */
   readonly skipped?: readonly string[] | undefined;
+  /** The instances that hold up or have stopped the rollout because they are not ready, or the first 200 of them. */
+  readonly down?: readonly string[] | undefined;
+  /** The instances that `slipway kinds resume` has allowed to be down. They keep the revision. */
+  readonly excused?: readonly string[] | undefined;
+  /** When a completed revision began to move instances again. It tells those from the ones that moved the first time. */
+  readonly restartedAt?: string | undefined;
   /** Why the rollout has stopped. It stays until `slipway kinds resume`, `undo` or another revision. */
   readonly stopped?: { readonly reason: "RevisionRejected" | "RolloutStopped"; readonly message: string } | undefined;
 }

@@ -26,6 +26,11 @@ export const controllerStatusFields: Readonly<Record<string, JsonObject>> = {
   observedGeneration: integer,
   conditions: conditionsSchema,
   revision: { type: "string", description: "The revision of the kind's code that this instance runs." },
+  revisionChange: {
+    type: "object",
+    description: "What the last change of revision has done to this instance.",
+    properties: { state: text, stable: text, rollout: text },
+  },
   children: {
     type: "array",
     description: "The objects that were made for this instance, in the order of applying.",

@@ -10,27 +10,35 @@ import {
 } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { withdrawnAnnotation, withdrawnOf } from "../definition/definition-status.ts";
-import { keptRevisions } from "../definition/revision.ts";
+import type { KindDefinition } from "../definition/kind-definition.ts";
+import { parseKey } from "../definition/names.ts";
+import { rolloutRecordOf } from "../definition/rollout-record.ts";
 import { lastCompleted } from "../rollout-model/assignment.ts";
+import type { RolloutInstance } from "../rollout-model/instance.ts";
 import { afterResume } from "../rollout-model/next-step.ts";
 import { resumableRollout } from "../rollout-model/phase.ts";
+import { withdrawnAfterUndo } from "../rollout-model/return.ts";
 
 const fieldManager = "slipway-kinds";
 
 /**
- * Withdraws the latest revision, so that its instances return to the last completed one.
+ * Withdraws the latest revision and the abandoned ones before it, so that their instances return to the last completed one.
  *
  * @param definition as read from the cluster
- * @returns both revisions
+ * @param instances as read from the cluster. By default, the record on the definition says which revisions they run.
+ * @returns the latest revision, and the one that is restored
  * @throws {SlipwayError} `USAGE` if there is nothing to go back to; a conflict if the definition has changed.
  */
 export async function undoRollout(
   definition: KubernetesObject,
   client: KubeClient,
-  { signal }: RequestOptions = {},
+  { signal, instances }: RequestOptions & { readonly instances?: readonly RolloutInstance[] | undefined } = {},
 ): Promise<{ readonly withdrawn: string; readonly restored: string }> {
   const latest = textAt(definition, "status", "revision");
-  const withdrawn = [...withdrawnOf(definition).filter((name) => name !== latest), latest].slice(-keptRevisions);
+  const recorded = (rolloutRecordOf(definition)?.instances ?? []).flatMap(({ revision, keys }) =>
+    keys.map((key) => ({ ...parseKey(key), revision, isActive: true })),
+  );
+  const withdrawn = withdrawnAfterUndo(definition as KindDefinition, instances ?? recorded); // its schema is in the CRD
   const restored = lastCompleted(definition, withdrawn);
   if (restored === undefined) {
     const fact = "no earlier revision was ever rolled out completely, so there is nothing to go back to";

@@ -2,14 +2,15 @@ import { type Compiled, conditionOf, isJsonObject, type KubernetesObject, textAt
 import { refOf } from "@slipway/objects/cluster";
 import type { KindDefinition } from "../definition/kind-definition.ts";
 import { countInstances, listSome } from "../definition/names.ts";
-import { rolloutInstanceOf } from "../rollout-model/instance.ts";
+import type { RevisionHistory } from "../rollout-model/blame.ts";
+import { isPaused, rolloutInstanceOf } from "../rollout-model/instance.ts";
 import { describeReturn } from "../rollout-model/return.ts";
 import { type WaitOptions, whileControllerRuns } from "./await-controller.ts";
 import { instanceKindOf, isKindDefinition } from "./definitions.ts";
 import { keyOf, watchUntil } from "./watch-until.ts";
 
 /**
- * A rollout does not wait for instances that were broken before it, but those are what a rollback is for. Call this before
+ * A rollout does not wait for instances that a completed revision has broken, but those are what a rollback is for. Call this before
  * the rollback, and the function that it returns afterwards.
  */
 export async function prepareReturn(
@@ -28,25 +29,29 @@ export async function prepareReturn(
   }
   return async (timeoutMs, onFailure) => {
     for (const { definition, left, moved } of kinds) {
-      if (textAt(await client.get(refOf(definition), { signal }), "status", "revision") === left) continue;
-      const failure = await followReturn(definition, left, moved, { ...options, timeoutMs });
+      const stable = textAt(await client.get(refOf(definition), { signal }), "status", "revision");
+      if (stable === left) continue;
+      const failure = await followReturn(definition, { stable, withdrawn: [left] }, moved, { ...options, timeoutMs });
       if (failure !== undefined) onFailure(definition.spec.kind, failure);
     }
   };
 }
 
-/** Waits until no instance runs the withdrawn revision and those that did are ready. Returns why not, if they are not. */
+/** Waits until no instance runs a withdrawn revision and those that did are ready. Returns why not, if they are not. */
 export async function followReturn(
   definition: KindDefinition,
-  withdrawn: string,
+  history: RevisionHistory,
   moved: readonly KubernetesObject[],
   options: WaitOptions,
 ): Promise<string | undefined> {
   const { client, onProgress } = options;
-  let returning: ReadonlySet<string> = new Set(moved.map(keyOf));
+  const paused = moved.filter(isPaused).map(keyOf);
+  if (paused.length > 0)
+    onProgress(`${definition.spec.kind}: ${listSome(paused, ", ", 5)} will return only when no longer paused`);
+  let returning: ReadonlySet<string> = new Set(moved.filter((each) => !isPaused(each)).map(keyOf));
   let pending: readonly KubernetesObject[] = [];
   const decide = (instances: ReadonlyMap<string, KubernetesObject>): true | undefined => {
-    const progress = describeReturn(withdrawn, Array.from(instances.values(), rolloutInstanceOf), returning);
+    const progress = describeReturn(history, Array.from(instances.values(), rolloutInstanceOf), returning);
     returning = progress.returning;
     pending = progress.pending.flatMap((key) => instances.get(key) ?? []);
     return progress.hasEnded || undefined;

@@ -25,8 +25,8 @@ export async function followRollout(
     if (state === "stalled") return { failure: `${reason}: ${message}` };
     last = message;
     const { rollout } = status;
-    wave = rollout?.wave ?? [];
-    const next = `${reason} ${milestoneOf(rollout?.waves ?? 0, status)}`;
+    wave = rollout?.down ?? rollout?.wave ?? [];
+    const next = `${reason} ${milestoneOf(rollout?.waves ?? 0, status)} ${rollout?.down !== undefined}`;
     if (next !== step && reason !== "Waiting") onProgress(`${spec.kind}: ${message}`);
     step = next;
     return state === "ready" ? {} : undefined;

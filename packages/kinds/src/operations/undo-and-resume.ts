@@ -2,6 +2,8 @@
 import { SlipwayError } from "@slipway/objects";
 import { withdrawnOf } from "../definition/definition-status.ts";
 import { listSome } from "../definition/names.ts";
+import { rolloutInstanceOf } from "../rollout-model/instance.ts";
+import { withdrawnAfterUndo } from "../rollout-model/return.ts";
 import type { WaitOptions } from "./await-controller.ts";
 import { resumeRollout, undoRollout } from "./change-rollout.ts";
 import { instanceKindOf } from "./definitions.ts";
@@ -18,7 +20,7 @@ interface RolloutChange {
   follow(timeoutMs: number): Promise<string | undefined>;
 }
 
-/** Withdraws the latest revision of a kind. */
+/** Withdraws the latest revision of a kind, and the abandoned ones that instances still run. */
 export async function undoKind(
   name: string,
   options: Omit<WaitOptions, "timeoutMs">,
@@ -26,16 +28,19 @@ export async function undoKind(
   const { client, signal } = options;
   const definition = await findDefinition(name, client, signal);
   const { items } = await client.list(await instanceKindOf(definition, client, signal), { signal });
-  const { withdrawn, restored } = await changeDefinition(name, client, signal, (found) =>
-    undoRollout(found, client, { signal }),
-  );
-  const moved = items.filter((instance) => revisionNameOf(instance) === withdrawn);
+  const instances = items.map(rolloutInstanceOf);
+  const { withdrawn, restored, left } = await changeDefinition(name, client, signal, async (found) => ({
+    ...(await undoRollout(found, client, { signal, instances })),
+    left: withdrawnAfterUndo(found, instances),
+  }));
+  const moved = items.filter((instance) => left.includes(revisionNameOf(instance)));
   return {
     kind: definition.spec.kind,
     revision: withdrawn,
     restored,
     wasWithdrawn: withdrawnOf(definition).includes(withdrawn),
-    follow: (timeoutMs) => followReturn(definition, withdrawn, moved, { ...options, timeoutMs }),
+    follow: (timeoutMs) =>
+      followReturn(definition, { stable: restored, withdrawn: left }, moved, { ...options, timeoutMs }),
   };
 }
 

@@ -1,6 +1,8 @@
 /** How a rollout is described: in the conditions of its definition, and wave by wave. */
+import { withdrawnAnnotation } from "../definition/definition-status.ts";
 import { listSome } from "../definition/names.ts";
 import { type ReconcileOutcome, reconciling, stalled } from "../definition/outcome.ts";
+import { describeOutage, findOutage } from "./earlier-waves.ts";
 import type { RolloutInstance } from "./instance.ts";
 import { findLagging, isHeldOrSkipped, type KindRollout, phaseOf, type RolloutPhase } from "./phase.ts";
 import { planWaves } from "./waves.ts";
@@ -52,17 +54,20 @@ export function describeRollout<Instance extends RolloutInstance>(
 }
 
 /** What the conditions of the definition say. */
-export function outcomeOf(
-  phase: RolloutPhase,
-  { kind, settings, status }: KindRollout,
-  counts: InstanceCounts,
-): ReconcileOutcome {
+export function outcomeOf(phase: RolloutPhase, rollout: KindRollout, counts: InstanceCounts): ReconcileOutcome {
+  const { kind, settings, status } = rollout;
   const { revision, waves = 0, wave = [] } = status;
   const progress = `${counts.updatedInstances} of ${counts.instances} instances run revision ${revision}`;
   switch (phase.name) {
     case "checking":
       return reconciling("RollingOut", `${progress}; checking the others`);
     case "wave": {
+      const outage = status.down && findOutage(rollout);
+      if (outage)
+        return reconciling(
+          "RollingOut",
+          `${progress}; ${describeOutage(outage, "moved earlier and must recover first")}`,
+        );
       const goal = status.readySince === undefined ? "" : ` to stay ready for ${settings.minReadySeconds} s`;
       return reconciling("RollingOut", `${progress}; wave ${waves}: waiting for ${listSome(wave, ", ", 3)}${goal}`);
     }
@@ -77,6 +82,11 @@ export function outcomeOf(
   }
 }
 
-export function withdrawnMessage(kind: string, revision: string): string {
-  return `revision ${revision} was withdrawn. Apply corrected code, or roll it out again with: slipway kinds resume ${kind}`;
+/** @param latest the only revision that `resume` can roll out again */
+export function withdrawnMessage(kind: string, revision: string, latest: string = revision): string {
+  const remedy =
+    revision === latest
+      ? `roll it out again with: slipway kinds resume ${kind}`
+      : `first remove its name from the KindDefinition's annotation ${withdrawnAnnotation}.`;
+  return `revision ${revision} was withdrawn. Apply corrected code, or ${remedy}`;
 }

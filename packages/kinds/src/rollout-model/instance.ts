@@ -1,5 +1,6 @@
 import { conditionOf, type JsonObject, type KubernetesObject, textAt } from "@slipway/objects";
 import { formatKey } from "../definition/names.ts";
+import { type RevisionChange, revisionChangeOf } from "../definition/revision-change.ts";
 
 /** On an instance: the controller leaves it and its children alone. */
 export const pausedAnnotation = "slipway/paused";
@@ -21,6 +22,10 @@ export interface RolloutInstance {
   readonly isReady: boolean;
   /** When it last became ready, in milliseconds since 1970. */
   readonly readySinceMs?: number | undefined;
+  /** Since when it has not been ready. A new spec or revision begins this time anew, until the instance stalls. */
+  readonly downSinceMs?: number | undefined;
+  /** What its last change of revision has done to it, if that is known. */
+  readonly change?: RevisionChange | undefined;
   /** `reason: message`, if the instance is stalled. */
   readonly stall?: string | undefined;
   /** Why the instance is not ready, once the controller has said so about its present spec. */
@@ -38,6 +43,8 @@ export function rolloutInstanceOf(instance: KubernetesObject): RolloutInstance {
     isActive: metadata.deletionTimestamp === undefined && !isPaused(instance),
     isReady: trueCondition(instance, "Ready") !== undefined,
     readySinceMs: Date.parse(textAt(trueCondition(instance, "Ready"), "lastTransitionTime")) || undefined,
+    downSinceMs: downSinceOf(instance),
+    change: revisionChangeOf(instance),
     stall: stall && `${stall.reason}: ${stall.message}`,
     trouble: cause && {
       reason: textAt(cause, "reason"),
@@ -45,6 +52,12 @@ export function rolloutInstanceOf(instance: KubernetesObject): RolloutInstance {
       isStalled: cause === stall,
     },
   };
+}
+
+function downSinceOf(instance: KubernetesObject): number | undefined {
+  const ready = conditionOf(instance, "Ready");
+  if (ready?.status !== "False") return undefined;
+  return Date.parse(textAt(trueCondition(instance, "Reconciling") ?? ready, "lastTransitionTime")) || undefined;
 }
 
 /** Whether the instance has had a pass, but none since its spec last changed. */

@@ -1,7 +1,11 @@
 /** What to do next in a rollout. */
 import type { RolloutStatus } from "../definition/definition-status.ts";
 import { listSome } from "../definition/names.ts";
+import { isUnproven } from "./blame.ts";
+import { describeOutage, findDown, findOutage, listDown } from "./earlier-waves.ts";
 import {
+  awaitsFirstLook,
+  findAwaited,
   findFailed,
   findLagging,
   isWaveMoving,
@@ -40,23 +44,40 @@ export function nextStep(
     case "stopped":
       return { action: "store", status: rollout.status };
     case "withdrawn":
-    case "complete":
       return { action: "store", status: withoutProgress(rollout.status) };
+    case "complete": {
+      const down = new Set(findDown(rollout).map(({ key }) => key));
+      const excused = rollout.status.excused?.filter((key) => down.has(key));
+      return { action: "store", status: withoutProgress({ ...rollout.status, excused }) };
+    }
   }
 }
 
-/** Stops the rollout, waits for its wave, or begins the next wave. */
+/** Stops the rollout, waits for its wave or for earlier ones, or begins the next wave. */
 function advance(
   rollout: KindRollout,
   affected: ReadonlySet<string> | undefined,
   { nowMs, informedMs }: RolloutClock,
 ): { readonly status: RolloutStatus; readonly delayMs?: number } {
-  const { readySince, ...status } = rollout.status;
+  const { readySince, down: _, ...status } = rollout.status;
   const failed = findFailed(rollout);
   if (failed !== undefined) {
-    return { status: { ...status, stopped: { reason: "RolloutStopped", message: `${failed.key}: ${failed.stall}` } } };
+    const stopped = { reason: "RolloutStopped", message: `${failed.key}: ${failed.stall}` } as const;
+    return { status: { ...status, down: listDown(findAwaited(rollout)), stopped } };
   }
   if (isWaveMoving(rollout)) return { status };
+  const outage = findOutage(rollout);
+  if (outage !== undefined) {
+    const { progressDeadlineSeconds = 600 } = rollout.settings;
+    const down = listDown(outage.instances);
+    const delayMs = Math.max(Math.min(outage.sinceMs, nowMs) + progressDeadlineSeconds * 1000, informedMs) - nowMs;
+    if (delayMs > 0) return { status: { ...status, down }, delayMs };
+    const message = describeOutage(
+      outage,
+      `moved earlier and did not recover within ${progressDeadlineSeconds} seconds`,
+    );
+    return { status: { ...status, down, stopped: { reason: "RolloutStopped", message } } };
+  }
   if (mustStayReady(rollout)) {
     // An instance may have been unready between two looks.
     const times = waveOf(rollout).map(({ readySinceMs = 0 }) => Math.min(readySinceMs, nowMs));
@@ -64,9 +85,13 @@ function advance(
     const delayMs = Math.max(sinceMs + (rollout.settings.minReadySeconds ?? 0) * 1000, informedMs) - nowMs;
     if (delayMs > 0) return { status: { ...status, readySince: new Date(sinceMs).toISOString() }, delayMs };
   }
+  if (awaitsFirstLook(rollout)) return { status: rollout.status, delayMs: Math.max(informedMs - nowMs, 1) };
   const [next] = planWaves(rollout, findLagging(rollout), affected);
   if (next === undefined) return { status: mustStayReady(rollout) ? { ...status, wave: [] } : status };
-  return { status: { ...status, waves: (status.waves ?? 0) + 1, wave: next.keys, isWatched: next.isWatched } };
+  const restart = isUnproven(status.revision, rollout) ? {} : { restartedAt: new Date(nowMs).toISOString() };
+  return {
+    status: { ...restart, ...status, waves: (status.waves ?? 0) + 1, wave: next.keys, isWatched: next.isWatched },
+  };
 }
 
 /** @param failures one sentence for each of the `checked` instances that the revision would break */
@@ -76,12 +101,14 @@ export function afterCheck(status: RolloutStatus, checked: number, failures: rea
   return { ...status, stopped: { reason: "RevisionRejected", message } };
 }
 
-/** The status after `slipway kinds resume`. The instances of a stopped wave keep the new code and no longer hold it up. */
+/** The status after `slipway kinds resume`. The instances that have stopped the rollout keep the new code, and are excused. */
 export function afterResume(status: RolloutStatus, skip: readonly string[]): RolloutStatus {
-  const { stopped, wave = [], skipped = [], readySince: _, ...kept } = status;
+  const { stopped, wave = [], skipped = [], down = wave, readySince: _, ...kept } = status;
+  const excused = stopped === undefined ? [] : [...new Set([...(status.excused ?? []), ...down])];
   return {
     ...kept,
     wave: stopped === undefined ? wave.filter((key) => !skip.includes(key)) : [],
     skipped: [...new Set([...skipped, ...skip])],
+    ...(excused.length > 0 && { excused }),
   };
 }

@@ -3,23 +3,27 @@ import type { KubernetesObject } from "@slipway/objects";
 import { type RolloutStatus, statusOf, withdrawnOf } from "../definition/definition-status.ts";
 import type { KindDefinition, RolloutSettings } from "../definition/kind-definition.ts";
 import { lastCompleted } from "./assignment.ts";
+import { historyOf, type RevisionHistory } from "./blame.ts";
+import { findOutage } from "./earlier-waves.ts";
 import type { RolloutInstance } from "./instance.ts";
 
 /** Everything that the decisions about a rollout depend on. */
-export interface KindRollout<Instance extends RolloutInstance = RolloutInstance> {
+export interface KindRollout<Instance extends RolloutInstance = RolloutInstance> extends RevisionHistory {
   readonly kind: string;
   readonly settings: RolloutSettings;
   readonly status: RolloutStatus;
   readonly isWithdrawn: boolean;
-  /** The revision that new instances get. */
-  readonly stable: string;
   readonly instances: readonly Instance[];
+  /** How many instances run the revision. It is needed if `instances` has only some. */
+  readonly updatedInstances?: number | undefined;
+  /** Whether a new leader has yet to look at the instances, whose statuses may be out of date. @default false */
+  readonly isUninformed?: boolean | undefined;
 }
 
 export type RolloutPhase =
   /** Instances have to move, and have not been rendered with the new code yet. */
   | { readonly name: "checking" }
-  /** A wave is moving, the next one is due, or skipped instances are returning. */
+  /** A wave is moving, the next one is due, earlier ones are down, or skipped instances are returning. */
   | { readonly name: "wave" }
   | ({ readonly name: "stopped" } & NonNullable<RolloutStatus["stopped"]>)
   | { readonly name: "withdrawn" }
@@ -40,7 +44,7 @@ export function rolloutOf<Instance extends RolloutInstance>(
   const isEdited = observedGeneration !== definition.metadata.generation;
   const status = isWithdrawn || (isRejected && isEdited) ? withoutProgress(stored) : stored;
   const { kind, rollout: settings = {} } = definition.spec;
-  return { kind, settings, status, isWithdrawn, stable: stable ?? revision, instances };
+  return { ...historyOf(definition), kind, settings, status, isWithdrawn, stable: stable ?? revision, instances };
 }
 
 /** The rollout that `resume` lets go on: a withdrawn or stopped one, or any in which instances are to be skipped. */
@@ -50,9 +54,9 @@ export function resumableRollout(definition: KubernetesObject, skip: readonly st
   return rollout?.revision === revision && (rollout.stopped !== undefined || skip.length > 0) ? rollout : undefined;
 }
 
-/** The status of a rollout that is not under way. Skipped instances stay skipped. */
-export function withoutProgress({ revision, skipped }: RolloutStatus): RolloutStatus {
-  return { revision, ...(skipped !== undefined && { skipped }) };
+/** The status of a rollout that is not under way. Instances stay skipped or excused. */
+export function withoutProgress({ revision, skipped, excused = [] }: RolloutStatus): RolloutStatus {
+  return { revision, ...(skipped !== undefined && { skipped }), ...(excused.length > 0 && { excused }) };
 }
 
 export function phaseOf(rollout: KindRollout): RolloutPhase {
@@ -64,6 +68,8 @@ export function phaseOf(rollout: KindRollout): RolloutPhase {
   const isBusy =
     findFailed(rollout) !== undefined ||
     isWaveMoving(rollout) ||
+    findOutage(rollout) !== undefined ||
+    awaitsFirstLook(rollout) ||
     mustStayReady(rollout) ||
     areSkippedReturning(rollout);
   return { name: isBusy ? "wave" : "complete" };
@@ -88,20 +94,36 @@ export function isHeldOrSkipped(
   return hold.includes(namespace) || skipped.includes(key);
 }
 
-/** An instance of the wave that was ready before, and has stalled with the new code. */
+/** An instance of the wave that has to become ready, and has stalled with the new code. */
 export function findFailed(rollout: KindRollout): RolloutInstance | undefined {
-  const { revision, isWatched = false } = rollout.status;
-  return waveOf(rollout).find((each) => isWatched && each.revision === revision && each.stall !== undefined);
+  return findAwaited(rollout).find((each) => each.revision === rollout.status.revision && each.stall !== undefined);
 }
 
 export function isWaveMoving(rollout: KindRollout): boolean {
+  return findAwaited(rollout).length > 0;
+}
+
+/** The instances of the wave that have yet to move or to become ready. What a later edit does to one does not count. */
+export function findAwaited(rollout: KindRollout): readonly RolloutInstance[] {
   const { revision, isWatched = false } = rollout.status;
-  return waveOf(rollout).some((each) => each.revision !== revision || (isWatched && !each.isReady));
+  return waveOf(rollout)
+    .filter((each) => each.revision !== revision || (isWatched && !each.isReady))
+    .filter((each) => each.revision !== revision || each.change?.state !== "Edited");
+}
+
+/** Whether earlier waves may have gone down unnoticed while there was no leader. */
+export function awaitsFirstLook({ isUninformed = false, status: { waves = 0 } }: KindRollout): boolean {
+  return isUninformed && waves > 1;
 }
 
 /** Whether the phase and the next step are the same whatever the instances outside the wave do. They need not be given then. */
 export function dependsOnlyOnWave(rollout: KindRollout): boolean {
   return rollout.status.isChecked === true && isWaveMoving(rollout);
+}
+
+/** As {@link dependsOnlyOnWave}, for a rollout that is given its wave and all instances that are not ready. */
+export function dependsOnlyOnUnready(rollout: KindRollout): boolean {
+  return rollout.status.isChecked === true && findOutage(rollout) !== undefined;
 }
 
 /** Whether the wave has to stay ready for `minReadySeconds`. The wave is cleared from the status once it has. */

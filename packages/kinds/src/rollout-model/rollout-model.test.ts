@@ -5,18 +5,21 @@ import { assignmentOf, revisionFor } from "./assignment.ts";
 import { describeRollout } from "./describe.ts";
 import { type RolloutInstance, rolloutInstanceOf } from "./instance.ts";
 import { afterCheck, afterResume, nextStep } from "./next-step.ts";
-import { dependsOnlyOnWave, phaseOf, rolloutOf } from "./phase.ts";
+import { dependsOnlyOnUnready, dependsOnlyOnWave, phaseOf, rolloutOf } from "./phase.ts";
 import { stateOf } from "./reported-state.ts";
-import { describeReturn } from "./return.ts";
+import { describeReturn, withdrawnAfterUndo } from "./return.ts";
 
 /** `a/x new paused`: a key, and how the instance differs from a ready one on the old revision. */
 function instance(text: string): RolloutInstance {
   const [key = "", ...traits] = text.split(" ");
   const has = (trait: string) => traits.includes(trait);
+  const state = (["Changed", "Unchanged", "WasNotReady", "Recovering", "Edited"] as const).find(has);
   return {
     key,
     namespace: key.split("/")[0] ?? "",
-    revision: has("new") ? "new" : has("fresh") ? "" : "old",
+    revision: has("new") ? "new" : has("fresh") ? "" : has("bad") ? "bad" : "old",
+    change: state && { state, stable: "old", rollout: has("again") ? "then" : undefined },
+    downSinceMs: has("overdue") ? -600_000 : -100_000,
     isActive: !has("paused"),
     isReady: !has("waiting") && !has("stalled"),
     stall: has("stalled") ? "RenderFailed: no" : undefined,
@@ -88,10 +91,16 @@ describe("the phase, and the next step", () => {
     ["a last wave that is not ready", ["a/x new waiting"], { rollout: first }, "wave", store(first)],
     ["a wave that is ready", ["a/x new", "a/y"], { rollout: first }, "wave", store(second)],
     ["a wave that was paused", ["a/x paused", "a/y"], { rollout: first }, "wave", store(second)],
-    ["a wave that stalls", ["a/x new stalled", "a/y"], { rollout: first }, "wave", store({ ...first, stopped })],
+    [
+      "a wave that stalls",
+      ["a/x new stalled", "a/y"],
+      { rollout: first },
+      "wave",
+      store({ ...first, down: ["a/x"], stopped }),
+    ],
     [
       "a wave that was broken before",
-      ["a/x new stalled"],
+      ["a/x new stalled WasNotReady"],
       { rollout: { ...first, isWatched: false } },
       "complete",
       store({}),
@@ -132,6 +141,104 @@ describe("the phase, and the next step", () => {
   });
 });
 
+describe("earlier waves", () => {
+  const moved = (count: number) => Array.from({ length: count }, (_, index) => `m/${index} new`);
+  const [down, overdue] = ["a/x new waiting Changed", "a/x new waiting Changed overdue"];
+  const again = { stable: "new", status: { revision: "new", ...second, restartedAt: "then" } };
+  const listing = (more: object) => ({ status: { revision: "new", ...second, ...more } });
+  test.for([
+    ["one is down", [down], {}, "waits"],
+    ["one has stalled, and may still recover", ["a/x new stalled Changed"], {}, "waits"],
+    ["one is down after a restore", ["a/x new waiting"], {}, "waits"],
+    ["one has recovered", ["a/x new Changed"], listing({ down: ["a/x"] }), "goes on"],
+    ["one is down beyond the deadline", [overdue], {}, "stops"],
+    ["it is excused", [overdue], listing({ excused: ["a/x"] }), "goes on"],
+    ["another is excused", [down], listing({ excused: ["a/y"] }), "waits"],
+    ["it is paused", [`${down} paused`], {}, "goes on"],
+    ["it was edited", ["a/x new stalled Edited"], {}, "goes on"],
+    ["it was edited within its wave", ["a/x new stalled Edited"], listing({ wave: ["a/x"] }), "goes on"],
+    ["it was not changed", ["a/x new stalled Unchanged"], {}, "goes on"],
+    ["it was not ready", ["a/x new stalled WasNotReady"], {}, "goes on"],
+    ["one of 99 is down", [down, ...moved(97)], {}, "waits"],
+    ["one of 100 is down", [overdue, ...moved(98)], {}, "goes on"],
+    ["a second of 199 has just gone down", [overdue, "a/w new waiting", ...moved(196)], {}, "waits"],
+    ["two of 200 are down", [overdue, "a/w new waiting", ...moved(197)], {}, "goes on"],
+    ["one of 100 has never recovered", ["a/x new waiting Recovering", ...moved(98)], {}, "waits"],
+    ["a completed revision moved it long ago", [down], again, "goes on"],
+    ["a completed revision has just moved it", [`${down} again`], again, "waits"],
+  ] as const)("%s", ([, instances, more, verdict]) => {
+    for (const lagging of [["a/z"], []]) {
+      const rollout = { ...given([...instances, "a/y new", ...lagging], { rollout: second }), ...more };
+      const step = nextStep(rollout);
+      if (verdict === "goes on") {
+        expect(phaseOf(rollout).name).toBe(lagging.length > 0 ? "wave" : "complete");
+        if (lagging.length > 0) expect(step).toMatchObject({ status: { waves: 3, wave: lagging } });
+        expect(step).not.toHaveProperty("status.down");
+        continue;
+      }
+      expect(step).toMatchObject({ status: { ...second, down: expect.arrayContaining(["a/x"]) } });
+      expect(step).toMatchObject(
+        verdict === "waits" ? { delayMs: 500_000 } : { status: { stopped: { reason: "RolloutStopped" } } },
+      );
+      const few = rollout.instances.filter(({ key, isReady }) => key === "a/y" || !isReady);
+      const narrow = { ...rollout, instances: few, updatedInstances: instances.length + 1 };
+      expect([dependsOnlyOnUnready(narrow), nextStep(narrow)]).toEqual([true, step]);
+    }
+  });
+
+  test("a new leader looks at them before it goes on or completes", () => {
+    for (const lagging of [["a/z"], []]) {
+      const rollout = { ...given(["a/x new", "a/y new", ...lagging], { rollout: second }), isUninformed: true };
+      expect(nextStep(rollout, undefined, { nowMs: 0, informedMs: 3_000 })).toMatchObject({
+        status: second,
+        delayMs: 3_000,
+      });
+    }
+  });
+
+  test("the status lists only some of 10,000 that are down", () => {
+    const instances = moved(10_000).map((each) => `${each} waiting`);
+    expect(nextStep(given(instances, { rollout: second }))).toHaveProperty("status.down.length", 200);
+  });
+
+  test("resume excuses only those that have stopped the rollout", () => {
+    const status = { revision: "new", ...second, down: ["a/x"], excused: ["a/w"] };
+    expect(afterResume({ ...status, stopped }, []).excused).toEqual(["a/w", "a/x"]);
+    expect(afterResume(status, ["a/z"]).excused).toEqual(["a/w"]);
+  });
+});
+
+test.for([
+  ["a/z bad stalled Changed", "a/z"],
+  ["a/z bad waiting", "a/z"],
+  ["a/z stalled Recovering", "a/z"],
+  ["a/z bad stalled Edited", "a/x"],
+  ["a/z bad stalled WasNotReady", "a/x"],
+  ["a/z stalled Changed", "a/x"],
+] as const)("with %s, a fix must first work for %s", ([other, key]) => {
+  const step = nextStep(given(["a/x", other], { rollout: { isChecked: true } }), new Set(["a/x"]));
+  expect(step).toMatchObject({ status: { wave: [key], isWatched: true } });
+});
+
+test.for([
+  [["a/x", "a/y fresh"], ["new"]],
+  [
+    ["a/x new", "a/y bad"],
+    ["bad", "new"],
+  ],
+  [["bank/x bad Changed"], ["bad", "new"]],
+  [["bank/x bad", "a/x bad paused"], ["new"]],
+] as const)("with %j, an undo withdraws %j", ([instances, withdrawn]) => {
+  expect(withdrawnAfterUndo(definitionOf({ settings: { hold: ["bank"] } }), instances.map(instance))).toEqual(
+    withdrawn,
+  );
+});
+
+test("an undo withdraws any number of attempts", () => {
+  const instances = Array.from({ length: 15 }, (_, index) => ({ ...instance("a/x"), revision: `attempt-${index}` }));
+  expect(withdrawnAfterUndo(definitionOf({}), instances)).toHaveLength(16);
+});
+
 describe("the waves that are announced are those that run", () => {
   const many = (count: number) => Array.from({ length: count }, (_, index) => `a/${index}`);
   test.for([
@@ -140,7 +247,7 @@ describe("the waves that are announced are those that run", () => {
     ["the default of maxWave", many(170), {}, [1, 2, 4, 8, 16, 32, 50, 50, 7]],
     ["paused instances", [...many(3), "b/x paused", "b/y paused"], {}, [1, 2]],
     ["held instances", [...many(3), "bank/x"], { hold: ["bank"] }, [1, 2]],
-    ["instances that are not ready", [...many(2), "b/x stalled", "b/y waiting"], {}, [1, 1, 2]],
+    ["instances that are not ready", [...many(2), "b/x stalled WasNotReady", "b/y waiting WasNotReady"], {}, [1, 1, 2]],
   ] as const)("%s", ([, instances, settings, sizes]) => {
     let rollout = given(instances, { settings, rollout: { isChecked: true } });
     for (const [index, size] of sizes.entries()) {
@@ -208,6 +315,7 @@ test("a check passes or rejects a revision, and resuming ends a stop", () => {
     ...first,
     wave: [],
     skipped: ["a/y"],
+    excused: ["a/x"],
   });
 });
 
@@ -252,9 +360,13 @@ test.for([
 test.for([
   [["a/x", "a/y waiting"], [], true],
   [["a/x waiting", "a/y new"], ["a/x", "a/y"], false],
+  [["a/x", "a/y bad"], ["a/y"], false],
+  [["a/x", "a/y stalled Recovering"], ["a/y"], true],
   [["a/x stalled", "a/y new paused"], ["a/x"], true],
 ] as const)("after an undo that a/x was part of, %j leaves %j pending", ([instances, pending, hasEnded]) => {
-  expect(describeReturn("new", instances.map(instance), new Set(["a/x"]))).toMatchObject({ pending, hasEnded });
+  expect(
+    describeReturn({ stable: "old", withdrawn: ["bad", "new"] }, instances.map(instance), new Set(["a/x"])),
+  ).toMatchObject({ pending, hasEnded });
 });
 
 test("new settings do not resume a rollout that a restore has stopped before its check", () => {

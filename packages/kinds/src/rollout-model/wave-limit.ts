@@ -1,7 +1,8 @@
 /** Ends the wait for instances that neither become ready nor stall, for example because their status cannot be written. */
 import type { RolloutStatus } from "../definition/definition-status.ts";
 import { listSome } from "../definition/names.ts";
-import { type KindRollout, waveOf } from "./phase.ts";
+import { listDown } from "./earlier-waves.ts";
+import { findAwaited, type KindRollout } from "./phase.ts";
 
 /** The time that an instance gets for a pass, on top of its own deadline. In seconds. */
 const marginSeconds = 120;
@@ -14,11 +15,10 @@ export function waveLimitMs({ settings, status }: KindRollout): number {
 /** A wave of instances that were ready stops the rollout. Those that were not ready hold up nothing, and are skipped. */
 export function afterWaveLimit(rollout: KindRollout): RolloutStatus {
   const { status } = rollout;
-  const { revision, isWatched = false, wave = [], skipped = [] } = status;
-  const late = waveOf(rollout)
-    .filter((each) => each.revision !== revision || (isWatched && !each.isReady))
-    .map(({ key }) => key);
+  const { isWatched = false, wave = [], skipped = [] } = status;
+  const awaited = findAwaited(rollout);
+  const late = awaited.map(({ key }) => key);
   if (!isWatched) return { ...status, wave: wave.filter((key) => !late.includes(key)), skipped: [...skipped, ...late] };
   const message = `${listSome(late, ", ", 3)}: not ready after ${waveLimitMs(rollout) / 1000} seconds`;
-  return { ...status, stopped: { reason: "RolloutStopped", message } };
+  return { ...status, down: listDown(awaited), stopped: { reason: "RolloutStopped", message } };
 }

@@ -1,5 +1,6 @@
 /** Which instances move in which wave. */
 import { byCodeUnit } from "@slipway/objects";
+import { isBroken } from "./blame.ts";
 import type { RolloutInstance } from "./instance.ts";
 import type { KindRollout } from "./phase.ts";
 
@@ -7,24 +8,27 @@ const defaultMaxWave = 50;
 
 interface PlannedWave {
   readonly keys: readonly string[];
-  /** Whether its instances are ready now, so that the rollout waits until they are ready again. */
+  /** Whether the rollout waits until its instances are ready. */
   readonly isWatched: boolean;
 }
 
 /**
- * The waves that move `lagging`, if nothing changes meanwhile. They double in size up to `maxWave`. Instances that are not
- * ready go last, in waves of their own.
+ * The waves that move `lagging`, if nothing changes meanwhile. They double in size up to `maxWave`. Instances that an
+ * abandoned revision has broken go first, and the others that are not ready go last, both in waves of their own.
  *
  * @param affected the instances whose children will change. They go first, so that a small wave proves something.
  */
 export function* planWaves(
-  { settings: { maxWave = defaultMaxWave }, status }: KindRollout,
+  rollout: KindRollout,
   lagging: readonly RolloutInstance[],
   affected: ReadonlySet<string> = new Set(),
 ): Generator<PlannedWave, undefined> {
-  let begun = status.waves ?? 0;
-  for (const isWatched of [true, false]) {
-    const keys = lagging.flatMap(({ key, isReady }) => (isReady === isWatched ? [key] : [])).sort(byCodeUnit);
+  const { maxWave = defaultMaxWave } = rollout.settings;
+  const groupOf = (each: RolloutInstance) => (each.isReady ? "ready" : isBroken(each, rollout) ? "broken" : "unready");
+  let begun = rollout.status.waves ?? 0;
+  for (const group of ["broken", "ready", "unready"] as const) {
+    const isWatched = group !== "unready";
+    const keys = lagging.flatMap((each) => (groupOf(each) === group ? [each.key] : [])).sort(byCodeUnit);
     const left = [...keys.filter((key) => affected.has(key)), ...keys.filter((key) => !affected.has(key))];
     while (left.length > 0) yield { keys: left.splice(0, Math.max(Math.min(2 ** begun++, maxWave), 1)), isWatched };
   }

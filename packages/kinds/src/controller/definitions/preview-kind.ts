@@ -79,7 +79,7 @@ export async function previewKind(
     findCycle(definition, definitions),
     isServed && changesSchema(definition.spec, crd) ? findIncompatibility(definition.spec, crd, instances) : undefined,
     present !== undefined && withdrawnOf(present).includes(revision.name)
-      ? withdrawnMessage(definition.spec.kind, revision.name)
+      ? withdrawnMessage(definition.spec.kind, revision.name, statusOf(present).revision)
       : undefined,
     ...findStranded(definition, instances, kinds),
   ].filter((refusal) => refusal !== undefined);

@@ -1,12 +1,12 @@
 import { type DefinitionStatus, statusOf } from "../../definition/definition-status.ts";
 import type { KindDefinition } from "../../definition/kind-definition.ts";
 import type { ReconcileOutcome } from "../../definition/outcome.ts";
-import { keptRevisions } from "../../definition/revision.ts";
 import type { KindRevisions } from "../../rollout-model/assignment.ts";
 import { outcomeOf } from "../../rollout-model/describe.ts";
 import type { RolloutInstance } from "../../rollout-model/instance.ts";
 import { afterCheck, nextStep, type RolloutClock } from "../../rollout-model/next-step.ts";
 import {
+  dependsOnlyOnUnready,
   dependsOnlyOnWave,
   findFailed,
   isWaveMoving,
@@ -18,7 +18,7 @@ import { afterWaveLimit, waveLimitMs } from "../../rollout-model/wave-limit.ts";
 import type { InstanceController } from "../instances/instance-controller.ts";
 import { checkRevision } from "./check-revision.ts";
 
-/** How long a new leader gets to look at the instances of a wave, in milliseconds. */
+/** How long a new leader gets to look at the instances of a rollout that is under way, in milliseconds. */
 const firstLookMs = 5_000;
 
 /** Carries out what the model decides about the rollouts of one kind. */
@@ -47,8 +47,8 @@ export class RolloutRunner {
     readonly status: DefinitionStatus;
     readonly delayMs: number | undefined;
   }> {
-    let rollout = rolloutOf(definition, this.#instances(statusOf(definition).rollout?.wave ?? []), revisions.stable);
-    if (!dependsOnlyOnWave(rollout)) rollout = { ...rollout, instances: this.#instances() };
+    this.#informedMs ??= this.#clock().nowMs + (statusOf(definition).rollout?.waves ? firstLookMs : 0);
+    let rollout = this.#load(definition, revisions);
     if (this.#waveTimeLeft(rollout) === 0) {
       rollout = { ...rollout, status: afterWaveLimit(rollout), instances: this.#instances() };
     }
@@ -67,16 +67,32 @@ export class RolloutRunner {
 
   /** Whether the change of an instance may lead to the next step. */
   mayAdvance(definition: KindDefinition, key: string): boolean {
-    const { wave = [], skipped = [] } = statusOf(definition).rollout ?? {};
+    const { wave = [], skipped = [], down = [] } = statusOf(definition).rollout ?? {};
+    if (down.includes(key)) return this.#instances(down).every(({ isReady }) => isReady);
     if (!wave.includes(key) && !skipped.includes(key)) return false;
     const rollout = rolloutOf(definition, this.#instances(wave));
     return !isWaveMoving(rollout) || findFailed(rollout) !== undefined;
   }
 
+  /** The rollout with as few instances as its next step depends on: the wave, also those that are not ready, or all. */
+  #load(definition: KindDefinition, { latest, stable }: KindRevisions): KindRollout {
+    const { revisions, unready } = this.#controller.kind.instances;
+    const { wave = [] } = statusOf(definition).rollout ?? {};
+    const { nowMs, informedMs } = this.#clock();
+    const rollout = {
+      ...rolloutOf(definition, this.#instances(wave), stable),
+      updatedInstances: revisions.counts(latest).updatedInstances,
+      isUninformed: nowMs < informedMs,
+    };
+    if (dependsOnlyOnWave(rollout)) return rollout;
+    const wider = { ...rollout, instances: this.#instances([...new Set([...wave, ...unready])]) };
+    return dependsOnlyOnUnready(wider) ? wider : { ...rollout, instances: this.#instances() };
+  }
+
   /** In milliseconds; `undefined` unless a wave is moving. The time begins anew for a new leader, and after an outage. */
   #waveTimeLeft(rollout: KindRollout): number | undefined {
     const isInWave = phaseOf(rollout).name === "wave";
-    if (!isInWave) this.#wave = undefined;
+    if (!isInWave || rollout.status.down !== undefined) this.#wave = undefined;
     if (!isInWave || !isWaveMoving(rollout)) return undefined;
     const { nowMs } = this.#clock();
     const name = `${rollout.status.revision}/${rollout.status.waves}`;
@@ -86,9 +102,7 @@ export class RolloutRunner {
   }
 
   #clock(): RolloutClock {
-    const nowMs = this.#controller.kind.options.host.now().getTime();
-    this.#informedMs ??= nowMs + firstLookMs;
-    return { nowMs, informedMs: this.#informedMs };
+    return { nowMs: this.#controller.kind.options.host.now().getTime(), informedMs: this.#informedMs ?? 0 };
   }
 
   #instances(keys?: readonly string[]): readonly RolloutInstance[] {
@@ -110,14 +124,15 @@ export class RolloutRunner {
   }
 }
 
-/** The completed revisions that instances can still return to, the newest last. */
+/** The completed revisions that are stored or that a restore may bring back, the newest last. Any other counts as abandoned. */
 function completedAfter(
   definition: KindDefinition,
-  { latest, stable, revisions, withdrawn }: KindRevisions,
+  { latest, stable, revisions, withdrawn, recorded }: KindRevisions,
   isComplete: boolean,
 ): readonly string[] {
+  const known = new Set([...revisions.keys(), stable, ...recorded.map(({ revision }) => revision)]);
   const earlier = (statusOf(definition).completedRevisions ?? []).filter(
-    (each) => (revisions.has(each) || each === stable) && !withdrawn.includes(each) && !(isComplete && each === latest),
+    (each) => known.has(each) && !withdrawn.includes(each) && !(isComplete && each === latest),
   );
-  return [...earlier, ...(isComplete ? [latest] : [])].slice(-keptRevisions);
+  return [...earlier, ...(isComplete ? [latest] : [])];
 }

@@ -10,19 +10,26 @@ const events = fc.record({
   uid: fc.constantFrom("first", "second"),
   version: fc.integer({ min: 1, max: 9 }).map(String),
   revision: fc.constantFrom(...revisions),
+  ready: fc.constantFrom("True", "False"),
 });
 
-test("the index of revisions agrees with the cache, in whatever order writes, watch events and lists arrive", () => {
+test("the indexes agree with the cache, in whatever order writes, watch events and lists arrive", () => {
   fc.assert(
     fc.property(fc.array(events, { maxLength: 40, size: "max" }), (history) => {
       const store = new InformerStore();
       const cache = new InstanceCache(store);
-      for (const { type, name, uid, version, revision } of history) {
+      for (const { type, name, uid, version, revision, ready } of history) {
         const metadata = { namespace: "x", name, uid: `${name}-${uid}`, resourceVersion: version };
-        const instance = { apiVersion: "v1", kind: "Site", metadata, status: { revision } };
+        const instance = {
+          apiVersion: "v1",
+          kind: "Site",
+          metadata,
+          status: { revision, conditions: [{ type: "Ready", status: ready }] },
+        };
         if (type === "wrote") cache.wrote(instance);
         else if (type === "changed" || type === "deleted") store[type](packInstance(instance));
         else store[type]?.(version);
+        expect(cache.unready).toEqual(new Set(cache.summaries().flatMap(({ key, isReady }) => (isReady ? [] : key))));
         const running = cache.summaries().map((each) => each.revision);
         expect(new Set(cache.revisions.inUse())).toEqual(new Set(running));
         expect(revisions.map((each) => cache.revisions.counts(each))).toEqual(

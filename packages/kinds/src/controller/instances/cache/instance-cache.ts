@@ -29,6 +29,7 @@ export function summaryOf(packed: KubernetesObject): InstanceSummary {
 export class InstanceCache {
   readonly revisions: RevisionIndex = new RevisionIndex();
   readonly #store: InformerStore;
+  readonly #unready = new Set<string>();
 
   /** @param store is empty, has {@link packInstance} as its transform, and takes writes only through {@link wrote} */
   constructor(store: InformerStore) {
@@ -38,6 +39,11 @@ export class InstanceCache {
 
   get isComplete(): boolean {
     return this.#store.isComplete;
+  }
+
+  /** The keys of the instances that are not ready. */
+  get unready(): ReadonlySet<string> {
+    return this.#unready;
   }
 
   onChange(listener: (key: string) => void): void {
@@ -72,6 +78,8 @@ export class InstanceCache {
   /** Reads the store again, because it ignores a state that is older than the one it has. */
   #index(key: string): void {
     const packed = this.#find(key);
+    if (packed === undefined || summaryOf(packed).isReady) this.#unready.delete(key);
+    else this.#unready.add(key);
     this.revisions.set(key, packed && summaryOf(packed).revision);
   }
 

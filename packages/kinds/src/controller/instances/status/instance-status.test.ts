@@ -7,7 +7,11 @@ test("the status of a paused instance stays as it is while another revision awai
   let stored: KubernetesObject = { apiVersion: "a/v1", kind: "App", metadata: {}, status: { revision: "old" } };
   const patch = async (_ref: unknown, [, change]: { path: string; value: never }[]) =>
     change?.path === "/status" ? { ...stored, status: change.value } : stored;
-  const kind = { options: { client: { patch }, host: { now: () => new Date(nowMs) } }, instances: { wrote() {} } };
+  const kind = {
+    options: { client: { patch }, host: { now: () => new Date(nowMs) } },
+    instances: { wrote() {} },
+    state: { definition: { metadata: {} } },
+  };
   const report = { outcome: { state: "paused", reason: "Paused", message: "" }, polls: false } as const;
   const assigned = { revision: { name: "new", code: { bundle: "" } }, latest: "new", isNew: true };
   stored = await reportInstance(stored, report, assigned, kind as never);

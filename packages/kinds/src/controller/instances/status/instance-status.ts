@@ -17,6 +17,7 @@ import type { ReconcileOutcome } from "../../../definition/outcome.ts";
 import { stalled } from "../../../definition/outcome.ts";
 import type { Revision } from "../../../definition/revision.ts";
 import { controllerStatusFields } from "../../../definition/status-schema.ts";
+import { revisionChangeAfter } from "../../../rollout-model/blame.ts";
 import { conditionsFor, isTooLarge, writeStatus } from "../../conditions.ts";
 import type { AppliedReads } from "../prune/applied-reads.ts";
 import { saveRecord } from "../restore/restore-instance.ts";
@@ -64,7 +65,9 @@ export async function reportInstance(
   kind: RunningKind,
 ): Promise<KubernetesObject> {
   const { client, host, signal } = kind.options;
-  const status = statusOf(instance, report, assigned, formatTime(host.now()));
+  const found = statusOf(instance, report, assigned, formatTime(host.now()));
+  const revisionChange = revisionChangeAfter(instance, found, kind.state.definition);
+  const status = { ...found, ...(revisionChange && { revisionChange }) };
   // The record is written first, so that a backup has it. A restored one is needed until the instance has been ready.
   const restored = restoredRecordOf(instance);
   const noted = await saveRecord(instance, status, kind, restored);

@@ -1,0 +1,70 @@
+/** Decides whether a revision is to blame for an instance that is not ready. */
+import { conditionOf, type JsonObject, jsonEquals, type KubernetesObject, objectAt, textAt } from "@slipway/objects";
+import { statusOf, withdrawnOf } from "../definition/definition-status.ts";
+import type { RevisionChange } from "../definition/revision-change.ts";
+import { lastCompleted } from "./assignment.ts";
+import { type RolloutInstance, rolloutInstanceOf } from "./instance.ts";
+
+export interface RevisionHistory {
+  /** The revision that new instances get. */
+  readonly stable: string;
+  /** The revisions whose rollout was completed. @default only the stable one */
+  readonly completed?: readonly string[] | undefined;
+  /** @default none */
+  readonly withdrawn?: readonly string[] | undefined;
+}
+
+export function historyOf(definition: KubernetesObject): RevisionHistory {
+  const { revision = "", completedRevisions: completed } = statusOf(definition);
+  return { stable: lastCompleted(definition) ?? revision, completed, withdrawn: withdrawnOf(definition) };
+}
+
+/** Whether a revision is still being rolled out, was abandoned on the way, or is withdrawn. */
+export function isUnproven(revision: string, { stable, completed, withdrawn }: RevisionHistory): boolean {
+  if (revision === "" || revision === stable) return false;
+  return !completed?.includes(revision) || withdrawn?.includes(revision) === true;
+}
+
+/** Whether an instance is down since an unproven revision has changed it. It may have left that revision meanwhile. */
+export function isBroken(instance: RolloutInstance, history: RevisionHistory): boolean {
+  return !instance.isReady && (isRecovering(instance, history) || hasUnprovenChange(instance, history));
+}
+
+export function isRecovering({ change }: RolloutInstance, { stable }: RevisionHistory): boolean {
+  return change?.state === "Recovering" && change.stable === stable;
+}
+
+/**
+ * A restored instance has no record of its change, and neither has one that an earlier release has moved. Only a wave can have
+ * given it an unproven revision, so it counts as changed. A withdrawn revision may instead be the one that it was created with.
+ */
+function hasUnprovenChange({ revision, change }: RolloutInstance, history: RevisionHistory): boolean {
+  if (!isUnproven(revision, history)) return false;
+  return change === undefined ? !history.withdrawn?.includes(revision) : change.state === "Changed";
+}
+
+/** The `revisionChange` that belongs into `status`, which is about to replace the status of `instance`. */
+export function revisionChangeAfter(
+  instance: KubernetesObject,
+  status: JsonObject,
+  definition: KubernetesObject,
+): RevisionChange | undefined {
+  const [before, present, history] = [rolloutInstanceOf(instance), objectAt(instance, "status"), historyOf(definition)];
+  const isReady = conditionOf({ ...instance, status }, "Ready")?.status === "True";
+  if (before.revision === "") return undefined;
+  if (before.revision === textAt(status, "revision")) {
+    if (present.revisionChange === undefined && !isUnproven(before.revision, history)) return undefined;
+    if (before.change?.state !== "Recovering" || !isReady) return before.change;
+    const { stable: _, ...recovered } = before.change;
+    return { ...recovered, state: "Changed" };
+  }
+  const rollout = statusOf(definition).rollout?.restartedAt;
+  const origin = rollout === undefined ? {} : { rollout };
+  if (isBroken(before, history)) {
+    return isReady ? { state: "Changed", ...origin } : { state: "Recovering", stable: history.stable, ...origin };
+  }
+  if (!before.isReady) return { state: "WasNotReady" };
+  // A revision that keeps the changes of an abandoned one answers for them.
+  const isSame = isReady && jsonEquals(present.children, status.children) && !hasUnprovenChange(before, history);
+  return isSame ? { state: "Unchanged" } : { state: "Changed", ...origin };
+}
