@@ -77,6 +77,7 @@ const tiers: Readonly<Record<string, Tier>> = {
       "@jitl/quickjs-wasmfile-release-sync",
       "@jridgewell/sourcemap-codec",
       "@noble/hashes",
+      "fflate",
       "prom-client",
       "rolldown",
       "zod",

@@ -134,7 +134,7 @@ test.each([
   await expect(buildKind(kindWith(`reads: [${entry}]`))).rejects.toThrow(message);
 });
 
-test("text files are imported as they are, and a change is seen", async () => {
+test("text files are imported as they are, apart from line ends, and a change is seen", async () => {
   const text = 'a: "$b" `c` \\n é\r\n{{ d }}\n';
   const file = folder.write("files/values.yaml", text);
   folder.write("init.sql", "select 1;");
@@ -144,7 +144,10 @@ test("text files are imported as they are, and a change is seen", async () => {
   );
   const built = await buildKind(module);
   expect([built.definition.spec.format, built.files.includes(file)]).toEqual([2, true]);
-  expect((await renderKind(module, shop)).children[0]?.data).toEqual({ yaml: text, sql: "select 1;" });
+  expect((await renderKind(module, shop)).children[0]?.data).toEqual({
+    yaml: text.replace("\r", ""),
+    sql: "select 1;",
+  });
   folder.write("init.sql", "");
   expect((await renderKind(module, shop)).children[0]?.data.sql).toBe("");
 });

@@ -87,6 +87,9 @@ export function explain(error: unknown, sent?: KubernetesObject): string {
 /** `text` up to its first line break, or a whole list of errors, without the objects that are printed into it. */
 export function cutValues(text: string): string {
   const [line = "", ...others] = text.split("\n");
+  if (line.endsWith("permissions not currently held:")) {
+    return `${line} ${others.filter((other) => /^\{(?:APIGroups|NonResourceURLs):/.test(other)).join(", ")}`;
+  }
   // Below `errors:` each has a line that begins with its field. Other lines may be parts of values.
   const listed = line.endsWith("errors:") ? others.filter((other) => /^ {2}\.\S+: /.test(other)) : [];
   const problems = listed.map((other) => cutObjects(other.trim())).join("; ");

@@ -46,7 +46,9 @@ export function isRetriedSilently(error: unknown): boolean {
 }
 
 export function problemOf(target: Target, error: unknown): ChildProblem {
-  return { target, error, message: describeProblem(target, target.ref, explain(error, target.body)) };
+  const fact = explain(error, target.body);
+  const remedy = fact.includes("permissions not currently held:") ? ". Add them to the kind's rules." : "";
+  return { target, error, message: describeProblem(target, target.ref, fact + remedy) };
 }
 
 export function refusalOf(problems: readonly ChildProblem[], parent: Parent): Refusal | undefined {

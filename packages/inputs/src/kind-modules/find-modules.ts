@@ -1,7 +1,8 @@
 import { readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { byCodeUnit } from "@slipway/objects";
-import { findKindSource, isKindModule, isStandInModule } from "./kind-module.ts";
+import { isKindModule, isStandInModule } from "./kind-module.ts";
+import { findKindSource, hasDefaultExport, readSource } from "./kind-source.ts";
 
 export function isSourceFile(path: string): boolean {
   return /\.[cm]?[jt]s$/.test(path);
@@ -9,9 +10,14 @@ export function isSourceFile(path: string): boolean {
 
 /** The module at `path`, or those directly in that folder. Tests, helpers and generated types are none. */
 export function findKindModules(path: string): string[] {
-  const modules = findSources(path).filter((file) => isKindModule(file) || (file === path && !isStandInModule(file)));
+  const modules = findSources(path).filter((file) =>
+    file === path ? isKindModule(file) || !isStandInModule(file) : isKindModule(file) && !isFactory(file),
+  );
   // A file such as index.ts may only pass on a kind that is among the others.
-  return modules.filter((file) => !modules.some((other) => other !== file && other === findKindSource(file)));
+  return modules.filter((file) => {
+    const { maker = file } = findKindSource(file) ?? {};
+    return maker === file || !modules.includes(maker);
+  });
 }
 
 /** Like {@link findKindModules}, for the modules that define stand-ins. */
@@ -27,4 +33,9 @@ function findSources(path: string): string[] {
     .sort(byCodeUnit)
     .map((name) => join(path, name))
     .filter((file) => statSync(file, { throwIfNoEntry: false })?.isFile() === true);
+}
+
+/** Whether a file only exports a function or a value from which other modules make their kinds. */
+function isFactory(file: string): boolean {
+  return !hasDefaultExport(file) && /\bexport\b/.test(readSource(file));
 }

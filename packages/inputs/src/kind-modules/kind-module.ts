@@ -1,12 +1,11 @@
 /** A kind module as the input of a command. The bundler and the sandbox are loaded only when there is one. */
 
-import { readFileSync } from "node:fs";
-import { dirname, resolve } from "node:path";
+import { resolve } from "node:path";
 import type { BuiltKind } from "@slipway/kinds/build";
 import { isJsonObject, type JsonObject, SlipwayError } from "@slipway/objects";
 import { readTextFileSync } from "@slipway/objects/node";
 
-import { findFile } from "../program/find-file.ts";
+import { findKindSource, readSource } from "./kind-source.ts";
 
 interface Place {
   readonly cwd: string;
@@ -22,33 +21,6 @@ export function isStandInModule(file: string): boolean {
   return (
     /["']slipway\/testing["']/.test(text) && /\bdefineStandIn\b/.test(text) && /\b(?:export|as) default\b/.test(text)
   );
-}
-
-/** The file that defines the kind which `file` exports by default: itself, or one whose export it passes on. */
-export function findKindSource(file: string, seen: readonly string[] = []): string | undefined {
-  const text = readSource(file);
-  if (seen.length === 0 && !/\bdefault\b/.test(text)) return undefined;
-  if (/["']@?slipway\/kinds["']/.test(text) && /\bdefineKind\b/.test(text)) return file;
-  const specifier = sourceOfDefault(text);
-  const source = specifier?.startsWith(".") ? findFile(specifier, dirname(file)) : undefined;
-  return source === undefined || seen.includes(source) ? undefined : findKindSource(source, [...seen, file]);
-}
-
-/** The module from which the default export comes: as it is, under another name, or as the result of a call. */
-function sourceOfDefault(text: string): string | undefined {
-  const [, passedOn] = /\bexport\s*\{[^}]*\bdefault\s*(?:,[^}]*)?\}\s*from\s*["']([^"']+)/.exec(text) ?? [];
-  const [, direct, renamed] = /\bexport\s+default\s+(\w+)|\b(\w+)\s+as\s+default\b/.exec(text) ?? [];
-  const name = direct ?? renamed;
-  if (passedOn !== undefined || name === undefined) return passedOn;
-  return new RegExp(`\\bimport\\b[^;"']*\\b${name}\\b[^;"']*\\bfrom\\s*["']([^"']+)`).exec(text)?.[1];
-}
-
-function readSource(file: string): string {
-  try {
-    return readFileSync(file, "utf8");
-  } catch {
-    return ""; // whoever reads it as a program reports that
-  }
 }
 
 /** The modules that a command has built, by its host. */

@@ -2,7 +2,7 @@ import { readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { byCodeUnit } from "@slipway/objects";
 import { findKindModules } from "../kind-modules/find-modules.ts";
-import { findKindSource } from "../kind-modules/kind-module.ts";
+import { findKindSource } from "../kind-modules/kind-source.ts";
 import { isManifest } from "./manifests.ts";
 
 interface DefinitionFiles {
@@ -34,7 +34,7 @@ export function findDefinitionFiles(folder: string, isSubfolder = false): Defini
   });
   const problem =
     "skipped, because kind modules are loaded only from the folder itself. Re-export it from a file there.";
-  const loaded = new Set(isSubfolder ? [] : findKindModules(folder).map((module) => findKindSource(module)));
+  const loaded = new Set(isSubfolder ? [] : findKindModules(folder).map((module) => findKindSource(module)?.file));
   const skipped = [
     ...(isSubfolder ? findKindModules(folder).map((file) => ({ file, problem })) : []),
     ...below.flatMap((each) => each.skipped),

@@ -1,6 +1,8 @@
-import { ApiObject, App, Chart } from "@slipway/core";
+import { ApiObject, App } from "@slipway/core";
 import type { JsonObject, KubernetesObject } from "@slipway/objects";
 import type { ClusterContext, Kind, KindSettings, RenderContext } from "../author/define-kind.ts";
+import { freeFormNulls, withNulls } from "./free-form-nulls.ts";
+import { InstanceChart } from "./generated-names.ts";
 import { callHost, unavailable } from "./host.ts";
 import { keepOnly } from "./partial-tree.ts";
 import type { GuestRequest, Rendering, Verdict } from "./protocol.ts";
@@ -14,7 +16,8 @@ export function render(kind: Kind, request: GuestRequest & { readonly call: "ren
   const { name, namespace } = request;
   const app = new App({ trace: true });
   // Generated names and cdk8s-plus's selectors come from this id, and instances of two kinds may share a name.
-  const chart = new Chart(app, `${name}-${kind.kind.toLowerCase()}`, namespace === "" ? {} : { namespace });
+  const chart = new InstanceChart(app, `${name}-${kind.kind.toLowerCase()}`, namespace === "" ? {} : { namespace });
+  const nulls = freeFormNulls(kind, request);
   const state = beginRender();
   const observed = new Set<ApiObject>();
   const used: string[] = [];
@@ -49,11 +52,11 @@ export function render(kind: Kind, request: GuestRequest & { readonly call: "ren
   });
   const whole =
     state.needs === undefined
-      ? unlessWaiting(() => serialize(app, { status: status as JsonObject, verdicts, used }))
+      ? unlessWaiting(() => serialize(app, nulls, { status: status as JsonObject, verdicts, used }))
       : undefined;
   if (whole !== undefined && state.needs === undefined) return whole;
   keepOnly(app, observed);
-  return serialize(app, { status: {}, verdicts, used, needs: state.needs });
+  return serialize(app, nulls, { status: {}, verdicts, used, needs: state.needs });
 }
 
 function observe(object: ApiObject, namespace: string): KubernetesObject | undefined {
@@ -73,7 +76,7 @@ function textOf(result: unknown): string | undefined {
   throw new Error("the rule of readyWhen must return true, or a text that says why the child is not ready.");
 }
 
-function serialize(app: App, rest: Omit<Rendering, "children">): string {
+function serialize(app: App, nulls: ReadonlySet<string>, rest: Omit<Rendering, "children">): string {
   const objects = app.node.findAll().filter(ApiObject.isApiObject);
   const count = objects.length;
   if (count > MAX_OBJECTS) throw new Error(`render created ${count} objects. The limit is ${MAX_OBJECTS}.`);
@@ -83,7 +86,7 @@ function serialize(app: App, rest: Omit<Rendering, "children">): string {
   if (hook)
     throw new Error(`${hook.kind}/${hook.name} is a Helm hook, which a kind cannot run. Order it with addDependency.`);
   const children = compiled.map(({ value, component, transformer, location, dependsOn }) => ({
-    value: value.toJSON() as JsonObject,
+    value: withNulls(value.toJSON() as JsonObject, objects, nulls),
     component,
     transformer,
     location,

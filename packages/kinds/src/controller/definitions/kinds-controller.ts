@@ -7,7 +7,7 @@ import { crdLabel } from "../../definition/instance-crd.ts";
 import { type KindDefinition, kindDefinitionKind, kindsNamespace } from "../../definition/kind-definition.ts";
 import { controllerManager } from "../../definition/names.ts";
 import type { ReconcileOutcome } from "../../definition/outcome.ts";
-import { forgetRevisions, loadRevisions, revisionOf } from "../rollouts/revisions.ts";
+import { forgetRevisions, loadRevisions, revisionOf, storedRevisions } from "../rollouts/revisions.ts";
 import { findTransition } from "../transition.ts";
 import { acceptDefinition } from "./accept-definition.ts";
 import { dropFormerFields } from "./change-of-publisher.ts";
@@ -130,7 +130,7 @@ export class KindsController implements AsyncDisposable {
   /** Returns `undefined` if the definition was deleted, and is now let go. */
   async #admit(stored: KindDefinition): Promise<Admission | undefined> {
     const isDeleted = stored.metadata.deletionTimestamp !== undefined;
-    const revision = await revisionOf(stored, stored);
+    const revision = await revisionOf(stored, stored, storedRevisions(stored.metadata.name ?? "", this.#cluster));
     const blocker = isDeleted
       ? await releaseDefinition(stored, this.#cluster)
       : await acceptDefinition(stored, revision, this.#cluster);

@@ -25,7 +25,7 @@ import { recordedChildren } from "../instances/children/pass-options.ts";
 import { RunningKind } from "../instances/running-kind.ts";
 import type { InstancePreview } from "../rollouts/preview-instance.ts";
 import { previewInstances } from "../rollouts/preview-instances.ts";
-import { revisionOf } from "../rollouts/revisions.ts";
+import { findRevision } from "../rollouts/revisions.ts";
 import { runningSecrets } from "../rollouts/running-secrets.ts";
 import { changesSchema, findCycle, findIncompatibility, findTakenCrd } from "./compatibility.ts";
 import { type FormerUse, findFormerUses } from "./former-uses.ts";
@@ -65,7 +65,7 @@ export async function previewKind(
     (error: unknown) => (isKindAbsent(error) ? [] : Promise.reject(error)),
   );
   const present = definitions.find(({ metadata }) => metadata.name === name);
-  const revision = await revisionOf(definition, present);
+  const revision = await findRevision(definition, present, { client, signal });
   const crd = await client.get({ ...customResourceDefinitions, namespace: "", name }, { signal });
   const taken = findTakenCrd(crd);
   const isServed = crd !== undefined && taken === undefined;
@@ -117,7 +117,7 @@ export async function previewKind(
   });
   onRead = () => {};
   const reader = readingOnce(client);
-  const running = present && (await revisionOf(present as KindDefinition, present)); // its schema is in the CRD
+  const running = present && (await findRevision(present as KindDefinition, present, { client, signal })); // its schema is in the CRD
   const moving = await previewInstances(lagging, revision, kind, {
     reader: () => reader,
     presentRevision: (instance) =>

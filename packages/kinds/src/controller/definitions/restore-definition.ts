@@ -12,7 +12,7 @@ import {
   rolloutRecordOf,
 } from "../../definition/rollout-record.ts";
 import { statusAfterRestore } from "../../rollout-model/record.ts";
-import { readStoredRevisions, revisionOf, storedRevisions } from "../rollouts/revisions.ts";
+import { findRevision, readStoredRevisions, storedRevisions } from "../rollouts/revisions.ts";
 
 /** Returns the definition with the annotations and the status that it has lost. The caller stores the status. */
 export async function recoverDefinition(found: KindDefinition, cluster: CachedClient): Promise<KindDefinition> {
@@ -20,7 +20,11 @@ export async function recoverDefinition(found: KindDefinition, cluster: CachedCl
   const record = statusOf(definition).revision === undefined ? rolloutRecordOf(definition) : undefined;
   if (record === undefined) return definition;
   const { revision, completedRevisions } = record;
-  const published = await revisionOf(definition, { ...definition, status: { revision, completedRevisions } });
+  const published = await findRevision(
+    definition,
+    { ...definition, status: { revision, completedRevisions } },
+    cluster,
+  );
   // With an earlier generation, the definition would look edited, and a rejected revision would get another try.
   const observedGeneration = definition.metadata.generation;
   return { ...definition, status: { ...statusAfterRestore(record, published.name), observedGeneration } };

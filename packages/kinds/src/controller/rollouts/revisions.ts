@@ -15,17 +15,21 @@ import { isKnownFormat } from "../../definition/format.ts";
 import { hashOf } from "../../definition/hash.ts";
 import { type KindCode, type KindDefinition, kindsNamespace } from "../../definition/kind-definition.ts";
 import { controllerManager, kindLabel } from "../../definition/names.ts";
+import { digestOfCode, isSameCode } from "../../definition/packed-code.ts";
 import { keptRevisions, type Revision } from "../../definition/revision.ts";
 import { assignmentOf, type KindRevisions } from "../../rollout-model/assignment.ts";
 
 /**
- * The revision of a definition's code. Its name leaves out the source map, which changes whenever a line moves.
+ * The revision of a definition's code. Its name leaves out the source map, which changes whenever a line moves, and the
+ * way in which the bundle is compressed. Earlier releases hashed both, and a name that is in use or stored stays.
  *
- * @param present the definition in the cluster. Earlier releases hashed the source map too, and a name in use stays.
+ * @param present the definition in the cluster.
+ * @param stored its ControllerRevisions
  */
 export async function revisionOf(
   { metadata, spec }: KindDefinition,
   present: KubernetesObject | undefined,
+  stored: readonly KubernetesObject[] = [],
 ): Promise<Revision> {
   const { bundle, sourceMap, config, readiness, holdsData } = spec;
   const members = Object.entries({ bundle, sourceMap, config, readiness, holdsData }).filter(
@@ -36,11 +40,32 @@ export async function revisionOf(
     `${spec.plural}-${(hashOf(metadata.name ?? "", formatJson(sortMembers(hashed)))).slice(0, 10)}`;
   const { sourceMap: _, ...running } = code;
   const { revision, completedRevisions = [] } = statusOf(present);
-  const inUse = [revision, ...completedRevisions, ...(present === undefined ? [] : withdrawnOf(present))];
-  const name = nameOf(running);
+  const inUse = [revision, ...(present === undefined ? [] : withdrawnOf(present)), ...completedRevisions.toReversed()];
+  const name = nameOf({ ...running, bundle: digestOfCode(bundle) });
   if (name === revision) return { name, code };
-  const earlierName = nameOf(code);
-  return { name: inUse.includes(earlierName) ? earlierName : name, code };
+  const settingsOf = (each: KindCode): JsonObject => ({ ...each, bundle: "", sourceMap: "" });
+  const same = stored
+    .flatMap((each) => readRevision(each) ?? [])
+    .filter(
+      (each) => jsonEquals(settingsOf(each.code), settingsOf(code)) && isSameCode(textAt(each.code, "bundle"), bundle),
+    )
+    .map((each) => each.name);
+  const names = same.includes(revision ?? "") ? same : [...same, name, nameOf(running), nameOf(code)];
+  return { name: inUse.find((each) => names.includes(each ?? "")) ?? same.at(-1) ?? name, code };
+}
+
+/** As {@link revisionOf}, for a command. Without the right to list the stored revisions, it goes by the definition alone. */
+export async function findRevision(
+  definition: KindDefinition,
+  present: KubernetesObject | undefined,
+  access: Pick<CachedClient, "client" | "signal">,
+): Promise<Revision> {
+  const own = await revisionOf(definition, present);
+  if (present === undefined || own.name === statusOf(present).revision) return own;
+  const stored = await readStoredRevisions(definition.metadata.name ?? "", access).catch((error: unknown) =>
+    hasReason(error, "Forbidden") ? [] : Promise.reject(error),
+  );
+  return revisionOf(definition, present, stored);
 }
 
 /** Returns `undefined` for a revision that a newer controller has stored in another format. */
@@ -59,7 +84,7 @@ export function storedRevisions(definitionName: string, cluster: CachedClient): 
 /** As {@link storedRevisions}, from the cluster itself. */
 export async function readStoredRevisions(
   definitionName: string,
-  { client, signal }: CachedClient,
+  { client, signal }: Pick<CachedClient, "client" | "signal">,
 ): Promise<readonly KubernetesObject[]> {
   const labelSelector = `${kindLabel}=${hashOf(definitionName)}`;
   const { items } = await client.list(controllerRevisions, { namespace: kindsNamespace, labelSelector, signal });
@@ -122,7 +147,9 @@ export function loadRevisions(definition: KubernetesObject, cluster: CachedClien
   const [bundle, sourceMap] = [textAt(definition, "spec", "bundle"), textAt(definition, "spec", "sourceMap")];
   // The lines of the author's files may have moved since the revision was stored.
   const withLines = ({ name, code }: Revision): Revision =>
-    code.bundle === bundle && sourceMap !== "" ? { name, code: { ...code, sourceMap } } : { name, code };
+    isSameCode(textAt(code, "bundle"), bundle) && sourceMap !== ""
+      ? { name, code: { ...code, sourceMap } }
+      : { name, code };
   const revisions = new Map(
     stored.flatMap((each) => readRevision(each) ?? []).map((each) => [each.name, withLines(each)]),
   );

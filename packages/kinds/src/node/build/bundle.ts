@@ -2,13 +2,13 @@ import { isBuiltin } from "node:module";
 import { dirname, extname, join, relative, resolve, sep } from "node:path";
 import { fileURLToPath } from "node:url";
 import { stripVTControlCharacters } from "node:util";
-import { gzipSync } from "node:zlib";
 import { decode, encode, type SourceMapSegment } from "@jridgewell/sourcemap-codec";
 import { byCodeUnit } from "@slipway/objects";
 import { build, type OutputChunk, type Plugin, type RolldownLog } from "rolldown";
+import { compressCode } from "../../definition/packed-code.ts";
 import { contextMembers } from "./context-members.ts";
 import { KindError } from "./kind-error.ts";
-import { textModuleTypes } from "./text-files.ts";
+import { textFiles, textModuleTypes } from "./text-files.ts";
 import { withoutRollout } from "./without-rollout.ts";
 
 /** In base64 this stays under 1 MiB, and so within what etcd stores for one object. */
@@ -38,7 +38,9 @@ export async function bundleModule(module: string, keepsRollout = true): Promise
   const folder = dirname(module);
   const files = new Set([module]);
   const problems: RolldownLog[] = [];
-  const context = contextMembers((id) => isAuthors(id, folder));
+  const mayDefineKind = (id: string, code: string): boolean =>
+    isAuthors(id, folder) || /["']@?slipway\/kinds["']/.test(code);
+  const context = contextMembers(mayDefineKind);
   const chunk = await build({
     input: ENTRY,
     cwd: folder,
@@ -50,8 +52,9 @@ export async function bundleModule(module: string, keepsRollout = true): Promise
       refuseTesting(problems),
       sandboxModules(module),
       context.plugin,
-      !keepsRollout && withoutRollout((id) => isAuthors(id, folder)),
+      !keepsRollout && withoutRollout(mayDefineKind),
       { name: "files", load: (id) => void (isAuthors(id, folder) && files.add(id)) },
+      textFiles(problems),
     ],
     onLog: (_, log) => void (log.code === "UNRESOLVED_IMPORT" && isAuthors(log.id ?? "", folder) && problems.push(log)),
     write: false,
@@ -171,9 +174,7 @@ export function describeProblem({ code, message, loc, id, exporter }: RolldownLo
 }
 
 function pack(text: string): Buffer {
-  const packed = gzipSync(text, { level: 9 });
-  packed[9] = 255; // the operating system
-  return packed;
+  return Buffer.from(compressCode(text));
 }
 
 /** The chunk's source map with only the author's files. A segment without a source marks where a library begins. */

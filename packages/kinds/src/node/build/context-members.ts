@@ -22,12 +22,15 @@ interface SyntaxNode {
 const PASSED_ON = "*";
 
 /** Reads the author's files during a build. If the context is passed on, any function's parameter may be it. */
-export function contextMembers(isAuthors: (file: string) => boolean): { plugin: Plugin; found(): string[] } {
+export function contextMembers(mayDefineKind: (file: string, code: string) => boolean): {
+  plugin: Plugin;
+  found(): string[];
+} {
   const [ofRender, ofAny]: [string[][], string[]] = [[], []];
   const plugin: Plugin = {
     name: "context-members",
     transform(code, id) {
-      if (!isAuthors(id) || !/\.[cm]?[jt]s$/.test(id) || /[\\/]imports[\\/][^\\/]+$/.test(id)) return;
+      if (!mayDefineKind(id, code) || !/\.[cm]?[jt]s$/.test(id) || /[\\/]imports[\\/][^\\/]+$/.test(id)) return;
       if (!/\b(?:render|labels|annotations|list)\b/.test(code)) return;
       let program: unknown;
       try {

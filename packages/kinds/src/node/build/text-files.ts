@@ -1,3 +1,8 @@
+import { readFileSync, statSync } from "node:fs";
+import { extname } from "node:path";
+import { decodeText } from "@slipway/objects/node";
+import type { Plugin, RolldownLog } from "rolldown";
+
 /** The files that a kind module can import as text. `text-files.d.ts` declares them to the type checker. */
 const textExtensions: readonly string[] =
   "cfg cnf conf css env html ini lua md properties py sh sql tmpl toml tpl txt xml yaml yml".split(" ");
@@ -5,3 +10,27 @@ const textExtensions: readonly string[] =
 export const textModuleTypes: Record<string, "text"> = Object.fromEntries(
   textExtensions.map((extension) => [`.${extension}`, "text"]),
 );
+
+/** The sandbox holds a text several times over while it loads a bundle. */
+const maxTextMib = 4;
+
+/** Decodes imported text as manifests are decoded, and with LF for line ends, so that every checkout builds the same code. */
+export function textFiles(problems: RolldownLog[]): Plugin {
+  return {
+    name: "text-files",
+    load(id) {
+      if (!(extname(id) in textModuleTypes)) return null;
+      try {
+        if (statSync(id).size <= maxTextMib * 2 ** 20)
+          return decodeText(readFileSync(id), { source: "" }).replaceAll("\r\n", "\n");
+        problems.push({
+          id,
+          message: `an imported text may have ${maxTextMib} MiB. Put the file into an image or a volume.`,
+        });
+      } catch (error) {
+        problems.push({ id, message: (error as Error).message.replace(/^:(?=\d)/, "line ").replace(/^: /, "") });
+      }
+      return "";
+    },
+  };
+}

@@ -12,12 +12,17 @@ interface SyntaxNode {
 }
 
 /** Blanks `rollout` in the object that defines a kind. Every other character keeps its place, for the source map. */
-export function withoutRollout(isAuthors: (file: string) => boolean): Plugin {
+export function withoutRollout(mayDefineKind: (file: string, code: string) => boolean): Plugin {
   return {
     name: "without-rollout",
     transform(code, id) {
       // Code that reads the setting back needs it.
-      if (!isAuthors(id) || !/\.[cm]?[jt]s$/.test(id) || !code.includes("rollout") || /\.rollout\b/.test(code))
+      if (
+        !mayDefineKind(id, code) ||
+        !/\.[cm]?[jt]s$/.test(id) ||
+        !code.includes("rollout") ||
+        /\.rollout\b/.test(code)
+      )
         return null;
       const settings = findSettings(this.parse(code, { lang: id.endsWith("ts") ? "ts" : "js" }));
       const blank = (text: string, [start, end]: Span): string =>

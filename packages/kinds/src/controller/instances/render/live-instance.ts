@@ -17,6 +17,7 @@ import {
 import { decodedDataOf, encodeBase64, SecretValues } from "@slipway/objects/secrets";
 import { type KindDefinition, kindsNamespace } from "../../../definition/kind-definition.ts";
 import { formatKey, secretLabel } from "../../../definition/names.ts";
+import { isSameCode } from "../../../definition/packed-code.ts";
 import { findDefinition } from "../../../operations/find-definition.ts";
 import { selectionOf } from "../../../render/lookup-rules.ts";
 import { placeholderFor } from "../../../render/offline.ts";
@@ -87,7 +88,7 @@ export async function readLiveInstance(
   const inVersion = async (child: KubernetesObject, other: string): Promise<KubernetesObject | undefined> =>
     replaced([(await cluster.inVersion(child, other)) ?? []].flat())[0];
   const isLatest = ["", textAt(published, "status", "revision")].includes(textAt(instance, "status", "revision"));
-  const runsSameCode = isLatest && bundle === local.spec.bundle;
+  const runsSameCode = isLatest && isSameCode(bundle, local.spec.bundle);
   return {
     definition: local,
     instance,

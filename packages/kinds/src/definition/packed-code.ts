@@ -1,0 +1,43 @@
+/** A bundle and its source map are stored as gzip in base64. Node's zlib is not used, because its bytes differ between builds. */
+import { sha256 } from "@noble/hashes/sha2.js";
+import { bytesToHex } from "@noble/hashes/utils.js";
+import { gunzipSync, gzipSync, strToU8 } from "fflate/browser";
+
+export function compressCode(text: string): Uint8Array {
+  return gzipSync(strToU8(text), { level: 9, mtime: 0 });
+}
+
+/** The sandbox loads no larger bundle. */
+const maxCodeBytes = 16 * 2 ** 20;
+
+/** Every pass over a definition asks for the digest of its bundle, so the latest ones are kept. */
+const digests = new Map<string, string>();
+const maxDigests = 64;
+
+/** A digest of a bundle's text, whichever program has compressed it. A damaged bundle counts as it is. */
+export function digestOfCode(packed: string): string {
+  if (digests.size > maxDigests) digests.clear();
+  const digest = digests.get(packed) ?? bytesToHex(sha256(decompress(packed) ?? strToU8(packed)));
+  digests.set(packed, digest);
+  return digest;
+}
+
+export function isSameCode(a: string, b: string): boolean {
+  return a === b || (trailerOf(a) === trailerOf(b) && digestOfCode(a) === digestOfCode(b));
+}
+
+function decompress(packed: string): Uint8Array | undefined {
+  try {
+    const size = new DataView(strToU8(trailerOf(packed), true).buffer).getUint32(4, true);
+    return size > maxCodeBytes ? undefined : gunzipSync(strToU8(atob(packed), true));
+  } catch {
+    return undefined;
+  }
+}
+
+/** gzip ends with a checksum of the text and with its length, which tell most bundles apart without decompressing them. */
+function trailerOf(packed: string): string {
+  return /^[A-Za-z\d+/]{14,}=*$/.test(packed.slice(-16)) && packed.length >= 16
+    ? atob(packed.slice(-16)).slice(-8)
+    : "";
+}
