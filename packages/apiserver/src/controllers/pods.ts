@@ -119,7 +119,7 @@ export async function assertRoomForPod(
   await failCreation(cluster, owner, component, forbidden({ group: "", resource: "pods" }, "", why));
 }
 
-async function failCreation(
+export async function failCreation(
   cluster: CachedClient,
   owner: KubernetesObject,
   component: string,

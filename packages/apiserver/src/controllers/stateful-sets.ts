@@ -3,7 +3,15 @@ import { claimObjects, controllerOf, controllerRef, owns, withoutOwner } from "@
 import { controllerRevisions, persistentVolumeClaims, pods, statefulSets } from "@slipway/controller/kinds";
 import type { JsonObject, KubernetesObject } from "@slipway/objects";
 import { numberAt, objectAt, objectsAt, textAt, withValueAt } from "@slipway/objects";
-import { assertRoomForPod, countAvailable, isOver, isReady, podFromTemplate, podsPerRound } from "./pods.ts";
+import {
+  assertRoomForPod,
+  countAvailable,
+  failCreation,
+  isOver,
+  isReady,
+  podFromTemplate,
+  podsPerRound,
+} from "./pods.ts";
 import { positive } from "./replica-sets.ts";
 import { forgetRevisions, type Revisions, syncRevisions, templateOf } from "./revisions.ts";
 
@@ -140,7 +148,7 @@ class Round {
       name: volume,
       persistentVolumeClaim: { claimName: `${volume}-${name}` },
     }));
-    await this.#cluster.create({
+    await this.#createObject({
       ...pod,
       metadata: {
         ...pod.metadata,
@@ -162,6 +170,13 @@ class Round {
     await this.#recordEvent("SuccessfulCreate", `Create Pod ${name} in StatefulSet ${setName} successful`);
   }
 
+  /** Records a refusal as an Event, which is the only place where a StatefulSet names a quota or a policy. */
+  async #createObject(object: KubernetesObject): Promise<void> {
+    await this.#cluster
+      .create(object)
+      .catch((error: Error) => failCreation(this.#cluster, this.#set, component, error));
+  }
+
   async #createClaim(template: JsonObject, pod: string): Promise<void> {
     const { name: setName, namespace = "" } = this.#set.metadata;
     const name = `${textAt(template, "metadata", "name")}-${pod}`;
@@ -177,7 +192,7 @@ class Round {
       namespace,
       ...(this.#deletesClaims("whenDeleted") ? { ownerReferences: [controllerRef(this.#set)] } : {}),
     });
-    await this.#cluster.create({ ...claim, apiVersion: "v1", kind: "PersistentVolumeClaim" } as KubernetesObject);
+    await this.#createObject({ ...claim, apiVersion: "v1", kind: "PersistentVolumeClaim" } as KubernetesObject);
     await this.#recordEvent("SuccessfulCreate", `Create Claim ${name} Pod ${pod} in StatefulSet ${setName} success`);
   }
 

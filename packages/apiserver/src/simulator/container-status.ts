@@ -1,4 +1,5 @@
 import { type JsonObject, type KubernetesObject, numberAt, textAt } from "@slipway/objects";
+import { commandLife } from "../kubernetes/registry/container-command.ts";
 
 /** The status of one container in each of its states, as a kubelet reports it. */
 
@@ -61,7 +62,10 @@ function createdStatus(pod: KubernetesObject, container: JsonObject): JsonObject
 
 function terminated(pod: KubernetesObject, container: JsonObject, exit: Exit): JsonObject {
   const reason = exit.exitCode === 0 ? "Completed" : "Error";
-  return { terminated: { ...exit, reason, containerID: containerId(pod, container) } };
+  const life = commandLife(container);
+  const usesLog = container.terminationMessagePolicy === "FallbackToLogsOnError" && exit.exitCode !== 0;
+  const message = life?.message ?? (usesLog ? life?.log?.join("\n") : undefined);
+  return { terminated: { ...exit, reason, ...(message && { message }), containerID: containerId(pod, container) } };
 }
 
 function containerId({ metadata }: KubernetesObject, container: JsonObject): string {

@@ -1,6 +1,6 @@
 import { type JsonObject, type KubernetesObject, numberAt, objectsAt, textAt } from "@slipway/objects";
+import { commandLife } from "../kubernetes/registry/container-command.ts";
 import type { MissingConfiguration } from "./configuration.ts";
-import { commandLife } from "./container-command.ts";
 import { backOffStatus, nextRestart, runningStatus, terminatedStatus, waitingStatus } from "./container-status.ts";
 
 /** How far a pod's init containers have come. */

@@ -12,10 +12,11 @@ import {
 } from "@slipway/objects";
 import { findNodeMismatch } from "../controllers/node-matching.ts";
 import { isOver } from "../controllers/pods.ts";
+import { type CommandLife, commandLife } from "../kubernetes/registry/container-command.ts";
 import type { MissingConfiguration } from "./configuration.ts";
-import { type CommandLife, commandLife } from "./container-command.ts";
 import { backOffStatus, nextRestart, runningStatus, terminatedStatus, waitingStatus } from "./container-status.ts";
 import { type Initialization, initialize, initStatuses, stoppedInitStatuses } from "./init-containers.ts";
+import { becomesReady, fatalProbe } from "./probes.ts";
 
 /** Pure functions that compute the lifecycle of a simulated pod. */
 
@@ -90,32 +91,68 @@ function unlessReported(pod: KubernetesObject, step: PodStep): PodStep | undefin
 
 /** The next step of a pod whose containers can run. */
 function run(pod: KubernetesObject, surroundings: PodSurroundings): PodStep | undefined {
-  const failure = failureOf(pod);
-  const [before] = objectsAt(pod, "status", "containerStatuses");
-  const life = failure === "CrashLoopBackOff" ? { runsMs: 0, exitCode: 1 } : lifeOf(pod, surroundings);
-  const isRunning = textAt(pod, "status", "phase") === "Running";
-  if (!isRunning && failure !== "CrashLoopBackOff") return started(pod, life.runsMs, surroundings);
-  const sinceMs = Date.parse(textAt(before, "state", "running", "startedAt"));
-  const leftMs = sinceMs + life.runsMs - Date.parse(surroundings.now);
-  if (leftMs > 0) return readyAgain(pod, leftMs, surroundings);
+  const life = lifeOf(pod);
   const policy = textAt(pod, "spec", "restartPolicy");
   const isRestarted = policy === "Always" || (policy === "OnFailure" && life.exitCode !== 0);
-  return isRestarted ? crashed(pod, before, life.exitCode, surroundings) : ended(pod, life.exitCode, surroundings);
+  const runsMs = Math.max(life.runsMs, surroundings.startMs);
+  const endsAtOnce = failureOf(pod) === "CrashLoopBackOff" || (isRestarted && life.runsMs === 0);
+  if (!endsAtOnce) {
+    const since = runningSince(pod, life.container ?? objectsAt(pod, "spec", "containers")[0]);
+    if (since === "") return started(pod, runsMs, surroundings);
+    const leftMs = Date.parse(since) + runsMs - Date.parse(surroundings.now);
+    if (leftMs > 0) return readyAgain(pod, leftMs, surroundings);
+  }
+  return isRestarted ? crashed(pod, life, surroundings) : ended(pod, life.exitCode, surroundings);
 }
 
-/** An unrecognized command runs forever under `restartPolicy: Always`, and otherwise succeeds after a delay. */
-function lifeOf(pod: KubernetesObject, { startMs }: PodSurroundings): CommandLife {
+interface PodLife extends CommandLife {
+  /** The container that exits. @default all */
+  readonly container?: JsonObject;
+  /** The probe that ends it. @default none */
+  readonly probe?: string;
+}
+
+/**
+ * Under `restartPolicy: Always`, the first container to exit decides, and an unrecognized command runs forever. Otherwise the
+ * last one decides, and such a command succeeds.
+ */
+function lifeOf(pod: KubernetesObject): PodLife {
+  if (failureOf(pod) === "CrashLoopBackOff") return { runsMs: 0, exitCode: 1 };
   const isService = textAt(pod, "spec", "restartPolicy") === "Always";
   const usual = { runsMs: isService ? Number.POSITIVE_INFINITY : 0, exitCode: 0 };
-  const lives = objectsAt(pod, "spec", "containers").map((container) => commandLife(container) ?? usual);
+  const lives = objectsAt(pod, "spec", "containers").map((container): PodLife => {
+    const [own, killed] = [commandLife(container) ?? usual, fatalProbe(container, pod)];
+    return { container, ...(killed !== undefined && killed.runsMs < own.runsMs ? { ...killed, exitCode: 137 } : own) };
+  });
+  if (isService) return lives.reduce((first, life) => (life.runsMs < first.runsMs ? life : first), usual);
   return {
-    runsMs: Math.max(startMs, ...lives.map(({ runsMs }) => runsMs)),
+    runsMs: Math.max(0, ...lives.map(({ runsMs }) => runsMs)),
     exitCode: Math.max(0, ...lives.map(({ exitCode }) => exitCode)),
   };
 }
 
-/** A pod with ready containers is ready once all its readiness gates pass. */
+function reportedStatus(pod: KubernetesObject, container: JsonObject | undefined): JsonObject | undefined {
+  return objectsAt(pod, "status", "containerStatuses").find(({ name }) => name === container?.name);
+}
+
+function runningSince(pod: KubernetesObject, container: JsonObject | undefined): string {
+  return textAt(reportedStatus(pod, container), "state", "running", "startedAt");
+}
+
+/** The status of a container that starts, starts again or goes on running. */
+function running(pod: KubernetesObject, container: JsonObject, now: string): JsonObject {
+  const { restartCount = 0, lastState = {} } = reportedStatus(pod, container) ?? {};
+  const status = runningStatus(pod, container, runningSince(pod, container) || now);
+  return { ...status, restartCount, lastState, ready: becomesReady(container, pod) };
+}
+
+function passesProbes(pod: KubernetesObject): boolean {
+  return objectsAt(pod, "spec", "containers").every((container) => becomesReady(container, pod));
+}
+
+/** A running pod is ready once all its probes and readiness gates pass. */
 function readiness(pod: KubernetesObject): { readonly status: "True" | "False"; readonly reason?: string } {
+  if (!passesProbes(pod)) return notReady;
   const gates = objectsAt(pod, "spec", "readinessGates");
   const isReady = gates.every(({ conditionType }) => isTrue(pod, String(conditionType)));
   return isReady ? yes : { status: "False", reason: "ReadinessGatesNotReady" };
@@ -213,6 +250,12 @@ const backOffEvent = {
   message: "Back-off restarting failed container (simulated)",
 } as const;
 
+const probeEvent = (probe: string): PodStep["event"] => ({
+  type: "Warning",
+  reason: "Unhealthy",
+  message: `${probe} probe failed (simulated)`,
+});
+
 const failedEvent = (why: string): PodStep["event"] => ({
   type: "Warning",
   reason: "Failed",
@@ -269,13 +312,20 @@ function addressesOf(pod: KubernetesObject, { hostIp, podIp }: Pick<PodSurroundi
 
 function started(pod: KubernetesObject, runsMs: number, surroundings: PodSurroundings): PodStep {
   const { now } = surroundings;
-  const conditions = { PodReadyToStartContainers: yes, Ready: readiness(pod), ContainersReady: yes };
-  const containerStatuses = containersOf(pod, (container) => runningStatus(pod, container, now));
+  const isReady = passesProbes(pod);
+  const conditions = {
+    PodReadyToStartContainers: yes,
+    Ready: readiness(pod),
+    ContainersReady: isReady ? yes : notReady,
+  };
+  const containerStatuses = containersOf(pod, (container) => running(pod, container, now));
   const rest = { ...addressesOf(pod, surroundings), containerStatuses };
   return {
     status: statusOf(pod, "Running", conditions, now, rest),
     nextMs: finite(runsMs),
-    event: { reason: "Started", message: "The containers are simulated: nothing runs, and the pod is ready" },
+    event: isReady
+      ? { reason: "Started", message: "The containers are simulated: nothing runs, and the pod is ready" }
+      : probeEvent("Readiness"),
   };
 }
 
@@ -307,20 +357,18 @@ export function stoppedStatus(pod: KubernetesObject, now: string): JsonObject {
   return ended(pod, 1, { now, hostIp: "", podIp: () => present }).status;
 }
 
-function crashed(
-  pod: KubernetesObject,
-  before: JsonObject | undefined,
-  exitCode: number,
-  surroundings: PodSurroundings,
-): PodStep {
+function crashed(pod: KubernetesObject, life: PodLife, surroundings: PodSurroundings): PodStep {
   const { now } = surroundings;
-  const restart = nextRestart(before);
-  const exit = { exitCode, startedAt: now, finishedAt: now };
-  const containerStatuses = containersOf(pod, (container) => backOffStatus(pod, container, exit, restart));
-  const rest = { ...addressesOf(pod, surroundings), containerStatuses };
+  const exiting = life.container === undefined ? objectsAt(pod, "spec", "containers") : [life.container];
+  const restart = nextRestart(reportedStatus(pod, exiting[0]));
+  const exit = { exitCode: life.exitCode, startedAt: runningSince(pod, exiting[0]) || now, finishedAt: now };
+  const containerStatuses = containersOf(pod, (container) =>
+    exiting.includes(container) ? backOffStatus(pod, container, exit, restart) : running(pod, container, now),
+  );
+  const conditions = { PodReadyToStartContainers: yes, Ready: notReady, ContainersReady: notReady };
   return {
-    status: statusOf(pod, "Running", { PodReadyToStartContainers: yes }, now, rest),
+    status: statusOf(pod, "Running", conditions, now, { ...addressesOf(pod, surroundings), containerStatuses }),
     nextMs: restart.waitMs,
-    event: backOffEvent,
+    event: life.probe === undefined ? backOffEvent : probeEvent(life.probe),
   };
 }

@@ -1,4 +1,5 @@
 import { badRequest, type JsonObject, type KubernetesObject, objectAt, objectsAt, textAt } from "@slipway/objects";
+import { commandLife } from "./container-command.ts";
 
 /**
  * Makes up a log from a container's status, in which every line says that it is simulated. It ends at once, even when followed.
@@ -13,7 +14,13 @@ export function simulatedLog(pod: KubernetesObject, query: URLSearchParams): str
   if (status === undefined) return undefined;
   const isPrevious = ["true", "1"].includes(query.get("previous") ?? "");
   const subject = `container "${name}" in pod "${pod.metadata.name}"`;
-  const lines = (isPrevious ? undefined : linesOf(objectAt(status, "state"))) ?? linesOf(objectAt(status, "lastState"));
+  const container = ["containers", "initContainers"]
+    .flatMap((list) => objectsAt(pod, "spec", list))
+    .find((each) => each.name === name);
+  const echoed = commandLife(container ?? {})?.log ?? [];
+  const lines =
+    (isPrevious ? undefined : linesOf(objectAt(status, "state"), echoed)) ??
+    linesOf(objectAt(status, "lastState"), echoed);
   if (lines === undefined) {
     const reason = textAt(status, "state", "waiting", "reason");
     throw badRequest(isPrevious ? `${subject} has not run before` : `${subject} has not started yet: ${reason}`);
@@ -22,9 +29,9 @@ export function simulatedLog(pod: KubernetesObject, query: URLSearchParams): str
 }
 
 /** `undefined` for a container that is waiting. */
-function linesOf({ running, terminated }: JsonObject): string[] | undefined {
+function linesOf({ running, terminated }: JsonObject, echoed: readonly string[]): string[] | undefined {
   if (running !== undefined) return [`Started at ${textAt(running, "startedAt")}.`];
   if (terminated === undefined) return undefined;
   const { startedAt, finishedAt, exitCode } = objectAt(terminated);
-  return [`Started at ${startedAt}.`, `Exited with code ${exitCode} at ${finishedAt}.`];
+  return [`Started at ${startedAt}.`, ...echoed, `Exited with code ${exitCode} at ${finishedAt}.`];
 }
