@@ -17,7 +17,7 @@ import { namesSuccess, namesTrouble, namesWork, polarityOf, wordsOf } from "./vo
 export function byConventions(view: StatusView): Readiness | undefined {
   const stated = byReadyCondition(view);
   if (stated?.state === "waiting") return stated;
-  const objection = objectionOf(view);
+  const objection = objectionOf(view) ?? byLaggingCondition(view);
   return objection === undefined ? (stated ?? confirmationOf(view)) : guess(objection);
 }
 
@@ -25,7 +25,41 @@ export function byReadyCondition(view: StatusView): Readiness | undefined {
   const condition = findCondition(view.conditions, "Ready");
   if (condition?.status === "True") return ready("Resource is Ready");
   if (condition !== undefined) return waiting(condition.message || condition.reason || "not Ready");
-  return findCondition(view.reported, "Ready") && waiting("Ready is about an older generation");
+  return findCondition(view.reported, "Ready") && waiting(olderGeneration("Ready", view));
+}
+
+/** The error that an operator reports, unless it is known to be about an earlier spec. */
+export function ownError(view: StatusView): string | undefined {
+  const errors = view.conditions.filter(({ type, status, reason = "" }) =>
+    polarityOf(type) === "trouble"
+      ? status === "True"
+      : status === "False" && (polarityOf(type) === "whole" || namesTrouble(reason)),
+  );
+  const spoken = errors.filter(({ message }) => message);
+  const error =
+    spoken.find(({ type, reason = "" }) => namesTrouble(type) || namesTrouble(reason)) ??
+    spoken[0] ??
+    errors.find(({ reason = "" }) => namesTrouble(reason));
+  if (error !== undefined) return (error.type === "Ready" && error.message) || describeCondition(error);
+  const phase = phasesOf(view).find(({ value }) => namesTrouble(value));
+  return phase === undefined ? errorFieldOf(view) : describePhase(phase);
+}
+
+/** Puts the operator's error first, because many operators leave the generation behind for as long as they fail. */
+export function afterOwnError(remark: string, view: StatusView): string {
+  const error = ownError(view);
+  return error === undefined ? remark : `${error} (${remark})`;
+}
+
+export function olderGeneration(type: string, view: StatusView): string {
+  return afterOwnError(`${type} is about an older generation`, view);
+}
+
+/** If only some conditions name a generation, those tell whether the operator has seen the present spec. */
+function byLaggingCondition(view: StatusView): string | undefined {
+  if ([view, ...view.conditions].some(({ observedGeneration }) => observedGeneration !== undefined)) return undefined;
+  const lagging = view.reported.find((each) => polarityOf(each.type) === "whole" && !view.isCurrent(each));
+  return lagging && olderGeneration(lagging.type, view);
 }
 
 export function guess(message: string): Readiness {
@@ -103,7 +137,7 @@ function byConditions(reported: readonly Condition[], view: StatusView): string 
     objections[0];
   if (objection !== undefined) return describeCondition(objection);
   const outdated = current.some(isPositive) ? undefined : reported.find(isPositive);
-  return outdated && `${outdated.type} is about an older generation`;
+  return outdated && olderGeneration(outdated.type, view);
 }
 
 /** Once an object vouches for itself as a whole, conditions about its parts may be about optional ones. */
@@ -193,9 +227,13 @@ function describePhase({ field, value, holder }: Phase, otherwise = ""): string 
 export const flags = ["ready", "readyToUse", "healthy", "available", "operational"] as const;
 const errorFields = ["error", "errorMessage", "failureMessage", "failureReason"] as const;
 
+function errorFieldOf(view: StatusView): string | undefined {
+  return errorFields.map((name) => view.text(name) || textAt(view.status(name), "message")).find(Boolean);
+}
+
 function byFlags(view: StatusView): string | undefined {
   if (view.is("Ready") !== undefined) return undefined;
-  const error = errorFields.map((name) => view.text(name) || textAt(view.status(name), "message")).find(Boolean);
+  const error = errorFieldOf(view);
   const flag = flags.find((name) => view.status(name) === false);
   return flag === undefined ? error : [`not ${flag}`, error ?? view.text("message")].filter(Boolean).join(": ");
 }

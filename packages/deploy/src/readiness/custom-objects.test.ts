@@ -159,3 +159,37 @@ describe("a status over time", () => {
     expect(of({ ...conditions("Ready=True"), phase: "Running" })).not.toBe(before);
   });
 });
+
+const dated = (type: string, status: string, observedGeneration?: number, message?: string) => ({
+  type,
+  status,
+  observedGeneration,
+  message,
+});
+const refused = dated("Ready", "False", 2, "the key is refused");
+const retrying = dated("Reconciling", "True", 2, "at work");
+const behind = "Widget generation is 2, but latest observed generation is 1";
+
+test.for<[JsonObject, string, JsonObject?]>([
+  [{ observedGeneration: 1, conditions: [retrying, refused] }, `waiting: the key is refused (${behind})`],
+  [{ observedGeneration: 1, conditions: [{ ...refused, observedGeneration: 1 }] }, `waiting: ${behind}`],
+  [{ observedGeneration: 1, phase: "Failed", message: "no disk" }, `waiting: phase is Failed: no disk (${behind})`],
+  [{ conditions: [retrying, refused] }, "waiting: the key is refused"],
+  [
+    { conditions: [dated("Ready", "True", 1), dated("Synced", "False", 2, "denied")] },
+    "waiting: Synced=False: denied (Ready is about an older generation)",
+  ],
+  [
+    { conditions: [dated("Ready", "True"), dated("Synced", "True", 1)] },
+    "waiting: Synced is about an older generation",
+  ],
+  [
+    { conditions: [dated("Ready", "True", 2), dated("Synced", "True", 1)] },
+    "waiting: Synced is about an older generation",
+    { forProvider: {} },
+  ],
+  [{ conditions: [dated("Ready", "True", 2), dated("Installed", "True", 1)] }, "ready: Resource is Ready"],
+  [{ conditions: [dated("Ready", "True"), dated("Initialized", "True", 1)] }, "ready: Resource is Ready"],
+])("errors and generations: %j is %s", ([status, expected, spec]) => {
+  expect(verdict(widget(status, spec))).toBe(expected);
+});

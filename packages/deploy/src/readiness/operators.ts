@@ -1,7 +1,7 @@
 /** Rules for widely used operators. These are known to report, so an object on which they are silent is not ready. */
 import { findCondition, textAt, valueAt } from "@slipway/objects";
 import { shortfall } from "./built-in-rules.ts";
-import { byConventions, guess } from "./conventions.ts";
+import { byConventions, guess, olderGeneration } from "./conventions.ts";
 import { describeCondition, list, type Rule, type StatusView } from "./status-view.ts";
 import { failed, type Readiness, ready } from "./verdict.ts";
 
@@ -25,7 +25,7 @@ function requires(operator: string, ...types: readonly string[]): (view: StatusV
     if (condition !== undefined) return guess(describeCondition(condition));
     return findCondition(view.reported, type) === undefined
       ? silent(`${operator} has not reported ${view.reported.length === 0 ? "on it" : type} yet`)
-      : guess(`${type} is about an older generation`);
+      : guess(olderGeneration(type, view));
   };
 }
 
@@ -50,7 +50,11 @@ function isCrossplaneResource(view: StatusView): boolean {
 /** `Synced=False` has the cloud's error, while `Ready` only says `Creating`. Some providers report it apart. */
 const crossplane: Rule = (view) => {
   const unsynced = view.is("Synced", "False") ?? view.is("LastAsyncOperation", "False");
-  return unsynced === undefined ? requires("Crossplane", "Ready")(view) : guess(describeCondition(unsynced));
+  if (unsynced !== undefined) return guess(describeCondition(unsynced));
+  const synced = findCondition(view.reported, "Synced");
+  return synced === undefined || view.isCurrent(synced)
+    ? requires("Crossplane", "Ready")(view)
+    : guess(olderGeneration("Synced", view));
 };
 
 /** A failed backup or WAL archive does not keep a cluster from serving. */

@@ -1,6 +1,6 @@
 import { builtInScope, formatGroupKind, type GroupKind, groupOf, type KubernetesObject } from "@slipway/objects";
 import { builtInRules } from "./built-in-rules.ts";
-import { byConventions, byReadyCondition } from "./conventions.ts";
+import { afterOwnError, byConventions, byReadyCondition, ownError } from "./conventions.ts";
 import { byOperator } from "./operators.ts";
 import { type Rule, StatusView } from "./status-view.ts";
 import { failed, type Readiness, type ReadinessContext, type ReadinessRules, ready, waiting } from "./verdict.ts";
@@ -40,7 +40,8 @@ const generalRules: Rule = (view) => {
   }
   const observed = view.observedGeneration;
   if (observed !== undefined && metadata.generation !== undefined && observed !== metadata.generation) {
-    return waiting(`${kind} generation is ${metadata.generation}, but latest observed generation is ${observed}`);
+    const remark = `${kind} generation is ${metadata.generation}, but latest observed generation is ${observed}`;
+    return waiting(isCustom(view.object) ? afterOwnError(remark, view) : remark);
   }
   return undefined;
 };
@@ -48,7 +49,7 @@ const generalRules: Rule = (view) => {
 const progressRules: Rule = (view) => {
   for (const { type, status, message = "" } of view.conditions) {
     if (status !== "True") continue;
-    if (type === "Reconciling") return waiting(message);
+    if (type === "Reconciling") return waiting(ownError(view) ?? message);
     if (type === "Stalled") return failed(message);
   }
   return undefined;
