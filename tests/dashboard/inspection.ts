@@ -40,6 +40,8 @@ export function inspectionCases(dev: { site: Site; link: string }, open: (link: 
     test("a crashed pod opens its status, events, YAML and logs by keyboard", async () => {
       const user = await visit("glass");
       const panel = user.page.getByRole("dialog");
+      await user.see("[simulated] Exited with code 1", user.page.locator(".termination").first());
+      await user.expectAccessible();
       await user.button("Pod glass-0").press("Enter");
       await user.see("CrashLoopBackOff", panel);
       await user.button("Events").press("Enter");

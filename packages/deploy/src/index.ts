@@ -27,5 +27,6 @@ export type {
 } from "./readiness/readiness.ts";
 export { readinessOf } from "./readiness/readiness.ts";
 export { findReason } from "./readiness/reasons.ts";
+export type { Termination } from "./readiness/terminations.ts";
 export type { MemberStatus } from "./status.ts";
 export { readStatus } from "./status.ts";

@@ -16,3 +16,4 @@ export { type FormerOwners, findFormerOwners } from "./plan/former-owners.ts";
 export type { HelmRelease } from "./plan/helm-releases.ts";
 export { findOwningSet } from "./plan/plan.ts";
 export { compileReadinessRules } from "./readiness/expression-rules.ts";
+export { readTerminations } from "./readiness/terminations.ts";

@@ -1,4 +1,5 @@
-import { findReason, type ReadinessState, readinessOf } from "@slipway/deploy";
+import { findReason, type ReadinessState, readinessOf, type Termination } from "@slipway/deploy";
+import { readTerminations } from "@slipway/deploy/internal";
 import {
   byCodeUnit,
   conditionOf,
@@ -35,6 +36,8 @@ export interface Explanation {
   readonly tree: ObjectTree;
   /** The objects that are not ready although all their descendants are, or for a reason of their own. */
   readonly causes: readonly (ObjectRef & Verdict)[];
+  /** Why containers have ended, with the last lines of their logs. @default none has */
+  readonly terminations?: readonly Termination[] | undefined;
   readonly derivedNames: readonly DerivedName[];
   /** Resources that could not be searched for children. */
   readonly unlisted: readonly string[];
@@ -55,6 +58,7 @@ export async function explainObject(
   const relatives = new Relatives(client, await client.kinds({ signal }), signal);
   const seen = new Set([formatObjectKey(refOf(root))]);
 
+  const objects: KubernetesObject[] = [];
   const failedByItself = new Set<string>();
   const waitingForHooks: ObjectKey[] = [];
   const simulated: ObjectKey[] = [];
@@ -68,6 +72,7 @@ export async function explainObject(
 
   async function expand(object: KubernetesObject, parent: KubernetesObject | undefined): Promise<ObjectTree> {
     const key = formatObjectKey(refOf(object));
+    objects.push(object);
     if (hasOwnFailure(object)) failedByItself.add(key);
     if (isHeldUpByHook(object)) waitingForHooks.push(key);
     if (isSimulated(object) || hasStandIn(object)) simulated.push(key);
@@ -102,9 +107,19 @@ export async function explainObject(
   }
 
   const tree = await expand(root, await findParent(root, client, signal));
+  const causes = causesOf(tree, failedByItself);
+  const causeKeys = new Set(causes.map(formatObjectKey));
+  // A pod in a crash loop may be ready at this moment.
+  const suspects = objects.filter(
+    (each) =>
+      causeKeys.has(formatObjectKey(refOf(each))) ||
+      (each.kind === "Pod" && textAt(each, "status", "phase") === "Running"),
+  );
+  const terminations = await readTerminations(suspects, client, { signal });
   return {
     tree,
-    causes: causesOf(tree, failedByItself),
+    causes,
+    ...(terminations.length > 0 && { terminations }),
     derivedNames: namesOf(tree),
     unlisted: [...relatives.unlisted].sort(byCodeUnit),
     waitingForHooks,

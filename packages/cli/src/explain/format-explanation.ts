@@ -1,6 +1,7 @@
 import { formatDerivedName } from "@slipway/applications";
 import type { Explanation, ObjectTree } from "@slipway/applications/explain";
 import { formatObjectKey, formatReference, type ObjectRef } from "@slipway/objects";
+import { formatTerminations } from "../output/terminations.ts";
 
 interface Row {
   readonly branch: string;
@@ -34,6 +35,7 @@ export function formatExplanation(explanation: Explanation): string {
     ),
     section("Derived names:", derivedNames.map(formatDerivedName)),
     section("Not ready because:", [...new Set(reasons)]),
+    formatTerminations(explanation.terminations, ""),
     unlisted.length === 0 ? [] : [`The tree may be incomplete: you cannot list ${summarize(unlisted)}.`],
   ];
   return sections

@@ -1,11 +1,11 @@
 /** The text of `slipway kinds status`. */
+
 import { countInstances, type KindStatus, printable } from "@slipway/kinds/operations";
+import { formatTerminations } from "../output/terminations.ts";
 import { formatAge } from "../plan/age.ts";
 import { alignColumns } from "../plan/print-plan.ts";
 import { listSome } from "./format-preview.ts";
-
-/** How many causes are shown. `-o json` has all of them. */
-const shownCauses = 10;
+import { type ExplainedStatus, shownCauses } from "./terminations.ts";
 
 export function formatKinds(kinds: readonly KindStatus[]): string {
   if (kinds.length === 0) return "The cluster has no kinds. To publish one, run: slipway apply MODULE\n";
@@ -21,7 +21,7 @@ export function formatKinds(kinds: readonly KindStatus[]): string {
   ]);
 }
 
-export function formatKind(status: KindStatus, now: Date): string {
+export function formatKind(status: ExplainedStatus, now: Date): string {
   const { kind, name, phase, message, instances, wave, leftOut, revisions, failures } = status;
   const facts = [
     ["Kind:", `${kind} (${name})`],
@@ -46,6 +46,7 @@ export function formatKind(status: KindStatus, now: Date): string {
         "",
         `${countInstances(keys.length)} ${isStalled ? "stalled" : "in progress"} (${reason}): ${listSome(keys)}`,
         `  ${keys.length > 1 ? `${keys[0]}: ` : ""}${group.message}`,
+        ...formatTerminations(group.terminations),
         `  Next: ${group.next}`,
       ]),
     ...(hidden > 0 ? ["", `There are more causes (${hidden}). To see all of them, add -o yaml.`] : []),

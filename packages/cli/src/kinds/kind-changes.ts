@@ -1,4 +1,5 @@
 /** What `plan`, `diff` and `apply` do in addition when their input has KindDefinitions. */
+
 import type { KindPreview } from "@slipway/kinds/controller";
 import { type KindDefinition, kindDefinitionKind } from "@slipway/kinds/definitions";
 import { assertFormatsServed, assertKindsServed, followRollout, isKindDefinition } from "@slipway/kinds/operations";
@@ -9,6 +10,7 @@ import type { PlanSection } from "../plan/format-plan.ts";
 import { formatPreview } from "./format-preview.ts";
 import { hideCode } from "./hide-code.ts";
 import { printingCounts, printingProgress, reportFailure } from "./progress.ts";
+import { printTerminations, watchTerminations } from "./terminations.ts";
 
 interface Previewed {
   readonly definition: KindDefinition;
@@ -76,12 +78,15 @@ export async function previewKinds(
       const deadlineMs = performance.now() + timeoutMs;
       const failures: JsonObject[] = [];
       for (const definition of definitions) {
+        const { name = "" } = definition.metadata;
+        using _ = watchTerminations(name, client, host);
         const message = await followRollout(definition, {
           ...printingProgress(client, host),
           timeoutMs: deadlineMs - performance.now(),
         });
         if (message === undefined) continue;
         reportFailure(definition.spec.kind, message, host);
+        await printTerminations(name, client, host);
         failures.push({ object: { ...refOf(definition) }, message });
       }
       return failures;

@@ -1,4 +1,5 @@
 /** `slipway kinds undo` and `slipway kinds resume`. */
+
 import { connect } from "@slipway/deploy/node";
 import { resumeKind, undoKind } from "@slipway/kinds/operations";
 import { type ExitCode, exitCodes } from "../exit-codes.ts";
@@ -6,6 +7,7 @@ import { type ConnectionFlags, connectOptions } from "../flags/set-flags.ts";
 import type { CliHost } from "../host.ts";
 import { listSome } from "./format-preview.ts";
 import { printingProgress, reportFailure } from "./progress.ts";
+import { printTerminations } from "./terminations.ts";
 
 export interface RolloutFlags extends ConnectionFlags {
   readonly wait: boolean;
@@ -21,7 +23,9 @@ export async function runUndo(name: string, flags: RolloutFlags, host: CliHost):
     const remedy = "Undo goes back only one step; to go further, apply the older code.";
     host.stderr.write(`warning: that revision was already withdrawn. ${remedy}\n`);
   }
-  return flags.wait ? reportFailure(kind, await follow(flags.timeout * 1000), host) : exitCodes.success;
+  const exitCode = flags.wait ? reportFailure(kind, await follow(flags.timeout * 1000), host) : exitCodes.success;
+  if (exitCode !== exitCodes.success) await printTerminations(name, client, host);
+  return exitCode;
 }
 
 export async function runResume(name: string, flags: RolloutFlags, host: CliHost): Promise<ExitCode> {
@@ -30,5 +34,7 @@ export async function runResume(name: string, flags: RolloutFlags, host: CliHost
   const { kind, revision, follow } = await resumeKind(name, skip, printingProgress(client, host));
   const without = skip.length === 0 ? "" : ` without ${listSome(skip)}`;
   host.stdout.write(`${kind}: the rollout of revision ${revision} goes on${without}\n`);
-  return flags.wait ? reportFailure(kind, await follow(flags.timeout * 1000), host) : exitCodes.success;
+  const exitCode = flags.wait ? reportFailure(kind, await follow(flags.timeout * 1000), host) : exitCodes.success;
+  if (exitCode !== exitCodes.success) await printTerminations(name, client, host);
+  return exitCode;
 }

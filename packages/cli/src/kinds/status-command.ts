@@ -1,8 +1,9 @@
 /** `slipway kinds status`. */
+
 import { leases } from "@slipway/controller/kinds";
 import { connect } from "@slipway/deploy/node";
 import { controllerLease } from "@slipway/kinds/definitions";
-import { isHeld, readKind, readKinds } from "@slipway/kinds/operations";
+import { isHeld, readKinds } from "@slipway/kinds/operations";
 import type { KubeClient } from "@slipway/objects";
 import { pause } from "@slipway/objects/cluster";
 import { type ExitCode, exitCodes } from "../exit-codes.ts";
@@ -11,6 +12,7 @@ import type { CliHost } from "../host.ts";
 import { formatData } from "../output/data.ts";
 import { formatError } from "../output/error.ts";
 import { formatKind, formatKinds } from "./format-status.ts";
+import { readExplainedKind } from "./terminations.ts";
 
 export interface StatusFlags extends ConnectionFlags {
   readonly watch?: boolean;
@@ -54,7 +56,8 @@ async function read(
   host: CliHost,
 ): Promise<Reading> {
   const signal = host.interrupted;
-  const found = name === undefined ? { kinds: await readKinds(client, signal) } : await readKind(name, client, signal);
+  const found =
+    name === undefined ? { kinds: await readKinds(client, signal) } : await readExplainedKind(name, client, signal);
   const now = host.server.now();
   const data = JSON.stringify(found);
   const text = "kinds" in found ? formatKinds(found.kinds) : formatKind(found, now);

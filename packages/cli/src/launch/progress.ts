@@ -2,11 +2,13 @@ import type { DeployEvent, Summary } from "@slipway/deploy";
 import { formatReference } from "@slipway/objects";
 import type { CliHost } from "../host.ts";
 import { clearLine } from "../output/inert.ts";
+import { formatTerminations, oncePerCause } from "../output/terminations.ts";
 
 /** Shows a run's progress: a live counter in a terminal, or one line per significant event elsewhere. */
 export class Progress {
   readonly #host: CliHost;
   readonly #waiting = new Set<string>();
+  readonly #isNewCause = oncePerCause();
   #applied = 0;
   #total = 0;
   #hasStatus = false;
@@ -29,10 +31,12 @@ export class Progress {
       case "waiting":
         this.#waiting.add(formatReference(event.ref));
         this.#line(`${formatReference(event.ref)}: ${event.message}`);
+        for (const line of formatTerminations(event.terminations?.filter(this.#isNewCause))) this.#line(line);
         break;
       case "failed":
         this.#line(`error: ${formatReference(event.ref)}: ${event.message}`);
         if (event.origin !== undefined) this.#line(`  at ${event.origin}`);
+        for (const line of formatTerminations(event.terminations)) this.#line(line);
         break;
       case "warning":
         this.#line(`warning: ${event.message}`);

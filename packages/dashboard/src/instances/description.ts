@@ -26,12 +26,24 @@ interface InstanceEvent {
   readonly time: string;
 }
 
+/** Why a container has ended. The server has masked the texts, and those that it lacks are empty. */
+export interface Termination {
+  readonly pod: string;
+  readonly container: string;
+  readonly exit: string;
+  readonly probe: string;
+  readonly message: readonly string[];
+  readonly log: readonly string[];
+  readonly note: string;
+}
+
 /** The answer of `/slipway/instance`. */
 export interface Description {
   readonly object: KubernetesObject;
   readonly tree: Tree;
   /** The objects that are not ready although all their descendants are. */
   readonly causes: readonly Member[];
+  readonly terminations: readonly Termination[];
   /** `null` if the user may not read events. */
   readonly events: readonly InstanceEvent[] | null;
   readonly addresses: readonly { readonly source: string; readonly address: string }[];

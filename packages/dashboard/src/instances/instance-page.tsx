@@ -11,6 +11,7 @@ import { DeleteDialog } from "./delete-dialog.tsx";
 import { type Description, flatten } from "./description.ts";
 import { Events } from "./events.tsx";
 import { Graph } from "./graph.tsx";
+import { Terminations } from "./terminations.tsx";
 import { useInstances } from "./use-instances.ts";
 
 export function InstancePage({ kind, name, ...scope }: Scope & { kind: Kind; name: string }) {
@@ -92,6 +93,7 @@ export function InstancePage({ kind, name, ...scope }: Scope & { kind: Kind; nam
           </p>
         )}
       </div>
+      <Terminations terminations={value.terminations} />
       <Section title="Objects">
         <Graph tree={tree} kinds={kinds} />
       </Section>

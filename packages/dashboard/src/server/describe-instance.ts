@@ -26,10 +26,18 @@ export async function describeInstance(
   const objects = nodes.flatMap((node) => objectOf(node) ?? []);
   const events = await eventsOf(nodes, root.metadata.namespace ?? "", client, signal);
   const { managedFields: _, ...metadata } = root.metadata;
-  return { object: { ...root, metadata }, tree, causes, events, addresses: objects.flatMap(addressesOf), deletion };
+  return {
+    object: { ...root, metadata },
+    tree,
+    causes,
+    terminations: explanation.terminations ?? [],
+    events,
+    addresses: objects.flatMap(addressesOf),
+    deletion,
+  };
 }
 
-/** Notes what `explainObject` reads. Of Secrets, that is only the metadata. */
+/** Notes what `explainObject` reads. None of these objects is sent to the page. */
 function recording(client: KubeClient, read: Map<string, KubernetesObject>): KubeClient {
   const note = (object: KubernetesObject): unknown => read.set(formatObjectKey(refOf(object)), object);
   return {

@@ -1,5 +1,6 @@
 import type { ObjectRef } from "@slipway/objects";
 import type { Plan } from "../plan/plan.ts";
+import type { Termination } from "../readiness/terminations.ts";
 
 /** What a run reports while it works. */
 export type DeployEvent =
@@ -8,7 +9,13 @@ export type DeployEvent =
   | { readonly type: "applied"; readonly ref: ObjectRef; readonly action: AppliedAction }
   | { readonly type: "removed"; readonly ref: ObjectRef; readonly action: "deleted" | "forgotten" }
   /** An object that is not ready yet, or cannot be deleted yet, and why. Sent when the text changes. */
-  | { readonly type: "waiting"; readonly ref: ObjectRef; readonly message: string }
+  | {
+      readonly type: "waiting";
+      readonly ref: ObjectRef;
+      readonly message: string;
+      /** Why its containers have ended. @default none has */
+      readonly terminations?: readonly Termination[] | undefined;
+    }
   | {
       readonly type: "ready";
       readonly ref: ObjectRef;
@@ -22,6 +29,8 @@ export type DeployEvent =
       readonly message: string;
       /** The file, line and construct that the object came from. */
       readonly origin?: string | undefined;
+      /** Why its containers have ended. @default none has */
+      readonly terminations?: readonly Termination[] | undefined;
     }
   | { readonly type: "warning"; readonly message: string }
   /** The last event of every run that was not aborted. */

@@ -6,6 +6,7 @@ import { isJob } from "../model/workloads.ts";
 import { awaitKind } from "../plan/late-kinds.ts";
 import { holdsData } from "../plan/prune-rules.ts";
 import { type ReadinessRules, readinessOf } from "../readiness/readiness.ts";
+import type { Termination } from "../readiness/terminations.ts";
 import { deleteObject } from "./apply-change.ts";
 import type { Run } from "./run.ts";
 import { awaitedOf, waitUntilReady } from "./wait.ts";
@@ -108,16 +109,28 @@ async function succeeds({ step, target, live }: Started, run: Run): Promise<bool
       const { kind, name, namespace } = target.ref;
       const hasLog = runsToEnd(target) && !step.deletePolicies.includes("hook-failed");
       const advice = hasLog ? `. Its output: kubectl logs ${kind.toLowerCase()}/${name} -n ${namespace}` : "";
-      fail(step, target, event.message + advice, run);
+      fail(step, target, event.message + advice, run, event.terminations);
     },
   });
   if (isDefinition(target.ref)) await context.client.kinds({ refresh: true, signal: context.signal });
   return isReady;
 }
 
-function fail(step: HookStep, { ref }: Target, reason: string, { context }: Run): void {
+function fail(
+  step: HookStep,
+  { ref }: Target,
+  reason: string,
+  { context }: Run,
+  terminations?: readonly Termination[],
+): void {
   const message = `the ${step.event} hook failed: ${reason}`;
-  context.emit({ type: "failed", ref, message, origin: formatOrigin(step.target) });
+  context.emit({
+    type: "failed",
+    ref,
+    message,
+    origin: formatOrigin(step.target),
+    ...(terminations && { terminations }),
+  });
 }
 
 /** After an interruption everything stays, because a hook may still be running. */

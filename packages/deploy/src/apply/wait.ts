@@ -17,6 +17,7 @@ import {
   undatedStatusOf,
   unlessFallenSilent,
 } from "../readiness/status-history.ts";
+import { readTerminations, type Termination } from "../readiness/terminations.ts";
 import { overruleByFlag, withRemedy } from "../readiness/verdict.ts";
 import { follow } from "./follow.ts";
 import type { RunContext } from "./run-context.ts";
@@ -224,7 +225,15 @@ class Wait {
     entry.reported = readiness.message;
     this.#reportedMs = this.#elapsedMs;
     const message = this.#elapsedMs < intervals.remedy ? readiness.message : withRemedy(readiness, overruleByFlag);
-    this.#options.emit({ type: "waiting", ref: entry.target.ref, message });
+    const details = await this.#readDetails(entry, reader);
+    if (this.#pending.has(entry.target.key))
+      this.#options.emit({ type: "waiting", ref: entry.target.ref, message, ...details });
+  }
+
+  async #readDetails({ latest }: Pending, reader: Reader): Promise<{ readonly terminations?: readonly Termination[] }> {
+    const { client, host, signal } = this.#options;
+    const terminations = await readTerminations(latest ? [latest] : [], client, { reader, host, signal });
+    return terminations.length === 0 ? {} : { terminations };
   }
 
   async #reportFailures(): Promise<void> {
@@ -235,7 +244,13 @@ class Wait {
       const hasEnded = isJob(target.ref) && latest !== undefined && readinessOf(latest).state === "failed";
       const remedy =
         hasEnded && !isHook(target.body) ? `. To run it again, pass --recreate Job/${target.ref.name}.` : "";
-      this.#options.emit({ type: "failed", ref: target.ref, message: message + remedy, origin: formatOrigin(target) });
+      this.#options.emit({
+        type: "failed",
+        ref: target.ref,
+        message: message + remedy,
+        origin: formatOrigin(target),
+        ...(await this.#readDetails(entry, reader)),
+      });
     }
   }
 }

@@ -45,9 +45,11 @@ export class Api {
 
   /** The object that the server answers with. */
   async read(request: ApiRequest): Promise<JsonObject> {
-    const response = await this.#send(request, false);
-    const text = await readText(response, this.#options.maxAnswerBytes, request.onBytes);
-    return parseAnswer(text, `${request.method} ${request.path}`);
+    return parseAnswer(await this.readText(request), `${request.method} ${request.path}`);
+  }
+
+  async readText(request: ApiRequest): Promise<string> {
+    return readText(await this.#send(request, false), this.#options.maxAnswerBytes, request.onBytes);
   }
 
   /** Opens a streaming response. Leaving the loop closes it. */

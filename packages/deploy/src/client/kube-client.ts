@@ -18,6 +18,7 @@ import {
   type WriteOptions,
 } from "@slipway/objects";
 import { abortScope } from "@slipway/objects/cluster";
+import type { LogClient } from "../live/log-client.ts";
 import { deployHost } from "../live/timing.ts";
 import { actingAs } from "./acting-as.ts";
 import { isKindMissing, isObjectMissing, isRefusal } from "./answers.ts";
@@ -104,7 +105,7 @@ export function createKubeClient(options: KubeClientOptions): KubeClient {
     }
   }
 
-  return {
+  const client: LogClient = {
     as: (user) => createKubeClient({ ...options, transport: actingAs(options.transport, user) }),
     async get(ref, getOptions = {}) {
       try {
@@ -152,6 +153,26 @@ export function createKubeClient(options: KubeClientOptions): KubeClient {
               signal,
             });
           }),
+      });
+    },
+    readLog(pod, { container, previous, tailLines, limitBytes, ...logOptions }) {
+      return call(pod, logOptions, (resource, signal) => {
+        const path = objectPath(resource, pod.namespace, pod.name, "log");
+        const query = new URLSearchParams({
+          container,
+          previous: `${previous}`,
+          tailLines: `${tailLines}`,
+          limitBytes: `${limitBytes}`,
+        });
+        return api.readText({
+          method: "GET",
+          path,
+          query,
+          accept: "application/json, */*",
+          resource,
+          name: pod.name,
+          signal,
+        });
       });
     },
     create(object, writeOptions = {}) {
@@ -208,6 +229,7 @@ export function createKubeClient(options: KubeClientOptions): KubeClient {
       });
     },
   };
+  return client;
 }
 
 function kindOf({ apiVersion, kind }: KubernetesObject): GroupVersionKind {

@@ -1,4 +1,5 @@
 import { ApiStatusError, formatReference, type KubeClient, type KubernetesObject, referenceOf } from "@slipway/objects";
+import type { LogClient } from "./log-client.ts";
 import { type DeployHost, RETRY_MS, type RetryOptions, withRetries } from "./timing.ts";
 import { explain, judge } from "./verdict.ts";
 
@@ -17,7 +18,7 @@ const NEW_KIND_MS = 30_000;
  * Wraps `client` so that it retries transient failures of idempotent requests: reads, dry runs, applies, and deletions with a
  * uid precondition. It does not wait for a server that has never answered.
  */
-export function patient(client: KubeClient, settings: PatientClientOptions): KubeClient {
+export function patient(client: LogClient, settings: PatientClientOptions): LogClient {
   const { host, onWarning, remainingMs, stop } = settings;
   let hasAnswered = false;
   /** A webhook that is down would otherwise be waited for once for each object of a plan. */
@@ -46,6 +47,7 @@ export function patient(client: KubeClient, settings: PatientClientOptions): Kub
   return {
     as: (user) => patient(client.as(user), settings),
     watch: (kind, options) => client.watch(kind, options),
+    readLog: client.readLog,
     get: (ref, options) => again(() => client.get(ref, options), formatReference(ref), options?.signal),
     list: (kind, options) => again(() => client.list(kind, options), kind.kind, options?.signal),
     listMetadata: (kind, options) => again(() => client.listMetadata(kind, options), kind.kind, options?.signal),

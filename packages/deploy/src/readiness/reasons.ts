@@ -1,4 +1,5 @@
 import {
+  conditionOf,
   isJsonArray,
   isJsonObject,
   type JsonObject,
@@ -11,9 +12,11 @@ import {
   selectorMatches,
 } from "@slipway/objects";
 import { hasStatusCode } from "../live/verdict.ts";
+import { type ContainerExit, describeExit, exitsOf, failedProbeOf } from "./container-exits.ts";
+import { storableOutput } from "./container-output.ts";
 import { type Readiness, readinessOf } from "./readiness.ts";
 
-const pods = { group: "", version: "v1", kind: "Pod" } as const;
+export const pods = { group: "", version: "v1", kind: "Pod" } as const;
 const replicaSets = { group: "apps", version: "v1", kind: "ReplicaSet" } as const;
 const events = { group: "", version: "v1", kind: "Event" } as const;
 
@@ -70,31 +73,57 @@ export async function findReason(
   options: RequestOptions = {},
 ): Promise<string | undefined> {
   const { kind, metadata } = object;
-  if (kind === "Pod") return worstOf([object]) ?? warningOf(object, client, options);
+  if (kind === "Pod") return (await worstOf([object], client, options)) ?? warningOf(object, client, options);
   if (!withPods.has(kind)) return warningOf(object, client, options);
   const { namespace = "" } = metadata;
-  const owners = kind === "Deployment" ? await currentReplicaSets(object, client, options) : [object];
-  const uids = new Set(owners?.map((owner) => owner.metadata.uid));
-  const { items } = await client.list(pods, { namespace, signal: options.signal });
-  const own = items.filter(({ metadata: { labels = {}, ownerReferences = [] } }) =>
-    owners === undefined
-      ? selectorMatches(objectAt(object, "spec", "selector"), labels)
-      : ownerReferences.some(({ uid }) => uids.has(uid)),
-  );
+  // The condition names the quota or the policy that refuses pods.
+  const refusal = conditionOf(object, "ReplicaFailure");
+  if (refusal?.status === "True") return reasonAndMessage(refusal);
+  const { owners, own } = await readWorkload(object, client, options);
   const unready = own.filter((pod) => readinessOf(pod).state !== "ready");
   const stuck = kind === "StatefulSet" ? unready.find((pod) => holdsUpRollout(pod, object)) : undefined;
   if (stuck !== undefined) {
     const remedy = `kubectl delete pod ${stuck.metadata.name} -n ${namespace}`;
     const fact = `${stuck.metadata.name} has an earlier template, and a StatefulSet does not replace pods that are not ready`;
-    return [worstOf([stuck]), `${fact}. If it does not recover: ${remedy}`].filter(Boolean).join("; ");
+    return [await worstOf([stuck], client, options), `${fact}. If it does not recover: ${remedy}`]
+      .filter(Boolean)
+      .join("; ");
   }
-  const trouble = worstOf(unready);
+  // Between two crashes, a workload and all its pods are ready.
+  const trouble = await worstOf(readinessOf(object).state === "ready" ? own : unready, client, options);
   if (trouble !== undefined) return trouble;
   for (const subject of [...unready, ...(owners ?? []), object]) {
     const warning = await warningOf(subject, client, options);
     if (warning !== undefined) return warning;
   }
   return undefined;
+}
+
+/** The pods of a workload, or the pod itself. Other objects have none. */
+export async function podsOf(
+  object: KubernetesObject,
+  client: Reader,
+  options: RequestOptions,
+): Promise<readonly KubernetesObject[]> {
+  if (object.kind === "Pod") return [object];
+  return withPods.has(object.kind) ? (await readWorkload(object, client, options)).own : [];
+}
+
+async function readWorkload(
+  object: KubernetesObject,
+  client: Reader,
+  options: RequestOptions,
+): Promise<{ readonly owners: readonly KubernetesObject[] | undefined; readonly own: readonly KubernetesObject[] }> {
+  const owners = object.kind === "Deployment" ? await currentReplicaSets(object, client, options) : [object];
+  const uids = new Set(owners?.map((owner) => owner.metadata.uid));
+  const { items } = await client.list(pods, { namespace: object.metadata.namespace ?? "", signal: options.signal });
+  const own = items.filter(({ metadata: { labels = {}, ownerReferences = [] } }) =>
+    owners === undefined
+      ? selectorMatches(objectAt(object, "spec", "selector"), labels) &&
+        ownerReferences.every(({ kind, controller }) => !controller || kind === "ReplicaSet")
+      : ownerReferences.some(({ uid }) => uids.has(uid)),
+  );
+  return { owners, own };
 }
 
 /** An ordered StatefulSet waits for a pod that is not ready, even after the template that broke it has been corrected. */
@@ -153,48 +182,64 @@ async function currentReplicaSets(
 }
 
 /** Returns the most significant problem among the pods. */
-function worstOf(some: readonly KubernetesObject[]): string | undefined {
+async function worstOf(
+  some: readonly KubernetesObject[],
+  client: Reader,
+  options: RequestOptions,
+): Promise<string | undefined> {
   const troubles = some.flatMap((pod) => {
     const trouble = troubleOf(pod);
     return trouble === undefined ? [] : [{ ...trouble, name: pod.metadata.name ?? "" }];
   });
   const [worst] = troubles.sort((a, b) => a.rank - b.rank);
-  return worst === undefined ? undefined : `${worst.name}: ${worst.text}`;
+  if (worst === undefined) return undefined;
+  const { name, text, exit } = worst;
+  const output = exit === undefined ? [] : storableOutput(exit, await findFailedProbe(exit, client, options));
+  return [name, text, ...output].join(": ");
+}
+
+export async function findFailedProbe(
+  exit: ContainerExit,
+  client: Reader,
+  options: RequestOptions,
+): Promise<string | undefined> {
+  return failedProbeOf(exit, await eventsOf(exit.pod, "type=Warning", client, options).catch(() => []));
 }
 
 interface Trouble {
   /** Lower is worse. */
   readonly rank: number;
   readonly text: string;
+  readonly exit?: ContainerExit | undefined;
 }
 
 function troubleOf(pod: KubernetesObject): Trouble | undefined {
   const status = isJsonObject(pod.status) ? pod.status : {};
-  for (const containers of [status.initContainerStatuses, status.containerStatuses]) {
-    for (const container of objects(containers)) {
-      const trouble = containerTrouble(container);
-      if (trouble !== undefined) return trouble;
-    }
-  }
+  const exits = exitsOf(pod);
+  const [trouble] = [status.initContainerStatuses, status.containerStatuses]
+    .flatMap(objects)
+    .sort((a, b) => Number(a.ready === true) - Number(b.ready === true))
+    .flatMap(
+      (container) =>
+        containerTrouble(
+          container,
+          exits.find((exit) => exit.status === container),
+        ) ?? [],
+    );
+  if (trouble !== undefined) return trouble;
   const unscheduled = objects(status.conditions).find(
     ({ type, status: value }) => type === "PodScheduled" && value === "False",
   );
   return unscheduled === undefined ? undefined : { rank: 3, text: reasonAndMessage(unscheduled) };
 }
 
-function containerTrouble(container: JsonObject): Trouble | undefined {
+function containerTrouble(container: JsonObject, exit: ContainerExit | undefined): Trouble | undefined {
   const waiting = memberAt(container, "state", "waiting");
-  const terminated = memberAt(container, "lastState", "terminated") ?? memberAt(container, "state", "terminated");
   if (isJsonObject(waiting) && waiting.reason !== "ContainerCreating" && waiting.reason !== "PodInitializing") {
-    const why = isJsonObject(terminated) ? ` (${describeExit(terminated)})` : "";
-    return { rank: waiting.reason === "CrashLoopBackOff" ? 1 : 0, text: reasonAndMessage(waiting) + why };
+    const why = exit === undefined ? "" : ` (${describeExit(exit)})`;
+    return { rank: waiting.reason === "CrashLoopBackOff" ? 1 : 0, text: reasonAndMessage(waiting) + why, exit };
   }
-  if (isJsonObject(terminated) && terminated.exitCode !== 0) return { rank: 2, text: describeExit(terminated) };
-  return undefined;
-}
-
-function describeExit({ reason = "Error", exitCode }: JsonObject): string {
-  return `${reason}, exit code ${exitCode}`;
+  return exit && { rank: 2, text: describeExit(exit), exit };
 }
 
 function reasonAndMessage({ reason, message }: JsonObject): string {

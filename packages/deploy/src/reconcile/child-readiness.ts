@@ -8,11 +8,14 @@ import {
 } from "@slipway/objects";
 import type { RecordEntry } from "../inventory/record.ts";
 import { deployHost } from "../live/timing.ts";
+import { hasStatusCode } from "../live/verdict.ts";
 import type { Change } from "../model/change.ts";
 import type { Target } from "../model/target.ts";
+import { isJob, isWorkload } from "../model/workloads.ts";
+import { exitsOf, untilSteadyMs } from "../readiness/container-exits.ts";
 import { isEarlierDeadline } from "../readiness/outcomes.ts";
 import { isCustom, readinessOf } from "../readiness/readiness.ts";
-import { diagnose } from "../readiness/reasons.ts";
+import { diagnose, podsOf } from "../readiness/reasons.ts";
 import { hasLostReport } from "../readiness/status-history.ts";
 import { type Readiness, ready, waiting, withRemedy } from "../readiness/verdict.ts";
 import { type ChildRecord, indexChildren } from "./children.ts";
@@ -39,6 +42,8 @@ interface Judged {
   readonly live?: KubernetesObject;
   readonly notes?: StatusNotes;
   readonly hasLostReport?: boolean;
+  /** Whether it is a workload that a crash loop holds up. An author's rule overrules that. */
+  readonly mustRun?: boolean;
 }
 
 const overruleByKind = "the kind's author can say so with readyWhen or readiness";
@@ -46,11 +51,18 @@ const overruleByKind = "the kind's author can say so with readyWhen or readiness
 /** How long a controller may take to write the first condition of a custom resource, in milliseconds. */
 const firstConditionMs = 10_000;
 
+/** A workload that reports to be ready, but does not count as ready yet. */
+interface Hold {
+  readonly message: string;
+  readonly recheckMs?: number;
+}
+
 /** The readiness of the children that one pass has found in their wanted state. */
 export class ChildReadiness {
   readonly #options: JudgingOptions;
   readonly #judged = new Map<ObjectKey, Judged>();
   readonly #recorded: ReadonlyMap<ObjectKey, ChildRecord>;
+  readonly #holds = new Map<ObjectKey, Hold>();
 
   constructor(options: JudgingOptions) {
     this.#options = options;
@@ -81,6 +93,37 @@ export class ChildReadiness {
     this.#judged.set(key, { readiness: ready("") });
   }
 
+  /** Reads the pods of the workloads that are back after a crash. Call it before `judge`. Healthy children cost no request. */
+  async findCrashLoops(children: ReadonlyMap<ObjectKey, KubernetesObject>): Promise<void> {
+    for (const [key, { mayCrash }] of this.#recorded) {
+      const live = mayCrash ? children.get(key) : undefined;
+      if (live === undefined || readinessOf(live).state !== "ready") continue;
+      try {
+        const recheckMs = await this.#untilSteadyMs(live);
+        if (recheckMs > 0)
+          this.#holds.set(key, { message: "a container has restarted and must stay up for longer", recheckMs });
+      } catch (error) {
+        if (!hasStatusCode(error, 403)) this.#holds.set(key, { message: "it was down, and its pods cannot be read" });
+      }
+    }
+  }
+
+  async #untilSteadyMs(workload: KubernetesObject): Promise<number> {
+    const { reader, host = deployHost, signal } = this.#options;
+    const exits = (await podsOf(workload, reader, { signal })).flatMap(exitsOf);
+    return Math.max(0, ...exits.map((exit) => untilSteadyMs(exit, host.now())));
+  }
+
+  /** Notes the workloads that crash before their parent is ready. The reader shares its lists with the diagnosis. */
+  async #noteCrashes(unready: readonly Target[]): Promise<void> {
+    for (const { key } of unready) {
+      const judged = this.#judged.get(key);
+      if (judged?.live === undefined || !judged.mustRun || judged.notes?.mayCrash) continue;
+      const mayCrash = (await this.#untilSteadyMs(judged.live).catch(() => 0)) > 0;
+      this.#judged.set(key, { ...judged, notes: { ...judged.notes, mayCrash } });
+    }
+  }
+
   /** @param entry what the pass records about the child */
   judge(change: Change, live: KubernetesObject, entry: RecordEntry): void {
     const { key, ref } = change.target;
@@ -93,19 +136,25 @@ export class ChildReadiness {
     const present = readinessOf(live, { rule, reportsConditions });
     const isBuiltIn = present.state === readinessOf(live).state;
     const before = this.#recorded.get(key);
+    const mustRun = rule === undefined && isWorkload(ref) && !isJob(ref);
+    const hold = mustRun && present.state === "ready" ? this.#holds.get(key) : undefined;
+    const wasUp = change.action === "unchanged" && conditionOf(parent.object, "Ready")?.status === "True";
+    const isDown = present.state !== "ready" || hold !== undefined;
     const notes: StatusNotes = {
       ...renewNotes(before ?? {}, live, hasNewSpec(change, entry, before), now),
       readiness: isBuiltIn ? undefined : rule === undefined ? "new" : present.state,
-      waits: ownRule !== undefined && present.state === "waiting" ? present.message : undefined,
+      waits: ownRule !== undefined && present.state === "waiting" ? present.message : hold?.message,
+      mayCrash: mustRun && isDown && (wasUp || before?.mayCrash),
     };
     const isRetrying = present.state === "failed" && isEarlierDeadline(live, parent.fieldManager, now.getTime());
     const readiness = isRetrying
       ? waiting(`an earlier attempt failed (${present.message})`)
-      : withNotes(present, live, notes);
+      : withNotes(hold === undefined ? present : waiting(hold.message), live, notes);
     this.#judged.set(key, {
       live,
       readiness,
       notes,
+      mustRun,
       hasLostReport: hasLostReport(live, before?.reported) && readiness.state !== "ready",
     });
   }
@@ -115,6 +164,7 @@ export class ChildReadiness {
     const { reader, diagnoses = false, host = deployHost, signal } = this.#options;
     const unready = targets.filter(({ key }) => this.has(key) && !this.isReady(key));
     const failed = unready.filter(({ key }) => this.#judged.get(key)?.readiness.state === "failed");
+    if (diagnoses) await this.#noteCrashes(unready);
     for (const target of [...failed, ...unready]) {
       const { live, readiness: known, notes } = this.#judged.get(target.key) ?? {};
       if (live === undefined || known === undefined) continue;
@@ -128,7 +178,7 @@ export class ChildReadiness {
         ownMessage === "" || message.includes(ownMessage)
           ? [formatReference(target.ref), reasonOf(live, message), message]
           : [formatReference(target.ref), message, reasonOf(live, ownMessage), ownMessage];
-      const recheckMs = notes?.outdated && untilCurrentMs(notes, host.now());
+      const recheckMs = notes?.outdated ? untilCurrentMs(notes, host.now()) : this.#holds.get(target.key)?.recheckMs;
       return { message: parts.filter(Boolean).join(": "), hasFailed, live, recheckMs };
     }
     const absent = leaving ?? targets.find(({ key }) => !this.has(key));

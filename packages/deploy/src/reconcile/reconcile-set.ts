@@ -110,6 +110,7 @@ class Pass {
     const { changes, order, dropped, drift } = this.#plan;
     const byKey = new Map(changes.map((change) => [change.target.key, change]));
     const targets = order.stages.flatMap(({ items }) => items);
+    await this.#readiness.findCrashLoops(this.#plan.live);
     for (const { items } of order.stages) {
       const stage = new Map(items.map((target) => [target.key, target]));
       const needsOf = ({ key }: Target): Target[] => order.uses(key).flatMap((used) => stage.get(used) ?? []);

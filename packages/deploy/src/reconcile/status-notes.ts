@@ -20,8 +20,10 @@ export interface StatusNotes extends JsonObject {
   readonly outdated?: { readonly digest: string; readonly since: string } | undefined;
   /** The parent's verdict, if the built-in rules would give another. `new`: its first report is still expected. */
   readonly readiness?: ReadinessState | "new" | undefined;
-  /** Why the parent's rule for this one child holds it up. */
+  /** Why the parent's rule for this one child, or a crash loop, holds it up. */
   readonly waits?: string | undefined;
+  /** Present if it has gone down or its containers have ended, so that its pods are read before it counts as ready again. */
+  readonly mayCrash?: boolean | undefined;
 }
 
 /** @param isChanged whether the parent has changed the child's spec since `before` was noted */

@@ -4,5 +4,5 @@ export { decodeBase64, decodeText, encodeBase64 } from "./base64.ts";
 export { maskCredentials } from "./credentials.ts";
 export { withoutGeneratedValues, withoutSecretValues } from "./mask-text.ts";
 export { isCredentialName } from "./names.ts";
-export { diffWithoutPasswords, maskPasswords, passwordsOf } from "./passwords.ts";
+export { diffWithoutPasswords, maskPasswords, maskPasswordsInText, passwordsOf } from "./passwords.ts";
 export { decodedDataOf, SecretValues } from "./secret-values.ts";

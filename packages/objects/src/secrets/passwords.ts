@@ -43,6 +43,11 @@ export function passwordsInText(text: string): string[] {
   return found;
 }
 
+/** Masks what {@link passwordsInText} finds. */
+export function maskPasswordsInText(text: string): string {
+  return replaceInText(text, () => MASK);
+}
+
 /** Like `diffObjects`. A changed password is a difference, but its values are not shown. */
 export function diffWithoutPasswords(before: JsonObject, after: JsonObject): Difference[] {
   const numbers = new Map<unknown, number>();

@@ -1,0 +1,83 @@
+/** Reads why the containers of a kind's instances end. The controller cannot say that, because it stores no logs. */
+import type { Termination } from "@slipway/deploy";
+import { readTerminations } from "@slipway/deploy/internal";
+import { readingOnce } from "@slipway/deploy/reconcile";
+import { kindDefinitionKind } from "@slipway/kinds/definitions";
+import { type KindStatus, readKind } from "@slipway/kinds/operations";
+import { conditionOf, type KubeClient, textsAt } from "@slipway/objects";
+import { abortScope, pause } from "@slipway/objects/cluster";
+import type { CliHost } from "../host.ts";
+import { formatTerminations, oncePerCause } from "../output/terminations.ts";
+
+export interface ExplainedStatus extends KindStatus {
+  readonly failures: readonly (KindStatus["failures"][number] & { readonly terminations?: readonly Termination[] })[];
+}
+
+/** How many groups of failures are shown. `-o json` has all of them. */
+export const shownCauses = 10;
+
+/** How many instances of a group or a wave are looked at. */
+const sampled = 3;
+const POLL_MS = 5_000;
+
+/** @param definition the name of the kind's definition */
+async function terminationsOf(
+  definition: string,
+  keys: readonly string[],
+  client: KubeClient,
+  signal: AbortSignal,
+  reader = readingOnce(client),
+): Promise<readonly Termination[]> {
+  const kind = (await client.kinds({ signal })).find(({ resource, group }) => `${resource}.${group}` === definition);
+  if (kind === undefined) return [];
+  const instances = await Promise.all(
+    keys.slice(0, sampled).map(async (key) => {
+      const [name = "", namespace = ""] = key.split("/").reverse();
+      const instance = await reader.get({ ...kind, namespace, name }, { signal }).catch(() => undefined);
+      return instance !== undefined && conditionOf(instance, "Ready")?.status === "False" ? [instance] : [];
+    }),
+  );
+  return (await readTerminations(instances.flat(), client, { reader, signal })).filter(oncePerCause());
+}
+
+export async function readExplainedKind(
+  name: string,
+  client: KubeClient,
+  signal: AbortSignal,
+): Promise<ExplainedStatus> {
+  const status = await readKind(name, client, signal);
+  const reader = readingOnce(client);
+  const failures = status.failures.map(async (group, index) => {
+    const terminations =
+      index < shownCauses ? await terminationsOf(status.name, group.instances, client, signal, reader) : [];
+    return terminations.length === 0 ? group : { ...group, terminations };
+  });
+  return { ...status, failures: await Promise.all(failures) };
+}
+
+function print(terminations: readonly Termination[], { stderr }: CliHost): void {
+  for (const line of formatTerminations(terminations)) stderr.write(`${line}\n`);
+}
+
+/** Follows the error of a rollout. This only adds detail, so a failed read is no error. */
+export async function printTerminations(kind: string, client: KubeClient, host: CliHost): Promise<void> {
+  const status = await readExplainedKind(kind, client, host.interrupted).catch(() => undefined);
+  print(status?.failures.flatMap(({ terminations = [] }) => terminations).filter(oncePerCause()) ?? [], host);
+}
+
+/** Prints why containers of the present wave end, until it is disposed, since the deadline may be ten minutes away. */
+export function watchTerminations(name: string, client: KubeClient, host: CliHost): Disposable {
+  const scope = abortScope(host.interrupted);
+  const { signal } = scope;
+  const isNew = oncePerCause();
+  async function look(): Promise<void> {
+    const definition = await client.get({ ...kindDefinitionKind, namespace: "", name }, { signal });
+    const found = await terminationsOf(name, textsAt(definition, "status", "rollout", "wave"), client, signal);
+    if (!signal.aborted) print(found.filter(isNew), host);
+  }
+  async function poll(): Promise<void> {
+    for (await pause(POLL_MS, signal); !signal.aborted; await pause(POLL_MS, signal)) await look().catch(() => {});
+  }
+  void poll();
+  return { [Symbol.dispose]: () => scope.end() };
+}

@@ -1,0 +1,170 @@
+/** Reads why containers have ended, for the person who asks. The result has logs, so it must never be stored in the cluster. */
+
+import {
+  byCodeUnit,
+  type KubernetesObject,
+  objectsAt,
+  parseApiVersion,
+  type RequestOptions,
+  textAt,
+} from "@slipway/objects";
+import { refOf } from "@slipway/objects/cluster";
+import type { LogClient } from "../live/log-client.ts";
+import { type DeployHost, deployHost } from "../live/timing.ts";
+import { hasStatusCode } from "../live/verdict.ts";
+import { type ContainerExit, describeExit, exitsOf, untilSteadyMs } from "./container-exits.ts";
+import { maskedLines, secretsOf } from "./container-output.ts";
+import { isCompleteJob } from "./outcomes.ts";
+import { isCustom } from "./readiness.ts";
+import { findFailedProbe, pods, podsOf, type Reader, readingOnce } from "./reasons.ts";
+
+/** Why a container has ended. All texts are masked. */
+export interface Termination {
+  readonly namespace: string;
+  readonly pod: string;
+  readonly container: string;
+  /** `OOMKilled, exit code 137` */
+  readonly exit: string;
+  /** The failure of its liveness or startup probe, or `""`. */
+  readonly probe: string;
+  /** The lines of its termination message, unless the log has them. */
+  readonly message: readonly string[];
+  /** The last lines of its log. */
+  readonly log: readonly string[];
+  /** Why the log is missing, or `""`. */
+  readonly note: string;
+}
+
+interface TerminationOptions extends RequestOptions {
+  /** Has answers that the caller has read already. @default none */
+  readonly reader?: Reader | undefined;
+  readonly host?: Pick<DeployHost, "now"> | undefined;
+}
+
+const maxTerminations = 3;
+const maxOwners = 8;
+const logLimits = { tailLines: 30, limitBytes: 256 * 1024 } as const;
+
+/** The containers of these objects that are down or in a crash loop, one for all replicas. What cannot be read is left out. */
+export async function readTerminations(
+  objects: readonly KubernetesObject[],
+  client: LogClient,
+  { signal, reader = readingOnce(client), host = deployHost }: TerminationOptions = {},
+): Promise<readonly Termination[]> {
+  const isPresent = (exit: ContainerExit): boolean =>
+    exit.pod.metadata.deletionTimestamp === undefined &&
+    (exit.status.ready !== true || untilSteadyMs(exit, host.now()) > 0);
+  const hasEnded = (pod: KubernetesObject): boolean => exitsOf(pod).some(isPresent);
+  const found = await Promise.all(
+    objects.map((object) =>
+      (isCustom(object) ? podsBelow(object, hasEnded, reader, { signal }) : podsOf(object, reader, { signal })).catch(
+        () => [],
+      ),
+    ),
+  );
+  const oldestFirst = found
+    .flat()
+    .sort((a, b) => byCodeUnit(a.metadata.creationTimestamp ?? "", b.metadata.creationTimestamp ?? ""));
+  const distinct = new Map(
+    oldestFirst
+      .flatMap(exitsOf)
+      .filter(isPresent)
+      .map((exit) => [keyOf(exit), exit]),
+  );
+  return Promise.all(
+    [...distinct.values()].slice(-maxTerminations).map((exit) => readTermination(exit, client, reader, { signal })),
+  );
+}
+
+function keyOf(exit: ContainerExit): string {
+  const { ownerReferences, uid } = exit.pod.metadata;
+  return [ownerReferences?.[0]?.uid ?? uid, exit.container, describeExit(exit)].join();
+}
+
+/** The pods whose owners lead to a custom object, or to a child that it records, since a kept child has no owner. */
+async function podsBelow(
+  root: KubernetesObject,
+  isWanted: (pod: KubernetesObject) => boolean,
+  reader: Reader,
+  options: RequestOptions,
+): Promise<readonly KubernetesObject[]> {
+  const members = [root.metadata, ...objectsAt(root, "status", "children")];
+  const all = (field: string): Set<string> => new Set(members.map((each) => textAt(each, field)).filter(Boolean));
+  const uids = all("uid");
+  async function isBelow({ metadata }: KubernetesObject, depth: number): Promise<boolean> {
+    if (uids.has(metadata.uid ?? "")) return true;
+    const [owner] = metadata.ownerReferences ?? [];
+    // The failed pods of a CronJob, or of a Job that has completed after all, hold nothing up.
+    if (owner === undefined || owner.kind === "CronJob" || depth === maxOwners) return false;
+    const ref = {
+      ...parseApiVersion(owner.apiVersion),
+      kind: owner.kind,
+      namespace: metadata.namespace ?? "",
+      name: owner.name,
+    };
+    const live = await reader.get(ref, options).catch(() => undefined);
+    return live === undefined ? uids.has(owner.uid) : !isCompleteJob(live) && isBelow(live, depth + 1);
+  }
+  const found: KubernetesObject[] = [];
+  for (const namespace of all("namespace")) {
+    const { items } = await reader.list(pods, { ...options, namespace });
+    for (const pod of items.filter(isWanted)) if (await isBelow(pod, 0)) found.push(pod);
+  }
+  return found;
+}
+
+async function readTermination(
+  exit: ContainerExit,
+  client: LogClient,
+  reader: Reader,
+  options: RequestOptions,
+): Promise<Termination> {
+  const { pod, container, terminated } = exit;
+  const { namespace, name } = refOf(pod);
+  const facts = { namespace, pod: name, container, exit: describeExit(exit) };
+  const unlessForbidden = (error: unknown): undefined => {
+    if (!hasStatusCode(error, 403)) throw error;
+  };
+  const [secrets, probe = "", { text = "", note = "" }] = await Promise.all([
+    Promise.all(secretsOf(pod).map((ref) => reader.get(ref, options).catch(unlessForbidden))).catch(() => undefined),
+    findFailedProbe(exit, reader, options),
+    readLog(exit, client, options),
+  ]);
+  if (secrets === undefined) {
+    return {
+      ...facts,
+      probe: "",
+      message: [],
+      log: [],
+      note: "Its output is left out, because reading the Secrets to mask has failed.",
+    };
+  }
+  const linesOf = (output: string): readonly string[] => maskedLines(output, pod, secrets);
+  const [log, message] = [linesOf(text), linesOf(textAt(terminated, "message"))];
+  const isRepeated = message.every((line) => log.some((each) => each.endsWith(line)));
+  return { ...facts, probe: linesOf(probe).join(" "), message: isRepeated ? [] : message, log, note };
+}
+
+/** An API server may wait much longer for a node that is down. In milliseconds. */
+const LOG_MS = 5_000;
+
+async function readLog(
+  { pod, container, isPrevious }: ContainerExit,
+  client: LogClient,
+  options: RequestOptions,
+): Promise<{ readonly text?: string; readonly note?: string }> {
+  const ref = refOf(pod);
+  const signal = AbortSignal.any([AbortSignal.timeout(LOG_MS), ...(options.signal ? [options.signal] : [])]);
+  try {
+    const text = (await client.readLog?.(ref, { ...logLimits, container, previous: isPrevious, signal })) ?? "";
+    // A kubelet answers so, with status 200, once it has removed the container.
+    if (text.startsWith("unable to retrieve container logs")) return { note: "Its log is gone." };
+    // The limit may cut a value in two, which would then not be masked.
+    const isCut = new TextEncoder().encode(text).length >= logLimits.limitBytes;
+    return { text: isCut ? text.slice(0, text.lastIndexOf("\n") + 1) : text };
+  } catch (error) {
+    if (hasStatusCode(error, 403))
+      return { note: `To see its log, ask for the right to get pods/log in ${ref.namespace}.` };
+    return { note: `Its log could not be read. Try: kubectl logs ${ref.name} -c ${container} -n ${ref.namespace}` };
+  }
+}
