@@ -83,7 +83,7 @@ class Scene {
   /** Publishes a revision of the kind with this configuration, and follows its rollout. */
   publish(config: object, ...flags: string[]): Promise<Outcome> {
     const file = this.#folder.write(`${this.namespace}/config.json`, JSON.stringify(config));
-    return this.slipway("apply", this.#module, "--config", file, "--yes", ...flags);
+    return this.slipway("apply", this.#module, "--config", file, "--set", this.namespace, "--yes", ...flags);
   }
 
   /** Creates instances and waits until they are ready. */
@@ -134,6 +134,7 @@ class Scene {
     const flags = ["--ignore-not-found", namedContext === undefined ? "--wait=false" : WAIT];
     await this.kubectl("delete", "namespace", this.namespace, ...flags);
     if (namedContext === undefined) return;
-    for (const resource of ["kinddefinition", "crd"]) await this.kubectl("delete", resource, this.kind, ...flags);
+    expectSuccess(await this.slipway("delete", "--set", this.namespace, "--yes"));
+    await this.kubectl("delete", "crd", this.kind, ...flags);
   }
 }
