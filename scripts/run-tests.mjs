@@ -1,7 +1,7 @@
 import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { countReport, formatCounts, sumCounts } from "./counts.mjs";
+import { countReport, formatCounts, nameSkipped, sumCounts } from "./counts.mjs";
 import { run } from "./run.mjs";
 import { root, SetupError } from "./setup.mjs";
 
@@ -46,7 +46,10 @@ export async function runVitest(args, wrapper = []) {
   try {
     const [command, ...rest] = [...wrapper, process.execPath, tool("vitest/vitest.mjs"), "run", ...reporters, ...args];
     const code = await run(command, rest, shown);
-    return countReport(await readReport(report), code);
+    const results = await readReport(report);
+    const skipped = process.env.CI ? nameSkipped(results, root) : [];
+    for (const line of skipped) process.stdout.write(`skipped: ${line}\n`);
+    return countReport(results, code);
   } finally {
     await rm(folder, { recursive: true, force: true });
   }

@@ -10,7 +10,7 @@ import { Site } from "../dashboard/site.ts";
 import { HttpsClient } from "../support/control-plane-process.ts";
 import { startServing } from "../support/dev-run.ts";
 
-// Skipped without Chromium, which `.ci/run` installs.
+// Skipped without Chromium.
 describe.skipIf(chromiumPath === undefined)("slipway dashboard on a real cluster", () => {
   const toClose: AsyncDisposable[] = [];
   let site: Site;

@@ -5,7 +5,7 @@ export const hasFlux: boolean = await ensurePrograms(["helm-controller", "source
   () => true,
   (error: unknown) => {
     if (!(error instanceof ModuleRefusedError)) throw error;
-    process.stderr.write(`The tests with Flux are skipped. ${error.message}\n`);
+    process.stderr.write(`skipped: the tests with Flux, whose modules the Go proxy refuses\n${error.message}\n`);
     return false;
   },
 );

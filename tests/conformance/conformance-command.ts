@@ -16,7 +16,7 @@ Runs Kubernetes' own conformance specs against \`npm start\`: those that tests/c
 the ones whose name has one of the texts in it.
 
   --all              the specs that are not listed, too, except those in not-counted.txt
-  --quick            only those in quick.txt, as .ci/run does
+  --quick            only those in quick.txt, as npm run test:long does
   --logs DIR         writes there what each spec that has not passed has printed
   --jobs N           how many specs at once (default 8); those marked [Serial] come last, one by one
   --kubeconfig FILE  against this cluster

@@ -19,8 +19,8 @@ if ("missing" in kubectl) process.stderr.write(`not run: ${kubectl.missing}\n`);
  * The same command lines as in tests/replay, and the same list of differences: in place of the example platform the
  * control plane has the kinds of the recordings, and nothing else in its data.
  *
- * Skipped without the kubectl that was recorded, since another prints other texts; what is missing is said above. `.ci/run`
- * has it from the testbed.
+ * Skipped without the kubectl that was recorded, since another prints other texts; what is missing is said above.
+ * `npm run test:long` has it from the testbed.
  */
 describe.skipIf("missing" in kubectl)("kubectl against npm start prints and leaves behind what was recorded", () => {
   let data: string;

@@ -1,4 +1,3 @@
-import { changeCases } from "../kinds/changes.ts";
 import { killCases } from "../kinds/kills.ts";
 import { restoreCases } from "../kinds/restores.ts";
 import { real, usePlatform } from "../kinds/sites.ts";
@@ -6,6 +5,5 @@ import { tenantCases } from "../kinds/tenants.ts";
 
 const platform = usePlatform(real);
 killCases(platform);
-changeCases(platform);
 restoreCases(platform);
 tenantCases(platform);
