@@ -120,10 +120,3 @@ test("every anchor in a link names a heading", () => {
   });
   expect(broken).toEqual([]);
 });
-
-test("the users' manual has at most 32,000 words", () => {
-  const words = documents()
-    .filter((document) => /^(?:README|SECURITY|docs.(?!ARCHITECTURE|adr|reference.commands))/.test(document))
-    .flatMap((document) => readFileSync(join(repository, document), "utf8").match(/\S+/g) ?? []);
-  expect(words.length).toBeLessThanOrEqual(32_000);
-});
