@@ -616,6 +616,131 @@ export function kubeClientContract(name: string, open: () => Promise<ContractClu
       });
     });
 
+    describe("requests", () => {
+      const settings = (name: string, rest: JsonObject): KubernetesObject => ({
+        apiVersion: "v1",
+        kind: "ConfigMap",
+        metadata: { name, namespace: "one" },
+        ...rest,
+      });
+
+      test("unknown fields are dropped", async () => {
+        for (const object of [gadget("unknown"), settings("unknown", {})]) {
+          const withUnknown = (each: KubernetesObject) => ({ ...each, odd: 1, metadata: { ...each.metadata, odd: 1 } });
+          const created = await client.create(withUnknown(object));
+          expect(JSON.stringify(created)).not.toContain("odd");
+          expect(await client.update(withUnknown(created))).toEqual(created);
+        }
+      });
+
+      test("a null that the schema does not allow is dropped", async () => {
+        expect((await client.create(gadget("null", { size: null }))).spec).toEqual({});
+      });
+
+      test("a member that is undefined is left out", async () => {
+        const object = settings("undefined", { data: { a: "1", b: undefined }, immutable: undefined });
+        expect((await client.create(object)).data).toStrictEqual({ a: "1" });
+        const custom = await client.create(
+          gadget("undefined", { size: undefined }, { labels: { a: "1", b: undefined } }),
+        );
+        expect([custom.spec, custom.metadata.labels]).toStrictEqual([{}, { a: "1" }]);
+      });
+
+      test("a value of the wrong type is refused", async () => {
+        for (const object of [settings("typed", { data: { port: 80 } }), gadget("typed", {}, { labels: { a: 1 } })])
+          await expect(client.create(object)).rejects.toEqual(refusal("BadRequest"));
+      });
+
+      test("what the caller does to its object afterwards changes nothing", async () => {
+        for (const verb of ["create", "apply"] as const) {
+          const list = [1];
+          await client[verb](gadget(`later-${verb}`, { list }), mine);
+          list.push(2);
+          expect((await client.get(ref(gadgets, `later-${verb}`)))?.spec).toEqual({ list: [1] });
+        }
+      });
+
+      test("an object that is too large is refused", async () => {
+        const large = gadget("large", { text: "x".repeat(3_200_000) });
+        await expect(client.apply(large, mine)).rejects.toMatchObject({ code: "API_STATUS" });
+      });
+
+      test("a namespace is ignored where the kind has none, and required where it has", async () => {
+        const created = await client.apply({ ...gadget("south"), kind: "Region" }, mine);
+        expect(await client.get(ref(regions, "south"))).toEqual(created);
+        expect(await client.apply({ ...gadget("south"), kind: "Region" }, mine)).toEqual(created);
+        expect(await client.delete(ref(regions, "south"))).toBeUndefined();
+        const invalid = { code: "INVALID_OBJECT" };
+        await expect(client.get(ref(gadgets, "a", ""))).rejects.toMatchObject(invalid);
+        await expect(client.create(gadget("a", {}, { namespace: "" }))).rejects.toMatchObject(invalid);
+      });
+
+      test("an update creates an object of a kind that allows it", async () => {
+        const lease = { ...settings("by-update", {}), apiVersion: "coordination.k8s.io/v1", kind: "Lease" };
+        expect((await client.update(lease)).metadata.uid).toEqual(expect.any(String));
+      });
+
+      test("invalid options are refused", async () => {
+        await expect(client.apply(gadget("options"), { fieldManager: "" })).rejects.toEqual(refusal("Invalid"));
+        const fieldManager = "x".repeat(129);
+        await expect(client.create(gadget("options"), { fieldManager })).rejects.toEqual(refusal("Invalid"));
+        await expect(client.list(gadgets, { resourceVersionMatch: "Exact" })).rejects.toEqual(refusal("Invalid"));
+      });
+
+      test("an apply conflicts with another manager's field unless it is forced", async () => {
+        await client.apply(gadget("shared", { size: 1 }), mine);
+        const apply = (force: boolean) => client.apply(gadget("shared", { size: 2 }), { fieldManager: "other", force });
+        await expect(apply(false)).rejects.toEqual(refusal("Conflict"));
+        expect((await apply(true)).spec).toEqual({ size: 2 });
+      });
+
+      test("a deletion ignores the reference's subresource", async () => {
+        await client.create(gadget("below"));
+        expect(await client.delete({ ...ref(gadgets, "below"), subresource: "status" })).toBeUndefined();
+      });
+
+      test("listMetadata leaves out all else", async () => {
+        const { spec: _, ...created } = await client.create(gadget("lean", { size: 1 }, { labels: { test: "lean" } }));
+        expect((await client.listMetadata(gadgets, labelled("lean"))).items).toEqual([created]);
+      });
+
+      test("kinds have their short names", async () => {
+        const found = (await client.kinds()).find(({ kind }) => kind === "ConfigMap");
+        expect(found).toMatchObject({ ...configMaps, resource: "configmaps", namespaced: true, aliases: ["cm"] });
+      });
+    });
+
+    describe("as", () => {
+      test.for([
+        ["reader", [], ["system:authenticated"]],
+        [
+          "system:serviceaccount:one:reader",
+          ["system:authenticated"],
+          ["system:serviceaccounts", "system:serviceaccounts:one", "system:authenticated"],
+        ],
+      ] as const)("%s gets the groups that follow from the name", async ([name, given, groups]) => {
+        const review = { apiVersion: "authentication.k8s.io/v1", kind: "SelfSubjectReview", metadata: {} };
+        const { status } = await client.as({ name, groups: given }).create(review);
+        expect(status).toEqual({ userInfo: { username: name, groups } });
+      });
+
+      test("the right to one name allows a list and a watch of that name only", async () => {
+        const apiGroup = "rbac.authorization.k8s.io";
+        const name = "named";
+        const common = { apiVersion: `${apiGroup}/v1`, metadata: { name, namespace: "one" } };
+        const rule = { apiGroups: [gadgets.group], resources: ["gadgets"], verbs: ["list", "watch"] };
+        await client.create({ ...common, kind: "Role", rules: [{ ...rule, resourceNames: [name] }] });
+        const binding = { roleRef: { apiGroup, kind: "Role", name }, subjects: [{ apiGroup, kind: "User", name }] };
+        await client.create({ ...common, kind: "RoleBinding", ...binding });
+        const created = await client.create(gadget(name));
+        const user = client.as({ name, groups: [] });
+        const selection = { namespace: "one", fieldSelector: `metadata.name=${name}` };
+        expect((await vi.waitFor(() => user.list(gadgets, selection), patience)).items).toEqual([created]);
+        expect(told(await take(user.watch(gadgets, selection), 1))).toEqual(["ADDED named"]);
+        await expect(user.list(gadgets, { namespace: "one" })).rejects.toEqual(refusal("Forbidden"));
+      });
+    });
+
     test("an aborted signal rejects with its reason, and nothing is written", async () => {
       const created = await client.create(gadget("abort-1", { size: 1 }));
       const controller = new AbortController();

@@ -81,7 +81,7 @@ type LocalServer = { readonly admission: readonly AdmissionStep[] } & (
 );
 
 /**
- * An in-process client. Requests go through the same admission and storage as over HTTP, but are not serialized. It
+ * An in-process client. Requests go through the same decoding, admission and storage as over HTTP. It
  * acts as `user` and bypasses authorization, so give it only to trusted code. Clients returned by {@link KubeClient.as}
  * are authorized normally.
  */

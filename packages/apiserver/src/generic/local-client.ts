@@ -1,7 +1,7 @@
 import type { NamespacedName } from "@slipway/objects";
 import {
+  type ApiResource,
   Budget,
-  badRequest,
   byCodeUnit,
   formatApiVersion,
   formatJson,
@@ -9,12 +9,10 @@ import {
   type JsonObject,
   type KubeClient,
   type KubernetesObject,
+  type ListOptions,
   methodNotAllowed,
   type ObjectRef,
-  type ObjectSelection,
   parseApiVersion,
-  parseFieldSelector,
-  parseLabelSelector,
   type RequestOptions,
   SlipwayError,
   type UserInfo,
@@ -23,10 +21,12 @@ import {
   type WriteOptions,
 } from "@slipway/objects";
 import { type AbortScope, abortScope } from "@slipway/objects/cluster";
-import { type Authorizer, requireAccess } from "./auth/authorization.ts";
+import { type Authorizer, requestedName, requireAccess } from "./auth/authorization.ts";
+import { impersonated } from "./auth/impersonation.ts";
 import type { Catalog, Offer } from "./catalog.ts";
+import { listRequest, writeOptions } from "./handlers/options.ts";
 import { groupResource, isNamespaceKind, type ServedKind } from "./kinds/kind.ts";
-import type { Caller, ListRequest, WriteHow } from "./kinds/objects.ts";
+import type { Caller, WriteHow } from "./kinds/objects.ts";
 import { compareVersions } from "./kinds/version-priority.ts";
 import {
   deleteObject,
@@ -42,11 +42,14 @@ import { scopedWatch } from "./request/scoped-watch.ts";
 import { readJsonPatchBody, readPatched } from "./serializer/patches.ts";
 import type { ApiServer } from "./server.ts";
 
+/** The field manager of a write that names none. */
+const userAgent = "slipway";
+
 /** What a local client needs of a server. */
 type LocalServer = Pick<ApiServer, "admission" | "authorize" | "catalog">;
 
 /**
- * An in-process client. Requests go through the same admission and storage as over HTTP, but are not serialized. It
+ * An in-process client. Requests go through the same decoding, admission and storage as over HTTP. It
  * acts as `user` and bypasses authorization, so give it only to trusted code. Clients returned by {@link KubeClient.as}
  * are authorized normally.
  */
@@ -75,19 +78,29 @@ function localClient(server: LocalServer, user: UserInfo, authorizer: Authorizer
       namespace: isNamespaceKind(kind) ? name : namespace, // as in its address
       name,
     });
-  const targetOf = async (
+  /** Authorizes a request. The key in the result has no namespace if the kind has none. */
+  const resolve = async (
     of: GroupVersionKind,
     verb: Verb,
-    key: NamespacedName & Pick<ObjectRef, "subresource">,
-  ): Promise<Target> => {
+    asked: NamespacedName & Pick<ObjectRef, "subresource">,
+  ): Promise<{ readonly target: Target; readonly key: NamespacedName }> => {
     const kind = findKind(server.catalog.kinds, of);
-    await authorize(kind, verb, key);
-    const subresource = kind.subresources?.find(({ name }) => name === key.subresource);
-    if (key.subresource !== undefined && subresource === undefined)
-      throw notServed(`${of.kind}/${key.subresource}`, of);
+    if (kind.namespaced && asked.namespace === "" && verb !== "list" && verb !== "watch") throw namespaceMissing(of);
+    const key = { namespace: kind.namespaced ? asked.namespace : "", name: asked.name };
+    await authorize(kind, verb, { ...key, subresource: asked.subresource });
+    const subresource = kind.subresources?.find(({ name }) => name === asked.subresource);
+    if (asked.subresource !== undefined && subresource === undefined)
+      throw notServed(`${of.kind}/${asked.subresource}`, of);
     const target = { kind, subresource, admission: server.admission };
     requireVerb(target, verb);
-    return target;
+    return { target, key };
+  };
+  /** Authorizes a list or a watch, and parses its options as those of a URL. */
+  const select = async (kind: GroupVersionKind, verb: "list" | "watch", options: ListOptions = {}) => {
+    const { namespace = "", labelSelector, fieldSelector, resourceVersion, resourceVersionMatch } = options;
+    const query = queryOf({ labelSelector, fieldSelector, resourceVersion, resourceVersionMatch });
+    const { target, key } = await resolve(kind, verb, { namespace, name: requestedName({ verb, name: "", query }) });
+    return { reader: readerOf(target, verb), request: listRequest({ ...key, name: "", query }) };
   };
   /** Ends when the kind is replaced or withdrawn, because its reader would go on pruning objects to the former schema. */
   async function* watchEvents(
@@ -98,14 +111,10 @@ function localClient(server: LocalServer, user: UserInfo, authorizer: Authorizer
     try {
       if (signal.aborted) return;
       const { ended } = findOffer(server.catalog, kind);
-      const reader = readerOf(await targetOf(kind, "watch", placeOf(options)), "watch");
+      const { reader, request } = await select(kind, "watch", options);
       const serving = abortScope([signal, ended]);
       if (serving.signal.aborted) return;
-      const events = reader.watch(callerOf(serving), {
-        ...selection(options),
-        resourceVersion: options?.resourceVersion,
-        sendInitialEvents: options?.sendInitialEvents,
-      });
+      const events = reader.watch(callerOf(serving), { ...request, sendInitialEvents: options?.sendInitialEvents });
       for await (const event of events) {
         if (signal.aborted) return;
         yield event;
@@ -115,19 +124,15 @@ function localClient(server: LocalServer, user: UserInfo, authorizer: Authorizer
     }
   }
   return {
-    as: (other) => localClient(server, other, server.authorize),
+    as: (other) => localClient(server, impersonated(other), server.authorize),
     async get(ref, options) {
-      const target = await targetOf(ref, "get", ref);
-      const object = await readerOf(target, "get").get(callerOf(options), ref);
+      const { target, key } = await resolve(ref, "get", ref);
+      const object = await readerOf(target, "get").get(callerOf(options), key);
       return object && (target.subresource?.lens?.show(object) ?? object);
     },
     async list(kind, options) {
-      const reader = readerOf(await targetOf(kind, "list", placeOf(options)), "list");
-      const { items, resourceVersion } = await reader.list(callerOf(options), {
-        ...selection(options),
-        resourceVersion: options?.resourceVersion,
-        resourceVersionMatch: options?.resourceVersionMatch,
-      });
+      const { reader, request } = await select(kind, "list", options);
+      const { items, resourceVersion } = await reader.list(callerOf(options), request);
       return { items, resourceVersion };
     },
     async listMetadata(kind, options) {
@@ -139,27 +144,28 @@ function localClient(server: LocalServer, user: UserInfo, authorizer: Authorizer
     },
     watch: (kind, options) => scopedWatch(options?.signal, (scope) => watchEvents(kind, options, scope)),
     async follow(kind, listener) {
-      const { ended } = findOffer(server.catalog, kind);
-      const { kind: served } = await targetOf(kind, "watch", placeOf(undefined));
-      const followed = await served.reader?.follow?.(listener);
+      const { kind: served, ended } = findOffer(server.catalog, kind);
+      const followed = await (await select(kind, "watch")).reader.follow?.(listener);
       if (followed === undefined) throw methodNotAllowed(groupResource(served), "watch");
       return Object.assign(followed, { ended });
     },
     async create(object, options) {
-      const key = keyOf(object);
-      const target = await targetOf(kindOf(object), "create", { ...key, name: "" });
-      const write: Write = { key, creates: "always", wanted: () => object, how: howOf(options) };
+      const { target, key } = await resolve(kindOf(object), "create", { ...keyOf(object), name: "" });
+      const sent = decode(object, target);
+      const write: Write = { key, creates: "always", wanted: () => sent, how: howOf("CreateOptions", options) };
       return (await writeObject(callerOf(options), target, write)).object;
     },
     async update(object, options) {
-      const key = keyOf(object);
-      const target = await targetOf(kindOf(object), "update", key);
-      const write: Write = { key, creates: "never", wanted: () => object, how: howOf(options) };
-      return (await writeObject(callerOf(options), target, write)).object;
+      const { target, key } = await resolve(kindOf(object), "update", keyOf(object));
+      const sent = decode(object, target);
+      const creates = target.kind.createOnUpdate === true ? "if missing" : "never";
+      const write: Write = { key, creates, wanted: () => sent, how: howOf("UpdateOptions", options) };
+      const caller = callerOf(options, (verb) => authorize(target.kind, verb, key));
+      return (await writeObject(caller, target, write)).object;
     },
-    async apply(object, { fieldManager: manager, force = false, subresource: below, ...options }) {
-      const key = keyOf(object);
-      const target = await targetOf(kindOf(object), "patch", { ...key, subresource: below });
+    async apply(object, options) {
+      const { fieldManager: manager, force = false, subresource: below } = options;
+      const { target, key } = await resolve(kindOf(object), "patch", { ...keyOf(object), subresource: below });
       const { kind, subresource } = target;
       const { fieldManager } = subresource ?? kind;
       if (fieldManager === undefined) throw methodNotAllowed(groupResource(kind), "apply");
@@ -169,20 +175,20 @@ function localClient(server: LocalServer, user: UserInfo, authorizer: Authorizer
         creates: subresource === undefined && kind.verbs.includes("create") ? "if missing" : "never",
         wanted: async (current) =>
           form.dialect.readApplied(await fieldManager.apply(current, object, { manager, force }), form),
-        how: { ...howOf(options), fieldManager: manager, patch: true, applied: true, sets: () => object },
+        how: { ...howOf("ApplyOptions", options), patch: true, applied: true, sets: () => object },
       };
       const caller = callerOf(options, (verb) => authorize(kind, verb, key));
       return (await writeObject(caller, target, write)).object;
     },
     async patch(ref, operations, options) {
-      const target = await targetOf(ref, "patch", ref);
+      const { target, key } = await resolve(ref, "patch", ref);
       const patch = readJsonPatchBody(formatJson(operations.map((operation): JsonObject => ({ ...operation }))));
       const caller = callerOf(options);
       const write: Write = {
-        key: keyOfRef(ref),
+        key,
         creates: "never",
         wanted: (current: KubernetesObject) => readPatched(patch, current, formOf(target), caller.budget).object,
-        how: { ...howOf(options), patch: true, sets: () => patch.sets },
+        how: { ...howOf("PatchOptions", options), patch: true, sets: () => patch.sets },
       };
       return (await writeObject(caller, target, write)).object;
     },
@@ -196,11 +202,14 @@ function localClient(server: LocalServer, user: UserInfo, authorizer: Authorizer
           resource: names.plural,
           namespaced,
           verbs,
+          ...aliasesOf(names),
         }));
     },
     async delete(ref, options) {
-      const result = await deleteObject(callerOf(options), await targetOf(ref, "delete", ref), keyOfRef(ref), {
-        ...howOf(options),
+      const { target, key } = await resolve(ref, "delete", { ...ref, subresource: undefined });
+      const result = await deleteObject(callerOf(options), target, key, {
+        dryRun: options?.dryRun ?? false,
+        fieldManager: options?.fieldManager ?? userAgent,
         preconditions: options?.preconditions,
         propagationPolicy: options?.propagationPolicy,
         gracePeriodSeconds: options?.gracePeriodSeconds,
@@ -231,6 +240,12 @@ function notServed(what: string, { group, version }: GroupVersionKind): SlipwayE
   });
 }
 
+function namespaceMissing({ kind }: GroupVersionKind): SlipwayError {
+  return new SlipwayError(`${kind}: the namespace is missing. Objects of this kind are in namespaces: name one.`, {
+    code: "INVALID_OBJECT",
+  });
+}
+
 function kindOf({ apiVersion, kind }: KubernetesObject): GroupVersionKind {
   return { ...parseApiVersion(apiVersion), kind };
 }
@@ -239,34 +254,24 @@ function keyOf({ metadata: { namespace = "", name = "" } }: KubernetesObject): N
   return { namespace, name };
 }
 
-/** The key for a list or watch: a namespace without a name. */
-function placeOf(options: ObjectSelection | undefined): NamespacedName {
-  return { namespace: options?.namespace ?? "", name: "" };
+function aliasesOf({ kind, singular, shortNames = [] }: ServedKind["names"]): Pick<ApiResource, "aliases"> {
+  const aliases = [singular, ...shortNames].filter((name) => name !== "" && name !== kind.toLowerCase());
+  return aliases.length === 0 ? {} : { aliases };
 }
 
-/** Copies only namespace and name, because the key is later merged with the request's review attributes. */
-function keyOfRef({ namespace, name }: ObjectRef): NamespacedName {
-  return { namespace, name };
+/** Reads an object as the body of a request is read: unknown fields are dropped, and wrong types are refused. */
+function decode(object: KubernetesObject, target: Target): KubernetesObject {
+  const form = formOf(target);
+  const bytes = new TextEncoder().encode(formatJson(object));
+  return form.dialect.readBody({ bytes, type: "application/json", validation: "Ignore" }, form).object;
 }
 
-function selection(options: ObjectSelection | undefined): ListRequest {
-  return {
-    namespace: options?.namespace ?? "",
-    labels: parseSelector(parseLabelSelector, options?.labelSelector),
-    fields: parseSelector(parseFieldSelector, options?.fieldSelector),
-  };
+function queryOf(parameters: Readonly<Record<string, string | undefined>>): URLSearchParams {
+  const query = new URLSearchParams();
+  for (const [name, value] of Object.entries(parameters)) if (value !== undefined) query.set(name, value);
+  return query;
 }
 
-/** An unparsable selector is a BadRequest, as it is over HTTP. */
-function parseSelector<T>(parse: (text: string) => T, text: string | undefined): T {
-  try {
-    return parse(text ?? "");
-  } catch (error) {
-    if (SlipwayError.isSlipwayError(error) && error.code === "INVALID_SELECTOR") throw badRequest(error.message);
-    throw error;
-  }
-}
-
-function howOf(options: WriteOptions | undefined): WriteHow {
-  return { dryRun: options?.dryRun ?? false, fieldManager: options?.fieldManager ?? "slipway" };
+function howOf(kind: Parameters<typeof writeOptions>[0], { dryRun, fieldManager }: WriteOptions = {}): WriteHow {
+  return writeOptions(kind, queryOf({ dryRun: dryRun === true ? "All" : undefined, fieldManager }), userAgent);
 }

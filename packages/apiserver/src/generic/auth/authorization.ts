@@ -83,7 +83,7 @@ function attributesOf(info: RequestInfo): Access {
   const { verb } = info;
   if (!info.isResource) return { isResource: false, verb, path: info.path };
   const { apiGroup, apiVersion, resource, subresource, namespace } = info;
-  return { isResource: true, verb, apiGroup, apiVersion, resource, subresource, namespace, name: nameOf(info) };
+  return { isResource: true, verb, apiGroup, apiVersion, resource, subresource, namespace, name: requestedName(info) };
 }
 
 /**
@@ -91,7 +91,7 @@ function attributesOf(info: RequestInfo): Access {
  * selector must be parsed exactly as the list parses it; one that only appeared to name an object would expose all of
  * them.
  */
-function nameOf({ verb, name, query }: ResourceRequestInfo): string {
+export function requestedName({ verb, name, query }: Pick<ResourceRequestInfo, "verb" | "name" | "query">): string {
   const selector = query.get("fieldSelector");
   if (name !== "" || selector === null || (verb !== "list" && verb !== "watch")) return name;
   try {

@@ -190,6 +190,12 @@ function refuseGroup({ sender, way: { mode } }: Attempt, name: string): void {
   throw accessRefused(sender, access, `impersonating ${what} is not allowed`);
 }
 
+/** The user as the server sees them when a client impersonates them. Clients leave out the group that all users get. */
+export function impersonated(user: UserInfo): UserInfo {
+  const sent = { ...user, groups: user.groups.filter((group) => group !== "system:authenticated") };
+  return { ...user, groups: groupsOf(sent, parseServiceAccountUser(user.name)?.namespace, undefined) };
+}
+
 /** The groups of service accounts and nodes are derived from their names. */
 function groupsOf(
   { name, groups }: UserInfo,

@@ -162,7 +162,10 @@ export function integerParameter(query: URLSearchParams, name: string): number |
  *
  * @throws {ApiStatusError} `BadRequest`
  */
-function fieldsWithName(info: ResourceRequestInfo, fields: readonly FieldRequirement[]): readonly FieldRequirement[] {
+function fieldsWithName(
+  info: Pick<ResourceRequestInfo, "name">,
+  fields: readonly FieldRequirement[],
+): readonly FieldRequirement[] {
   if (info.name === "") return fields;
   const other = fields.some(
     ({ field, operator, value }) => field === "metadata.name" && (operator === "=") !== (value === info.name),
@@ -190,7 +193,7 @@ function matchNotSupported(value: string, supported: string): FieldError {
  * @throws {ApiStatusError} `BadRequest` for parameters that do not parse, `Invalid` for combinations that are refused
  * (Kubernetes' list options: KEP-2340, KEP-3157).
  */
-export function listRequest(info: ResourceRequestInfo): ListRequest {
+export function listRequest(info: Pick<ResourceRequestInfo, "namespace" | "name" | "query">): ListRequest {
   const { query } = info;
   integerParameter(query, "timeoutSeconds"); // a hint, but it has to be a number
   const limit = integerParameter(query, "limit");
