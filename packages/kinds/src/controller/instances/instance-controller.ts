@@ -1,6 +1,6 @@
 import { isLostRace, WorkQueue } from "@slipway/controller";
 import { type Reader, readingOnce } from "@slipway/deploy/reconcile";
-import { conditionOf, jsonEquals, type KubernetesObject, memberAt, textAt } from "@slipway/objects";
+import { conditionOf, formatJson, jsonEquals, type KubernetesObject, memberAt, textAt } from "@slipway/objects";
 import type { Reason } from "../../definition/outcome.ts";
 import { type KindRevisions, nextRevisionOf, revisionFor } from "../../rollout-model/assignment.ts";
 import { hasUnseenEdit } from "../../rollout-model/instance.ts";
@@ -211,6 +211,7 @@ export class InstanceController implements AsyncDisposable {
       packed: kind.children.packedOf({ ...memory.marks, object: instance }),
       inputs: {
         generation,
+        spec: formatJson(instance.spec ?? {}),
         revision: revision?.name,
         definitionGeneration: kind.state.definition.metadata.generation,
         lookupChanges: memory.lookupChanges,

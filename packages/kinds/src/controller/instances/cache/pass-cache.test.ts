@@ -5,6 +5,7 @@ const object = (metadata = {}, status = {}) => ({ apiVersion: "v1", kind: "A", m
 const at = (resourceVersion: string) => object({ resourceVersion });
 const inputs: PassInputs = {
   generation: 1,
+  spec: "{}",
   revision: "a",
   definitionGeneration: 1,
   lookupChanges: 0,
@@ -19,6 +20,7 @@ test.for([
   [{ instance: object({ resourceVersion: "9" }) }, true],
   [{ instance: object({ labels: { a: "b" } }) }, false],
   [{ generation: 2 }, false],
+  [{ spec: '{"port":1}' }, false],
   [{ revision: "b" }, false],
   [{ definitionGeneration: 2 }, false],
   [{ lookupChanges: 1 }, false],
@@ -60,6 +62,7 @@ test.for([
   ["labels that it has read", { labels: { a: "b" } }, "2", undefined],
   ["its Secret", {}, "3", undefined],
   ["the spec", { generation: 2 }, "2", undefined],
+  ["the fields that the same generation shows", { spec: '{"port":1}' }, "2", undefined],
   ["a lookup", { lookupChanges: 1 }, "2", undefined],
 ] as const)("a render, after a change of %s", ([, change, secret, wanted]) => {
   const cache = new RenderCache<string>();

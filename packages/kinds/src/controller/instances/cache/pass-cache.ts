@@ -8,6 +8,8 @@ import type { KnownState } from "../../../render/read-sorts.ts";
 /** What a render depends on, apart from the reads that need no request. */
 export interface RenderInputs {
   readonly generation: number | undefined;
+  /** In JSON. Just after a CRD has changed, a watch may show a generation without its new fields, and the next one with them. */
+  readonly spec: string;
   readonly revision: string | undefined;
   readonly definitionGeneration: number | undefined;
   /** How often an object that the instance has looked up has changed. */
@@ -78,5 +80,12 @@ export class RenderCache<Render> {
 
 function keyOf(inputs: RenderInputs, objects: readonly KubernetesObject[]): string {
   const versions = objects.map(({ metadata }) => metadata.resourceVersion ?? "").sort(byCodeUnit);
-  return [inputs.generation, inputs.revision, inputs.definitionGeneration, inputs.lookupChanges, ...versions].join();
+  return [
+    inputs.generation,
+    inputs.spec,
+    inputs.revision,
+    inputs.definitionGeneration,
+    inputs.lookupChanges,
+    ...versions,
+  ].join();
 }
