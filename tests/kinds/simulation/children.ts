@@ -1,5 +1,11 @@
 /** What the simulated kind renders. The controller gets these objects, and the invariants expect them. */
 
+/** The sorts of reads on which a store can depend. A store is a StatefulSet that holds data. */
+export const storeGates = ["labels", "annotations", "lookup", "list", "observed"] as const;
+/** Something outside the spec that the render reads. It is open or closed. */
+export type Gate = (typeof storeGates)[number] | "need";
+export const closedMark = "closed";
+
 export interface Spec {
   readonly image: string;
   readonly replicas: number;
@@ -7,6 +13,17 @@ export interface Spec {
   readonly volume?: boolean;
   readonly extra?: boolean;
   readonly migration?: string;
+  /** A later schema adds it. */
+  readonly port?: number;
+  readonly store?: boolean;
+  /** The store is rendered only while this is open. */
+  readonly gate?: Gate;
+  /** Whether the store is the child of a nested Vault. */
+  readonly nested?: boolean;
+  /** Whether the store is marked `slipway/prune`. */
+  readonly disposable?: boolean;
+  /** Whether the render waits while the gate `need` is closed. */
+  readonly needs?: boolean;
 }
 
 /** Each config is a revision. */
@@ -15,19 +32,50 @@ export interface Config {
   readonly flaw?: "throws" | "crashes" | "drops children";
   /** The name of the instances that have the flaw. @default all */
   readonly only?: string;
+  readonly hasPort?: boolean;
 }
 
 export const brokenImage = "broken";
+export const fatalNote = "throw";
+export const defaultPort = 8080;
+
+export const vaultStoreOf = (name: string) => `${name}-vault`;
+
+/** The name of the store that a spec asks for. */
+export const storeOf = (name: string, { store, nested }: Partial<Spec>) =>
+  store ? (nested ? vaultStoreOf(name) : name) : undefined;
+
+export const childrenOfVault = (name: string, spec: Partial<Spec>) =>
+  spec.store ? [statefulSet(vaultStoreOf(name), spec)] : [];
+
+const claim = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
+
+function statefulSet(name: string, { disposable }: Partial<Spec>) {
+  const labels = { store: name };
+  return {
+    apiVersion: "apps/v1",
+    kind: "StatefulSet",
+    metadata: { name, ...(disposable && { annotations: { "slipway/prune": "true" } }) },
+    spec: {
+      selector: { matchLabels: labels },
+      template: { metadata: { labels }, spec: { containers: [{ name: "db", image: "db:1" }] } },
+      volumeClaimTemplates: [{ metadata: { name: "data" }, spec: claim }],
+      persistentVolumeClaimRetentionPolicy: { whenDeleted: "Delete" },
+    },
+  };
+}
 
 export const flawOf = (name: string, { flaw, only = name }: Config) => (only === name ? flaw : undefined);
 
-/** The Deployment comes last, and waits for the Job. */
-export function childrenOf(name: string, spec: Spec, config: Config, password: string) {
+/** The observed ConfigMap comes first. The Deployment comes last, and waits for the Job. */
+export function childrenOf(name: string, spec: Spec, config: Config, password: string, isOpen = true) {
   const flaw = flawOf(name, config);
-  if (flaw === "throws") throw new Error(`release ${config.release} cannot render ${name}`);
+  if (flaw === "throws" || spec.note === fatalNote) throw new Error(`release ${config.release} cannot render ${name}`);
   const child = (apiVersion: string, kind: string, rest: object) => ({ apiVersion, kind, metadata: { name }, ...rest });
   const keeps = flaw !== "drops children";
   const release = String(config.release);
+  const store = spec.store === true && isOpen && keeps;
+  const port = config.hasPort && { port: String(spec.port) };
   const labels = { app: name };
   const web = {
     name: "web",
@@ -36,14 +84,13 @@ export function childrenOf(name: string, spec: Spec, config: Config, password: s
     envFrom: [{ secretRef: { name } }],
   };
   return [
-    child("v1", "ConfigMap", { data: { release, ...(spec.note && { note: spec.note }) } }),
+    child("v1", "ConfigMap", { data: { release, ...port, ...(spec.note && { note: spec.note }) } }),
     child("v1", "Secret", { data: { password: btoa(password) } }),
     spec.extra && keeps && child("v1", "ConfigMap", { metadata: { name: `${name}-extra` }, data: { release } }),
-    spec.volume &&
-      keeps &&
-      child("v1", "PersistentVolumeClaim", {
-        spec: { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } },
-      }),
+    spec.volume && keeps && child("v1", "PersistentVolumeClaim", { spec: claim }),
+    spec.nested
+      ? child("acme.example/v1", "Vault", { spec: { store, disposable: spec.disposable === true } })
+      : store && statefulSet(name, spec),
     spec.migration &&
       child("batch/v1", "Job", {
         metadata: { name, annotations: { "slipway/replace-on-change": "true" } },

@@ -1,8 +1,8 @@
 /** The controller's process and its connection, with all that can go wrong there. */
 import { controllerName, KindsController, kindsNamespace } from "@slipway/kinds/controller";
 import { ApiStatusError, type KubeClient } from "@slipway/objects";
-import { createRenderer } from "./kind.ts";
 import type { Random } from "./random.ts";
+import { createRenderer } from "./renderer.ts";
 import { sleep } from "./time.ts";
 
 const account = { name: `system:serviceaccount:${kindsNamespace}:${controllerName}`, groups: ["system:authenticated"] };

@@ -14,11 +14,11 @@ describe.skipIf(SLIPWAY_HISTORY)("the simulation", () => {
   });
 
   test("a Job that runs after a restore does not run again after another, although its instance was never ready", async () => {
-    expect((await replay("1397:0,4,9,10")).violation?.message).toBeUndefined();
+    expect((await replay("1397:0,5,12,13")).violation?.message).toBeUndefined();
   });
 
   test("a copy restored into another namespace leaves the original's children alone while a new leader reads them", async () => {
-    expect((await replay("816:0,1,4,11,13,14,16,17,19")).violation?.message).toBeUndefined();
+    expect((await replay("816:0,1,5,12,14,15,20,22,25")).violation?.message).toBeUndefined();
   });
 
   test("a seed always takes the same course", async () => {

@@ -1,11 +1,13 @@
 /** Draws a history from a seed, and plays it. */
 import { watchInvariants } from "./invariants.ts";
 import { Random } from "./random.ts";
+import { readSteps } from "./read-steps.ts";
 import { comeToRest, restartAtRest } from "./rest.ts";
 import { type StepType, steps } from "./steps.ts";
 import { type Violation, World } from "./world.ts";
 
-type StepName = keyof typeof steps;
+const allSteps = { ...steps, ...readSteps };
+type StepName = keyof typeof allSteps;
 
 /** What happens, and how many milliseconds pass before the next step. */
 export type Step = readonly [name: StepName, choice: unknown, thenMs: number];
@@ -22,12 +24,19 @@ const pausesMs = [0, 0, 10, 25, 60, 300, 2_500, 6_000, 40_000];
 /** Each history leaves some types of steps out, so that the others meet more often. */
 export function drawHistory(seed: number): Step[] {
   const random = new Random(seed);
-  const names = (Object.keys(steps) as StepName[])
-    .filter((name) => name === "order" || random.chance(75))
-    .flatMap((name) => Array<StepName>(steps[name].weight).fill(name));
-  const draw = (name: StepName): Step => [name, steps[name].draw(random), random.pick(pausesMs)];
+  const someOf = (types: object, always: StepName) =>
+    (Object.keys(types) as StepName[])
+      .filter((name) => name === always || random.chance(75))
+      .flatMap((name) => Array<StepName>(allSteps[name].weight).fill(name));
+  const names = someOf(steps, "order");
+  const draw = (name: StepName): Step => [name, allSteps[name].draw(random), random.pick(pausesMs)];
   const orders = Array.from({ length: 2 + random.below(3) }, () => draw("order"));
-  return [...orders, ...Array.from({ length: 6 + random.below(12) }, () => draw(random.pick(names)))];
+  const others = Array.from({ length: 6 + random.below(12) }, () => draw(random.pick(names)));
+  if (random.chance(25)) return [...orders, ...others];
+  const readNames = someOf(readSteps, "toggle");
+  for (let count = 2 + random.below(4); count > 0; count--)
+    others.splice(random.below(others.length + 1), 0, draw(random.pick(readNames)));
+  return [...orders, draw("order a store"), ...others];
 }
 
 /** @param seed decides how long each request takes */
@@ -40,7 +49,7 @@ export async function play(history: readonly Step[], seed = 0): Promise<Outcome>
   for (const [name, choice, thenMs] of history) {
     if (world.violation !== undefined) break;
     world.log(`STEP ${name} ${JSON.stringify(choice)}`);
-    const type: StepType<unknown> = steps[name];
+    const type: StepType<unknown> = allSteps[name];
     const work = (async () => type.play(world, choice))();
     await (type.takesTime ? work : time.during(work)).catch((error) => world.fail("a step can be played", `${error}`));
     await time.pass(thenMs);

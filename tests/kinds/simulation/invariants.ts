@@ -1,6 +1,7 @@
 /** What must hold after every write. */
 import { conditionOf, objectsAt } from "@slipway/objects";
 import { type Live, messageOf, stateOf } from "../live.ts";
+import { vaultStoreOf } from "./children.ts";
 import { keyOf, type World } from "./world.ts";
 
 export const isPaused = ({ metadata }: Live) => metadata.annotations?.["slipway/paused"] === "true";
@@ -14,9 +15,19 @@ export const isForeign = (object: Live | undefined) =>
 const isGenerated = ({ metadata }: Live) => metadata.labels?.["slipway/secrets-of"] !== undefined;
 const isGoing = (object: Live | undefined) => object === undefined || object.metadata.deletionTimestamp !== undefined;
 export const nameOf = ({ kind, metadata }: Live) => `${kind} ${keyOf(metadata)}`;
+export const isDisposable = ({ metadata }: Live) => metadata.annotations?.["slipway/prune"] === "true";
+export const dataRule = "data goes only by its tenant's edit";
 
 export function watchInvariants(world: World): void {
-  const watches = [traceStatuses, keepsData, sparesForeignObjects, keepsChildren, stopsWaves, movesInWaves];
+  const watches = [
+    traceStatuses,
+    keepsData,
+    keepsStores,
+    sparesForeignObjects,
+    keepsChildren,
+    stopsWaves,
+    movesInWaves,
+  ];
   for (const watch of watches) watch(world);
 }
 
@@ -25,7 +36,7 @@ function traceStatuses(world: World): void {
     object && `${object.status?.revision} ${stateOf(object)}: ${messageOf(object)}`;
   world.onChange((before, after) => {
     const object = (after ?? before) as Live;
-    if (!["App", "KindDefinition"].includes(object.kind) || describe(before) === describe(after)) return;
+    if (!["App", "Vault", "KindDefinition"].includes(object.kind) || describe(before) === describe(after)) return;
     world.log(`${nameOf(object)} is ${describe(after) ?? "gone"}`);
   });
 }
@@ -45,6 +56,26 @@ function keepsData(world: World): void {
     const key = keyOf(after.metadata);
     if (!world.passwords.has(key)) world.passwords.set(key, after.data.password);
     if (world.passwords.get(key) !== after.data.password) world.fail("no password is lost", `${key} has a new one`);
+  });
+}
+
+/** A store goes with its instance, by an edit or because it is marked. In the last two cases, an Event comes first. */
+function keepsStores(world: World): void {
+  const owners = new Map<string | undefined, string | undefined>();
+  const announced = new Set<string | undefined>();
+  const isRemoved = (uid: string | undefined): boolean =>
+    uid !== undefined && (world.removed.has(uid) || isRemoved(owners.get(uid)));
+  world.onChange((before, after) => {
+    if (after !== undefined) owners.set(after.metadata.uid, after.metadata.ownerReferences?.[0]?.uid);
+    if (after?.kind === "Event" && after.reason === "DataDeleted") {
+      const { kind, namespace, name } = after.involvedObject;
+      const isNested = kind === "Vault" || after.message.includes("Vault");
+      announced.add(world.find("StatefulSet", { namespace, name: isNested ? vaultStoreOf(name) : name })?.metadata.uid);
+    }
+    if (before?.kind !== "StatefulSet" || isGoing(before) || !isGoing(after) || isRemoved(before.metadata.uid)) return;
+    const fact = `${nameOf(before)} was deleted`;
+    if (!isDisposable(before) && !world.givenUp.has(keyOf(before.metadata))) world.fail(dataRule, fact);
+    if (!announced.has(before.metadata.uid)) world.fail("a deletion of data leaves an Event", fact);
   });
 }
 
@@ -85,7 +116,7 @@ function stopsWaves(world: World): void {
   world.onChange((before, after) => {
     const { kind, metadata } = (after ?? before) as Live;
     if (kind === "App") noteInstance(keyOf(metadata));
-    if (kind !== "KindDefinition") return;
+    if (kind !== "KindDefinition" || metadata.name !== "apps.acme.example") return;
     const [was, is] = [before?.status?.rollout, after?.status?.rollout];
     const isResumed = objectsAt(after, "metadata", "managedFields").some(
       (entry) => entry.manager === "slipway-kinds" && JSON.stringify(entry.fieldsV1).includes("f:rollout"),

@@ -25,6 +25,11 @@ const statusOf: Record<string, (object: Live) => object | undefined> = {
     ];
     return { observedGeneration: generation, ...counts, conditions };
   },
+  StatefulSet({ metadata: { generation }, status }) {
+    if (status?.observedGeneration === generation) return undefined;
+    const counts = { replicas: 1, currentReplicas: 1, updatedReplicas: 1, readyReplicas: 1, availableReplicas: 1 };
+    return { observedGeneration: generation, ...counts, currentRevision: "1", updateRevision: "1" };
+  },
   Job({ status }) {
     if (status?.succeeded === 1) return undefined;
     const now = new Date(Date.now()).toISOString().replace(/\.\d+/, "");

@@ -14,8 +14,9 @@ export interface SourceEdit {
 
 const folder = kindFolder();
 const build = async (name: string) => (await buildKind(join(import.meta.dirname, "modules", `${name}.ts`))).objects;
+const [first, renamed, vault] = await Promise.all(["first", "renamed", "vault"].map(build));
 // The kind's code never runs, and copying it with each write of the definition would take most of the time.
-const modules = JSON.stringify({ first: await build("first"), renamed: await build("renamed") }, (key, value) =>
+const modules = JSON.stringify({ first, renamed, vault }, (key, value) =>
   key === "bundle" || key === "sourceMap" ? "AAAA" : value,
 );
 let count = 0;

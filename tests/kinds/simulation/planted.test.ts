@@ -50,6 +50,22 @@ const faults: readonly Fault[] = [
     breaks: "instances equal their render",
     from: 75,
   },
+  {
+    name: "a store that a label has dropped is put down to an edit of the spec",
+    file: "kinds/src/render/resolver.ts",
+    text: "if (present !== digest)",
+    becomes: 'if (present !== digest && question.sort !== "labels")',
+    breaks: "data goes only by its tenant's edit",
+    from: 144,
+  },
+  {
+    name: "a watch outlives the schema of its kind, and hides a new field",
+    file: "apiserver/src/generic/local-client.ts",
+    text: "abortScope([signal, ended])",
+    becomes: "abortScope(signal)",
+    breaks: "instances equal their render",
+    from: 3,
+  },
 ];
 
 describe.runIf(process.env.SLIPWAY_LONG)("the simulation finds a planted fault:", () => {

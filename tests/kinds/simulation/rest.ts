@@ -1,7 +1,8 @@
 /** What must hold once nothing happens any more. */
 import { kindsNamespace, withdrawnOf } from "@slipway/kinds/controller";
 import { type Live, messageOf, stateOf } from "../live.ts";
-import { brokenImage, childrenOf, flawOf } from "./children.ts";
+import { brokenImage, childrenOf, childrenOfVault, defaultPort, flawOf } from "./children.ts";
+import { isOpen } from "./gates.ts";
 import { isForeign, isPaused, nameOf } from "./invariants.ts";
 import { progressDeadlineSeconds } from "./kind.ts";
 import { keyOf, type World } from "./world.ts";
@@ -24,6 +25,7 @@ export async function comeToRest(world: World): Promise<void> {
     if (world.violation !== undefined) return;
   }
   checkRollout(world);
+  world.wanted.clear();
   for (const instance of world.all("App")) checkInstance(world, instance);
 }
 
@@ -59,6 +61,22 @@ function checkInstance(world: World, instance: Live): void {
   if (state !== expected.state) world.fail("Ready is true at rest", `${subject} should be ${expected.state}`);
   const difference = expected.children && findDifference(world, instance, expected.children);
   if (difference !== undefined) world.fail("instances equal their render", `${subject} ${difference}`);
+  if (difference === undefined && state === "True Ready") checkStores(world, instance, expected.children ?? []);
+}
+
+/** Checks that a nested instance has its store too. A store that is wanted now needs a new edit in order to go. */
+function checkStores(world: World, instance: Live, children: readonly Live[]): void {
+  const { namespace, name = "" } = instance.metadata;
+  const vault = children.find(({ kind }) => kind === "Vault");
+  for (const store of vault
+    ? childrenOfVault(name, vault.spec)
+    : children.filter(({ kind }) => kind === "StatefulSet")) {
+    const at = { namespace, name: store.metadata.name };
+    const live = world.find("StatefulSet", at);
+    if (!contains(live, store)) world.fail("instances equal their render", `${nameOf(instance)} lacks its store`);
+    world.givenUp.delete(keyOf(at));
+    world.wanted.add(live?.metadata.uid);
+  }
 }
 
 /** An instance is ready unless the history has given it a cause. It has all its children unless one is refused. */
@@ -71,14 +89,21 @@ function expectationOf(world: World, instance: Live): { state: string; children?
   const { config } = revision.data;
   if (flawOf(name, config) === "throws") return { state: "False RenderFailed, stalled" };
 
-  const { size, replicas = 1, ...others } = instance.spec as Live;
+  const { size, replicas = 1, ...others } = world.specs.get(keyOf(instance.metadata)) as Live;
+  const waits = others.needs && !isOpen(world, instance.metadata, "need");
+  const spec = { port: defaultPort, ...others, replicas: size ?? replicas };
+  const isGateOpen = others.gate === undefined || isOpen(world, instance.metadata, others.gate);
   const password = atob(world.passwords.get(keyOf(instance.metadata)) ?? "");
-  const children = childrenOf(name, { ...others, replicas: size ?? replicas } as never, config, password) as Live[];
+  const all = childrenOf(name, spec as never, config, password, isGateOpen) as Live[];
+  const children = waits ? all.slice(0, others.gate === "observed" ? 1 : 0) : all;
   const liveOf = ({ kind, metadata }: Live) => world.find(kind, { namespace, name: metadata.name });
   if (children.map(liveOf).some(isForeign)) return { state: "False NotOwned, stalled" };
   if (children.some((each) => each.kind === "ConfigMap" && !liveOf(each)) && isFull(world, namespace))
     return { state: "False ApplyFailed, stalled" };
-  return { state: JSON.stringify(children).includes(brokenImage) ? "False Waiting, stalled" : "True Ready", children };
+  return {
+    state: waits || JSON.stringify(children).includes(brokenImage) ? "False Waiting, stalled" : "True Ready",
+    children,
+  };
 }
 
 function findDifference(world: World, instance: Live, children: readonly Live[]): string | undefined {

@@ -44,10 +44,12 @@ export async function loseAndRestore(world: World, { namespace, keepsManagers, f
 
 /** Restores a namespace under another name, while the controller runs. */
 export async function drill(world: World, namespace: string, keepsManagers: boolean): Promise<void> {
-  if (world.all("Secret").some(({ metadata }) => metadata.namespace === drillNamespace)) return;
+  if ([...world.all("Secret"), ...world.all("App")].some(({ metadata }) => metadata.namespace === drillNamespace))
+    return;
   const backup = await backUpTenants(world, [namespace]);
   const names = backup.filter(({ kind }) => kind === "App").map(({ metadata }) => metadata.name);
   for (const name of names) {
+    world.specs.set(keyOf({ namespace: drillNamespace, name }), world.specs.get(keyOf({ namespace, name })) ?? {});
     const password = world.passwords.get(keyOf({ namespace, name }));
     if (password !== undefined) world.passwords.set(keyOf({ namespace: drillNamespace, name }), password);
   }

@@ -1,14 +1,13 @@
 /** What can happen in a history. To add a step, add an entry. A step that does not apply to the world does nothing. */
 import { resumeRollout, undoRollout } from "@slipway/kinds/controller";
 import { SlipwayError } from "@slipway/objects";
-import { refOf } from "@slipway/objects/cluster";
-import type { Live } from "../live.ts";
 import { consent, runByHand } from "./adoptions.ts";
 import { brokenImage } from "./children.ts";
 import { isForeign, isLegacy } from "./invariants.ts";
 import type { Random } from "./random.ts";
 import { comeToRest } from "./rest.ts";
 import { drill, loseAndRestore } from "./restores.ts";
+import { edit, order, pause, set } from "./tenant.ts";
 import { keyOf, type Place, tenants, type World } from "./world.ts";
 
 export interface StepType<Choice> {
@@ -21,28 +20,19 @@ export interface StepType<Choice> {
   readonly takesTime?: boolean;
 }
 
-const step = <Choice>(type: StepType<Choice>) => type;
+export const step = <Choice>(type: StepType<Choice>) => type;
 
 const names = ["a", "b", "c"];
 const drawPlace = (random: Random) => ({ namespace: random.pick(tenants), name: random.pick(names) });
 const drawFields = (random: Random) => ({
   image: random.pick(["web:1", "web:2", "web:3", "web:4", "web:5", brokenImage]),
   replicas: random.pick([undefined, 2, 3]),
-  size: random.pick([undefined, undefined, 4]), // the server drops it until the kind is renamed
+  size: random.pick([undefined, undefined, 4]), // it is left out until the kind is renamed
   note: random.pick([undefined, "x", "y"]),
   volume: random.chance(50),
   extra: random.chance(50),
   migration: random.pick([undefined, undefined, undefined, "migrate:1", "migrate:2"]),
 });
-
-const set = (world: World, object: Live | undefined, path: string, value: unknown) =>
-  object && world.admin.patch(refOf(object), [{ op: "add", path, value }] as never, { fieldManager: "kubectl-edit" });
-
-/** Tenants' manifests stay at v1, and an apply fails on a field that is not served. */
-function order(world: World, metadata: Place, { size: _, ...spec }: ReturnType<typeof drawFields>) {
-  const instance = JSON.parse(JSON.stringify({ apiVersion: "acme.example/v1", kind: "App", metadata, spec }));
-  return world.admin.apply(instance, { fieldManager: "tenant", force: true });
-}
 
 /** `undo` and `resume` refuse if there is nothing to do. */
 const unlessRefused = (error: unknown) =>
@@ -70,10 +60,7 @@ export const steps = {
       const [field, value] = random.pick(Object.entries(drawFields(random)));
       return { at: drawPlace(random), field, value };
     },
-    play(world, { at, field, value }) {
-      const instance = world.find("App", at);
-      return set(world, instance, "/spec", JSON.parse(JSON.stringify({ ...instance?.spec, [field]: value })));
-    },
+    play: (world, { at, field, value }) => edit(world, at, { [field]: value }),
   }),
   delete: step({
     weight: 3,
@@ -83,11 +70,7 @@ export const steps = {
   pause: step({
     weight: 2,
     draw: (random) => ({ at: drawPlace(random), isPaused: random.chance(60) }),
-    play(world, { at, isPaused }) {
-      const instance = world.find("App", at);
-      const annotations = { ...instance?.metadata.annotations, "slipway/paused": String(isPaused) };
-      return set(world, instance, "/metadata/annotations", annotations);
-    },
+    play: (world, { at, isPaused }) => pause(world, at, isPaused),
   }),
   publish: step({
     weight: 8,

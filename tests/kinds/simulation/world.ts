@@ -1,11 +1,12 @@
-/** A cluster with the controller and one kind, and what the steps of a history have done to it. */
+/** A cluster with the controller and its kinds, and what the steps of a history have done to it. */
 import { controllerObjects } from "@slipway/kinds/controller";
 import type { GroupVersionKind, KubeClient } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { startTestCluster, type TestCluster } from "../../../packages/apiserver/src/testing/testing.ts";
 import type { Live } from "../live.ts";
+import type { Spec } from "./children.ts";
 import { FaultyController } from "./faults.ts";
-import { definitionOf, kinds, type Publication, roles } from "./kind.ts";
+import { definitionOf, kinds, type Publication, roles, vaultDefinition } from "./kind.ts";
 import { runKubernetes } from "./kubernetes.ts";
 import { Random } from "./random.ts";
 import { sleep, startTime, Time } from "./time.ts";
@@ -14,7 +15,17 @@ export const tenants = ["east", "west"];
 export const drillNamespace = "drill";
 
 /** What tenants have, in the order of a restore. */
-export const tenantKinds = [kinds.secret, kinds.configMap, kinds.claim, kinds.job, kinds.deployment, kinds.app];
+export const tenantKinds = [
+  kinds.account,
+  kinds.secret,
+  kinds.configMap,
+  kinds.claim,
+  kinds.job,
+  kinds.deployment,
+  kinds.statefulSet,
+  kinds.vault,
+  kinds.app,
+];
 
 export type Place = { readonly namespace?: string | undefined; readonly name?: string | undefined };
 type Listener = (before: Live | undefined, after: Live | undefined) => void;
@@ -36,7 +47,7 @@ export class World implements AsyncDisposable {
   cluster!: TestCluster;
   admin!: KubeClient;
   controller!: FaultyController;
-  published: Publication = { config: { release: 0 }, hold: [], minReadySeconds: 0, isRenamed: false };
+  published: Publication = { config: { release: 0 }, hold: [], minReadySeconds: 0, isRenamed: false, hasPort: false };
   /** The first one. Listeners cannot throw, because they run inside the server. */
   violation: Violation | undefined;
   /** When a followed object last changed. */
@@ -47,6 +58,12 @@ export class World implements AsyncDisposable {
   readonly removed = new Set<string | undefined>();
   /** The uids of restored objects that do not show which fields the kind had set, and have not been found in order since. */
   readonly unattributed = new Set<string | undefined>();
+  /** By instance, as its tenant has written it. */
+  readonly specs = new Map<string, Partial<Spec>>();
+  /** The keys of the stores that an edit may have dropped since they were last wanted at rest. */
+  readonly givenUp = new Set<string>();
+  /** The uids of the stores that ready instances rendered at the last rest. */
+  readonly wanted = new Set<string | undefined>();
   readonly #objects = new Map<string, Map<string, Live>>();
   readonly #listeners: Listener[] = [];
   #kubernetes: AsyncDisposable | undefined;
@@ -60,7 +77,7 @@ export class World implements AsyncDisposable {
     this.#kubernetes = runKubernetes(this);
     this.controller = new FaultyController(this.admin, new Random(seed), (line) => this.log(line));
     for (const object of [...controllerObjects, ...roles]) await this.admin.create(object);
-    for (const kind of [kinds.definition, kinds.revision, kinds.quota]) await this.#follow(kind);
+    for (const kind of [kinds.definition, kinds.revision, kinds.quota, kinds.event]) await this.#follow(kind);
     await this.publish({});
     this.controller.start();
     for (const kind of tenantKinds) await this.#follow(kind);
@@ -75,7 +92,7 @@ export class World implements AsyncDisposable {
       if (before?.metadata.resourceVersion === after?.metadata.resourceVersion) return;
       if (after === undefined) objects.delete(key);
       else objects.set(key, after);
-      this.changedAt = Date.now();
+      if (kind !== kinds.event) this.changedAt = Date.now();
       for (const listener of this.#listeners) listener(before, after);
     };
     const followed = await this.admin.follow?.(kind, ({ object, before }) =>
@@ -104,12 +121,13 @@ export class World implements AsyncDisposable {
   }
 
   get definition(): Live {
-    return this.all("KindDefinition")[0] as Live;
+    return this.find("KindDefinition", { name: "apps.acme.example" }) as Live;
   }
 
   async publish(change: Partial<Publication>): Promise<void> {
     this.published = { ...this.published, ...change };
-    await this.admin.apply(definitionOf(this.published), { fieldManager: "publisher", force: true });
+    for (const definition of [vaultDefinition, definitionOf(this.published)])
+      await this.admin.apply(definition, { fieldManager: "publisher", force: true });
   }
 
   async remove(object: Live | undefined, propagationPolicy?: "Background" | "Foreground" | "Orphan"): Promise<void> {

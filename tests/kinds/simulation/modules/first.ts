@@ -1,15 +1,36 @@
 import { defineKind } from "slipway/kinds";
 
 const [text, flag] = [{ type: "string" }, { type: "boolean" }];
-export const fields = { image: { ...text, default: "web:1" }, note: text, volume: flag, extra: flag, migration: text };
+export const fields = {
+  image: { ...text, default: "web:1" },
+  note: text,
+  volume: flag,
+  extra: flag,
+  migration: text,
+  store: flag,
+  gate: text,
+  nested: flag,
+  disposable: flag,
+  needs: flag,
+};
 export const count = { type: "integer", default: 1 };
-export const creates = ["configmaps", "deployments.apps", "jobs.batch", "persistentvolumeclaims", "secrets"];
+export const creates = [
+  "configmaps",
+  "deployments.apps",
+  "jobs.batch",
+  "persistentvolumeclaims",
+  "secrets",
+  "statefulsets.apps",
+  "vaults.acme.example",
+];
+export const reads = ["serviceaccounts"];
 
-/** Gives the simulated kind its definition and roles. `kind.ts` renders in its place. */
+/** Gives the simulated kind its definition and roles. `renderer.ts` renders in its place. */
 export default defineKind({
   apiVersion: "acme.example/v1",
   kind: "App",
   spec: { type: "object", properties: { ...fields, replicas: count } },
   creates,
+  reads,
   render() {},
 });

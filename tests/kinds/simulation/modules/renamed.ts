@@ -1,5 +1,5 @@
 import { defineKind } from "slipway/kinds";
-import { count, creates, fields } from "./first.ts";
+import { count, creates, fields, reads } from "./first.ts";
 
 export default defineKind({
   apiVersion: "acme.example/v2",
@@ -8,5 +8,6 @@ export default defineKind({
   kind: "App",
   spec: { type: "object", properties: { ...fields, size: count } },
   creates,
+  reads,
   render() {},
 });
