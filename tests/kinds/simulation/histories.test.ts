@@ -21,10 +21,11 @@ describe.skipIf(SLIPWAY_HISTORY)("the simulation", () => {
     expect((await replay("816:0,1,5,12,14,15,20,22,25")).violation?.message).toBeUndefined();
   });
 
-  test("a seed always takes the same course", async () => {
-    const { trace } = await replay("1");
+  test("a store that a label has dropped survives an edit, and a seed always takes the same course", async () => {
+    const { trace, violation } = await replay("144:1,2,3");
+    expect(violation?.message).toBeUndefined();
     expect(trace.join("\n")).toContain("the controller writes: apply Deployment");
-    expect((await replay("1")).trace).toEqual(trace);
+    expect((await replay("144:1,2,3")).trace).toEqual(trace);
   });
 });
 
