@@ -36,6 +36,9 @@ export function formatKind(status: ExplainedStatus, now: Date): string {
     `${each.instances}`,
     created === undefined ? "" : formatAge(now.getTime() - Date.parse(created)),
   ]);
+  // Groups that would otherwise have the same heading name their revision.
+  const onRevision = (reason: string, revision: string | undefined): string =>
+    revision && failures.some((each) => each.reason === reason && each.revision !== revision) ? ` on ${revision}` : "";
   const hidden = failures.length - shownCauses;
   return toText([
     ...alignColumns(facts),
@@ -44,7 +47,7 @@ export function formatKind(status: ExplainedStatus, now: Date): string {
       .slice(0, shownCauses)
       .flatMap(({ reason, isStalled, instances: keys, ...group }) => [
         "",
-        `${countInstances(keys.length)} ${isStalled ? "stalled" : "in progress"} (${reason}): ${listSome(keys)}`,
+        `${countInstances(keys.length)} ${isStalled ? "stalled" : "in progress"} (${reason})${onRevision(reason, group.revision)}: ${listSome(keys)}`,
         `  ${keys.length > 1 ? `${keys[0]}: ` : ""}${group.message}`,
         ...formatTerminations(group.terminations),
         `  Next: ${group.next}`,

@@ -65,14 +65,15 @@ export async function printTerminations(kind: string, client: KubeClient, host: 
   print(status?.failures.flatMap(({ terminations = [] }) => terminations).filter(oncePerCause()) ?? [], host);
 }
 
-/** Prints why containers of the present wave end, until it is disposed, since the deadline may be ten minutes away. */
+/** Prints why containers that a rollout waits for end, until it is disposed, since the deadline may be ten minutes away. */
 export function watchTerminations(name: string, client: KubeClient, host: CliHost): Disposable {
   const scope = abortScope(host.interrupted);
   const { signal } = scope;
   const isNew = oncePerCause();
   async function look(): Promise<void> {
     const definition = await client.get({ ...kindDefinitionKind, namespace: "", name }, { signal });
-    const found = await terminationsOf(name, textsAt(definition, "status", "rollout", "wave"), client, signal);
+    const keys = ["down", "wave"].flatMap((field) => textsAt(definition, "status", "rollout", field));
+    const found = await terminationsOf(name, keys, client, signal);
     if (!signal.aborted) print(found.filter(isNew), host);
   }
   async function poll(): Promise<void> {
