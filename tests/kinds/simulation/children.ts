@@ -29,13 +29,15 @@ export interface Spec {
 /** Each config is a revision. */
 export interface Config {
   readonly release: number;
-  readonly flaw?: "throws" | "crashes" | "drops children";
+  readonly flaw?: "throws" | "crashes" | "crashes later" | "drops children";
   /** The name of the instances that have the flaw. @default all */
   readonly only?: string;
   readonly hasPort?: boolean;
 }
 
 export const brokenImage = "broken";
+/** Its pods are ready for a moment, and then as broken as the others. */
+export const shortLivedImage = `${brokenImage}-later`;
 export const fatalNote = "throw";
 export const defaultPort = 8080;
 
@@ -79,7 +81,7 @@ export function childrenOf(name: string, spec: Spec, config: Config, password: s
   const labels = { app: name };
   const web = {
     name: "web",
-    image: flaw === "crashes" ? brokenImage : spec.image,
+    image: flaw === "crashes" ? brokenImage : flaw === "crashes later" ? shortLivedImage : spec.image,
     env: [{ name: "RELEASE", value: release }],
     envFrom: [{ secretRef: { name } }],
   };

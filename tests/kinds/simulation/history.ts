@@ -32,11 +32,16 @@ export function drawHistory(seed: number): Step[] {
   const draw = (name: StepName): Step => [name, allSteps[name].draw(random), random.pick(pausesMs)];
   const orders = Array.from({ length: 2 + random.below(3) }, () => draw("order"));
   const others = Array.from({ length: 6 + random.below(12) }, () => draw(random.pick(names)));
-  if (random.chance(25)) return [...orders, ...others];
+  const drawLateCrash = (): Step[] => {
+    if (!random.chance(40)) return [];
+    const publish: Step = ["publish", { release: 3, flaw: "crashes later" }, random.pick([2_500, 6_000, 40_000])];
+    return [publish, draw(random.pick(names)), draw(random.pick<StepName>(["publish", "undo", "resume", "restore"]))];
+  };
+  if (random.chance(25)) return [...orders, ...others, ...drawLateCrash()];
   const readNames = someOf(readSteps, "toggle");
   for (let count = 2 + random.below(4); count > 0; count--)
     others.splice(random.below(others.length + 1), 0, draw(random.pick(readNames)));
-  return [...orders, draw("order a store"), ...others];
+  return [...orders, draw("order a store"), ...others, ...drawLateCrash()];
 }
 
 /** @param seed decides how long each request takes */

@@ -2,6 +2,7 @@
 import { conditionOf, objectsAt } from "@slipway/objects";
 import { type Live, messageOf, stateOf } from "../live.ts";
 import { vaultStoreOf } from "./children.ts";
+import { countsEarlierWaves } from "./earlier-waves.ts";
 import { keyOf, type World } from "./world.ts";
 
 export const isPaused = ({ metadata }: Live) => metadata.annotations?.["slipway/paused"] === "true";
@@ -26,6 +27,7 @@ export function watchInvariants(world: World): void {
     sparesForeignObjects,
     keepsChildren,
     stopsWaves,
+    countsEarlierWaves,
     movesInWaves,
   ];
   for (const watch of watches) watch(world);
@@ -103,7 +105,7 @@ function keepsChildren(world: World): void {
   });
 }
 
-/** An instance that stalls after it was ready on the new revision does not count: a lagging watch may hide that. */
+/** An instance that stalls after it was ready on the new revision is left to `earlier-waves.ts`. */
 function stopsWaves(world: World): void {
   /** The instances of the watched wave that have not been ready on its revision yet. */
   const awaited = new Set<string>();

@@ -5,18 +5,26 @@ import { GarbageCollector } from "../../../packages/apiserver/src/controllers/ga
 import { runQuotaController } from "../../../packages/apiserver/src/controllers/quotas.ts";
 import { protectionControllers } from "../../../packages/apiserver/src/controllers/storage-protection.ts";
 import type { Live } from "../live.ts";
-import { brokenImage } from "./children.ts";
+import { brokenImage, shortLivedImage } from "./children.ts";
 import type { World } from "./world.ts";
 
 const startMs = 2_000;
 
-const crashes = (deployment: Live) => deployment.spec.template.spec.containers[0].image === brokenImage;
+const shortLifeMs = 500;
+
+const imageOf = (deployment: Live) => deployment.spec.template.spec.containers[0].image;
+const isAboutToCrash = (object: Live) =>
+  object.kind === "Deployment" &&
+  imageOf(object) === shortLivedImage &&
+  object.status?.observedGeneration === object.metadata.generation &&
+  object.status.readyReplicas > 0;
+const crashes = (deployment: Live) => imageOf(deployment) === brokenImage || isAboutToCrash(deployment);
 
 const statusOf: Record<string, (object: Live) => object | undefined> = {
   Deployment(object) {
     const { replicas } = object.spec;
     const { generation } = object.metadata;
-    if (object.status?.observedGeneration === generation) return undefined;
+    if (object.status?.observedGeneration === generation && !isAboutToCrash(object)) return undefined;
     const ready = crashes(object) ? 0 : replicas;
     const counts = { replicas, updatedReplicas: replicas, readyReplicas: ready, availableReplicas: ready };
     const conditions = [
@@ -61,14 +69,17 @@ export function runKubernetes(world: World): AsyncDisposable {
 function reportOnWorkloads(world: World): void {
   world.onChange((_before, after) => {
     if (after === undefined || statusOf[after.kind]?.(after) === undefined) return;
-    setTimeout(() => {
-      const live = world.find(after.kind, after.metadata);
-      const value = live && live.metadata.uid === after.metadata.uid && statusOf[live.kind]?.(live);
-      if (!value || live.metadata.generation !== after.metadata.generation) return;
-      const operations = [{ op: "add", path: "/status", value }] as never;
-      world.admin
-        .patch({ ...refOf(live), subresource: "status" }, operations, { fieldManager: "workloads" })
-        .catch((error) => world.log(`no status for ${live.kind}: ${error}`));
-    }, startMs);
+    setTimeout(
+      () => {
+        const live = world.find(after.kind, after.metadata);
+        const value = live && live.metadata.uid === after.metadata.uid && statusOf[live.kind]?.(live);
+        if (!value || live.metadata.generation !== after.metadata.generation) return;
+        const operations = [{ op: "add", path: "/status", value }] as never;
+        world.admin
+          .patch({ ...refOf(live), subresource: "status" }, operations, { fieldManager: "workloads" })
+          .catch((error) => world.log(`no status for ${live.kind}: ${error}`));
+      },
+      isAboutToCrash(after) ? shortLifeMs : startMs,
+    );
   });
 }

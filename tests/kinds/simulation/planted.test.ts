@@ -19,6 +19,14 @@ const faults: readonly Fault[] = [
     from: 1,
   },
   {
+    name: "a rollout overlooks that an earlier wave is down",
+    file: "kinds/src/rollout-model/earlier-waves.ts",
+    text: "if (down.length === 0) return undefined;",
+    becomes: "return undefined;",
+    breaks: "earlier waves count",
+    from: 1,
+  },
+  {
     name: "the generated Secret goes with its instance, although the claim stays",
     file: "kinds/src/controller/instances/secrets/generated-secret.ts",
     text: '"persistentvolumeclaims", ',
