@@ -1,7 +1,9 @@
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
+import { startServing } from "../support/dev-run.ts";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import {
+  ensurePrograms,
   ensureSlipwayImage,
   ensureWorkloadImages,
   kubectlRunner,
@@ -22,6 +24,22 @@ export async function openCluster(): Promise<PodCluster> {
   const cluster = await startRealCluster({ pods: true });
   await cluster.node.loadImages(image);
   return cluster;
+}
+
+/** `slipway dev`, whose pods are simulated, and whose controller is built in. */
+export async function openDev(): Promise<PodCluster> {
+  const { kubectl } = await ensurePrograms(["kubectl"]);
+  const runtime = await mkdtemp(join(tmpdir(), "slipway-dev-"));
+  const dev = await startServing(runtime, ["dev", "--port", "0", "--data", "data", "--no-definitions"], "kubectl get");
+  const kubeconfig = join(runtime, "data/kubeconfig");
+  return {
+    kubeconfig,
+    run: kubectlRunner(kubectl, { kubeconfig, runtime }),
+    async [Symbol.asyncDispose]() {
+      await dev[Symbol.asyncDispose]();
+      await rm(runtime, { recursive: true, force: true });
+    },
+  };
 }
 
 /** Loads the images into a cluster of kind. Any other cluster must have those of `npm run testbed -- images` already. */

@@ -22,16 +22,17 @@ export function expectSuccess({ code, output }: Outcome): void {
  * Gives a file a cluster with the packed controller in pods. The result opens a scene for one test, whose module is a file
  * in `kinds/` that defines the kind `App` in `pods.example/v1`. Scenes share nothing, so their tests may be concurrent.
  */
-export function usePods(): (test: TestContext, module: string) => Promise<Scene> {
+export function usePods(open = openCluster): (test: TestContext, module: string) => Promise<Scene> {
   const folder = kindFolder();
   let cluster: PodCluster;
   beforeAll(async () => {
-    cluster = await openCluster();
-    await runSlipway(cluster, ["install", "--kinds", "--image", images.slipway, "--yes"]);
+    cluster = await open();
+    if (open === openCluster) await runSlipway(cluster, ["install", "--kinds", "--image", images.slipway, "--yes"]);
   });
   afterAll(async () => {
     await using opened = cluster;
-    if (opened !== undefined && namedContext !== undefined) await runSlipway(opened, ["uninstall", "--kinds", "--yes"]);
+    if (opened !== undefined && open === openCluster && namedContext !== undefined)
+      await runSlipway(opened, ["uninstall", "--kinds", "--yes"]);
   });
   return async ({ onTestFinished, task }, module) => {
     const scene = new Scene(cluster, folder, module);
