@@ -31,6 +31,8 @@ interface Figures {
   readonly firstEdit?: number;
   readonly editDuringStart?: number;
   readonly memoryInRollout?: number;
+  /** Of `slipway plan` for a revision that changes every instance. */
+  readonly planMemory?: number;
 }
 
 /** By size, then by contender, the figures of each turn. */
@@ -157,8 +159,19 @@ const ours: Contender = async (cluster, client, size) => {
   if (untouched(await versionsIn(client)) !== versions) throw new Error("the controller has written after a restart");
   const memory = Math.max(figures.memory, peakMemoryMb(pid));
   const rollout = await timeRollout(client, busy);
-  return { ...figures, memory, firstEdit, editDuringStart, ...rollout, memoryInRollout: peakMemoryMb(pid) };
+  const [memoryInRollout, planMemory] = [peakMemoryMb(pid), await measurePlan(cluster)];
+  return { ...figures, memory, firstEdit, editDuringStart, ...rollout, memoryInRollout, planMemory };
 };
+
+/** The module has no config, so its plan takes back the field that the rollout has added. */
+async function measurePlan(cluster: RealCluster): Promise<number> {
+  await using plan = start(process.execPath, [slipway, "plan", "--force-conflicts", join(here, "module.ts")], cluster);
+  let peak = 0;
+  for (; plan.exitCode === null && plan.signalCode === null; await sleep(20))
+    peak = peakMemoryMb(plan.pid ?? 0) || peak;
+  if (plan.exitCode !== 0) throw new Error(`slipway plan ended with ${plan.exitCode}`);
+  return peak;
+}
 
 /** With the same number of workers, the log settings of its chart, and its rate limits out of the way. */
 const kro: Contender = async (cluster, client, size) => {
@@ -244,6 +257,7 @@ function rowsOf(size: number, smaller: number | undefined, results: Results): ob
     ["the cluster's CPU", "ms", kroName, of("ours", "clusterCpu"), of("kro", "clusterCpu")],
     ["the controller's peak memory", "MB", kroName, of("ours", "memory"), of("kro", "memory")],
     ["memory for each further instance", "kB", kroName, growth("ours"), growth("kro")],
+    ["the memory of a plan", "MB", "the budget", of("ours", "planMemory"), of("ours", "planMemory").map(() => 500)],
     ["an edit while a revision is checked", "ms", idle, of("ours", "editDuringCheck"), of("ours", "edit")],
     ["an edit while a new leader starts", "ms", idle, of("ours", "editDuringStart"), of("ours", "edit")],
     ["the first edit of a new leader", "ms", idle, of("ours", "firstEdit"), of("ours", "edit")],

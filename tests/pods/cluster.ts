@@ -1,5 +1,4 @@
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
-import { startServing } from "../support/dev-run.ts";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import {
@@ -11,6 +10,7 @@ import {
   runProgram,
   startRealCluster,
 } from "../../testbed/src/index.ts";
+import { startServing } from "../support/dev-run.ts";
 
 /** The context that `npm run test:pods -- --context` has named. The current context is never used. */
 export const namedContext = process.env.SLIPWAY_PODS_CONTEXT || undefined;

@@ -50,7 +50,10 @@ const resolvers: CliCommand = {
     program.hook("preAction", async (_, command) => {
       if (command.options.some(({ long }) => long === "--env"))
         (await import("./environment/flags.ts")).resolveEnvironment(command, host.cwd);
-      if (command.args.length > 0 || command.registeredArguments.some((each) => each.name() === "input"))
+      if (
+        command.args.length > 0 ||
+        command.registeredArguments.some((each) => ["input", "kind", "module"].includes(each.name()))
+      )
         await (await import("./kinds/kind-arguments.ts")).resolveKindArguments(command, host);
     });
   },

@@ -4,12 +4,12 @@ export { findKindModules, findStandInModules, isSourceFile } from "./kind-module
 export {
   describeKind,
   isKindModule,
-  loadKind,
   readConfig,
   readText,
   unusedConfig,
 } from "./kind-modules/kind-module.ts";
 export { lintKindModule } from "./kind-modules/lint-module.ts";
+export { loadKind } from "./kind-modules/load-kinds.ts";
 export { defaultKindModule, findModuleOfKind, mayNameKind, missingInput } from "./kind-modules/project-kinds.ts";
 export { defaultProgram } from "./program/default-program.ts";
 export { coreSpecifier, findInstalled, findOwnLibrary } from "./program/libraries.ts";

@@ -1,5 +1,6 @@
 import { type Command, Option } from "commander";
 import type { CliCommand } from "../command.ts";
+import { addEnvOption } from "../environment/flags.ts";
 import { parseSeconds } from "../flags/seconds.ts";
 import { addConnectionFlags } from "../flags/set-flags.ts";
 import type { AdoptFlags } from "../kinds/adopt-command.ts";
@@ -13,7 +14,7 @@ const kindArgument = "the kind's name, such as WebApp, or its module";
 export const kindsCommand: CliCommand = {
   register(program, host, run) {
     const kinds = program.command("kinds").description("Work with kinds written in TypeScript.");
-    addConnectionFlags(kinds.command("status"))
+    addClusterFlags(kinds.command("status"))
       .description("List the kinds, or show one with its revisions, its rollout and why instances are not ready.")
       .argument("[kind]", kindArgument)
       .option("-w, --watch", "print again whenever something changes, until Ctrl-C")
@@ -22,13 +23,13 @@ export const kindsCommand: CliCommand = {
       .action((kind: string | undefined, flags: StatusFlags) =>
         run(async () => (await import("../kinds/status-command.ts")).runStatus(kind, flags, host)),
       );
-    addConnectionFlags(kinds.command("render"))
+    addClusterFlags(kinds.command("render"))
       .description("Validate an instance of a kind and print its children. Only --live needs a cluster.")
       .argument(
-        "<module>",
-        "the kind's module or name; with --live and no such module here, the instance's own revision is used",
+        "[module]",
+        "the kind's module or name (default: the folder's only kind); with --live and no such module here, the instance's own revision is used",
       )
-      .argument("<instance>", "a YAML or JSON file with one or more instances, or - for standard input")
+      .argument("[instance]", "a YAML or JSON file with one or more instances, or - for standard input")
       .addOption(configOption())
       .option("--observed <file>", "the objects that observed, lookup and list find (default: none)")
       .addOption(
@@ -50,7 +51,7 @@ export const kindsCommand: CliCommand = {
             : (await import("../kinds/render-command.ts")).renderFile(module, instance, flags, host),
         ),
       );
-    addConnectionFlags(kinds.command("adopt"))
+    addClusterFlags(kinds.command("adopt"))
       .description("Hand existing objects from Helm, kubectl, kustomize or a set to the instances that render them.")
       .argument("<file>", "a YAML or JSON file with one or more instances, or - for standard input")
       .option("-n, --namespace <name>", "the namespace of instances that name none")
@@ -71,7 +72,7 @@ export const kindsCommand: CliCommand = {
       .description("Withdraw a kind's latest revision, and return its instances to the code before it.")
       .addHelpText(
         "after",
-        "\nThe schema, the rights and data are not restored.\n\nExample:\n  slipway kinds undo WebApp",
+        "\nThe schema, the rights and data are not restored. To apply all of an\nearlier release again, in waves, use slipway rollback.\n\nExample:\n  slipway kinds undo WebApp",
       )
       .action((kind: string, flags: RolloutFlags) =>
         run(async () => (await import("../kinds/rollout-commands.ts")).runUndo(kind, flags, host)),
@@ -87,8 +88,8 @@ export const kindsCommand: CliCommand = {
 };
 
 function addRolloutFlags(command: Command): Command {
-  return addConnectionFlags(command)
-    .argument("<kind>", kindArgument)
+  return addClusterFlags(command)
+    .argument("[kind]", `${kindArgument} (default: the folder's only kind)`)
     .option("--no-wait", "do not follow the instances")
     .option(
       "--timeout <duration>",
@@ -96,4 +97,8 @@ function addRolloutFlags(command: Command): Command {
       parseSeconds,
       600,
     );
+}
+
+function addClusterFlags(command: Command): Command {
+  return addEnvOption(addConnectionFlags(command));
 }

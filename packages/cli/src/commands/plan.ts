@@ -89,6 +89,7 @@ async function readPlan(
   const kinds = await previewKinds(compiled, cluster.client, host);
   const found = await createPlan(compiled, cluster.client, {
     ...toPlanOptions(flags),
+    adoptsFrom: kinds?.adoptsFrom,
     set: cluster.set,
     signal: host.interrupted,
     onWarning: (message) => host.stderr.write(`warning: ${message}\n`),

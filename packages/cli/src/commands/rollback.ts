@@ -27,7 +27,10 @@ export const rollbackCommand: CliCommand = {
       .addOption(historyLimitOption())
       .addOption(readinessOption())
       .description("Apply an earlier revision of a set again.")
-      .addHelpText("after", "\nExamples:\n  slipway rollback\n  slipway rollback 3 --set shop -n shop --dry-run\n")
+      .addHelpText(
+        "after",
+        "\nKinds go back in waves, with their schemas and rights. To take back one kind's\ncode at once, use slipway kinds undo.\n\nExamples:\n  slipway rollback\n  slipway rollback 3 --set shop -n shop --dry-run\n",
+      )
       .action((first: string | undefined, second: string | undefined, flags: RollbackFlags) =>
         run(() => rollback(first, second, flags, host)),
       );

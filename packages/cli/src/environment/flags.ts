@@ -3,18 +3,30 @@ import { resolve } from "node:path";
 import { namesProgram } from "@slipway/inputs";
 import { SlipwayError } from "@slipway/objects";
 import type { Command } from "commander";
-import { type EnvironmentFlags, selectEnvironment } from "./select.ts";
+import { type EnvironmentFlags, type Invocation, selectEnvironment } from "./select.ts";
 
 /** Adds `--env` and `-- ARGS`. `main` calls {@link resolveEnvironment} before the action of such a command. */
 export function addEnvironmentFlags(command: Command): Command {
-  return command
-    .option("--env <name>", "an environment from slipway.environments in package.json")
+  return addEnvOption(command)
     .allowExcessArguments() // counted once those of the program are set apart
     .addHelpText("after", "\nArguments after -- are passed to the program.");
 }
 
+export function addEnvOption(command: Command): Command {
+  return command.option("--env <name>", "an environment from slipway.environments in package.json");
+}
+
 /** Rewrites the parsed flags and arguments, so that the action sees an environment as if it had been typed out. */
 export function resolveEnvironment(command: Command, cwd: string): void {
+  const invocation =
+    command.parent?.name() === "kinds"
+      ? { flags: command.opts(), inputs: command.args, cwd, needsCluster: false, needsInput: false, needsSet: false }
+      : invocationOnSet(command, cwd);
+  for (const [key, value] of Object.entries(selectEnvironment(invocation))) command.setOptionValue(key, value);
+}
+
+/** Sets the program's arguments apart from those of the command. */
+function invocationOnSet(command: Command, cwd: string): Invocation {
   const declared = command.registeredArguments;
   const programArgs = findProgramArgs(command, cwd);
   const words = command.args.slice(0, command.args.length - programArgs.length);
@@ -31,8 +43,7 @@ export function resolveEnvironment(command: Command, cwd: string): void {
   const named = declared[0]?.name() === "revision" && /^\d+$/.test(words[0] ?? "") ? words.slice(1) : words;
   const inputs = (flags.filename ?? []).concat(named);
   const needsCluster = command.options.some(({ long }) => long === "--context");
-  for (const [key, value] of Object.entries(selectEnvironment({ flags, inputs, cwd, needsCluster, needsInput })))
-    command.setOptionValue(key, value);
+  return { flags, inputs, cwd, needsCluster, needsInput };
 }
 
 /** Returns the words after `--`, unless they are files and no program is named: `apply -- a.yaml` applies that file. */

@@ -21,6 +21,7 @@ export interface Environment {
   /** Paths are relative to the project's folder. */
   readonly input: readonly string[];
   readonly values: readonly string[];
+  readonly config: string | undefined;
   readonly args: readonly string[];
 }
 
@@ -72,7 +73,7 @@ function parse(text: string, source: string): JsonValue {
 }
 
 function readEnvironment(name: string, value: JsonValue | undefined, place: string): Environment {
-  const members = readMembers(value, place, ["context", "set", "namespace", "input", "values", "args"]);
+  const members = readMembers(value, place, ["context", "set", "namespace", "input", "values", "args", "config"]);
   const text = (key: string): string => {
     const member = members[key];
     if (typeof member === "string" && member !== "") return member;
@@ -91,6 +92,7 @@ function readEnvironment(name: string, value: JsonValue | undefined, place: stri
     namespace: members.namespace === undefined ? undefined : text("namespace"),
     input: list("input"),
     values: list("values"),
+    config: members.config === undefined ? undefined : text("config"),
     args: list("args"),
   };
 }

@@ -14,6 +14,7 @@ export interface EnvironmentFlags {
   readonly namespace?: string | undefined;
   readonly filename?: readonly string[];
   readonly values?: readonly string[];
+  readonly config?: string;
   readonly programArgs?: readonly string[];
 }
 
@@ -24,6 +25,8 @@ export interface Invocation {
   readonly cwd: string;
   readonly needsCluster: boolean;
   readonly needsInput: boolean;
+  /** Whether the command works on the environment's set. The `kinds` commands take only its context and config. @default true */
+  readonly needsSet?: boolean;
 }
 
 /**
@@ -47,10 +50,12 @@ export function selectEnvironment(invocation: Invocation): EnvironmentFlags {
     const advice = describeChoices(flags.env, namesOf(project));
     throw usage(`--env ${flags.env}: ${project.source} has no such environment. ${advice}`);
   }
+  if (invocation.needsSet === false) return clusterOf(environment, invocation, project);
   const values = [...environment.values.map((path) => locate(path, project, cwd)), ...(flags.values ?? [])];
   return {
     ...destinationOf(environment, flags, project),
     ...inputOf(environment, invocation, project),
+    ...configOf(environment, invocation, project),
     ...(values.length > 0 && { values }),
     programArgs: [...environment.args, ...(flags.programArgs ?? [])],
   };
@@ -91,6 +96,19 @@ function destinationOf(environment: Environment, flags: EnvironmentFlags, projec
     `--env ${environment.name} would change the environment ${twin.name}: both have the same context, namespace and set. ` +
       `Give each its own in ${project.source}.`,
   );
+}
+
+function clusterOf(environment: Environment, invocation: Invocation, project: Project): EnvironmentFlags {
+  const { context } = invocation.flags;
+  destinationOf(environment, { ...(context !== undefined && { context }) }, project);
+  return { context: environment.context, ...configOf(environment, invocation, project) };
+}
+
+function configOf({ name, config }: Environment, { flags, cwd }: Invocation, { folder }: Project): EnvironmentFlags {
+  if (config === undefined) return {};
+  const fixed = relative(cwd, resolve(folder, config));
+  if (resolve(cwd, flags.config ?? fixed) === resolve(cwd, fixed)) return { config: fixed };
+  throw usage(`--config ${flags.config} contradicts --env ${name}, whose config is ${fixed}. Remove one of them.`);
 }
 
 function inputOf({ name, input }: Environment, invocation: Invocation, project: Project): EnvironmentFlags {

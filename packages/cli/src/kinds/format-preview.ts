@@ -1,4 +1,5 @@
 import type { ChildChange, InstancePreview, KindPreview } from "@slipway/kinds/controller";
+import type { KindDefinition } from "@slipway/kinds/definitions";
 import { countInstances, printable } from "@slipway/kinds/operations";
 import { formatDifference, formatJson, formatReference, parseJson } from "@slipway/objects";
 import { andMore, listFirst } from "@slipway/objects/internal";
@@ -14,6 +15,16 @@ export function listSome(names: readonly string[], most: number = shown.instance
 
 export function formatPreview(kind: string, preview: KindPreview, options: FormatPlanOptions): string {
   return formatRevision(kind, preview, options) + formatFormerUses(kind, preview, options);
+}
+
+/** Points out what the tenants of a namespaced kind can reach outside their namespaces. */
+export function formatWiderRights({ kind, clusterCreates, clusterReads }: KindDefinition["spec"]): string {
+  const rights = Object.entries({ create: clusterCreates, read: clusterReads }).flatMap(([verb, names]) =>
+    Array.isArray(names) ? `${verb} cluster-scoped ${names.join(", ")}` : [],
+  );
+  return rights.length === 0
+    ? ""
+    : `\n${printable(`${kind} reaches beyond its namespace: any instance may ${rights.join(", and ")}.`)}\n`;
 }
 
 /** Who still uses a former version or field name. */

@@ -12,9 +12,11 @@ import {
 import type { Command } from "commander";
 import type { SetFlags } from "../flags/set-flags.ts";
 import type { CliHost } from "../host.ts";
+import { usage } from "../usage.ts";
 
 /** Rewrites the parsed arguments of a command, going by the names that they have in its usage line. */
 export async function resolveKindArguments(command: Command, host: CliHost): Promise<void> {
+  if (command.parent?.name() === "kinds") fillInKind(command, host);
   const declared = command.registeredArguments;
   const input = declared.find((argument) => argument.name() === "input");
   const flags = command.opts<SetFlags>();
@@ -42,6 +44,19 @@ export async function resolveKindArguments(command: Command, host: CliHost): Pro
     .filter((each) => each !== undefined && (needsInput || !/^\d+$/.test(each)));
   if (word === undefined) useDefault(command, needsInput, host);
   else if (!needsInput && isName(word)) await useSetOfKind(command, word, host);
+}
+
+/** Gives `kinds render`, `undo` and `resume` the only kind of the working folder if they are given none. */
+function fillInKind(command: Command, { cwd }: CliHost): void {
+  const { args, registeredArguments: declared } = command;
+  if (command.name() === "status" || args.length >= declared.length) return;
+  if (command.name() === "render" && args.every((word) => isKindModule(resolve(cwd, word)))) {
+    throw usage("the instance is missing. Pass a YAML or JSON file, or NAMESPACE/NAME with --live.");
+  }
+  const module = defaultKindModule(cwd);
+  if (module === undefined)
+    throw usage("the kind is missing, and this folder does not have exactly one. Pass its name or its module.");
+  command.processedArgs = [module, ...args];
 }
 
 function useDefault(command: Command, needsInput: boolean, { cwd }: CliHost): void {

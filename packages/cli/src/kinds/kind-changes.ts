@@ -7,7 +7,7 @@ import { type Compiled, isJsonObject, type JsonObject, type KubeClient, textAt }
 import { refOf } from "@slipway/objects/cluster";
 import type { CliHost } from "../host.ts";
 import type { PlanSection } from "../plan/format-plan.ts";
-import { formatPreview } from "./format-preview.ts";
+import { formatPreview, formatWiderRights } from "./format-preview.ts";
 import { hideCode } from "./hide-code.ts";
 import { printingCounts, printingProgress, reportFailure } from "./progress.ts";
 import { printTerminations, watchTerminations } from "./terminations.ts";
@@ -22,6 +22,8 @@ export interface KindChanges {
   readonly isBlocked: boolean;
   /** Whether the input has only definitions and their rights, so that {@link follow} does all the waiting. */
   readonly areAlone: boolean;
+  /** Whether a set is the one that a kind of the input gets when it is published alone. Several kinds take such sets over. */
+  readonly adoptsFrom: (set: { readonly name: string }) => boolean;
   /** The addition to a printed plan. */
   readonly section: PlanSection;
   /** Prints the rollouts until they end, and returns those that have failed. */
@@ -52,15 +54,22 @@ export async function previewKinds(
     await assertFormatsServed(definitions, client, signal);
   }
 
-  const [{ previewKind }, { createRenderer }] = await Promise.all([
+  const [{ previewKind }, { createRenderer }, { innermostFirst, setNameOf }] = await Promise.all([
     import("@slipway/kinds/controller"),
     import("@slipway/kinds/sandbox"),
+    import("@slipway/kinds/publish"),
   ]);
   await using renderer = createRenderer();
   const kinds: Previewed[] = [];
-  for (const definition of definitions) {
+  const released = innermostFirst(definitions.map((definition) => ({ kind: { definition } }))).map(
+    ({ kind }) => kind.definition,
+  );
+  for (const definition of released) {
     const onProgress = printingCounts(definition.spec.kind, host);
-    kinds.push({ definition, preview: await previewKind(definition, client, renderer, { signal, onProgress }) });
+    kinds.push({
+      definition,
+      preview: await previewKind(definition, client, renderer, { signal, onProgress, released }),
+    });
   }
   const data = kinds.map(({ definition, preview }) => ({ definition: definition.metadata.name, ...preview }));
   return {
@@ -68,23 +77,38 @@ export async function previewKinds(
       ({ preview }) => preview.refusals.length > 0 || preview.moving.some(({ failure }) => failure?.isNew),
     ),
     areAlone: hasOnlyKinds(compiled),
+    adoptsFrom: ({ name }) =>
+      released.length > 1 && released.some(({ metadata }) => setNameOf(metadata.name ?? "") === name),
     section: {
       text: (options) =>
-        kinds.map(({ definition, preview }) => formatPreview(definition.spec.kind, preview, options)).join(""),
+        kinds
+          .map(
+            ({ definition, preview }) =>
+              formatWiderRights(definition.spec) + formatPreview(definition.spec.kind, preview, options),
+          )
+          .join(""),
       data: { kinds: data } as unknown as JsonObject, // previews are plain data
       show: hideCode,
     },
     async follow(timeoutMs) {
       const deadlineMs = performance.now() + timeoutMs;
       const failures: JsonObject[] = [];
-      for (const definition of definitions) {
+      const completed: string[] = [];
+      for (const definition of released) {
         const { name = "" } = definition.metadata;
         using _ = watchTerminations(name, client, host);
-        const message = await followRollout(definition, {
-          ...printingProgress(client, host),
-          timeoutMs: deadlineMs - performance.now(),
-        });
-        if (message === undefined) continue;
+        const message = await followRollout(
+          definition,
+          {
+            ...printingProgress(client, host),
+            timeoutMs: deadlineMs - performance.now(),
+          },
+          completed,
+        );
+        if (message === undefined) {
+          completed.push(name);
+          continue;
+        }
         reportFailure(definition.spec.kind, message, host);
         await printTerminations(name, client, host);
         failures.push({ object: { ...refOf(definition) }, message });
@@ -97,6 +121,6 @@ export async function previewKinds(
 /** Whether there are only definitions and their rights. */
 export function hasOnlyKinds(compiled: readonly Compiled[]): boolean {
   return compiled.every(({ value }) =>
-    /^(?:KindDefinition|ServiceAccount|ClusterRole(?:Binding)?)$/.test(textAt(value.toJSON(), "kind")),
+    /^(?:KindDefinition|ServiceAccount|(?:Cluster)?Role(?:Binding)?)$/.test(textAt(value.toJSON(), "kind")),
   );
 }

@@ -13,6 +13,7 @@ import { formatData } from "../output/data.ts";
 
 export interface RenderFlags extends ConnectionFlags {
   readonly live?: boolean;
+  readonly env?: string;
   readonly config?: string;
   readonly observed?: string;
   readonly allowDuplicateKeys?: boolean;

@@ -18,7 +18,8 @@ export async function renderLive(path: string, key: string, flags: RenderFlags, 
   if (name === undefined) throw usage(`--live takes NAME or NAMESPACE/NAME, not ${JSON.stringify(key)}.`);
   const module = resolve(host.cwd, path);
   const isName = mayNameKind(path, host.cwd);
-  if (isName && flags.config !== undefined) throw usage("--config needs the kind's module in place of its name.");
+  if (isName && flags.config !== undefined && flags.env === undefined)
+    throw usage("--config needs the kind's module in place of its name.");
   const source = isName ? path : (await buildKind(module, { skipsConfig: true })).definition;
   await using client = await connect(connectOptions(flags, host));
   const namespace = given ?? (await contextNamespace(flags, host));

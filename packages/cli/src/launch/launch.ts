@@ -68,6 +68,7 @@ export async function launch(
   let isConfirmed = false;
   const events = deployAfter(recorder?.begin.bind(recorder), compiled, cluster.client, {
     ...options,
+    adoptsFrom: kinds?.adoptsFrom,
     set: cluster.set,
     holder: cluster.holder,
     version: cluster.version,

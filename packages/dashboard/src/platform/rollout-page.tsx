@@ -121,7 +121,7 @@ function Revisions({ definition, rows }: { definition: KindDefinition; rows: rea
   const stable = lastCompleted(definition);
   const badge = (name: string) => {
     if (withdrawn.includes(name)) return <Badge state="failed">Withdrawn</Badge>;
-    if (name === stable) return <Badge state="ready">Current</Badge>;
+    if (name === stable) return <Badge state="ready">Stable</Badge>;
     return name === latest ? <Badge state="waiting">Latest</Badge> : <Badge state="unknown">Replaced</Badge>;
   };
   return (

@@ -281,7 +281,8 @@ async function* pagesOf(
     resourceVersion = "",
     resourceVersionMatch,
     maxItems = Number.POSITIVE_INFINITY,
-    pageSize = maxItems,
+    reduce,
+    pageSize = reduce === undefined ? maxItems : 500,
     onBytes,
     signal,
   } = options;
@@ -296,7 +297,10 @@ async function* pagesOf(
     }
     const items = (answer.items ?? []).map((item) => readObject(item, resource, path));
     const { resourceVersion: version, continue: next } = answer.metadata;
-    yield { items, resourceVersion: typeof version === "string" ? version : "" };
+    yield {
+      items: reduce === undefined ? items : items.map(reduce),
+      resourceVersion: typeof version === "string" ? version : "",
+    };
     if (typeof next !== "string" || next === "") return;
     count += items.length;
     if (count >= maxItems) throw noUsableAnswer(`${path}: the list has more than ${maxItems} objects. Select fewer.`);

@@ -4,6 +4,7 @@ import type { DeployHost } from "../live/timing.ts";
 import { explain } from "../live/verdict.ts";
 import type { Change } from "../model/change.ts";
 import type { Conflict, ConflictPolicy } from "../model/conflicts.ts";
+import type { DeploySet } from "../model/set.ts";
 import type { Target } from "../model/target.ts";
 
 export interface ExamineContext {
@@ -19,6 +20,7 @@ export interface ExamineContext {
   readonly ignoresLiveMarks?: boolean | undefined;
   /** Whether to adopt objects from tools that would otherwise reclaim them. */
   readonly adopts: boolean;
+  readonly adoptsFrom?: ((set: DeploySet) => boolean) | undefined;
   /** Field managers whose fields are taken over besides those of kubectl apply. */
   readonly takesFrom: ReadonlySet<string>;
   readonly mayRecreate: (target: Target) => boolean;

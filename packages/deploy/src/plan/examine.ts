@@ -1,7 +1,7 @@
 import type { KubernetesObject } from "@slipway/objects";
 import { jobSpecOf } from "../inventory/entry.ts";
 import { fingerprintOf } from "../inventory/fingerprint.ts";
-import { ignoreMark, isMember, NOOP, ownerOf } from "../inventory/owners.ts";
+import { ignoreMark, isMember, NOOP, otherSetOf, ownerOf } from "../inventory/owners.ts";
 import type { RecordEntry } from "../inventory/record.ts";
 import type { Change } from "../model/change.ts";
 import { managedFieldsOf } from "../model/managed-fields.ts";
@@ -41,7 +41,8 @@ export async function examine(
   if (ignored !== undefined) return leftAlone(ignored);
   const isOwn = isMember(live, entry, context.manager);
   const owner = isOwn ? undefined : ownerOf(live, context.manager);
-  if (owner !== undefined && !context.adopts) {
+  const formerSet = owner && otherSetOf(live, context.manager);
+  if (owner !== undefined && !context.adopts && !(formerSet && context.adoptsFrom?.(formerSet))) {
     const { name, advice } = owner;
     return { action: "blocked", target, reason: `it belongs to ${name}`, remedy: `${name}: ${advice}`, conflicts: [] };
   }

@@ -10,6 +10,8 @@ export interface PlanOptions {
   readonly checksCreations?: boolean | undefined;
   /** Adopt objects that another tool manages. @default false */
   readonly adopts?: boolean | undefined;
+  /** Whether the members of another set are taken over even without `adopts`. @default never */
+  readonly adoptsFrom?: ((set: DeploySet) => boolean) | undefined;
   /** Field managers whose fields become the set's, besides those of kubectl apply. @default none */
   readonly takesFrom?: readonly string[] | undefined;
   /** Whether an object may be deleted and recreated to change an immutable field. @default never */

@@ -388,6 +388,7 @@ function createContext(
     kinds,
     checksCreations: options.checksCreations ?? true,
     adopts: options.adopts ?? options.onlyAdopts ?? false,
+    adoptsFrom: options.adoptsFrom,
     takesFrom: new Set(options.takesFrom),
     mayRecreate: ({ ref }) => mayRecreate?.(ref) ?? false,
     recreates: ({ ref }) => recreates?.(ref) ?? false,

@@ -21,6 +21,7 @@ import { findUnavailableApis } from "../live/unavailable.ts";
 import { hasStatusCode } from "../live/verdict.ts";
 import type { Removal } from "../model/change.ts";
 import { isNamespace, keyOf } from "../model/target.ts";
+import { protectKindsInUse } from "./kinds-in-use.ts";
 import type { PlanOptions } from "./options.ts";
 import {
   checkSetLimit,
@@ -48,13 +49,14 @@ export async function planRemovals(
   const stale = [...record].filter(([key]) => !options.desired.has(key));
   // Two groups can serve the same objects, such as Events, so another key may still mean an object of the input.
   const staying = new Set([...options.desired.keys()].flatMap((key) => survey.live.get(key)?.metadata.uid ?? []));
-  const candidates = await mapBounded(stale, CONCURRENCY, async ([key, entry]): Promise<Removal> => {
+  const judged = await mapBounded(stale, CONCURRENCY, async ([key, entry]): Promise<Removal> => {
     const live = survey.live.get(key);
     if (staying.has(live?.metadata.uid ?? ""))
       return { action: "forget", ref: entry.ref, reason: "the input has it in another API group" };
     if (survey.unserved.has(key)) return planUnserved(entry.ref, options);
     return considerClaims(judgeMember(entry, live, options), options);
   });
+  const candidates = options.isDeletion ? judged : await protectKindsInUse(judged, options);
   const deletions = candidates.filter(({ action }) => action === "delete").length;
   const tooMany = options.isDeletion ? undefined : checkSetLimit(deletions, record.size, options);
   const removals =

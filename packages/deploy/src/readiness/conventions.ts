@@ -146,6 +146,8 @@ function objects(
   isConfirmed: boolean,
   isReady: boolean,
 ): boolean {
+  // An instance of a kind that is held or was undone runs earlier code, which is no fault.
+  if (type === "UpToDate" && reason === "OlderRevision") return false;
   const hasFailed = status === "False" && namesTrouble(reason);
   switch (polarityOf(type)) {
     case "whole":

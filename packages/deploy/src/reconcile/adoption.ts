@@ -13,14 +13,16 @@ import {
 } from "../model/managed-fields.ts";
 import { setOfManager } from "../model/set.ts";
 import { formerEntries } from "../model/take-over.ts";
-import { isControlledByOther, type Parent } from "./children.ts";
+import { isBeyondNamespace, isControlledByOther, type Parent } from "./children.ts";
 
 /** On an object: the parent that may take it over, such as `WebApp.acme.example/shop`. */
 export const adoptionAnnotation = "slipway/adopt-into";
 
-/** The value of {@link adoptionAnnotation} that names a parent. */
-export function adoptionMarkOf({ apiVersion, kind, metadata }: KubernetesObject): string {
-  return `${kind}.${groupOf(apiVersion)}/${metadata.name}`;
+/** The value of {@link adoptionAnnotation} that names a parent. On a cluster-scoped `object` it has the parent's namespace too. */
+export function adoptionMarkOf(parent: KubernetesObject, object?: KubernetesObject): string {
+  const { apiVersion, kind, metadata } = parent;
+  const namespace = object && isBeyondNamespace(object, parent) ? `${metadata.namespace}/` : "";
+  return `${kind}.${groupOf(apiVersion)}/${namespace}${metadata.name}`;
 }
 
 /** Whether an object could become the parent's child at all. */
@@ -31,7 +33,7 @@ export function isAdoptable(live: KubernetesObject, parent: Parent): boolean {
 /** Whether the parent may take the object over. The case does not count, because kubectl prints kinds in lower case. */
 export function isMarkedFor(live: KubernetesObject, parent: Parent): boolean {
   const mark = live.metadata.annotations?.[adoptionAnnotation];
-  return mark?.toLowerCase() === adoptionMarkOf(parent.object).toLowerCase() && isAdoptable(live, parent);
+  return mark?.toLowerCase() === adoptionMarkOf(parent.object, live).toLowerCase() && isAdoptable(live, parent);
 }
 
 /** The commands of kubectl that write a whole object. Those that edit one, such as `rollout restart`, keep their fields. */

@@ -119,12 +119,18 @@ export function isKeptByOthers(live: KubernetesObject, { fieldManager }: Parent)
   return hasKeepMark({ ...live, metadata: { annotations: others("annotations"), labels: others("labels") } });
 }
 
+/** Whether an object is cluster-scoped and its parent is not, so that the parent cannot be its owner. */
+export function isBeyondNamespace({ metadata }: KubernetesObject, parent: KubernetesObject): boolean {
+  return !metadata.namespace && Boolean(parent.metadata.namespace);
+}
+
 /** Adds the owner reference that lets Kubernetes collect the child. */
 export function withOwner(
   body: KubernetesObject,
   live: KubernetesObject | undefined,
   parent: Parent,
 ): KubernetesObject {
+  if (isBeyondNamespace(body, parent.object)) return body;
   if (isKept(body) || (live !== undefined && isKept(live) && isKeptByOthers(live, parent))) return body;
   const { apiVersion, kind, metadata } = parent.object;
   const { name = "", uid = "" } = metadata;

@@ -5,6 +5,7 @@ import {
   type ObjectKey,
   type RequestOptions,
 } from "@slipway/objects";
+import { refOf } from "@slipway/objects/cluster";
 import { deleteObject } from "../apply/apply-change.ts";
 import { createRecord, recordedUid } from "../inventory/record.ts";
 import { CONCURRENCY, mapBounded } from "../live/timing.ts";
@@ -119,6 +120,7 @@ async function readAgain(child: Dropped, client: KubeClient, { signal }: Request
  * Takes one step in deleting the children of a parent that is being deleted: those that wait for others go first, each
  * with its own dependents. Only what the parent controls is deleted, so kept and orphaned children stay.
  *
+ * @param ownerless the children that go too, although they cannot have the parent as their owner
  * @returns the children that it is waiting for; none once the garbage collector can do the rest
  */
 export async function deleteChildren(
@@ -127,11 +129,14 @@ export async function deleteChildren(
   cached: readonly KubernetesObject[],
   client: KubeClient,
   { signal }: RequestOptions = {},
+  ownerless: readonly KubernetesObject[] = [],
 ): Promise<readonly ChildRecord[]> {
   const isOwned = ({ metadata }: KubernetesObject): boolean =>
-    metadata.ownerReferences?.some(({ uid }) => uid === parent.metadata.uid) ?? false;
-  const live = new Map(cached.filter(isOwned).map((object) => [keyOf(object), object]));
-  const present = recorded.filter((child) => live.has(formatObjectKey(refOfChild(child))));
+    metadata.ownerReferences?.some(({ uid }) => uid === parent.metadata.uid) ||
+    ownerless.some((each) => each.metadata.uid === metadata.uid);
+  const live = new Map([...cached.filter(isOwned), ...ownerless].map((object) => [keyOf(object), object]));
+  const all = indexChildren([...ownerless.map((each) => toChild({ ref: refOf(each), uid: "" }, {})), ...recorded]);
+  const present = [...all.values()].filter((child) => live.has(formatObjectKey(refOfChild(child))));
   const last = Math.max(0, ...present.map(({ order = 0 }) => order));
   const going = present.filter(({ order = 0 }) => order === last);
   for (const ref of going.map(refOfChild)) {

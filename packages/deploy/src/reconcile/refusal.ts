@@ -57,7 +57,7 @@ export function refusalOf(problems: readonly ChildProblem[], parent: Parent): Re
   const taken = problems.filter(({ foreign }) => foreign !== undefined);
   if (taken.length > 0) {
     const foreign = taken.flatMap((problem) => problem.foreign ?? []);
-    const mark = `${adoptionAnnotation}=${adoptionMarkOf(parent.object)}`;
+    const mark = `${adoptionAnnotation}=${adoptionMarkOf(parent.object, foreign[0])}`;
     const remedy = foreign.every((live) => isAdoptable(live, parent))
       ? `To take it over, run slipway kinds adopt, or annotate it with ${mark}. Otherwise delete`
       : "Delete";

@@ -5,7 +5,7 @@ import { findKindModules, isSourceFile, readConfig } from "@slipway/inputs";
 import type { BuiltKind, KindError } from "@slipway/kinds/build";
 import { kindDefinitionKind } from "@slipway/kinds/definitions";
 import { stateOf } from "@slipway/kinds/operations";
-import { buildModule, innermostFirst, publishKind, whenServed } from "@slipway/kinds/publish";
+import { buildModule, innermostFirst, publishKind, refuseUndeclared, whenServed } from "@slipway/kinds/publish";
 import { type JsonObject, type KubeClient, type KubernetesObject, SlipwayError, textAt } from "@slipway/objects";
 import { abortScope, followObjects } from "@slipway/objects/cluster";
 import { SourceWatcher } from "../source-watcher.ts";
@@ -45,6 +45,7 @@ interface ModuleState {
   readonly isBroken: boolean;
   /** The definition of its last good build. */
   readonly name?: string | undefined;
+  readonly configKeys?: BuiltKind["configKeys"];
 }
 
 /** The start does not wait longer than this for a kind to be served. */
@@ -135,6 +136,20 @@ export class KindReloader implements AsyncDisposable {
       const { signal, end } = abortScope(this.#scope.signal, PATIENCE_MS);
       await whenServed(name, client, signal).then(end, end);
     }
+    await this.#checkConfig();
+  }
+
+  /** Reports the keys that no kind declares. A module that cannot be built may declare any. */
+  async #checkConfig(): Promise<void> {
+    const { configFile } = this.#options;
+    const [[first], states] = [this.#modules.keys(), [...this.#modules.values()]];
+    if (configFile === undefined || first === undefined || states.some(({ name, isBroken }) => isBroken || !name))
+      return;
+    try {
+      refuseUndeclared(await readConfig(configFile, { cwd: "/" }), states, basename(configFile));
+    } catch (error) {
+      this.#fail(first, error);
+    }
   }
 
   /** Returns the name of the definition if it was written. */
@@ -147,7 +162,7 @@ export class KindReloader implements AsyncDisposable {
       throw new SlipwayError(`${basename(module)}: ${fact}`, { code: "INVALID_KIND" });
     }
     const wasBroken = this.#modules.get(module)?.isBroken === true;
-    this.#remember(module, { files: built.files, isBroken: false, name: metadata.name });
+    this.#remember(module, { files: built.files, isBroken: false, name: metadata.name, configKeys: built.configKeys });
     const kind = version === undefined ? built : await markExample({ module, version }, built, client);
     if (kind !== undefined) await publishKind(kind, client);
     if (this.#hasStarted)

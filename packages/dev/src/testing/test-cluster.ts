@@ -123,9 +123,11 @@ function isDefinition({ kind }: KubernetesObject): boolean {
 
 async function buildAll(modules: readonly string[], config: JsonObject | undefined): Promise<BuiltKind[]> {
   if (modules.length === 0) return [];
-  const { buildModule, innermostFirst } = await import("@slipway/kinds/publish");
+  const { buildModule, innermostFirst, refuseUndeclared } = await import("@slipway/kinds/publish");
   const built = await Promise.all(modules.map(async (module) => ({ kind: await buildModule(module, config) })));
-  return innermostFirst(built).map(({ kind }) => kind);
+  const kinds = innermostFirst(built).map(({ kind }) => kind);
+  if (kinds.some(({ configKeys }) => configKeys !== undefined)) refuseUndeclared(config, kinds);
+  return kinds;
 }
 
 async function publishAll(kinds: readonly BuiltKind[], { client, clock }: TestCluster): Promise<void> {

@@ -7,7 +7,7 @@ import { readTextFileSync } from "@slipway/objects/node";
 
 import { findKindSource, readSource } from "./kind-source.ts";
 
-interface Place {
+export interface Place {
   readonly cwd: string;
 }
 
@@ -26,22 +26,16 @@ export function isStandInModule(file: string): boolean {
 /** The modules that a command has built, by its host. */
 const built = new WeakMap<Place, Map<string, BuiltKind>>();
 
-/** Builds a module with the values in `configFile`. */
-export async function loadKind(path: string, configFile: string | undefined, host: Place): Promise<BuiltKind> {
-  const { buildKind } = await import("@slipway/kinds/build");
-  const file = resolve(host.cwd, path);
-  const kind = await buildKind(file, { config: await readConfig(configFile, host) });
-  built.set(host, (built.get(host) ?? new Map()).set(file, kind));
+export function rememberKind(path: string, kind: BuiltKind, host: Place): BuiltKind {
+  built.set(host, (built.get(host) ?? new Map()).set(resolve(host.cwd, path), kind));
   return kind;
 }
 
-/** Like {@link loadKind}, for a caller that needs names and schemas, which no config changes. */
+/** Builds a module for a caller that needs its names and schemas, which no config changes. */
 export async function describeKind(path: string, host: Place): Promise<BuiltKind> {
   const { buildKind } = await import("@slipway/kinds/build");
   const file = resolve(host.cwd, path);
-  const kind = built.get(host)?.get(file) ?? (await buildKind(file, { skipsConfig: true }));
-  built.set(host, (built.get(host) ?? new Map()).set(file, kind));
-  return kind;
+  return built.get(host)?.get(file) ?? rememberKind(file, await buildKind(file, { skipsConfig: true }), host);
 }
 
 export async function readConfig(path: string | undefined, { cwd }: Place): Promise<JsonObject | undefined> {

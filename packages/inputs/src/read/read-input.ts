@@ -1,11 +1,14 @@
 import { stat } from "node:fs/promises";
 import { resolve } from "node:path";
+import type { BuiltKind } from "@slipway/kinds/build";
 import { type Compiled, createValue, SlipwayError } from "@slipway/objects";
 import type { InputHost } from "../host.ts";
-import { describeKind, isKindModule, loadKind, unusedConfig } from "../kind-modules/kind-module.ts";
+import { describeKind, isKindModule, unusedConfig } from "../kind-modules/kind-module.ts";
+import { loadKinds } from "../kind-modules/load-kinds.ts";
 import { missingInput } from "../kind-modules/project-kinds.ts";
 import { defaultProgram } from "../program/default-program.ts";
 import { usage } from "../usage.ts";
+import { expandKindFolder } from "./kind-folder.ts";
 import { readManifest, readManifestFile, readManifestFolder } from "./manifests.ts";
 import { refuseMisplacedValues } from "./misplaced-values.ts";
 import type { InputOptions } from "./options.ts";
@@ -18,8 +21,9 @@ export async function readInput(
   host: InputHost,
   options: InputOptions = {},
 ): Promise<readonly Compiled[]> {
-  if (options.config !== undefined && !paths.some((path) => isKindModule(resolve(host.cwd, path))))
-    throw unusedConfig();
+  const expanded = (await Promise.all(paths.map((path) => expandKindFolder(path, host, options)))).flat();
+  const modules = expanded.filter((path) => isKindModule(resolve(host.cwd, path)));
+  if (options.config !== undefined && modules.length === 0) throw unusedConfig();
   if (paths.length === 0) {
     if (defaultProgram(host.cwd) !== undefined) return readInput(["."], host, options);
     throw missingInput(host.cwd);
@@ -35,8 +39,11 @@ export async function readInput(
   refuseMisplacedValues(paths, host.cwd, options.chart);
   checkProgramArgs(paths, host.cwd, options);
   const read: (readonly Compiled[])[] = [];
-  for (const path of paths) {
-    const objects = await readPath(path, host, options); // one program at a time
+  const kinds = modules.length === 0 || options.onlyNames ? undefined : await loadKinds(modules, options.config, host);
+  for (const path of expanded) {
+    const objects = modules.includes(path)
+      ? objectsOf(path, kinds?.get(path) ?? (await describeKind(path, host)))
+      : await readPath(path, host, options); // one program at a time
     if (objects.length === 0 && options.inspector === undefined)
       host.warn(`${path === "-" ? "standard input" : path} has no objects`);
     read.push(objects);
@@ -44,18 +51,17 @@ export async function readInput(
   return read.flat();
 }
 
+function objectsOf(path: string, { definition, objects }: BuiltKind): readonly Compiled[] {
+  const origin = { instance: path, component: definition.spec.kind, transformer: "defineKind" };
+  return objects.map((object) => ({ value: createValue(object), ...origin }));
+}
+
 async function readPath(path: string, host: InputHost, options: InputOptions): Promise<readonly Compiled[]> {
-  const { config, onlyNames } = options;
   if (path === "-") {
     if (host.readInput === undefined) throw usage("standard input is not available");
     return readManifest("stdin", host.readInput(), host, options);
   }
   const file = resolve(host.cwd, path);
-  if (isKindModule(file)) {
-    const { definition, objects } = await (onlyNames ? describeKind(path, host) : loadKind(path, config, host));
-    const origin = { instance: path, component: definition.spec.kind, transformer: "defineKind" };
-    return objects.map((object) => ({ value: createValue(object), ...origin }));
-  }
   const rendered = findRenderedInput(path, host.cwd, options.chart);
   if (rendered !== undefined) return (await import("./read-rendered.ts")).readRendered(rendered, host, options);
   const found = await stat(file).catch((cause: unknown) => {

@@ -3,7 +3,8 @@ import { tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import { formatYamlStream } from "@slipway/objects";
 import type { InputHost } from "../host.ts";
-import { isKindModule, loadKind, unusedConfig } from "../kind-modules/kind-module.ts";
+import { isKindModule, unusedConfig } from "../kind-modules/kind-module.ts";
+import { loadKinds, modulesOfFolder } from "../kind-modules/load-kinds.ts";
 import { defaultProgram } from "../program/default-program.ts";
 import { describeFailure } from "../program/describe-failure.ts";
 import { findFile } from "../program/find-file.ts";
@@ -56,7 +57,8 @@ type Finish = (collectResult: () => SynthResult) => number;
 /** @throws {SlipwayError} `USAGE` when there is nothing to synthesise. */
 export function findSource(named: string | undefined, { cwd, config }: SynthOptions): Source {
   const path = resolve(cwd, named ?? ".");
-  if (isKindModule(path)) return { type: "kind module", file: path };
+  if (isKindModule(path) || (named !== undefined && modulesOfFolder(path, cwd).length > 0))
+    return { type: "kind module", file: path };
   if (config !== undefined) throw unusedConfig();
   const file = findCdk8sFile(path);
   return file === undefined ? { type: "program", file: findProgram(path, named) } : { type: "cdk8s app", file };
@@ -96,8 +98,15 @@ function runFile(file: string, options: SynthOptions, finish: Finish): Promise<n
 
 async function runKind(file: string, options: SynthOptions): Promise<SynthResult> {
   if (options.programArgs.length > 0) throw usage("a kind module takes no arguments. Pass its values with --config.");
-  const { definition, objects } = await loadKind(file, options.config, options);
-  const files = [{ name: `${definition.metadata.name}.k8s.yaml`, text: formatYamlStream(objects) }];
+  const kinds = await loadKinds(
+    isKindModule(file) ? [file] : modulesOfFolder(file, options.cwd),
+    options.config,
+    options,
+  );
+  const files = Array.from(kinds.values(), ({ definition, objects }) => ({
+    name: `${definition.metadata.name}.k8s.yaml`,
+    text: formatYamlStream(objects),
+  }));
   const defaultOutdir = resolve(options.cwd, options.env.CDK8S_OUTDIR ?? DEFAULT_OUTDIR);
   return { syntheses: [synthesisOfFiles(files)], defaultOutdir, definitions: { named: [] } };
 }

@@ -16,7 +16,7 @@ import { findRenameProblems } from "../schema/rename-problems.ts";
 import type { KindSettings } from "./define-kind.ts";
 import { rbacObjects } from "./rbac.ts";
 import { findScaleProblems, scaledField } from "./scale.ts";
-import { columnOf, findSettingProblems, pluralOf, splitReads } from "./settings.ts";
+import { columnOf, findSettingProblems, pluralOf, splitReads, splitScopes } from "./settings.ts";
 
 type Assembled =
   | { readonly definition: KindDefinition; readonly objects: KubernetesObject[] }
@@ -33,7 +33,8 @@ export function assembleKind(
   values: JsonObject | "skipped" | undefined,
   calls: readonly string[],
 ): Assembled {
-  const problems = [...description.problems, ...findSettingProblems(description.settings)];
+  const { settings: plain, problems: scopeProblems, ...wider } = splitScopes(description.settings);
+  const problems = [...description.problems, ...scopeProblems, ...findSettingProblems(plain)];
   const [spec, status, configSchema] = (["spec", "status", "config"] as const).map((name) => {
     const schema = description.schemas[name];
     const converted = schema && convertSchema(schema, name);
@@ -43,7 +44,7 @@ export function assembleKind(
   if (status !== undefined) problems.push(...findStatusProblems(status));
   if (problems.length > 0) return { problems };
 
-  const settings = description.settings as unknown as KindSettings;
+  const settings = plain as unknown as KindSettings;
   const config =
     values === "skipped"
       ? { value: undefined, problems: [] }
@@ -57,7 +58,7 @@ export function assembleKind(
     settings.columns && Object.entries(settings.columns).map(([name, path]) => columnOf(name, path, schema));
   problems.push(...(columns ?? []).filter((column) => typeof column === "string"));
   const { formerVersions, shortNames, categories, scale } = settings;
-  const renames = Object.entries(textMapAt(description.settings, "renamed")).map(([from, to]) => ({ from, to }));
+  const renames = Object.entries(textMapAt(plain, "renamed")).map(([from, to]) => ({ from, to }));
   problems.push(...(scale === undefined ? [] : findScaleProblems(scale, schema)));
   problems.push(...findRenameProblems(renames, schema.spec, scale && scaledField(scale)));
   if (problems.length > 0) return { problems };
@@ -74,7 +75,7 @@ export function assembleKind(
       metadata: { name: `${plural}.${group}` },
       spec: {
         ...{
-          format: formatFor({ ...description.settings, fixedReads }, calls),
+          format: formatFor({ ...plain, ...wider, fixedReads }, calls),
           group,
           version,
           kind,
@@ -85,6 +86,7 @@ export function assembleKind(
         },
         ...{ creates: [...new Set(creates)], reads, fixedReads, holdsData, readiness, rollout, catalog, credentials },
         ...{ formerVersions, renamed: renames.length > 0 ? renames : undefined, shortNames, categories, scale },
+        ...wider,
         config: config?.value,
         ...code,
       },

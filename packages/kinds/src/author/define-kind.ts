@@ -119,9 +119,13 @@ interface ReadinessExpressions {
   readonly failed?: string;
 }
 
-type ReadEntry = string | FixedRead;
+/** Lets a namespaced kind read or create the objects of a cluster-scoped resource. */
+type ClusterEntry = { readonly resource: string; readonly scope: "Cluster" };
 
-export interface KindSettings<Read extends ReadEntry = ReadEntry> {
+type ReadEntry = string | FixedRead | ClusterEntry;
+type CreateEntry = string | ClusterEntry;
+
+export interface KindSettings<Read extends ReadEntry = string | FixedRead, Create extends CreateEntry = string> {
   /** Your own API group and a version: `acme.example/v1`. */
   readonly apiVersion: string;
   /** Earlier versions that stay served, with the same schema and a warning: `["v1alpha1"]`. */
@@ -142,8 +146,12 @@ export interface KindSettings<Read extends ReadEntry = ReadEntry> {
   readonly plural?: string;
   /** @default "Namespaced" */
   readonly scope?: "Namespaced" | "Cluster";
-  /** The resources of the children, as kubectl names them: `deployments.apps`, `services`. */
-  readonly creates: readonly string[];
+  /**
+   * The resources of the children, as kubectl names them. A namespaced kind marks those that are cluster-scoped.
+   *
+   * @example creates: ["deployments.apps", { resource: "environments.acme.example", scope: "Cluster" }]
+   */
+  readonly creates: readonly Create[];
   /**
    * The resources that `lookup` and `list` may read. An entry with a namespace lets every instance read there.
    *
@@ -179,7 +187,8 @@ export interface Kind<
   Status extends Schema | undefined = Schema | undefined,
   Config extends Schema | undefined = Schema | undefined,
   Read extends ReadEntry = string,
-> extends KindSettings<Read> {
+  Create extends CreateEntry = string,
+> extends KindSettings<Read, Create> {
   readonly spec: Spec;
   /**
    * The former names of the spec's fields, the oldest first. Manifests may still use them; `render` gets the present ones.
@@ -217,7 +226,10 @@ export function defineKind<
   Status extends Schema | undefined = undefined,
   Config extends Schema | undefined = undefined,
   Read extends ReadEntry = string,
->(kind: Kind<Spec, Status, Config, Read>): Kind<Spec, Status, Config, Read> & Delegable<Spec, Status, Config> {
+  Create extends CreateEntry = string,
+>(
+  kind: Kind<Spec, Status, Config, Read, Create>,
+): Kind<Spec, Status, Config, Read, Create> & Delegable<Spec, Status, Config> {
   return kind;
 }
 

@@ -4,9 +4,11 @@ import {
   dns1035Label,
   dns1123Label,
   dns1123Subdomain,
+  isJsonArray,
   isJsonObject,
   type JsonObject,
   objectAt,
+  type Scope,
   textAt,
 } from "@slipway/objects";
 import { kubernetesKinds } from "@slipway/objects/kubernetes";
@@ -104,6 +106,44 @@ export function findSettingProblems(raw: JsonObject): string[] {
   ];
 }
 
+interface Scopes extends Pick<KindSpec, "clusterCreates" | "clusterReads"> {
+  /** The settings in which each entry with a scope is replaced by the name of its resource. */
+  readonly settings: JsonObject;
+  readonly problems: readonly string[];
+}
+
+/** A definition lists the resources that have `scope: "Cluster"` like all others, and again in fields of their own. */
+export function splitScopes(raw: JsonObject): Scopes {
+  const [settings, problems] = [{ ...raw }, [] as string[]];
+  const [clusterCreates, clusterReads] = (["creates", "reads"] as const).map((setting) => {
+    const given = raw[setting];
+    if (!isJsonArray(given)) return undefined;
+    const wide = given.filter(isJsonObject).filter((entry) => setting === "creates" || entry.scope !== undefined);
+    problems.push(...wide.flatMap((entry) => findScopeProblem(entry) ?? []).map((problem) => `${setting}: ${problem}`));
+    settings[setting] = given.map((entry) => (wide.some((each) => each === entry) ? textAt(entry, "resource") : entry));
+    return wide.length === 0 || raw.scope === "Cluster" ? undefined : wide.map((entry) => textAt(entry, "resource"));
+  });
+  return { settings, problems, clusterCreates, clusterReads };
+}
+
+function findScopeProblem(entry: JsonObject): string | undefined {
+  const [problem] = admit(
+    entry,
+    object({ resource: text, scope: { ...text, enum: ["Cluster"] } }, ["resource", "scope"]),
+  ).problems;
+  if (problem !== undefined) return `${problem}. Write { resource: "namespaces", scope: "Cluster" }.`;
+  return builtInScopeOf(textAt(entry, "resource")) === "Namespaced"
+    ? `${entry.resource} are namespaced. To reach them in other namespaces, nest a cluster-scoped kind.`
+    : undefined;
+}
+
+/** The scope of a resource such as `deployments.apps`, if it is built in. */
+export function builtInScopeOf(name: string): Scope | undefined {
+  const { resource, group } = parseResource(name);
+  const builtIn = kubernetesKinds().find((kind) => kind.group === group && kind.plural === resource);
+  return builtIn && builtInScope(builtIn);
+}
+
 export function pluralOf({ kind, plural }: Pick<KindSettings, "kind" | "plural">): string {
   const singular = kind.toLowerCase();
   if (/[^aeiou]y$/.test(singular)) return plural ?? `${singular.slice(0, -1)}ies`;
@@ -153,9 +193,7 @@ function findFixedReadProblem(entry: FixedRead): string | undefined {
   const [problem] = admit(entry, object({ resource: text, namespace: text }, ["resource", "namespace"])).problems;
   if (problem !== undefined) return `${problem}. Write { resource: "configmaps", namespace: "platform" }.`;
   if (dns1123Label(entry.namespace).length > 0) return `${JSON.stringify(entry.namespace)} is not a namespace's name.`;
-  const { resource, group } = parseResource(entry.resource);
-  const builtIn = kubernetesKinds().find((kind) => kind.group === group && kind.plural === resource);
-  return builtIn !== undefined && builtInScope(builtIn) === "Cluster"
+  return builtInScopeOf(entry.resource) === "Cluster"
     ? `${entry.resource} are cluster-scoped, so the entry cannot have a namespace.`
     : findResourceProblem(entry.resource);
 }

@@ -28,6 +28,8 @@ export interface RolloutStatus extends JsonObject {
   readonly readySince?: string | undefined;
   /** The instances that `slipway kinds resume --skip` has left out. */
   readonly skipped?: readonly string[] | undefined;
+  /** The definition of the nested kind whose rollout has to complete first. */
+  readonly waitsFor?: string | undefined;
   /** The instances that hold up or have stopped the rollout because they are not ready, or the first 200 of them. */
   readonly down?: readonly string[] | undefined;
   /** The instances that `slipway kinds resume` has allowed to be down. They keep the revision. */

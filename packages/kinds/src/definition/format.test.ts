@@ -1,6 +1,6 @@
 import { memberAt, objectsAt } from "@slipway/objects";
 import { expect, test } from "vitest";
-import { findOutdatedCrd, format2Features, formatFor } from "./format.ts";
+import { findOutdatedCrd, format2Features, format3Features, formatFor } from "./format.ts";
 import { kindDefinitionCrd } from "./kind-definition-crd.ts";
 
 test.each([
@@ -9,17 +9,21 @@ test.each([
   [{ rollout: { minReadySeconds: 0 } }, [], 2],
   [{ rollout: { progressDeadlineSeconds: 900 } }, [], 2],
   [{}, ["need"], 2],
+  [{ clusterReads: ["nodes"] }, ["need"], 3],
   [{}, ["readyWhen"], 2],
 ])("the settings %j with the calls %j have format %i", (settings, calls, format) => {
   expect(formatFor(settings, calls)).toBe(format);
 });
 
-test.each(format2Features.flatMap((each) => ("field" in each ? each.field : [])))("the CRD keeps %s", (field) => {
-  const path = ["spec", ...field.split(".")].flatMap((name) => ["properties", name]);
-  expect(
-    memberAt(objectsAt(kindDefinitionCrd, "spec", "versions")[0], "schema", "openAPIV3Schema", ...path),
-  ).toBeDefined();
-});
+test.each([...format2Features, ...format3Features].flatMap((each) => ("field" in each ? each.field : [])))(
+  "the CRD keeps %s",
+  (field) => {
+    const path = ["spec", ...field.split(".")].flatMap((name) => ["properties", name]);
+    expect(
+      memberAt(objectsAt(kindDefinitionCrd, "spec", "versions")[0], "schema", "openAPIV3Schema", ...path),
+    ).toBeDefined();
+  },
+);
 
 test("only a CRD of an earlier release is too old, and only for format 2", () => {
   const earlier = { ...kindDefinitionCrd, metadata: { name: kindDefinitionCrd.metadata.name } };

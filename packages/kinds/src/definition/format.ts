@@ -2,7 +2,7 @@
 import { type JsonObject, memberAt, textAt } from "@slipway/objects";
 
 /** The newest format. A controller runs this one and all before it. */
-export const latestFormat = 2;
+export const latestFormat = 3;
 
 /** A setting, which is stored in the field of the same name, or something that the bundle uses. */
 type Feature = { readonly field: string } | { readonly call: string };
@@ -27,11 +27,13 @@ export const format2Features: readonly Feature[] = [
   { call: "import of text" },
 ];
 
+export const format3Features: readonly Feature[] = [{ field: "clusterCreates" }, { field: "clusterReads" }];
+
 /** The oldest format that can hold a definition, so that older controllers run whatever they can. */
 export function formatFor(settings: JsonObject, calls: readonly string[]): number {
   const isUsed = (feature: Feature): boolean =>
     "call" in feature ? calls.includes(feature.call) : memberAt(settings, ...feature.field.split(".")) !== undefined;
-  return format2Features.some(isUsed) ? 2 : 1;
+  return format3Features.some(isUsed) ? 3 : format2Features.some(isUsed) ? 2 : 1;
 }
 
 export function isKnownFormat(format: unknown): boolean {

@@ -43,6 +43,8 @@ const spec: JsonObject = {
       type: "array",
       items: { type: "object", required: ["resource", "namespace"], properties: { resource: text, namespace: text } },
     }),
+    clusterCreates: described("The cluster-scoped resources that a namespaced kind may create.", texts),
+    clusterReads: described("The cluster-scoped resources that a namespaced kind may look up.", texts),
     holdsData: described("The resources whose children no revision may delete.", texts),
     rollout: {
       type: "object",
@@ -82,6 +84,7 @@ const status: JsonObject = {
         wave: texts,
         isWatched: { type: "boolean" },
         readySince: text,
+        waitsFor: text,
         skipped: texts,
         down: texts,
         excused: texts,

@@ -41,6 +41,10 @@ export interface KindSpec extends KindCode {
   readonly reads?: readonly string[] | undefined;
   /** The resources that they may read in one namespace, whichever the instance is in. */
   readonly fixedReads?: readonly FixedRead[] | undefined;
+  /** The cluster-scoped resources among `creates` that a namespaced kind may create. */
+  readonly clusterCreates?: readonly string[] | undefined;
+  /** The cluster-scoped resources among `reads` that a namespaced kind may read. */
+  readonly clusterReads?: readonly string[] | undefined;
   readonly rollout?: RolloutSettings | undefined;
   /** Description, category and icon. */
   readonly catalog?: JsonObject | undefined;

@@ -2,22 +2,18 @@
 
 import { hash } from "node:crypto";
 import { fieldManagerOf } from "@slipway/deploy/set";
-import type { JsonObject, KubeClient } from "@slipway/objects";
+import type { KubeClient } from "@slipway/objects";
 import { watchDefinition } from "../operations/definitions.ts";
 import { type DefinitionState, stateOf } from "../rollout-model/reported-state.ts";
 import type { BuiltKind } from "./build/index.ts";
+
+export { buildModule, refuseUndeclared, undeclaredKeys } from "./shared-config.ts";
 
 /** The name of a kind's set: `webapps-acme-example`. With the group, it differs from the name of a folder and from other teams' kinds. */
 export function setNameOf(definitionName: string): string {
   const name = definitionName.replaceAll(".", "-");
   if (name.length <= 53) return name;
   return `${name.slice(0, 44)}-${hash("sha256", definitionName).slice(0, 8)}`;
-}
-
-/** Builds one of several modules that share `config`, which those without a config schema do not get. */
-export async function buildModule(module: string, config: JsonObject | undefined): Promise<BuiltKind> {
-  const { buildWith } = await import("./build/build-module.ts");
-  return buildWith(module, (hasSchema) => (hasSchema ? config : undefined));
 }
 
 /** Writes as the set that `slipway apply` makes of the module, so that the two never conflict. */
@@ -41,7 +37,9 @@ export function whenServed(name: string, client: KubeClient, signal: AbortSignal
 }
 
 /** Puts each kind after those that it creates, so that it never has to wait for them. */
-export function innermostFirst<Item extends { readonly kind: BuiltKind }>(items: readonly Item[]): Item[] {
+export function innermostFirst<Item extends { readonly kind: Pick<BuiltKind, "definition"> }>(
+  items: readonly Item[],
+): Item[] {
   const [seen, ordered] = [new Set<Item>(), [] as Item[]];
   const visit = (item: Item): void => {
     if (seen.has(item)) return;

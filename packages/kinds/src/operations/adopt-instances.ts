@@ -115,7 +115,7 @@ async function begin(steps: AdoptionSteps, options: WaitOptions): Promise<Kubern
     // Helm's annotations lead a repeated run to the release, so they must outlast the controller's first apply.
     const helm = Object.entries(object.metadata.annotations ?? {}).filter(([name]) => name.startsWith("meta.helm.sh/"));
     const isChild = isManagedBy(parent, object);
-    const mark = isChild ? {} : { [adoptionAnnotation]: adoptionMarkOf(parent.object) };
+    const mark = isChild ? {} : { [adoptionAnnotation]: adoptionMarkOf(parent.object, object) };
     await annotate(object, { ...Object.fromEntries(helm), ...mark }, options);
     // The controller looks for no mark on what is its child already, as after the way out and back.
     if (isChild)

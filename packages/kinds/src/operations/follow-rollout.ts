@@ -7,10 +7,15 @@ import { stateOf } from "../rollout-model/reported-state.ts";
 import { type WaitOptions, whileControllerRuns } from "./await-controller.ts";
 import { watchDefinition } from "./definitions.ts";
 
-/** Reports each wave of a definition's rollout until it ends. Returns why it has failed, if it has. */
+/**
+ * Reports each wave of a definition's rollout until it ends. Returns why it has failed, if it has.
+ *
+ * @param completed the definitions whose rollouts have just been completed. A report that still waits for one is obsolete.
+ */
 export async function followRollout(
   { metadata, spec }: KindDefinition,
   options: WaitOptions,
+  completed: readonly string[] = [],
 ): Promise<string | undefined> {
   const { client, onProgress } = options;
   let [step, last] = ["", "the controller has not reported on it yet"];
@@ -21,7 +26,7 @@ export async function followRollout(
     const { state, reason, message } = stateOf(definition);
     const status = statusOf(definition);
     unchecked = state === "unseen" ? (status.instances ?? 0) : 0;
-    if (state === "unseen") return undefined;
+    if (state === "unseen" || completed.includes(status.rollout?.waitsFor ?? "")) return undefined;
     if (state === "stalled") return { failure: `${reason}: ${message}` };
     last = message;
     const { rollout } = status;

@@ -1,4 +1,5 @@
 import { type Compiled, formatReference, type JsonObject, referenceOf, type Scope, textAt } from "@slipway/objects";
+import type { KindSpec } from "../definition/kind-definition.ts";
 
 /** `web-app.ts:12: Service/web`. */
 export function describeChild({ value, location, component }: Compiled): string {
@@ -14,25 +15,30 @@ export interface ChildResource {
   readonly scope: Scope | undefined;
 }
 
+export interface ChildBounds extends Pick<KindSpec, "creates" | "clusterCreates"> {
+  /** That of the instance; `""` if it is cluster-scoped. */
+  readonly namespace: string;
+}
+
 /**
  * Says why an instance may not have a child. The kind's role spans all namespaces, so only this check keeps tenants apart.
- *
- * @param namespace that of the instance; `""` if it is cluster-scoped
  */
 export function* findForbidden(
   child: Compiled,
   { name, scope }: ChildResource,
-  { creates, namespace }: { readonly creates: readonly string[]; readonly namespace: string },
+  { creates, clusterCreates = [], namespace }: ChildBounds,
 ): Generator<string> {
   const own = textAt(child.value.toJSON(), "metadata", "namespace");
   const say = (fact: string): string => `${describeChild(child)}: ${fact}`;
   if (!creates.includes(name)) yield say(`the kind may not create this. Add ${JSON.stringify(name)} to creates.`);
   if (namespace === "") {
     if (own === "" && scope === "Namespaced") yield say("a child of a cluster-scoped kind needs metadata.namespace.");
-  } else if (scope === "Cluster" || (own !== "" && own !== namespace)) {
+  } else if (scope === "Cluster" ? !clusterCreates.includes(name) : own !== "" && own !== namespace) {
     const place = scope === "Cluster" ? "is cluster-scoped" : `is in namespace ${own}`;
+    const remedy =
+      scope === "Cluster" ? `Write { resource: "${name}", scope: "Cluster" } in creates.` : "Nest a kind that has it.";
     yield say(
-      `${place}, and an instance creates objects only in its own namespace. Anything wider needs scope: "Cluster".`,
+      `${place}, and an instance creates objects only in its own namespace. Anything wider needs scope: "Cluster". ${remedy}`,
     );
   }
 }

@@ -21,7 +21,7 @@ import type { Lookup } from "./renderer.ts";
 /** As many as a render may have children. */
 const MAX_LISTED = 1000;
 
-export interface ReadBounds extends Pick<KindSpec, "reads" | "fixedReads"> {
+export interface ReadBounds extends Pick<KindSpec, "reads" | "fixedReads" | "clusterReads"> {
   /** That of the instance; `""` if it is cluster-scoped. */
   readonly namespace: string;
 }
@@ -65,7 +65,7 @@ function isDeclared({ resource }: Lookup, { reads = [], fixedReads = [] }: ReadB
 export function placeOfLookup(
   lookup: Lookup,
   isNamespaced: boolean,
-  { reads = [], fixedReads = [], namespace: own }: ReadBounds,
+  { reads = [], fixedReads = [], clusterReads = [], namespace: own }: ReadBounds,
 ): { readonly namespace: string } | { readonly refusal: string } {
   const fixed = fixedReads.filter(({ resource }) => resource === lookup.resource).map((each) => each.namespace);
   const isOpen = reads.includes(lookup.resource);
@@ -73,7 +73,8 @@ export function placeOfLookup(
   const confined = 'an instance sees only its own namespace. Anything wider needs scope: "Cluster".';
   if (!isNamespaced) {
     if (!isOpen) return refuse("the resource is cluster-scoped, so its entry in reads cannot have a namespace.");
-    return own === "" ? { namespace: "" } : refuse(confined);
+    if (own === "" || clusterReads.includes(lookup.resource)) return { namespace: "" };
+    return refuse(`${confined} Write { resource: "${lookup.resource}", scope: "Cluster" } in reads.`);
   }
   const namespace = lookup.namespace || (!isOpen && fixed.length === 1 ? (fixed[0] ?? "") : own);
   if (fixed.includes(namespace)) return { namespace };

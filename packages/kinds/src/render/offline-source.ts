@@ -1,6 +1,6 @@
-import { builtInScope, groupOf, type JsonObject, type KubernetesObject, textAt } from "@slipway/objects";
+import { groupOf, type JsonObject, type KubernetesObject, textAt } from "@slipway/objects";
 import { kubernetesKinds } from "@slipway/objects/kubernetes";
-import { parseResource } from "../author/settings.ts";
+import { builtInScopeOf, parseResource } from "../author/settings.ts";
 import type { ObjectSource } from "./object-source.ts";
 import type { Lookup } from "./renderer.ts";
 
@@ -13,11 +13,7 @@ interface Replay {
 /** Lets a list of objects stand for a cluster. An object without a namespace is found in any. */
 export function offlineSource(objects: readonly KubernetesObject[], { read, inVersion }: Replay): ObjectSource {
   return {
-    scopeOf(name) {
-      const { resource, group } = parseResource(name);
-      const builtIn = kubernetesKinds().find((kind) => kind.group === group && kind.plural === resource);
-      return (builtIn && builtInScope(builtIn)) ?? "unknown";
-    },
+    scopeOf: (name) => builtInScopeOf(name) ?? "unknown",
     async find({ lookup, namespace, selector }) {
       const isSelected = ({ metadata }: KubernetesObject): boolean =>
         (namespace === "" || (metadata.namespace ?? namespace) === namespace) &&

@@ -130,7 +130,7 @@ function findStatusProblems({ schema }: KindSpec, status: JsonObject, secrets: S
 }
 
 function* findChildProblems(
-  { creates }: KindSpec,
+  { creates, clusterCreates }: KindSpec,
   namespace: string,
   children: readonly Compiled[],
 ): Generator<string> {
@@ -143,7 +143,7 @@ function* findChildProblems(
     const name =
       creates.find((each) => isOfResource(object, each)) ??
       [plural ?? pluralOf({ kind }), group].filter(Boolean).join(".");
-    yield* findForbidden(child, { name, scope: builtInScope({ group, kind }) }, { creates, namespace });
+    yield* findForbidden(child, { name, scope: builtInScope({ group, kind }) }, { creates, clusterCreates, namespace });
     const key = JSON.stringify([
       formatGroupKind({ group, kind }),
       own || namespace,

@@ -103,7 +103,7 @@ export function afterCheck(status: RolloutStatus, checked: number, failures: rea
 
 /** The status after `slipway kinds resume`. The instances that have stopped the rollout keep the new code, and are excused. */
 export function afterResume(status: RolloutStatus, skip: readonly string[]): RolloutStatus {
-  const { stopped, wave = [], skipped = [], down = wave, readySince: _, ...kept } = status;
+  const { stopped, wave = [], skipped = [], down = wave, readySince: _, waitsFor: __, ...kept } = status;
   const excused = stopped === undefined ? [] : [...new Set([...(status.excused ?? []), ...down])];
   return {
     ...kept,

@@ -51,7 +51,9 @@ export function rolloutOf<Instance extends RolloutInstance>(
 export function resumableRollout(definition: KubernetesObject, skip: readonly string[]): RolloutStatus | undefined {
   const { revision = "", rollout } = statusOf(definition);
   if (withdrawnOf(definition).includes(revision)) return { revision };
-  return rollout?.revision === revision && (rollout.stopped !== undefined || skip.length > 0) ? rollout : undefined;
+  return rollout?.revision === revision && ((rollout.stopped ?? rollout.waitsFor) !== undefined || skip.length > 0)
+    ? rollout
+    : undefined;
 }
 
 /** The status of a rollout that is not under way. Instances stay skipped or excused. */

@@ -20,7 +20,8 @@ export function stateOf(definition: KubernetesObject): DefinitionState {
   const isResumed =
     reason === "Withdrawn"
       ? !withdrawnOf(definition).includes(revision)
-      : (reason === "RolloutStopped" || reason === "RevisionRejected") && rollout?.stopped === undefined;
+      : (reason === "RolloutStopped" || reason === "RevisionRejected") &&
+        (rollout?.stopped ?? rollout?.waitsFor) === undefined;
   if (isResumed || ready?.observedGeneration !== definition.metadata.generation) {
     return { state: "unseen", reason, message };
   }

@@ -32,6 +32,8 @@ export interface ListOptions extends ObjectSelection {
   readonly resourceVersionMatch?: "Exact" | "NotOlderThan" | undefined;
   /** A client that reads in pages rejects with `READ_FAILED` instead of asking for more objects than this. @default no limit */
   readonly maxItems?: number | undefined;
+  /** Lets a client read in pages, and keep only what this returns for each object. @default objects stay whole */
+  readonly reduce?: ((object: KubernetesObject) => KubernetesObject) | undefined;
   /** A client that reads over a network calls this with the size of each piece. If it throws, the list is given up. */
   readonly onBytes?: ((bytes: number) => void) | undefined;
 }

@@ -7,6 +7,7 @@ import { crdLabel } from "../../definition/instance-crd.ts";
 import { type KindDefinition, kindDefinitionKind, kindsNamespace } from "../../definition/kind-definition.ts";
 import { controllerManager } from "../../definition/names.ts";
 import type { ReconcileOutcome } from "../../definition/outcome.ts";
+import { nestedKinds } from "../../rollout-model/nested-kinds.ts";
 import { forgetRevisions, loadRevisions, revisionOf, storedRevisions } from "../rollouts/revisions.ts";
 import { findTransition } from "../transition.ts";
 import { acceptDefinition } from "./accept-definition.ts";
@@ -76,7 +77,7 @@ export class KindsController implements AsyncDisposable {
       store.onChange(({ metadata }) => this.#queue.add(metadata.ownerReferences?.[0]?.name ?? metadata.name ?? ""));
       return store;
     });
-    stores[0]?.onChange(({ metadata }) => this.#queue.add(metadata.name ?? ""));
+    stores[0]?.onChange(({ metadata }) => this.#noteDefinition(metadata.name ?? ""));
     this.synced = Promise.all(stores.map(({ whenComplete }) => whenComplete)).then(() => {
       if (!signal.aborted) this.#queue.start();
     });
@@ -154,7 +155,9 @@ export class KindsController implements AsyncDisposable {
     const { name = "", resourceVersion } = accepted.metadata;
     const isObsolete = (): boolean =>
       this.#cluster.objects(kindDefinitionKind).get("", name)?.metadata.resourceVersion !== resourceVersion;
-    const step = await runner.rollouts.step(accepted, revisions, isObsolete);
+    const step = await runner.rollouts.step(accepted, revisions, isObsolete, () =>
+      nestedKinds(accepted, this.#definitions()),
+    );
     if (step.delayMs !== undefined) this.#queue.addAfter(name, Math.min(step.delayMs, intervals.wave));
     return { outcome: step.outcome, status: { ...counted, ...step.status } };
   }
@@ -188,6 +191,20 @@ export class KindsController implements AsyncDisposable {
     await saveRolloutRecord(definition, record, this.#cluster);
     const recorded = record.instances.map(({ revision }) => revision);
     await forgetRevisions(kind.name, new Set([...running, ...recorded, latest, stable]), this.#cluster);
+  }
+
+  #definitions(): readonly KindDefinition[] {
+    return this.#cluster.objects(kindDefinitionKind).all() as readonly KindDefinition[]; // by their CRD
+  }
+
+  /** Queues a definition that has changed, and those that nest its kind and may be held up by it. */
+  #noteDefinition(name: string): void {
+    this.#queue.add(name);
+    for (const outer of this.#definitions()) {
+      const { waitsFor, stopped } = statusOf(outer).rollout ?? {};
+      if (waitsFor === name || (stopped !== undefined && outer.spec.creates.includes(name)))
+        this.#queue.add(outer.metadata.name ?? "");
+    }
   }
 
   /** Unless a change of an instance may end what the definition waits for, it only alters its counts, which need not be prompt. */

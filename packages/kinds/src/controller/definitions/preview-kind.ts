@@ -3,9 +3,15 @@ import { customResourceDefinitions } from "@slipway/controller/kinds";
 import { readingOnce, refOfChild } from "@slipway/deploy/reconcile";
 import {
   type ApiResource,
+  ApiStatusError,
   formatReference,
+  jsonEquals,
   type KubeClient,
   type KubernetesObject,
+  lastAppliedAnnotation,
+  memberAt,
+  objectAt,
+  objectsAt,
   type RequestOptions,
   SlipwayError,
   textAt,
@@ -14,6 +20,7 @@ import { isKindAbsent } from "@slipway/objects/cluster";
 import { statusOf, withdrawnOf } from "../../definition/definition-status.ts";
 import { hashOf } from "../../definition/hash.ts";
 import { instanceCrd, servedBy } from "../../definition/instance-crd.ts";
+import { recordAnnotation } from "../../definition/instance-record.ts";
 import { type KindDefinition, kindDefinitionKind } from "../../definition/kind-definition.ts";
 import { listSome } from "../../definition/names.ts";
 import type { Renderer } from "../../render/renderer.ts";
@@ -29,6 +36,7 @@ import { findRevision } from "../rollouts/revisions.ts";
 import { runningSecrets } from "../rollouts/running-secrets.ts";
 import { changesSchema, findCycle, findIncompatibility, findTakenCrd } from "./compatibility.ts";
 import { type FormerUse, findFormerUses } from "./former-uses.ts";
+import { withUnpublishedSchemas } from "./unpublished-schemas.ts";
 
 /** What publishing a definition would do. */
 export interface KindPreview {
@@ -44,6 +52,8 @@ export interface KindPreview {
 }
 
 interface PreviewOptions extends RequestOptions {
+  /** The definitions that are published along with this one. @default none */
+  readonly released?: readonly KindDefinition[] | undefined;
   /** Called after each instance that would move, and with 0 while the instances and their children are read. */
   readonly onProgress?: ((done: number, total: number) => void) | undefined;
 }
@@ -57,7 +67,7 @@ export async function previewKind(
   definition: KindDefinition,
   client: KubeClient,
   renderer: Renderer,
-  { signal = new AbortController().signal, onProgress }: PreviewOptions = {},
+  { signal = new AbortController().signal, onProgress, released = [] }: PreviewOptions = {},
 ): Promise<KindPreview> {
   const name = definition.metadata.name ?? "";
   const definitions = await client.list(kindDefinitionKind, { signal }).then(
@@ -69,14 +79,17 @@ export async function previewKind(
   const crd = await client.get({ ...customResourceDefinitions, namespace: "", name }, { signal });
   const taken = findTakenCrd(crd);
   const isServed = crd !== undefined && taken === undefined;
-  const instances = isServed ? (await client.list(servedBy(crd).kind, { signal })).items : [];
+  const instances = isServed ? (await client.list(servedBy(crd).kind, { signal, reduce: withoutDetails })).items : [];
   const kinds = await client.kinds({ signal });
   const refusals = [
     taken,
     present?.metadata.deletionTimestamp === undefined
       ? undefined
       : "it is being deleted, and takes no new code. Delete its instances, and apply it again once it is gone.",
-    findCycle(definition, definitions),
+    findCycle(definition, [
+      ...released,
+      ...definitions.filter((each) => !released.some(({ metadata }) => metadata.name === each.metadata.name)),
+    ]),
     isServed && changesSchema(definition.spec, crd) ? findIncompatibility(definition.spec, crd, instances) : undefined,
     present !== undefined && withdrawnOf(present).includes(revision.name)
       ? withdrawnMessage(definition.spec.kind, revision.name, statusOf(present).revision)
@@ -103,7 +116,22 @@ export async function previewKind(
   let onState = (): void => {};
   let onRead = (): void => onProgress?.(0, lagging.length);
   const listener = { changed: () => onRead(), lookupChanged: () => {}, stateChanged: () => onState() };
-  const options = { client, childClient: client, host, renderer, signal, kindId: hashOf(name) };
+  const unpublished = released.filter(({ metadata, spec }) =>
+    definitions.some(
+      (each) =>
+        each.metadata.name === metadata.name && !jsonEquals(memberAt(each, "spec", "schema", "spec"), spec.schema.spec),
+    ),
+  );
+  const childClient = unpublished.length === 0 ? client : withUnpublishedSchemas(client, unpublished);
+  const options = {
+    client: childClient,
+    childClient,
+    watchesOnlyInstances: true,
+    host,
+    renderer,
+    signal,
+    kindId: hashOf(name),
+  };
   await using kind = new RunningKind(state, options, listener);
   kind.instances.onChange(listener.changed);
   await new Promise<void>((resolve, reject) => {
@@ -125,8 +153,30 @@ export async function previewKind(
     addRunningSecrets: running && runningSecrets(present as KindDefinition, running, kind),
     patienceMs: { outage: 20_000, authorization: 3_000 },
     onProgress,
+  }).catch((cause: unknown) => {
+    throw ApiStatusError.isApiStatusError(cause)
+      ? new SlipwayError(`${name}: ${cause.message}`, { code: "READ_FAILED" })
+      : cause;
   });
   return { ...preview, moving };
+}
+
+/** Leaves out the largest parts of an instance, which the checks over all instances do not need. */
+function withoutDetails(instance: KubernetesObject): KubernetesObject {
+  const { [recordAnnotation]: _, [lastAppliedAnnotation]: __, ...annotations } = instance.metadata.annotations ?? {};
+  const managedFields = objectsAt(instance, "metadata", "managedFields").map(({ fieldsV1: _, ...entry }) => entry);
+  const children = recordedChildren(instance).map(({ apiVersion, kind, namespace, name, isLeftBehind }) => ({
+    apiVersion,
+    kind,
+    namespace,
+    name,
+    isLeftBehind,
+  }));
+  return {
+    ...instance,
+    metadata: { ...instance.metadata, annotations, managedFields },
+    status: { ...objectAt(instance, "status"), children },
+  };
 }
 
 /** The keys of the instances that a rollout of `revision` would move. `present` is the definition that the cluster has. */

@@ -26,6 +26,8 @@ export interface KindOptions {
   readonly lacksOperators?: boolean | undefined;
   /** The value of the kind's label. */
   readonly kindId: string;
+  /** Whether only the instances are watched. Their objects must then be given to `children.assume`. @default false */
+  readonly watchesOnlyInstances?: boolean | undefined;
   /** What all kinds of a controller share, so that their memory has one limit. @default the kind has its own */
   readonly shared?: Pick<RunningKind, "readBudget" | "recentLists"> | undefined;
   readonly onDataDeleted?: ((definition: string, instance: string, message: string) => void) | undefined;
@@ -82,7 +84,9 @@ export class RunningKind implements AsyncDisposable {
   constructor(state: KindState, options: KindOptions, listener: KindListener) {
     const { client, childClient, host, kindId } = options;
     const { signal, end } = abortScope(options.signal);
-    const { creates } = state.definition.spec;
+    const [created, read] = options.watchesOnlyInstances
+      ? [[], []]
+      : [servedAmong(state.definition.spec.creates, state.kinds), readResources(state)];
     const shared = { host, signal, fieldManager: controllerManager };
     const selectionOf = (): { labelSelector: string } => ({ labelSelector: `${kindLabel}=${kindId}` });
     this.state = state;
@@ -100,8 +104,8 @@ export class RunningKind implements AsyncDisposable {
     // No edit is seen before all instances are listed, so the many children must not slow that down.
     const after = this.#instanceStore.whenComplete;
     this.#childCluster = new CachedClient({ ...quiet, client: childClient, selectionOf, transform: packChild, after });
-    this.children = new ChildCache(this.#childCluster, servedAmong(creates, state.kinds), listener);
-    this.lookups = new LookupWatches(childClient, readResources(state), signal, {
+    this.children = new ChildCache(this.#childCluster, created, listener);
+    this.lookups = new LookupWatches(childClient, read, signal, {
       changed: (key) => listener.lookupChanged(key),
       stateChanged: () => listener.stateChanged(),
     });

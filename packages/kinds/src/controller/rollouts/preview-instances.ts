@@ -1,8 +1,11 @@
 import { mapBounded, type Reader } from "@slipway/deploy/reconcile";
 import type { KubernetesObject } from "@slipway/objects";
+import { instanceLabel, secretLabel } from "../../definition/names.ts";
 import type { Revision } from "../../definition/revision.ts";
 import { hasUnseenEdit, rolloutInstanceOf } from "../../rollout-model/instance.ts";
-import type { RunningKind } from "../instances/running-kind.ts";
+import { listObjectsOf } from "../instances/cache/list-objects.ts";
+import { parentOf } from "../instances/parent.ts";
+import { type RunningKind, servedAmong } from "../instances/running-kind.ts";
 import { type InstancePreview, type PreviewAttempt, previewInstance } from "./preview-instance.ts";
 import type { AddRunningSecrets } from "./running-secrets.ts";
 
@@ -42,7 +45,7 @@ export async function previewInstances(
   let done = 0;
   let [open, sinceMs]: [readonly string[], number | undefined] = [keys, undefined];
   for (let pauseMs = 500; ; pauseMs = Math.min(pauseMs * 2, 5_000)) {
-    await mapBounded(open, concurrency, async (key) => {
+    await inPages(open, concurrency, kind, async (key) => {
       if (isObsolete()) return;
       await options.giveWay?.();
       const cached = kind.instances.get(key);
@@ -65,6 +68,36 @@ export async function previewInstances(
     await sleep(pauseMs, kind);
   }
   return keys.flatMap((key) => attempts.get(key) ?? []).map(withoutFault);
+}
+
+/** The ids of so many instances fit into one label selector. */
+const pageSize = 150;
+
+/** Where the children are not watched, this lists those of one page of instances at a time, so that memory stays flat. */
+async function inPages(
+  keys: readonly string[],
+  concurrency: number,
+  kind: RunningKind,
+  work: (key: string) => Promise<void>,
+): Promise<void> {
+  const { watchesOnlyInstances, childClient, signal } = kind.options;
+  if (!watchesOnlyInstances) return void (await mapBounded(keys, concurrency, work));
+  const resources = servedAmong(kind.state.definition.spec.creates, kind.state.kinds);
+  for (let start = 0; start < keys.length; start += pageSize) {
+    const page = keys.slice(start, start + pageSize);
+    const parents = page.flatMap((key) => kind.instances.get(key) ?? []).map((each) => parentOf(each, kind.name));
+    const objects = parents.length === 0 ? [] : await listObjectsOf(parents, resources, childClient, signal);
+    const idOf = ({ metadata: { labels = {} } }: KubernetesObject): string | undefined =>
+      labels[instanceLabel] ?? labels[secretLabel];
+    const assumed = parents.map((parent) =>
+      kind.children.assume(
+        parent,
+        objects.filter((each) => idOf(each) === parent.labels[instanceLabel]),
+      ),
+    );
+    await mapBounded(page, concurrency, work);
+    for (const each of assumed) each[Symbol.dispose]();
+  }
 }
 
 /** A status may lag behind, or be missing, so the present code shows whether a failure is new. */

@@ -1,9 +1,11 @@
-import { type DefinitionStatus, statusOf } from "../../definition/definition-status.ts";
+import { byCodeUnit } from "@slipway/objects";
+import { type DefinitionStatus, type RolloutStatus, statusOf } from "../../definition/definition-status.ts";
 import type { KindDefinition } from "../../definition/kind-definition.ts";
-import type { ReconcileOutcome } from "../../definition/outcome.ts";
+import { type ReconcileOutcome, reconciling } from "../../definition/outcome.ts";
 import type { KindRevisions } from "../../rollout-model/assignment.ts";
 import { outcomeOf } from "../../rollout-model/describe.ts";
 import type { RolloutInstance } from "../../rollout-model/instance.ts";
+import { findNestedWait } from "../../rollout-model/nested-kinds.ts";
 import { afterCheck, nextStep, type RolloutClock } from "../../rollout-model/next-step.ts";
 import {
   dependsOnlyOnUnready,
@@ -13,6 +15,7 @@ import {
   type KindRollout,
   phaseOf,
   rolloutOf,
+  withoutProgress,
 } from "../../rollout-model/phase.ts";
 import { afterWaveLimit, waveLimitMs } from "../../rollout-model/wave-limit.ts";
 import type { InstanceController } from "../instances/instance-controller.ts";
@@ -21,11 +24,22 @@ import { checkRevision } from "./check-revision.ts";
 /** How long a new leader gets to look at the instances of a rollout that is under way, in milliseconds. */
 const firstLookMs = 5_000;
 
+/** A GitOps tool writes the definitions of one commit within this time, and a server takes up a new schema, in milliseconds. */
+const sameReleaseMs = 5_000;
+
+interface StepResult {
+  readonly outcome: ReconcileOutcome;
+  readonly status: DefinitionStatus;
+  readonly delayMs: number | undefined;
+}
+
 /** Carries out what the model decides about the rollouts of one kind. */
 export class RolloutRunner {
   readonly #controller: InstanceController;
   /** The instances whose children the revision changes, from its check. It only orders the waves, so it may be lost. */
   #affected: ReadonlySet<string> = new Set();
+  /** The revision that has failed its check, the nested kinds that it was checked with, and when it first failed with them. */
+  #rejected: { readonly checked: string; readonly sinceMs: number } | undefined;
   #informedMs: number | undefined;
   #wave: { readonly name: string; readonly sinceMs: number } | undefined;
 
@@ -37,32 +51,68 @@ export class RolloutRunner {
    * Takes the next step in the rollout of the latest revision. The caller stores the status; only then do instances move.
    *
    * @param isObsolete ends a long check early
+   * @param nested the present definitions of the kinds that this one nests
    */
   async step(
     definition: KindDefinition,
     revisions: KindRevisions,
     isObsolete: () => boolean,
-  ): Promise<{
-    readonly outcome: ReconcileOutcome;
-    readonly status: DefinitionStatus;
-    readonly delayMs: number | undefined;
-  }> {
+    nested: () => readonly KindDefinition[],
+  ): Promise<StepResult> {
     this.#informedMs ??= this.#clock().nowMs + (statusOf(definition).rollout?.waves ? firstLookMs : 0);
     let rollout = this.#load(definition, revisions);
     if (this.#waveTimeLeft(rollout) === 0) {
       rollout = { ...rollout, status: afterWaveLimit(rollout), instances: this.#instances() };
     }
+    const { waitsFor, ...begun } = this.#withSecondChance(rollout.status, nested());
+    rollout = { ...rollout, status: begun };
+    const awaitNested = (): StepResult | undefined => {
+      const wait = findNestedWait(rollout.kind, { ...begun, waitsFor }, nested());
+      return (
+        wait && {
+          outcome: wait.outcome,
+          status: { rollout: { ...begun, waitsFor: wait.waitsFor } },
+          delayMs: undefined,
+        }
+      );
+    };
     let step = nextStep(rollout, this.#affected, this.#clock());
     while (step.action === "check") {
+      const [early, checkedWith] = [awaitNested(), nested()];
+      if (early !== undefined) return early;
       rollout = await this.#check(rollout, step.keys, revisions, isObsolete);
+      const late = awaitNested() ?? (rollout.status.stopped && this.#deferRejection(begun, checkedWith));
+      if (late !== undefined) return late;
       step = nextStep(rollout, this.#affected, this.#clock());
     }
+    const beforeWave = (step.status.waves ?? 0) > (begun.waves ?? 0) ? awaitNested() : undefined;
+    if (beforeWave !== undefined) return beforeWave;
     const after = { ...rollout, status: step.status };
     const phase = phaseOf(after);
     const completedRevisions = completedAfter(definition, revisions, phase.name === "complete");
     const delayMs = step.delayMs ?? this.#waveTimeLeft(after);
     const counts = this.#controller.kind.instances.revisions.counts(step.status.revision);
     return { outcome: outcomeOf(phase, after, counts), status: { rollout: step.status, completedRevisions }, delayMs };
+  }
+
+  /** A rejected revision is checked again once a nested kind has changed, because it may have lacked a field of that. */
+  #withSecondChance(status: RolloutStatus, nested: readonly KindDefinition[]): RolloutStatus {
+    if (status.stopped?.reason !== "RevisionRejected" || nested.length === 0) return status;
+    this.#rejected ??= { checked: keyOfCheck(status, nested), sinceMs: 0 };
+    return this.#rejected.checked === keyOfCheck(status, nested) ? status : withoutProgress(status);
+  }
+
+  /** Has a failed check repeated a moment later, in case a nested kind of the same release is still on its way. */
+  #deferRejection(status: RolloutStatus, nested: readonly KindDefinition[]): StepResult | undefined {
+    const [checked, { nowMs }] = [keyOfCheck(status, nested), this.#clock()];
+    if (this.#rejected?.checked !== checked) this.#rejected = { checked, sinceMs: nowMs };
+    const delayMs = this.#rejected.sinceMs + sameReleaseMs - nowMs;
+    if (nested.length === 0 || delayMs <= 0) return undefined;
+    return {
+      outcome: reconciling("RollingOut", `checking revision ${status.revision}`),
+      status: { rollout: status },
+      delayMs,
+    };
   }
 
   /** Whether the change of an instance may lead to the next step. */
@@ -135,4 +185,8 @@ function completedAfter(
     (each) => known.has(each) && !withdrawn.includes(each) && !(isComplete && each === latest),
   );
   return [...earlier, ...(isComplete ? [latest] : [])];
+}
+
+function keyOfCheck({ revision }: RolloutStatus, nested: readonly KindDefinition[]): string {
+  return [revision, ...nested.map(({ metadata }) => `${metadata.uid}/${metadata.generation}`).sort(byCodeUnit)].join();
 }

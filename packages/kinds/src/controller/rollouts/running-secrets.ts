@@ -22,7 +22,7 @@ export function runningSecrets(published: KindDefinition, latest: Revision, kind
   const { reads = [], fixedReads } = published.spec;
   const readsSecrets = [...reads, ...(fixedReads ?? []).map(({ resource }) => resource)].includes("secrets");
   // Code that is older than the definition may read Secrets although `reads` no longer has them.
-  const allowed = { reads: readsSecrets ? reads : [...reads, "secrets"], fixedReads };
+  const allowed = { ...published.spec, reads: readsSecrets ? reads : [...reads, "secrets"] };
   const revisions = new Map<string, Promise<Revision | undefined>>([[latest.name, Promise.resolve(latest)]]);
   const read = async (name: string): Promise<Revision | undefined> => {
     const stored = await client.get({ ...controllerRevisions, namespace: kindsNamespace, name }, { signal });

@@ -1,10 +1,11 @@
 import { readFile, realpath } from "node:fs/promises";
 import { basename } from "node:path";
-import { type JsonObject, type KubernetesObject, SlipwayError } from "@slipway/objects";
+import { type JsonObject, type KubernetesObject, objectAt, SlipwayError } from "@slipway/objects";
 import { assembleKind } from "../../author/assemble.ts";
 import { withKubernetesTypes } from "../../author/expand-kubernetes-types.ts";
 import type { KindDefinition } from "../../definition/kind-definition.ts";
 import type { Description } from "../../guest/protocol.ts";
+import { convertSchema } from "../../schema/convert.ts";
 import { Thread } from "../sandbox/thread.ts";
 import { bundleModule } from "./bundle.ts";
 import { KindError } from "./kind-error.ts";
@@ -15,12 +16,14 @@ export interface BuiltKind {
   readonly objects: KubernetesObject[];
   /** The author's own files, with absolute paths. */
   readonly files: string[];
+  /** The keys that its `config` schema declares. @default it has no such schema */
+  readonly configKeys?: readonly string[] | "any" | undefined;
 }
 
-/** Bundles a module and assembles its objects. `configFor` is told whether the module has a config schema. */
+/** Bundles a module and assembles its objects. `configFor` is told which keys the module declares. */
 export async function buildWith(
   modulePath: string,
-  configFor: (hasSchema: boolean) => JsonObject | "skipped" | undefined,
+  configFor: (kind: Pick<BuiltKind, "configKeys">) => JsonObject | "skipped" | undefined,
 ): Promise<BuiltKind> {
   const [module, source] = await Promise.all([realpath(modulePath), readFile(modulePath, "utf8")]).catch((cause) => {
     const fact = cause.code === "ENOENT" ? "there is no such file." : `cannot be read: ${cause.message}`;
@@ -35,14 +38,15 @@ export async function buildWith(
   }
   const description: Description = await withKubernetesTypes(JSON.parse(outcome.text));
   const { bundle, sourceMap } = description.settings.rollout === undefined ? code : await bundleModule(module, false);
-  const assembled = assembleKind(
-    description,
-    { bundle, sourceMap },
-    configFor(description.schemas.config !== undefined),
-    calls,
-  );
-  if (!("problems" in assembled)) return { ...assembled, files };
+  const configKeys = description.schemas.config && keysOf(convertSchema(description.schemas.config, "config").schema);
+  const assembled = assembleKind(description, { bundle, sourceMap }, configFor({ configKeys }), calls);
+  if (!("problems" in assembled)) return { ...assembled, files, configKeys };
   throw new KindError(assembled.problems.map((text) => `${name}${lineOf(text, source)}: ${text}`).join("\n"), files);
+}
+
+function keysOf(schema: JsonObject | undefined): BuiltKind["configKeys"] {
+  const isOpen = schema?.additionalProperties || schema?.["x-kubernetes-preserve-unknown-fields"];
+  return isOpen ? "any" : Object.keys(objectAt(schema, "properties"));
 }
 
 /** Schemas do not record where they were written, so this follows the problem's field path through the text. */

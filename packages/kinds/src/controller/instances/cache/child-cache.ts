@@ -103,7 +103,9 @@ export class ChildCache {
       assumed !== undefined && assumed.namespace === metadata.namespace
         ? [...assumed.objects.values()]
         : (this.#byInstance.get(id) ?? []).flatMap(({ store, namespace, name }) => store.get(namespace, name) ?? []);
-    return labelled.filter(({ metadata: { namespace } }) => namespace === (metadata.namespace ?? namespace));
+    return labelled.filter(
+      ({ metadata: { namespace } }) => !namespace || namespace === (metadata.namespace ?? namespace),
+    );
   }
 
   /** Until the result is disposed, the instance has these objects and those that are written, whatever the watches say. */

@@ -2,24 +2,27 @@ import type { Parent } from "@slipway/deploy/reconcile";
 import type { ApiResource, KubeClient, KubernetesObject } from "@slipway/objects";
 import { instanceLabel, kindLabel, secretLabel } from "../../../definition/names.ts";
 
-/** Lists from the cluster what a `ChildCache` holds for one instance: the objects with its labels, and its generated Secret. */
+/** Lists from the cluster what a `ChildCache` holds for some instances of a kind: their children and generated Secrets. */
 export async function listObjectsOf(
-  { labels, object }: Parent,
+  parents: readonly Parent[],
   resources: readonly ApiResource[],
   client: KubeClient,
   signal: AbortSignal,
 ): Promise<readonly KubernetesObject[]> {
-  const { namespace } = object.metadata;
-  const [ofKind, id] = [`${kindLabel}=${labels[kindLabel]}`, labels[instanceLabel]];
-  const children = `${ofKind},${instanceLabel}=${id}`;
-  const generated = `${ofKind},${secretLabel}=${id},!${instanceLabel}`;
-  const lists = resources
-    .filter(({ namespaced }) => namespaced || namespace === undefined)
-    .flatMap(({ group, version, kind }) => {
-      const selectors = group === "" && kind === "Secret" ? [children, generated] : [children];
-      return selectors.map((labelSelector) =>
-        client.list({ group, version, kind }, { namespace, labelSelector, signal }),
-      );
-    });
+  const namespaces = new Set(parents.map(({ object }) => object.metadata.namespace));
+  const [namespace] = namespaces.size === 1 ? namespaces : [];
+  const ids = parents.map(({ labels }) => labels[instanceLabel]);
+  const [ofKind, isAmong] = [
+    `${kindLabel}=${parents[0]?.labels[kindLabel]}`,
+    ids.length === 1 ? `=${ids}` : ` in (${ids})`,
+  ];
+  const children = `${ofKind},${instanceLabel}${isAmong}`;
+  const generated = `${ofKind},${secretLabel}${isAmong},!${instanceLabel}`;
+  const lists = resources.flatMap(({ group, version, kind, namespaced }) => {
+    const selectors = group === "" && kind === "Secret" ? [children, generated] : [children];
+    return selectors.map((labelSelector) =>
+      client.list({ group, version, kind }, { namespace: namespaced ? namespace : undefined, labelSelector, signal }),
+    );
+  });
   return (await Promise.all(lists)).flatMap(({ items }) => items);
 }

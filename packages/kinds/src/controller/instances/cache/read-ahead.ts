@@ -17,7 +17,7 @@ export async function readAhead(key: string, kind: RunningKind): Promise<Disposa
   const { childClient, signal } = kind.options;
   const parent = parentOf(instance, kind.name);
   try {
-    const objects = await listObjectsOf(parent, servedAmong(definition.spec.creates, kinds), childClient, signal);
+    const objects = await listObjectsOf([parent], servedAmong(definition.spec.creates, kinds), childClient, signal);
     const isSame = kind.instances.get(key)?.metadata.uid === instance.metadata.uid;
     return isSame ? kind.children.assume(parent, objects) : undefined;
   } catch (error) {

@@ -31,7 +31,7 @@ export function passOptions(
   const { object: instance } = parent;
   const { state } = kind;
   const { host, signal } = kind.options;
-  const recorded = [...recordedChildren(instance), ...restoredChildren(instance, rendered)];
+  const recorded = [...recordedChildren(instance), ...restoredChildren(instance, rendered, state.kinds)];
   const recordOf = (child: KubernetesObject): ChildRecord | undefined =>
     recorded.find((each) => formatObjectKey(refOfChild(each)) === formatObjectKey(refOf(child)));
   return {

@@ -1,45 +1,88 @@
 import { hasReason } from "@slipway/controller";
-import { deleteChildren, refOfChild } from "@slipway/deploy/reconcile";
-import { formatReference, textsAt } from "@slipway/objects";
+import { deleteChildren, faultOf, refOfChild } from "@slipway/deploy/reconcile";
+import { formatReference, type KubernetesObject, type ObjectRef, textsAt } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
-import { controllerManager, listSome } from "../../../definition/names.ts";
+import { controllerManager, formatKey, listSome } from "../../../definition/names.ts";
 import { reconciling } from "../../../definition/outcome.ts";
 import { setFinalizer } from "../../conditions.ts";
 import { recordedChildren } from "../children/pass-options.ts";
 import type { InstancePass } from "../instance-pass.ts";
 import { isKeptNamespace } from "../prune/left-behind.ts";
 import type { RunningKind } from "../running-kind.ts";
+import { briefFaultMs } from "../status/fault-timer.ts";
 import type { Report } from "../status/instance-status.ts";
+import { hasOrphans, readClusterChildren, recordedClusterChildren } from "./cluster-children.ts";
 
-/** The finalizer of instances whose children wait for each other, or whose deletion needs a warning. Kubernetes collects all other children. */
+/** The finalizer of instances whose children wait for each other or cannot have an owner, or whose deletion needs a warning. Kubernetes collects all other children. */
 export const childrenFinalizer = "slipway/children";
 
 /** Deletes the children in order, without the kind's code. Returns `undefined` once the instance is let go. */
-export async function finalizeInstance({ instance, objects, kind }: InstancePass): Promise<Report | undefined> {
-  const cached = [...objects.values()];
-  const { client, childClient, signal } = kind.options;
+export async function finalizeInstance(pass: InstancePass): Promise<Report | undefined> {
+  const { instance, objects, memory, kind } = pass;
+  const { client, host, signal } = kind.options;
   const finalizers = textsAt(instance, "metadata", "finalizers");
   if (!finalizers.includes(childrenFinalizer)) return undefined;
-  const going = finalizers.includes("orphan")
-    ? []
-    : await deleteChildren(instance, recordedChildren(instance), cached, childClient, { signal }).catch(
-        (error: unknown) => (hasReason(error, "Forbidden") && hasLostRights(kind) ? [] : Promise.reject(error)),
-      );
+  const orphans = finalizers.includes("orphan") || memory.isOrphaning === true;
+  const { going, left = [], why } = orphans ? { going: [] } : await deleteNext(pass);
   if (going.length > 0) {
-    const names = listSome(going.map(refOfChild).map(formatReference));
-    return { outcome: reconciling("Deleting", `waiting for the deletion of ${names}`), polls: true };
+    return {
+      outcome: reconciling("Deleting", `waiting for the deletion of ${listSome(going.map(formatReference))}`),
+      polls: true,
+    };
   }
   await setFinalizer(instance, childrenFinalizer, false, client, { signal });
-  const namespaces = finalizers.includes("orphan") ? [] : cached.filter(isKeptNamespace).map(refOf);
-  if (namespaces.length === 0) return undefined;
-  const message = `Left behind, without the instance's quotas and policies: ${listSome(namespaces.map(formatReference))}`;
-  await kind.cluster.recordEvent(instance, {
-    type: "Warning",
-    reason: "LeftBehind",
-    message,
-    component: controllerManager,
-  });
+  const warn = (message: string): Promise<void> =>
+    kind.cluster.recordEvent(instance, {
+      type: "Warning",
+      reason: "LeftBehind",
+      message,
+      component: controllerManager,
+    });
+  if (left.length > 0) {
+    const message = `Left behind, because ${why}: ${listSome(left.map(formatReference))}`;
+    host.logError(`${instance.kind} ${formatKey(instance.metadata)}`, message); // a terminating namespace takes no Event
+    await warn(message);
+  }
+  const namespaces = orphans ? [] : [...objects.values()].filter(isKeptNamespace).map(refOf).map(formatReference);
+  if (namespaces.length > 0)
+    await warn(`Left behind, without the instance's quotas and policies: ${listSome(namespaces)}`);
   return undefined;
+}
+
+interface DeletionStep {
+  /** The children whose deletion has to end first. */
+  readonly going: readonly ObjectRef[];
+  /** The cluster-scoped children that stay although they are not marked to, and why. */
+  readonly left?: readonly ObjectRef[];
+  readonly why?: string;
+}
+
+async function deleteNext({ instance, objects, memory, kind }: InstancePass): Promise<DeletionStep> {
+  const { childClient, signal } = kind.options;
+  const [parent, cached] = [{ ...memory.marks, object: instance }, [...objects.values()]];
+  try {
+    const beyond = await readClusterChildren(parent, kind);
+    const [ownerless, left] = hasOrphans(parent, cached) ? [[], beyond.map(refOf)] : [beyond, []];
+    const going = await deleteChildren(
+      instance,
+      recordedChildren(instance),
+      cached,
+      childClient,
+      { signal },
+      ownerless,
+    );
+    return { going: going.map(refOfChild), left, why: "the instance's other children were orphaned" };
+  } catch (error) {
+    if (!hasReason(error, "Forbidden") || !(hasLostRights(kind) || isLastingRefusal(error, instance, kind)))
+      throw error;
+    return { going: [], left: recordedClusterChildren(instance), why: "the kind has lost its rights" };
+  }
+}
+
+/** A server that has just started refuses everybody, so a missing right counts only after a while. A webhook's denial never does. */
+function isLastingRefusal(error: unknown, instance: KubernetesObject, { options }: RunningKind): boolean {
+  const waitedMs = options.host.now().getTime() - Date.parse(instance.metadata.deletionTimestamp ?? "");
+  return faultOf(error) === "authorization" && waitedMs >= briefFaultMs && recordedClusterChildren(instance).length > 0;
 }
 
 /** A GitOps tool deletes the kind's roles with its definition, and open watches do not notice. Kubernetes then collects the children. */

@@ -72,7 +72,7 @@ export async function readLiveInstance(
   const parent = parentOf(instance, published.metadata.name ?? "");
   const kinds = await client.kinds({ signal });
   const secrets = new SecretValues();
-  const objects = await listObjectsOf(parent, servedAmong(creates, kinds), client, signal);
+  const objects = await listObjectsOf([parent], servedAmong(creates, kinds), client, signal);
   const children = objects.filter((object) => isManagedBy(parent, object));
   for (const each of objects) if (each.metadata.labels?.[secretLabel]) secrets.addGenerated(decodedDataOf(each));
   const mask = <Value extends JsonValue>(value: Value): Value => masked(value, secrets) as Value; // only texts change

@@ -98,7 +98,7 @@ export function knownStateOf({ parent, cached }: Pick<RenderRequest, "parent" | 
 /** Runs `work` within the budget for reads, which may start it a second time. */
 async function withResolver<Result>(
   request: RenderRequest,
-  { reads, fixedReads }: AllowedReads,
+  { reads, fixedReads, clusterReads }: AllowedReads,
   kind: RunningKind,
   work: (options: ResolverOptions) => Promise<Result>,
 ): Promise<Result> {
@@ -109,7 +109,14 @@ async function withResolver<Result>(
   if (typeof spec === "string") throw new RenderFailure("RenderFailed", spec);
   const input = { name, spec, ...knownStateOf(request) };
   const source = clusterSource({ client, kinds: kind.state.kinds, signal, onRead });
-  const options = { renderer, revision, input, bounds: { reads, fixedReads, namespace }, source, secrets };
+  const options = {
+    renderer,
+    revision,
+    input,
+    bounds: { reads, fixedReads, clusterReads, namespace },
+    source,
+    secrets,
+  };
   const expectedBytes = bytesRead(applied?.reads ?? []);
   return kind.readBudget.run(namespace || kind.name, expectedBytes, (maxBytes) => work({ ...options, maxBytes }));
 }
@@ -133,7 +140,12 @@ async function render(
   }
 
   const { definition, kinds } = kind.state;
-  const bounds = { creates: definition.spec.creates, kinds, namespace: options.bounds.namespace };
+  const bounds = {
+    creates: definition.spec.creates,
+    clusterCreates: definition.spec.clusterCreates,
+    kinds,
+    namespace: options.bounds.namespace,
+  };
   const permissions = result.children.map((child) => ({ child, ...judgeChild(child, bounds) }));
   const refusals = permissions.flatMap((each) => (each.is === "refused" ? [each.message] : []));
   if (refusals.length > 0) return stalled("NotAllowed", listSome(refusals, " ", 3));

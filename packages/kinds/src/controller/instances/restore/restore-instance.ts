@@ -10,6 +10,7 @@ import {
   reclaimPatch,
 } from "@slipway/deploy/reconcile";
 import {
+  type ApiResource,
   ApiStatusError,
   type Compiled,
   groupOf,
@@ -103,7 +104,11 @@ function placeOf(instance: KubernetesObject, child: JsonValue | undefined): stri
 }
 
 /** The records of the children of which the backup knows more than their objects show, and the status nothing. */
-export function restoredChildren(instance: KubernetesObject, rendered: Rendered): readonly ChildRecord[] {
+export function restoredChildren(
+  instance: KubernetesObject,
+  rendered: Rendered,
+  kinds: readonly ApiResource[],
+): readonly ChildRecord[] {
   const record = restoredRecordOf(instance);
   if (record === undefined) return [];
   const known = new Set(objectsAt(instance, "status", "children").map((child) => placeOf(instance, child)));
@@ -112,7 +117,9 @@ export function restoredChildren(instance: KubernetesObject, rendered: Rendered)
   const namespaces = { former: record.namespace, present: instance.metadata.namespace ?? "" };
   return record.children.flatMap(({ completedSpec, holdsData, reported, ...recorded }): ChildRecord[] => {
     if (known.has(placeOf(instance, recorded))) return [];
-    const child = { ...recorded, namespace: instance.metadata.namespace ?? recorded.namespace };
+    const resource = kinds.find(({ group, kind }) => group === groupOf(recorded.apiVersion) && kind === recorded.kind);
+    const namespace = resource?.namespaced === false ? undefined : (instance.metadata.namespace ?? recorded.namespace);
+    const child = { ...recorded, namespace };
     const body = wanted.get(placeOf(instance, child));
     const data = holdsData && { holdsData: "it did before the restore" };
     if (!isJsonObject(body)) {
@@ -144,7 +151,8 @@ export async function reclaimChildren(
   const recorded = objectsAt(instance, "status", "children");
   const uids = new Set(recorded.map((child) => textAt(child, "uid").slice(0, 8)));
   const patches = [parent, ...formers]
-    .flatMap((each) => kind.children.of(each))
+    // A cluster-scoped child with a former id still belongs to the original, in its own namespace.
+    .flatMap((each) => kind.children.of(each).filter(({ metadata }) => each === parent || metadata.namespace))
     .filter(({ metadata }) => metadata.labels?.[instanceLabel] !== undefined && !metadata.deletionTimestamp)
     // A server that tracks no managers would otherwise get this patch in every pass.
     .filter(({ metadata }) => metadata.managedFields !== undefined || !uids.has(metadata.uid?.slice(0, 8) ?? ""))

@@ -1,0 +1,43 @@
+/** Keeps a run from pruning a kind that has instances. Its deletion could not be taken back before they are all gone. */
+import type { ApiResource, KubeClient, ObjectRef, RequestOptions } from "@slipway/objects";
+import { listFirst } from "@slipway/objects/internal";
+import { hasStatusCode } from "../live/verdict.ts";
+import type { Removal } from "../model/change.ts";
+
+interface Access extends RequestOptions {
+  readonly client: KubeClient;
+  readonly kinds: readonly ApiResource[];
+}
+
+/** Blocks the deletion of each such KindDefinition, and keeps its account and its roles. */
+export async function protectKindsInUse(removals: readonly Removal[], access: Access): Promise<readonly Removal[]> {
+  let result = removals;
+  for (const { action, ref } of removals) {
+    if (action !== "delete" || ref.group !== "kinds.slipway" || ref.kind !== "KindDefinition") continue;
+    const fact = await describeInstances(ref.name, access);
+    if (fact === undefined) continue;
+    result = result.map((each): Removal => {
+      if (each.ref === ref)
+        return { action: "blocked", ref, reason: `${fact}. Put the kind back into the input, or delete them first.` };
+      const isNeeded = each.action === "delete" && isRightOf(ref.name, each.ref);
+      return isNeeded ? { action: "keep", ref: each.ref, reason: `still used by KindDefinition/${ref.name}` } : each;
+    });
+  }
+  return result;
+}
+
+async function describeInstances(definition: string, { client, kinds, signal }: Access): Promise<string | undefined> {
+  const served = kinds.find(({ resource, group }) => `${resource}.${group}` === definition);
+  try {
+    const { items = [] } = (served && (await client.listMetadata(served, { signal }))) ?? {};
+    const names = items.map(({ metadata: { namespace, name } }) => [namespace, name].filter(Boolean).join("/"));
+    return names.length === 0 ? undefined : `it has instances: ${listFirst(names, 5)}`;
+  } catch (error) {
+    if (hasStatusCode(error, 403)) return "it may have instances, which you are not allowed to list";
+    throw error;
+  }
+}
+
+function isRightOf(definition: string, { kind, name }: ObjectRef): boolean {
+  return kind === "ServiceAccount" ? name === definition : `${name}:`.startsWith(`slipway:kind:${definition}:`);
+}

@@ -1,0 +1,42 @@
+/** A cluster-scoped child cannot have a namespaced owner, so Kubernetes does not collect it. The instance's finalizer does. */
+import { isKept, isManagedBy, type Parent, refOfChild } from "@slipway/deploy/reconcile";
+import { type Compiled, groupOf, type KubernetesObject, type ObjectRef, textAt } from "@slipway/objects";
+import { listObjectsOf } from "../cache/list-objects.ts";
+import { recordedChildren } from "../children/pass-options.ts";
+import { type KindState, type RunningKind, servedAmong } from "../running-kind.ts";
+
+export function rendersClusterChildren(children: readonly Compiled[], { definition, kinds }: KindState): boolean {
+  return servedAmong(definition.spec.clusterCreates, kinds).some(({ group, kind }) =>
+    children.some(
+      ({ value }) => textAt(value.toJSON(), "kind") === kind && groupOf(textAt(value.toJSON(), "apiVersion")) === group,
+    ),
+  );
+}
+
+/** Reads those that go with a namespaced instance from the cluster, because one that the cache lacks would stay for good. */
+export async function readClusterChildren(
+  parent: Parent,
+  { state, options }: RunningKind,
+): Promise<readonly KubernetesObject[]> {
+  if (parent.object.metadata.namespace === undefined) return [];
+  const resources = servedAmong(state.definition.spec.creates, state.kinds).filter(({ namespaced }) => !namespaced);
+  const found = await listObjectsOf([parent], resources, options.childClient, options.signal);
+  return found.filter((child) => isManagedBy(parent, child) && !isKept(child));
+}
+
+export function recordedClusterChildren(instance: KubernetesObject): readonly ObjectRef[] {
+  return recordedChildren(instance)
+    .map(refOfChild)
+    .filter(({ namespace }) => namespace === "" && instance.metadata.namespace !== undefined);
+}
+
+/** An orphan deletion loses its finalizer within seconds. It then shows only in namespaced children without their owner. */
+export function hasOrphans(parent: Parent, objects: readonly KubernetesObject[]): boolean {
+  return objects.some(
+    (child) =>
+      child.metadata.namespace !== undefined &&
+      isManagedBy(parent, child) &&
+      !isKept(child) &&
+      !child.metadata.ownerReferences?.some(({ uid }) => uid === parent.object.metadata.uid),
+  );
+}

@@ -1,0 +1,34 @@
+/** One config serves several kinds. */
+import { type JsonObject, SlipwayError, suggest } from "@slipway/objects";
+import type { BuiltKind } from "./build/index.ts";
+
+type Declaring = Pick<BuiltKind, "configKeys">;
+
+/** Builds a module with those keys of `config` that its schema declares. */
+export async function buildModule(module: string, config: JsonObject | undefined): Promise<BuiltKind> {
+  const { buildWith } = await import("./build/build-module.ts");
+  return buildWith(module, (kind) =>
+    Object.fromEntries(Object.entries(config ?? {}).filter(([key]) => declares(kind, key))),
+  );
+}
+
+function declares({ configKeys = [] }: Declaring, key: string): boolean {
+  return configKeys === "any" || configKeys.includes(key);
+}
+
+export function undeclaredKeys(config: JsonObject | undefined, kinds: readonly Declaring[]): readonly string[] {
+  return Object.keys(config ?? {}).filter((key) => !kinds.some((kind) => declares(kind, key)));
+}
+
+/** @throws {SlipwayError} `INVALID_KIND` if none of the kinds declares one of the keys. */
+export function refuseUndeclared(config: JsonObject | undefined, kinds: readonly Declaring[], file?: string): void {
+  const problems = undeclaredKeys(config, kinds).map((key) => {
+    const meant = suggest(
+      key,
+      kinds.flatMap(({ configKeys = [] }) => configKeys),
+    );
+    const remedy = meant === undefined ? "Remove it, or add it to a kind's config schema." : `Did you mean ${meant}?`;
+    return `${file === undefined ? "" : `${file}: `}config.${key}: unknown field, which no kind declares. ${remedy}`;
+  });
+  if (problems.length > 0) throw new SlipwayError(problems.join("\n"), { code: "INVALID_KIND" });
+}
