@@ -24,6 +24,8 @@ export interface Spec {
   readonly disposable?: boolean;
   /** Whether the render waits while the gate `need` is closed. */
   readonly needs?: boolean;
+  /** Only a Vault has it. */
+  readonly tier?: string;
 }
 
 /** Each config is a revision. */
@@ -33,6 +35,7 @@ export interface Config {
   /** The name of the instances that have the flaw. @default all */
   readonly only?: string;
   readonly hasPort?: boolean;
+  readonly hasTier?: boolean;
 }
 
 export const brokenImage = "broken";
@@ -52,7 +55,7 @@ export const childrenOfVault = (name: string, spec: Partial<Spec>) =>
 
 const claim = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
 
-function statefulSet(name: string, { disposable }: Partial<Spec>) {
+function statefulSet(name: string, { disposable, tier = "1" }: Partial<Spec>) {
   const labels = { store: name };
   return {
     apiVersion: "apps/v1",
@@ -60,7 +63,7 @@ function statefulSet(name: string, { disposable }: Partial<Spec>) {
     metadata: { name, ...(disposable && { annotations: { "slipway/prune": "true" } }) },
     spec: {
       selector: { matchLabels: labels },
-      template: { metadata: { labels }, spec: { containers: [{ name: "db", image: "db:1" }] } },
+      template: { metadata: { labels }, spec: { containers: [{ name: "db", image: `db:${tier}` }] } },
       volumeClaimTemplates: [{ metadata: { name: "data" }, spec: claim }],
       persistentVolumeClaimRetentionPolicy: { whenDeleted: "Delete" },
     },
@@ -91,7 +94,9 @@ export function childrenOf(name: string, spec: Spec, config: Config, password: s
     spec.extra && keeps && child("v1", "ConfigMap", { metadata: { name: `${name}-extra` }, data: { release } }),
     spec.volume && keeps && child("v1", "PersistentVolumeClaim", { spec: claim }),
     spec.nested
-      ? child("acme.example/v1", "Vault", { spec: { store, disposable: spec.disposable === true } })
+      ? child("acme.example/v1", "Vault", {
+          spec: { store, disposable: spec.disposable === true, ...(config.hasTier && { tier: "2" }) },
+        })
       : store && statefulSet(name, spec),
     spec.migration &&
       child("batch/v1", "Job", {

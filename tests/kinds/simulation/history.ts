@@ -1,12 +1,13 @@
 /** Draws a history from a seed, and plays it. */
 import { watchInvariants } from "./invariants.ts";
+import { releaseSteps } from "./one-release.ts";
 import { Random } from "./random.ts";
 import { readSteps } from "./read-steps.ts";
 import { comeToRest, restartAtRest } from "./rest.ts";
 import { type StepType, steps } from "./steps.ts";
 import { type Violation, World } from "./world.ts";
 
-const allSteps = { ...steps, ...readSteps };
+const allSteps = { ...steps, ...readSteps, ...releaseSteps };
 type StepName = keyof typeof allSteps;
 
 /** What happens, and how many milliseconds pass before the next step. */
@@ -37,11 +38,13 @@ export function drawHistory(seed: number): Step[] {
     const publish: Step = ["publish", { release: 3, flaw: "crashes later" }, random.pick([2_500, 6_000, 40_000])];
     return [publish, draw(random.pick(names)), draw(random.pick<StepName>(["publish", "undo", "resume", "restore"]))];
   };
-  if (random.chance(25)) return [...orders, ...others, ...drawLateCrash()];
+  const drawRelease = (): Step[] =>
+    random.chance(35) ? [draw("nest a store"), draw(random.pick(names)), draw("release both kinds")] : [];
+  if (random.chance(25)) return [...orders, ...others, ...drawLateCrash(), ...drawRelease()];
   const readNames = someOf(readSteps, "toggle");
   for (let count = 2 + random.below(4); count > 0; count--)
     others.splice(random.below(others.length + 1), 0, draw(random.pick(readNames)));
-  return [...orders, draw("order a store"), ...others, ...drawLateCrash()];
+  return [...orders, draw("order a store"), ...others, ...drawLateCrash(), ...drawRelease()];
 }
 
 /** @param seed decides how long each request takes */

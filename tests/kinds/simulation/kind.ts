@@ -20,7 +20,6 @@ const { first, renamed, vault } = BUILT_MODULES;
 const builtDefinition = (isRenamed: unknown) => (isRenamed ? renamed : first).at(-1) as Live;
 export const roles = [first, vault].flatMap((objects) => objects.slice(0, -1));
 const builtVault = vault.at(-1) as Live;
-export const vaultDefinition: Live = { ...builtVault, spec: { ...builtVault.spec, config: { isVault: true } } };
 
 /** What the platform team has published. */
 export interface Publication {
@@ -31,20 +30,29 @@ export interface Publication {
   readonly isRenamed: boolean;
   /** Whether the field `port` has been added, which takes no new version. */
   readonly hasPort: boolean;
+  /** Whether the Vault has the field `tier`, and the App sets it. */
+  readonly hasTier?: true;
 }
 
 export const progressDeadlineSeconds = 30;
 
-export function definitionOf({ config: given, isRenamed, hasPort, ...settings }: Publication): Live {
+export function definitionOf({ config: given, isRenamed, hasPort, hasTier, ...settings }: Publication): Live {
   const built = builtDefinition(isRenamed);
-  const config = { ...given, isRenamed, hasPort };
+  const config = { ...given, isRenamed, hasPort, ...(hasTier && { hasTier }) };
   const schema = { ...built.spec.schema, spec: specSchemaOf(config) };
   const rollout = { ...settings, maxWave: 2, progressDeadlineSeconds };
   return { ...built, spec: { ...built.spec, config, schema, rollout } } as Live;
 }
 
-export function specSchemaOf({ isVault, isRenamed, hasPort }: JsonObject): JsonObject {
-  const { spec } = (isVault ? vaultDefinition : builtDefinition(isRenamed)).spec.schema;
+export function vaultDefinitionOf({ hasTier }: Publication): Live {
+  const config = { isVault: true, ...(hasTier && { hasTier }) };
+  const schema = { ...builtVault.spec.schema, spec: specSchemaOf(config) };
+  return { ...builtVault, spec: { ...builtVault.spec, config, schema } };
+}
+
+export function specSchemaOf({ isVault, isRenamed, hasPort, hasTier }: JsonObject): JsonObject {
+  const { spec } = (isVault ? builtVault : builtDefinition(isRenamed)).spec.schema;
+  if (isVault && hasTier) return { ...spec, properties: { ...spec.properties, tier: { type: "string" } } };
   const port = { type: "integer", default: defaultPort };
   return hasPort ? { ...spec, properties: { ...spec.properties, port } } : spec;
 }

@@ -27,6 +27,14 @@ const faults: readonly Fault[] = [
     from: 1,
   },
   {
+    name: "a kind does not wait for the kind that it nests",
+    file: "kinds/src/rollout-model/nested-kinds.ts",
+    text: "return [...found].slice(1);",
+    becomes: "return [];",
+    breaks: "inner kinds go first",
+    from: 1,
+  },
+  {
     name: "the generated Secret goes with its instance, although the claim stays",
     file: "kinds/src/controller/instances/secrets/generated-secret.ts",
     text: '"persistentvolumeclaims", ',

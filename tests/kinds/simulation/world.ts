@@ -6,7 +6,7 @@ import { startTestCluster, type TestCluster } from "../../../packages/apiserver/
 import type { Live } from "../live.ts";
 import type { Spec } from "./children.ts";
 import { FaultyController } from "./faults.ts";
-import { definitionOf, kinds, type Publication, roles, vaultDefinition } from "./kind.ts";
+import { definitionOf, kinds, type Publication, roles, vaultDefinitionOf } from "./kind.ts";
 import { runKubernetes } from "./kubernetes.ts";
 import { Random } from "./random.ts";
 import { sleep, startTime, Time } from "./time.ts";
@@ -126,8 +126,11 @@ export class World implements AsyncDisposable {
 
   async publish(change: Partial<Publication>): Promise<void> {
     this.published = { ...this.published, ...change };
-    for (const definition of [vaultDefinition, definitionOf(this.published)])
-      await this.admin.apply(definition, { fieldManager: "publisher", force: true });
+    for (const build of [vaultDefinitionOf, definitionOf]) await this.apply(build(this.published));
+  }
+
+  async apply(definition: Live): Promise<void> {
+    await this.admin.apply(definition, { fieldManager: "publisher", force: true });
   }
 
   async remove(object: Live | undefined, propagationPolicy?: "Background" | "Foreground" | "Orphan"): Promise<void> {

@@ -13,7 +13,7 @@ import type { RenderInput } from "./renderer.ts";
 /** What a render can read without a request. */
 export type KnownState = Pick<RenderInput, "labels" | "annotations" | "secrets" | "observed">;
 
-export interface FetchContext {
+interface FetchContext {
   readonly source: ObjectSource;
   readonly bounds: ReadBounds;
   readonly known: KnownState;
