@@ -64,6 +64,13 @@ test("kinds that were published one by one join their folder's set, and a set of
   expect(await client.get(stack)).toEqual(before);
 });
 
+test("a run with another manifest means the same the second time", async () => {
+  folder.write("extra.yaml", "{ apiVersion: v1, kind: ConfigMap, metadata: { name: extra } }");
+  await run("apply kinds extra.yaml --set kinds --yes");
+  await run("diff kinds extra.yaml --set kinds");
+  await run("apply kinds --yes");
+});
+
 test("each kind takes the keys that it declares", async () => {
   folder.write("config.yaml", "domain: example.com");
   expect((await run("synth kinds --stdout --config config.yaml")).match(/domain: example.com/g)).toHaveLength(1);
@@ -80,6 +87,7 @@ test("a run does not prune a kind that has instances", async () => {
 test("an outer kind waits while the inner one is stopped or undone, and follows its fix", async () => {
   write(["a", "b"], true);
   expect(await run("apply kinds --yes", 1)).toContain("the nested kind Server, which is stopped");
+  expect(await run("kinds resume Stack", 2)).toContain("waits for that of the nested kind Server");
   await run("kinds undo Server");
   await expect.poll(() => run("kinds status Stack"), patience).toContain("which is withdrawn");
   await expect.poll(async () => conditionOf(await client.get(stack), "Ready")?.status, patience).toBe("True");

@@ -88,7 +88,7 @@ test("an unrelated edit does not replace data that a label would replace", async
   );
 });
 
-test("a marked Namespace goes, unless it holds somebody's claim", async () => {
+test("a marked Namespace goes, unless it holds a claim, even one whose owner the kind cannot see", async () => {
   const body = `for (const name of spec.names) add("v1", "Namespace")(name).metadata.addAnnotation("slipway/prune", "true");`;
   await using cluster = await startTestCluster({
     definitions: [moduleOf(body, 'scope: "Cluster", creates: ["namespaces"],')],
@@ -102,7 +102,10 @@ test("a marked Namespace goes, unless it holds somebody's claim", async () => {
   });
   await cluster.reach(thing, isReady);
   const spec = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
-  await cluster.client.create(object("PersistentVolumeClaim", "rows", { spec }, "used"));
+  const { uid } = (await cluster.client.create(object("ServiceAccount", "unseen", {}, "used"))).metadata;
+  const ownerReferences = [{ apiVersion: "v1", kind: "ServiceAccount", name: "unseen", uid }];
+  const metadata = { namespace: "used", name: "rows", ownerReferences };
+  await cluster.client.create({ apiVersion: "v1", kind: "PersistentVolumeClaim", metadata, spec } as never);
   await cluster.client.patch(thing, [{ op: "add", path: "/spec/names", value: [] }]);
   const edited = await cluster.reach(thing, isReady);
   expect(objectsAt(edited, "status", "children")).toMatchObject([{ name: "used" }]);

@@ -138,6 +138,15 @@ test.for(["shop", "renamed"])(
   },
 );
 
+test("two Jobs that are renamed together both finish", async () => {
+  const body = 'for (const each of spec.names) job(each, "sleep 100");';
+  await using cluster = await startWith([kindWith(body)], { names: ["a", "b"] });
+  for (const name of ["a", "b"]) await cluster.reach({ ...job, name }, isActive);
+  await cluster.edit(refs.thing, { spec: { names: ["c", "d"] } });
+  await cluster.says("it is still running");
+  expect((await cluster.client.list(job)).items.map(({ metadata }) => metadata.name)).toEqual(["a", "b"]);
+});
+
 test("a Job that cannot start is replaced at once, and one that does not end at its deadline", async () => {
   const body = 'job(name, spec.script, spec.bad ? { "slipway/failure": "ImagePullBackOff" } : undefined);';
   await using cluster = await startWith([kindWith(body, "rollout: { progressDeadlineSeconds: 90_000 },")], {

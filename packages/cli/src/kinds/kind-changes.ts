@@ -22,7 +22,7 @@ export interface KindChanges {
   readonly isBlocked: boolean;
   /** Whether the input has only definitions and their rights, so that {@link follow} does all the waiting. */
   readonly areAlone: boolean;
-  /** Whether a set is the one that a kind of the input gets when it is published alone. Several kinds take such sets over. */
+  /** Whether a set is the one that a kind of the input gets when it is published alone. Its objects may join this set. */
   readonly adoptsFrom: (set: { readonly name: string }) => boolean;
   /** The addition to a printed plan. */
   readonly section: PlanSection;
@@ -77,8 +77,7 @@ export async function previewKinds(
       ({ preview }) => preview.refusals.length > 0 || preview.moving.some(({ failure }) => failure?.isNew),
     ),
     areAlone: hasOnlyKinds(compiled),
-    adoptsFrom: ({ name }) =>
-      released.length > 1 && released.some(({ metadata }) => setNameOf(metadata.name ?? "") === name),
+    adoptsFrom: ({ name }) => released.some(({ metadata }) => setNameOf(metadata.name ?? "") === name),
     section: {
       text: (options) =>
         kinds

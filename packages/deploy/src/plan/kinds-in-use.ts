@@ -1,5 +1,5 @@
 /** Keeps a run from pruning a kind that has instances. Its deletion could not be taken back before they are all gone. */
-import type { ApiResource, KubeClient, ObjectRef, RequestOptions } from "@slipway/objects";
+import { type ApiResource, conditionOf, type KubeClient, type ObjectRef, type RequestOptions } from "@slipway/objects";
 import { listFirst } from "@slipway/objects/internal";
 import { hasStatusCode } from "../live/verdict.ts";
 import type { Removal } from "../model/change.ts";
@@ -29,7 +29,13 @@ export async function protectKindsInUse(removals: readonly Removal[], access: Ac
 async function describeInstances(definition: string, { client, kinds, signal }: Access): Promise<string | undefined> {
   const served = kinds.find(({ resource, group }) => `${resource}.${group}` === definition);
   try {
-    const { items = [] } = (served && (await client.listMetadata(served, { signal }))) ?? {};
+    if (served === undefined) {
+      const crd = { group: "apiextensions.k8s.io", version: "v1", kind: "CustomResourceDefinition" };
+      const live = await client.get({ ...crd, namespace: "", name: definition }, { signal });
+      const isEstablished = conditionOf(live, "Established")?.status === "True";
+      return isEstablished ? "it may have instances, but the server does not list its resource now" : undefined;
+    }
+    const { items } = await client.listMetadata(served, { signal });
     const names = items.map(({ metadata: { namespace, name } }) => [namespace, name].filter(Boolean).join("/"));
     return names.length === 0 ? undefined : `it has instances: ${listFirst(names, 5)}`;
   } catch (error) {

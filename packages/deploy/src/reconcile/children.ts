@@ -2,6 +2,7 @@ import {
   formatApiVersion,
   formatObjectKey,
   groupOf,
+  type JsonObject,
   type KubernetesObject,
   type ObjectKey,
   type ObjectRef,
@@ -39,6 +40,12 @@ export interface ChildRecord extends StatusNotes {
   readonly holdsData?: string | undefined;
   /** Why it stays for now, if it cannot be ruled out that it holds data. */
   readonly mayHoldData?: string | undefined;
+  /** Present on a dropped Namespace that goes once nothing can be seen in it. */
+  readonly awaitsEmpty?: boolean | undefined;
+  /** Checksums of the values that a workload's pods have started with; see `workloads/stale-pods.ts`. */
+  readonly startedConfig?: JsonObject | undefined;
+  /** Checksums of the values whose change restarts a workload; see `workloads/follow-config.ts`. */
+  readonly followedConfig?: JsonObject | undefined;
 }
 
 /** Why a child must not be deleted. */
@@ -69,6 +76,7 @@ export function toEntry(child: ChildRecord): RecordEntry {
     holdsData: _h,
     waits: _w,
     mayHoldData: _m,
+    awaitsEmpty: _e,
     ...entry
   } = child;
   return { uid: "", ...entry, ref: refOfChild(child) };
@@ -76,7 +84,7 @@ export function toEntry(child: ChildRecord): RecordEntry {
 
 export function toChild(
   { ref, dependsOn: _, ...entry }: RecordEntry,
-  more: Pick<ChildRecord, "order" | "prune" | "sparesData" | "holdsData" | "mayHoldData"> & StatusNotes,
+  more: Pick<ChildRecord, "order" | "prune" | "sparesData" | "holdsData" | "mayHoldData" | "awaitsEmpty"> & StatusNotes,
 ): ChildRecord {
   const { group, version, kind, namespace, name } = ref;
   const all = { apiVersion: formatApiVersion(group, version), kind, namespace, name, ...entry, ...more };

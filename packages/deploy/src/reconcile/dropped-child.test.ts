@@ -42,6 +42,9 @@ test.for<[Partial<DropFacts>, string]>([
   [{ recorded: undefined, readsCluster: false }, "WhenReady goes"],
   [{ isUnlisted: true, others: "refused" }, "Now goes"],
   [{ isUnlisted: true, live: marked("Namespace") }, "Now goes"],
+  [{ live: marked("Namespace"), recorded: { prune: "Now" } }, "AfterNextChange stays"],
+  [{ live: marked("Namespace"), recorded: { prune: "Now", awaitsEmpty: true } }, "Now goes"],
+  [{ live: marked("Namespace"), recorded: { prune: "AfterNextChange" }, cause: "edit" }, "WhenReady goes"],
 ])("%j: %s", ([facts, expected]) => {
   const { prune, goes, why } = decideDropped({ ...usual, ...facts });
   expect(`${prune} ${goes ? "goes" : "stays"}: ${why}`).toContain(expected);

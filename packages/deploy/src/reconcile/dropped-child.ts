@@ -6,7 +6,7 @@ import type { ChildRecord, HeldData } from "./children.ts";
 export interface DropFacts {
   readonly live: KubernetesObject;
   /** What the previous pass has recorded. A child that an interrupted pass or a restore has made has no record. */
-  readonly recorded: Pick<ChildRecord, "prune" | "sparesData"> | undefined;
+  readonly recorded: Pick<ChildRecord, "prune" | "sparesData" | "awaitsEmpty"> | undefined;
   readonly cause: PassCause;
   /** Whether a changed list alone has dropped the child. */
   readonly isUnlisted: boolean;
@@ -27,11 +27,13 @@ export interface DropDecision {
   /** The child's record keeps this and `sparesData`, because later passes have other causes. */
   readonly prune: PruneTime;
   readonly sparesData: boolean;
+  readonly awaitsEmpty?: true;
 }
 
 export function decideDropped(facts: DropFacts): DropDecision {
   const { live, others, isUnlisted, makesRoom = false, data } = facts;
-  const schedule = scheduleOf(facts);
+  const isNamespace = live.apiVersion === "v1" && live.kind === "Namespace";
+  const schedule = isNamespace ? scheduleOfNamespace(facts) : scheduleOf(facts);
   const stays = (why: string): DropDecision => ({ ...schedule, goes: false, why });
   const goes = (why: string): DropDecision => ({ ...schedule, goes: true, why });
   const isTenantsWish = mayLoseData(schedule);
@@ -48,8 +50,17 @@ export function decideDropped(facts: DropFacts): DropDecision {
   return goes("it is no longer rendered");
 }
 
-function scheduleOf({ recorded, cause, isUnlisted, readsCluster }: DropFacts): Omit<DropDecision, "goes" | "why"> {
-  const at = (prune: PruneTime, sparesData = false): Omit<DropDecision, "goes" | "why"> => ({ prune, sparesData });
+type Schedule = Omit<DropDecision, "goes" | "why">;
+
+/** Earlier releases could not prune a Namespace. One that they have left waits, because an upgrade deletes nothing. */
+function scheduleOfNamespace(facts: DropFacts): Schedule {
+  const isLeft = facts.recorded?.prune !== undefined && facts.recorded.awaitsEmpty !== true;
+  if (isLeft && facts.cause === "other") return { prune: "AfterNextChange", sparesData: false };
+  return { ...scheduleOf(facts), awaitsEmpty: true };
+}
+
+function scheduleOf({ recorded, cause, isUnlisted, readsCluster }: DropFacts): Schedule {
+  const at = (prune: PruneTime, sparesData = false): Schedule => ({ prune, sparesData });
   if (isUnlisted) return at("Now", true);
   if (recorded === undefined) return at(readsCluster && cause === "other" ? "AfterNextChange" : "WhenReady");
   if (recorded.prune === "Now") return at("Now", recorded.sparesData);

@@ -47,11 +47,14 @@ export async function pruneChildren(
     // The search for data takes requests, so it is made only where its result decides.
     const isDue = decideDropped(facts).goes && !(await isNeeded(live));
     const data = isDue && !isConsented ? await options.findData?.(live) : undefined;
-    const { goes, why } = decideDropped({ ...facts, data });
+    const { goes, why, awaitsEmpty } = decideDropped({ ...facts, data });
     if (isDue && goes) reasons.set(key, why);
     const holdsData = isConsented ? undefined : data?.isCertain ? data.fact : known.get(key)?.holdsData;
     const mayHoldData = data?.isCertain === false ? data.fact : undefined;
-    records.set(key, toChild({ ref, uid: recordedUid(live) }, { prune, sparesData, holdsData, mayHoldData }));
+    records.set(
+      key,
+      toChild({ ref, uid: recordedUid(live) }, { prune, sparesData, holdsData, mayHoldData, awaitsEmpty }),
+    );
   }
   const due = dropped.filter(({ ref }) => reasons.has(formatObjectKey(ref)));
   for (const removal of await confirmUnused(due, targets, client, options)) {
@@ -95,17 +98,21 @@ async function confirmUnused(
 }
 
 /**
- * A client that lists what the parent or the reader may see, and nothing for other kinds. No parent may list all that a
- * Namespace can contain, and a Namespace is pruned only if its author has marked it.
+ * A client that lists, in a Namespace, what the parent or the reader may see. No parent may list all that it can contain,
+ * and it is pruned only if its author has marked it. An owner may be out of sight, so each object counts by itself.
  */
 function listingVisible(client: KubeClient, { reader }: ReconcileOptions): KubeClient {
   return {
     ...client,
-    listMetadata: (kind, options) =>
-      client
+    async listMetadata(kind, options) {
+      if (options?.namespace === undefined) return client.listMetadata(kind, options);
+      const { items } = await client
         .listMetadata(kind, options)
         .catch((error) => (hasStatusCode(error, 403) ? reader.list(kind, options) : Promise.reject(error)))
-        .catch((error) => (hasStatusCode(error, 403) ? { items: [], resourceVersion: "" } : Promise.reject(error))),
+        .catch((error) => (hasStatusCode(error, 403) ? { items: [] } : Promise.reject(error)));
+      const ownerless = items.map((each) => ({ ...each, metadata: { ...each.metadata, ownerReferences: [] } }));
+      return { items: ownerless, resourceVersion: "" };
+    },
   };
 }
 

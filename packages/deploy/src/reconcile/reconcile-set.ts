@@ -86,7 +86,7 @@ class Pass {
   readonly #entries = new Map<ObjectKey, RecordEntry>();
   readonly #readiness: ChildReadiness;
   /** The running Jobs, by the key of the successor that waits for each. */
-  readonly #predecessors: ReadonlyMap<ObjectKey, Wait>;
+  readonly #predecessors: ReadonlyMap<ObjectKey, readonly Wait[]>;
   /** The children, with what this pass has written. */
   readonly #live: Map<ObjectKey, KubernetesObject>;
   /** What the records of workloads keep about the ConfigMaps and Secrets of their pods. */
@@ -96,7 +96,12 @@ class Pass {
   readonly #problems: ChildProblem[];
   readonly #errors: unknown[] = [];
 
-  constructor(plan: PassPlan, predecessors: ReadonlyMap<ObjectKey, Wait>, client: KubeClient, options: PassOptions) {
+  constructor(
+    plan: PassPlan,
+    predecessors: ReadonlyMap<ObjectKey, readonly Wait[]>,
+    client: KubeClient,
+    options: PassOptions,
+  ) {
     this.#predecessors = predecessors;
     this.#live = new Map(plan.live);
     this.#plan = plan;
@@ -129,7 +134,7 @@ class Pass {
     const room = refusal?.fault === "quota" ? this.#findRoom() : [];
     const wanted = targets.map(({ key, body }) => ({ body, isReady: this.#readiness.isReady(key) }));
     const isNeeded = async (child: KubernetesObject): Promise<boolean> =>
-      [...this.#predecessors.values()].some(({ live }) => live === child) ||
+      [...this.#predecessors.values()].flat().some(({ live }) => live === child) ||
       (await this.#options.mayMove?.(child, wanted)) === true;
     const progress = { targets, room, isNeeded, others: this.#stateOfWanted(refusal, waitingFor) };
     const left = this.#options.isPartial
@@ -169,7 +174,7 @@ class Pass {
   }
 
   async #findWait(targets: readonly Target[], advice: string | undefined): Promise<Wait | undefined> {
-    const [running] = this.#predecessors.values();
+    const [running] = [...this.#predecessors.values()].flat();
     const wait = await this.#readiness.findWait(targets, this.#leaving);
     if (wait === undefined || (running !== undefined && !wait.hasFailed)) return running;
     const remedy = retryAdvice(wait) ?? advice;

@@ -42,7 +42,8 @@ interface Origin {
 
 /** The imports from which an export may come: as it is, under another name, or as the result of a call. */
 function* originsOf(exported: string, text: string): Generator<Origin> {
-  let expression = exported === "default" ? /\bexport\s+default\s+([\w.]+\s*[(<]?)/.exec(text)?.[1] : exported;
+  let expression =
+    exported === "default" ? /\bexport\s+default\s+(?:await\s+|\(\s*)*([\w.]+\s*[(<]?)/.exec(text)?.[1] : exported;
   for (const [, list = "", specifier] of text.matchAll(/\bexport\s*\{([^}]*)\}(?:\s*from\s*["']([^"']+))?/g)) {
     const name = nameIn(list, exported);
     if (name !== undefined && specifier !== undefined) yield { specifier, name };

@@ -21,7 +21,12 @@ export async function readInput(
   host: InputHost,
   options: InputOptions = {},
 ): Promise<readonly Compiled[]> {
-  const expanded = (await Promise.all(paths.map((path) => expandKindFolder(path, host, options)))).flat();
+  const named = paths.map((path) => resolve(host.cwd, path));
+  const expand = async (path: string): Promise<readonly string[]> =>
+    (await expandKindFolder(path, host, options)).filter(
+      (each) => each === path || !named.includes(resolve(host.cwd, each)),
+    );
+  const expanded = (await Promise.all(paths.map(expand))).flat();
   const modules = expanded.filter((path) => isKindModule(resolve(host.cwd, path)));
   if (options.config !== undefined && modules.length === 0) throw unusedConfig();
   if (paths.length === 0) {

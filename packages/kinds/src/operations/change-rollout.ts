@@ -15,6 +15,7 @@ import { parseKey } from "../definition/names.ts";
 import { rolloutRecordOf } from "../definition/rollout-record.ts";
 import { lastCompleted } from "../rollout-model/assignment.ts";
 import type { RolloutInstance } from "../rollout-model/instance.ts";
+import { kindPhaseOf } from "../rollout-model/kind-status.ts";
 import { afterResume } from "../rollout-model/next-step.ts";
 import { resumableRollout } from "../rollout-model/phase.ts";
 import { withdrawnAfterUndo } from "../rollout-model/return.ts";
@@ -64,7 +65,16 @@ export async function resumeRollout(
   if (present === undefined) {
     throw new SlipwayError(`${describe(definition)}: no rollout is stopped or withdrawn.`, { code: "USAGE" });
   }
-  const { revision } = present;
+  const { revision, waitsFor } = present;
+  const inner = waitsFor && (await client.get({ ...refOf(definition), name: waitsFor }, { signal }));
+  if (
+    inner &&
+    !withdrawn.includes(revision) &&
+    !["Withdrawn", "Complete"].includes(kindPhaseOf(inner as KindDefinition))
+  ) {
+    const fact = `its rollout waits for that of the nested kind ${textAt(inner, "spec", "kind")}`;
+    throw new SlipwayError(`${describe(definition)}: ${fact}. Fix, resume or undo that first.`, { code: "USAGE" });
+  }
   const rollout = afterResume(present, skip);
   const operations = [unchanged(definition), { op: "add", path: "/status/rollout", value: rollout } as const];
   const resumed = await client.patch({ ...refOf(definition), subresource: "status" }, operations, {

@@ -12,8 +12,8 @@ import {
   textAt,
 } from "@slipway/objects";
 import { findNameUses } from "@slipway/objects/internal";
+import { sha256 } from "../../inventory/digest.ts";
 import { groupBy } from "../../model/group-by.ts";
-import { checksum } from "../../plan/change-annotations.ts";
 
 export interface ConfigSource {
   readonly ref: ObjectRef;
@@ -56,13 +56,12 @@ function entriesOf(reference: JsonObject): readonly string[] {
   return [reference, ...objectsAt(reference, "items")].map((each) => textAt(each, "key")).filter(Boolean);
 }
 
-export function checksumOf(
-  object: KubernetesObject | undefined,
-  counts: (entry: string) => boolean,
-  salt: string,
-): string {
-  const entries = Object.entries({ ...objectAt(object, "data"), ...objectAt(object, "binaryData") });
-  return checksum(formatJson([salt, sortMembers(Object.fromEntries(entries.filter(([entry]) => counts(entry))))]));
+/** A Secret's uid goes into its checksum, so that a reader of the status cannot test guesses of a password. */
+export function checksumOf(object: KubernetesObject | undefined, counts: (entry: string) => boolean): string {
+  const all = { ...objectAt(object, "data"), ...objectAt(object, "binaryData") };
+  const entries = Object.entries(all).filter(([entry]) => counts(entry));
+  const salt = object?.kind === "Secret" && entries.length > 0 ? (object.metadata.uid ?? "") : "";
+  return sha256(formatJson([salt, sortMembers(Object.fromEntries(entries))])).slice(0, 8);
 }
 
 /** The sources that both know, and that differ. */

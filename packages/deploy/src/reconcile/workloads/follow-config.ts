@@ -39,7 +39,7 @@ export async function followConfig(
       const object = found === "absent" ? undefined : found;
       const counts = (entry: string): boolean =>
         source.reads(entry) && !isRendered(entry, rendered, object, options.parent.fieldManager);
-      const present = checksumOf(object, counts, source.name);
+      const present = checksumOf(object, counts);
       // A source that has gone restarts nothing, because new pods might not start without it.
       const startsWithout = found === "absent" && (rendered !== undefined || source.isOptional);
       const sum = object !== undefined ? present : (before[source.name] ?? (startsWithout ? present : undefined));

@@ -10,20 +10,21 @@ import type { ReconcileOptions } from "../options.ts";
 import type { PassPlan } from "../plan-pass.ts";
 import { activePodsOf, isStuck, type PodReader } from "./pods.ts";
 
-/** For each Job that may not start yet, the wait for its predecessor. */
+/** For each Job that may not start yet, the waits for its predecessors. */
 export async function findRunningPredecessors(
   plan: PassPlan,
   options: ReconcileOptions,
-): Promise<ReadonlyMap<ObjectKey, Wait>> {
+): Promise<ReadonlyMap<ObjectKey, readonly Wait[]>> {
   const { deadlineMs = 0, host = deployHost } = options;
-  const waits = new Map<ObjectKey, Wait>();
+  const waits = new Map<ObjectKey, readonly Wait[]>();
   for (const change of plan.changes.filter(({ target }) => deadlineMs > 0 && isJob(target.ref))) {
     for (const live of predecessorsOf(change, plan)) {
       const recheckMs = Date.parse(textAt(live, "status", "startTime")) + deadlineMs - host.now().getTime();
       if (!(recheckMs > 0 && (await isAtWork(live, options)))) continue;
       const fact = "it is still running, and its successor starts when it has finished";
       const message = `${formatReference(refOf(live))}: ${fact}. To end it now: ${deleteCommand(live)}`;
-      waits.set(change.target.key, { message, hasFailed: false, live, recheckMs });
+      const { key } = change.target;
+      waits.set(key, [...(waits.get(key) ?? []), { message, hasFailed: false, live, recheckMs }]);
     }
   }
   return waits;

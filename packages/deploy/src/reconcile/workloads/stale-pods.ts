@@ -44,10 +44,9 @@ export async function findStalePods(
   for (const { key, ref, name, reads } of configSourcesOf(target.body)) {
     const found = live.get(key) ?? (await options.readConfig?.(ref, false));
     if (typeof found !== "object") continue;
-    // With the uid, a reader of the status cannot test guesses of a password. A repaired Secret has a new one.
-    const salt = ref.kind === "Secret" ? (found.metadata.uid ?? "") : "";
-    now[name] = checksumOf(found, reads, salt);
-    if (salt !== "" && live.has(key) && recorded.get(key)?.uid !== recordedUid(found)) delete sources[name];
+    now[name] = checksumOf(found, reads);
+    // A repaired Secret has the same values, but a new uid and so a new checksum.
+    if (ref.kind === "Secret" && live.has(key) && recorded.get(key)?.uid !== recordedUid(found)) delete sources[name];
   }
   if (before === undefined && Object.keys(now).length === 0) return undefined;
   const template = checksum(formatJson(sortMembers(objectAt(workload, "spec", "template"))));

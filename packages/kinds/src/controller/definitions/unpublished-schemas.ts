@@ -1,3 +1,4 @@
+import { isDenial } from "@slipway/deploy/internal";
 import { ApiStatusError, failure, groupOf, type KubeClient, objectAt } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import type { KindDefinition } from "../../definition/kind-definition.ts";
@@ -26,6 +27,7 @@ export function withUnpublishedSchemas(client: KubeClient, released: readonly Ki
         return await client.apply(object, options);
       } catch (error) {
         if (!ApiStatusError.isApiStatusError(error) || ![400, 422, 500].includes(error.status.code)) throw error;
+        if (isDenial(error)) throw error;
         const live = await client.get(refOf(object), options);
         return { ...object, ...live, spec: { ...objectAt(live, "spec"), ...objectAt(object, "spec") } };
       }

@@ -33,6 +33,8 @@ export interface InstanceMemory {
   lookupChanges: number;
   /** Whether a watch has shown the finalizer `orphan`, which may be gone before the next pass. */
   isOrphaning?: boolean;
+  /** Since when the deletion of its children has been refused without a break. */
+  refusedSinceMs?: number | undefined;
   /** Absent if it is unknown what the present children were made from. */
   applied?: AppliedReads | undefined;
 }

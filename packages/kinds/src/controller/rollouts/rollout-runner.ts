@@ -85,10 +85,14 @@ export class RolloutRunner {
       if (late !== undefined) return late;
       step = nextStep(rollout, this.#affected, this.#clock());
     }
-    const beforeWave = (step.status.waves ?? 0) > (begun.waves ?? 0) ? awaitNested() : undefined;
-    if (beforeWave !== undefined) return beforeWave;
     const after = { ...rollout, status: step.status };
     const phase = phaseOf(after);
+    // Without instances there is no wave, but new ones would get a completed revision.
+    const { completedRevisions: completed = [] } = statusOf(definition);
+    const skipsWaves =
+      phase.name === "complete" && !begun.waves && completed.length > 0 && !completed.includes(begun.revision);
+    const waiting = skipsWaves || (step.status.waves ?? 0) > (begun.waves ?? 0) ? awaitNested() : undefined;
+    if (waiting !== undefined) return waiting;
     const completedRevisions = completedAfter(definition, revisions, phase.name === "complete");
     const delayMs = step.delayMs ?? this.#waveTimeLeft(after);
     const counts = this.#controller.kind.instances.revisions.counts(step.status.revision);

@@ -30,6 +30,17 @@ export function recordedClusterChildren(instance: KubernetesObject): readonly Ob
     .filter(({ namespace }) => namespace === "" && instance.metadata.namespace !== undefined);
 }
 
+/** The recorded ones that {@link readClusterChildren} cannot find. */
+export function unreachableChildren(
+  instance: KubernetesObject,
+  { definition, kinds }: KindState,
+): readonly ObjectRef[] {
+  const served = servedAmong(definition.spec.creates, kinds);
+  return recordedClusterChildren(instance).filter(
+    (ref) => !served.some(({ group, kind }) => group === ref.group && kind === ref.kind),
+  );
+}
+
 /** An orphan deletion loses its finalizer within seconds. It then shows only in namespaced children without their owner. */
 export function hasOrphans(parent: Parent, objects: readonly KubernetesObject[]): boolean {
   return objects.some(

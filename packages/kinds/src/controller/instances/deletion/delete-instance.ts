@@ -1,6 +1,6 @@
 import { hasReason } from "@slipway/controller";
 import { deleteChildren, faultOf, refOfChild } from "@slipway/deploy/reconcile";
-import { formatReference, type KubernetesObject, type ObjectRef, textsAt } from "@slipway/objects";
+import { formatReference, type ObjectRef, textsAt } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { controllerManager, formatKey, listSome } from "../../../definition/names.ts";
 import { reconciling } from "../../../definition/outcome.ts";
@@ -11,7 +11,7 @@ import { isKeptNamespace } from "../prune/left-behind.ts";
 import type { RunningKind } from "../running-kind.ts";
 import { briefFaultMs } from "../status/fault-timer.ts";
 import type { Report } from "../status/instance-status.ts";
-import { hasOrphans, readClusterChildren, recordedClusterChildren } from "./cluster-children.ts";
+import { hasOrphans, readClusterChildren, recordedClusterChildren, unreachableChildren } from "./cluster-children.ts";
 
 /** The finalizer of instances whose children wait for each other or cannot have an owner, or whose deletion needs a warning. Kubernetes collects all other children. */
 export const childrenFinalizer = "slipway/children";
@@ -57,7 +57,8 @@ interface DeletionStep {
   readonly why?: string;
 }
 
-async function deleteNext({ instance, objects, memory, kind }: InstancePass): Promise<DeletionStep> {
+async function deleteNext(pass: InstancePass): Promise<DeletionStep> {
+  const { instance, objects, memory, kind } = pass;
   const { childClient, signal } = kind.options;
   const [parent, cached] = [{ ...memory.marks, object: instance }, [...objects.values()]];
   try {
@@ -71,18 +72,26 @@ async function deleteNext({ instance, objects, memory, kind }: InstancePass): Pr
       { signal },
       ownerless,
     );
-    return { going: going.map(refOfChild), left, why: "the instance's other children were orphaned" };
+    memory.refusedSinceMs = undefined;
+    if (going.length > 0) return { going: going.map(refOfChild) };
+    if (left.length > 0) return { going: [], left, why: "the instance's other children were orphaned" };
+    return {
+      going: [],
+      left: unreachableChildren(instance, kind.state),
+      why: "their resource is not served, or not in creates",
+    };
   } catch (error) {
-    if (!hasReason(error, "Forbidden") || !(hasLostRights(kind) || isLastingRefusal(error, instance, kind)))
-      throw error;
+    if (!hasReason(error, "Forbidden") || !(hasLostRights(kind) || isLastingRefusal(error, pass))) throw error;
     return { going: [], left: recordedClusterChildren(instance), why: "the kind has lost its rights" };
   }
 }
 
 /** A server that has just started refuses everybody, so a missing right counts only after a while. A webhook's denial never does. */
-function isLastingRefusal(error: unknown, instance: KubernetesObject, { options }: RunningKind): boolean {
-  const waitedMs = options.host.now().getTime() - Date.parse(instance.metadata.deletionTimestamp ?? "");
-  return faultOf(error) === "authorization" && waitedMs >= briefFaultMs && recordedClusterChildren(instance).length > 0;
+function isLastingRefusal(error: unknown, { instance, memory, kind }: InstancePass): boolean {
+  if (faultOf(error) !== "authorization" || recordedClusterChildren(instance).length === 0) return false;
+  const nowMs = kind.options.host.now().getTime();
+  memory.refusedSinceMs ??= nowMs;
+  return nowMs - memory.refusedSinceMs >= briefFaultMs;
 }
 
 /** A GitOps tool deletes the kind's roles with its definition, and open watches do not notice. Kubernetes then collects the children. */
