@@ -27,7 +27,7 @@ test("a cluster-scoped child belongs to one tenant, tells its failure, and goes 
   const instance = await cluster.reach(refs.thing, isReady);
   expect((await client.get(written))?.data).toEqual({ phase: "Active" });
   await cluster.edit(child, { metadata: { annotations: { "slipway/adopt-into": "Thing.acme.example/shop" } } });
-  const before = await client.get(child);
+  const before = await cluster.reach(child, ({ metadata }) => metadata.annotations?.["slipway/record"] !== undefined);
   expect(before?.metadata.ownerReferences).toBeUndefined();
 
   await client.create({ apiVersion: "v1", kind: "Namespace", metadata: { name: "copy" } });

@@ -2,7 +2,7 @@ import { buildKind } from "@slipway/kinds/build";
 import { assertFormatsServed, setUpController } from "@slipway/kinds/operations";
 import { conditionOf, objectsAt } from "@slipway/objects";
 import { expect, test } from "vitest";
-import { isReady, messageOf, moduleOf, refs, startWith } from "./operator-cluster.ts";
+import { isReady, messageOf, moduleOf, refs, startWith, storeCrd } from "./operator-cluster.ts";
 
 const claim = {
   apiVersion: "v1",
@@ -115,4 +115,20 @@ test("under the CRD of an earlier release, format 2 is refused until the install
   expect(messageOf(await cluster.publish(module))).toContain("Upgrade the controller");
   await setUpController(client, () => {}, signal);
   await expect(assertFormatsServed([definition], client, signal)).resolves.toBeUndefined();
+});
+
+test("a HelmRelease holds the claims of its chart, which have no owner", async () => {
+  const [group, names] = ["helm.toolkit.fluxcd.io", { kind: "HelmRelease", plural: "helmreleases" }];
+  const named = (name: string) =>
+    moduleOf(
+      `readyWhen(add("${group}/v1", "HelmRelease")("${name}", { spec: {} }), () => true);`,
+      `creates: ["helmreleases.${group}"],`,
+    );
+  await using cluster = await startWith([named("db")]);
+  const spec = { ...storeCrd.spec, group, names };
+  await cluster.client.create({ ...storeCrd, metadata: { name: `helmreleases.${group}` }, spec });
+  await cluster.reach(refs.thing, isReady);
+  const annotations = { "meta.helm.sh/release-name": "db" };
+  await cluster.client.create({ ...claim, metadata: { name: "data", namespace: "default", annotations } });
+  expect(messageOf(await cluster.publish(named("renamed")))).toContain("its chart has the claim data");
 });

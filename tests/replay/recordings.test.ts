@@ -27,7 +27,9 @@ const TIMEOUT_MS = 240_000;
 /** Changes that the replayer did not notice, and how many it was put to. */
 const overlooked: string[] = [];
 const changes = { fields: 0, events: 0, files: 0 };
-const sequences = recordings.filter(({ format }) => format !== "kubectl");
+/** These wait many turns of the event loop for controllers. They go last, because the others would starve them of those. */
+const isLife = ({ name }: Recording) => Number(name.includes("/life-"));
+const sequences = recordings.filter(({ format }) => format !== "kubectl").sort((a, b) => isLife(a) - isLife(b));
 
 describe("a recorded sequence is answered as it was recorded, but for what expected-differences.json lists", () => {
   test.concurrent.for(sequences)("$name", { timeout: TIMEOUT_MS }, async (recording, { expect, skip }) => {

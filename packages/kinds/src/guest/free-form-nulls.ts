@@ -45,10 +45,13 @@ export function withNulls(child: JsonObject, objects: readonly ApiObject[], name
   const object = objects.find(
     (each) => each.name === name && each.kind === child.kind && each.metadata.namespace === namespace,
   );
+  const isRelease = child.kind === "HelmRelease"; // all of its other fields are typed
   const restore = (rendered: unknown, given: unknown, isInValues: boolean): unknown => {
     if (!isTree(rendered) || !isTree(given)) return rendered;
     if (Array.isArray(rendered)) return rendered.map((item, index) => restore(item, given[index], isInValues));
-    const nulls = Object.entries(given).filter(([key, member]) => member === null && (isInValues || names.has(key)));
+    const nulls = Object.entries(given).filter(
+      ([key, member]) => member === null && (isInValues || (!isRelease && names.has(key))),
+    );
     const members = Object.entries(rendered).map(([key, member]) => [
       key,
       restore(member, given[key], isInValues || /^values(?:Object)?$/.test(key)),

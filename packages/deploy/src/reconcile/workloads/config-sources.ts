@@ -22,6 +22,8 @@ export interface ConfigSource {
   readonly name: string;
   /** Whether the pods start without it. */
   readonly isOptional: boolean;
+  /** The entries without which they do not start. */
+  readonly required: readonly string[];
   /** Whether the pods read an entry. */
   reads(entry: string): boolean;
 }
@@ -45,6 +47,7 @@ export function configSourcesOf(workload: KubernetesObject): readonly ConfigSour
         key: formatObjectKey(ref),
         name,
         reads,
+        required: same.flatMap(({ holder }) => (holder.optional === true ? [] : entriesOf(holder))),
         isOptional: same.every(({ holder }) => holder.optional === true),
       };
     },

@@ -10,6 +10,7 @@ import {
   textMapAt,
 } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
+import { keyOf } from "../../model/target.ts";
 import { isService, podTemplatePath } from "../../model/workloads.ts";
 import type { PassPlan } from "../plan-pass.ts";
 import { activePodsIn, isPodOf, type PodReader } from "./pods.ts";
@@ -36,14 +37,16 @@ export async function findCutOffServices(plan: PassPlan, options: PodReader): Pr
     const isWorkload = (each: KubernetesObject): boolean =>
       each.metadata.namespace === ref.namespace && podTemplatePath(refOf(each)) !== undefined;
     const workloads = [...live.values()].filter(isWorkload);
-    const rendered = [...changes.map(({ target }) => target.body), ...staying].filter(isWorkload).map(traitsOf);
+    const backends = workloads.filter((each) => selectedBy(present, [traitsOf(each)]).length > 0);
+    const rendered = [...changes.map(({ target }) => target.body), ...staying]
+      .filter((each) => isWorkload(each) && canSucceed(each, backends))
+      .map(traitsOf);
     if (findMisses(body, rendered).length === 0) continue;
 
     const pods = await activePodsIn(ref.namespace, options);
     const before = [...workloads, ...pods].map(traitsOf);
     if (selectedBy(present, before).length === 0) continue;
     // An operator or a nested kind may be about to make the pods that the Service asks for.
-    const backends = workloads.filter((each) => selectedBy(present, [traitsOf(each)]).length > 0);
     const keepsBackend = backends.some((each) => !dropped.some((child) => child.live === each));
     const isForeseeable = custom.length === 0 || keepsBackend;
     const known = findMisses(present, before).map(({ message }) => message);
@@ -56,6 +59,14 @@ export async function findCutOffServices(plan: PassPlan, options: PodReader): Pr
     }
   }
   return found;
+}
+
+/** Neither a Job nor a workload without replicas takes over from one that keeps running. Scaling that one down is deliberate. */
+function canSucceed(workload: KubernetesObject, backends: readonly KubernetesObject[]): boolean {
+  const keepsRunning = (each: KubernetesObject): boolean =>
+    refOf(each).group !== "batch" && memberAt(each, "spec", "replicas") !== 0;
+  const running = backends.filter(keepsRunning);
+  return keepsRunning(workload) || running.length === 0 || running.some((each) => keyOf(each) === keyOf(workload));
 }
 
 /** A child's pod is replaced by a rendered one, which gets the same labels and sidecars at run time. Other pods stay. */

@@ -40,9 +40,11 @@ export async function followConfig(
       const counts = (entry: string): boolean =>
         source.reads(entry) && !isRendered(entry, rendered, object, options.parent.fieldManager);
       const present = checksumOf(object, counts);
-      // A source that has gone restarts nothing, because new pods might not start without it.
+      // A source or a required entry that has gone restarts nothing, because new pods might not start without it.
       const startsWithout = found === "absent" && (rendered !== undefined || source.isOptional);
-      const sum = object !== undefined ? present : (before[source.name] ?? (startsWithout ? present : undefined));
+      const isWhole =
+        object !== undefined && source.required.every((entry) => !counts(entry) || hasEntry(object, entry));
+      const sum = isWhole ? present : (before[source.name] ?? (startsWithout ? present : undefined));
       if (sum !== undefined) now[source.name] = sum;
     }
     if (Object.keys(now).length > 0) followed.set(target.key, now);
@@ -53,6 +55,10 @@ export async function followConfig(
     if (value !== "") targets[index] = withPodAnnotation(target, liveChecksum, value);
   }
   return { targets, followed };
+}
+
+function hasEntry(object: KubernetesObject, entry: string): boolean {
+  return ["data", "binaryData"].some((map) => memberAt(object, map, entry) !== undefined);
 }
 
 /** Whether the parent sets an entry or is about to remove it. The checksum of the rendered content covers those. */

@@ -4,7 +4,7 @@ import { refOf } from "@slipway/objects/cluster";
 import { deployHost } from "../../live/timing.ts";
 import { hasStatusCode } from "../../live/verdict.ts";
 import type { ReconcileOptions } from "../options.ts";
-import { activePodsOf, isStuck } from "./pods.ts";
+import { activePodsOf, isInitializing, isStuck, startingMs } from "./pods.ts";
 
 /** Deletes the pod that holds up a StatefulSet, if one does. Returns advice if the parent may not delete it. */
 export async function healStatefulSet(
@@ -39,9 +39,6 @@ function isUpdatingInOrder(set: KubernetesObject): boolean {
   );
 }
 
-/** A pod that shows no error counts as failed once it has been unready for so long. */
-const startingMs = 30_000;
-
 /** The unready pod with the lowest ordinal that runs a failed template, which another has replaced since. */
 export function findFailedPod(
   set: KubernetesObject,
@@ -66,7 +63,7 @@ export function findFailedPod(
     return (
       lower.every((each) => revisionOf(each) === update) &&
       rest.every((each) => revisionOf(each) === current && !isReady(each)) &&
-      (isStuck(pod) || unreadyMs >= startingMs) &&
+      (isStuck(pod) || (unreadyMs >= startingMs && !isInitializing(pod))) &&
       isOlderThanSpec(pod, set)
     );
   });

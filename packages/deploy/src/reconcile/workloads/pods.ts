@@ -47,3 +47,17 @@ export function isStuck(pod: KubernetesObject): boolean {
     containers.some((each) => /BackOff$|^Err|Error$|^Invalid/.test(textAt(each, "state", "waiting", "reason")))
   );
 }
+
+/** A pod that shows no error counts as failed once it has made no progress for so long. */
+export const startingMs = 30_000;
+
+/** Whether an init container is in its first run, which may be a long restore. Sidecars do not count. */
+export function isInitializing(pod: KubernetesObject): boolean {
+  const sidecars = objectsAt(pod, "spec", "initContainers").filter(({ restartPolicy }) => restartPolicy === "Always");
+  return objectsAt(pod, "status", "initContainerStatuses").some(
+    (each) =>
+      !each.restartCount &&
+      textAt(each, "state", "running", "startedAt") !== "" &&
+      !sidecars.some(({ name }) => name === each.name),
+  );
+}

@@ -8,7 +8,7 @@ import { readinessOf } from "../../readiness/readiness.ts";
 import type { Wait } from "../child-readiness.ts";
 import type { ReconcileOptions } from "../options.ts";
 import type { PassPlan } from "../plan-pass.ts";
-import { activePodsOf, isStuck, type PodReader } from "./pods.ts";
+import { activePodsOf, isStuck, type PodReader, startingMs } from "./pods.ts";
 
 /** For each Job that may not start yet, the waits for its predecessors. */
 export async function findRunningPredecessors(
@@ -20,7 +20,7 @@ export async function findRunningPredecessors(
   for (const change of plan.changes.filter(({ target }) => deadlineMs > 0 && isJob(target.ref))) {
     for (const live of predecessorsOf(change, plan)) {
       const recheckMs = Date.parse(textAt(live, "status", "startTime")) + deadlineMs - host.now().getTime();
-      if (!(recheckMs > 0 && (await isAtWork(live, options)))) continue;
+      if (!(recheckMs > 0 && (await isAtWork(live, host.now().getTime(), options)))) continue;
       const fact = "it is still running, and its successor starts when it has finished";
       const message = `${formatReference(refOf(live))}: ${fact}. To end it now: ${deleteCommand(live)}`;
       const { key } = change.target;
@@ -42,12 +42,24 @@ function predecessorsOf(change: Change, { dropped }: PassPlan): readonly Kuberne
 }
 
 /** A Job whose pods cannot start, or that waits to retry, has nothing to finish. */
-async function isAtWork(job: KubernetesObject, options: PodReader): Promise<boolean> {
+async function isAtWork(job: KubernetesObject, nowMs: number, options: PodReader): Promise<boolean> {
   const count = (name: string): number => numberAt(job, "status", name) ?? 0;
   if (readinessOf(job).state !== "waiting") return false;
   if (count("active") === 0) return count("succeeded") > 0 && count("failed") === 0;
   const pods = await activePodsOf(job, options);
-  return pods.length < count("active") || pods.some((pod) => !isStuck(pod) || hasRunningContainer(pod));
+  return (
+    pods.length < count("active") ||
+    pods.some((pod) => (!isStuck(pod) && !hasNotStarted(pod, nowMs)) || hasRunningContainer(pod))
+  );
+}
+
+/** A pod whose volume cannot be mounted shows no error. No container of it has begun any work. */
+function hasNotStarted(pod: KubernetesObject, nowMs: number): boolean {
+  const containers = ["initContainerStatuses", "containerStatuses"].flatMap((list) => objectsAt(pod, "status", list));
+  return (
+    nowMs - Date.parse(pod.metadata.creationTimestamp ?? "") >= startingMs &&
+    containers.every((each) => textAt(each, "state", "waiting", "reason") !== "")
+  );
 }
 
 function hasRunningContainer(pod: KubernetesObject): boolean {

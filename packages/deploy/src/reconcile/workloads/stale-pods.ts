@@ -14,7 +14,7 @@ import {
 import { recordedUid } from "../../inventory/record.ts";
 import { deployHost } from "../../live/timing.ts";
 import type { Target } from "../../model/target.ts";
-import { checksum, mayKeepOldValues, RESTART_ON_CONFIG_CHANGE } from "../../plan/change-annotations.ts";
+import { checksum, hasMark, mayKeepOldValues, RESTART_ON_CONFIG_CHANGE } from "../../plan/change-annotations.ts";
 import { indexChildren } from "../children.ts";
 import type { ReconcileOptions } from "../options.ts";
 import { type Checksums, changedSources, checksumOf, configSourcesOf } from "./config-sources.ts";
@@ -36,20 +36,23 @@ export async function findStalePods(
   options: ReconcileOptions,
 ): Promise<{ readonly started: StartedConfig; readonly note?: string } | undefined> {
   const workload = live.get(target.key);
-  if (workload === undefined || !mayKeepOldValues(target)) return undefined;
+  // Under OnDelete, neither the annotation nor another template replaces a pod.
+  const isManual = textAt(workload, "spec", "updateStrategy", "type") === "OnDelete";
+  const isMarked = hasMark(target, RESTART_ON_CONFIG_CHANGE);
+  if (workload === undefined || !(mayKeepOldValues(target) || (isManual && isMarked))) return undefined;
   const recorded = indexChildren(options.recorded);
   const before = recorded.get(target.key)?.startedConfig;
   const sources = { ...textMapAt(before, "sources") };
   const now: Record<string, string> = {};
   for (const { key, ref, name, reads } of configSourcesOf(target.body)) {
-    const found = live.get(key) ?? (await options.readConfig?.(ref, false));
+    const found = live.get(key) ?? (await options.readConfig?.(ref, isMarked));
     if (typeof found !== "object") continue;
     now[name] = checksumOf(found, reads);
     // A repaired Secret has the same values, but a new uid and so a new checksum.
     if (ref.kind === "Secret" && live.has(key) && recorded.get(key)?.uid !== recordedUid(found)) delete sources[name];
   }
   if (before === undefined && Object.keys(now).length === 0) return undefined;
-  const template = checksum(formatJson(sortMembers(objectAt(workload, "spec", "template"))));
+  const template = isManual ? "OnDelete" : checksum(formatJson(sortMembers(objectAt(workload, "spec", "template"))));
   if (template !== textAt(before, "template")) return { started: { template, sources: now } };
   const current = { started: { template, sources: { ...sources, ...now } } };
   const stale = changedSources(sources, now);
@@ -64,6 +67,8 @@ export async function findStalePods(
   const { kind, name, namespace } = target.ref;
   const note =
     `The pods of ${formatReference(target.ref)} keep the old values of ${stale.join(" and ")}, unless they reload mounted files. ` +
-    `Run kubectl rollout restart ${kind.toLowerCase()}/${name} -n ${namespace}, or have the kind annotate it with ${RESTART_ON_CONFIG_CHANGE}: "true"`;
+    (isManual
+      ? "Delete them, since its update strategy is OnDelete"
+      : `Run kubectl rollout restart ${kind.toLowerCase()}/${name} -n ${namespace}, or have the kind annotate it with ${RESTART_ON_CONFIG_CHANGE}: "true"`);
   return { started: { template, sources: { ...now, ...sources }, changed: { to, at } }, note };
 }

@@ -11,7 +11,7 @@ test("a watch that lists everything again tells only the readers of what has cha
     { same: "1", edited: "4" },
   ];
   async function* watch() {
-    for (const [name, resourceVersion] of Object.entries(lists.shift() ?? {})) {
+    for (const [name, resourceVersion] of Object.entries((lists.length > 1 ? lists.shift() : lists[0]) ?? {})) {
       const metadata = { namespace: "a", name, uid: name, resourceVersion };
       yield { type: "ADDED", object: { apiVersion: "v1", kind: "ConfigMap", metadata } };
     }

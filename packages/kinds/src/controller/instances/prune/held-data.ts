@@ -27,6 +27,7 @@ import { isKindAbsent, refOf } from "@slipway/objects/cluster";
 import { kindDefinitionKind, kindUser } from "../../../definition/kind-definition.ts";
 import { resourceName } from "../cache/child-cache.ts";
 import type { RunningKind } from "../running-kind.ts";
+import { isInstalledBy, releaseOf } from "./helm-release.ts";
 
 const claims = { group: "", version: "v1", kind: "PersistentVolumeClaim" } as const;
 const LISTED = "its resource is in holdsData";
@@ -154,13 +155,17 @@ class DataSearch {
     const live = await this.#read(refOfChild(child));
     if (live === "absent") return undefined;
     if (live === "forbidden") return { fact: `its child ${name} cannot be read`, isCertain: false };
-    const data = await this.within(live, child, listed);
+    // No owner reference leads from a chart's claim to the instance above.
+    const isRelease = releaseOf(live) !== undefined && !this.#access.isExempt(live);
+    const data = (await this.within(live, child, listed)) ?? (isRelease ? await this.claimOf(live) : undefined);
     return data?.isCertain ? { ...data, fact: `its child ${name} holds data` } : data;
   }
 
   /** Follows the owners of every claim that could be the object's. Only a custom object stays in case of doubt. */
   async claimOf(object: KubernetesObject): Promise<HeldData | undefined> {
-    const all = await this.#list(claims, { namespace: object.metadata.namespace });
+    this.#seen.owners.clear();
+    const namespace = releaseOf(object)?.namespace ?? object.metadata.namespace;
+    const all = await this.#list(claims, { namespace });
     const found: (HeldData | undefined)[] = [];
     if (all === undefined)
       found.push({ fact: "the controller may not list claims, so upgrade its role", isCertain: false });
@@ -175,6 +180,7 @@ class DataSearch {
     sought: KubernetesObject,
   ): Promise<HeldData | undefined> {
     const { name: claimName } = claim.metadata;
+    if (isInstalledBy(sought, from)) return { fact: `its chart has the claim ${claimName}`, isCertain: true };
     const found: (HeldData | undefined)[] = [];
     for (const { apiVersion, kind, name, uid } of from.metadata.ownerReferences ?? []) {
       if (uid === sought.metadata.uid) return { fact: `it owns the claim ${claimName}`, isCertain: true };
