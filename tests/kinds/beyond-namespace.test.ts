@@ -26,7 +26,7 @@ test("a cluster-scoped child belongs to one tenant, tells its failure, and goes 
   const { client } = cluster;
   const instance = await cluster.reach(refs.thing, isReady);
   expect((await client.get(written))?.data).toEqual({ phase: "Active" });
-  await cluster.edit(child, { metadata: { annotations: { "slipway/adopt-into": "Thing.acme.example/shop" } } });
+  await cluster.edit(child, { metadata: { annotations: { "slipway/adopt-into": "Thing.acme.example/copy/shop" } } });
   const before = await cluster.reach(child, ({ metadata }) => metadata.annotations?.["slipway/record"] !== undefined);
   expect(before?.metadata.ownerReferences).toBeUndefined();
 
@@ -34,7 +34,7 @@ test("a cluster-scoped child belongs to one tenant, tells its failure, and goes 
   await restore(client, [instance], { namespaces: { default: "copy" } });
   const copy = { ...refs.thing, namespace: "copy" };
   expect(messageOf(await cluster.reach(copy, (each) => conditionOf(each, "Ready")?.reason === "NotOwned"))).toContain(
-    "Inner/shop",
+    "Inner/shop: it is a child of Thing default/shop",
   );
   await client.delete(copy);
   await expect.poll(() => client.get(copy), patience).toBeUndefined();

@@ -68,19 +68,20 @@ test("a run with another manifest means the same the second time", async () => {
   folder.write("extra.yaml", "{ apiVersion: v1, kind: ConfigMap, metadata: { name: extra } }");
   await run("apply kinds extra.yaml --set kinds --yes");
   await run("diff kinds extra.yaml --set kinds");
-  await run("apply kinds --yes");
+  await run("apply kinds --set kinds --yes");
 });
 
 test("each kind takes the keys that it declares", async () => {
   folder.write("config.yaml", "domain: example.com");
-  expect((await run("synth kinds --stdout --config config.yaml")).match(/domain: example.com/g)).toHaveLength(1);
-  await run("check kinds/server.ts --config config.yaml");
+  expect((await run("diff kinds --config config.yaml", 1)).match(/example\.com/g)).toHaveLength(1);
+  await run("diff kinds/server.ts --set kinds --no-prune --config config.yaml");
   folder.write("config.yaml", "domian: example.com");
-  expect(await run("check kinds --config config.yaml", 1)).toMatch(/config.domian: .* Did you mean domain\?/);
+  expect(await run("plan kinds --config config.yaml", 1)).toMatch(/config.domian: .* Did you mean domain\?/);
 });
 
 test("a run does not prune a kind that has instances", async () => {
   expect(await run("apply kinds/server.ts --set kinds --yes", 1)).toContain("it has instances: default/shop");
+  expect(await run("apply kinds/a-stack.ts --set kinds --yes", 1)).toContain("stacks.acme.example nests it");
   await run("diff kinds");
 });
 
@@ -95,6 +96,12 @@ test("an outer kind waits while the inner one is stopped or undone, and follows 
   write(["a", "b"]);
   await run("apply kinds --yes");
   expect(await fields()).toBe("ab");
+});
+
+test("a release that adds a field and uses it can be rolled back", async () => {
+  await run("rollback --set kinds --yes");
+  expect(await fields()).toBe("a");
+  await run("apply kinds --yes");
 });
 
 test("an outer revision that arrives long before the inner one is checked again", async () => {

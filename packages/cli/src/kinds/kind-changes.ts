@@ -64,11 +64,12 @@ export async function previewKinds(
   const released = innermostFirst(definitions.map((definition) => ({ kind: { definition } }))).map(
     ({ kind }) => kind.definition,
   );
-  for (const definition of released) {
+  for (const definition of released.toReversed()) {
+    const outer = kinds.map(({ preview }) => preview);
     const onProgress = printingCounts(definition.spec.kind, host);
-    kinds.push({
+    kinds.unshift({
       definition,
-      preview: await previewKind(definition, client, renderer, { signal, onProgress, released }),
+      preview: await previewKind(definition, client, renderer, { signal, onProgress, released, outer }),
     });
   }
   const data = kinds.map(({ definition, preview }) => ({ definition: definition.metadata.name, ...preview }));
@@ -93,7 +94,8 @@ export async function previewKinds(
       const deadlineMs = performance.now() + timeoutMs;
       const failures: JsonObject[] = [];
       const completed: string[] = [];
-      for (const definition of released) {
+      const last = kinds.filter(({ preview }) => preview.followsOuter).reverse();
+      for (const { definition, preview } of [...kinds.filter((each) => !last.includes(each)), ...last]) {
         const { name = "" } = definition.metadata;
         using _ = watchTerminations(name, client, host);
         const message = await followRollout(
@@ -101,6 +103,7 @@ export async function previewKinds(
           {
             ...printingProgress(client, host),
             timeoutMs: deadlineMs - performance.now(),
+            hasFollowedOuter: preview.followsOuter && failures.length === 0,
           },
           completed,
         );

@@ -1,8 +1,16 @@
-/** Keeps a run from pruning a kind that has instances. Its deletion could not be taken back before they are all gone. */
-import { type ApiResource, conditionOf, type KubeClient, type ObjectRef, type RequestOptions } from "@slipway/objects";
+/** Keeps a run from pruning a kind that is nested or has instances. Its deletion could not be taken back before they are gone. */
+import {
+  type ApiResource,
+  conditionOf,
+  type KubeClient,
+  type ObjectRef,
+  type RequestOptions,
+  textsAt,
+} from "@slipway/objects";
 import { listFirst } from "@slipway/objects/internal";
 import { hasStatusCode } from "../live/verdict.ts";
 import type { Removal } from "../model/change.ts";
+import type { Target } from "../model/target.ts";
 
 interface Access extends RequestOptions {
   readonly client: KubeClient;
@@ -10,15 +18,24 @@ interface Access extends RequestOptions {
 }
 
 /** Blocks the deletion of each such KindDefinition, and keeps its account and its roles. */
-export async function protectKindsInUse(removals: readonly Removal[], access: Access): Promise<readonly Removal[]> {
+export async function protectKindsInUse(
+  removals: readonly Removal[],
+  targets: readonly Target[],
+  access: Access,
+): Promise<readonly Removal[]> {
   let result = removals;
   for (const { action, ref } of removals) {
     if (action !== "delete" || ref.group !== "kinds.slipway" || ref.kind !== "KindDefinition") continue;
     const fact = await describeInstances(ref.name, access);
-    if (fact === undefined) continue;
+    const outer = targets.find(
+      ({ body }) => body.kind === ref.kind && textsAt(body, "spec", "creates").includes(ref.name),
+    );
+    if (fact === undefined && outer === undefined) continue;
+    const facts = [fact, outer && `${outer.ref.name} nests it`].filter(Boolean).join(", and ");
+    const remedy = fact === undefined ? "remove it from creates" : "delete the instances first";
     result = result.map((each): Removal => {
       if (each.ref === ref)
-        return { action: "blocked", ref, reason: `${fact}. Put the kind back into the input, or delete them first.` };
+        return { action: "blocked", ref, reason: `${facts}. Put the kind back into the input, or ${remedy}.` };
       const isNeeded = each.action === "delete" && isRightOf(ref.name, each.ref);
       return isNeeded ? { action: "keep", ref: each.ref, reason: `still used by KindDefinition/${ref.name}` } : each;
     });

@@ -137,7 +137,7 @@ export async function planRun(
 
   const pruning = { ...options, manager, client, kinds, desired, hooks, isDeletion: false };
   const dropped =
-    prunes && !onlyAdopts && selects === undefined ? await planRemovals(stored.record, present, pruning) : [];
+    prunes && !onlyAdopts && selects === undefined ? await planRemovals(stored.record, present, pruning, all) : [];
   const { changes, removals, predecessors } = await settleTogether(
     examined,
     guardMoves(dropped, examined, options),

@@ -20,7 +20,7 @@ import { CONCURRENCY, mapBounded } from "../live/timing.ts";
 import { findUnavailableApis } from "../live/unavailable.ts";
 import { hasStatusCode } from "../live/verdict.ts";
 import type { Removal } from "../model/change.ts";
-import { isNamespace, keyOf } from "../model/target.ts";
+import { isNamespace, keyOf, type Target } from "../model/target.ts";
 import { protectKindsInUse } from "./kinds-in-use.ts";
 import type { PlanOptions } from "./options.ts";
 import {
@@ -45,6 +45,7 @@ export async function planRemovals(
   record: SetRecord,
   survey: Survey,
   options: PruneOptions,
+  targets: readonly Target[] = [],
 ): Promise<readonly Removal[]> {
   const stale = [...record].filter(([key]) => !options.desired.has(key));
   // Two groups can serve the same objects, such as Events, so another key may still mean an object of the input.
@@ -56,7 +57,7 @@ export async function planRemovals(
     if (survey.unserved.has(key)) return planUnserved(entry.ref, options);
     return considerClaims(judgeMember(entry, live, options), options);
   });
-  const candidates = options.isDeletion ? judged : await protectKindsInUse(judged, options);
+  const candidates = options.isDeletion ? judged : await protectKindsInUse(judged, targets, options);
   const deletions = candidates.filter(({ action }) => action === "delete").length;
   const tooMany = options.isDeletion ? undefined : checkSetLimit(deletions, record.size, options);
   const removals =

@@ -252,7 +252,10 @@ async function warningOf(
   client: Reader,
   options: RequestOptions,
 ): Promise<string | undefined> {
-  const last = (await eventsOf(object, "type=Warning", client, options)).at(-1);
+  // The Events of a kind's instance only repeat its earlier conditions.
+  const last = (await eventsOf(object, "type=Warning", client, options)).findLast(
+    (event) => memberAt(event, "source", "component") !== "slipway-controller",
+  );
   return last === undefined ? undefined : reasonAndMessage(last);
 }
 

@@ -61,6 +61,8 @@ export class KindReloader implements AsyncDisposable {
   readonly #reported = new Map<string, string>();
   #work: Promise<void>;
   #hasStarted = false;
+  /** The modules that are not published because the config has a key that no kind declares. */
+  #held: readonly string[] = [];
   /** Resolves, once the modules are served or refused, to the kinds of the cluster. It never rejects. */
   readonly started: Promise<readonly KubernetesObject[]>;
 
@@ -109,6 +111,7 @@ export class KindReloader implements AsyncDisposable {
     for (const each of sources) if (mayHoldSources(each)) this.#watcher.add(each);
     const isStale = (module: string): boolean => {
       const state = this.#modules.get(module);
+      if (this.#held.includes(module)) return true;
       if (state === undefined || [module, configFile, ...state.files].some((file) => paths.has(file))) return true;
       return state.isBroken && sources.some((each) => extname(each) !== "" || mayHoldSources(each));
     };
@@ -129,6 +132,8 @@ export class KindReloader implements AsyncDisposable {
         }
       }),
     );
+    this.#held = this.#hasStarted && !(await this.#checkConfig(built.flat())) ? modules : [];
+    if (this.#held.length > 0) return;
     for (const { module, kind } of innermostFirst(built.flat())) {
       if (this.#scope.signal.aborted) return;
       const name = await this.#publish(module, kind).catch((error: unknown) => this.#fail(module, error, kind.files));
@@ -136,19 +141,25 @@ export class KindReloader implements AsyncDisposable {
       const { signal, end } = abortScope(this.#scope.signal, PATIENCE_MS);
       await whenServed(name, client, signal).then(end, end);
     }
-    await this.#checkConfig();
+    if (!this.#hasStarted) await this.#checkConfig([]);
   }
 
-  /** Reports the keys that no kind declares. A module that cannot be built may declare any. */
-  async #checkConfig(): Promise<void> {
+  /** Reports the keys that no kind declares, and returns whether there are none. A module that cannot be built may declare any. */
+  async #checkConfig(built: readonly { readonly module: string; readonly kind: BuiltKind }[]): Promise<boolean> {
     const { configFile } = this.#options;
-    const [[first], states] = [this.#modules.keys(), [...this.#modules.values()]];
-    if (configFile === undefined || first === undefined || states.some(({ name, isBroken }) => isBroken || !name))
-      return;
+    const [first] = [...built.map(({ module }) => module), ...this.#modules.keys()];
+    const others = [...this.#modules].flatMap(([path, state]) =>
+      built.some(({ module }) => module === path) ? [] : state,
+    );
+    if (configFile === undefined || first === undefined || others.some(({ name, isBroken }) => isBroken || !name))
+      return true;
     try {
-      refuseUndeclared(await readConfig(configFile, { cwd: "/" }), states, basename(configFile));
+      const kinds = [...others, ...built.map(({ kind }) => kind)];
+      refuseUndeclared(await readConfig(configFile, { cwd: "/" }), kinds, basename(configFile));
+      return true;
     } catch (error) {
       this.#fail(first, error);
+      return false;
     }
   }
 

@@ -14,7 +14,7 @@ import { watchDefinition } from "./definitions.ts";
  */
 export async function followRollout(
   { metadata, spec }: KindDefinition,
-  options: WaitOptions,
+  options: WaitOptions & { readonly hasFollowedOuter?: boolean | undefined },
   completed: readonly string[] = [],
 ): Promise<string | undefined> {
   const { client, onProgress } = options;
@@ -27,6 +27,11 @@ export async function followRollout(
     const status = statusOf(definition);
     unchecked = state === "unseen" ? (status.instances ?? 0) : 0;
     if (state === "unseen" || completed.includes(status.rollout?.waitsFor ?? "")) return undefined;
+    // The controller looks at a refused definition again after a while.
+    if (options.hasFollowedOuter === true && reason === "IncompatibleSchema") {
+      last = message;
+      return undefined;
+    }
     if (state === "stalled") return { failure: `${reason}: ${message}` };
     last = message;
     const { rollout } = status;

@@ -3,6 +3,7 @@ import type { RolloutStatus } from "../definition/definition-status.ts";
 import type { KindDefinition } from "../definition/kind-definition.ts";
 import { type ReconcileOutcome, reconciling, stalled } from "../definition/outcome.ts";
 import { kindPhaseOf } from "./kind-status.ts";
+import { stateOf } from "./reported-state.ts";
 
 /** The definitions of the kinds that a kind creates, at any depth. */
 export function nestedKinds(outer: KindDefinition, all: readonly KindDefinition[]): readonly KindDefinition[] {
@@ -14,6 +15,11 @@ export function nestedKinds(outer: KindDefinition, all: readonly KindDefinition[
     }
   }
   return [...found].slice(1);
+}
+
+/** Whether a definition is refused because instances still set a field that it removes. An outer kind may be about to unset it. */
+export function removesUsedField({ reason, message }: { readonly reason: string; readonly message: string }): boolean {
+  return reason === "IncompatibleSchema" && message.includes(" would be removed");
 }
 
 export interface NestedWait {
@@ -33,6 +39,7 @@ export function findNestedWait(
   for (const inner of nested.toReversed()) {
     const [phase, name] = [kindPhaseOf(inner), inner.metadata.name ?? ""];
     if (phase === "Complete" || phase === "Deleting" || (phase === "Withdrawn" && waitsFor !== name)) continue;
+    if (phase === "Refused" && removesUsedField(stateOf(inner))) continue;
     const fact = `revision ${revision} waits for the rollout of the nested kind ${inner.spec.kind}`;
     if (phase === "Pending" || phase === "RollingOut")
       return { waitsFor: name, outcome: reconciling("RollingOut", fact) };

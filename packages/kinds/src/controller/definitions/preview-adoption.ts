@@ -18,8 +18,8 @@ import { refOf } from "@slipway/objects/cluster";
 import { SecretValues } from "@slipway/objects/secrets";
 import { statusOf } from "../../definition/definition-status.ts";
 import { hashOf } from "../../definition/hash.ts";
-import { type KindDefinition, kindDefinitionKind, kindsNamespace } from "../../definition/kind-definition.ts";
-import { formatKey, instanceLabel, kindLabel } from "../../definition/names.ts";
+import { type KindDefinition, kindsNamespace } from "../../definition/kind-definition.ts";
+import { formatKey } from "../../definition/names.ts";
 import type { Revision } from "../../definition/revision.ts";
 import { type AdoptionSteps, adoptionManager, instanceManager } from "../../operations/adopt-instances.ts";
 import { findDefinition } from "../../operations/find-definition.ts";
@@ -27,7 +27,7 @@ import type { Renderer } from "../../render/renderer.ts";
 import { assignmentOf, revisionFor } from "../../rollout-model/assignment.ts";
 import { isPaused, pausedAnnotation } from "../../rollout-model/instance.ts";
 import { type AdoptionPlan, planAdoption, valuesOf } from "../instances/children/adopt-children.ts";
-import { isWantedBy } from "../instances/children/hand-down.ts";
+import { describeHolder } from "../instances/children/find-holder.ts";
 import { parentOf } from "../instances/parent.ts";
 import { RunningKind } from "../instances/running-kind.ts";
 import { secretWith } from "../instances/secrets/generated-secret.ts";
@@ -244,15 +244,5 @@ async function findClaim(
     const remedy = `Turn off its pruning, remove it from what ${tracker.name} applies, and then remove ${tracker.sign}.`;
     return `${name}: ${tracker.name} tracks it, and would set it back or delete it. ${remedy}`;
   }
-  const { labels = {} } = object.metadata;
-  if ([undefined, parent.labels[instanceLabel]].includes(labels[instanceLabel])) return undefined;
-  for (const { metadata, spec } of (await client.list(kindDefinitionKind, { signal })).items as KindDefinition[]) {
-    if (hashOf(metadata.name ?? "") !== labels[kindLabel]) continue;
-    const { group, version, kind, scope } = spec;
-    const namespace = scope === "Cluster" ? undefined : object.metadata.namespace;
-    const { items } = await client.list({ group, version, kind }, { namespace, signal });
-    const holder = items.find((each) => isWantedBy(each, object));
-    if (holder !== undefined) return `${name}: it is a child of ${kind} ${formatKey(holder.metadata)}.`;
-  }
-  return undefined;
+  return describeHolder(object, parent, client, signal);
 }

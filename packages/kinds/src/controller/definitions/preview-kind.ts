@@ -26,6 +26,7 @@ import { listSome } from "../../definition/names.ts";
 import type { Renderer } from "../../render/renderer.ts";
 import { withdrawnMessage } from "../../rollout-model/describe.ts";
 import { rolloutInstanceOf } from "../../rollout-model/instance.ts";
+import { removesUsedField } from "../../rollout-model/nested-kinds.ts";
 import { findLagging } from "../../rollout-model/phase.ts";
 import { resourceName } from "../instances/cache/child-cache.ts";
 import { recordedChildren } from "../instances/children/pass-options.ts";
@@ -36,7 +37,7 @@ import { findRevision } from "../rollouts/revisions.ts";
 import { runningSecrets } from "../rollouts/running-secrets.ts";
 import { changesSchema, findCycle, findIncompatibility, findTakenCrd } from "./compatibility.ts";
 import { type FormerUse, findFormerUses } from "./former-uses.ts";
-import { withUnpublishedSchemas } from "./unpublished-schemas.ts";
+import { afterChanges, withUnpublishedSchemas } from "./unpublished-schemas.ts";
 
 /** What publishing a definition would do. */
 export interface KindPreview {
@@ -49,11 +50,15 @@ export interface KindPreview {
   readonly moving: readonly InstancePreview[];
   /** Who uses the former versions and field names. @default there are none */
   readonly formerUses?: readonly FormerUse[] | undefined;
+  /** Whether it removes a field that outer kinds have to unset first. @default false */
+  readonly followsOuter?: boolean | undefined;
 }
 
 interface PreviewOptions extends RequestOptions {
   /** The definitions that are published along with this one. @default none */
   readonly released?: readonly KindDefinition[] | undefined;
+  /** The previews of the kinds among them that may nest this one. @default none */
+  readonly outer?: readonly KindPreview[] | undefined;
   /** Called after each instance that would move, and with 0 while the instances and their children are read. */
   readonly onProgress?: ((done: number, total: number) => void) | undefined;
 }
@@ -67,7 +72,7 @@ export async function previewKind(
   definition: KindDefinition,
   client: KubeClient,
   renderer: Renderer,
-  { signal = new AbortController().signal, onProgress, released = [] }: PreviewOptions = {},
+  { signal = new AbortController().signal, onProgress, released = [], outer = [] }: PreviewOptions = {},
 ): Promise<KindPreview> {
   const name = definition.metadata.name ?? "";
   const definitions = await client.list(kindDefinitionKind, { signal }).then(
@@ -81,6 +86,17 @@ export async function previewKind(
   const isServed = crd !== undefined && taken === undefined;
   const instances = isServed ? (await client.list(servedBy(crd).kind, { signal, reduce: withoutDetails })).items : [];
   const kinds = await client.kinds({ signal });
+  const misfit = (some: readonly KubernetesObject[]): string | undefined =>
+    isServed && changesSchema(definition.spec, crd) ? findIncompatibility(definition.spec, crd, some) : undefined;
+  const message = misfit(instances);
+  const followsOuter =
+    removesUsedField({ reason: "IncompatibleSchema", message: message ?? "" }) &&
+    misfit(
+      afterChanges(
+        instances,
+        outer.flatMap(({ moving }) => moving),
+      ),
+    ) === undefined;
   const refusals = [
     taken,
     present?.metadata.deletionTimestamp === undefined
@@ -90,7 +106,7 @@ export async function previewKind(
       ...released,
       ...definitions.filter((each) => !released.some(({ metadata }) => metadata.name === each.metadata.name)),
     ]),
-    isServed && changesSchema(definition.spec, crd) ? findIncompatibility(definition.spec, crd, instances) : undefined,
+    followsOuter ? undefined : message,
     present !== undefined && withdrawnOf(present).includes(revision.name)
       ? withdrawnMessage(definition.spec.kind, revision.name, statusOf(present).revision)
       : undefined,
@@ -102,6 +118,7 @@ export async function previewKind(
     revision: revision.name,
     refusals,
     total: instances.length,
+    ...(followsOuter && { followsOuter }),
     ...(formerUses.length > 0 && { formerUses }),
   };
   if (!isServed || refusals.length > 0 || lagging.length === 0) return { ...preview, moving: [] };

@@ -1,9 +1,19 @@
 import { isDenial } from "@slipway/deploy/internal";
-import { ApiStatusError, failure, groupOf, type KubeClient, objectAt } from "@slipway/objects";
+import {
+  ApiStatusError,
+  failure,
+  formatObjectKey,
+  groupOf,
+  type KubeClient,
+  type KubernetesObject,
+  objectAt,
+  withValueAt,
+} from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import type { KindDefinition } from "../../definition/kind-definition.ts";
 import { admitMember } from "../../schema/admit.ts";
 import { servedSchema } from "../../schema/served-schema.ts";
+import type { InstancePreview } from "../rollouts/preview-instance.ts";
 
 /**
  * A client for the preview of an outer kind, whose dry runs judge nested instances by the schemas that the same run
@@ -33,4 +43,23 @@ export function withUnpublishedSchemas(client: KubeClient, released: readonly Ki
       }
     },
   };
+}
+
+/** The instances of an inner kind as the rollouts of outer kinds would leave them. Changes within lists are left out. */
+export function afterChanges(
+  instances: readonly KubernetesObject[],
+  outer: readonly InstancePreview[],
+): readonly KubernetesObject[] {
+  const changes = new Map(outer.flatMap((each) => each.changes).map((change) => [formatObjectKey(change.ref), change]));
+  return instances.flatMap((instance) => {
+    const { action, differences = [] } = changes.get(formatObjectKey(refOf(instance))) ?? {};
+    if (action === "delete") return [];
+    return differences
+      .filter(({ path }) => !path.includes("["))
+      .reduce(
+        (result, each) =>
+          withValueAt(result, each.path.split("."), "after" in each ? each.after : undefined) as KubernetesObject,
+        instance,
+      );
+  });
 }

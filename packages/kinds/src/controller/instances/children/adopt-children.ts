@@ -18,6 +18,7 @@ import type { RunningKind } from "../running-kind.ts";
 import { isSecretOf, mayHoldData, readSecret, saveSecret, secretWith } from "../secrets/generated-secret.ts";
 import { findSeeds, isUsedBy, type Seed } from "../secrets/seed-secret.ts";
 import type { Report } from "../status/instance-status.ts";
+import { describeHolder } from "./find-holder.ts";
 import { passOptions } from "./pass-options.ts";
 
 export interface AdoptionPlan {
@@ -115,11 +116,15 @@ export async function adoptChildren(request: RenderRequest, kind: RunningKind, r
   if (refusal !== undefined) {
     return { outcome: stalled(refusal.reason, refusal.message), fault: refusal.fault, polls: true };
   }
+  const marked = plan.existing.filter(mayAdopt);
+  for (const live of marked.filter(({ metadata }) => metadata.namespace === undefined)) {
+    const held = await describeHolder(live, parent, kind.options.client, signal);
+    if (held !== undefined) return { outcome: stalled("NotOwned", `${held} Choose another name.`), polls: true };
+  }
   const outlives = mayHoldData(kind.state.definition.spec.creates, kind.state.kinds);
   const secret = await saveSecret(parent, plan.secret, valuesOf(plan.seeds), childClient, { outlives, signal });
   // Also without seeds: a cache that lacks those of `slipway kinds adopt` would replace the passwords.
   if (secret !== undefined) kind.children.wrote(secret);
-  const marked = plan.existing.filter(mayAdopt);
   for (const live of marked) {
     const options = { fieldManager: parent.fieldManager, signal };
     kind.children.wrote(await childClient.patch(refOf(live), adoptionPatch(live, parent), options));
