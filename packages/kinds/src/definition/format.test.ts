@@ -30,4 +30,6 @@ test("only a CRD of an earlier release is too old, and only for format 2", () =>
   expect(findOutdatedCrd(1, earlier)).toBeUndefined();
   expect(findOutdatedCrd(2, earlier)).toContain("Upgrade the controller");
   expect(findOutdatedCrd(2, kindDefinitionCrd)).toBeUndefined();
+  expect(findOutdatedCrd(3, kindDefinitionCrd)).toBeUndefined();
+  expect(findOutdatedCrd(3, { ...kindDefinitionCrd, spec: {} })).toContain("supports only format 2");
 });

@@ -1,5 +1,5 @@
 /** The versions of the stored format: of a definition's spec, of its revisions, and of how a bundle is called. */
-import { type JsonObject, memberAt, textAt } from "@slipway/objects";
+import { type JsonObject, memberAt, objectsAt, textAt } from "@slipway/objects";
 
 /** The newest format. A controller runs this one and all before it. */
 export const latestFormat = 3;
@@ -40,11 +40,14 @@ export function isKnownFormat(format: unknown): boolean {
   return typeof format === "number" && format >= 1 && format <= latestFormat;
 }
 
-/** On the CRD of definitions: the newest format whose fields it has. */
+/** On the CRD of definitions, where `2` says that it holds that format. Later formats show in its schema, so the value stays. */
 export const formatAnnotation = "slipway/kind-format";
 
 export function installedFormat(crd: JsonObject): number {
-  return Number(textAt(crd, "metadata", "annotations", formatAnnotation)) || 1;
+  if (textAt(crd, "metadata", "annotations", formatAnnotation) === "") return 1;
+  const [version] = objectsAt(crd, "spec", "versions");
+  const fields = memberAt(version, "schema", "openAPIV3Schema", "properties", "spec", "properties");
+  return memberAt(fields, "clusterCreates") === undefined ? 2 : 3;
 }
 
 /** Says why the cluster's CRD of definitions cannot hold a definition. */

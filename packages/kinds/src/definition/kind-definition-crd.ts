@@ -1,5 +1,5 @@
 import type { JsonObject, KubernetesObject, ObjectRef } from "@slipway/objects";
-import { formatAnnotation, latestFormat } from "./format.ts";
+import { formatAnnotation } from "./format.ts";
 import { kindDefinitionKind } from "./kind-definition.ts";
 import { conditionsSchema, readyColumns } from "./status-schema.ts";
 
@@ -109,7 +109,7 @@ export const kindDefinitionCrdRef: ObjectRef = {
 export const kindDefinitionCrd: KubernetesObject = {
   apiVersion: "apiextensions.k8s.io/v1",
   kind: "CustomResourceDefinition",
-  metadata: { name: kindDefinitionCrdRef.name, annotations: { [formatAnnotation]: String(latestFormat) } },
+  metadata: { name: kindDefinitionCrdRef.name, annotations: { [formatAnnotation]: "2" } },
   spec: {
     group,
     scope: "Cluster",
