@@ -123,6 +123,15 @@ test("observed and readyWhen get the rendered version, and not the preferred one
   expect(textAt(await cluster.reach(refs.thing, isReady), "status", "text")).toBe("operator.example/v1");
 });
 
+test("a kind keeps a status field of its own that is named revisionChange", async () => {
+  const saying = (text: string) =>
+    moduleOf(`return { revisionChange: "${text}" };`, textStatus.replace("text", "revisionChange"));
+  await using cluster = await startWith([saying("first")]);
+  await cluster.reach(refs.thing, isReady);
+  await cluster.publish(saying("second"));
+  expect(textAt(await cluster.reach(refs.thing, isReady), "status", "revisionChange")).toBe("second");
+});
+
 test("a render sees what its own pass has written", async () => {
   await using cluster = await startWith([
     moduleOf('return { text: observed(settings("a"))?.metadata.uid };', textStatus),

@@ -11,7 +11,7 @@ import {
 import { SpecResolver } from "../schema/resolve-spec.ts";
 import { type Rename, servedSchema } from "../schema/served-schema.ts";
 import type { KindSpec } from "./kind-definition.ts";
-import { controllerStatusFields, readyColumns } from "./status-schema.ts";
+import { controllerStatusFields, readyColumns, revisionChangeSchema } from "./status-schema.ts";
 
 /** Marks a CRD as the controller's. It takes over no other. */
 export const crdLabel = "slipway/kind-definition";
@@ -33,7 +33,11 @@ export function instanceCrd(spec: KindSpec, present?: KubernetesObject): Kuberne
   const status = {
     type: "object",
     default: { observedGeneration: -1 }, // so that a new instance does not look ready
-    properties: { ...objectAt(schema.status, "properties"), ...controllerStatusFields },
+    properties: {
+      revisionChange: revisionChangeSchema,
+      ...objectAt(schema.status, "properties"),
+      ...controllerStatusFields,
+    },
   };
   // An instance may omit its spec only if an empty one is sure to be valid.
   const isRequired =
@@ -125,6 +129,10 @@ export function servedBy(crd: KubernetesObject): ServedInstances {
 export function authorStatusSchema(crd: KubernetesObject): JsonObject {
   const version = objectsAt(crd, "spec", "versions").find(({ storage }) => storage === true);
   const all = objectAt(version, "schema", "openAPIV3Schema", "properties", "status", "properties");
-  const own = Object.entries(all).filter(([name]) => !Object.hasOwn(controllerStatusFields, name));
+  const own = Object.entries(all).filter(
+    ([name, schema]) =>
+      !Object.hasOwn(controllerStatusFields, name) &&
+      textAt(schema, "description") !== revisionChangeSchema.description,
+  );
   return { type: "object", properties: Object.fromEntries(own) };
 }

@@ -26,11 +26,6 @@ export const controllerStatusFields: Readonly<Record<string, JsonObject>> = {
   observedGeneration: integer,
   conditions: conditionsSchema,
   revision: { type: "string", description: "The revision of the kind's code that this instance runs." },
-  revisionChange: {
-    type: "object",
-    description: "What the last change of revision has done to this instance.",
-    properties: { state: text, stable: text, rollout: text },
-  },
   children: {
     type: "array",
     description: "The objects that were made for this instance, in the order of applying.",
@@ -41,6 +36,13 @@ export const controllerStatusFields: Readonly<Record<string, JsonObject>> = {
     description: "The generation and revision from which the children were last made.",
     properties: { generation: integer, revision: text, otherInput: text },
   },
+};
+
+/** The controller also writes `revisionChange`, unless the kind has a field of that name, which earlier releases allowed. */
+export const revisionChangeSchema: JsonObject = {
+  type: "object",
+  description: "What the last change of revision has done to this instance.",
+  properties: { state: text, stable: text, rollout: text },
 };
 
 /** Puts Ready before a kind's own columns, and Age after them. */

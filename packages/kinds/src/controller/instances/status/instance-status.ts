@@ -66,7 +66,9 @@ export async function reportInstance(
 ): Promise<KubernetesObject> {
   const { client, host, signal } = kind.options;
   const found = statusOf(instance, report, assigned, formatTime(host.now()));
-  const revisionChange = revisionChangeAfter(instance, found, kind.state.definition);
+  const { definition } = kind.state;
+  const isAuthors = "revisionChange" in objectAt(definition.spec.schema.status, "properties");
+  const revisionChange = isAuthors ? undefined : revisionChangeAfter(instance, found, definition);
   const status = { ...found, ...(revisionChange && { revisionChange }) };
   // The record is written first, so that a backup has it. A restored one is needed until the instance has been ready.
   const restored = restoredRecordOf(instance);
