@@ -63,7 +63,11 @@ export function instanceCases(open: () => Platform): void {
       const app = await open().publish();
       await app.reach(await app.order({ migration: "sleep infinity" }), "False Waiting", "Job/");
       expect(await app.child(deployment)).toBeUndefined();
-      await app.reach(await app.order({ migration: "exit 1" }), "False Waiting, stalled", /Job\/.*Failed/);
+      await expect.poll(async () => (await app.child(job))?.status?.active, patience).toBe(1);
+      const shop = await app.order({ migration: "exit 1" });
+      await app.reach(shop, "False Waiting", "To end it now: kubectl delete job shop");
+      await open().admin.delete({ ...shop, ...job }, { propagationPolicy: "Background" });
+      await app.reach(shop, "False Waiting, stalled", /Job\/.*Failed/);
       expect(await app.child(deployment)).toBeUndefined();
       await app.ready({ migration: "true" });
       expect(conditionOf(await app.child(job), "Complete")?.status).toBe("True");
