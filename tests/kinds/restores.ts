@@ -281,7 +281,8 @@ async function replacePublisher(platform: Platform): Promise<PublishedKind> {
   await app.ready({ ...noPods, note: "set" });
   const { reads: _, ...spec } = app.definition.spec as Live;
   // The same code in other bytes: the gzip header names another operating system.
-  const bundle = Buffer.from(spec.bundle, "base64").fill(3, 9, 10).toString("base64");
+  const bundle = Buffer.from(spec.bundle, "base64").fill(11, 9, 10).toString("base64");
+  expect(bundle).not.toBe(spec.bundle);
   const publish = (schema: unknown) =>
     platform.admin.apply({ ...app.definition, spec: { ...spec, bundle, schema } } as Live, {
       fieldManager: "gitops",
