@@ -44,7 +44,7 @@ export function assembleKind(
   if (status !== undefined) problems.push(...findStatusProblems(status));
   if (problems.length > 0) return { problems };
 
-  const settings = plain as unknown as KindSettings;
+  const settings = plain as unknown as KindSettings; // their problems have been returned above
   const config =
     values === "skipped"
       ? { value: undefined, problems: [] }
