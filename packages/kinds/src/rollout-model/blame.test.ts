@@ -47,3 +47,23 @@ test.for([
   const instance = { apiVersion: "a/v1", kind: "App", metadata: { generation: 2 }, status: statusOf(before) };
   expect(revisionChangeAfter(instance, statusOf(after), definition as never)?.state).toBe(state);
 });
+
+test.for([
+  ["scaling", "new Changed", "a", ["scale"], "Changed"],
+  ["scaling that leaves no manager", "new Changed", "a", [], "Changed"],
+  ["scaling after a restore", "new", "a", ["scale"], "Changed"],
+  ["scaling after an edit", "new Edited", "a", ["scale"], "Edited"],
+  ["scaling together with an edit", "new Changed", "b", ["scale"], "Edited"],
+  ["an edit of the replicas", "new Changed", "a", [""], "Edited"],
+] as const)("the state after %s", ([, before, image, subresources, state]) => {
+  const scalable = { ...definition, spec: { scale: { specReplicasPath: ".spec.web.replicas" } } } as never;
+  const status = statusOf(before);
+  const ready = { metadata: { generation: 2 }, spec: { web: { replicas: 1, image: "a" } }, status };
+  const fieldsV1 = { "f:spec": { "f:web": { "f:replicas": {} } } };
+  const written = {
+    metadata: { generation: 3, managedFields: subresources.map((subresource) => ({ subresource, fieldsV1 })) },
+    spec: { web: { image, replicas: 2 } },
+    status: { ...status, revisionChange: revisionChangeAfter(ready as never, status, scalable) },
+  };
+  expect(revisionChangeAfter(written as never, statusOf("new down"), scalable)?.state).toBe(state);
+});

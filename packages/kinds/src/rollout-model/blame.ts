@@ -1,7 +1,7 @@
 /** Decides whether a revision is to blame for an instance that is not ready. */
 import { conditionOf, type JsonObject, jsonEquals, type KubernetesObject, objectAt, textAt } from "@slipway/objects";
 import { statusOf, withdrawnOf } from "../definition/definition-status.ts";
-import type { RevisionChange } from "../definition/revision-change.ts";
+import { type RevisionChange, specHashOf } from "../definition/revision-change.ts";
 import { lastCompleted } from "./assignment.ts";
 import { type RolloutInstance, rolloutInstanceOf } from "./instance.ts";
 
@@ -45,6 +45,20 @@ function hasUnprovenChange({ revision, change }: RolloutInstance, history: Revis
 
 /** The `revisionChange` that belongs into `status`, which is about to replace the status of `instance`. */
 export function revisionChangeAfter(
+  instance: KubernetesObject,
+  status: JsonObject,
+  definition: KubernetesObject,
+): RevisionChange | undefined {
+  const found = changeAfter(instance, status, definition);
+  const replicasPath = textAt(definition, "spec", "scale", "specReplicasPath");
+  if (replicasPath === "" || found?.state === "Edited") return found;
+  // A restored instance gets the state that it counts with, because it needs a hash before it is scaled.
+  const countsAsChanged = hasUnprovenChange(rolloutInstanceOf(instance), historyOf(definition));
+  const change = found ?? (countsAsChanged ? ({ state: "Changed" } as const) : undefined);
+  return change && { ...change, replicasPath, specHash: specHashOf(instance, replicasPath) };
+}
+
+function changeAfter(
   instance: KubernetesObject,
   status: JsonObject,
   definition: KubernetesObject,
