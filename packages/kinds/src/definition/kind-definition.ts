@@ -84,6 +84,10 @@ export interface RolloutSettings extends JsonObject {
   readonly progressDeadlineSeconds?: number | undefined;
 }
 
+export function progressDeadlineSecondsOf(settings: RolloutSettings | undefined): number {
+  return settings?.progressDeadlineSeconds ?? 600;
+}
+
 /** The user that a kind writes as. Its ServiceAccount has the name of the definition. */
 export function kindUser(definitionName: string): string {
   return `system:serviceaccount:${kindsNamespace}:${definitionName}`;

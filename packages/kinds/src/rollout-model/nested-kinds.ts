@@ -1,8 +1,10 @@
 /** A kind rolls out after the kinds that it nests, because its new code may use what theirs adds. */
+import { byCodeUnit } from "@slipway/objects";
 import type { RolloutStatus } from "../definition/definition-status.ts";
 import type { KindDefinition } from "../definition/kind-definition.ts";
 import { type ReconcileOutcome, reconciling, stalled } from "../definition/outcome.ts";
 import { kindPhaseOf } from "./kind-status.ts";
+import { withoutProgress } from "./phase.ts";
 import { stateOf } from "./reported-state.ts";
 
 /** The definitions of the kinds that a kind creates, at any depth. */
@@ -53,4 +55,55 @@ export function findNestedWait(
     };
   }
   return undefined;
+}
+
+/** Whether a step gives the revision to more instances, and so has to wait for the nested kinds. */
+export function spreadsRevision(
+  before: RolloutStatus,
+  after: RolloutStatus,
+  isComplete: boolean,
+  completed: readonly string[] = [],
+): boolean {
+  // Without instances there is no wave, but new ones would get a completed revision.
+  const skipsWaves = isComplete && !before.waves && completed.length > 0 && !completed.includes(before.revision);
+  return skipsWaves || (after.waves ?? 0) > (before.waves ?? 0);
+}
+
+/** A revision's failed check. Only the leader remembers it. */
+export interface FailedCheck {
+  /** The revision, and the nested kinds that it was checked with. */
+  readonly key: string;
+  /** When it first failed with them, in milliseconds since 1970. */
+  readonly sinceMs: number;
+}
+
+/** A GitOps tool writes the definitions of one commit within this time, and a server takes up a new schema, in milliseconds. */
+const sameReleaseMs = 5_000;
+
+/** Has a failed check repeated after `delayMs`, in case a nested kind of the same release is still on its way. With 0, it stands. */
+export function deferRejection(
+  status: RolloutStatus,
+  nested: readonly KindDefinition[],
+  known: FailedCheck | undefined,
+  nowMs: number,
+): { readonly failed: FailedCheck; readonly delayMs: number } {
+  const key = keyOfCheck(status, nested);
+  const failed = known?.key === key ? known : { key, sinceMs: nowMs };
+  return { failed, delayMs: nested.length === 0 ? 0 : Math.max(failed.sinceMs + sameReleaseMs - nowMs, 0) };
+}
+
+/** Has a rejected revision checked again once a nested kind has changed, because it may have lacked a field of that. */
+export function reconsiderRejection(
+  status: RolloutStatus,
+  nested: readonly KindDefinition[],
+  known: FailedCheck | undefined,
+): { readonly failed: FailedCheck | undefined; readonly status: RolloutStatus } {
+  if (status.stopped?.reason !== "RevisionRejected" || nested.length === 0) return { failed: known, status };
+  const key = keyOfCheck(status, nested);
+  const failed = known ?? { key, sinceMs: 0 };
+  return { failed, status: failed.key === key ? status : withoutProgress(status) };
+}
+
+function keyOfCheck({ revision }: RolloutStatus, nested: readonly KindDefinition[]): string {
+  return [revision, ...nested.map(({ metadata }) => `${metadata.uid}/${metadata.generation}`).sort(byCodeUnit)].join();
 }

@@ -1,5 +1,6 @@
 /** What to do next in a rollout. */
 import type { RolloutStatus } from "../definition/definition-status.ts";
+import { progressDeadlineSecondsOf } from "../definition/kind-definition.ts";
 import { listSome } from "../definition/names.ts";
 import { isUnproven } from "./blame.ts";
 import { describeOutage, findDown, findOutage, listDown } from "./earlier-waves.ts";
@@ -68,7 +69,7 @@ function advance(
   if (isWaveMoving(rollout)) return { status };
   const outage = findOutage(rollout);
   if (outage !== undefined) {
-    const { progressDeadlineSeconds = 600 } = rollout.settings;
+    const progressDeadlineSeconds = progressDeadlineSecondsOf(rollout.settings);
     const down = listDown(outage.instances);
     const delayMs = Math.max(Math.min(outage.sinceMs, nowMs) + progressDeadlineSeconds * 1000, informedMs) - nowMs;
     if (delayMs > 0) return { status: { ...status, down }, delayMs };

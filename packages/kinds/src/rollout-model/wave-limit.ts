@@ -1,5 +1,6 @@
 /** Ends the wait for instances that neither become ready nor stall, for example because their status cannot be written. */
 import type { RolloutStatus } from "../definition/definition-status.ts";
+import { progressDeadlineSecondsOf } from "../definition/kind-definition.ts";
 import { listSome } from "../definition/names.ts";
 import { listDown } from "./earlier-waves.ts";
 import { findAwaited, type KindRollout } from "./phase.ts";
@@ -8,8 +9,8 @@ import { findAwaited, type KindRollout } from "./phase.ts";
 const marginSeconds = 120;
 
 export function waveLimitMs({ settings, status }: KindRollout): number {
-  const { progressDeadlineSeconds = 600, minReadySeconds = 0 } = settings;
-  return (marginSeconds + (status.isWatched ? progressDeadlineSeconds + minReadySeconds : 0)) * 1000;
+  const { minReadySeconds = 0 } = settings;
+  return (marginSeconds + (status.isWatched ? progressDeadlineSecondsOf(settings) + minReadySeconds : 0)) * 1000;
 }
 
 /** A wave of instances that were ready stops the rollout. Those that were not ready hold up nothing, and are skipped. */

@@ -1,6 +1,6 @@
 /** When an instance that waits is diagnosed, stalls, and is looked at again. */
 import { conditionOf, type KubernetesObject, textAt } from "@slipway/objects";
-import type { KindDefinition } from "../../definition/kind-definition.ts";
+import { type KindDefinition, progressDeadlineSecondsOf } from "../../definition/kind-definition.ts";
 
 /** How long an instance may wait for its children, in milliseconds. */
 export const waiting = {
@@ -10,7 +10,7 @@ export const waiting = {
 
 /** How long an instance may wait before it is stalled, in milliseconds. */
 export function deadlineOf({ spec }: KindDefinition): number {
-  return (spec.rollout?.progressDeadlineSeconds ?? 600) * 1000;
+  return progressDeadlineSecondsOf(spec.rollout) * 1000;
 }
 
 const retryMs = { first: 500, last: 60_000 } as const;

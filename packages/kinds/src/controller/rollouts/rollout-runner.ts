@@ -1,11 +1,16 @@
-import { byCodeUnit } from "@slipway/objects";
 import { type DefinitionStatus, type RolloutStatus, statusOf } from "../../definition/definition-status.ts";
 import type { KindDefinition } from "../../definition/kind-definition.ts";
 import { type ReconcileOutcome, reconciling } from "../../definition/outcome.ts";
 import type { KindRevisions } from "../../rollout-model/assignment.ts";
 import { outcomeOf } from "../../rollout-model/describe.ts";
 import type { RolloutInstance } from "../../rollout-model/instance.ts";
-import { findNestedWait } from "../../rollout-model/nested-kinds.ts";
+import {
+  deferRejection,
+  type FailedCheck,
+  findNestedWait,
+  reconsiderRejection,
+  spreadsRevision,
+} from "../../rollout-model/nested-kinds.ts";
 import { afterCheck, nextStep, type RolloutClock } from "../../rollout-model/next-step.ts";
 import {
   dependsOnlyOnUnready,
@@ -15,7 +20,6 @@ import {
   type KindRollout,
   phaseOf,
   rolloutOf,
-  withoutProgress,
 } from "../../rollout-model/phase.ts";
 import { afterWaveLimit, waveLimitMs } from "../../rollout-model/wave-limit.ts";
 import type { InstanceController } from "../instances/instance-controller.ts";
@@ -23,9 +27,6 @@ import { checkRevision } from "./check-revision.ts";
 
 /** How long a new leader gets to look at the instances of a rollout that is under way, in milliseconds. */
 const firstLookMs = 5_000;
-
-/** A GitOps tool writes the definitions of one commit within this time, and a server takes up a new schema, in milliseconds. */
-const sameReleaseMs = 5_000;
 
 interface StepResult {
   readonly outcome: ReconcileOutcome;
@@ -38,8 +39,7 @@ export class RolloutRunner {
   readonly #controller: InstanceController;
   /** The instances whose children the revision changes, from its check. It only orders the waves, so it may be lost. */
   #affected: ReadonlySet<string> = new Set();
-  /** The revision that has failed its check, the nested kinds that it was checked with, and when it first failed with them. */
-  #rejected: { readonly checked: string; readonly sinceMs: number } | undefined;
+  #failedCheck: FailedCheck | undefined;
   #informedMs: number | undefined;
   #wave: { readonly name: string; readonly sinceMs: number } | undefined;
 
@@ -64,7 +64,9 @@ export class RolloutRunner {
     if (this.#waveTimeLeft(rollout) === 0) {
       rollout = { ...rollout, status: afterWaveLimit(rollout), instances: this.#instances() };
     }
-    const { waitsFor, ...begun } = this.#withSecondChance(rollout.status, nested());
+    const { status, failed } = reconsiderRejection(rollout.status, nested(), this.#failedCheck);
+    this.#failedCheck = failed;
+    const { waitsFor, ...begun } = status;
     rollout = { ...rollout, status: begun };
     const awaitNested = (): StepResult | undefined => {
       const wait = findNestedWait(rollout.kind, { ...begun, waitsFor }, nested());
@@ -87,31 +89,20 @@ export class RolloutRunner {
     }
     const after = { ...rollout, status: step.status };
     const phase = phaseOf(after);
-    // Without instances there is no wave, but new ones would get a completed revision.
-    const { completedRevisions: completed = [] } = statusOf(definition);
-    const skipsWaves =
-      phase.name === "complete" && !begun.waves && completed.length > 0 && !completed.includes(begun.revision);
-    const waiting = skipsWaves || (step.status.waves ?? 0) > (begun.waves ?? 0) ? awaitNested() : undefined;
+    const isComplete = phase.name === "complete";
+    const spreads = spreadsRevision(begun, step.status, isComplete, statusOf(definition).completedRevisions);
+    const waiting = spreads ? awaitNested() : undefined;
     if (waiting !== undefined) return waiting;
-    const completedRevisions = completedAfter(definition, revisions, phase.name === "complete");
+    const completedRevisions = completedAfter(definition, revisions, isComplete);
     const delayMs = step.delayMs ?? this.#waveTimeLeft(after);
     const counts = this.#controller.kind.instances.revisions.counts(step.status.revision);
     return { outcome: outcomeOf(phase, after, counts), status: { rollout: step.status, completedRevisions }, delayMs };
   }
 
-  /** A rejected revision is checked again once a nested kind has changed, because it may have lacked a field of that. */
-  #withSecondChance(status: RolloutStatus, nested: readonly KindDefinition[]): RolloutStatus {
-    if (status.stopped?.reason !== "RevisionRejected" || nested.length === 0) return status;
-    this.#rejected ??= { checked: keyOfCheck(status, nested), sinceMs: 0 };
-    return this.#rejected.checked === keyOfCheck(status, nested) ? status : withoutProgress(status);
-  }
-
-  /** Has a failed check repeated a moment later, in case a nested kind of the same release is still on its way. */
   #deferRejection(status: RolloutStatus, nested: readonly KindDefinition[]): StepResult | undefined {
-    const [checked, { nowMs }] = [keyOfCheck(status, nested), this.#clock()];
-    if (this.#rejected?.checked !== checked) this.#rejected = { checked, sinceMs: nowMs };
-    const delayMs = this.#rejected.sinceMs + sameReleaseMs - nowMs;
-    if (nested.length === 0 || delayMs <= 0) return undefined;
+    const { failed, delayMs } = deferRejection(status, nested, this.#failedCheck, this.#clock().nowMs);
+    this.#failedCheck = failed;
+    if (delayMs === 0) return undefined;
     return {
       outcome: reconciling("RollingOut", `checking revision ${status.revision}`),
       status: { rollout: status },
@@ -189,8 +180,4 @@ function completedAfter(
     (each) => known.has(each) && !withdrawn.includes(each) && !(isComplete && each === latest),
   );
   return [...earlier, ...(isComplete ? [latest] : [])];
-}
-
-function keyOfCheck({ revision }: RolloutStatus, nested: readonly KindDefinition[]): string {
-  return [revision, ...nested.map(({ metadata }) => `${metadata.uid}/${metadata.generation}`).sort(byCodeUnit)].join();
 }
