@@ -1,4 +1,5 @@
 import type { KubernetesObject } from "@slipway/objects";
+import type { Termination } from "@slipway/objects/internal";
 import type { State } from "../shell/parts.tsx";
 
 interface Member {
@@ -24,17 +25,6 @@ interface InstanceEvent {
   readonly message: string;
   readonly count: number;
   readonly time: string;
-}
-
-/** Why a container has ended. The server has masked the texts, and those that it lacks are empty. */
-export interface Termination {
-  readonly pod: string;
-  readonly container: string;
-  readonly exit: string;
-  readonly probe: string;
-  readonly message: readonly string[];
-  readonly log: readonly string[];
-  readonly note: string;
 }
 
 /** The answer of `/slipway/instance`. */

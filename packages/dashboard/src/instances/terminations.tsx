@@ -1,5 +1,5 @@
+import type { Termination } from "@slipway/objects/internal";
 import { Section } from "../shell/parts.tsx";
-import type { Termination } from "./description.ts";
 
 export function Terminations({ terminations }: { terminations: readonly Termination[] }) {
   if (terminations.length === 0) return null;

@@ -15,6 +15,7 @@ import { hasStatusCode } from "../live/verdict.ts";
 import { type ContainerExit, describeExit, exitsOf, failedProbeOf } from "./container-exits.ts";
 import { storableOutput } from "./container-output.ts";
 import { type Readiness, readinessOf } from "./readiness.ts";
+import { holdsUpRollout } from "./stateful-set-pods.ts";
 
 export const pods = { group: "", version: "v1", kind: "Pod" } as const;
 const replicaSets = { group: "apps", version: "v1", kind: "ReplicaSet" } as const;
@@ -124,19 +125,6 @@ async function readWorkload(
       : ownerReferences.some(({ uid }) => uids.has(uid)),
   );
   return { owners, own };
-}
-
-/** An ordered StatefulSet waits for a pod that is not ready, even after the template that broke it has been corrected. */
-function holdsUpRollout({ metadata }: KubernetesObject, set: KubernetesObject): boolean {
-  const wanted = memberAt(set, "status", "updateRevision");
-  return (
-    memberAt(set, "spec", "podManagementPolicy") !== "Parallel" &&
-    !memberAt(set, "spec", "updateStrategy", "rollingUpdate", "partition") &&
-    memberAt(set, "status", "observedGeneration") === set.metadata.generation &&
-    metadata.deletionTimestamp === undefined &&
-    wanted !== undefined &&
-    metadata.labels?.["controller-revision-hash"] !== wanted
-  );
 }
 
 const storageClass = { group: "storage.k8s.io", version: "v1", kind: "StorageClass", namespace: "" } as const;

@@ -9,6 +9,7 @@ import {
   textAt,
 } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
+import type { Termination } from "@slipway/objects/internal";
 import type { LogClient } from "../live/log-client.ts";
 import { type DeployHost, deployHost } from "../live/timing.ts";
 import { hasStatusCode } from "../live/verdict.ts";
@@ -18,22 +19,7 @@ import { isCompleteJob } from "./outcomes.ts";
 import { isCustom } from "./readiness.ts";
 import { findFailedProbe, pods, podsOf, type Reader, readingOnce } from "./reasons.ts";
 
-/** Why a container has ended. All texts are masked. */
-export interface Termination {
-  readonly namespace: string;
-  readonly pod: string;
-  readonly container: string;
-  /** `OOMKilled, exit code 137` */
-  readonly exit: string;
-  /** The failure of its liveness or startup probe, or `""`. */
-  readonly probe: string;
-  /** The lines of its termination message, unless the log has them. */
-  readonly message: readonly string[];
-  /** The last lines of its log. */
-  readonly log: readonly string[];
-  /** Why the log is missing, or `""`. */
-  readonly note: string;
-}
+export type { Termination };
 
 interface TerminationOptions extends RequestOptions {
   /** Has answers that the caller has read already. @default none */

@@ -49,3 +49,21 @@ test.for<[string, string, string, number | undefined, object?, number?]>([
     expect(findFailedPod(set as never, all.toReversed(), 100_000)).toBe(all[ordinal ?? -1]);
   },
 );
+
+test.for([
+  ["is in its first run", 0, {}, false],
+  ["has been restarted", 1, {}, true],
+  ["is a sidecar", 0, { restartPolicy: "Always" }, true],
+] as const)("a pod whose init container %s", ([, restartCount, container, isDeleted]) => {
+  const metadata = { generation: 2, managedFields: [{ operation: "Apply", time: at(50) }] };
+  const status = { observedGeneration: 2, replicas: 1, currentRevision: "A", updateRevision: "B" };
+  const down = podOf("A-", 0);
+  const initContainerStatuses = [{ name: "restore", restartCount, state: { running: { startedAt: at(1) } } }];
+  const pod = {
+    ...down,
+    spec: { initContainers: [{ name: "restore", ...container }] },
+    status: { ...down.status, initContainerStatuses },
+  };
+  const set = { apiVersion: "apps/v1", kind: "StatefulSet", metadata, status };
+  expect(findFailedPod(set as never, [pod], 100_000)).toBe(isDeleted ? pod : undefined);
+});

@@ -3,6 +3,7 @@ import { conditionOf, type KubeClient, type KubernetesObject, numberAt, objectsA
 import { refOf } from "@slipway/objects/cluster";
 import { deployHost } from "../../live/timing.ts";
 import { hasStatusCode } from "../../live/verdict.ts";
+import { holdsUpRollout, isReady, positionOf, templateOf, updatesInOrder } from "../../readiness/stateful-set-pods.ts";
 import type { ReconcileOptions } from "../options.ts";
 import { activePodsOf, isInitializing, isStuck, startingMs } from "./pods.ts";
 
@@ -12,7 +13,7 @@ export async function healStatefulSet(
   client: KubeClient,
   options: ReconcileOptions,
 ): Promise<string | undefined> {
-  if (!isUpdatingInOrder(set)) return undefined;
+  if (!mayNeedHealing(set)) return undefined;
   const { host = deployHost, signal } = options;
   const pod = findFailedPod(set, await activePodsOf(set, options), host.now().getTime());
   if (pod === undefined) return undefined;
@@ -27,14 +28,13 @@ export async function healStatefulSet(
   return undefined;
 }
 
-function isUpdatingInOrder(set: KubernetesObject): boolean {
+function mayNeedHealing(set: KubernetesObject): boolean {
   const count = (name: string): number => numberAt(set, "status", name) ?? 0;
   return (
     set.apiVersion === "apps/v1" &&
     set.kind === "StatefulSet" &&
-    textAt(set, "spec", "podManagementPolicy") !== "Parallel" &&
+    updatesInOrder(set) &&
     textAt(set, "spec", "updateStrategy", "type") !== "OnDelete" &&
-    count("observedGeneration") === set.metadata.generation &&
     count("updatedReplicas") < count("replicas")
   );
 }
@@ -45,24 +45,22 @@ export function findFailedPod(
   own: readonly KubernetesObject[],
   nowMs: number,
 ): KubernetesObject | undefined {
-  if (!isUpdatingInOrder(set) || own.some(({ metadata }) => metadata.deletionTimestamp !== undefined)) return undefined;
+  if (!mayNeedHealing(set) || own.some(({ metadata }) => metadata.deletionTimestamp !== undefined)) return undefined;
   const [current, update] = ["currentRevision", "updateRevision"].map((name) => textAt(set, "status", name));
-  const partition = numberAt(set, "spec", "updateStrategy", "rollingUpdate", "partition") ?? 0;
-  const start = numberAt(set, "spec", "ordinals", "start") ?? 0;
-  const pods = own.toSorted((a, b) => ordinalOf(a) - ordinalOf(b));
+  const pods = own.toSorted((a, b) => positionOf(a, set) - positionOf(b, set));
   return pods.find((pod, index) => {
-    if (isReady(pod) || [update, ""].includes(revisionOf(pod)) || ordinalOf(pod) < start + partition) return false;
+    if (!holdsUpRollout(pod, set)) return false;
     const [lower, rest] = [pods.slice(0, index), pods.slice(index)];
     // The successor of the previous pod must show first that the new template works.
-    if (ordinalOf(pod) !== start + index || lower.some((each) => revisionOf(each) === update && !isReady(each)))
+    if (positionOf(pod, set) !== index || lower.some((each) => templateOf(each) === update && !isReady(each)))
       return false;
     // A template that was replaced before all pods were ready with it has failed.
-    if (revisionOf(pod) !== current) return true;
+    if (templateOf(pod) !== current) return true;
     // The current one may be the last good template. It has failed only if all its pods were down before the update reached any.
     const unreadyMs = nowMs - Date.parse(textAt(conditionOf(pod, "Ready"), "lastTransitionTime"));
     return (
-      lower.every((each) => revisionOf(each) === update) &&
-      rest.every((each) => revisionOf(each) === current && !isReady(each)) &&
+      lower.every((each) => templateOf(each) === update) &&
+      rest.every((each) => templateOf(each) === current && !isReady(each)) &&
       (isStuck(pod) || (unreadyMs >= startingMs && !isInitializing(pod))) &&
       isOlderThanSpec(pod, set)
     );
@@ -74,16 +72,4 @@ function isOlderThanSpec(pod: KubernetesObject, set: KubernetesObject): boolean 
   return objectsAt(set, "metadata", "managedFields").some(
     (entry) => entry.operation === "Apply" && textAt(entry, "time") >= textAt(pod, "metadata", "creationTimestamp"),
   );
-}
-
-function ordinalOf({ metadata }: KubernetesObject): number {
-  return Number(metadata.name?.split("-").at(-1));
-}
-
-function revisionOf(pod: KubernetesObject): string {
-  return textAt(pod, "metadata", "labels", "controller-revision-hash");
-}
-
-function isReady(pod: KubernetesObject): boolean {
-  return conditionOf(pod, "Ready")?.status === "True";
 }
