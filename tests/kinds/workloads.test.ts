@@ -110,12 +110,8 @@ test("a marked workload follows what others write into a Secret or a child, and 
     if (spec.on) workload("Deployment", { envFrom: [{ secretRef: { name: "token" } }, { configMapRef: { name: "filled" } }] }, ${restarts});`;
   await using cluster = await startWith([kindWith(body)]);
   const token = at("", "Secret", "token");
-  await cluster.client.create({
-    apiVersion: "v1",
-    kind: "Secret",
-    metadata: { namespace: "default", name: "token" },
-    stringData: { a: "1" },
-  });
+  const secret = { apiVersion: "v1", kind: "Secret", metadata: { namespace: "default", name: "token" } };
+  await cluster.client.create({ ...secret, stringData: { a: "1" } });
   let edits = 0;
   const generation = async () => {
     await cluster.edit(refs.thing, { spec: { on: ++edits } });
@@ -133,6 +129,8 @@ test("a marked workload follows what others write into a Secret or a child, and 
   await cluster.client.patch({ ...refs.thing, subresource: "status" }, [{ op: "remove", path: "/status/children" }]);
   expect(await generation()).toBe("3");
   await cluster.client.delete(token);
+  expect(await generation()).toBe("3");
+  await cluster.client.create({ ...secret, stringData: { a: "2" } });
   expect(await generation()).toBe("3");
 });
 
@@ -180,4 +178,35 @@ test("a Job that cannot start is replaced at once, and one that does not end at 
   await cluster.says("it is still running");
   cluster.clock.advance(90_000_000);
   expect(isReady(await cluster.reach(refs.thing, isReady))).toBe(true);
+});
+
+test("scaling an instance is no edit that would excuse it in a rollout", async () => {
+  const members = `spec: { type: "object", default: {}, properties: { replicas: { type: "integer", default: 1 } } },
+    status: { type: "object", properties: { replicas: { type: "integer" } } },
+    scale: { specReplicasPath: ".spec.replicas", statusReplicasPath: ".status.replicas" },`;
+  const release = (text: string) => kindWith(`settings("a", { data: { text: "${text}" } });`, members);
+  await using cluster = await startWith([release("first")], { replicas: 2 });
+  const state = async () => textAt(await cluster.reach(refs.thing, isReady), "status", "revisionChange", "state");
+  await state();
+  await cluster.publish(release("second"));
+  await cluster.client.patch({ ...refs.thing, subresource: "scale" }, [
+    { op: "add", path: "/spec/replicas", value: 3 },
+  ]);
+  expect(await state()).toBe("Changed");
+  await cluster.edit(refs.thing, { spec: { replicas: 4 } });
+  expect(await state()).toBe("Edited");
+});
+
+test("a rendered pull secret that containers read restarts them when it changes", async () => {
+  const body = `add("v1", "Secret")("login", { metadata: { name: "login" }, stringData: { a: spec.a } });
+    const pod = { imagePullSecrets: [{ name: "login" }], containers: [{ name: "a", image: "a", envFrom: [{ secretRef: { name: "login" } }] }] };
+    add("apps/v1", "Deployment")(name, { metadata: { name, annotations: ${restarts} },
+      spec: { selector: { matchLabels: labels }, template: { metadata: { labels }, spec: pod } } });`;
+  await using cluster = await startWith([kindWith(body)], { a: "1" });
+  for (const [edits, a] of ["1", "1", "2", "2"].entries()) {
+    await cluster.edit(refs.thing, { spec: { a, edits } });
+    await cluster.reach(refs.thing, isReady);
+    const { metadata } = await cluster.reach(deployment, always);
+    expect(metadata.annotations?.["deployment.kubernetes.io/revision"]).toBe(a);
+  }
 });

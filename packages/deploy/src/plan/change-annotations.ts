@@ -9,6 +9,7 @@ import {
   sortMembers,
 } from "@slipway/objects";
 import type { Change, Note } from "../model/change.ts";
+import { configUsesOf, isPullSecretOf } from "../model/config-uses.ts";
 import { replaceField } from "../model/field-path.ts";
 import { groupBy } from "../model/group-by.ts";
 import type { DeploySet } from "../model/set.ts";
@@ -49,18 +50,19 @@ export function findMarkProblem(target: Target): string | undefined {
 /** From each workload to the ConfigMaps and Secrets that its containers read. */
 function configEdges(targets: readonly Target[]): Edges {
   return useEdges(targets).filter(
-    ({ before: { ref }, after, reason = "" }) =>
+    ({ before: { ref }, after }) =>
       ref.group === "" &&
-      (ref.kind === "ConfigMap" || ref.kind === "Secret") &&
       podTemplatePath(after.ref) !== undefined &&
-      !reason.includes("imagePullSecrets"),
+      configUsesOf(after.body).some(({ kind, name }) => kind === ref.kind && name === ref.name),
   );
 }
 
 /** Writes a checksum of their configuration into the pod templates of marked workloads, so that both change together. */
 export function withConfigChecksums(targets: readonly Target[], set: DeploySet): readonly Target[] {
   if (!targets.some((target) => hasMark(target, RESTART_ON_CONFIG_CHANGE))) return targets;
-  const byWorkload = groupBy(configEdges(targets), ({ after }) => after);
+  // Released checksums leave out a Secret that also pulls images, so adding it would restart pods with an upgrade.
+  const covered = configEdges(targets).filter(({ before, after }) => !isPullSecretOf(after.body, before.ref));
+  const byWorkload = groupBy(covered, ({ after }) => after);
   const sumOf = once(({ key, body: { data = {}, binaryData = {} } }: Target) =>
     checksum(formatJson([set.name, key, sortMembers(data), sortMembers(binaryData)])),
   );
@@ -105,7 +107,14 @@ export function noteStalePods(targets: readonly Target[], changes: ReadonlyMap<O
     const change = changes.get(after.key);
     const hasNewPods =
       change?.action === "create" || change?.action === "recreate" || touches(change, /^spec\.template\b/);
-    if (!mayKeepOldValues(after) || hasNewPods || !touches(changes.get(before.key), data)) return [];
+    if (hasNewPods || !touches(changes.get(before.key), data)) return [];
+    if (hasMark(after, RESTART_ON_CONFIG_CHANGE) && isPullSecretOf(after.body, before.ref)) {
+      const text =
+        `the change of ${formatReference(before.ref)} does not restart it, because that Secret is also in its imagePullSecrets. ` +
+        "Give its containers a Secret of their own.";
+      return [{ object: formatReference(after.ref), text }];
+    }
+    if (!mayKeepOldValues(after)) return [];
     const text =
       `its running pods keep the old values of ${formatReference(before.ref)}, unless they reload mounted files. ` +
       `To restart them, annotate it with ${RESTART_ON_CONFIG_CHANGE}: "true".`;

@@ -41,6 +41,11 @@ export interface ReconcileOptions {
   readonly readConfig?:
     | ((ref: ObjectRef, restarts: boolean) => Promise<KubernetesObject | "absent" | undefined>)
     | undefined;
+  /**
+   * Where passes note the uids of the Secrets that pods read. They salt the recorded checksums, so they must not be stored.
+   * @default a Secret that is created anew counts as changed
+   */
+  readonly secretUids?: Map<string, readonly string[]> | undefined;
   /** For how long after its start a running Job may keep its successor waiting, in milliseconds. @default 0 */
   readonly deadlineMs?: number | undefined;
   /** The rule for one child, which goes before that for its kind. @default none */

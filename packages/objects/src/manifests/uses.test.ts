@@ -117,3 +117,14 @@ test("fields of wrong types are no uses, and neither is anything without a name"
     [],
   );
 });
+
+test.for<Members>([
+  { volumes: [{ csi: { nodePublishSecretRef: { name: "s" } } }] },
+  { volumes: [{ azureFile: { secretName: "s" } }] },
+  ...["cephfs", "cinder", "flexVolume", "iscsi", "rbd", "scaleIO", "storageos"].map((source) => ({
+    volumes: [{ [source]: { secretRef: { name: "s" } } }],
+  })),
+  { ephemeralContainers: [{ envFrom: [{ secretRef: { name: "s" } }] }] },
+])("a pod with %j uses the Secret", (spec) => {
+  expect(findUses([object("v1", "Pod", "n/p", { spec }), secret])).toMatchObject([{ before: secret }]);
+});

@@ -22,12 +22,20 @@ const podFields: readonly NameField[] = [
   { path: "volumes[].persistentVolumeClaim.claimName", group: "", kind: "PersistentVolumeClaim" },
   { path: "volumes[].projected.sources[].configMap.name", group: "", kind: "ConfigMap" },
   { path: "volumes[].projected.sources[].secret.name", group: "", kind: "Secret" },
-  ...["containers[]", "initContainers[]"].flatMap((containers) => [
+  ...["containers[]", "initContainers[]", "ephemeralContainers[]"].flatMap((containers) => [
     { path: `${containers}.env[].valueFrom.configMapKeyRef.name`, group: "", kind: "ConfigMap" },
     { path: `${containers}.env[].valueFrom.secretKeyRef.name`, group: "", kind: "Secret" },
     { path: `${containers}.envFrom[].configMapRef.name`, group: "", kind: "ConfigMap" },
     { path: `${containers}.envFrom[].secretRef.name`, group: "", kind: "Secret" },
   ]),
+  // A volume's driver logs in with these Secrets.
+  ...[
+    "azureFile.secretName",
+    "csi.nodePublishSecretRef.name",
+    ...["cephfs", "cinder", "flexVolume", "iscsi", "rbd", "scaleIO", "storageos"].map(
+      (each) => `${each}.secretRef.name`,
+    ),
+  ].map((path) => ({ path: `volumes[].${path}`, group: "", kind: "Secret" })),
 ];
 
 function inPod(podSpec: string): NameField[] {

@@ -11,8 +11,8 @@ import {
   sortMembers,
   textAt,
 } from "@slipway/objects";
-import { findNameUses } from "@slipway/objects/internal";
 import { sha256 } from "../../inventory/digest.ts";
+import { configUsesOf } from "../../model/config-uses.ts";
 import { groupBy } from "../../model/group-by.ts";
 
 export interface ConfigSource {
@@ -32,11 +32,8 @@ export interface ConfigSource {
 export type Checksums = Readonly<Record<string, string>>;
 
 export function configSourcesOf(workload: KubernetesObject): readonly ConfigSource[] {
-  const uses = findNameUses(workload).filter(
-    ({ kind, field }) => (kind === "ConfigMap" || kind === "Secret") && !field.includes("imagePullSecrets"),
-  );
   return Array.from(
-    groupBy(uses, ({ kind, name }) => `${kind}/${name}`),
+    groupBy(configUsesOf(workload), ({ kind, name }) => `${kind}/${name}`),
     ([name, same]) => {
       const [{ group, kind, namespace }] = same;
       const ref = { group, version: "v1", kind, namespace, name: same[0].name };
@@ -65,6 +62,28 @@ export function checksumOf(object: KubernetesObject | undefined, counts: (entry:
   const entries = Object.entries(all).filter(([entry]) => counts(entry));
   const salt = object?.kind === "Secret" && entries.length > 0 ? (object.metadata.uid ?? "") : "";
   return sha256(formatJson([salt, sortMembers(Object.fromEntries(entries))])).slice(0, 8);
+}
+
+/** Bounds the memory of `secretUids`. */
+const remembered = { secrets: 20_000, uidsOfEach: 4 } as const;
+
+/**
+ * Notes a Secret's uid, and returns the checksums that its content would have had under its earlier uids. They
+ * show that a Secret which was created anew has the content of its predecessor.
+ */
+export function equivalentChecksums(
+  key: ObjectKey,
+  object: KubernetesObject | undefined,
+  counts: (entry: string) => boolean,
+  secretUids: Map<string, readonly string[]> | undefined,
+): readonly string[] {
+  if (object?.kind !== "Secret" || secretUids === undefined) return [];
+  const { uid: present = "" } = object.metadata;
+  const earlier = (secretUids.get(key) ?? []).filter((uid) => uid !== present);
+  secretUids.delete(key);
+  secretUids.set(key, [...earlier, present].slice(-remembered.uidsOfEach));
+  if (secretUids.size > remembered.secrets) secretUids.delete(secretUids.keys().next().value ?? "");
+  return earlier.map((uid) => checksumOf({ ...object, metadata: { uid } }, counts));
 }
 
 /** The sources that both know, and that differ. */

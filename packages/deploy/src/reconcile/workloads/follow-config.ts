@@ -7,17 +7,19 @@ import {
   type KubernetesObject,
   memberAt,
   type ObjectKey,
+  objectAt,
   sortMembers,
   textAt,
   textMapAt,
 } from "@slipway/objects";
+import { isPullSecretOf } from "../../model/config-uses.ts";
 import { appliedBy, treeAt } from "../../model/managed-fields.ts";
 import type { Target } from "../../model/target.ts";
 import { rollsOut } from "../../model/workloads.ts";
 import { checksum, hasMark, RESTART_ON_CONFIG_CHANGE, withPodAnnotation } from "../../plan/change-annotations.ts";
 import { indexChildren } from "../children.ts";
 import type { ReconcileOptions } from "../options.ts";
-import { type Checksums, changedSources, checksumOf, configSourcesOf } from "./config-sources.ts";
+import { type Checksums, changedSources, checksumOf, configSourcesOf, equivalentChecksums } from "./config-sources.ts";
 
 /** In a pod template, once such content has changed. */
 const liveChecksum = "slipway/live-config-checksum";
@@ -31,7 +33,7 @@ export async function followConfig(
   const [targets, followed] = [[...given], new Map<ObjectKey, Checksums>()];
   for (const [index, target] of given.entries()) {
     if (!rollsOut(target.ref) || !hasMark(target, RESTART_ON_CONFIG_CHANGE)) continue;
-    const before = textMapAt(indexChildren(options.recorded).get(target.key), "followedConfig");
+    const before = { ...textMapAt(indexChildren(options.recorded).get(target.key), "followedConfig") };
     const now: Record<string, string> = {};
     for (const source of configSourcesOf(target.body)) {
       const rendered = given.find(({ key }) => key === source.key)?.body;
@@ -46,6 +48,21 @@ export async function followConfig(
         object !== undefined && source.required.every((entry) => !counts(entry) || hasEntry(object, entry));
       const sum = isWhole ? present : (before[source.name] ?? (startsWithout ? present : undefined));
       if (sum !== undefined) now[source.name] = sum;
+      const forgetIfSame = (name: string, content: KubernetesObject | undefined, isRead: typeof counts): void => {
+        if (equivalentChecksums(source.key, content, isRead, options.secretUids).includes(before[name] ?? ""))
+          delete before[name];
+      };
+      forgetIfSame(source.name, object, counts);
+
+      // The checksum of the rendered content leaves out a Secret that also pulls images, so that content is followed here.
+      if (rendered === undefined || !isPullSecretOf(target.body, source.ref)) continue;
+      const name = `${source.name} as rendered`;
+      if (object !== undefined) {
+        const wanted = { ...object, data: objectAt(rendered, "data") };
+        if (live.has(target.key)) before[name] ??= checksumOf(object, (entry) => source.reads(entry) && !counts(entry));
+        now[name] = checksumOf(wanted, source.reads);
+        forgetIfSame(name, wanted, source.reads);
+      } else if (before[name] !== undefined) now[name] = before[name];
     }
     if (Object.keys(now).length > 0) followed.set(target.key, now);
     const value =

@@ -17,7 +17,7 @@ import type { Target } from "../../model/target.ts";
 import { checksum, hasMark, mayKeepOldValues, RESTART_ON_CONFIG_CHANGE } from "../../plan/change-annotations.ts";
 import { indexChildren } from "../children.ts";
 import type { ReconcileOptions } from "../options.ts";
-import { type Checksums, changedSources, checksumOf, configSourcesOf } from "./config-sources.ts";
+import { type Checksums, changedSources, checksumOf, configSourcesOf, equivalentChecksums } from "./config-sources.ts";
 import { activePodsOf } from "./pods.ts";
 
 /** What a workload's record keeps about the values that its pods have started with. */
@@ -48,7 +48,8 @@ export async function findStalePods(
     const found = live.get(key) ?? (await options.readConfig?.(ref, isMarked));
     if (typeof found !== "object") continue;
     now[name] = checksumOf(found, reads);
-    // A repaired Secret has the same values, but a new uid and so a new checksum.
+    if (equivalentChecksums(key, found, reads, options.secretUids).includes(sources[name] ?? "")) delete sources[name];
+    // A repaired child has the same values, even if its earlier uid is no longer known.
     if (ref.kind === "Secret" && live.has(key) && recorded.get(key)?.uid !== recordedUid(found)) delete sources[name];
   }
   if (before === undefined && Object.keys(now).length === 0) return undefined;

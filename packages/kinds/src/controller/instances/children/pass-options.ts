@@ -14,7 +14,7 @@ import { restoredChildren } from "../restore/restore-instance.ts";
 import type { RunningKind } from "../running-kind.ts";
 import { isSecretOf } from "../secrets/generated-secret.ts";
 import { deadlineOf } from "../timing.ts";
-import { configReader } from "./read-config.ts";
+import { configReader, secretUidsOf } from "./read-config.ts";
 
 export function recordedChildren(instance: KubernetesObject): readonly ChildRecord[] {
   return objectsAt(instance, "status", "children") as readonly ChildRecord[]; // only this controller writes them
@@ -46,6 +46,7 @@ export function passOptions(
     findData: (child) => findHeldData(child, recordOf(child), kind),
     onDeleting: (child, why) => announceDeletion({ child, recorded: recordOf(child), why }, instance, kind),
     readConfig: configReader(request, kind),
+    secretUids: secretUidsOf(kind),
     deadlineMs: deadlineOf(state.definition),
     ruleOf: rendered.ruleOf,
     pruneLimit: state.definition.spec.rollout?.pruneLimit,

@@ -28,3 +28,11 @@ export function configReader({ onRead }: RenderRequest, kind: RunningKind): Reco
     }
   };
 }
+
+const secretUids = new WeakMap<object, ReconcileOptions["secretUids"]>();
+
+/** All passes of a kind share one map, for as long as the kind runs. */
+export function secretUidsOf(kind: RunningKind): ReconcileOptions["secretUids"] {
+  if (!secretUids.has(kind)) secretUids.set(kind, new Map());
+  return secretUids.get(kind);
+}
