@@ -6,6 +6,7 @@ import { synth } from "../synth/synth.ts";
 import type { SynthHost } from "../synth/synth-host.ts";
 import { isRerun } from "../synth/trace.ts";
 import { watchProgram } from "../synth/watch.ts";
+import { usage } from "../usage.ts";
 
 /** Its process loads none of the other commands: see `bin.ts`. */
 export const synthCommand: CliCommand<SynthHost> = {
@@ -14,12 +15,24 @@ export const synthCommand: CliCommand<SynthHost> = {
       .description("Run a program, validate its Kubernetes objects and write them to files.")
       .action((_program, _arguments, _flags, command: Command) =>
         run(async () => {
-          const args = await withKindModule(readSynthArguments(command), host);
+          const args = await withKindModule(await withEnvironment(readSynthArguments(command), host), host);
           return args.watch && host.isStandby !== true && !isRerun(host) ? watchProgram(args, host) : synth(args, host);
         }),
       );
   },
 };
+
+async function withEnvironment(args: SynthArguments, { cwd }: SynthHost): Promise<SynthArguments> {
+  if (args.env === undefined) return args;
+  const { selectEnvironment } = await import("../environment/select.ts");
+  const inputs = args.program === undefined ? [] : [args.program];
+  const selected = selectEnvironment({ flags: args, inputs, cwd, needsCluster: false, needsInput: true });
+  const { filename = inputs, config, programArgs = [] } = selected;
+  if (filename.length > 1) {
+    throw usage(`--env ${args.env} has the inputs ${filename.join(" ")}, and synth takes one. Pass it without --env.`);
+  }
+  return { ...args, program: filename[0], programArgs, ...(config !== undefined && { config }) };
+}
 
 async function withKindModule(args: SynthArguments, host: SynthHost): Promise<SynthArguments> {
   const { program } = args;

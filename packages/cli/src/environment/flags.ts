@@ -18,6 +18,7 @@ export function addEnvOption(command: Command): Command {
 
 /** Rewrites the parsed flags and arguments, so that the action sees an environment as if it had been typed out. */
 export function resolveEnvironment(command: Command, cwd: string): void {
+  if (command.name() === "synth") return; // it also runs without `main`, so it selects its environment itself
   const invocation =
     command.parent?.name() === "kinds"
       ? { flags: command.opts(), inputs: command.args, cwd, needsCluster: false, needsInput: false, needsSet: false }

@@ -15,6 +15,7 @@ interface SynthFlags {
   /** Files and folders with definitions of custom kinds. */
   readonly schemas: readonly string[];
   readonly config?: string;
+  readonly env?: string;
   /** Set by a command that runs `synth` for itself: who judges the objects, in place of the built-in schemas. */
   readonly judge?: "cluster" | "caller";
 }
@@ -45,6 +46,7 @@ export function addSynthFlags(command: Command): Command {
     .option("-w, --watch", "run again whenever a file in the program's folder changes", false)
     .option("--schemas <path>", "file or folder with definitions of custom kinds; may be repeated", collect, [])
     .addOption(configOption())
+    .option("--env <name>", "take the input, config and arguments of an environment in package.json")
     .option("--allow <code>", "accept problems with this code; may be repeated", collectAllowable, [])
     .addOption(new Option("--judge <who>").choices(["cluster", "caller"]).hideHelp())
     .addHelpText("after", helpDetails);

@@ -1,0 +1,48 @@
+import { dirname } from "node:path";
+import { main } from "@slipway/cli";
+import { type KindEvent, KindReloader } from "@slipway/dev";
+import { memberAt } from "@slipway/objects";
+import { expect, test } from "vitest";
+import { startTestCluster } from "../../packages/cli/src/testing.ts";
+import { streams } from "../support/dev-run.ts";
+import { folder, refs } from "./operator-cluster.ts";
+
+const module = folder.kind("kinds/thing.ts", 'config: { type: "object", properties: { domain: { type: "string" } } },');
+const patience = { timeout: 30_000 };
+
+test.for([
+  ["--env staging", 0, "domain: staging.example"],
+  ["kinds --env staging", 0, "domain: staging.example"],
+  ["--env stagign", 2, "Did you mean staging?"],
+  ["--env staging --config other.yaml", 2, "contradicts --env staging"],
+  ["--env both", 2, "synth takes one"],
+] as const)("synth %s", async ([line, code, text]) => {
+  const staging = { context: "a", set: "a", input: "kinds", config: "staging.yaml" };
+  const both = { context: "b", set: "b", input: ["kinds", "more"] };
+  folder.write("package.json", JSON.stringify({ type: "module", slipway: { environments: { staging, both } } }));
+  folder.write("staging.yaml", "domain: staging.example");
+  const { host, stdout, stderr } = streams(folder.path);
+  expect(await main(["synth", "--stdout", ...line.split(" ")], host), stderr()).toBe(code);
+  expect(stdout() + stderr()).toContain(text);
+});
+
+test("dev keeps the running config while a saved one has a key that no kind declares", async () => {
+  await using cluster = await startTestCluster({ definitions: [module] });
+  const { client } = cluster;
+  const save = (text: string) => folder.write("config/dev.yaml", text);
+  const events: KindEvent[] = [];
+  await using reloader = new KindReloader({
+    path: dirname(module),
+    configFile: save("domain: first"),
+    client,
+    onEvent: (event) => events.push(event),
+    onError: (error) => expect.soft(error).toBeUndefined(),
+  });
+  await reloader.started;
+  const before = await client.get(refs.definition);
+  save("domian: second");
+  await expect.poll(() => JSON.stringify(events), patience).toContain("domian");
+  save("domain: third");
+  const after = await cluster.reach(refs.definition, (each) => memberAt(each, "spec", "config", "domain") === "third");
+  expect(after.metadata.generation).toBe(Number(before?.metadata.generation) + 1);
+});
