@@ -5,6 +5,7 @@ import { findKindModules, isKindModule } from "@slipway/inputs";
 import { buildKind } from "@slipway/kinds/build";
 import { revisionOf } from "@slipway/kinds/controller";
 import { expect, test } from "vitest";
+import { renderKind } from "../../packages/cli/src/testing.ts";
 import { folder } from "./operator-cluster.ts";
 
 test("code that another zlib has compressed is the same revision, and keeps a name that was stored", async () => {
@@ -81,4 +82,30 @@ test("a folder's kinds are the modules that call a factory, and not the factory"
     folder.write(`local/${name}.ts`, 'import { make } from "./factory.ts"; export default make(1);');
   folder.write("local/index.ts", 'export { default } from "./a.ts";');
   expect(findKindModules(dirname(file)).map((each) => basename(each))).toEqual(["a.ts", "b.ts"]);
+});
+
+test("a throw in a kind from a package names the package's file, and not that of a library below it", async () => {
+  folder.write("throws/node_modules/library/index.js", 'export function check() { throw new Error("no room"); }');
+  folder.write(
+    "throws/node_modules/@acme/db/size.js",
+    'import { check } from "library";\nexport function size() { return check() + 1; }',
+  );
+  folder.write(
+    "throws/node_modules/@acme/db/index.js",
+    `import { size } from "./size.js"; ${factory.replace("{} })", "{ size(); } })")}`,
+  );
+  const module = folder.write("throws/db.ts", 'export { kind as default } from "@acme/db";');
+  await expect(renderKind(module, { metadata: { name: "a" } })).rejects.toThrow(/@acme\/db\/size\.js:2:\d+: no room/);
+});
+
+test.for([
+  ["a.SQL", "CREATE TABLE a (b int);", ".sql, in lower case"],
+  ["b.SQL", "VACUUM;", ".sql, in lower case"],
+  ["c.hcl", 'path "a" {}', "one of .cfg"],
+] as const)("the import of %s says which names a text may have", async ([name, text, choice]) => {
+  folder.write(name, text);
+  const module = folder.kind("unknown.ts", "render() { console.log(text); }", `import text from "./${name}";`);
+  await expect(buildKind(module)).rejects.toThrow(
+    new RegExp(`^${name}: this file is read as code .* end in ${choice}.*$`),
+  );
 });

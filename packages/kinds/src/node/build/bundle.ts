@@ -8,7 +8,7 @@ import { build, type OutputChunk, type Plugin, type RolldownLog } from "rolldown
 import { compressCode } from "../../definition/packed-code.ts";
 import { contextMembers } from "./context-members.ts";
 import { KindError } from "./kind-error.ts";
-import { textFiles, textModuleTypes } from "./text-files.ts";
+import { describeUnknownExtension, textFiles, textModuleTypes } from "./text-files.ts";
 import { withoutRollout } from "./without-rollout.ts";
 
 /** In base64 this stays under 1 MiB, and so within what etcd stores for one object. */
@@ -40,6 +40,7 @@ export async function bundleModule(module: string, keepsRollout = true): Promise
   const problems: RolldownLog[] = [];
   const mayDefineKind = (id: string, code: string): boolean =>
     isAuthors(id, folder) || /["']@?slipway\/kinds["']/.test(code);
+  const kindPackages = new Set<string | undefined>();
   const context = contextMembers(mayDefineKind);
   const chunk = await build({
     input: ENTRY,
@@ -51,6 +52,10 @@ export async function bundleModule(module: string, keepsRollout = true): Promise
     plugins: [
       refuseTesting(problems),
       sandboxModules(module),
+      {
+        name: "kind-packages",
+        transform: (code, id) => void (mayDefineKind(id, code) && kindPackages.add(packageOf(id))),
+      },
       context.plugin,
       !keepsRollout && withoutRollout(mayDefineKind),
       { name: "files", load: (id) => void (isAuthors(id, folder) && files.add(id)) },
@@ -76,9 +81,13 @@ export async function bundleModule(module: string, keepsRollout = true): Promise
     for (const { id, exporter = "" } of problems) {
       if (id !== undefined && extname(exporter) in textModuleTypes) files.add(resolve(dirname(id), exporter));
     }
-    throw new KindError(problems.map((problem) => describeProblem(problem, module)).join("\n"), [...files]);
+    const lines = new Set(problems.map((problem) => describeProblem(problem, module)));
+    throw new KindError([...lines].join("\n"), [...files]);
   }
-  const [bundle, sourceMap] = [pack(chunk.code), pack(authorsMap(chunk, folder))];
+  const [bundle, fullMap] = [pack(chunk.code), pack(authorsMap(chunk, folder, kindPackages))];
+  // The lines of a package are left out where they alone would make the kind too large.
+  const fits = bundle.length + fullMap.length <= MAX_GZIPPED_KIB * 1024;
+  const sourceMap = fits ? fullMap : pack(authorsMap(chunk, folder, new Set()));
   const size = Math.ceil((bundle.length + sourceMap.length) / 1024);
   if (size > MAX_GZIPPED_KIB) {
     const fact = `the bundle is ${size} KiB gzipped, and the limit is ${MAX_GZIPPED_KIB} KiB. Remove a large import. The largest, before minifying:`;
@@ -162,6 +171,9 @@ function packageOf(path: string): string | undefined {
 }
 
 export function describeProblem({ code, message, loc, id, exporter }: RolldownLog, module: string): string {
+  const unread = code === "MISSING_EXPORT" ? exporter : code === "PARSE_ERROR" ? (loc?.file ?? id) : undefined;
+  const advice = unread && describeUnknownExtension(unread);
+  if (advice) return `${relative(dirname(module), resolve(dirname(module), unread))}: ${advice}`;
   const text = stripVTControlCharacters(message);
   const [, line = loc?.line] = /─\[ ?.*:(\d+):\d+ ?\]/.exec(text) ?? [];
   const file = relative(dirname(module), loc?.file ?? id ?? module);
@@ -177,13 +189,21 @@ function pack(text: string): Buffer {
   return Buffer.from(compressCode(text));
 }
 
-/** The chunk's source map with only the author's files. A segment without a source marks where a library begins. */
-function authorsMap({ map }: OutputChunk, folder: string): string {
-  const all = map?.sources ?? [];
-  const sources = all.filter(
-    (source) => /\.\w+$/.test(source) && !source.includes("builtin:") && isAuthors(resolve(folder, source), folder),
-  );
-  const indexes = all.map((source) => sources.indexOf(source));
+/** How a failure names a source, if it is the author's or in one of `packages`. The name does not depend on where a package is installed. */
+function nameOfSource(source: string, folder: string, packages: ReadonlySet<string | undefined>): string | undefined {
+  if (!/\.\w+$/.test(source) || source.includes("builtin:")) return undefined;
+  const file = resolve(folder, source);
+  if (isAuthors(file, folder)) return source;
+  const name = packageOf(file);
+  if (name === undefined || !packages.has(name) || /^(?:slipway$|@slipway\/)/.test(name)) return undefined;
+  return file.replaceAll(sep, "/").replace(/.*\/node_modules\//, "");
+}
+
+/** The chunk's source map with only the author's files and those of `packages`. A segment without a source marks where a library begins. */
+function authorsMap({ map }: OutputChunk, folder: string, packages: ReadonlySet<string | undefined>): string {
+  const names = (map?.sources ?? []).map((source) => nameOfSource(source, folder, packages));
+  const sources = names.filter((name) => name !== undefined);
+  const indexes = names.map((name) => (name === undefined ? -1 : sources.indexOf(name)));
   const lines = decode(map?.mappings ?? "").map((segments) => {
     const kept: SourceMapSegment[] = [];
     for (const segment of segments) {

@@ -11,6 +11,16 @@ export const textModuleTypes: Record<string, "text"> = Object.fromEntries(
   textExtensions.map((extension) => [`.${extension}`, "text"]),
 );
 
+/** Says what to do about an imported file whose extension is neither that of code nor that of a text. */
+export function describeUnknownExtension(file: string): string | undefined {
+  const extension = extname(file);
+  if (/^\.(?:[cm]?[jt]sx?|json)$/.test(extension) || extension in textModuleTypes) return undefined;
+  const lower = extension.toLowerCase();
+  const choice =
+    lower in textModuleTypes ? `${lower}, in lower case` : `one of ${Object.keys(textModuleTypes).join(" ")}`;
+  return `this file is read as code because of its name. To import it as text, let the name end in ${choice}.`;
+}
+
 /** The sandbox holds a text several times over while it loads a bundle. */
 const maxTextMib = 4;
 
