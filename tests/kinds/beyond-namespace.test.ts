@@ -74,6 +74,15 @@ test.for(["an orphan deletion", "a keep mark", "lost rights"])(
   },
 );
 
+test("a deleted instance names a cluster-scoped child whose resource has left creates", async () => {
+  await using cluster = await startWith([inner, outer]);
+  await cluster.reach(refs.thing, isReady);
+  await cluster.publish(moduleOf('settings("a");'));
+  await cluster.client.delete(refs.thing);
+  const events = async () => JSON.stringify(await cluster.client.list({ group: "", version: "v1", kind: "Event" }));
+  await expect.poll(events, patience).toContain("is not served, or not in creates: Inner/shop");
+});
+
 test("only an entry with a scope reaches beyond the namespace, and it needs format 3", async () => {
   expect((await buildKind(outer)).definition.spec).toMatchObject({ format: 3, clusterReads: ["namespaces"] });
   await expect(buildKind(moduleOf("", 'reads: [{ resource: "secrets", scope: "Cluster" }],'))).rejects.toThrow(

@@ -13,6 +13,14 @@ test("a null in free-form values reaches the child, and a typed one is dropped",
   expect((await cluster.client.get(refs.store("a")))?.spec).toEqual({ options: spec.free, values: { probe: null } });
 });
 
+test("a tenant's null stays in a HelmRelease's values, and not in a typed field of the same name", async () => {
+  const body =
+    'add("helm.toolkit.fluxcd.io/v2", "HelmRelease")("a", { spec: { timeout: null, install: { timeout: null }, values: spec } });';
+  const module = moduleOf(body, 'creates: ["helmreleases.helm.toolkit.fluxcd.io"],');
+  const { children } = await renderKind(module, { metadata: { name: "a" }, spec: { timeout: null } });
+  expect(children[0]?.spec).toEqual({ install: {}, values: { timeout: null } });
+});
+
 test("a generated name fits its kind, and a child that works keeps its own", async () => {
   const module = moduleOf(
     `const template = { metadata: { labels: { a: "b" } }, spec: { containers: [{ name: "a", image: "a" }] } };

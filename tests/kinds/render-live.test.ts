@@ -1,3 +1,4 @@
+import { main } from "@slipway/cli";
 import { buildKind } from "@slipway/kinds/build";
 import { readLiveInstance } from "@slipway/kinds/controller";
 import { textAt } from "@slipway/objects";
@@ -51,4 +52,19 @@ test("a live instance is rendered again with what it reads, and without the valu
   });
   await expect(replay()).rejects.toThrow(/live\.ts:\d+.*it is broken/);
   await expect(replay("other")).rejects.toThrow("the cluster has no Thing default/other");
+});
+
+test("a replay that fails after the values of a Secret were replaced says so", async () => {
+  const parses = folder.kind(
+    "parses.ts",
+    'reads: ["secrets"], render(chart, { lookup }) { JSON.parse(atob(lookup("secrets", "login").data.json)); }',
+  );
+  await using cluster = await startWith([parses]);
+  const metadata = { namespace: "default", name: "login" };
+  await cluster.client.create({ apiVersion: "v1", kind: "Secret", metadata, stringData: { json: '{"user":"a"}' } });
+  await cluster.reach(refs.thing, isReady);
+  const { host, stderr } = streams(folder.path);
+  const kubeconfig = folder.write("kubeconfig", cluster.kubeconfig);
+  expect(await main(["kinds", "render", parses, "--live", "default/shop", "--kubeconfig", kubeconfig], host)).toBe(1);
+  expect(stderr()).toMatch(/placeholders for the values of Secret\/.*login.* the instance says Ready/);
 });
