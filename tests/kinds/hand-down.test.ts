@@ -47,3 +47,32 @@ test("a nested instance does not take a child that its parent still renders", as
   );
   expect((await cluster.client.get(refs.settings("a")))?.metadata.ownerReferences).toMatchObject([{ kind: "Thing" }]);
 });
+
+test("a child moves into a nested cluster-scoped kind, and not into an instance that only copies the labels", async () => {
+  const wide = moduleOf(
+    'settings("a", { metadata: { name: "a", namespace: "default" } });',
+    'kind: "Inner", scope: "Cluster",',
+  );
+  const creates = 'creates: ["configmaps", { resource: "inners.acme.example", scope: "Cluster" }],';
+  const body = 'if (spec.nests) inner("a", { spec: {} }); else if (!context.labels.off) settings("a");';
+  await using cluster = await startWith([wide, moduleOf(body, creates)]);
+  await cluster.reach(refs.thing, isReady);
+  const { uid, labels = {} } = (await cluster.reach(refs.settings("a"), () => true)).metadata;
+  await cluster.edit(refs.thing, { metadata: { labels: { off: "yes" } } });
+  await cluster.says("No longer wanted");
+  const copy = { ...refs.thing, kind: "Inner", namespace: "", name: "copy" };
+  await cluster.client.create({
+    apiVersion: "acme.example/v1",
+    kind: "Inner",
+    metadata: { name: "copy", labels },
+    spec: {},
+  });
+  await cluster.reach(copy, (each) => conditionOf(each, "Ready")?.reason === "NotOwned");
+
+  await cluster.edit(refs.thing, { spec: { nests: true } });
+  await cluster.reach(refs.thing, isReady);
+  expect((await cluster.client.get(refs.settings("a")))?.metadata).toMatchObject({
+    uid,
+    ownerReferences: [{ kind: "Inner", name: "a" }],
+  });
+});

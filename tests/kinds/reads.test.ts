@@ -6,6 +6,7 @@ import { expect, test } from "vitest";
 import { renderKind, startTestCluster } from "../../packages/cli/src/testing.ts";
 import { isReady, messageOf, moduleOf, refs, startWith, storeCrd } from "./operator-cluster.ts";
 
+const patience = { timeout: 30_000 };
 const always = () => true;
 const holdsData = 'holdsData: ["stores.operator.example"],';
 const reads = 'reads: ["configmaps", "secrets"],';
@@ -111,6 +112,52 @@ test("a marked Namespace goes, unless it holds a claim, even one whose owner the
   expect(objectsAt(edited, "status", "children")).toMatchObject([{ name: "used" }]);
   expect(messageOf(edited)).toContain("it contains PersistentVolumeClaim/used/rows");
   expect(await deletions(cluster.client)).toEqual([expect.stringContaining("Namespace/empty")]);
+  await cluster.client.delete(thing);
+  await expect
+    .poll(() => deletions(cluster.client), patience)
+    .toContainEqual(expect.stringContaining("Namespace/used"));
+});
+
+test.for([
+  ["Background", ""],
+  ["Foreground", ""],
+  ["Background", "settings(name).addDependency(db);"],
+  ["Foreground", "settings(name).addDependency(db);"],
+] as const)(
+  "a %s deletion of an instance announces its data once, and an orphan one does not: %s",
+  async ([propagationPolicy, order]) => {
+    const body = `const db = store(name); ${order} store(name + "-kept").metadata.addAnnotation("helm.sh/resource-policy", "keep");`;
+    await using cluster = await startWith([moduleOf(body, holdsData)]);
+    const { client } = cluster;
+    await client.create(object("Thing", "orphaned", { apiVersion: "acme.example/v1", spec: {} }));
+    for (const name of ["orphaned", "shop"]) {
+      const ref = { ...refs.thing, name };
+      await cluster.reach(ref, isReady);
+      await client.delete(ref, { propagationPolicy: name === "shop" ? propagationPolicy : "Orphan" });
+      await expect.poll(() => client.get(ref), patience).toBeUndefined();
+    }
+    await expect
+      .poll(() => deletions(client), patience)
+      .toEqual([
+        "Deleting Store/default/shop, which holds data (its resource is in holdsData), because the instance is deleted",
+      ]);
+    expect(
+      (await client.list({ group: "", version: "v1", kind: "Event" })).items.find(
+        ({ reason }) => reason === "DataDeleted",
+      )?.count,
+    ).toBe(1);
+  },
+);
+
+test("a deleted instance announces the claim of an operator's object", async () => {
+  await using cluster = await startWith([moduleOf('store("db");')]);
+  await cluster.reach(refs.thing, isReady);
+  const spec = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
+  await cluster.own(await cluster.reach(refs.store("db"), always), object("PersistentVolumeClaim", "rows", { spec }));
+  await cluster.client.delete(refs.thing);
+  await expect
+    .poll(() => deletions(cluster.client), patience)
+    .toEqual([expect.stringContaining("it owns the claim rows")]);
 });
 
 test("observed and readyWhen get the rendered version, and not the preferred one", async () => {

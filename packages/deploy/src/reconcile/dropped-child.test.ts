@@ -16,6 +16,7 @@ const usual: DropFacts = {
 test.for<[Partial<DropFacts>, string]>([
   [{ cause: "edit", data, others: "waiting" }, "Now goes: an edit"],
   [{ cause: "edit", data, others: "over quota" }, "Now goes: an edit"],
+  [{ cause: "edit", isNeeded: true }, "Now stays: another child still needs it"],
   [{ cause: "edit", others: "refused" }, "Now stays: another child is refused"],
   [{ cause: "edit", others: "unreported" }, "Now stays: an operator's report"],
   [{ cause: "edit", live: object("PersistentVolumeClaim") }, "Now stays: it is never pruned"],

@@ -16,6 +16,8 @@ export interface DropFacts {
   readonly others: "ready" | "waiting" | "refused" | "over quota" | "unreported";
   /** Whether the deletion lets a wanted child fit into its quota. @default false */
   readonly makesRoom?: boolean | undefined;
+  /** Whether a wanted child may still take it over, or waits for it to finish. @default false */
+  readonly isNeeded?: boolean | undefined;
   /** @default the child holds none */
   readonly data?: HeldData | undefined;
 }
@@ -44,6 +46,7 @@ export function decideDropped(facts: DropFacts): DropDecision {
   const isHeldUp = others === "refused" || (others === "over quota" && !isTenantsWish && !makesRoom);
   if (isHeldUp && !isUnlisted) return stays("another child is refused");
   if (others === "waiting" && schedule.prune === "WhenReady") return stays("the other children are not ready");
+  if (facts.isNeeded) return stays("another child still needs it");
   if (isTenantsWish) return goes("an edit of the spec has dropped it");
   if (hasPruneConsent(live)) return goes("it is no longer rendered, and is marked slipway/prune");
   if (data !== undefined) return stays(`it ${data.isCertain ? "holds" : "may hold"} data`);

@@ -14,8 +14,8 @@ import type { Removal } from "../model/change.ts";
 import { keyOf, type Target } from "../model/target.ts";
 import { protectContents } from "../plan/prune.ts";
 import { hasPruneConsent, isKept, judgeRemoval, mayLoseData } from "../plan/prune-rules.ts";
-import { type ChildRecord, indexChildren, refOfChild, toChild } from "./children.ts";
-import { type DropFacts, decideDropped } from "./dropped-child.ts";
+import { type ChildRecord, type HeldData, indexChildren, refOfChild, toChild } from "./children.ts";
+import { type DropDecision, type DropFacts, decideDropped } from "./dropped-child.ts";
 import type { ReconcileOptions } from "./options.ts";
 import { type Dropped, factsOf, setOf } from "./plan-pass.ts";
 import { findUsedByPods } from "./used-by-pods.ts";
@@ -29,10 +29,29 @@ interface Progress extends Pick<DropFacts, "others"> {
   readonly isNeeded: (child: KubernetesObject) => Promise<boolean>;
 }
 
+/** Gathers the facts about a dropped child, and asks `decideDropped`. Without `progress`, it tells what happens once the parent is ready. */
+export async function examineDropped(
+  child: Dropped,
+  recorded: ChildRecord | undefined,
+  options: ReconcileOptions,
+  progress?: Progress,
+): Promise<DropDecision & { readonly data?: HeldData | undefined }> {
+  const { live } = child;
+  const others = progress?.others ?? "ready";
+  const facts = { ...factsOf(live, recorded, options), others, makesRoom: progress?.room.includes(child) };
+  const decision = decideDropped(facts);
+  if (!decision.goes) return decision;
+  if (await progress?.isNeeded(live)) return decideDropped({ ...facts, isNeeded: true });
+  // The search for data takes requests, so it is made only where its result decides.
+  if (decideDropped({ ...facts, data: { fact: "", isCertain: true } }).goes) return decision;
+  const data = await options.findData?.(live);
+  return { ...decideDropped({ ...facts, data }), data };
+}
+
 /** Deletes the dropped children that `decideDropped` lets go. Returns the records of those that stay. */
 export async function pruneChildren(
   dropped: readonly Dropped[],
-  { others, targets, room, isNeeded }: Progress,
+  progress: Progress,
   client: KubeClient,
   options: ReconcileOptions,
 ): Promise<readonly ChildRecord[]> {
@@ -42,13 +61,9 @@ export async function pruneChildren(
   for (const child of dropped) {
     const { ref, live, prune, sparesData } = child;
     const key = formatObjectKey(ref);
-    const facts = { ...factsOf(live, known.get(key), options), others, makesRoom: room.includes(child) };
+    const { goes, why, awaitsEmpty, data } = await examineDropped(child, known.get(key), options, progress);
+    if (goes) reasons.set(key, why);
     const isConsented = mayLoseData(child) || hasPruneConsent(live);
-    // The search for data takes requests, so it is made only where its result decides.
-    const isDue = decideDropped(facts).goes && !(await isNeeded(live));
-    const data = isDue && !isConsented ? await options.findData?.(live) : undefined;
-    const { goes, why, awaitsEmpty } = decideDropped({ ...facts, data });
-    if (isDue && goes) reasons.set(key, why);
     const holdsData = isConsented ? undefined : data?.isCertain ? data.fact : known.get(key)?.holdsData;
     const mayHoldData = data?.isCertain === false ? data.fact : undefined;
     records.set(
@@ -57,7 +72,7 @@ export async function pruneChildren(
     );
   }
   const due = dropped.filter(({ ref }) => reasons.has(formatObjectKey(ref)));
-  for (const removal of await confirmUnused(due, targets, client, options)) {
+  for (const removal of await confirmUnused(due, progress.targets, client, options)) {
     const key = formatObjectKey(removal.ref);
     const record = records.get(key);
     if (removal.action === "blocked" && record) records.set(key, { ...record, mayHoldData: removal.reason });
@@ -128,6 +143,7 @@ async function readAgain(child: Dropped, client: KubeClient, { signal }: Request
  * with its own dependents. Only what the parent controls is deleted, so kept and orphaned children stay.
  *
  * @param ownerless the children that go too, although they cannot have the parent as their owner
+ * @param onDeleting is awaited before each deletion
  * @returns the children that it is waiting for; none once the garbage collector can do the rest
  */
 export async function deleteChildren(
@@ -137,6 +153,7 @@ export async function deleteChildren(
   client: KubeClient,
   { signal }: RequestOptions = {},
   ownerless: readonly KubernetesObject[] = [],
+  onDeleting?: (child: KubernetesObject) => Promise<void>,
 ): Promise<readonly ChildRecord[]> {
   const isOwned = ({ metadata }: KubernetesObject): boolean =>
     metadata.ownerReferences?.some(({ uid }) => uid === parent.metadata.uid) ||
@@ -151,6 +168,7 @@ export async function deleteChildren(
     const isDeleted = live.get(formatObjectKey(ref))?.metadata.deletionTimestamp !== undefined;
     const current = isDeleted ? undefined : await client.get(ref, { signal });
     if (current !== undefined && isOwned(current)) {
+      await onDeleting?.(current);
       await deleteObject(client, ref, current.metadata.uid, "Foreground", signal);
     }
   }

@@ -10,6 +10,8 @@ import { unpack } from "./cache/packed-object.ts";
 import type { PassInputs } from "./cache/pass-cache.ts";
 import { readAhead } from "./cache/read-ahead.ts";
 import { Contest } from "./children/contested-fields.ts";
+import { announceCollected } from "./deletion/deleted-data.ts";
+import { SeenDeletions } from "./deletion/seen-deletions.ts";
 import { InstanceMemories } from "./instance-memory.ts";
 import type { InstancePass } from "./instance-pass.ts";
 import { reconcileInstance } from "./reconcile-instance.ts";
@@ -48,6 +50,7 @@ export class InstanceController implements AsyncDisposable {
   readonly #options: InstanceControllerOptions;
   readonly #queue: WorkQueue;
   readonly #memories = new InstanceMemories();
+  readonly #deletions = new SeenDeletions();
   readonly #freeNames: FreeNames;
   /** The edited instances, which alone get passes while the watches are listing. */
   readonly #early = new Set<string>();
@@ -90,7 +93,8 @@ export class InstanceController implements AsyncDisposable {
       },
     });
     this.#freeNames = new FreeNames(this.kind);
-    this.kind.instances.onChange((key) => {
+    this.kind.instances.onChange((key, packed) => {
+      this.#deletions.note(key, packed, this.kind);
       this.#memories.noteInstance(key, this.kind);
       if (this.kind.isListing && this.kind.instances.summaries([key]).some(hasUnseenEdit)) this.#early.add(key);
       this.#add(key);
@@ -148,6 +152,7 @@ export class InstanceController implements AsyncDisposable {
   #addAll(): void {
     if (this.kind.isListing) return; // this is called again when that ends
     this.#early.clear();
+    for (const key of this.#deletions.collected) this.#queue.add(key);
     const stored = [...this.#assigned.revisions.keys()];
     const wave = new Set(this.#assigned.rollout?.wave);
     for (const instance of this.kind.instances.summaries()) {
@@ -160,6 +165,7 @@ export class InstanceController implements AsyncDisposable {
 
   /** Returns the delay until the next pass over the instance, if one is needed although nothing changes. */
   async #reconcile(key: string): Promise<number | undefined> {
+    for (const collection of this.#deletions.takeCollections(key)) await announceCollected(collection, this.kind);
     if (!this.kind.isListing) return this.#takePass(key);
     using objects = this.#early.has(key) ? await readAhead(key, this.kind) : undefined;
     return objects && (await this.#takePass(key));
@@ -204,6 +210,7 @@ export class InstanceController implements AsyncDisposable {
       latest,
       kind,
       memory,
+      deletion: this.#deletions.of(key, instance),
       isNew,
       startMs,
       watchFailure: kind.failure,

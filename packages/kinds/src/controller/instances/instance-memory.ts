@@ -31,8 +31,6 @@ export interface InstanceMemory {
   failures: number;
   /** How often a watch has reported the change of something that the last render has fetched. */
   lookupChanges: number;
-  /** Whether a watch has shown the finalizer `orphan`, which may be gone before the next pass. */
-  isOrphaning?: boolean;
   /** Since when the deletion of its children has been refused without a break. */
   refusedSinceMs?: number | undefined;
   /** Absent if it is unknown what the present children were made from. */
@@ -50,12 +48,6 @@ export class InstanceMemories {
   /** Notes the change of an instance, so that those of its children lead to it, even before its first pass. */
   noteInstance(key: string, kind: RunningKind): void {
     if (!this.#memories.has(key)) this.#keysById.set(instanceIdOf(parseKey(key), kind.name), key);
-    const idle = kind.instances.summaries([key]).some(({ isActive }) => !isActive)
-      ? kind.instances.get(key)
-      : undefined;
-    const isOrphaning = idle?.metadata.deletionTimestamp !== undefined && idle.metadata.finalizers?.includes("orphan");
-    const memory = isOrphaning ? this.recall(key, idle, kind) : undefined;
-    if (memory !== undefined) memory.isOrphaning = true;
   }
 
   /** Returns the memory of an instance. It starts anew for another object of that name, and is dropped if there is none. */

@@ -3,6 +3,7 @@ import type { KubernetesObject } from "@slipway/objects";
 import type { Revision } from "../../definition/revision.ts";
 import type { WasFree } from "./cache/free-names.ts";
 import type { RenderInputs } from "./cache/pass-cache.ts";
+import type { SeenDeletion } from "./deletion/seen-deletions.ts";
 import type { InstanceMemory } from "./instance-memory.ts";
 import type { RunningKind } from "./running-kind.ts";
 
@@ -13,6 +14,7 @@ export interface InstancePass {
   readonly revision: Revision | undefined;
   readonly kind: RunningKind;
   readonly memory: InstanceMemory;
+  readonly deletion: SeenDeletion | undefined;
   readonly inputs: RenderInputs;
   /** The instance's children and its generated Secret, by uid. The pass adds what it writes. */
   readonly objects: Map<string | undefined, KubernetesObject>;

@@ -1,10 +1,10 @@
 import type { Change } from "@slipway/deploy";
 import {
+  examineDropped,
   type Fault,
   faultOf,
   findCutOffServices,
   isMarkedFor,
-  mayLoseData,
   noteStalePods,
   type PassPlan,
   planPass,
@@ -113,7 +113,7 @@ async function preview(
   });
   const knowsSecrets = plan.changes.every(({ action }) => action === "unchanged") || (await addRunningSecrets(request));
   if (plan.refusal !== undefined) return plan.refusal;
-  const { deletions, losses } = await judgeDropped(plan, options);
+  const { deletions, losses } = await previewDropped(plan, options);
   if (losses.length > 0) {
     const remedy = 'Keep rendering it under that name, or first annotate it with slipway/prune: "true".';
     const message = `the new code would delete ${listSome(losses, " and ", 3)}. ${remedy}`;
@@ -146,24 +146,20 @@ async function preview(
 }
 
 /** Sorts the dropped children into what is deleted, what stays, and the data that this revision is the first to drop. */
-async function judgeDropped(
+async function previewDropped(
   { dropped }: PassPlan,
-  { recorded, findData }: ReconcileOptions,
+  options: ReconcileOptions,
 ): Promise<{ readonly deletions: readonly ChildChange[]; readonly losses: readonly string[] }> {
-  const earlier = new Set(
-    recorded
-      .filter(({ prune }) => prune !== undefined)
-      .map(refOfChild)
-      .map(formatObjectKey),
-  );
+  const records = new Map(options.recorded.map((each) => [formatObjectKey(refOfChild(each)), each]));
   const [deletions, losses]: [ChildChange[], string[]] = [[], []];
   for (const child of dropped.filter(({ prune }) => prune !== "AfterNextChange")) {
-    const { ref, live } = child;
-    const data = mayLoseData(child) ? undefined : await findData?.(live);
-    if (data?.isCertain && !earlier.has(formatObjectKey(ref))) {
+    const { ref } = child;
+    const recorded = records.get(formatObjectKey(ref));
+    const { goes, data } = await examineDropped(child, recorded, options);
+    if (data?.isCertain && recorded?.prune === undefined) {
       losses.push(`${formatReference({ ...ref, namespace: "" })}, which holds data (${data.fact})`);
     }
-    deletions.push({ action: data === undefined ? "delete" : "keep", ref, differences: [], restarts: false });
+    deletions.push({ action: goes ? "delete" : "keep", ref, differences: [], restarts: false });
   }
   return { deletions, losses };
 }

@@ -46,8 +46,9 @@ export class InstanceCache {
     return this.#unready;
   }
 
-  onChange(listener: (key: string) => void): void {
-    this.#store.onChange(({ metadata }) => listener(formatKey(metadata)));
+  /** The listener gets the state that the watch has reported. The cache may hold a later one, or none. */
+  onChange(listener: (key: string, packed: KubernetesObject) => void): void {
+    this.#store.onChange((packed) => listener(formatKey(packed.metadata), packed));
   }
 
   get(key: string): KubernetesObject | undefined {

@@ -1,28 +1,50 @@
-import type { Parent } from "@slipway/deploy/reconcile";
-import { formatReference, type KubeClient, type KubernetesObject } from "@slipway/objects";
+import { type Parent, refOfChild } from "@slipway/deploy/reconcile";
+import { formatObjectKey, formatReference, type KubeClient, type KubernetesObject } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { hashOf } from "../../../definition/hash.ts";
 import { type KindDefinition, kindDefinitionKind } from "../../../definition/kind-definition.ts";
 import { formatKey, instanceLabel, kindLabel } from "../../../definition/names.ts";
-import { isWantedBy } from "./hand-down.ts";
+import { instanceIdOf, parentOf } from "../parent.ts";
+import { recordedChildren } from "./pass-options.ts";
 
-/** Names the other instance that has an object as its child. A kept or cluster-scoped child has no owner reference to tell that. */
+/** Names the other instance that has an object as its child. */
 export async function describeHolder(
   object: KubernetesObject,
   parent: Parent,
   client: KubeClient,
   signal: AbortSignal,
 ): Promise<string | undefined> {
+  if (object.metadata.labels?.[instanceLabel] === parent.labels[instanceLabel]) return undefined;
+  const holder = (await findHolder(object, client, signal))?.object;
+  if (holder === undefined || !isWantedBy(holder, object)) return undefined;
+  return `${formatReference(refOf(object))}: it is a child of ${holder.kind} ${formatKey(holder.metadata)}.`;
+}
+
+/** Finds the instance that lists an object as its child, or else the one that its labels name. A kept or cluster-scoped child has no owner reference. */
+export async function findHolder(
+  object: KubernetesObject,
+  client: KubeClient,
+  signal: AbortSignal,
+): Promise<Parent | undefined> {
   const { labels = {} } = object.metadata;
-  if ([undefined, parent.labels[instanceLabel]].includes(labels[instanceLabel])) return undefined;
+  if (labels[instanceLabel] === undefined) return undefined;
   for (const { metadata, spec } of (await client.list(kindDefinitionKind, { signal })).items as KindDefinition[]) {
-    if (hashOf(metadata.name ?? "") !== labels[kindLabel]) continue;
+    const { name = "" } = metadata;
+    if (hashOf(name) !== labels[kindLabel]) continue;
     const { group, version, kind, scope } = spec;
     const namespace = scope === "Cluster" ? undefined : object.metadata.namespace;
     const { items } = await client.list({ group, version, kind }, { namespace, signal });
-    const holder = items.find((each) => isWantedBy(each, object));
-    if (holder !== undefined)
-      return `${formatReference(refOf(object))}: it is a child of ${kind} ${formatKey(holder.metadata)}.`;
+    const holder =
+      items.find((each) => isWantedBy(each, object)) ??
+      items.find((each) => instanceIdOf(each.metadata, name) === labels[instanceLabel]);
+    return holder && parentOf(holder, name);
   }
   return undefined;
+}
+
+export function isWantedBy(instance: KubernetesObject, object: KubernetesObject): boolean {
+  const key = formatObjectKey(refOf(object));
+  return recordedChildren(instance).some(
+    (child) => child.prune === undefined && formatObjectKey(refOfChild(child)) === key,
+  );
 }

@@ -1,8 +1,7 @@
 /** Moves a child, without deleting it, from an instance to one that it nests. */
-import { isManagedBy, type Parent, refOfChild, type WantedChild } from "@slipway/deploy/reconcile";
+import { isManagedBy, type Parent, type WantedChild } from "@slipway/deploy/reconcile";
 import {
   builtInScope,
-  formatObjectKey,
   groupOf,
   type KubernetesObject,
   objectsAt,
@@ -16,7 +15,7 @@ import { controllerManager } from "../../../definition/names.ts";
 import { parentOf } from "../parent.ts";
 import { definitionOf, resourceNameOf } from "../prune/held-data.ts";
 import type { RunningKind } from "../running-kind.ts";
-import { recordedChildren } from "./pass-options.ts";
+import { findHolder, isWantedBy } from "./find-holder.ts";
 
 const maxDepth = 8;
 
@@ -88,40 +87,34 @@ async function createdBelow(
 }
 
 interface Ancestor extends Parent {
-  /** Anybody can write an owner reference, so it counts only if each status on the way lists the instance below. */
+  /** Anybody can write an owner reference or a label, so it counts only if each status on the way lists the instance below. */
   readonly isConfirmed: boolean;
 }
 
 async function ancestorsOf(instance: KubernetesObject, { options }: RunningKind): Promise<readonly Ancestor[]> {
-  const { client, signal } = options;
   const ancestors: Ancestor[] = [];
   for (let [below, isConfirmed] = [instance, true]; ancestors.length < maxDepth; ) {
-    const owner = below.metadata.ownerReferences?.find(({ controller }) => controller === true);
-    if (owner === undefined) break;
-    const { apiVersion, kind, name } = owner;
-    const kinds = await client.kinds({ signal });
-    const definition = await definitionOf({ apiVersion, kind, metadata: { name } }, { ...options, kinds });
-    if (definition === undefined) break;
-    // The reference may name a version that is no longer served.
-    const { group, version } =
-      kinds.find((each) => each.group === groupOf(apiVersion) && each.kind === kind) ?? parseApiVersion(apiVersion);
-    const type = { group, version, kind };
-    const isNamespaced = textAt(definition, "spec", "scope") !== "Cluster";
-    const above = await client.get(
-      { ...type, name, namespace: isNamespaced ? (below.metadata.namespace ?? "") : "" },
-      { signal },
-    );
-    if (above?.metadata.uid !== owner.uid) break;
-    isConfirmed &&= isWantedBy(above, below);
-    ancestors.push({ ...parentOf(above, definition.metadata.name ?? ""), isConfirmed });
-    below = above;
+    const above = (await findOwner(below, options)) ?? (await findHolder(below, options.client, options.signal));
+    if (above === undefined) break;
+    isConfirmed &&= isWantedBy(above.object, below);
+    ancestors.push({ ...above, isConfirmed });
+    below = above.object;
   }
   return ancestors;
 }
 
-export function isWantedBy(instance: KubernetesObject, object: KubernetesObject): boolean {
-  const key = formatObjectKey(refOf(object));
-  return recordedChildren(instance).some(
-    (child) => child.prune === undefined && formatObjectKey(refOfChild(child)) === key,
-  );
+async function findOwner(below: KubernetesObject, options: RunningKind["options"]): Promise<Parent | undefined> {
+  const { client, signal } = options;
+  const owner = below.metadata.ownerReferences?.find(({ controller }) => controller === true);
+  if (owner === undefined) return undefined;
+  const { apiVersion, kind, name } = owner;
+  const kinds = await client.kinds({ signal });
+  const definition = await definitionOf({ apiVersion, kind, metadata: { name } }, { ...options, kinds });
+  if (definition === undefined) return undefined;
+  // The reference may name a version that is no longer served.
+  const { group, version } =
+    kinds.find((each) => each.group === groupOf(apiVersion) && each.kind === kind) ?? parseApiVersion(apiVersion);
+  const namespace = textAt(definition, "spec", "scope") === "Cluster" ? "" : (below.metadata.namespace ?? "");
+  const above = await client.get({ group, version, kind, name, namespace }, { signal });
+  return above?.metadata.uid === owner.uid ? parentOf(above, definition.metadata.name ?? "") : undefined;
 }

@@ -7,6 +7,7 @@ import { type RunningKind, servedAmong } from "../running-kind.ts";
 /**
  * Reads and watches the ConfigMaps and Secrets that an instance's pods use, and that are not its children. A resource that
  * is only in `creates` needs another watch over the whole cluster, so it is read only for a workload that asks for restarts.
+ * These reads stay out of the render's record: `render` never sees them, so their change cannot be why a child was dropped.
  */
 export function configReader({ onRead }: RenderRequest, kind: RunningKind): ReconcileOptions["readConfig"] {
   const { childClient, signal } = kind.options;

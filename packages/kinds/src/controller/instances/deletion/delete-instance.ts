@@ -11,19 +11,28 @@ import { isKeptNamespace } from "../prune/left-behind.ts";
 import type { RunningKind } from "../running-kind.ts";
 import { briefFaultMs } from "../status/fault-timer.ts";
 import type { Report } from "../status/instance-status.ts";
-import { hasOrphans, readClusterChildren, recordedClusterChildren, unreachableChildren } from "./cluster-children.ts";
+import {
+  findReasonToLeave,
+  noteCascading,
+  readClusterChildren,
+  recordedClusterChildren,
+  unreachableChildren,
+} from "./cluster-children.ts";
+import { announceFinalized } from "./deleted-data.ts";
+import type { SeenDeletion } from "./seen-deletions.ts";
 
 /** The finalizer of instances whose children wait for each other or cannot have an owner, or whose deletion needs a warning. Kubernetes collects all other children. */
 export const childrenFinalizer = "slipway/children";
 
 /** Deletes the children in order, without the kind's code. Returns `undefined` once the instance is let go. */
 export async function finalizeInstance(pass: InstancePass): Promise<Report | undefined> {
-  const { instance, objects, memory, kind } = pass;
+  const { instance, objects, deletion, kind } = pass;
   const { client, host, signal } = kind.options;
   const finalizers = textsAt(instance, "metadata", "finalizers");
   if (!finalizers.includes(childrenFinalizer)) return undefined;
-  const orphans = finalizers.includes("orphan") || memory.isOrphaning === true;
-  const { going, left = [], why } = orphans ? { going: [] } : await deleteNext(pass);
+  if (deletion === undefined) return undefined; // the answer to a write is ahead of the watch, which causes another pass
+  const orphans = finalizers.includes("orphan") || deletion.cascades === false;
+  const { going, left = [], why } = orphans ? { going: [] } : await deleteNext(pass, deletion);
   if (going.length > 0) {
     return {
       outcome: reconciling("Deleting", `waiting for the deletion of ${listSome(going.map(formatReference))}`),
@@ -57,13 +66,15 @@ interface DeletionStep {
   readonly why?: string;
 }
 
-async function deleteNext(pass: InstancePass): Promise<DeletionStep> {
+async function deleteNext(pass: InstancePass, deletion: SeenDeletion): Promise<DeletionStep> {
   const { instance, objects, memory, kind } = pass;
   const { childClient, signal } = kind.options;
   const [parent, cached] = [{ ...memory.marks, object: instance }, [...objects.values()]];
   try {
     const beyond = await readClusterChildren(parent, kind);
-    const [ownerless, left] = hasOrphans(parent, cached) ? [[], beyond.map(refOf)] : [beyond, []];
+    const why = beyond.length === 0 ? undefined : findReasonToLeave(parent, cached, deletion);
+    const ownerless = why === undefined ? beyond : [];
+    if (ownerless.length > 0) await noteCascading(instance, kind);
     const going = await deleteChildren(
       instance,
       recordedChildren(instance),
@@ -71,10 +82,11 @@ async function deleteNext(pass: InstancePass): Promise<DeletionStep> {
       childClient,
       { signal },
       ownerless,
+      (child) => announceFinalized(child, instance, deletion, kind),
     );
     memory.refusedSinceMs = undefined;
     if (going.length > 0) return { going: going.map(refOfChild) };
-    if (left.length > 0) return { going: [], left, why: "the instance's other children were orphaned" };
+    if (why !== undefined) return { going: [], left: beyond.map(refOf), why };
     return {
       going: [],
       left: unreachableChildren(instance, kind.state),

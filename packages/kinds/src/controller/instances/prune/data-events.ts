@@ -1,5 +1,5 @@
 import { hasReason } from "@slipway/controller";
-import type { ChildRecord } from "@slipway/deploy/reconcile";
+import type { ChildRecord, HeldData } from "@slipway/deploy/reconcile";
 import { formatReference, type KubernetesObject } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { controllerManager, formatKey } from "../../../definition/names.ts";
@@ -22,7 +22,7 @@ export async function announceDeletion(
   instance: KubernetesObject,
   kind: RunningKind,
 ): Promise<void> {
-  const { childClient, signal, onDataDeleted } = kind.options;
+  const { childClient, signal } = kind.options;
   const data = await findAnyData(child, recorded, kind);
   if (data === undefined) return;
   try {
@@ -36,9 +36,18 @@ export async function announceDeletion(
     if (hasReason(error, "NotFound")) return;
     throw error;
   }
+  await recordDataEvent({ child, why }, data, instance, kind);
+}
+
+export async function recordDataEvent(
+  { child, why }: Omit<Deletion, "recorded">,
+  data: HeldData,
+  instance: KubernetesObject,
+  kind: RunningKind,
+): Promise<void> {
   const holds = data.isCertain ? "holds" : "may hold";
   const message = `Deleting ${formatReference(refOf(child))}, which ${holds} data (${data.fact}), because ${why}`;
-  onDataDeleted?.(kind.name, formatKey(instance.metadata), message);
+  kind.options.onDataDeleted?.(kind.name, formatKey(instance.metadata), message);
   const event = { type: "Warning", reason: "DataDeleted", message, component: controllerManager } as const;
   await kind.cluster.recordEvent(instance, event);
 }

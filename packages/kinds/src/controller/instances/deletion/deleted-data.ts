@@ -1,0 +1,67 @@
+/** Announces the data that goes with a deleted instance. */
+import { hasReason } from "@slipway/controller";
+import { type ChildRecord, hasPruneConsent, refOfChild } from "@slipway/deploy/reconcile";
+import { formatObjectKey, type KubernetesObject } from "@slipway/objects";
+import { refOf } from "@slipway/objects/cluster";
+import { unpack } from "../cache/packed-object.ts";
+import { recordedChildren } from "../children/pass-options.ts";
+import { announceDeletion, recordDataEvent } from "../prune/data-events.ts";
+import { findAnyData, resourceNameOf } from "../prune/held-data.ts";
+import type { RunningKind } from "../running-kind.ts";
+import { mayHoldData } from "../secrets/generated-secret.ts";
+import type { Collection, SeenDeletion } from "./seen-deletions.ts";
+
+const why = "the instance is deleted";
+
+/** Announces a child that the instance's finalizer is about to delete. */
+export async function announceFinalized(
+  child: KubernetesObject,
+  instance: KubernetesObject,
+  { examined }: SeenDeletion,
+  kind: RunningKind,
+): Promise<void> {
+  const recorded = recordOf(child, instance);
+  if (examined.has(child.metadata.uid) || !isWorthSearching(child, recorded, kind)) return;
+  await announceDeletion({ child, recorded, why }, instance, kind);
+  examined.add(child.metadata.uid);
+}
+
+/** Announces the children that Kubernetes collects. No finalizer waits for this, so that deletions work without a controller. */
+export async function announceCollected({ examined, ...packed }: Collection, kind: RunningKind): Promise<void> {
+  const instance = unpack(packed.instance);
+  for (const child of packed.objects.map(unpack)) {
+    const { uid } = child.metadata;
+    const recorded = recordOf(child, instance);
+    if (examined.has(uid) || !isOwnedOnlyBy(instance, child) || !isWorthSearching(child, recorded, kind)) continue;
+    const data = await findAnyData(child, recorded, kind);
+    if (data !== undefined && !(await isOrphaned(child, instance, kind))) {
+      await recordDataEvent({ child, why }, data, instance, kind);
+    }
+    examined.add(uid);
+  }
+}
+
+/** Reads the child again, because the cache may not show yet that it has lost its owner. */
+async function isOrphaned(child: KubernetesObject, instance: KubernetesObject, kind: RunningKind): Promise<boolean> {
+  const { childClient, signal } = kind.options;
+  const live = await childClient
+    .get(refOf(child), { signal })
+    .catch((error: unknown) => (hasReason(error, "Forbidden") ? child : Promise.reject(error)));
+  return live !== undefined && live.metadata.uid === child.metadata.uid && !isOwnedOnlyBy(instance, live);
+}
+
+function isOwnedOnlyBy(instance: KubernetesObject, { metadata: { ownerReferences } }: KubernetesObject): boolean {
+  return ownerReferences?.length === 1 && ownerReferences[0]?.uid === instance.metadata.uid;
+}
+
+/** A search lists the namespace's claims, which would make the deletion of many stateless instances slow. */
+function isWorthSearching(child: KubernetesObject, recorded: ChildRecord | undefined, { state }: RunningKind): boolean {
+  const resource = resourceNameOf(refOf(child), state.kinds);
+  const isListed = recorded?.holdsData !== undefined || state.definition.spec.holdsData?.includes(resource);
+  return isListed || hasPruneConsent(child) || mayHoldData([resource], state.kinds);
+}
+
+function recordOf(child: KubernetesObject, instance: KubernetesObject): ChildRecord | undefined {
+  const key = formatObjectKey(refOf(child));
+  return recordedChildren(instance).find((each) => formatObjectKey(refOfChild(each)) === key);
+}
