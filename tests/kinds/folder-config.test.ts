@@ -10,9 +10,10 @@ import { folder, refs } from "./operator-cluster.ts";
 const module = folder.kind("kinds/thing.ts", 'config: { type: "object", properties: { domain: { type: "string" } } },');
 const patience = { timeout: 30_000 };
 
+// Only the built command can write objects, so a mistyped key shows that the config has reached the kinds.
 test.for([
-  ["--env staging", 0, "domain: staging.example"],
-  ["kinds --env staging", 0, "domain: staging.example"],
+  ["--env staging", 1, "domian"],
+  ["kinds --env staging", 1, "domian"],
   ["--env stagign", 2, "Did you mean staging?"],
   ["--env staging --config other.yaml", 2, "contradicts --env staging"],
   ["--env both", 2, "synth takes one"],
@@ -20,7 +21,7 @@ test.for([
   const staging = { context: "a", set: "a", input: "kinds", config: "staging.yaml" };
   const both = { context: "b", set: "b", input: ["kinds", "more"] };
   folder.write("package.json", JSON.stringify({ type: "module", slipway: { environments: { staging, both } } }));
-  folder.write("staging.yaml", "domain: staging.example");
+  folder.write("staging.yaml", "domian: staging.example");
   const { host, stdout, stderr } = streams(folder.path);
   expect(await main(["synth", "--stdout", ...line.split(" ")], host), stderr()).toBe(code);
   expect(stdout() + stderr()).toContain(text);

@@ -26,7 +26,7 @@ export type { Drift } from "./examine-child.ts";
 export { withoutFormerPublishers } from "./former-publishers.ts";
 export type { ReconcileOptions } from "./options.ts";
 export { type PassPlan, planPass } from "./plan-pass.ts";
-export { deleteChildren, examineDropped } from "./prune-children.ts";
+export { deleteChildren, forecastDropped } from "./prune-children.ts";
 export { type PassOptions, type PassResult, reconcileSet, type WantedChild } from "./reconcile-set.ts";
 export { type Fault, faultOf, isRetriedSilently, type Refusal } from "./refusal.ts";
 export { completionOf, isRestoredWith, reclaimPatch } from "./restored-children.ts";

@@ -29,19 +29,38 @@ interface Progress extends Pick<DropFacts, "others"> {
   readonly isNeeded: (child: KubernetesObject) => Promise<boolean>;
 }
 
-/** Gathers the facts about a dropped child, and asks `decideDropped`. Without `progress`, it tells what happens once the parent is ready. */
-export async function examineDropped(
+interface DropForecast {
+  readonly goes: boolean;
+  /** The data for which the child stays. */
+  readonly data?: HeldData | undefined;
+}
+
+/** Tells what a pass does with a dropped child once the wanted ones are ready. */
+export function forecastDropped(
   child: Dropped,
   recorded: ChildRecord | undefined,
   options: ReconcileOptions,
-  progress?: Progress,
-): Promise<DropDecision & { readonly data?: HeldData | undefined }> {
+): Promise<DropForecast> {
+  return examineDropped(child, recorded, options, {
+    others: "ready",
+    targets: [],
+    room: [],
+    isNeeded: async () => false,
+  });
+}
+
+/** Gathers the facts about a dropped child, and asks `decideDropped`. */
+async function examineDropped(
+  child: Dropped,
+  recorded: ChildRecord | undefined,
+  options: ReconcileOptions,
+  { others, room, isNeeded }: Progress,
+): Promise<DropDecision & DropForecast> {
   const { live } = child;
-  const others = progress?.others ?? "ready";
-  const facts = { ...factsOf(live, recorded, options), others, makesRoom: progress?.room.includes(child) };
+  const facts = { ...factsOf(live, recorded, options), others, makesRoom: room.includes(child) };
   const decision = decideDropped(facts);
   if (!decision.goes) return decision;
-  if (await progress?.isNeeded(live)) return decideDropped({ ...facts, isNeeded: true });
+  if (await isNeeded(live)) return decideDropped({ ...facts, isNeeded: true });
   // The search for data takes requests, so it is made only where its result decides.
   if (decideDropped({ ...facts, data: { fact: "", isCertain: true } }).goes) return decision;
   const data = await options.findData?.(live);

@@ -1,9 +1,9 @@
 import type { Change } from "@slipway/deploy";
 import {
-  examineDropped,
   type Fault,
   faultOf,
   findCutOffServices,
+  forecastDropped,
   isMarkedFor,
   noteStalePods,
   type PassPlan,
@@ -155,7 +155,7 @@ async function previewDropped(
   for (const child of dropped.filter(({ prune }) => prune !== "AfterNextChange")) {
     const { ref } = child;
     const recorded = records.get(formatObjectKey(ref));
-    const { goes, data } = await examineDropped(child, recorded, options);
+    const { goes, data } = await forecastDropped(child, recorded, options);
     if (data?.isCertain && recorded?.prune === undefined) {
       losses.push(`${formatReference({ ...ref, namespace: "" })}, which holds data (${data.fact})`);
     }
