@@ -28,6 +28,7 @@ export const shownRows = [
   ["kinds", "time, against fewer instances", 10_000, "10,000 instances become ready"],
   ["kinds", "rollout, against fewer instances", 10_000, "Roll out one field to them"],
   ["kinds", "memory, against fewer instances", 10_000, "The controller's memory for them"],
+  ["kinds", "the memory of a plan", 10_000, "The memory of `slipway plan` for them"],
   ["kinds", "an edit while a revision is checked", 10_000, "Edit one while a revision is checked"],
   ["kinds", "an edit while a new leader starts", 10_000, "Edit one while a new leader starts"],
   ["kinds", "the first edit of a new leader", 10_000, "Edit one as that leader's process starts"],

@@ -33,11 +33,14 @@ async function runMain(): Promise<number> {
     if (needsRelaunch()) return relaunch(import.meta.filename);
     dieWithParent();
   }
-  const { tuneForController, tuneForDev, tuneForServe, tuneForShortRun } = await import("./start/v8-flags.ts");
+  const { limitMemory, tuneForController, tuneForDev, tuneForServe, tuneForShortRun } = await import(
+    "./start/v8-flags.ts"
+  );
   const isServer = name === "dev" || name === "serve";
   const isShort = ["apply", "check", "plan", "diff"].includes(name);
   if (isServer) (name === "dev" ? tuneForDev : tuneForServe)(() => bundle?.saveCode?.());
   if (name === "controller") tuneForController();
+  if (isShort && name !== "check") limitMemory(() => bundle?.saveCode?.());
   // Source maps lead from the compiled modules to the sources; the bundle has none.
   const bundle: Bundle | undefined =
     process.sourceMapsEnabled || (name.startsWith("-") && args.includes("synth")) ? undefined : loadBundle(name);

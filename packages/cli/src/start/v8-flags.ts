@@ -68,6 +68,23 @@ export function tuneForShortRun(): void {
   deferParserOptimization();
 }
 
+/** A command that still runs after this time works on something large, such as the plan for thousands of instances. */
+const longRunMs = 5_000;
+
+/**
+ * Limits the memory of a command that may build kinds and go through all their instances. Call this before loading the
+ * command. `onLongRun` is called while the flags are still those of the start.
+ */
+export function limitMemory(onLongRun: () => void): void {
+  // The bundler's allocator would take huge pages and keep them, which costs 110 MB for the smallest kind.
+  process.env.MIMALLOC_ALLOW_THP ??= "0";
+  process.env.MIMALLOC_PURGE_DELAY ??= "0";
+  setTimeout(() => {
+    onLongRun();
+    setFlagsFromString("--heap-growing-percent=25");
+  }, longRunMs).unref();
+}
+
 /** Optimizing undici's WebAssembly HTTP parser takes 10 MB and 0.2 s of CPU. Put it off until after some thousand requests. */
 function deferParserOptimization(): void {
   setFlagsFromString("--wasm-tiering-budget=2000000000");

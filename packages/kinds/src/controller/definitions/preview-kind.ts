@@ -23,6 +23,7 @@ import { instanceCrd, servedBy } from "../../definition/instance-crd.ts";
 import { recordAnnotation } from "../../definition/instance-record.ts";
 import { type KindDefinition, kindDefinitionKind } from "../../definition/kind-definition.ts";
 import { listSome } from "../../definition/names.ts";
+import type { Revision } from "../../definition/revision.ts";
 import type { Renderer } from "../../render/renderer.ts";
 import { withdrawnMessage } from "../../rollout-model/describe.ts";
 import { rolloutInstanceOf } from "../../rollout-model/instance.ts";
@@ -75,53 +76,9 @@ export async function previewKind(
   { signal = new AbortController().signal, onProgress, released = [], outer = [] }: PreviewOptions = {},
 ): Promise<KindPreview> {
   const name = definition.metadata.name ?? "";
-  const definitions = await client.list(kindDefinitionKind, { signal }).then(
-    ({ items }) => items,
-    (error: unknown) => (isKindAbsent(error) ? [] : Promise.reject(error)),
-  );
-  const present = definitions.find(({ metadata }) => metadata.name === name);
-  const revision = await findRevision(definition, present, { client, signal });
-  const crd = await client.get({ ...customResourceDefinitions, namespace: "", name }, { signal });
-  const taken = findTakenCrd(crd);
-  const isServed = crd !== undefined && taken === undefined;
-  const instances = isServed ? (await client.list(servedBy(crd).kind, { signal, reduce: withoutDetails })).items : [];
-  const kinds = await client.kinds({ signal });
-  const misfit = (some: readonly KubernetesObject[]): string | undefined =>
-    isServed && changesSchema(definition.spec, crd) ? findIncompatibility(definition.spec, crd, some) : undefined;
-  const message = misfit(instances);
-  const followsOuter =
-    removesUsedField({ reason: "IncompatibleSchema", message: message ?? "" }) &&
-    misfit(
-      afterChanges(
-        instances,
-        outer.flatMap(({ moving }) => moving),
-      ),
-    ) === undefined;
-  const refusals = [
-    taken,
-    present?.metadata.deletionTimestamp === undefined
-      ? undefined
-      : "it is being deleted, and takes no new code. Delete its instances, and apply it again once it is gone.",
-    findCycle(definition, [
-      ...released,
-      ...definitions.filter((each) => !released.some(({ metadata }) => metadata.name === each.metadata.name)),
-    ]),
-    followsOuter ? undefined : message,
-    present !== undefined && withdrawnOf(present).includes(revision.name)
-      ? withdrawnMessage(definition.spec.kind, revision.name, statusOf(present).revision)
-      : undefined,
-    ...findStranded(definition, instances, kinds),
-  ].filter((refusal) => refusal !== undefined);
-  const lagging = findMoving(definition, revision.name, present, instances);
-  const formerUses = isServed ? findFormerUses(definition.spec, crd, instances) : [];
-  const preview = {
-    revision: revision.name,
-    refusals,
-    total: instances.length,
-    ...(followsOuter && { followsOuter }),
-    ...(formerUses.length > 0 && { formerUses }),
-  };
-  if (!isServed || refusals.length > 0 || lagging.length === 0) return { ...preview, moving: [] };
+  const checked = await checkDefinition(definition, client, { signal, released, outer });
+  const { preview, revision, lagging, definitions, present, crd, kinds } = checked;
+  if (crd === undefined || preview.refusals.length > 0 || lagging.length === 0) return { ...preview, moving: [] };
 
   const state = {
     definition: { ...definition, status: { revision: revision.name } },
@@ -176,6 +133,74 @@ export async function previewKind(
       : cause;
   });
   return { ...preview, moving };
+}
+
+/** The verdict on a definition as a whole, and what the cluster has of its kind. */
+interface CheckedDefinition {
+  readonly preview: Omit<KindPreview, "moving">;
+  readonly revision: Revision;
+  /** The keys of the instances that would move. */
+  readonly lagging: readonly string[];
+  readonly definitions: readonly KubernetesObject[];
+  readonly present: KubernetesObject | undefined;
+  readonly crd: KubernetesObject | undefined;
+  readonly kinds: readonly ApiResource[];
+}
+
+/** Runs the checks that need all instances at once. The result holds no instance, so their memory is free for the previews. */
+async function checkDefinition(
+  definition: KindDefinition,
+  client: KubeClient,
+  { signal, released = [], outer = [] }: PreviewOptions & { readonly signal: AbortSignal },
+): Promise<CheckedDefinition> {
+  const name = definition.metadata.name ?? "";
+  const definitions = await client.list(kindDefinitionKind, { signal }).then(
+    ({ items }) => items,
+    (error: unknown) => (isKindAbsent(error) ? [] : Promise.reject(error)),
+  );
+  const present = definitions.find(({ metadata }) => metadata.name === name);
+  const revision = await findRevision(definition, present, { client, signal });
+  const crd = await client.get({ ...customResourceDefinitions, namespace: "", name }, { signal });
+  const taken = findTakenCrd(crd);
+  const isServed = crd !== undefined && taken === undefined;
+  const instances = isServed ? (await client.list(servedBy(crd).kind, { signal, reduce: withoutDetails })).items : [];
+  const kinds = await client.kinds({ signal });
+  const misfit = (some: readonly KubernetesObject[]): string | undefined =>
+    isServed && changesSchema(definition.spec, crd) ? findIncompatibility(definition.spec, crd, some) : undefined;
+  const message = misfit(instances);
+  const followsOuter =
+    removesUsedField({ reason: "IncompatibleSchema", message: message ?? "" }) &&
+    misfit(
+      afterChanges(
+        instances,
+        outer.flatMap(({ moving }) => moving),
+      ),
+    ) === undefined;
+  const refusals = [
+    taken,
+    present?.metadata.deletionTimestamp === undefined
+      ? undefined
+      : "it is being deleted, and takes no new code. Delete its instances, and apply it again once it is gone.",
+    findCycle(definition, [
+      ...released,
+      ...definitions.filter((each) => !released.some(({ metadata }) => metadata.name === each.metadata.name)),
+    ]),
+    followsOuter ? undefined : message,
+    present !== undefined && withdrawnOf(present).includes(revision.name)
+      ? withdrawnMessage(definition.spec.kind, revision.name, statusOf(present).revision)
+      : undefined,
+    ...findStranded(definition, instances, kinds),
+  ].filter((refusal) => refusal !== undefined);
+  const lagging = findMoving(definition, revision.name, present, instances);
+  const formerUses = isServed ? findFormerUses(definition.spec, crd, instances) : [];
+  const preview = {
+    revision: revision.name,
+    refusals,
+    total: instances.length,
+    ...(followsOuter && { followsOuter }),
+    ...(formerUses.length > 0 && { formerUses }),
+  };
+  return { preview, revision, lagging, definitions, present, crd, kinds };
 }
 
 /** Leaves out the largest parts of an instance, which the checks over all instances do not need. */
