@@ -7,6 +7,9 @@ const RBAC = "rbac.authorization.k8s.io";
 const read = ["get", "list", "watch"];
 const write = ["create", "update", "patch", "delete"];
 
+/** The controller gives an anchor to each instance that has cluster-scoped children. */
+const onAnchors = { apiGroups: ["apps"], resources: ["controllerrevisions"], verbs: ["get", "create", "delete"] };
+
 /** A kind's identity and rights, the controller's rights on its instances, and those of tenants. */
 export function rbacObjects({ metadata, spec }: KindDefinition, settings: KindSettings): KubernetesObject[] {
   const account = metadata.name as string;
@@ -36,7 +39,7 @@ export function rbacObjects({ metadata, spec }: KindDefinition, settings: KindSe
       ...(settings.rules ?? []).map((rule) => ({ ...rule })),
     ]),
     binding(name, account),
-    ...controllerRights(`${name}:controller`, spec),
+    ...controllerRights(`${name}:controller`, spec, spec.clusterCreates === undefined ? [] : [onAnchors]),
     ...(settings.tenantRoles === false ? [] : tenantRoles),
     ...fixedReadRights(name, account, spec),
   ];
@@ -59,9 +62,9 @@ export function retainedRights({ metadata, spec }: KindDefinition): KubernetesOb
   return controllerRights(`slipway:instances:${metadata.name}`, spec);
 }
 
-function controllerRights(name: string, spec: KindSpec): KubernetesObject[] {
+function controllerRights(name: string, spec: KindSpec, more: readonly JsonObject[] = []): KubernetesObject[] {
   const rules = [ruleOn(spec, "", [...read, "patch"]), ruleOn(spec, "/status", ["get", "patch", "update"])];
-  return [role(name, rules), binding(name, "slipway-controller")];
+  return [role(name, [...rules, ...more]), binding(name, "slipway-controller")];
 }
 
 function ruleOn({ group, plural }: KindSpec, subresource: string, verbs: readonly string[]): JsonObject {

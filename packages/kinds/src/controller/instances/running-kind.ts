@@ -8,7 +8,6 @@ import { controllerManager, kindLabel } from "../../definition/names.ts";
 import type { Renderer } from "../../render/renderer.ts";
 import { ChildCache, type ChildListener, packChild, resourceName } from "./cache/child-cache.ts";
 import { InstanceCache, packInstance } from "./cache/instance-cache.ts";
-import { ListPhase } from "./cache/list-phase.ts";
 import { LookupWatches, type WatchedResource } from "./cache/lookup-watches.ts";
 import { RecentLists } from "./cache/recent-lists.ts";
 import { type WatchFailure, watchFailureOf } from "./cache/watch-failure.ts";
@@ -69,7 +68,6 @@ export class RunningKind implements AsyncDisposable {
   readonly options: KindOptions;
   readonly served: ServedInstances;
   readonly instances: InstanceCache;
-  readonly instanceList: ListPhase = new ListPhase();
   readonly children: ChildCache;
   readonly lookups: LookupWatches;
   readonly specs: RevisionSpecs;
@@ -100,7 +98,7 @@ export class RunningKind implements AsyncDisposable {
     this.#stop = end;
     // The conditions report a watch that fails, so it needs no line in the log.
     const quiet = { ...shared, host: { ...host, logError: () => {} } };
-    this.cluster = new CachedClient({ ...quiet, client: this.instanceList.follow(client), transform: packInstance });
+    this.cluster = new CachedClient({ ...quiet, client, transform: packInstance });
     this.#instanceStore = this.cluster.objects(this.served.kind);
     this.instances = new InstanceCache(this.#instanceStore);
     // No edit is seen before all instances are listed, so the many children must not slow that down.

@@ -1,12 +1,10 @@
 /** A cluster-scoped child cannot have a namespaced owner, so Kubernetes does not collect it. The instance's finalizer does. */
 import { isKept, isManagedBy, type Parent, refOfChild } from "@slipway/deploy/reconcile";
 import { type Compiled, groupOf, type KubernetesObject, type ObjectRef, textAt } from "@slipway/objects";
-import { refOf } from "@slipway/objects/cluster";
-import { controllerManager } from "../../../definition/names.ts";
 import { listObjectsOf } from "../cache/list-objects.ts";
 import { recordedChildren } from "../children/pass-options.ts";
 import { type KindState, type RunningKind, servedAmong } from "../running-kind.ts";
-import type { SeenDeletion } from "./seen-deletions.ts";
+import { isAnchorOrphaned } from "./anchor.ts";
 
 export function rendersClusterChildren(children: readonly Compiled[], { definition, kinds }: KindState): boolean {
   return servedAmong(definition.spec.clusterCreates, kinds).some(({ group, kind }) =>
@@ -44,38 +42,14 @@ export function unreachableChildren(
   );
 }
 
-/** On an instance whose deletion is known to take its children: its uid, so that a copy does not inherit the note. */
-const cascadingAnnotation = "slipway/cascading";
-
-function isNotedCascading({ metadata }: KubernetesObject): boolean {
-  return metadata.annotations?.[cascadingAnnotation] === metadata.uid;
-}
-
-/**
- * Says why the cluster-scoped children of a deleted instance stay, if they do. An orphan deletion that no watch has seen
- * shows only in the namespaced children, which lose their owner.
- */
-export function findReasonToLeave(
+/** An orphan deletion loses its finalizer within seconds. It then shows only in dependents that have lost their owner. */
+export async function hasOrphans(
   parent: Parent,
   objects: readonly KubernetesObject[],
-  { cascades }: SeenDeletion,
-): string | undefined {
+  kind: RunningKind,
+): Promise<boolean> {
   const namespaced = objects.filter((each) => each.metadata.namespace && isManagedBy(parent, each) && !isKept(each));
   const isOwned = ({ metadata }: KubernetesObject): boolean =>
     metadata.ownerReferences?.some(({ uid }) => uid === parent.object.metadata.uid) === true;
-  if (!namespaced.every(isOwned)) return "the instance's other children were orphaned";
-  if (cascades === true || namespaced.length > 0 || isNotedCascading(parent.object)) return undefined;
-  return "no controller saw whether the instance was deleted with --cascade=orphan";
-}
-
-/** Notes on the instance that its children go, so that another controller can finish the deletion. */
-export async function noteCascading(instance: KubernetesObject, kind: RunningKind): Promise<void> {
-  if (isNotedCascading(instance)) return;
-  const { client, signal } = kind.options;
-  const { annotations, resourceVersion = "", uid = "" } = instance.metadata;
-  const operations = [
-    { op: "replace", path: "/metadata/resourceVersion", value: resourceVersion },
-    { op: "add", path: "/metadata/annotations", value: { ...annotations, [cascadingAnnotation]: uid } },
-  ] as const;
-  kind.instances.wrote(await client.patch(refOf(instance), operations, { fieldManager: controllerManager, signal }));
+  return !namespaced.every(isOwned) || isAnchorOrphaned(parent.object, kind);
 }

@@ -11,13 +11,8 @@ import { isKeptNamespace } from "../prune/left-behind.ts";
 import type { RunningKind } from "../running-kind.ts";
 import { briefFaultMs } from "../status/fault-timer.ts";
 import type { Report } from "../status/instance-status.ts";
-import {
-  findReasonToLeave,
-  noteCascading,
-  readClusterChildren,
-  recordedClusterChildren,
-  unreachableChildren,
-} from "./cluster-children.ts";
+import { deleteAnchor } from "./anchor.ts";
+import { hasOrphans, readClusterChildren, recordedClusterChildren, unreachableChildren } from "./cluster-children.ts";
 import { announceFinalized } from "./deleted-data.ts";
 import type { SeenDeletion } from "./seen-deletions.ts";
 
@@ -31,7 +26,7 @@ export async function finalizeInstance(pass: InstancePass): Promise<Report | und
   const finalizers = textsAt(instance, "metadata", "finalizers");
   if (!finalizers.includes(childrenFinalizer)) return undefined;
   if (deletion === undefined) return undefined; // the answer to a write is ahead of the watch, which causes another pass
-  const orphans = finalizers.includes("orphan") || deletion.cascades === false;
+  const orphans = finalizers.includes("orphan") || deletion.orphans;
   const { going, left = [], why } = orphans ? { going: [] } : await deleteNext(pass, deletion);
   if (going.length > 0) {
     return {
@@ -55,6 +50,7 @@ export async function finalizeInstance(pass: InstancePass): Promise<Report | und
   const namespaces = orphans ? [] : [...objects.values()].filter(isKeptNamespace).map(refOf).map(formatReference);
   if (namespaces.length > 0)
     await warn(`Left behind, without the instance's quotas and policies: ${listSome(namespaces)}`);
+  if (kind.state.definition.spec.clusterCreates !== undefined) await deleteAnchor(instance, kind);
   return undefined;
 }
 
@@ -72,21 +68,19 @@ async function deleteNext(pass: InstancePass, deletion: SeenDeletion): Promise<D
   const [parent, cached] = [{ ...memory.marks, object: instance }, [...objects.values()]];
   try {
     const beyond = await readClusterChildren(parent, kind);
-    const why = beyond.length === 0 ? undefined : findReasonToLeave(parent, cached, deletion);
-    const ownerless = why === undefined ? beyond : [];
-    if (ownerless.length > 0) await noteCascading(instance, kind);
+    const isOrphaned = beyond.length > 0 && (await hasOrphans(parent, cached, kind));
     const going = await deleteChildren(
       instance,
       recordedChildren(instance),
       cached,
       childClient,
       { signal },
-      ownerless,
+      isOrphaned ? [] : beyond,
       (child) => announceFinalized(child, instance, deletion, kind),
     );
     memory.refusedSinceMs = undefined;
     if (going.length > 0) return { going: going.map(refOfChild) };
-    if (why !== undefined) return { going: [], left: beyond.map(refOf), why };
+    if (isOrphaned) return { going: [], left: beyond.map(refOf), why: "the instance's dependents were orphaned" };
     return {
       going: [],
       left: unreachableChildren(instance, kind.state),

@@ -5,8 +5,8 @@ import { parentOf } from "../parent.ts";
 import type { RunningKind } from "../running-kind.ts";
 
 export interface SeenDeletion {
-  /** Whether the children go too. Only a finalizer shows that, and Kubernetes removes it within seconds. */
-  readonly cascades: boolean | "unknown";
+  /** Whether the watch has shown the finalizer `orphan`, which Kubernetes removes within seconds. */
+  readonly orphans: boolean;
   /** The uids of the children that have been searched for data, so that each is announced once. */
   readonly examined: Set<unknown>;
 }
@@ -33,11 +33,10 @@ export class SeenDeletions {
     if (!isGone && deletionTimestamp === undefined) return;
 
     const isForeground = finalizers.includes("foregroundDeletion");
-    const assumed = earlier?.cascades ?? (kind.instanceList.isActive ? "unknown" : true);
-    const cascades = !finalizers.includes("orphan") && (isForeground || assumed);
+    const orphans = finalizers.includes("orphan") || (earlier?.orphans === true && !isForeground);
     const examined = earlier?.examined ?? new Set();
-    if (!isGone) this.#deletions.set(key, { uid, cascades, examined });
-    if (cascades === false || !(isGone || isForeground)) return;
+    if (!isGone) this.#deletions.set(key, { uid, orphans, examined });
+    if (orphans || !(isGone || isForeground)) return;
     const objects = kind.children.packedOf(parentOf(instance, kind.name));
     this.#collections.set(key, [...(this.#collections.get(key) ?? []), { instance: packed, objects, examined }]);
   }
