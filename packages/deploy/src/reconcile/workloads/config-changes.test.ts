@@ -32,9 +32,9 @@ const pulls = { imagePullSecrets: [{ name: "s" }] };
 const logsIn = { volumes: [{ csi: { nodePublishSecretRef: { name: "s" } } }] };
 
 /** Runs a pass for each state of the Secret. `-` is a deleted one, and `1a>b` is a child that is rendered with the value b. */
-async function play(workload: Target, history: string) {
+async function play(workload: Target, history: string, cause = "edit") {
   const pod = { metadata: { ownerReferences: [{ uid: "w" }] } };
-  const shared = { parent: {}, secretUids: new Map(), reader: { list: async () => ({ items: [pod] }) } };
+  const shared = { cause, parent: {}, secretUids: new Map(), reader: { list: async () => ({ items: [pod] }) } };
   const [restarts, notes]: [number[], string[]] = [[], []];
   let record = {};
   for (const [index, step] of history.split(" ").entries()) {
@@ -80,6 +80,11 @@ test.for([
   ["OnDelete", marked, "1a 1b 1b", /Delete them, since its update strategy is OnDelete/],
 ] as const)("under %s with %j, the note after %s is %s", async ([type, annotations, history, note]) => {
   expect((await play(workloadOf(readsKey(), annotations, { updateStrategy: { type } }), history)).note).toMatch(note);
+});
+
+test("a rendered pull secret that others have rotated restarts nothing when the controller is upgraded", async () => {
+  const workload = workloadOf({ ...pulls, ...readsKey() }, marked);
+  expect((await play(workload, "1x>a 1x>a", "other")).restarts).toEqual([]);
 });
 
 test("a guess of a Secret's value cannot be tested without its uid", () => {

@@ -59,7 +59,9 @@ export async function followConfig(
       const name = `${source.name} as rendered`;
       if (object !== undefined) {
         const wanted = { ...object, data: objectAt(rendered, "data") };
-        if (live.has(target.key)) before[name] ??= checksumOf(object, (entry) => source.reads(entry) && !counts(entry));
+        // A live value that merely differs, as one does that others rotate, must not restart pods when the controller is upgraded.
+        if (live.has(target.key) && options.cause !== "other")
+          before[name] ??= checksumOf(object, (entry) => source.reads(entry) && !counts(entry));
         now[name] = checksumOf(wanted, source.reads);
         forgetIfSame(name, wanted, source.reads);
       } else if (before[name] !== undefined) now[name] = before[name];
