@@ -16,7 +16,7 @@ const faults: readonly Fault[] = [
     text: "each.revision !== revision || (isWatched && !each.isReady)",
     becomes: "each.revision !== revision",
     breaks: "no wave begins after a stall",
-    from: 1,
+    from: 79,
   },
   {
     name: "a rollout overlooks that an earlier wave is down",
@@ -32,7 +32,7 @@ const faults: readonly Fault[] = [
     text: "return [...found].slice(1);",
     becomes: "return [];",
     breaks: "inner kinds go first",
-    from: 1,
+    from: 13,
   },
   {
     name: "the generated Secret goes with its instance, although the claim stays",
