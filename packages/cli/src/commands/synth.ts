@@ -29,7 +29,9 @@ async function withEnvironment(args: SynthArguments, { cwd }: SynthHost): Promis
   const selected = selectEnvironment({ flags: args, inputs, cwd, needsCluster: false, needsInput: true });
   const { filename = inputs, config, programArgs = [] } = selected;
   if (filename.length > 1) {
-    throw usage(`--env ${args.env} has the inputs ${filename.join(" ")}, and synth takes one. Pass it without --env.`);
+    throw usage(
+      `--env ${args.env} has the inputs ${filename.join(" ")}, and synth takes one. Pass one in place of --env, with its --config and arguments.`,
+    );
   }
   return { ...args, program: filename[0], programArgs, ...(config !== undefined && { config }) };
 }
