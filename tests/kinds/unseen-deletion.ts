@@ -1,5 +1,6 @@
 import { buildKind } from "@slipway/kinds/build";
 import { publishKind, whenServed } from "@slipway/kinds/publish";
+import type { KubeClient } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { beforeAll, expect, test } from "vitest";
 import { moduleOf, refs } from "./operator-cluster.ts";
@@ -61,6 +62,64 @@ export function unseenDeletionCases(platform: () => Platform) {
       await expect.poll(async () => (await anchors()).items, patience).toEqual([]);
     },
   );
+
+  test("an orphaned child survives a pass over an outdated instance whose anchor is gone", async () => {
+    const { admin, site } = platform();
+    const ref = await order("outdated", false);
+    await platform().controller[Symbol.asyncDispose]();
+    await admin.delete(ref, { propagationPolicy: "Orphan" });
+    await expect.poll(async () => (await admin.get(ref))?.metadata.finalizers, patience).toEqual(["slipway/children"]);
+    const client = await site.asController();
+    await platform().restart({
+      ...client,
+      async *watch(kind, options) {
+        for await (const event of client.watch(kind, options))
+          if (kind.kind !== "Thing" || ["ADDED", "BOOKMARK"].includes(event.type)) yield event;
+      },
+    });
+    const { writes } = platform().tap;
+    await expect.poll(() => writes.join(), patience).toContain("delete ControllerRevision");
+    writes.length = 0;
+    await admin.patch(classOf("outdated"), [{ op: "add", path: "/description", value: "causes a pass" }]);
+    await expect.poll(() => writes.join(), patience).toContain("/outdated");
+    expect(writes).not.toContain("delete PriorityClass/outdated");
+    await platform().restart();
+  });
+
+  test("a deleted anchor comes back with the next pass", async () => {
+    const { admin } = platform();
+    const ref = await order("anchored", false);
+    const name = `slipway-anchor-${(await admin.get(ref))?.metadata.uid}`;
+    const anchor = { group: "apps", version: "v1", kind: "ControllerRevision", namespace: "default", name };
+    await admin.delete(anchor);
+    await admin.patch(ref, [{ op: "add", path: "/spec/hasSettings", value: true }]);
+    await expect.poll(() => admin.get(anchor), patience).toBeDefined();
+  });
+
+  test("a search for claims that fails neither holds up a deletion nor hides it", async () => {
+    const { admin, site } = platform();
+    const ref = await order("searched", true);
+    const mark = { op: "add", path: "/metadata/annotations", value: { "slipway/prune": "true" } } as const;
+    await admin.patch(refs.settings("searched"), [mark]);
+    const failing = (client: KubeClient): KubeClient => {
+      const list =
+        (verb: "list" | "listMetadata"): KubeClient["list"] =>
+        (kind, options) =>
+          kind.kind === "PersistentVolumeClaim" ? Promise.reject(new Error("down")) : client[verb](kind, options);
+      return {
+        ...client,
+        as: (user) => failing(client.as(user)),
+        list: list("list"),
+        listMetadata: list("listMetadata"),
+      };
+    };
+    await platform().restart(failing(await site.asController()));
+    await admin.delete(ref);
+    await expect.poll(() => admin.get(ref), patience).toBeUndefined();
+    const events = await admin.list({ group: "", version: "v1", kind: "Event" }, { namespace: "default" });
+    expect(JSON.stringify(events)).toContain("searched, which may hold data (the search for its claims has failed)");
+    await platform().restart();
+  });
 
   test("a new controller finishes a deletion that another has begun", async () => {
     const { admin } = platform();

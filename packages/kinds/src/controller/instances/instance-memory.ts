@@ -31,8 +31,6 @@ export interface InstanceMemory {
   failures: number;
   /** How often a watch has reported the change of something that the last render has fetched. */
   lookupChanges: number;
-  /** Whether the instance is known to have its anchor; see `deletion/anchor.ts`. */
-  hasAnchor?: boolean;
   /** Since when the deletion of its children has been refused without a break. */
   refusedSinceMs?: number | undefined;
   /** Absent if it is unknown what the present children were made from. */

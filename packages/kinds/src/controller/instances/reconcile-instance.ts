@@ -9,8 +9,6 @@ import type { Revision } from "../../definition/revision.ts";
 import { bytesRead, isCurrent } from "../../render/read-record.ts";
 import { isPaused, pausedAnnotation } from "../../rollout-model/instance.ts";
 import { applyRendered } from "./children/apply-children.ts";
-import { ensureAnchor } from "./deletion/anchor.ts";
-import { rendersClusterChildren } from "./deletion/cluster-children.ts";
 import { finalizeInstance } from "./deletion/delete-instance.ts";
 import type { InstancePass } from "./instance-pass.ts";
 import { matchingStatus } from "./prune/applied-reads.ts";
@@ -129,10 +127,6 @@ function render(
 
 async function apply(pass: InstancePass, request: RenderRequest, rendered: Rendered): Promise<Report> {
   const { kind, memory, objects, waitedMs, wasFree } = pass;
-  if (!memory.hasAnchor && rendersClusterChildren(rendered.children, kind.state)) {
-    await ensureAnchor(pass.instance, kind);
-    memory.hasAnchor = true;
-  }
   const deleted = [...memory.deletedJobs];
   const { reads, changed, unlisted } = rendered;
   const written = new Map(objects);

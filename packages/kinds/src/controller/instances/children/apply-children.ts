@@ -17,6 +17,7 @@ import { listSome } from "../../../definition/names.ts";
 import { type ReconcileOutcome, reconciling, stalled } from "../../../definition/outcome.ts";
 import { setFinalizer } from "../../conditions.ts";
 import type { WasFree } from "../cache/free-names.ts";
+import { ensureAnchor } from "../deletion/anchor.ts";
 import { rendersClusterChildren } from "../deletion/cluster-children.ts";
 import { childrenFinalizer } from "../deletion/delete-instance.ts";
 import { withListedData } from "../prune/held-data.ts";
@@ -64,7 +65,10 @@ export async function applyRendered(
     instance = await setFinalizer(instance, childrenFinalizer, true, client, { signal });
     kind.instances.wrote(instance);
   };
-  if (rendersClusterChildren(rendered.children, kind.state)) await addFinalizer();
+  if (rendersClusterChildren(rendered.children, kind.state)) {
+    await ensureAnchor(instance, kind);
+    await addFinalizer();
+  }
   const options = passOptions(request, rendered, kind, reader);
   const { children, refusal, waitingFor, drift, ...result } = await reconcileChildren(rendered, kind, {
     ...options,

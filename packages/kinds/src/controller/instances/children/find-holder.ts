@@ -33,10 +33,12 @@ export async function findHolder(
     if (hashOf(name) !== labels[kindLabel]) continue;
     const { group, version, kind, scope } = spec;
     const namespace = scope === "Cluster" ? undefined : object.metadata.namespace;
-    const { items } = await client.list({ group, version, kind }, { namespace, signal });
-    const holder =
-      items.find((each) => isWantedBy(each, object)) ??
-      items.find((each) => instanceIdOf(each.metadata, name) === labels[instanceLabel]);
+    const isNamed = (each: KubernetesObject): boolean => instanceIdOf(each.metadata, name) === labels[instanceLabel];
+    // A kind may have thousands of instances, so the others lose their content as each page arrives.
+    const reduce = (each: KubernetesObject): KubernetesObject =>
+      isNamed(each) || isWantedBy(each, object) ? each : { apiVersion: each.apiVersion, kind, metadata: {} };
+    const { items } = await client.list({ group, version, kind }, { namespace, signal, reduce });
+    const holder = items.find((each) => isWantedBy(each, object)) ?? items.find(isNamed);
     return holder && parentOf(holder, name);
   }
   return undefined;

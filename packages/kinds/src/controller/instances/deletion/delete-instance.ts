@@ -27,7 +27,7 @@ export async function finalizeInstance(pass: InstancePass): Promise<Report | und
   if (!finalizers.includes(childrenFinalizer)) return undefined;
   if (deletion === undefined) return undefined; // the answer to a write is ahead of the watch, which causes another pass
   const orphans = finalizers.includes("orphan") || deletion.orphans;
-  const { going, left = [], why } = orphans ? { going: [] } : await deleteNext(pass, deletion);
+  const { going, left = [], why, isOrphaned = false } = orphans ? { going: [] } : await deleteNext(pass, deletion);
   if (going.length > 0) {
     return {
       outcome: reconciling("Deleting", `waiting for the deletion of ${listSome(going.map(formatReference))}`),
@@ -35,6 +35,7 @@ export async function finalizeInstance(pass: InstancePass): Promise<Report | und
     };
   }
   await setFinalizer(instance, childrenFinalizer, false, client, { signal });
+  deletion.orphans ||= isOrphaned;
   const warn = (message: string): Promise<void> =>
     kind.cluster.recordEvent(instance, {
       type: "Warning",
@@ -60,6 +61,7 @@ interface DeletionStep {
   /** The cluster-scoped children that stay although they are not marked to, and why. */
   readonly left?: readonly ObjectRef[];
   readonly why?: string;
+  readonly isOrphaned?: boolean;
 }
 
 async function deleteNext(pass: InstancePass, deletion: SeenDeletion): Promise<DeletionStep> {
@@ -80,7 +82,8 @@ async function deleteNext(pass: InstancePass, deletion: SeenDeletion): Promise<D
     );
     memory.refusedSinceMs = undefined;
     if (going.length > 0) return { going: going.map(refOfChild) };
-    if (isOrphaned) return { going: [], left: beyond.map(refOf), why: "the instance's dependents were orphaned" };
+    if (isOrphaned)
+      return { going: [], left: beyond.map(refOf), why: "the instance's dependents were orphaned", isOrphaned };
     return {
       going: [],
       left: unreachableChildren(instance, kind.state),

@@ -1,6 +1,5 @@
 /** Announces the data that goes with a deleted instance. */
-import { hasReason } from "@slipway/controller";
-import { type ChildRecord, hasPruneConsent, refOfChild } from "@slipway/deploy/reconcile";
+import { type ChildRecord, type HeldData, hasPruneConsent, refOfChild } from "@slipway/deploy/reconcile";
 import { formatObjectKey, type KubernetesObject } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { unpack } from "../cache/packed-object.ts";
@@ -22,7 +21,7 @@ export async function announceFinalized(
 ): Promise<void> {
   const recorded = recordOf(child, instance);
   if (examined.has(child.metadata.uid) || !isWorthSearching(child, recorded, kind)) return;
-  await announceDeletion({ child, recorded, why }, instance, kind);
+  await announceDeletion({ child, recorded, why }, instance, kind, findDataToAnnounce);
   examined.add(child.metadata.uid);
 }
 
@@ -33,7 +32,7 @@ export async function announceCollected({ examined, ...packed }: Collection, kin
     const { uid } = child.metadata;
     const recorded = recordOf(child, instance);
     if (examined.has(uid) || !isOwnedOnlyBy(instance, child) || !isWorthSearching(child, recorded, kind)) continue;
-    const data = await findAnyData(child, recorded, kind);
+    const data = await findDataToAnnounce(child, recorded, kind);
     if (data !== undefined && !(await isOrphaned(child, instance, kind))) {
       await recordDataEvent({ child, why }, data, instance, kind);
     }
@@ -41,12 +40,22 @@ export async function announceCollected({ examined, ...packed }: Collection, kin
   }
 }
 
-/** Reads the child again, because the cache may not show yet that it has lost its owner. */
+/** The deletion is decided, so a search that fails neither holds it up nor lets it go unannounced. */
+function findDataToAnnounce(
+  child: KubernetesObject,
+  recorded: ChildRecord | undefined,
+  kind: RunningKind,
+): Promise<HeldData | undefined> {
+  return findAnyData(child, recorded, kind).catch(() => {
+    kind.options.signal.throwIfAborted();
+    return { fact: "the search for its claims has failed", isCertain: false };
+  });
+}
+
+/** Reads the child again if it can, because the cache may not show yet that it has lost its owner. */
 async function isOrphaned(child: KubernetesObject, instance: KubernetesObject, kind: RunningKind): Promise<boolean> {
   const { childClient, signal } = kind.options;
-  const live = await childClient
-    .get(refOf(child), { signal })
-    .catch((error: unknown) => (hasReason(error, "Forbidden") ? child : Promise.reject(error)));
+  const live = await childClient.get(refOf(child), { signal }).catch(() => child);
   return live !== undefined && live.metadata.uid === child.metadata.uid && !isOwnedOnlyBy(instance, live);
 }
 

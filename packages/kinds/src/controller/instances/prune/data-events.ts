@@ -21,9 +21,10 @@ export async function announceDeletion(
   { child, recorded, why }: Deletion,
   instance: KubernetesObject,
   kind: RunningKind,
+  findData: typeof findAnyData = findAnyData,
 ): Promise<void> {
   const { childClient, signal } = kind.options;
-  const data = await findAnyData(child, recorded, kind);
+  const data = await findData(child, recorded, kind);
   if (data === undefined) return;
   try {
     await childClient.delete(refOf(child), {
