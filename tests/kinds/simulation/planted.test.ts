@@ -37,8 +37,8 @@ const faults: readonly Fault[] = [
   {
     name: "the generated Secret goes with its instance, although the claim stays",
     file: "kinds/src/controller/instances/secrets/generated-secret.ts",
-    text: '"persistentvolumeclaims", ',
-    becomes: "",
+    text: "return creates.some((name) => {",
+    becomes: "return [].some((name) => {",
     breaks: "no password is lost",
     from: 17,
   },
@@ -64,7 +64,7 @@ const faults: readonly Fault[] = [
     text: "this.#gone.delete(uid);",
     becomes: "this.#gone.delete(uid); if (this.#outdated !== undefined) return;",
     breaks: "instances equal their render",
-    from: 75,
+    from: 777,
   },
   {
     name: "a store that a label has dropped is put down to an edit of the spec",
