@@ -52,7 +52,7 @@ const tiers: Readonly<Record<string, Tier>> = {
   dashboard: {
     ours: ["applications", "deploy", "kinds", "objects"],
     bundles: ["kinds/renames", "kinds/rollout-model", "objects"],
-    others: [],
+    others: ["openid-client"],
     isPage: true,
   },
   deploy: { ours: ["objects"], others: ["@noble/hashes", "undici"], onlyUnderNode: ["undici"] },
