@@ -12,10 +12,19 @@ WORKDIR /slipway
 RUN tar -xzf /packages/*.tgz && cp package/packages/cli/dist/image/* .
 RUN npm ci --ignore-scripts --no-audit && mv package node_modules/slipway
 
+# The controller renders the charts of kinds with this helm. The checksum covers Helm's source, whose go.sum covers its libraries.
+FROM --platform=$BUILDPLATFORM golang:1.26 AS helm
+ARG TARGETARCH
+ENV VERSION=v4.2.0 CHECKSUM=h1:J+0TmTtPK2NuS6z9Z2WOcIX0nGGJylokEZLt0fi0X4U=
+RUN go mod download -json helm.sh/helm/v4@$VERSION | grep -F "$CHECKSUM"
+RUN cd "$(go env GOMODCACHE)/helm.sh/helm/v4@$VERSION" && CGO_ENABLED=0 GOARCH=$TARGETARCH \
+  go build -trimpath -ldflags "-s -w -X helm.sh/helm/v4/internal/version.version=$VERSION" -o /helm ./cmd/helm
+
 FROM node:24-slim AS runtime
 ENV NODE_ENV=production
 # Makes glibc return large buffers to the system after a burst of traffic; see SECURITY.md.
 ENV MALLOC_MMAP_THRESHOLD_=32768
+COPY --from=helm /helm /usr/local/bin/helm
 COPY --from=install /slipway /slipway
 
 # `--target cozystack-api` fits the unchanged Deployment of cozystack-api, which needs root: it listens on port 443 and

@@ -137,13 +137,14 @@ function typeCheck(args: string, cwd: string): Promise<string> {
   );
 }
 
-/** Runs the commands of the Dockerfile in `name`, after `copy` has put the context into the working folder. */
+/** Runs the Dockerfile's stages of Node in `name`, after `copy` has put the context into the working folder. */
 async function buildImage(name: string, copy: string, dockerfile: string) {
   const image = await user.folder(name);
   const inImage = (text: string): string => text.replace(/(?<=^|[\s"])\/(?=src|packages|slipway)/g, `${image}/`);
   let cwd = image;
+  const nodeStages = dockerfile.split(/^(?=FROM )/m).filter((stage) => stage.startsWith("FROM node:"));
   // The stages share one folder here, so nothing has to be copied between them.
-  for (const [, instruction, text = ""] of dockerfile.matchAll(/^(WORKDIR|COPY|RUN) (?!--from)(.*)$/gm)) {
+  for (const [, instruction, text = ""] of nodeStages.join("").matchAll(/^(WORKDIR|COPY|RUN) (?!--from)(.*)$/gm)) {
     if (instruction === "WORKDIR") cwd = await user.folder(join(name, text));
     else await user.run(instruction === "RUN" ? inImage(text) : copy, cwd);
   }

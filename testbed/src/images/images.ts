@@ -1,10 +1,10 @@
 import { lstatSync, readFileSync } from "node:fs";
 import { cp } from "node:fs/promises";
 import { join } from "node:path";
-import { ensureDebianTools } from "../node/tools.ts";
+import { ensureDebianTools, ensureKubernetes } from "../node/tools.ts";
 import { runProgram } from "../run-program.ts";
 import { ensureArchive, repository } from "./archive.ts";
-import { busyboxLayer, postgresLayer, slipwayLayer } from "./layers.ts";
+import { busyboxLayer, helmLayer, postgresLayer, slipwayLayer } from "./layers.ts";
 
 /** The images that the testbed makes from local files. */
 export const images = {
@@ -43,14 +43,16 @@ export async function ensureWorkloadImages(signal?: AbortSignal): Promise<string
 /** Resolves to an archive of Slipway's image. It packs a copy of the working tree, because packing rewrites the build. */
 export async function ensureSlipwayImage(signal?: AbortSignal): Promise<string> {
   const debian = await ensureDebianTools(signal);
+  const helm = join(await ensureKubernetes(signal), "helm");
   const files = await listWorkingTree();
   const packed = files.filter((file) => /^(?:package|scripts\/|tsconfig)/.test(file) && !file.endsWith(".test.ts"));
   const contents = packed.flatMap((file) => [file, readFileSync(join(repository, file))]);
-  return ensureArchive("slipway", [debian.root, process.version, ...contents], async (folder) => {
+  return ensureArchive("slipway", [debian.root, helm, process.version, ...contents], async (folder) => {
     const sources = join(folder, "sources");
     for (const file of files) await cp(join(repository, file), join(sources, file), { verbatimSymlinks: true });
     const layers = [
       await busyboxLayer(join(folder, "busybox"), debian),
+      await helmLayer(join(folder, "helm"), helm),
       await slipwayLayer(join(folder, "slipway"), sources, debian, signal),
     ];
     const config = {

@@ -69,6 +69,12 @@ export async function postgresLayer(layer: string, debian: DebianTools): Promise
   return layer;
 }
 
+/** A static helm of the version that the Dockerfile compiles. */
+export async function helmLayer(layer: string, helm: string): Promise<string> {
+  await cp(helm, join(layer, "usr/local/bin/helm"), { dereference: true });
+  return layer;
+}
+
 /** The Node that runs this process, and the package of `sources`, installed by the steps of the Dockerfile. */
 export async function slipwayLayer(
   layer: string,

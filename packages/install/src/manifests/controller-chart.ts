@@ -48,6 +48,7 @@ function deployment({ image, replicas }: ControllerChartProps): ApiObjectProps {
     livenessProbe: { ...probe("/healthz"), periodSeconds: 10, failureThreshold: 6 },
     resources: { requests: { cpu: "100m", memory: "256Mi" }, limits: { memory: "1Gi" } },
     securityContext: { allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: { drop: ["ALL"] } },
+    volumeMounts: [{ name: "tmp", mountPath: "/tmp" }],
   };
   const spread = {
     maxSkew: 1,
@@ -60,6 +61,8 @@ function deployment({ image, replicas }: ControllerChartProps): ApiObjectProps {
     securityContext: { runAsNonRoot: true, runAsUser: 1000, seccompProfile: { type: "RuntimeDefault" } },
     topologySpreadConstraints: [spread],
     containers: [container],
+    // Helm reads the charts of kinds from files.
+    volumes: [{ name: "tmp", emptyDir: { sizeLimit: "256Mi" } }],
   };
   return {
     apiVersion: "apps/v1",
