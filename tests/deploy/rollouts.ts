@@ -70,9 +70,21 @@ export function rollouts(where: string, connect: () => Promise<KubeClient>): voi
     });
 
     test("a recreated StatefulSet keeps its pods", async () => {
-      await collect(run([statefulSet("1Gi")]));
+      await collect(run([statefulSet("data")]));
       const uid = (await shop.get("v1", "Pod", "db-0"))?.metadata.uid;
-      expect((await shop.apply([statefulSet("2Gi")], { mayRecreate: () => true })).summary).toMatchObject({
+      expect(
+        (
+          await shop.apply(
+            [
+              {
+                ...statefulSet("data"),
+                spec: { ...(statefulSet("data").spec as object), podManagementPolicy: "Parallel" },
+              },
+            ],
+            { mayRecreate: () => true },
+          )
+        ).summary,
+      ).toMatchObject({
         changed: 1,
       });
       expect(await shop.get("v1", "Pod", "db-0")).toMatchObject({ metadata: { uid } });

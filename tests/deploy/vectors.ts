@@ -66,7 +66,7 @@ export const claim = (storage: string): JsonObject => ({
   metadata: { name: "data" },
   spec: claimSpec(storage),
 });
-export const statefulSet = (storage: string): JsonObject => ({
+export const statefulSet = (template: string): JsonObject => ({
   apiVersion: "apps/v1",
   kind: "StatefulSet",
   metadata: { name: "db" },
@@ -74,7 +74,7 @@ export const statefulSet = (storage: string): JsonObject => ({
     serviceName: "db",
     selector: { matchLabels: { app: "a" } },
     template: { metadata: { labels: { app: "a" } }, spec: { containers: [{ name: "c", image: "db:1" }] } },
-    volumeClaimTemplates: [{ metadata: { name: "data" }, spec: claimSpec(storage) }],
+    volumeClaimTemplates: [{ metadata: { name: template }, spec: claimSpec("1Gi") }],
   },
 });
 export const web = (rest: JsonObject): JsonObject => ({
@@ -183,8 +183,8 @@ const vectors: readonly Vector[] = [
   },
   {
     given: "another claim template of a StatefulSet",
-    first: [statefulSet("1Gi")],
-    next: [statefulSet("2Gi")],
+    first: [statefulSet("data")],
+    next: [statefulSet("files")],
     plan: ["recreate StatefulSet/db"],
     says: "spec",
   },

@@ -4,7 +4,7 @@ const folderOf = (name: string): string => `/var/lib/volumes/${name}`;
 /** The node's folders that serve as volumes. Each is bound once, so no claim finds another's data. */
 export const volumeFolders: readonly string[] = names.map(folderOf);
 
-/** The default StorageClass, and a PersistentVolume for each folder. */
+/** The default StorageClass, and a PersistentVolume for each folder. A claim can grow within its volume's 10Gi, which needs no driver. */
 export const volumeObjects: readonly object[] = [
   {
     apiVersion: "storage.k8s.io/v1",

@@ -7,6 +7,7 @@ import { plans } from "./plans.ts";
 import { pruning } from "./pruning.ts";
 import { randomEdits } from "./random-edits.ts";
 import { testsOn } from "./shop.ts";
+import { volumes } from "./volumes.ts";
 
 /** What makes `apply` safe for production, on a cluster with controllers and a simulated node. */
 export function engineRules(where: string, connect: () => Promise<KubeClient>, randomRuns: number): void {
@@ -17,6 +18,7 @@ export function engineRules(where: string, connect: () => Promise<KubeClient>, r
     describe("the exit code says what happened", () => outcomes(test));
     describe("the cluster ends up as the input says", () => convergence(test));
     describe("the plan is the truth", () => plans(test));
+    describe("volumes grow", () => volumes(test));
     randomEdits(connect, randomRuns);
   });
 }

@@ -2,7 +2,7 @@ import type { CachedClient } from "@slipway/controller";
 import { type Controller, keyOf } from "@slipway/controller";
 import { persistentVolumeClaims, persistentVolumes, storageClasses } from "@slipway/controller/kinds";
 import type { JsonPatchOperation, KubernetesObject } from "@slipway/objects";
-import { objectAt, objectsAt, textAt, valueAt } from "@slipway/objects";
+import { compareQuantities, objectAt, objectsAt, parseQuantity, textAt, valueAt } from "@slipway/objects";
 import { bestVolume, classOf, nodeAnnotation, provisionerAnnotation, reserveVolume } from "../controllers/volumes.ts";
 
 /** Provisions volumes without backing storage for the pods of a simulated node. */
@@ -25,7 +25,7 @@ export const simulatedClass: KubernetesObject = {
   allowVolumeExpansion: true,
 };
 
-/** Provisions volumes for claims and reclaims released ones. */
+/** Provisions volumes for claims, expands them, and reclaims released ones. */
 export const simulatedProvisioner: Controller = {
   name: "simulated-provisioner",
   watches: [
@@ -35,7 +35,12 @@ export const simulatedProvisioner: Controller = {
   ],
   async reconcile({ namespace, name }, cluster) {
     if (namespace === "") await reclaim(cluster, cluster.objects(persistentVolumes).get("", name));
-    else await provision(cluster, cluster.objects(persistentVolumeClaims).get(namespace, name));
+    else {
+      const claim = cluster.objects(persistentVolumeClaims).get(namespace, name);
+      await (claim && textAt(claim, "status", "phase") === "Bound"
+        ? expand(cluster, claim)
+        : provision(cluster, claim));
+    }
     return undefined;
   },
 };
@@ -63,6 +68,17 @@ async function provision(cluster: CachedClient, claim: KubernetesObject | undefi
   } as KubernetesObject);
   const message = `Successfully provisioned volume ${name}`;
   await cluster.recordEvent(claim, { reason: "ProvisioningSucceeded", message, component: provisioner });
+}
+
+/** Gives a bound claim and its volume the capacity that the claim requests, as a driver that expands online does. */
+async function expand(cluster: CachedClient, claim: KubernetesObject): Promise<void> {
+  const volume = cluster.objects(persistentVolumes).get("", textAt(claim, "spec", "volumeName"));
+  if (volume?.metadata.annotations?.[provisionedBy] !== provisioner) return;
+  const storage = textAt(claim, "spec", "resources", "requests", "storage");
+  const capacity = textAt(claim, "status", "capacity", "storage") || "0";
+  if (compareQuantities(parseQuantity(storage), parseQuantity(capacity)) <= 0) return;
+  await cluster.patch(volume, [{ op: "add", path: "/spec/capacity/storage", value: storage }]);
+  await cluster.writeStatus(claim, { ...objectAt(claim, "status"), capacity: { storage } });
 }
 
 async function reclaim(cluster: CachedClient, volume: KubernetesObject | undefined): Promise<void> {

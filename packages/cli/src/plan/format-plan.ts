@@ -114,7 +114,7 @@ export function formatRows(rows: readonly Row[], hasColors = false): string[] {
 
 const recreationEffects: Readonly<Record<string, string>> = {
   Service: "its cluster IP, node ports and load balancer address may change",
-  StatefulSet: "its pods keep running, and existing claims keep their size",
+  StatefulSet: "its pods keep running, and its claims stay",
 };
 
 function describeChange(change: Change, options: FormatPlanOptions): Row | undefined {

@@ -5,6 +5,7 @@ import { formatHookState, type HookState } from "../inventory/hook-state.ts";
 import { isSameRecord, type RecordEntry } from "../inventory/record.ts";
 import type { StoredRecord } from "../inventory/record-store.ts";
 import { type DefinedVersion, definedVersions, findVersion } from "../live/definitions.ts";
+import { growClaims } from "../live/grow-claims.ts";
 import { workAlong } from "../live/timing.ts";
 import { explain } from "../live/verdict.ts";
 import { type Change, isWrite, type Removal } from "../model/change.ts";
@@ -93,6 +94,10 @@ export class PlanExecutor {
       else if (run.mayContinue) await this.#tracker.reportFailedJobs();
     } finally {
       await this.#tracker.end();
+    }
+    // The claims of new replicas are bound by now.
+    for (const change of changesOf(this.#plan)) {
+      if (change.claims?.isPending && isWrite(change) && run.mayContinue) await this.#growClaims(change);
     }
     const names = this.#removals.filter(({ action }) => action === "delete").map(({ ref }) => formatReference(ref));
     if (run.mayContinue) await this.#prune(this.#removals);
@@ -201,6 +206,7 @@ export class PlanExecutor {
       if (change.action === "adopt") await this.#retireReleases(target.key);
       const hasNewSchema = findVersion(this.#redefined, target.ref) !== undefined;
       const applied = await applyChange(change, { ...context, hasNewSchema, takesFrom: options.takesFrom ?? [] });
+      if (change.claims?.grows) await this.#growClaims(change);
       // An object that is marked to be left alone does not join the set.
       const live = change.action === "unchanged" && change.reason === undefined ? change.live : applied?.object;
       this.#remember(planned.target.key, change, live);
@@ -211,6 +217,13 @@ export class PlanExecutor {
       const message = nameWebhookBackend(explain(error, target.body), targets);
       context.emit({ type: "failed", ref: target.ref, message, origin: formatOrigin(target) });
     }
+  }
+
+  /** Grows the claims of a StatefulSet, and warns of the refusals that the plan has not shown. */
+  async #growClaims({ target, claims, sizeNotes = [] }: Change): Promise<void> {
+    if (claims === undefined) return;
+    const { notes } = await growClaims(claims.wanted, this.#run.context);
+    for (const note of notes) if (!sizeNotes.includes(note)) this.#run.warn(`${formatReference(target.ref)}: ${note}`);
   }
 
   async #prune(removals: readonly Removal[]): Promise<void> {

@@ -21,7 +21,8 @@ export function entryOf(
   const uid = recordedUid(live);
   const isProven = change.action === "unchanged" && change.isProven === true;
   // If fields were left to other managers, a run with another conflict policy could still change the object.
-  const isPartial = "left" in change && (change.left ?? []).length > 0;
+  // A fingerprint also says nothing about claims, which a new replica gets in the size of the live template.
+  const isPartial = ("left" in change && (change.left ?? []).length > 0) || change.claims !== undefined;
   const fingerprint = isProven
     ? previous?.fingerprint
     : isPartial

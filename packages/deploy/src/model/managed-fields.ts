@@ -215,9 +215,11 @@ function droppedItems(tree: FieldTree, value: JsonValue | undefined, path: reado
   });
 }
 
-function formatSteps(steps: readonly string[]): string {
+/** `spec.ports[port=80,protocol="TCP"]` */
+export function formatSteps(steps: readonly string[]): string {
   const texts = steps.map((step) => {
     if (step.startsWith("f:")) return `.${step.slice(2)}`;
+    if (step.startsWith("v:")) return `[${step.slice(2)}]`;
     const keys = Object.entries(parseJson(step.slice(2)) ?? {}).map(
       ([name, value]) => `${name}=${JSON.stringify(value)}`,
     );

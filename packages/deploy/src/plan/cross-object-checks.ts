@@ -159,6 +159,6 @@ function reconsider(
   if (users.length === 0) return change;
   return {
     ...change,
-    reason: `${reason}. ${users.join(", ")} would only be pruned afterwards. Delete it first, or raise the quota.`,
+    reason: `${reason}. ${users.join(", ")} would only be pruned afterwards. Raise the quota, or prune it in a run of its own.`,
   };
 }

@@ -25,6 +25,7 @@ import {
   valueAtPath,
 } from "../model/managed-fields.ts";
 import { predict } from "../model/predict.ts";
+import { findSharedFields } from "../model/shared-fields.ts";
 import {
   afterTakeOver,
   fieldsOfOtherVersions,
@@ -33,7 +34,9 @@ import {
   versionPatch,
 } from "../model/take-over.ts";
 import { isDefinition, type Target } from "../model/target.ts";
+import { withLiveTemplateSizes } from "../model/volume-growth.ts";
 import { isAutoscaled, REPLICAS, replicasToKeep } from "./autoscalers.ts";
+import { examineClaims } from "./examine-claims.ts";
 import { asRefusal, blocked, type ExamineContext } from "./examine-context.ts";
 import { checkLocally } from "./examine-creation.ts";
 import { examineRecreation, mayRecreate } from "./examine-recreation.ts";
@@ -78,7 +81,8 @@ export async function examineChange(
   const replicas = await replicasToKeep(target, live, replaced, context);
   const withReplicas = (body: KubernetesObject, value: number | undefined): KubernetesObject =>
     replicas === undefined ? body : (replaceField(body, ["spec", "replicas"], value) as KubernetesObject); // still the same object
-  const attempt = await tryApply(withReplicas(withKappLabels(target.body, live), replicas), update, context);
+  const wanted = withLiveTemplateSizes(withKappLabels(target.body, live), live);
+  const attempt = await tryApply(withReplicas(wanted, replicas), update, context);
   if ("action" in attempt) return attempt;
   const { answer, body, force, left } = attempt;
   // A controller may write between our requests. Its changes must not show up as ours.
@@ -92,11 +96,13 @@ export async function examineChange(
   const differences = compareStates(live, next, body);
   const hasMoved = next.metadata.resourceVersion !== live.metadata.resourceVersion;
   if (hasMoved && differences.length > 0 && triesLeft > 0) return startOver();
+  const claims = await examineClaims(target, next, context);
+  differences.unshift(...claims.differences);
   const keeps = replicas === undefined ? [] : [REPLICAS];
   const handOver = removes.length + keeps.length === 0 ? undefined : { removes, keeps };
   const isOwned = !ApiStatusError.isApiStatusError(answer) && ownsTheSame(live, answer, body, manager);
   if (differences.length === 0 && former.length === 0 && isOwned && keeps.length === 0) {
-    return { action: "unchanged", target, live: metadata, left };
+    return { action: "unchanged", target, live: metadata, left, ...claims.effects };
   }
   const kept = fieldsOfOtherVersions(live, former);
   const remarks = [
@@ -114,6 +120,8 @@ export async function examineChange(
     left,
     handOver,
     remark,
+    sharedFields: findSharedFields({ live, body: withReplicas(wanted, replicas), next }, replaced),
+    ...claims.effects,
   };
 }
 

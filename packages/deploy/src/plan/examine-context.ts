@@ -23,6 +23,8 @@ export interface ExamineContext {
   readonly adoptsFrom?: ((set: DeploySet) => boolean) | undefined;
   /** Field managers whose fields are taken over besides those of kubectl apply. */
   readonly takesFrom: ReadonlySet<string>;
+  /** Says how to get the right to patch claims. @default advice for a user */
+  readonly claimRightsAdvice?: string | undefined;
   readonly mayRecreate: (target: Target) => boolean;
   /** Whether to recreate the object even if it could stay. @default never */
   readonly recreates?: ((target: Target) => boolean) | undefined;

@@ -1,4 +1,4 @@
-import { ApiStatusError } from "@slipway/objects";
+import { ApiStatusError, type KubernetesObject } from "@slipway/objects";
 import { explain } from "../live/verdict.ts";
 import type { Change } from "../model/change.ts";
 import { compareStates } from "../model/compare.ts";
@@ -8,7 +8,7 @@ import type { Target } from "../model/target.ts";
 import { hasMark, REPLACE_ON_CHANGE } from "./change-annotations.ts";
 import { asRefusal, type ExamineContext } from "./examine-context.ts";
 import { isAboutProbe, probe } from "./probe.ts";
-import { holdsData } from "./prune-rules.ts";
+import { deletesClaims, describeOwnData, holdsData } from "./prune-rules.ts";
 
 export function mayRecreate(target: Target, context: ExamineContext): boolean {
   return hasMark(target, REPLACE_ON_CHANGE) || context.mayRecreate(target) || context.recreates?.(target) === true;
@@ -30,10 +30,7 @@ export async function examineRecreation(
   const { client, host, manager, signal } = context;
   const { ref, body } = target;
   if (holdsData(ref)) {
-    return refuseRecreation(
-      target,
-      `deleting a ${ref.kind} also deletes what it holds. Delete it yourself if you mean that.`,
-    );
+    return refuseRecreation(target, `deleting a ${ref.kind} also deletes what it holds.`);
   }
   const live = await client.get(ref, { signal });
   if (live === undefined) return { action: "create", target };
@@ -41,6 +38,8 @@ export async function examineRecreation(
   if (ApiStatusError.isApiStatusError(answer) && !isAboutProbe(answer))
     return refuseRecreation(target, explain(answer, body));
   const consented = mayRecreate(target, context);
+  const loss = consented ? undefined : describeLoss(live);
+  if (loss !== undefined) return { action: "blocked", target, reason: `${fields.join("; ")}. ${loss}`, conflicts: [] };
   // Without a policy, the server warns that the pods of a Job would stay.
   const rehearsal = { dryRun: true, propagationPolicy: "Background", signal } as const;
   const refusal = consented ? await client.delete(ref, rehearsal).catch(asRefusal) : undefined;
@@ -52,4 +51,16 @@ export async function examineRecreation(
   );
   const next = predict(live, body, { fresh, replaced: lost });
   return { action: "recreate", target, live, fields, consented, differences: compareStates(live, next, body) };
+}
+
+/** The advice that takes the place of a recreation that could lose data. */
+function describeLoss(live: KubernetesObject): string | undefined {
+  const data = describeOwnData(live);
+  if (data === undefined) return undefined;
+  if (live.kind !== "StatefulSet") return keepDataAdvice(data);
+  return deletesClaims(live) ? keepDataAdvice("its retention policy takes its claims with it") : undefined;
+}
+
+export function keepDataAdvice(fact: string): string {
+  return `Keep the present value, because replacing the object could lose data: ${fact}.`;
 }

@@ -1,4 +1,4 @@
-import type { KubernetesObject } from "@slipway/objects";
+import { formatDifference, type KubernetesObject } from "@slipway/objects";
 import { jobSpecOf } from "../inventory/entry.ts";
 import { fingerprintOf } from "../inventory/fingerprint.ts";
 import { ignoreMark, isMember, NOOP, otherSetOf, ownerOf } from "../inventory/owners.ts";
@@ -7,9 +7,12 @@ import type { Change } from "../model/change.ts";
 import { managedFieldsOf } from "../model/managed-fields.ts";
 import { formerEntries, type TakeOverOptions } from "../model/take-over.ts";
 import type { Target } from "../model/target.ts";
+import { isJob } from "../model/workloads.ts";
 import { outcomeFromEvents } from "../readiness/outcomes.ts";
+import { withAdmittedSpec } from "./admitted-job.ts";
 import { hasMark, REPLACE_ON_CHANGE } from "./change-annotations.ts";
 import { examineChange } from "./examine-change.ts";
+import { examineClaims } from "./examine-claims.ts";
 import type { ExamineContext } from "./examine-context.ts";
 import { examineCreation } from "./examine-creation.ts";
 import { examineRecreation, refuseRecreation } from "./examine-recreation.ts";
@@ -23,6 +26,30 @@ export type { ExamineContext };
  * @param entry what the record says about it
  */
 export async function examine(
+  target: Target,
+  live: KubernetesObject | undefined,
+  entry: RecordEntry | undefined,
+  context: ExamineContext,
+): Promise<Change> {
+  const change = await examineObject(target, live, entry, context);
+  if (change.action !== "create" && change.action !== "recreate") return change;
+  // A new StatefulSet takes over the claims that its predecessor has left.
+  const { differences, effects } = await examineClaims(target, target.body, context);
+  if (effects === undefined) return change;
+  return change.action === "recreate"
+    ? { ...change, ...effects, differences: [...differences, ...(change.differences ?? [])] }
+    : {
+        ...change,
+        ...effects,
+        remark:
+          differences
+            .map((each) => formatDifference(each))
+            .concat(change.remark ?? [])
+            .join("; ") || undefined,
+      };
+}
+
+async function examineObject(
   target: Target,
   live: KubernetesObject | undefined,
   entry: RecordEntry | undefined,
@@ -52,12 +79,24 @@ export async function examine(
   if (isOwn && formerEntries(live, takeOver).length === 0 && isProven(target, live, entry, context.manager)) {
     return { action: "unchanged", target, live, isProven: true };
   }
-  const change = await examineChange(target, live, takeOver, context);
-  const hasNewSpec = change.action === "change" && change.differences.some(({ path }) => path.startsWith("spec"));
-  if (hasNewSpec && hasMark(target, REPLACE_ON_CHANGE)) {
+  let change = await examineChange(target, live, takeOver, context);
+  if (isJob(target.ref) && (!isInPlace(change) || hasNewSpec(change))) {
+    const body = await withAdmittedSpec(target, entry, context);
+    const admitted = body && (await examineChange({ ...target, body }, live, takeOver, context));
+    if (admitted !== undefined && isInPlace(admitted)) change = { ...admitted, target };
+  }
+  if (hasNewSpec(change) && hasMark(target, REPLACE_ON_CHANGE)) {
     return examineRecreation(target, [`it is marked ${REPLACE_ON_CHANGE}`], context);
   }
   return isOwn ? change : asAdoption(change, live);
+}
+
+function isInPlace({ action }: Change): boolean {
+  return action === "change" || action === "unchanged";
+}
+
+function hasNewSpec(change: Change): boolean {
+  return change.action === "change" && change.differences.some(({ path }) => path.startsWith("spec"));
 }
 
 /** Whether the target is a Job that has completed with this spec, and that its time to live has removed. */

@@ -16,7 +16,7 @@ import { patient } from "../live/retrying-client.ts";
 import { type Survey, survey } from "../live/survey.ts";
 import { CONCURRENCY, type DeployHost, deployHost, mapBounded } from "../live/timing.ts";
 import { hasStatusCode } from "../live/verdict.ts";
-import { type Change, isWrite, type Note, type Removal } from "../model/change.ts";
+import { type Change, isWrite, type Note, notesOn, type Removal } from "../model/change.ts";
 import { defaultPolicy } from "../model/conflicts.ts";
 import { groupBy } from "../model/group-by.ts";
 import type { HookStep } from "../model/hook.ts";
@@ -146,7 +146,13 @@ export async function planRun(
   const byKey = new Map(changes.map((change) => [change.target.key, change]));
   const releases = await findReleases(changes, (key) => desired.has(key), client, { kinds, signal });
   const hookPlan = await planHooks(givenHooks, { changes, removals, releases, stored, order }, options, context);
-  const notes = [...prepared.notes, ...hookPlan.notes, ...order.notes, ...noteStalePods(all, byKey)];
+  const notes = [
+    ...prepared.notes,
+    ...hookPlan.notes,
+    ...order.notes,
+    ...noteStalePods(all, byKey),
+    ...noteEffects(changes),
+  ];
   return {
     ...order,
     set,
@@ -170,6 +176,13 @@ export async function planRun(
     confirmRemovals: (removals) => confirmRemovals(removals, stored.record, pruning),
     refresh: (change, mayWait) => refresh(change, state, context, mayWait),
   };
+}
+
+/** Says what stays different from the input although the changes are applied. */
+export function noteEffects(changes: readonly Change[]): readonly Note[] {
+  return changes.flatMap((change) =>
+    notesOn(change).map((text) => ({ object: formatReference(change.target.ref), text })),
+  );
 }
 
 function noteAbsence({ ref }: Target): Note {

@@ -153,7 +153,8 @@ export function judgeMember(entry: RecordEntry, live: KubernetesObject | undefin
   const { ref } = removal;
   const needsConsent = holdsData(ref) || asksForConsent(removal.live, context.isDeletion);
   if (!needsConsent || context.mayDelete?.(ref) === true) return removal;
-  return { action: "blocked", ref, reason: `it is only deleted with --delete ${ref.kind}/${ref.name}` };
+  const loss = holdsData(ref) ? ", which loses the data in it" : "";
+  return { action: "blocked", ref, reason: `it is only deleted with --delete ${ref.kind}/${ref.name}${loss}` };
 }
 
 /** Whether the object is annotated so that Argo CD would ask before deleting it. */
@@ -164,6 +165,11 @@ function asksForConsent({ metadata }: KubernetesObject, isDeletion: boolean): bo
 /** Whether `judgeClaims` applies to a member that is to be deleted. */
 export function mayLeaveClaims({ group, kind }: ObjectRef, { isDeletion }: PruneContext): boolean {
   return !isDeletion && group === "apps" && kind === "StatefulSet";
+}
+
+/** Whether Kubernetes deletes the claims of a StatefulSet with it. */
+export function deletesClaims(statefulSet: KubernetesObject | undefined): boolean {
+  return memberAt(statefulSet, "spec", "persistentVolumeClaimRetentionPolicy", "whenDeleted") === "Delete";
 }
 
 /** The claims of a StatefulSet are not members, but pruning or renaming it deletes or abandons their data. */
@@ -177,7 +183,7 @@ export function judgeClaims(
   if (!isJsonArray(templates) || templates.length === 0) return removal;
   const names = templates.map((template) => `${memberAt(template, "metadata", "name")}-${ref.name}-*`);
   const claims = `its claims (${names.join(", ")})`;
-  if (memberAt(statefulSet, "spec", "persistentVolumeClaimRetentionPolicy", "whenDeleted") !== "Delete") {
+  if (!deletesClaims(statefulSet)) {
     return { ...removal, reason: `${removal.reason}; ${claims} stay, but a renamed StatefulSet gets new, empty ones` };
   }
   if (mayDelete?.(ref) === true) return { ...removal, reason: `${removal.reason}; ${claims} are deleted with it` };

@@ -45,8 +45,11 @@ export function readingOnce(client: Reader): Reader {
   };
   return {
     get: (ref, options) => once([ref.group, ref.kind, ref.namespace, ref.name], () => client.get(ref, options)),
+    // A list by labels concerns one object, so nobody would share it.
     list: (kind, options) =>
-      once([kind.group, kind.kind, options?.namespace, options?.fieldSelector], () => client.list(kind, options)),
+      options?.labelSelector !== undefined
+        ? client.list(kind, options)
+        : once([kind.group, kind.kind, options?.namespace, options?.fieldSelector], () => client.list(kind, options)),
   };
 }
 

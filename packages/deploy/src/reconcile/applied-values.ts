@@ -2,6 +2,7 @@
  * A fingerprint shows that nobody else has changed a child. It cannot show that the parent itself has, in a pass that ended
  * before it could record that. A digest of the values does.
  */
+
 import {
   byCodeUnit,
   formatJson,
@@ -13,10 +14,13 @@ import {
 import { sha256 } from "../inventory/digest.ts";
 import type { RecordEntry } from "../inventory/record.ts";
 import { appliedBy, type FieldTree } from "../model/managed-fields.ts";
+import type { SharedField } from "../model/shared-fields.ts";
 
 export interface ChildEntry extends RecordEntry {
   /** From {@link digestOfValues}. */
   readonly values?: string | undefined;
+  /** The fields that are no longer rendered, and that stay for another manager. */
+  readonly sharedFields?: readonly SharedField[] | undefined;
 }
 
 /** Covers the fields that `manager` has applied, except those for which a generation stands. The uid hides a Secret's values. */

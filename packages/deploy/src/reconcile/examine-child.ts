@@ -1,4 +1,5 @@
 /** Finds out what a pass would do to one child. */
+
 import {
   ApiStatusError,
   failure,
@@ -18,7 +19,10 @@ import { hasStatusCode } from "../live/verdict.ts";
 import type { Change } from "../model/change.ts";
 import { type Conflict, defaultPolicy } from "../model/conflicts.ts";
 import { describeProblem, type Target } from "../model/target.ts";
+import { keepClaimSize } from "../model/volume-growth.ts";
 import { type ExamineContext, examine } from "../plan/examine.ts";
+import { keepDataAdvice } from "../plan/examine-recreation.ts";
+import { describeOwnData } from "../plan/prune-rules.ts";
 import { formerEntriesOf, withKeepMarkOf } from "./adoption.ts";
 import { hasLabelsOf, indexChildren, isControlledByOther, isManagedBy } from "./children.ts";
 import { canCreateOnly } from "./create-only.ts";
@@ -45,6 +49,9 @@ export interface PassState extends Pick<ExamineContext, "desired" | "homeNamespa
   readonly live: Map<ObjectKey, KubernetesObject>;
   readonly entries: ReadonlyMap<ObjectKey, RecordEntry>;
 }
+
+export const claimRightsAdvice =
+  'the kind may not patch claims. Add { apiGroups: [""], resources: ["persistentvolumeclaims"], verbs: ["patch"] } to its rules';
 
 /** Carries a fault past the planner, which would take it for the server's opinion of the object. */
 class Interruption extends Error {}
@@ -103,7 +110,8 @@ async function examineOwn(
   });
   const present = live.get(target.key);
   const isAdopted = present !== undefined && options.mayAdopt?.(present) === true;
-  const wanted = isAdopted ? { ...target, body: withKeepMarkOf(present, target.body) } : target;
+  const { body, note } = keepClaimSize(target.body, present) ?? { body: target.body };
+  const wanted = { ...target, body: isAdopted ? withKeepMarkOf(present, body) : body };
   const change = await examine(wanted, present, entries.get(target.key), {
     ...state,
     client: planning,
@@ -115,6 +123,7 @@ async function examineOwn(
     ignoresLiveMarks: true,
     adopts: true, // only objects with the parent's labels, or with consent, get this far
     takesFrom: new Set(isAdopted ? formerEntriesOf(present, parent).map(({ manager }) => manager) : []),
+    claimRightsAdvice,
     mayRecreate: () => false,
     policyOf: (conflict) => {
       if (defaultPolicy(conflict) === "give-up") return "give-up";
@@ -130,7 +139,10 @@ async function examineOwn(
   }
   // Where a webhook turns our value into the one that another manager holds, nothing is set back.
   const isChanged = "differences" in change && (change.differences ?? []).length > 0;
-  return { change, drift: isChanged ? [...drift.values()] : [] };
+  return {
+    change: note === undefined ? change : { ...change, sizeNotes: [note] },
+    drift: isChanged ? [...drift.values()] : [],
+  };
 }
 
 async function findObstacle(
@@ -141,12 +153,14 @@ async function findObstacle(
   if (change.action === "blocked") return change.reason;
   if (change.action !== "recreate") return undefined;
   if (!change.consented) {
+    const data = describeOwnData(change.live) ?? (await findData?.(change.live))?.fact;
+    if (data !== undefined) return `${change.fields.join("; ")}. ${keepDataAdvice(data)}`;
     const remedy = isAdopted ? "Render it as it is, or delete it" : "Delete the child";
     return `${change.fields.join("; ")}. ${remedy} to have it made anew.`;
   }
   const isTenants = isTenantsChange(cause, indexChildren(recorded).get(change.target.key));
   const data = isTenants ? undefined : await findData?.(change.live);
-  const remedy = 'Delete it yourself, or annotate it with slipway/prune: "true".';
+  const remedy = 'Render it as it is. Only if that data may be lost, annotate it with slipway/prune: "true".';
   return data && `replacing it would delete data: ${data.fact}. ${remedy}`;
 }
 
@@ -183,14 +197,23 @@ function planningClient(
       if (present.metadata.resourceVersion !== cached.metadata.resourceVersion) live.set(key, present);
       return present;
     },
-    // The planner lists Events and autoscalers. Either client may be the one with the right.
     list: (kind, options) =>
-      reader
-        .list(kind, options)
-        .catch((error) => (hasStatusCode(error, 403) ? client.list(kind, options) : judge(error))),
+      listingWith(reader, client)(kind, options).catch((error) =>
+        hasStatusCode(error, 403) ? Promise.reject(error) : judge(error),
+      ),
     apply: (object, options) => client.apply(object, options).catch(judge),
     update: (object, options) => client.update(object, options).catch(judge),
-    patch: (ref, operations, options) => client.patch(ref, operations, options).catch(judge),
+    // A refusal to patch one of the child's claims does not hold up the child.
+    patch: (ref, operations, options) =>
+      client.patch(ref, operations, options).catch(formatObjectKey(ref) === key ? judge : undefined),
     delete: (ref, options) => client.delete(ref, options).catch(judge),
   };
+}
+
+/** Lists Events, autoscalers or claims. Either client may be the one with the right. */
+export function listingWith(reader: ReconcileOptions["reader"], client: KubeClient): KubeClient["list"] {
+  return (kind, options) =>
+    reader
+      .list(kind, options)
+      .catch((error) => (hasStatusCode(error, 403) ? client.list(kind, options) : Promise.reject(error)));
 }

@@ -2,6 +2,7 @@
 
 export { mapBounded } from "../live/timing.ts";
 export { noteStalePods } from "../plan/change-annotations.ts";
+export { noteEffects } from "../plan/plan.ts";
 export { describeOwnData, hasPruneConsent, isKept, mayLoseData, type PassCause } from "../plan/prune-rules.ts";
 export { type Reader, readingOnce } from "../readiness/reasons.ts";
 export {

@@ -18,6 +18,7 @@ import { rollsOut } from "../model/workloads.ts";
 import { isCompleteJob } from "../readiness/outcomes.ts";
 import { type ChildEntry, digestOfValues } from "./applied-values.ts";
 import { ChildReadiness, type JudgingOptions, type Wait } from "./child-readiness.ts";
+import { type ChildWarnings, growAndWarn, sharedFieldsAfter } from "./child-warnings.ts";
 import { type ChildRecord, indexChildren, refOfChild, toChild } from "./children.ts";
 import { creatingOnly } from "./create-only.ts";
 import { type DropFacts, isTenantsChange } from "./dropped-child.ts";
@@ -46,7 +47,7 @@ export interface PassOptions extends JudgingOptions {
   readonly onWritten?: ((object: KubernetesObject) => void) | undefined;
 }
 
-export interface PassResult {
+export interface PassResult extends ChildWarnings {
   /** The record for the next pass. `undefined` if the whole input was refused, so that the old one still holds. */
   readonly children: readonly ChildRecord[] | undefined;
   readonly refusal: Refusal | undefined;
@@ -146,6 +147,7 @@ class Pass {
       refusal,
       waitingFor,
       notes,
+      ...(await growAndWarn(changes, this.#entries, this.#client, this.#options)),
       drift: reverted,
       hasPruned: left.length < dropped.length,
       hasForeignAutoscaler: changes.some(isLeftToForeignAutoscaler),
@@ -261,7 +263,11 @@ class Pass {
     }
     const { fieldManager } = this.#options.parent;
     const applied = entryOf(change, live, this.#plan.entries.get(key), fieldManager);
-    const entry: ChildEntry = { ...applied, values: applied.fingerprint && digestOfValues(live, fieldManager) };
+    const entry: ChildEntry = {
+      ...applied,
+      values: applied.fingerprint && digestOfValues(live, fieldManager),
+      sharedFields: sharedFieldsAfter(change, live, this.#plan.entries.get(key)),
+    };
     this.#readiness.judge(change, live, entry);
     if (!isCompleteJob(live)) this.#entries.set(key, entry);
     else if (entry.jobSpec !== undefined) this.#entries.set(key, { ...entry, isComplete: true });

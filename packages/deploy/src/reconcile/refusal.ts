@@ -59,9 +59,9 @@ export function refusalOf(problems: readonly ChildProblem[], parent: Parent): Re
     const foreign = taken.flatMap((problem) => problem.foreign ?? []);
     const mark = `${adoptionAnnotation}=${adoptionMarkOf(parent.object, foreign[0])}`;
     const remedy = foreign.every((live) => isAdoptable(live, parent))
-      ? `To take it over, run slipway kinds adopt, or annotate it with ${mark}. Otherwise delete`
-      : "Delete";
-    return { reason: "NotOwned", message: `${join(taken)}. ${remedy} it, or choose another name.`, foreign };
+      ? `To take it over, run slipway kinds adopt, or annotate it with ${mark}. Otherwise choose`
+      : "Choose";
+    return { reason: "NotOwned", message: `${join(taken)}. ${remedy} another name.`, foreign };
   }
   const faults = problems.map(({ error }) => faultOf(error));
   const fault = faults.includes(undefined) ? undefined : (faults.find((each) => each !== "outage") ?? "outage");

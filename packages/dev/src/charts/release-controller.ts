@@ -89,8 +89,7 @@ export class ReleaseController implements Controller {
     const [chart, ...others] = isRemote ? [] : await this.#around.chartsFor(reference);
     if (chart === undefined) {
       const why = isRemote ? "it is meant for another cluster" : `--charts has no chart named "${reference}"`;
-      if (isInstalled)
-        return this.#hold(release, "ArtifactFailed", `${why}. Restore the chart, or delete the release.`, cluster);
+      if (isInstalled) return this.#hold(release, "ArtifactFailed", `${why}. Restore the chart.`, cluster);
       if (!this.#toldSimulated.has(id)) this.#around.report(release, `simulated, because ${why}`);
       this.#toldSimulated.add(id);
       return this.#simulated.reconcile(key, cluster);

@@ -76,7 +76,8 @@ async function awaitNoInstances(definition: KindDefinition, options: WaitOptions
   );
   if (areGone) return;
   const fact = `timed out: it still has instances: ${printable(listSome(names))}`;
-  const remedy = "Nothing was deleted. Delete them, and run this command again.";
+  const remedy =
+    "Nothing was deleted. Run this command again once they are gone. Deleting an instance can lose its data.";
   throw new SlipwayError(`${formatReference(refOf(definition))}: ${fact}. ${remedy}`, { code: "KIND_IN_USE" });
 }
 

@@ -10,11 +10,12 @@ export default defineKind({
   catalog: { description: "One PostgreSQL server with a volume and a generated password.", category: "Databases" },
   spec: z.object({
     version: z.enum(["16", "17"]).meta(immutable).default("17").describe("The major version of PostgreSQL."),
-    gigabytes: z.int().min(1).max(1000).meta(immutable).default(1).describe("The size of the volume."),
+    gigabytes: z.int().min(1).max(1000).default(1).describe("The size of the volume. It can only grow."),
   }),
   status: z.object({ host: z.string().optional(), secret: z.string().optional() }),
   columns: { Version: ".spec.version", Host: ".status.host" },
   creates: ["secrets", "services", "statefulsets.apps"],
+  rules: [{ apiGroups: [""], resources: ["persistentvolumeclaims"], verbs: ["patch"] }],
   credentials: ["credentials"],
   render(chart, { name, namespace, spec, secret }) {
     const labels = { "app.kubernetes.io/name": "database", "app.kubernetes.io/instance": name };

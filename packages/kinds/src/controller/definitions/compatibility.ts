@@ -40,7 +40,7 @@ export function findIncompatibility(
   const wanted = instanceCrd(spec, crd);
   const after = servedBy(wanted);
   if (before.kind.kind !== after.kind.kind || before.isNamespaced !== after.isNamespaced) {
-    return `the kind's name and scope cannot change. Choose another plural, or delete the CRD ${crd.metadata.name} first.`;
+    return `the kind's name and scope cannot change. Keep them as in the CRD ${crd.metadata.name}, or choose another plural.`;
   }
   const [from, to] = [before.kind.version, after.kind.version];
   if (!servedVersions(wanted).includes(from) && !servedVersions(crd).includes(to) && instances.length > 0) {

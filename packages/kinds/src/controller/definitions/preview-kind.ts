@@ -180,7 +180,7 @@ async function checkDefinition(
     taken,
     present?.metadata.deletionTimestamp === undefined
       ? undefined
-      : "it is being deleted, and takes no new code. Delete its instances, and apply it again once it is gone.",
+      : "it is being deleted, and takes no new code. Apply it again once its instances are gone. With --cascade=orphan, kubectl deletes an instance and keeps its children and their data.",
     findCycle(definition, [
       ...released,
       ...definitions.filter((each) => !released.some(({ metadata }) => metadata.name === each.metadata.name)),

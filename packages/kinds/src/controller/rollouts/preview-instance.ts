@@ -5,6 +5,7 @@ import {
   findCutOffServices,
   forecastDropped,
   isMarkedFor,
+  noteEffects,
   noteStalePods,
   type PassPlan,
   planPass,
@@ -115,7 +116,8 @@ async function preview(
   if (plan.refusal !== undefined) return plan.refusal;
   const { deletions, losses } = await previewDropped(plan, options);
   if (losses.length > 0) {
-    const remedy = 'Keep rendering it under that name, or first annotate it with slipway/prune: "true".';
+    const remedy =
+      'Keep rendering it under that name, or first annotate it with slipway/prune: "true" if that data may be lost.';
     const message = `the new code would delete ${listSome(losses, " and ", 3)}. ${remedy}`;
     return { instance: key, failure: { reason: "NotAllowed", message, isNew: true }, changes: [] };
   }
@@ -130,7 +132,10 @@ async function preview(
     plan.changes.map(({ target }) => target),
     byKey,
   );
-  const warnings = [...cutOff.map(({ message }) => message), ...stale.map(({ object, text }) => `${object}: ${text}`)];
+  const warnings = [
+    ...cutOff.map(({ message }) => message),
+    ...[...stale, ...noteEffects(plan.changes)].map(({ object, text }) => `${object}: ${text}`),
+  ];
   const changes = plan.changes.flatMap((change) => describe(change, secrets, knowsSecrets));
   return {
     instance: key,

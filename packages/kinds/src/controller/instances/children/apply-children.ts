@@ -100,7 +100,8 @@ export async function applyRendered(
 
   const dropped = children?.filter(({ prune }) => prune !== undefined) ?? [];
   const unwanted = dropped.length === 0 ? "" : `. No longer wanted: ${listSome(dropped.map(describeDropped))}`;
-  const note = unwanted + describeLeftBehind(record?.children ?? [], objects);
+  const warnings = (result.warnings ?? []).slice(0, 5).map((each) => `. ${request.secrets.mask(each)}`);
+  const note = warnings.join("") + unwanted + describeLeftBehind(record?.children ?? [], objects);
   const cause = rendered.unserved ?? ([rendered.needs, waitingFor?.message].filter(Boolean).join("; ") || undefined);
   const report = { own: rendered.needs === undefined ? rendered.status : undefined, record, drift };
   if (cause === undefined) {
@@ -118,6 +119,7 @@ export async function applyRendered(
       outcome,
       polls:
         result.hasForeignAutoscaler === true ||
+        result.awaitsGrowth === true ||
         dropped.some(({ prune, holdsData }) => prune !== "AfterNextChange" && holdsData === undefined),
     };
   }
