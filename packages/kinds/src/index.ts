@@ -6,6 +6,7 @@ export {
   type LiveObject,
   type RenderContext,
 } from "./author/define-kind.ts";
+export { hook } from "./author/hook.ts";
 export { kubernetesType } from "./author/kubernetes-type.ts";
 export { need, readyWhen } from "./author/waiting.ts";
 export type { KindDefinition } from "./definition/kind-definition.ts";

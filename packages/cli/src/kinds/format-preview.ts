@@ -50,7 +50,9 @@ function formatRevision(kind: string, preview: KindPreview, options: FormatPlanO
   if (refusals.length > 0) return refusals.map((refusal) => `\n${kind} is refused: ${printable(refusal)}\n`).join("");
   if (moving.length === 0) return "";
   const failing = moving.filter(({ failure }) => failure !== undefined);
-  const changing = moving.filter(({ changes, waits }) => changes.length > 0 || waits !== undefined);
+  const changing = moving.filter(
+    ({ changes, hooks, waits }) => changes.length > 0 || hooks !== undefined || waits !== undefined,
+  );
   const count = (isWanted: (change: ChildChange) => boolean): number =>
     changing.filter(({ changes }) => changes.some(isWanted)).length;
   const sums = [
@@ -59,6 +61,7 @@ function formatRevision(kind: string, preview: KindPreview, options: FormatPlanO
     [count(({ action }) => action === "delete"), "with deletions"],
     [count(({ action }) => action === "generate"), "with new secret values"],
     [count(({ action }) => action === "keep"), "with objects left behind"],
+    [changing.filter(({ hooks }) => hooks !== undefined).length, "with hooks"],
     [changing.filter(({ warnings }) => warnings !== undefined).length, "with warnings"],
     [failing.filter(({ failure }) => failure?.isNew).length, "would fail"],
     [failing.filter(({ failure }) => !failure?.isNew).length, "failing already"],
@@ -89,17 +92,17 @@ interface Group {
 /** Effects count as the same if they differ only in the instance's own name and namespace. */
 function groupAlike(previews: readonly InstancePreview[]): Group[] {
   const groups = new Map<string, { readonly instances: string[]; readonly exact: Set<string> }>();
-  for (const { instance, failure, waits, warnings, changes } of previews) {
+  for (const { instance, failure, waits, warnings, changes, hooks = [] } of previews) {
     const [name = "", namespace] = instance.split("/").reverse();
-    const local = changes.map(({ ref, ...change }) => ({
-      ...change,
-      ref: ref.namespace === namespace ? { ...ref, namespace: "" } : ref,
-    }));
+    const localize = <Part extends Pick<ChildChange, "ref">>(part: Part): Part =>
+      part.ref.namespace === namespace ? { ...part, ref: { ...part.ref, namespace: "" } } : part;
+    const [local, steps] = [changes.map(localize), hooks.map(localize)];
     const text = (value: unknown): string => formatJson(value as Parameters<typeof formatJson>[0]);
     const general = text({
       failure: failure && { ...failure, message: generalize(failure.message, name, namespace) },
       waits: waits && generalize(waits, name, namespace),
       warnings: generalize(warnings, name, namespace),
+      hooks: steps.map(({ event, ref }) => ({ event, ref: { ...ref, name: generalize(ref.name, name, namespace) } })),
       changes: local.map((change) => ({
         ...change,
         ref: { ...change.ref, name: generalize(change.ref.name, name, namespace) },
@@ -113,7 +116,7 @@ function groupAlike(previews: readonly InstancePreview[]): Group[] {
     const group = groups.get(general) ?? { instances: [], exact: new Set() };
     groups.set(general, group);
     group.instances.push(instance);
-    group.exact.add(text({ failure, waits, warnings, changes: local }));
+    group.exact.add(text({ failure, waits, warnings, changes: local, hooks: steps }));
   }
   return [...groups].map(([general, { instances, exact }]) => ({
     instances,
@@ -133,11 +136,19 @@ function generalize(value: unknown, name: string, namespace = name): unknown {
 }
 
 function formatGroup(
-  { instances, effect: { failure, waits, warnings, changes } }: Group,
+  { instances, effect: { failure, waits, warnings, changes, hooks = [] } }: Group,
   options: FormatPlanOptions,
 ): string[] {
   const { isComplete = false, hasColors } = options;
-  const rows = changes.map((change) => describeChange(change, isComplete));
+  const hookRows = (phase: string): Row[] =>
+    hooks
+      .filter(({ event }) => event.startsWith(phase))
+      .map(({ event, ref }) => ({ sign: ">", name: printable(formatReference(ref)), facts: [`${event} hook`] }));
+  const rows = [
+    ...hookRows("pre"),
+    ...changes.map((change) => describeChange(change, isComplete)),
+    ...hookRows("post"),
+  ];
   if (warnings !== undefined) rows.push({ sign: "o", name: "Warning", facts: warnings.map(printable) });
   if (waits !== undefined) {
     rows.push({ sign: "o", name: "Waiting", facts: [printable(waits), "its other changes are not known before that"] });

@@ -1,11 +1,10 @@
-import { formatGroupKind, type KubernetesObject, memberAt, type ObjectKey } from "@slipway/objects";
+import { formatGroupKind, type KubernetesObject, type ObjectKey } from "@slipway/objects";
 import { explain } from "../live/verdict.ts";
-import { type HookStep, withGeneratedName } from "../model/hook.ts";
+import { type HookStep, runsToEnd, withGeneratedName } from "../model/hook.ts";
 import { createTarget, formatOrigin, isDefinition, type Target } from "../model/target.ts";
-import { isJob } from "../model/workloads.ts";
 import { awaitKind } from "../plan/late-kinds.ts";
 import { holdsData } from "../plan/prune-rules.ts";
-import { type ReadinessRules, readinessOf } from "../readiness/readiness.ts";
+import { hookRules } from "../readiness/hook-rules.ts";
 import type { Termination } from "../readiness/terminations.ts";
 import { deleteObject } from "./apply-change.ts";
 import type { Run } from "./run.ts";
@@ -66,7 +65,7 @@ async function start(step: HookStep, isMember: boolean, run: Run): Promise<Start
   const needsConsent = old !== undefined && holdsData(ref) && options.mayDelete?.(ref) !== true;
   const isDisposable = !isMember && !needsConsent && !isDefinition(ref);
   // Only a new Job or Pod runs again, whatever its policies say.
-  const isReplaced = isDisposable && (step.deletePolicies.includes("before-hook-creation") || runsToEnd(target));
+  const isReplaced = isDisposable && (step.deletePolicies.includes("before-hook-creation") || runsToEnd(target.ref));
   if (old !== undefined && (isReplaced || old.metadata.deletionTimestamp !== undefined)) {
     await deleteObject(client, ref, old.metadata.uid, "Background", signal);
     await waitUntilGone(ref, old.metadata.uid, context);
@@ -74,26 +73,10 @@ async function start(step: HookStep, isMember: boolean, run: Run): Promise<Start
   return { step, target, isDisposable, live: await client.apply(body, { fieldManager, force: true, signal }) };
 }
 
-function runsToEnd({ ref }: Target): boolean {
-  return isJob(ref) || (ref.group === "" && ref.kind === "Pod");
-}
-
-/** A Pod that is ready has not finished yet. */
-const rules: ReadinessRules = new Map([
-  [
-    "Pod",
-    (pod: KubernetesObject) => {
-      const readiness = readinessOf(pod);
-      const isRunning = readiness.state === "ready" && memberAt(pod, "status", "phase") !== "Succeeded";
-      return isRunning ? { state: "waiting", message: "Pod is running" } : readiness;
-    },
-  ],
-]);
-
 /** As in Helm, a Job or Pod has to complete, and other objects only have to exist. A definition has to be established. */
 async function succeeds({ step, target, live }: Started, run: Run): Promise<boolean> {
   const { context } = run;
-  if (!runsToEnd(target) && !isDefinition(target.ref)) {
+  if (!runsToEnd(target.ref) && !isDefinition(target.ref)) {
     context.emit({ type: "ready", ref: target.ref, message: "created" });
     return true;
   }
@@ -102,12 +85,12 @@ async function succeeds({ step, target, live }: Started, run: Run): Promise<bool
     ...context,
     idleMs: run.idleMs,
     runMs: () => run.elapsedMs,
-    rules,
+    rules: hookRules,
     emit(event) {
       isReady ||= event.type === "ready";
       if (event.type !== "failed") return context.emit(event);
       const { kind, name, namespace } = target.ref;
-      const hasLog = runsToEnd(target) && !step.deletePolicies.includes("hook-failed");
+      const hasLog = runsToEnd(target.ref) && !step.deletePolicies.includes("hook-failed");
       const advice = hasLog ? `. Its output: kubectl logs ${kind.toLowerCase()}/${name} -n ${namespace}` : "";
       fail(step, target, event.message + advice, run, event.terminations);
     },

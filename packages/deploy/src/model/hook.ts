@@ -1,5 +1,6 @@
-import { type Compiled, type JsonObject, type KubernetesObject, memberAt } from "@slipway/objects";
+import { type Compiled, type JsonObject, type KubernetesObject, memberAt, type ObjectRef } from "@slipway/objects";
 import type { Target } from "./target.ts";
+import { isJob } from "./workloads.ts";
 
 const HOOK = "helm.sh/hook";
 
@@ -47,6 +48,21 @@ export function isHookEvent(name: unknown): name is HookEvent {
 
 export function isBefore(event: HookEvent): boolean {
   return event.startsWith("pre-");
+}
+
+export function isForUpgrade(object: JsonObject): boolean {
+  return eventsOf(object).some((event) => event.endsWith("-upgrade"));
+}
+
+export function runsToEnd(ref: ObjectRef): boolean {
+  return isJob(ref) || (ref.group === "" && ref.kind === "Pod");
+}
+
+/** Helm leaves out a hook with an event that it does not know, whatever its other events are. */
+export function whyUnusable(events: readonly string[]): string | undefined {
+  const unknown = events.find((event) => !isHookEvent(event) && event !== "test" && event !== "test-success");
+  if (unknown !== undefined || events.length === 0) return `Helm knows no hook ${JSON.stringify(unknown ?? "")}`;
+  return events.some(isHookEvent) ? undefined : "it is a test of a Helm chart";
 }
 
 /** As in Helm, a weight that is not an integer counts as 0. */

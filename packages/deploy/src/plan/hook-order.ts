@@ -1,6 +1,6 @@
 import { byCodeUnit, type ObjectKey, weightOf } from "@slipway/objects";
 import type { Change } from "../model/change.ts";
-import { createStep, eventsOf, type HookEvent, type HookStep } from "../model/hook.ts";
+import { createStep, eventsOf, type HookEvent, type HookStep, isBefore } from "../model/hook.ts";
 import { isDefinition, isNamespace, type Target } from "../model/target.ts";
 import { useEdges } from "./edges.ts";
 import type { Keys } from "./graph.ts";
@@ -30,6 +30,23 @@ export function stepsOf(event: HookEvent, hooks: readonly Target[], graph?: Grap
     .map(({ step }) => step);
 }
 
+/** Returns the hooks of several events. A hook for two of them runs once after the members, and never overwrites one there. */
+export function stepsOfRun(
+  events: readonly HookEvent[],
+  hooks: readonly Target[],
+  members: ReadonlySet<ObjectKey>,
+  graph: Graph,
+): readonly HookStep[] {
+  return events
+    .flatMap((event) => stepsOf(event, hooks, graph))
+    .filter(
+      ({ event, target }, index, all) =>
+        isBefore(event) ||
+        (!members.has(target.key) &&
+          !all.slice(0, index).some((each) => each.target === target && !isBefore(each.event))),
+    );
+}
+
 /**
  * Returns the members that are applied before a hook, although the others wait for it: its declared dependencies, new
  * namespaces and definitions, new objects that it names, and whatever those need in turn.
@@ -44,7 +61,7 @@ export function membersBefore(hook: Target, changes: readonly Change[], graph: G
   return withNeeds([...keys, ...(hook.dependsOn ?? [])], graph);
 }
 
-function withNeeds(keys: Keys, { uses, awaits }: Graph): ReadonlySet<ObjectKey> {
+export function withNeeds(keys: Keys, { uses, awaits }: Graph): ReadonlySet<ObjectKey> {
   const found = new Set<ObjectKey>();
   const lists = new Set([keys]); // it grows while it is read, and a shared array is visited once
   for (const list of lists) {

@@ -6,13 +6,13 @@ import type { StoredRecord } from "../inventory/record-store.ts";
 import { survey } from "../live/survey.ts";
 import { CONCURRENCY, mapBounded } from "../live/timing.ts";
 import type { Change, Note, Removal } from "../model/change.ts";
-import { eventsOf, type HookEvent, type HookStep, isBefore, isHook, isHookEvent } from "../model/hook.ts";
+import { eventsOf, type HookEvent, type HookStep, isForUpgrade, isHook, whyUnusable } from "../model/hook.ts";
 import { isNamespace, type Target } from "../model/target.ts";
 import { rollsOut } from "../model/workloads.ts";
 import type { ExamineContext } from "./examine-context.ts";
 import { examineCreation } from "./examine-creation.ts";
 import type { HelmRelease } from "./helm-releases.ts";
-import { stepsOf } from "./hook-order.ts";
+import { stepsOfRun } from "./hook-order.ts";
 import type { PlanOptions } from "./options.ts";
 import type { ApplyOrder } from "./order.ts";
 import type { GivenHook } from "./prepare.ts";
@@ -67,15 +67,7 @@ export async function planHooks(
       ? dueEvents(situation, hasNewHooks, options.isRollback === true)
       : [];
   const members = new Set(situation.changes.map(({ target }) => target.key));
-  const steps = due
-    .flatMap((event) => stepsOf(event, selected, situation.order))
-    // A hook for two events runs once after the members, and never overwrites one of them there.
-    .filter(
-      ({ event, target }, index, all) =>
-        isBefore(event) ||
-        (!members.has(target.key) &&
-          !all.slice(0, index).some((each) => each.target === target && !isBefore(each.event))),
-    );
+  const steps = stepsOfRun(due, selected, members, situation.order);
 
   const deleteHooks = targets.filter(({ body }) => eventsOf(body).some((event) => event.endsWith("-delete")));
   const isWhole = prunes && selects === undefined && !onlyAdopts;
@@ -88,7 +80,7 @@ export async function planHooks(
     if (!selected.includes(target)) return "left out: the selector does not match this Helm hook";
     if (events.every((event) => event.endsWith("-install")))
       return hasCreations ? "left out: it is an install hook, and the set already exists" : undefined;
-    const isUnseen = before.digests?.[target.key] === undefined && due.length === 0 && isForUpgrade(target);
+    const isUnseen = before.digests?.[target.key] === undefined && due.length === 0 && isForUpgrade(target.body);
     return isUnseen ? "a Helm hook that runs with the next change" : undefined;
   };
   const seen = { ...(selects !== undefined && before.digests), ...digests };
@@ -108,13 +100,6 @@ export async function planHooks(
       return text === undefined ? [] : [{ object: formatReference(hook.reference), text }];
     }),
   };
-}
-
-/** Helm leaves out a hook with an event that it does not know, whatever its other events are. */
-function whyUnusable(events: readonly string[]): string | undefined {
-  const unknown = events.find((event) => !isHookEvent(event) && event !== "test" && event !== "test-success");
-  if (unknown !== undefined || events.length === 0) return `Helm knows no hook ${JSON.stringify(unknown ?? "")}`;
-  return events.some(isHookEvent) ? undefined : "it is a test of a Helm chart";
 }
 
 function dueEvents(situation: Situation, hasNewHooks: boolean, isRollback: boolean): readonly HookEvent[] {
@@ -148,16 +133,14 @@ function isNew({ changes, releases, stored }: Situation): boolean {
   );
 }
 
-function isForUpgrade({ body }: Target): boolean {
-  return eventsOf(body).some((event) => event.endsWith("-upgrade"));
-}
-
 /** Leaves out metadata and Secrets: charts fill them at random, and the record must not help to guess a password. */
 function digestsOf(hooks: readonly Target[]): Record<string, string> {
-  const entries = hooks.filter(isForUpgrade).map(({ key, body }) => {
-    const content = isSecret(body) ? "" : formatJson(sortMembers({ ...body, metadata: null }));
-    return [key, sha256(content).slice(0, 22)];
-  });
+  const entries = hooks
+    .filter(({ body }) => isForUpgrade(body))
+    .map(({ key, body }) => {
+      const content = isSecret(body) ? "" : formatJson(sortMembers({ ...body, metadata: null }));
+      return [key, sha256(content).slice(0, 22)];
+    });
   return Object.fromEntries(entries);
 }
 

@@ -46,6 +46,8 @@ export interface ChildRecord extends StatusNotes {
   readonly startedConfig?: JsonObject | undefined;
   /** Checksums of the values whose change restarts a workload; see `workloads/follow-config.ts`. */
   readonly followedConfig?: JsonObject | undefined;
+  /** The child as it was when its parent's deletion began, if `post-delete` hooks are made from it. */
+  readonly lastSeen?: JsonObject | undefined;
 }
 
 /** Why a child must not be deleted. */

@@ -1,6 +1,8 @@
 /** The engine for controllers: one pass at a time, without waiting. */
 
 export { mapBounded } from "../live/timing.ts";
+export { isNamespaceTerminating } from "../live/verdict.ts";
+export { eventsOf, isHook, isHookEvent } from "../model/hook.ts";
 export { noteStalePods } from "../plan/change-annotations.ts";
 export { noteEffects } from "../plan/plan.ts";
 export { describeOwnData, hasPruneConsent, isKept, mayLoseData, type PassCause } from "../plan/prune-rules.ts";
@@ -25,6 +27,11 @@ export {
 } from "./children.ts";
 export type { Drift } from "./examine-child.ts";
 export { withoutFormerPublishers } from "./former-publishers.ts";
+export { type DeleteHooks, hasDeleteHooks, hooksFinalizer, planDeleteHooks } from "./hooks/delete-hooks.ts";
+export type { DueHook } from "./hooks/due-hooks.ts";
+export type { HookRecord, HookStore } from "./hooks/hook-record.ts";
+export { HookRunner, type HookWait } from "./hooks/hook-runner.ts";
+export { findInvalidHooks, planHooks } from "./hooks/plan-hooks.ts";
 export type { ReconcileOptions } from "./options.ts";
 export { type PassPlan, planPass } from "./plan-pass.ts";
 export { deleteChildren, forecastDropped } from "./prune-children.ts";

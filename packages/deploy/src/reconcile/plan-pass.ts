@@ -11,17 +11,16 @@ import { refOf } from "@slipway/objects/cluster";
 import { createRecord, type RecordEntry } from "../inventory/record.ts";
 import { CONCURRENCY, mapBounded } from "../live/timing.ts";
 import type { Change } from "../model/change.ts";
-import type { DeploySet } from "../model/set.ts";
 import { isNamespace, keyOf, type Target } from "../model/target.ts";
 import { type ApplyOrder, orderTargets } from "../plan/order.ts";
-import { prepare } from "../plan/prepare.ts";
 import { checkRevisionLimit, isKept, type PruneTime } from "../plan/prune-rules.ts";
 import { isCompleteJob } from "../readiness/outcomes.ts";
 import { withValidProof } from "./applied-values.ts";
-import { type ChildRecord, hasLabelsOf, indexChildren, isManagedBy, toEntry, withOwner } from "./children.ts";
+import { type ChildRecord, hasLabelsOf, indexChildren, isManagedBy, toEntry } from "./children.ts";
 import { type DropFacts, decideDropped } from "./dropped-child.ts";
 import { type Drift, type ExaminedChild, examineChild, type PassState } from "./examine-child.ts";
 import type { ReconcileOptions } from "./options.ts";
+import { type PreparedPass, preparePass, setOf } from "./prepare-pass.ts";
 import { findRoom } from "./quota-room.ts";
 import { type ChildProblem, faultOf, type Refusal, refusalOf } from "./refusal.ts";
 import { findUsedByPods } from "./used-by-pods.ts";
@@ -42,6 +41,8 @@ export interface PassPlan {
   /** @default none */
   readonly problems?: readonly ChildProblem[] | undefined;
   readonly changes: readonly Change[];
+  /** The Helm hooks of the input, which are no children. @default none */
+  readonly hooks?: readonly Target[] | undefined;
   /** The new children whose names were free a while ago, and have not been read since. @default none */
   readonly unread?: ReadonlySet<ObjectKey> | undefined;
   /** For each workload that follows live configuration, the checksums to record once it is applied. @default none */
@@ -62,28 +63,23 @@ export async function planPass(
   client: KubeClient,
   options: ReconcileOptions,
 ): Promise<PassPlan> {
-  const { parent, cached, kinds, concurrency = CONCURRENCY } = options;
+  const { parent, cached, concurrency = CONCURRENCY } = options;
   const live = new Map(cached.map((object) => [keyOf(object), object]));
   const entries = entriesOf(options, live);
   const refuse = (reason: Refusal["reason"], message: string): PassPlan => {
     const order = orderTargets([], new Map(), undefined);
     return { refusal: { reason, message }, changes: [], dropped: [], drift: [], order, live, entries };
   };
-  let targets: readonly Target[];
-  let order: ApplyOrder;
+  let prepared: PreparedPass;
   try {
-    const prepared = prepare(compiled, { set: setOf(options), kinds, labels: parent.labels });
-    targets = prepared.targets.map((target) => ({
-      ...target,
-      body: withOwner(target.body, live.get(target.key), parent),
-    }));
-    order = orderTargets(targets, new Map(), undefined);
+    prepared = preparePass(compiled, options);
   } catch (error) {
     if (!SlipwayError.isSlipwayError(error)) throw error;
     return refuse("ApplyFailed", error.message);
   }
 
-  const { dropped, tooMany } = options.isPartial ? { dropped: [], tooMany: undefined } : findDropped(targets, options);
+  const { targets, hooks, order } = prepared;
+  const { dropped, tooMany } = options.isPartial ? { dropped: [], tooMany: undefined } : findDropped(prepared, options);
   if (tooMany !== undefined) return refuse("NotAllowed", tooMany);
 
   const absentNamespaces = targets.filter(({ key, ref }) => isNamespace(ref) && !live.has(key));
@@ -106,6 +102,7 @@ export async function planPass(
     refusal: refusalOf(problems, parent),
     problems,
     changes,
+    hooks,
     unread,
     followed,
     dropped,
@@ -148,22 +145,20 @@ function entriesOf(
   );
 }
 
-export function setOf({ parent }: ReconcileOptions): DeploySet {
-  const { name = "", namespace = "default" } = parent.object.metadata;
-  return { name, namespace };
-}
-
 /** Only what has both the labels and the manager is a child: controllers and people copy labels to other objects. */
 function findDropped(
-  targets: readonly Target[],
+  { targets, hooks }: PreparedPass,
   options: ReconcileOptions,
 ): { readonly dropped: readonly Dropped[]; readonly tooMany: string | undefined } {
   const { parent, cached, recorded, cause, pruneLimit } = options;
   const wanted = new Set(targets.map(({ key }) => key));
   const known = indexChildren(recorded);
-  const children = cached.filter(
-    (live) => hasLabelsOf(parent, live) && isManagedBy(parent, live) && live.metadata.deletionTimestamp === undefined,
-  );
+  const hookKeys = new Set(hooks.map(({ key }) => key));
+  const children = cached
+    .filter(
+      (live) => hasLabelsOf(parent, live) && isManagedBy(parent, live) && live.metadata.deletionTimestamp === undefined,
+    )
+    .filter((live) => hooks.length === 0 || !hookKeys.has(keyOf(live)));
   let byRevision = 0;
   const dropped = children
     .filter((live) => !wanted.has(keyOf(live)) && !isKept(live))

@@ -11,13 +11,17 @@ import { createRecord, recordedUid } from "../inventory/record.ts";
 import { CONCURRENCY, mapBounded } from "../live/timing.ts";
 import { hasStatusCode } from "../live/verdict.ts";
 import type { Removal } from "../model/change.ts";
+import { runsToEnd } from "../model/hook.ts";
 import { keyOf, type Target } from "../model/target.ts";
 import { protectContents } from "../plan/prune.ts";
 import { hasPruneConsent, isKept, judgeRemoval, mayLoseData } from "../plan/prune-rules.ts";
 import { type ChildRecord, type HeldData, indexChildren, refOfChild, toChild } from "./children.ts";
 import { type DropDecision, type DropFacts, decideDropped } from "./dropped-child.ts";
+import { hasDeleteHooks } from "./hooks/delete-hooks.ts";
+import { runOf } from "./hooks/due-hooks.ts";
 import type { ReconcileOptions } from "./options.ts";
-import { type Dropped, factsOf, setOf } from "./plan-pass.ts";
+import { type Dropped, factsOf } from "./plan-pass.ts";
+import { setOf } from "./prepare-pass.ts";
 import { findUsedByPods } from "./used-by-pods.ts";
 
 /** How far the pass has got with the wanted children. */
@@ -178,17 +182,33 @@ export async function deleteChildren(
     metadata.ownerReferences?.some(({ uid }) => uid === parent.metadata.uid) ||
     ownerless.some((each) => each.metadata.uid === metadata.uid);
   const live = new Map([...cached.filter(isOwned), ...ownerless].map((object) => [keyOf(object), object]));
-  const all = indexChildren([...ownerless.map((each) => toChild({ ref: refOf(each), uid: "" }, {})), ...recorded]);
-  const present = [...all.values()].filter((child) => live.has(formatObjectKey(refOfChild(child))));
-  const last = Math.max(0, ...present.map(({ order = 0 }) => order));
-  const going = present.filter(({ order = 0 }) => order === last);
+  // The finished pod of a hook would keep a claim from being deleted.
+  const hooks = [...live.values()].filter((each) => runOf(each, parent) !== undefined && runsToEnd(refOf(each)));
+  const all = indexChildren([
+    ...ownerless.map((each) => toChild({ ref: refOf(each), uid: "" }, {})),
+    ...recorded,
+    ...hooks.map((each) => toChild({ ref: refOf(each), uid: "" }, { order: Number.MAX_SAFE_INTEGER })),
+  ]);
+  const present = [...all].flatMap(([key, child]) => {
+    const object = live.get(key);
+    // A nested parent's delete hooks may need its siblings.
+    return object === undefined ? [] : { child, rank: (child.order ?? 0) + (hasDeleteHooks(object) ? 0.5 : 0) };
+  });
+  const last = Math.max(0, ...present.map(({ rank }) => rank));
+  const going = present.filter(({ rank }) => rank === last).map(({ child }) => child);
   for (const ref of going.map(refOfChild)) {
     // The cache may not show yet that the garbage collector has orphaned it.
     const isDeleted = live.get(formatObjectKey(ref))?.metadata.deletionTimestamp !== undefined;
     const current = isDeleted ? undefined : await client.get(ref, { signal });
     if (current !== undefined && isOwned(current)) {
       await onDeleting?.(current);
-      await deleteObject(client, ref, current.metadata.uid, "Foreground", signal);
+      await deleteObject(
+        client,
+        ref,
+        current.metadata.uid,
+        hasDeleteHooks(current) ? "Background" : "Foreground",
+        signal,
+      );
     }
   }
   return going;

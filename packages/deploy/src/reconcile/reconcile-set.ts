@@ -23,12 +23,15 @@ import { type ChildRecord, indexChildren, refOfChild, toChild } from "./children
 import { creatingOnly } from "./create-only.ts";
 import { type DropFacts, isTenantsChange } from "./dropped-child.ts";
 import type { Drift } from "./examine-child.ts";
+import { runOf } from "./hooks/due-hooks.ts";
+import type { HookStore } from "./hooks/hook-record.ts";
+import { type HookProgress, PassHooks } from "./hooks/pass-hooks.ts";
 import { type Dropped, type PassPlan, planPass } from "./plan-pass.ts";
 import { pruneChildren } from "./prune-children.ts";
 import { findRoom } from "./quota-room.ts";
 import { type ChildProblem, faultOf, isRetriedSilently, problemOf, type Refusal, refusalOf } from "./refusal.ts";
 import { healStatefulSet } from "./workloads/heal-stateful-set.ts";
-import { findRunningPredecessors, retryAdvice } from "./workloads/running-jobs.ts";
+import { findRunningPredecessors, retryAdvice, waitForPredecessor } from "./workloads/running-jobs.ts";
 import { findStalePods } from "./workloads/stale-pods.ts";
 
 export interface WantedChild {
@@ -43,6 +46,10 @@ export interface PassOptions extends JudgingOptions {
   readonly onEditing?: ((child: KubernetesObject, isTenants?: boolean) => Promise<void>) | undefined;
   /** Asked before a dropped child is deleted. It stays for now if one of the `wanted` children may take it over. @default never */
   readonly mayMove?: ((child: KubernetesObject, wanted: readonly WantedChild[]) => Promise<boolean>) | undefined;
+  /** @default hooks are left out */
+  readonly hookStore?: HookStore | undefined;
+  /** Whether more children will follow, for which the `post-` hooks have to wait. @default false */
+  readonly lacksChildren?: boolean | undefined;
   /** Called with the server's answer to each write, for the cache. */
   readonly onWritten?: ((object: KubernetesObject) => void) | undefined;
 }
@@ -52,6 +59,7 @@ export interface PassResult extends ChildWarnings {
   readonly children: readonly ChildRecord[] | undefined;
   readonly refusal: Refusal | undefined;
   readonly waitingFor: Wait | undefined;
+  readonly hooks?: HookProgress | undefined;
   readonly drift: readonly Drift[];
   /** Sentences about pods that keep old values. @default none */
   readonly notes?: readonly string[] | undefined;
@@ -77,11 +85,13 @@ export async function reconcileSet(
   if (plan.refusal !== undefined && plan.problems === undefined)
     return { children: undefined, refusal: plan.refusal, waitingFor: undefined, drift: [] };
   if (plan.changes.some(({ target }) => plan.order.awaits(target.key).length > 0)) await options.onOrdered?.();
-  return new Pass(plan, await findRunningPredecessors(plan, options), client, options).run();
+  const hooks = options.hookStore && (await PassHooks.begin(compiled, plan, options.hookStore, client, options));
+  return new Pass(plan, await findRunningPredecessors(plan, options), hooks, client, options).run();
 }
 
 class Pass {
   readonly #plan: PassPlan;
+  readonly #hooks: PassHooks | undefined;
   readonly #client: KubeClient;
   readonly #options: PassOptions;
   readonly #entries = new Map<ObjectKey, RecordEntry>();
@@ -100,12 +110,14 @@ class Pass {
   constructor(
     plan: PassPlan,
     predecessors: ReadonlyMap<ObjectKey, readonly Wait[]>,
+    hooks: PassHooks | undefined,
     client: KubeClient,
     options: PassOptions,
   ) {
     this.#predecessors = predecessors;
     this.#live = new Map(plan.live);
     this.#plan = plan;
+    this.#hooks = hooks;
     this.#problems = [...(plan.problems ?? [])];
     this.#client = client;
     this.#options = options;
@@ -135,6 +147,8 @@ class Pass {
     const room = refusal?.fault === "quota" ? this.#findRoom() : [];
     const wanted = targets.map(({ key, body }) => ({ body, isReady: this.#readiness.isReady(key) }));
     const isNeeded = async (child: KubernetesObject): Promise<boolean> =>
+      this.#hooks?.isHolding === true ||
+      (runOf(child, this.#options.parent.object) && (await waitForPredecessor(child, this.#options))) !== undefined ||
       [...this.#predecessors.values()].flat().some(({ live }) => live === child) ||
       (await this.#options.mayMove?.(child, wanted)) === true;
     const progress = { targets, room, isNeeded, others: this.#stateOfWanted(refusal, waitingFor) };
@@ -148,6 +162,7 @@ class Pass {
       waitingFor,
       notes,
       ...(await growAndWarn(changes, this.#entries, this.#client, this.#options)),
+      hooks: await this.#advanceHooks(refusal, waitingFor),
       drift: reverted,
       hasPruned: left.length < dropped.length,
       hasForeignAutoscaler: changes.some(isLeftToForeignAutoscaler),
@@ -178,9 +193,17 @@ class Pass {
   async #findWait(targets: readonly Target[], advice: string | undefined): Promise<Wait | undefined> {
     const [running] = [...this.#predecessors.values()].flat();
     const wait = await this.#readiness.findWait(targets, this.#leaving);
+    if (wait === undefined && this.#hooks?.isHolding)
+      return { message: "its hooks have to run first", hasFailed: false };
     if (wait === undefined || (running !== undefined && !wait.hasFailed)) return running;
     const remedy = retryAdvice(wait) ?? advice;
     return remedy === undefined ? wait : { ...wait, message: `${wait.message.replace(/\.$/, "")}. ${remedy}` };
+  }
+
+  #advanceHooks(refusal: Refusal | undefined, waitingFor: Wait | undefined): Promise<HookProgress> | undefined {
+    const applied = waitingFor !== undefined || this.#options.lacksChildren ? "waiting" : "ready";
+    const children = refusal === undefined ? applied : refusal.reason === "NotOwned" ? "taken" : "refused";
+    return this.#hooks?.advance(this.#readiness, children);
   }
 
   #stateOfWanted(refusal: Refusal | undefined, waitingFor: Wait | undefined): DropFacts["others"] {
@@ -204,6 +227,7 @@ class Pass {
   /** Whether a change has to wait for another child. */
   #isHeldUp({ action, target: { key } }: Change): boolean {
     const { order, live, entries, refusal } = this.#plan;
+    if (this.#hooks?.holds(key)) return true;
     // A Job that has completed is created again only for a new run.
     const isRepair = action === "create" && entries.has(key) && entries.get(key)?.isComplete !== true;
     // While a name is taken, the parent may be a duplicate, so it gets nothing new.

@@ -92,7 +92,8 @@ export function assembleKind(
       },
     }),
   );
-  return { definition, objects: [...rbacObjects(definition, settings), definition] };
+  const mayHaveHooks = calls.includes("hook") || definition.spec.charts !== undefined;
+  return { definition, objects: [...rbacObjects(definition, settings, mayHaveHooks), definition] };
 }
 
 function findStatusProblems(status: JsonObject): string[] {

@@ -7,11 +7,15 @@ const RBAC = "rbac.authorization.k8s.io";
 const read = ["get", "list", "watch"];
 const write = ["create", "update", "patch", "delete"];
 
-/** The controller gives an anchor to each instance that has cluster-scoped children. */
+/** The controller gives an anchor to each instance that has cluster-scoped children, and to some that have delete hooks. */
 const onAnchors = { apiGroups: ["apps"], resources: ["controllerrevisions"], verbs: ["get", "create", "delete"] };
 
 /** A kind's identity and rights, the controller's rights on its instances, and those of tenants. */
-export function rbacObjects({ metadata, spec }: KindDefinition, settings: KindSettings): KubernetesObject[] {
+export function rbacObjects(
+  { metadata, spec }: KindDefinition,
+  settings: KindSettings,
+  mayHaveHooks: boolean,
+): KubernetesObject[] {
   const account = metadata.name as string;
   const name = `slipway:kind:${account}`;
   const onInstances = (subresource: string, verbs: readonly string[]): JsonObject => ruleOn(spec, subresource, verbs);
@@ -39,7 +43,11 @@ export function rbacObjects({ metadata, spec }: KindDefinition, settings: KindSe
       ...(settings.rules ?? []).map((rule) => ({ ...rule })),
     ]),
     binding(name, account),
-    ...controllerRights(`${name}:controller`, spec, spec.clusterCreates === undefined ? [] : [onAnchors]),
+    ...controllerRights(
+      `${name}:controller`,
+      spec,
+      spec.clusterCreates === undefined && !mayHaveHooks ? [] : [onAnchors],
+    ),
     ...(settings.tenantRoles === false ? [] : tenantRoles),
     ...fixedReadRights(name, account, spec),
   ];

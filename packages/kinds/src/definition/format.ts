@@ -4,6 +4,9 @@ import { type JsonObject, memberAt, objectsAt, textAt } from "@slipway/objects";
 /** The newest format. A controller runs this one and all before it. */
 export const latestFormat = 3;
 
+/** The first format whose bundles may render hooks. */
+export const hooksFormat = 3;
+
 /** A setting, which is stored in the field of the same name, or something that the bundle uses. */
 type Feature = { readonly field: string } | { readonly call: string };
 
@@ -27,7 +30,11 @@ export const format2Features: readonly Feature[] = [
   { call: "import of text" },
 ];
 
-export const format3Features: readonly Feature[] = [{ field: "clusterCreates" }, { field: "clusterReads" }];
+export const format3Features: readonly Feature[] = [
+  { field: "clusterCreates" },
+  { field: "clusterReads" },
+  { call: "hook" },
+];
 
 /** The oldest format that can hold a definition, so that older controllers run whatever they can. */
 export function formatFor(settings: JsonObject, calls: readonly string[]): number {

@@ -2,6 +2,7 @@
 export type StallReason =
   | "ApplyFailed"
   | "Contested"
+  | "HookFailed"
   | "IncompatibleSchema"
   | "InvalidDefinition"
   | "NotAllowed"

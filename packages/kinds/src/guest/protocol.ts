@@ -65,6 +65,8 @@ export type GuestRequest =
       /** Controllers that know only format 1 send neither. */
       readonly labels?: Readonly<Record<string, string>>;
       readonly annotations?: Readonly<Record<string, string>>;
+      /** An earlier controller would silently leave hooks out. */
+      readonly runsHooks?: true;
     };
 
 export interface Description {

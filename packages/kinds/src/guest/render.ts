@@ -1,6 +1,7 @@
 import { ApiObject, App } from "@slipway/core";
 import type { JsonObject, KubernetesObject } from "@slipway/objects";
 import type { ClusterContext, Kind, KindSettings, RenderContext } from "../author/define-kind.ts";
+import { compileWithHooks, refuseHooks } from "./compile-hooks.ts";
 import { freeFormNulls, withNulls } from "./free-form-nulls.ts";
 import { InstanceChart } from "./generated-names.ts";
 import { callHost, unavailable } from "./host.ts";
@@ -41,6 +42,7 @@ export function render(kind: Kind, request: GuestRequest & { readonly call: "ren
   if (typeof status !== "object" || Object.getPrototypeOf(status) !== Object.prototype) {
     throw new Error("render must return the status as a plain object, or nothing.");
   }
+  if (request.runsHooks !== true) refuseHooks(app);
   const verdicts = state.rules.map(({ child, rule }) => {
     const key = keyOf(ApiObject.of(child), namespace);
     const live = observe(ApiObject.of(child), namespace);
@@ -80,11 +82,7 @@ function serialize(app: App, nulls: ReadonlySet<string>, rest: Omit<Rendering, "
   const objects = app.node.findAll().filter(ApiObject.isApiObject);
   const count = objects.length;
   if (count > MAX_OBJECTS) throw new Error(`render created ${count} objects. The limit is ${MAX_OBJECTS}.`);
-  const compiled = app.compile();
-  // `compile` sets Helm hooks aside, so they would be lost.
-  const hook = compiled.length < count && objects.find((each) => each.toJson().metadata?.annotations?.["helm.sh/hook"]);
-  if (hook)
-    throw new Error(`${hook.kind}/${hook.name} is a Helm hook, which a kind cannot run. Order it with addDependency.`);
+  const compiled = compileWithHooks(app, count);
   const children = compiled.map(({ value, component, transformer, location, dependsOn }) => ({
     value: withNulls(value.toJSON() as JsonObject, objects, nulls),
     component,

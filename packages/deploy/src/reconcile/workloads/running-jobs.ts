@@ -15,19 +15,25 @@ export async function findRunningPredecessors(
   plan: PassPlan,
   options: ReconcileOptions,
 ): Promise<ReadonlyMap<ObjectKey, readonly Wait[]>> {
-  const { deadlineMs = 0, host = deployHost } = options;
   const waits = new Map<ObjectKey, readonly Wait[]>();
-  for (const change of plan.changes.filter(({ target }) => deadlineMs > 0 && isJob(target.ref))) {
+  for (const change of plan.changes.filter(({ target }) => isJob(target.ref))) {
     for (const live of predecessorsOf(change, plan)) {
-      const recheckMs = Date.parse(textAt(live, "status", "startTime")) + deadlineMs - host.now().getTime();
-      if (!(recheckMs > 0 && (await isAtWork(live, host.now().getTime(), options)))) continue;
-      const fact = "it is still running, and its successor starts when it has finished";
-      const message = `${formatReference(refOf(live))}: ${fact}. To end it now: ${deleteCommand(live)}`;
-      const { key } = change.target;
-      waits.set(key, [...(waits.get(key) ?? []), { message, hasFailed: false, live, recheckMs }]);
+      const [wait, { key }] = [await waitForPredecessor(live, options), change.target];
+      if (wait !== undefined) waits.set(key, [...(waits.get(key) ?? []), wait]);
     }
   }
   return waits;
+}
+
+/** Returns `undefined` unless the object is a Job that is at work, and within its deadline. */
+export async function waitForPredecessor(live: KubernetesObject, options: ReconcileOptions): Promise<Wait | undefined> {
+  const { deadlineMs = 0, host = deployHost } = options;
+  if (deadlineMs === 0 || !isJob(refOf(live))) return undefined;
+  const recheckMs = Date.parse(textAt(live, "status", "startTime")) + deadlineMs - host.now().getTime();
+  if (!(recheckMs > 0 && (await isAtWork(live, host.now().getTime(), options)))) return undefined;
+  const fact = "it is still running, and its successor starts when it has finished";
+  const message = `${formatReference(refOf(live))}: ${fact}. To end it now: ${deleteCommand(live)}`;
+  return { message, hasFailed: false, live, recheckMs };
 }
 
 /** A Job with a new name succeeds the dropped ones whose containers have the same names. */

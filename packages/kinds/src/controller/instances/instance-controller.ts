@@ -274,7 +274,7 @@ function delayAfter(
   if (polls && outcome.reason === "Waiting") {
     return Math.max(Math.min(delayWhileWaiting(waitedMs, deadlineOf(kind.state.definition)), recheckMs), 1);
   }
-  if (polls) return delayAfterFailure(memory.failures++);
+  if (polls) return Math.max(Math.min(delayAfterFailure(memory.failures++), recheckMs), 1);
   memory.failures = 0;
   return undefined;
 }

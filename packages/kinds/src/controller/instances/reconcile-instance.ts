@@ -36,12 +36,16 @@ export async function reconcileInstance(pass: InstancePass): Promise<Report | un
 async function finalize(pass: InstancePass): Promise<Report | undefined> {
   const { objects, kind } = pass;
   if (!kind.children.hasAllVisible) return undefined;
+  const secrets = new SecretValues();
+  secrets.addObjects(objects.values());
   try {
-    return await finalizeInstance(pass);
+    const report = await finalizeInstance(pass, secrets);
+    return report && masked(report, secrets);
   } catch (error) {
-    const secrets = new SecretValues();
-    secrets.addObjects(objects.values());
-    return masked({ outcome: reconciling("Deleting", reportError(error, kind).outcome.message), polls: true }, secrets);
+    return masked(
+      { outcome: reconciling("Deleting", reportError(error, kind).outcome.message), polls: true, recheckMs: 10_000 },
+      secrets,
+    );
   }
 }
 

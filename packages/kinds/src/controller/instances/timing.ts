@@ -6,6 +6,8 @@ import { type KindDefinition, progressDeadlineSecondsOf } from "../../definition
 export const waiting = {
   /** After this, pods and events are read to say why. Most children are ready sooner. */
   diagnosis: 3_000,
+  /** After this, the message says that the children may be waiting for a hook that waits for them. */
+  deadlock: 15_000,
 } as const;
 
 /** How long an instance may wait before it is stalled, in milliseconds. */

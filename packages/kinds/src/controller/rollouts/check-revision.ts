@@ -42,7 +42,7 @@ export async function checkRevision(
   return {
     affected: new Set(
       previews
-        .filter(({ changes, waits }) => changes.length > 0 || waits !== undefined)
+        .filter(({ changes, hooks, waits }) => changes.length > 0 || hooks !== undefined || waits !== undefined)
         .map(({ instance }) => instance),
     ),
     failures: previews.flatMap(({ instance, failure }) =>

@@ -3,6 +3,7 @@ import {
   type Fault,
   faultOf,
   findCutOffServices,
+  findInvalidHooks,
   forecastDropped,
   isMarkedFor,
   noteEffects,
@@ -27,6 +28,7 @@ import { SecretValues } from "@slipway/objects/secrets";
 import { formatKey, listSome } from "../../definition/names.ts";
 import type { Revision } from "../../definition/revision.ts";
 import { passOptions, recordedChildren } from "../instances/children/pass-options.ts";
+import { type HookPreview, previewHooks } from "../instances/hooks/preview-hooks.ts";
 import { parentOf } from "../instances/parent.ts";
 import { type RenderRequest, renderInstance } from "../instances/render/render-instance.ts";
 import type { RunningKind } from "../instances/running-kind.ts";
@@ -42,6 +44,8 @@ export interface InstancePreview {
   readonly waits?: string | undefined;
   /** Risks that no wave can see, such as pods that keep old values. @default none */
   readonly warnings?: readonly string[] | undefined;
+  /** The hooks that would run, in their order. @default none */
+  readonly hooks?: readonly HookPreview[] | undefined;
   /** Empty if its children stay as they are. */
   readonly changes: readonly ChildChange[];
 }
@@ -113,7 +117,9 @@ async function preview(
     mayAdopt: (live) => isMarkedFor(live, request.parent),
   });
   const knowsSecrets = plan.changes.every(({ action }) => action === "unchanged") || (await addRunningSecrets(request));
-  if (plan.refusal !== undefined) return plan.refusal;
+  const refusal = plan.refusal ?? (await findInvalidHooks(plan, kind.options.childClient, options));
+  if (refusal !== undefined) return refusal;
+  const hooks = previewHooks(rendered, plan, options);
   const { deletions, losses } = await previewDropped(plan, options);
   if (losses.length > 0) {
     const remedy =
@@ -145,6 +151,7 @@ async function preview(
       ...deletions,
       ...(options.isPartial ? [] : leftBehind(instance, plan)),
     ],
+    ...(hooks.length > 0 && { hooks }),
     ...(warnings.length > 0 && { warnings: warnings.map((each) => secrets.mask(each)) }),
     ...(rendered.needs !== undefined && { waits: secrets.mask(rendered.needs) }),
   };
@@ -176,8 +183,13 @@ function newValues(instance: KubernetesObject, generated: Readonly<Record<string
 }
 
 /** The children that exist and are neither wanted nor pruned. Renaming a claim leaves its data in one of these. */
-function leftBehind(instance: KubernetesObject, { changes, dropped, live }: PassPlan): readonly ChildChange[] {
-  const handled = new Set([...changes.map(({ target }) => target), ...dropped].map(({ ref }) => formatObjectKey(ref)));
+function leftBehind(
+  instance: KubernetesObject,
+  { changes, dropped, hooks = [], live }: PassPlan,
+): readonly ChildChange[] {
+  const handled = new Set(
+    [...changes.map(({ target }) => target), ...dropped, ...hooks].map(({ ref }) => formatObjectKey(ref)),
+  );
   return recordedChildren(instance)
     .map(refOfChild)
     .filter((ref) => {

@@ -41,6 +41,7 @@ export async function bundleModule(module: string, keepsRollout = true): Promise
   const mayDefineKind = (id: string, code: string): boolean =>
     isAuthors(id, folder) || /["']@?slipway\/kinds["']/.test(code);
   const kindPackages = new Set<string | undefined>();
+  let writesHooks = false;
   const context = contextMembers(mayDefineKind);
   const chunk = await build({
     input: ENTRY,
@@ -54,7 +55,12 @@ export async function bundleModule(module: string, keepsRollout = true): Promise
       sandboxModules(module),
       {
         name: "kind-packages",
-        transform: (code, id) => void (mayDefineKind(id, code) && kindPackages.add(packageOf(id))),
+        transform(code, id) {
+          if (!mayDefineKind(id, code)) return;
+          kindPackages.add(packageOf(id));
+          writesHooks ||=
+            /["']helm\.sh\/hook["']\s*[:,]/.test(code) && !id.startsWith(dirname(dirname(ownFile("guest/main"))));
+        },
       },
       context.plugin,
       !keepsRollout && withoutRollout(mayDefineKind),
@@ -100,9 +106,10 @@ export async function bundleModule(module: string, keepsRollout = true): Promise
     sourceMap: sourceMap.toString("base64"),
     files: [...files].sort(byCodeUnit),
     calls: [
-      ...["author/waiting", "author/kubernetes-type"].flatMap(
+      ...["author/hook", "author/waiting", "author/kubernetes-type"].flatMap(
         (file) => chunk.modules[ownFile(file)]?.renderedExports ?? [],
       ),
+      ...(writesHooks ? ["hook"] : []),
       ...context.found().map((member) => `context.${member}`),
       ...(chunk.moduleIds.some((id) => extname(id) in textModuleTypes) ? ["import of text"] : []),
     ],

@@ -57,6 +57,7 @@ async function run(job: Job): Promise<JobResult> {
       ? { call: "describe" }
       : {
           call: "render",
+          runsHooks: true,
           name: input.name,
           namespace: input.namespace,
           labels: input.labels ?? {},

@@ -2,6 +2,7 @@
 import {
   adoptionPatch,
   asAdopted,
+  isHook,
   isManagedBy,
   isMarkedFor,
   type PassPlan,
@@ -98,7 +99,7 @@ export async function planAdoption(
       mayAdopt,
       checksCreations,
     });
-    const existing = bodies.flatMap((body) => objects.get(keyOf(body)) ?? []);
+    const existing = bodies.filter((body) => !isHook(body)).flatMap((body) => objects.get(keyOf(body)) ?? []);
     const [keys, newKeys] = [Object.keys(values), free.map(([key]) => key)];
     return { rendered, pass, existing, secret: stored.secret, seeds, keys, newKeys };
   }

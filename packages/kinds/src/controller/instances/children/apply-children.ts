@@ -15,11 +15,12 @@ import { formatReference, type KubernetesObject } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { listSome } from "../../../definition/names.ts";
 import { type ReconcileOutcome, reconciling, stalled } from "../../../definition/outcome.ts";
-import { setFinalizer } from "../../conditions.ts";
 import type { WasFree } from "../cache/free-names.ts";
-import { ensureAnchor } from "../deletion/anchor.ts";
-import { rendersClusterChildren } from "../deletion/cluster-children.ts";
 import { childrenFinalizer } from "../deletion/delete-instance.ts";
+import { prepareDeletion } from "../deletion/prepare-deletion.ts";
+import { describeDeadlock, reportHook } from "../hooks/describe-hooks.ts";
+import { InstanceHooks, tracksHooks } from "../hooks/instance-hooks.ts";
+import { InstanceWriter } from "../instance-writer.ts";
 import { withListedData } from "../prune/held-data.ts";
 import { describeLeftBehind, findUnreachable, leavesNamespaceOpen } from "../prune/left-behind.ts";
 import { markIndirectEdit, reconciledAfter } from "../prune/pass-cause.ts";
@@ -58,17 +59,15 @@ export async function applyRendered(
   const outlives = mayHoldData(definition.spec.creates, kinds);
   const secret = await saveSecret(parent, rendered.secret, rendered.generated, childClient, { outlives, signal });
   if (secret !== undefined && secret !== rendered.secret) onWritten(secret);
-  let instance = secret === undefined ? parent.object : await noteSecret(parent, client, { signal });
+  const instance = secret === undefined ? parent.object : await noteSecret(parent, client, { signal });
   if (instance !== parent.object) kind.instances.wrote(instance);
 
-  const addFinalizer = async (): Promise<void> => {
-    instance = await setFinalizer(instance, childrenFinalizer, true, client, { signal });
-    kind.instances.wrote(instance);
-  };
-  if (rendersClusterChildren(rendered.children, kind.state)) {
-    await ensureAnchor(instance, kind);
-    await addFinalizer();
-  }
+  const writer = new InstanceWriter(instance, kind);
+  const addFinalizer = (): Promise<void> => writer.setFinalizers({ [childrenFinalizer]: true });
+  await prepareDeletion(writer, request, rendered, kind);
+  const hookStore = tracksHooks(instance, rendered, kind)
+    ? new InstanceHooks(writer, request.secrets, kind)
+    : undefined;
   const options = passOptions(request, rendered, kind, reader);
   const { children, refusal, waitingFor, drift, ...result } = await reconcileChildren(rendered, kind, {
     ...options,
@@ -80,6 +79,8 @@ export async function applyRendered(
     onWritten,
     diagnoses: waitedMs >= waiting.diagnosis,
     onOrdered: addFinalizer,
+    hookStore,
+    lacksChildren: rendered.unserved !== undefined,
   });
   const objects = kind.children.of(parent);
   if (leavesNamespaceOpen(objects)) await addFinalizer();
@@ -87,10 +88,19 @@ export async function applyRendered(
   const record = children && {
     children: [...withListedData(children, listed, kinds), ...findUnreachable(parent.object, kind.state)],
     // Even if a child is refused, the record now says what this spec and revision have dropped. Later passes have other causes.
-    reconciled: reconciledAfter(parent.object, revision, rendered),
+    reconciled: { ...reconciledAfter(parent.object, revision, rendered), ...(hookStore && { hooks: hookStore.text }) },
   };
   if (refusal?.foreign?.every((live) => isMarkedFor(live, parent))) {
-    return { ...(await adoptChildren({ ...request, parent: { ...parent, object: instance } }, kind, reader)), record };
+    return {
+      ...(await adoptChildren({ ...request, parent: { ...parent, object: writer.instance } }, kind, reader)),
+      record,
+    };
+  }
+  const isLate = waitedMs >= deadlineOf(definition);
+  const { wait: hook, next } = result.hooks ?? {};
+  if (hook !== undefined && (hook.hasFailed || refusal === undefined)) {
+    const own = waitingFor === undefined ? rendered.status : undefined;
+    return { ...reportHook(hook, instance, isLate), own, record, drift };
   }
   if (refusal !== undefined) {
     const isSwap = refusal.fault === "quota" && (result.hasPruned === true || deleted.length > 0);
@@ -125,10 +135,11 @@ export async function applyRendered(
   }
   const awaited = waitingFor?.live ? [waitingFor.live] : rendered.needs === undefined ? [] : request.cached;
   const remedy = kind.options.lacksOperators && waitedMs >= waiting.diagnosis ? suggestStandIn(awaited) : "";
-  const isStalled = waitingFor?.hasFailed === true || waitedMs >= deadlineOf(definition);
+  const isStalled = waitingFor?.hasFailed === true || isLate;
+  const deadlock = next && (isStalled || waitedMs >= waiting.deadlock) ? describeDeadlock(next) : "";
   return {
     ...report,
-    outcome: (isStalled ? stalled : reconciling)("Waiting", cause + noteSimulated(awaited) + remedy + note),
+    outcome: (isStalled ? stalled : reconciling)("Waiting", cause + noteSimulated(awaited) + remedy + deadlock + note),
     polls: true,
     recheckMs: waitingFor?.recheckMs,
   };

@@ -1,14 +1,15 @@
 /**
  * An orphan deletion leaves no trace on the instance, only on its dependents, which lose their owner. An instance with
- * cluster-scoped children may have no dependent, so it gets an empty ControllerRevision as one: its anchor.
+ * cluster-scoped children or delete hooks may have no dependent, so it gets an empty ControllerRevision as one: its anchor.
  */
 import { hasReason } from "@slipway/controller";
 import { controllerRevisions } from "@slipway/controller/kinds";
 import type { KubernetesObject, ObjectRef } from "@slipway/objects";
+import { kindsNamespace } from "../../../definition/kind-definition.ts";
 import { controllerManager } from "../../../definition/names.ts";
 import type { RunningKind } from "../running-kind.ts";
 
-function anchorOf({ metadata: { namespace = "", uid } }: KubernetesObject): ObjectRef {
+function anchorOf({ metadata: { namespace = kindsNamespace, uid } }: KubernetesObject): ObjectRef {
   return { ...controllerRevisions, namespace, name: `slipway-anchor-${uid}` };
 }
 

@@ -5,6 +5,7 @@ import { listObjectsOf } from "../cache/list-objects.ts";
 import { recordedChildren } from "../children/pass-options.ts";
 import { type KindState, type RunningKind, servedAmong } from "../running-kind.ts";
 import { isAnchorOrphaned } from "./anchor.ts";
+import { dependentsAmong, isOwnedBy } from "./deletion-mode.ts";
 
 export function rendersClusterChildren(children: readonly Compiled[], { definition, kinds }: KindState): boolean {
   return servedAmong(definition.spec.clusterCreates, kinds).some(({ group, kind }) =>
@@ -48,8 +49,6 @@ export async function hasOrphans(
   objects: readonly KubernetesObject[],
   kind: RunningKind,
 ): Promise<boolean> {
-  const namespaced = objects.filter((each) => each.metadata.namespace && isManagedBy(parent, each) && !isKept(each));
-  const isOwned = ({ metadata }: KubernetesObject): boolean =>
-    metadata.ownerReferences?.some(({ uid }) => uid === parent.object.metadata.uid) === true;
-  return !namespaced.every(isOwned) || isAnchorOrphaned(parent.object, kind);
+  const isOwned = dependentsAmong(objects, parent).every((each) => isOwnedBy(parent, each));
+  return !isOwned || isAnchorOrphaned(parent.object, kind);
 }

@@ -1,40 +1,42 @@
 import { hasReason } from "@slipway/controller";
-import { deleteChildren, faultOf, refOfChild } from "@slipway/deploy/reconcile";
-import { formatReference, type ObjectRef, textsAt } from "@slipway/objects";
+import { deleteChildren, faultOf, hasDeleteHooks, hooksFinalizer, refOfChild } from "@slipway/deploy/reconcile";
+import { formatObjectKey, formatReference, type KubernetesObject, type ObjectRef, textsAt } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
+import type { SecretValues } from "@slipway/objects/secrets";
 import { controllerManager, formatKey, listSome } from "../../../definition/names.ts";
 import { reconciling } from "../../../definition/outcome.ts";
-import { setFinalizer } from "../../conditions.ts";
 import { recordedChildren } from "../children/pass-options.ts";
 import type { InstancePass } from "../instance-pass.ts";
+import { InstanceWriter } from "../instance-writer.ts";
 import { isKeptNamespace } from "../prune/left-behind.ts";
 import type { RunningKind } from "../running-kind.ts";
 import { briefFaultMs } from "../status/fault-timer.ts";
 import type { Report } from "../status/instance-status.ts";
 import { deleteAnchor } from "./anchor.ts";
 import { hasOrphans, readClusterChildren, recordedClusterChildren, unreachableChildren } from "./cluster-children.ts";
+import { DeletionHooks } from "./delete-hooks.ts";
 import { announceFinalized } from "./deleted-data.ts";
 import type { SeenDeletion } from "./seen-deletions.ts";
 
 /** The finalizer of instances whose children wait for each other or cannot have an owner, or whose deletion needs a warning. Kubernetes collects all other children. */
 export const childrenFinalizer = "slipway/children";
 
-/** Deletes the children in order, without the kind's code. Returns `undefined` once the instance is let go. */
-export async function finalizeInstance(pass: InstancePass): Promise<Report | undefined> {
+/** Deletes the children in order, between the delete hooks. Returns `undefined` once the instance is let go. */
+export async function finalizeInstance(pass: InstancePass, secrets: SecretValues): Promise<Report | undefined> {
   const { instance, objects, deletion, kind } = pass;
-  const { client, host, signal } = kind.options;
+  const { host } = kind.options;
   const finalizers = textsAt(instance, "metadata", "finalizers");
-  if (!finalizers.includes(childrenFinalizer)) return undefined;
+  const hasHooks = hasDeleteHooks(instance);
+  if (!finalizers.includes(childrenFinalizer) && !hasHooks) return undefined;
   if (deletion === undefined) return undefined; // the answer to a write is ahead of the watch, which causes another pass
   const orphans = finalizers.includes("orphan") || deletion.orphans;
+  const writer = new InstanceWriter(instance, kind);
+  const hooks =
+    hasHooks && !orphans ? await advanceHooks(new DeletionHooks(pass, writer, secrets), pass, deletion) : "done";
+  if (hooks !== "done") return hooks === "again" ? undefined : hooks;
   const { going, left = [], why, isOrphaned = false } = orphans ? { going: [] } : await deleteNext(pass, deletion);
-  if (going.length > 0) {
-    return {
-      outcome: reconciling("Deleting", `waiting for the deletion of ${listSome(going.map(formatReference))}`),
-      polls: true,
-    };
-  }
-  await setFinalizer(instance, childrenFinalizer, false, client, { signal });
+  if (going.length > 0) return reportGoing(going);
+  await writer.setFinalizers({ [childrenFinalizer]: false, [hooksFinalizer]: false });
   deletion.orphans ||= isOrphaned;
   const warn = (message: string): Promise<void> =>
     kind.cluster.recordEvent(instance, {
@@ -51,8 +53,35 @@ export async function finalizeInstance(pass: InstancePass): Promise<Report | und
   const namespaces = orphans ? [] : [...objects.values()].filter(isKeptNamespace).map(refOf).map(formatReference);
   if (namespaces.length > 0)
     await warn(`Left behind, without the instance's quotas and policies: ${listSome(namespaces)}`);
-  if (kind.state.definition.spec.clusterCreates !== undefined) await deleteAnchor(instance, kind);
+  if (hasHooks || kind.state.definition.spec.clusterCreates !== undefined) await deleteAnchor(instance, kind);
   return undefined;
+}
+
+function reportGoing(going: readonly ObjectRef[]): Report {
+  const outcome = reconciling("Deleting", `waiting for the deletion of ${listSome(going.map(formatReference))}`);
+  return { outcome, polls: true };
+}
+
+async function advanceHooks(
+  hooks: DeletionHooks,
+  pass: InstancePass,
+  deletion: SeenDeletion,
+): ReturnType<DeletionHooks["advance"]> {
+  const { memory, kind } = pass;
+  const sinceMs = memory.refusedSinceMs;
+  try {
+    const step = await hooks.advance(async (spared) => {
+      const { going } = await deleteNext(pass, deletion, spared);
+      return going.length > 0 ? reportGoing(going) : undefined;
+    });
+    if (step !== "done") memory.refusedSinceMs = undefined;
+    return step;
+  } catch (error) {
+    memory.refusedSinceMs = sinceMs; // the right to delete children says nothing about the right to run hooks
+    const isUnpublished = faultOf(error) === "authorization" && kind.state.definition.metadata.deletionTimestamp;
+    if (!isUnpublished && !isLastingRefusal(error, pass)) throw error;
+    return hooks.skip("the kind has lost its rights");
+  }
 }
 
 interface DeletionStep {
@@ -64,20 +93,26 @@ interface DeletionStep {
   readonly isOrphaned?: boolean;
 }
 
-async function deleteNext(pass: InstancePass, deletion: SeenDeletion): Promise<DeletionStep> {
+/** @param spared the keys of the children that stay for now */
+async function deleteNext(
+  pass: InstancePass,
+  deletion: SeenDeletion,
+  spared?: ReadonlySet<string>,
+): Promise<DeletionStep> {
   const { instance, objects, memory, kind } = pass;
   const { childClient, signal } = kind.options;
   const [parent, cached] = [{ ...memory.marks, object: instance }, [...objects.values()]];
+  const goes = (child: KubernetesObject): boolean => spared?.has(formatObjectKey(refOf(child))) !== true;
   try {
     const beyond = await readClusterChildren(parent, kind);
     const isOrphaned = beyond.length > 0 && (await hasOrphans(parent, cached, kind));
     const going = await deleteChildren(
       instance,
       recordedChildren(instance),
-      cached,
+      cached.filter(goes),
       childClient,
       { signal },
-      isOrphaned ? [] : beyond,
+      isOrphaned ? [] : beyond.filter(goes),
       (child) => announceFinalized(child, instance, deletion, kind),
     );
     memory.refusedSinceMs = undefined;
@@ -97,7 +132,8 @@ async function deleteNext(pass: InstancePass, deletion: SeenDeletion): Promise<D
 
 /** A server that has just started refuses everybody, so a missing right counts only after a while. A webhook's denial never does. */
 function isLastingRefusal(error: unknown, { instance, memory, kind }: InstancePass): boolean {
-  if (faultOf(error) !== "authorization" || recordedClusterChildren(instance).length === 0) return false;
+  const mayHang = recordedClusterChildren(instance).length > 0 || hasDeleteHooks(instance);
+  if (faultOf(error) !== "authorization" || !mayHang) return false;
   const nowMs = kind.options.host.now().getTime();
   memory.refusedSinceMs ??= nowMs;
   return nowMs - memory.refusedSinceMs >= briefFaultMs;

@@ -2,8 +2,6 @@
 import { controllerRevisions } from "@slipway/controller/kinds";
 import { isManagedBy } from "@slipway/deploy/reconcile";
 import {
-  isJsonArray,
-  isJsonObject,
   type JsonObject,
   type JsonValue,
   type KubeClient,
@@ -26,6 +24,7 @@ import { listObjectsOf } from "../cache/list-objects.ts";
 import { parentOf } from "../parent.ts";
 import { servedAmong } from "../running-kind.ts";
 import { clusterSource } from "./cluster-source.ts";
+import { masked } from "./mask-object.ts";
 
 export interface LiveInstance {
   /** The one that is to be rendered. */
@@ -75,7 +74,7 @@ export async function readLiveInstance(
   const objects = await listObjectsOf([parent], servedAmong(creates, kinds), client, signal);
   const children = objects.filter((object) => isManagedBy(parent, object));
   for (const each of objects) if (each.metadata.labels?.[secretLabel]) secrets.addGenerated(decodedDataOf(each));
-  const mask = <Value extends JsonValue>(value: Value): Value => masked(value, secrets) as Value; // only texts change
+  const mask = <Value extends JsonValue>(value: Value): Value => masked(value, secrets);
   const replacedSecrets = new Set(objects.filter(isSecret).map(({ metadata }) => metadata.name ?? ""));
   const replaced = (objects: readonly KubernetesObject[]): KubernetesObject[] => {
     secrets.addObjects(objects);
@@ -132,13 +131,6 @@ function withPlaceholders(object: KubernetesObject): KubernetesObject {
     metadata: { ...metadata, ...(metadata.annotations && { annotations }) },
     ...(object.data !== undefined && { data: Object.fromEntries(data) }),
   };
-}
-
-function masked(value: JsonValue | undefined, secrets: SecretValues): JsonValue | undefined {
-  if (typeof value === "string") return secrets.isRevealedBy(value) ? secrets.mask(value) : value;
-  if (isJsonArray(value)) return value.map((item) => masked(item, secrets) ?? null);
-  if (!isJsonObject(value)) return value;
-  return Object.fromEntries(Object.entries(value).map(([name, member]) => [name, masked(member, secrets)]));
 }
 
 function isSecret({ apiVersion, kind }: KubernetesObject): boolean {

@@ -126,7 +126,8 @@ function statusOf(
   );
   const { generation: observedGeneration } = instance.metadata;
   // An instance that is paused or being deleted runs no code, so it does not move.
-  const isIdle = report === undefined || report.outcome.reason === "Paused" || report.outcome.reason === "Deleting";
+  const isIdle =
+    report === undefined || report.outcome.reason === "Paused" || instance.metadata.deletionTimestamp !== undefined;
   const runs = isIdle ? textAt(present, "revision") : (revision?.name ?? "");
   const upToDate: Condition =
     runs === latest

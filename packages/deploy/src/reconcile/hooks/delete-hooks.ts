@@ -1,0 +1,38 @@
+import { type Compiled, type KubernetesObject, type ObjectKey, textsAt } from "@slipway/objects";
+import { stepsOf } from "../../plan/hook-order.ts";
+import type { ReconcileOptions } from "../options.ts";
+import { preparePass } from "../prepare-pass.ts";
+import { type DueHook, dueHooks } from "./due-hooks.ts";
+import { childrenNamedBy } from "./hook-needs.ts";
+
+/** The finalizer of a parent that has delete hooks, or a descendant with some. It is never deleted in the foreground. */
+export const hooksFinalizer = "slipway/hooks";
+
+export function hasDeleteHooks(object: KubernetesObject): boolean {
+  return textsAt(object, "metadata", "finalizers").includes(hooksFinalizer);
+}
+
+export interface DeleteHooks {
+  readonly pre: readonly DueHook[];
+  readonly post: readonly DueHook[];
+  /** The children that stay until the `post-delete` hooks have run. */
+  readonly named: ReadonlySet<ObjectKey>;
+}
+
+/** @throws {SlipwayError} if the input is invalid. */
+export function planDeleteHooks(compiled: readonly Compiled[], options: ReconcileOptions): DeleteHooks {
+  const { targets, hooks, order } = preparePass(compiled, options);
+  const [pre = [], post = []] = (["pre-delete", "post-delete"] as const).map((event) =>
+    dueHooks(stepsOf(event, hooks, order), 0, options.parent),
+  );
+  // A hook with the name of a child stands for that child.
+  const isChild = ({ target }: DueHook): boolean => targets.some(({ key }) => key === target.key);
+  const named = post.flatMap((hook) =>
+    isChild(hook) ? hook.target.key : [...childrenNamedBy(hook.target, targets, order)],
+  );
+  return {
+    pre: pre.filter((each) => !isChild(each)),
+    post: post.filter((each) => !isChild(each)),
+    named: new Set(named),
+  };
+}

@@ -1,0 +1,19 @@
+import { type ObjectKey, objectsAt } from "@slipway/objects";
+import type { Target } from "../../model/target.ts";
+import { useEdges } from "../../plan/edges.ts";
+import { withNeeds } from "../../plan/hook-order.ts";
+import type { ApplyOrder } from "../../plan/order.ts";
+
+/** The children that a hook names or depends on, what those need in turn, and the bindings that give its account rights. */
+export function childrenNamedBy(hook: Target, children: readonly Target[], order: ApplyOrder): ReadonlySet<ObjectKey> {
+  const named = useEdges([...children, hook]).flatMap(({ before, after }) => (after === hook ? before : []));
+  const bindings = children.filter(({ body, ref }) =>
+    objectsAt(body, "subjects").some(({ kind, name, namespace }) =>
+      named.some(
+        (each) =>
+          each.ref.kind === kind && each.ref.name === name && each.ref.namespace === (namespace ?? ref.namespace),
+      ),
+    ),
+  );
+  return withNeeds([...[...named, ...bindings].map(({ key }) => key), ...(hook.dependsOn ?? [])], order);
+}

@@ -1,0 +1,146 @@
+import { ApiStatusError, formatReference, type KubeClient, type KubernetesObject } from "@slipway/objects";
+import { createStep, type HookEvent } from "../../model/hook.ts";
+import { createTarget } from "../../model/target.ts";
+import { isCompleteJob } from "../../readiness/outcomes.ts";
+import type { Wait } from "../child-readiness.ts";
+import { isRetriedSilently, problemOf } from "../refusal.ts";
+import { type DueHook, isOnceId, runOf } from "./due-hooks.ts";
+import { HookObjects, type HookOptions } from "./hook-objects.ts";
+import type { HookRecord, HookStore } from "./hook-record.ts";
+import { holdPatch, releasePatch } from "./time-to-live.ts";
+
+/** The hook that holds up a parent. A failed one has no `live` if its delete policy has removed it. */
+export interface HookWait extends Wait {
+  readonly event: HookEvent;
+  /** Present if the hook's object cannot be created, which each pass tries again. */
+  readonly refusal?: { readonly error?: unknown } | undefined;
+}
+
+/** `blocked`: the next hook may not start yet. */
+type Progress = "done" | "blocked" | HookWait;
+
+/**
+ * Moves a parent's hooks a step forward, one at a time and without waiting. An object is removed only after its result is in
+ * the record, so the process may die at any write.
+ */
+export class HookRunner {
+  readonly #store: HookStore;
+  readonly #options: HookOptions;
+  readonly #objects: HookObjects;
+  #record: HookRecord;
+  #request: HookStore["request"];
+
+  constructor(record: HookRecord, store: HookStore, client: KubeClient, options: HookOptions) {
+    this.#record = record;
+    this.#store = store;
+    this.#request = store.request;
+    this.#options = options;
+    this.#objects = new HookObjects(client, options);
+  }
+
+  get record(): HookRecord {
+    return this.#record;
+  }
+
+  async save(change: Partial<HookRecord> = {}): Promise<void> {
+    this.#record = { ...this.#record, ...change };
+    await this.#store.save(this.#record);
+  }
+
+  pending(hooks: readonly DueHook[]): readonly DueHook[] {
+    return hooks.filter(({ id }) => !this.#record.done.includes(id));
+  }
+
+  async advance(hooks: readonly DueHook[], mayStart: (hook: DueHook) => boolean): Promise<Progress> {
+    for (const hook of this.pending(hooks)) {
+      const progress = await this.#advance(hook, mayStart);
+      if (progress !== "done") return progress;
+    }
+    return "done";
+  }
+
+  async #advance(hook: DueHook, mayStart: (hook: DueHook) => boolean): Promise<Progress> {
+    const request = this.#request;
+    this.#request = undefined;
+    const seen = await this.#look(hook);
+    const stuck = typeof seen === "object" ? seen : undefined;
+    if (request === "skip" || (request === "retry" && stuck?.hasFailed)) {
+      if (stuck?.live !== undefined) await this.#objects.delete(stuck.live);
+      await this.save({ failure: undefined });
+    } else if (stuck !== undefined) return this.#noteFailure(hook, stuck);
+    const isDone = seen === "done" || request === "skip";
+    const progress = isDone ? "done" : mayStart(hook) ? await this.#start(hook) : "blocked";
+    if (progress === "done") await this.save({ done: [...this.#record.done, hook.id], failure: undefined });
+    return typeof progress === "object" ? this.#noteFailure(hook, progress) : progress;
+  }
+
+  /** What the record and the known objects say about a hook; `undefined` if it has to be started. */
+  async #look({ id, attempt, event, target }: DueHook): Promise<Exclude<Progress, "blocked"> | undefined> {
+    const { parent, deleted = [] } = this.#options;
+    const { failure } = this.#record;
+    if (deleted.some((job) => runOf(job, parent.object)?.id === id && isCompleteJob(job))) return "done";
+    const live = this.#objects.at(target.key);
+    const run = live && runOf(live, parent.object);
+    if (live !== undefined && run?.id === id) {
+      const wait = await this.#objects.judge(target, live);
+      if (wait === undefined) return "done";
+      if (run.attempt === attempt && live.metadata.deletionTimestamp === undefined) return { ...wait, event };
+    }
+    return failure?.attempt === id + attempt ? { event, hasFailed: true, message: failure.message } : undefined;
+  }
+
+  async #start(hook: DueHook): Promise<Progress> {
+    const { target, event } = hook;
+    try {
+      await this.#objects.refresh(target);
+      if (this.#objects.isForeign(target, this.#record.inherits === true)) {
+        const fact = "already exists, and is not this instance's. Delete it, or choose another name";
+        return { event, hasFailed: true, refusal: {}, message: `${formatReference(target.ref)} ${fact}` };
+      }
+      const seen = await this.#look(hook);
+      if (seen !== undefined) return seen;
+      await this.#store.confirm();
+      const wait = (await this.#objects.findRunning(target)) ?? (await this.#objects.start(hook));
+      if (wait !== undefined) return { ...wait, event };
+    } catch (error) {
+      if (!ApiStatusError.isApiStatusError(error) || isRetriedSilently(error)) throw error;
+      return { event, hasFailed: true, refusal: { error }, message: problemOf(target, error).message };
+    }
+    return (await this.#look(hook)) ?? "blocked";
+  }
+
+  async #noteFailure({ id, attempt, deletePolicies }: DueHook, wait: HookWait): Promise<HookWait> {
+    if (!wait.hasFailed || wait.live === undefined || !deletePolicies.includes("hook-failed")) return wait;
+    if (this.#record.failure?.attempt !== id + attempt) {
+      await this.save({ failure: { attempt: id + attempt, message: wait.message } });
+    }
+    await this.#objects.delete(wait.live);
+    return { ...wait, live: undefined };
+  }
+
+  /**
+   * Applies the policy `hook-succeeded` and the time to live to the hooks whose success is recorded, and forgets past runs.
+   *
+   * @param due all hooks of the present run. The objects of an event stay until its end, because a later hook may need them.
+   */
+  async tidy(due: readonly DueHook[]): Promise<void> {
+    const { done } = this.#record;
+    const open = new Set(this.pending(due).map(({ event }) => event));
+    const needed = new Set(due.map(({ id }) => id));
+    for (const live of this.#objects.started) {
+      const run = runOf(live, this.#options.parent.object);
+      if (run === undefined) continue;
+      needed.add(run.id);
+      if (!done.includes(run.id)) await this.#objects.patch(live, holdPatch(live));
+      else if (!open.has(run.event) && goesOnSuccess(run.event, live)) await this.#objects.delete(live);
+      else await this.#objects.patch(live, releasePatch(live));
+    }
+    const kept = done.filter((id) => needed.has(id) || isOnceId(id));
+    // Forgetting is not worth a write of its own until the record grows.
+    if (done.length - kept.length > 20) await this.save({ done: kept });
+  }
+}
+
+function goesOnSuccess(event: HookEvent, live: KubernetesObject): boolean {
+  return createStep(event, createTarget(live)).deletePolicies.includes("hook-succeeded");
+}

@@ -1,0 +1,79 @@
+/** Finds the install and upgrade hooks that a pass owes. Nothing here writes. */
+import { type Compiled, isJsonObject, type KubeClient, type KubernetesObject } from "@slipway/objects";
+import { hasStatusCode } from "../../live/verdict.ts";
+import type { Change } from "../../model/change.ts";
+import { eventsOf, isForUpgrade, isHook } from "../../model/hook.ts";
+import { stepsOfRun } from "../../plan/hook-order.ts";
+import { isKept } from "../../plan/prune-rules.ts";
+import type { ReconcileOptions } from "../options.ts";
+import type { PassPlan } from "../plan-pass.ts";
+import { problemOf, type Refusal, refusalOf } from "../refusal.ts";
+import { type DueHook, digestOfAll, dueHooks } from "./due-hooks.ts";
+import { type HookRecord, recordFor } from "./hook-record.ts";
+
+export interface PlannedHooks {
+  /** What must be stored before the pass writes a child. */
+  readonly record: HookRecord;
+  /** The hooks of the present install or upgrade in their order, including those that have succeeded. */
+  readonly due: readonly DueHook[];
+}
+
+export function planHooks(
+  stored: HookRecord | undefined,
+  compiled: readonly Compiled[],
+  plan: PassPlan,
+  { parent, cause, isPartial }: ReconcileOptions,
+): PlannedHooks {
+  const { hooks = [], changes, refusal } = plan;
+  const children = changes.flatMap(({ target }) => plan.live.get(target.key) ?? []);
+  const unrecorded = changes.flatMap(({ target: { key } }) =>
+    plan.entries.has(key) ? [] : (plan.live.get(key) ?? []),
+  );
+  const uidOf = ({ metadata }: KubernetesObject): string => metadata.uid?.slice(-12) ?? "";
+  // The hash covers the input as it was rendered, so that an upgrade of the controller is no upgrade of its instances.
+  const rendered = compiled.map(({ value }) => value.toJSON()).filter(isJsonObject);
+  const record = recordFor(stored, {
+    input: isPartial ? undefined : digestOfAll(rendered.filter((each) => !isHook(each) || isForUpgrade(each))),
+    isEdited: cause !== "other",
+    hasInherited: unrecorded.some((live) => !isKept(live) && !isCollected(live, parent.object)),
+    changesChildren: changes.some(changesContent),
+    childUids: children.map(uidOf),
+    foreignUids: refusal?.foreign?.map(uidOf) ?? [],
+  });
+  if (isPartial) return { record, due: [] };
+  const members = new Set(changes.map(({ target }) => target.key));
+  const due = dueHooks(stepsOfRun(record.owed, hooks, members, plan.order), record.run, parent);
+  // A parent whose names were taken from the start may be a duplicate, whose delete hooks would clean up after the original.
+  const onDelete = (["pre-delete", "post-delete"] as const).filter(
+    (event) => record.taken === undefined && hooks.some(({ body }) => eventsOf(body).includes(event)),
+  );
+  return { record: { ...record, onDelete: onDelete.length > 0 ? onDelete : undefined }, due };
+}
+
+/** Whether an object is on its way out, with an earlier parent of the same name. */
+function isCollected({ metadata }: KubernetesObject, parent: KubernetesObject): boolean {
+  const owner = metadata.ownerReferences?.find(({ controller }) => controller);
+  return metadata.deletionTimestamp !== undefined || (owner !== undefined && owner.uid !== parent.metadata.uid);
+}
+
+/** An adoption rewrites the marks of the former owner, which is no upgrade. */
+function changesContent(change: Change): boolean {
+  if (change.action !== "change" && change.action !== "adopt") return change.action !== "unchanged";
+  return change.differences.some(({ path }) => !path.startsWith("metadata"));
+}
+
+/** Dry-runs all hooks, so that an invalid backup is found before the day of a deletion. */
+export async function findInvalidHooks(
+  { hooks = [] }: PassPlan,
+  client: KubeClient,
+  { parent, signal }: ReconcileOptions,
+): Promise<Refusal | undefined> {
+  const how = { dryRun: true, fieldManager: parent.fieldManager, signal };
+  const problems = hooks.map((target) =>
+    client.create(target.body, how).then(
+      () => [],
+      (error: unknown) => (hasStatusCode(error, 400, 422) ? [problemOf(target, error)] : []),
+    ),
+  );
+  return refusalOf((await Promise.all(problems)).flat(), parent);
+}

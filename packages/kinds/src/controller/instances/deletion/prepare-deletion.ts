@@ -1,0 +1,28 @@
+import { eventsOf, hasDeleteHooks, hooksFinalizer, isHook, isKept } from "@slipway/deploy/reconcile";
+import type { KubernetesObject } from "@slipway/objects";
+import type { InstanceWriter } from "../instance-writer.ts";
+import { isComplete } from "../prune/pass-cause.ts";
+import type { Rendered, RenderRequest } from "../render/render-instance.ts";
+import type { RunningKind } from "../running-kind.ts";
+import { ensureAnchor } from "./anchor.ts";
+import { rendersClusterChildren } from "./cluster-children.ts";
+import { childrenFinalizer } from "./delete-instance.ts";
+
+/** Gives an instance the anchor and the finalizers that its deletion will need. Call it before the children are written. */
+export async function prepareDeletion(
+  writer: InstanceWriter,
+  { cached }: RenderRequest,
+  rendered: Rendered,
+  kind: RunningKind,
+): Promise<void> {
+  const bodies = rendered.children.map(({ value }) => value.toJSON() as KubernetesObject); // the render has checked them
+  const hasOwnHooks = bodies.some((body) => eventsOf(body).some((event) => event.endsWith("-delete")));
+  const hasHooks = hasOwnHooks || cached.some(hasDeleteHooks);
+  const isWide = rendersClusterChildren(rendered.children, kind.state);
+  const hasDependent = (): boolean => bodies.some((body) => !isHook(body) && !isKept(body) && body.kind !== "Job");
+  if (isWide || (hasOwnHooks && !hasDependent())) await ensureAnchor(writer.instance, kind);
+  await writer.setFinalizers({
+    ...((isWide || hasHooks) && { [childrenFinalizer]: true }),
+    ...((hasHooks || isComplete(rendered)) && { [hooksFinalizer]: hasHooks }),
+  });
+}

@@ -1,0 +1,71 @@
+import { type HookRecord, type HookStore, isHook } from "@slipway/deploy/reconcile";
+import { ApiStatusError, failure, type JsonObject, type KubernetesObject, shorten } from "@slipway/objects";
+import { refOf } from "@slipway/objects/cluster";
+import type { SecretValues } from "@slipway/objects/secrets";
+import { hooksFormat } from "../../../definition/format.ts";
+import { mayVary } from "../../../render/read-record.ts";
+import type { InstanceWriter } from "../instance-writer.ts";
+import { isComplete } from "../prune/pass-cause.ts";
+import type { Rendered } from "../render/render-instance.ts";
+import type { RunningKind } from "../running-kind.ts";
+import { formatHooks, hookRecordAnnotation, type StoredHooks, storedHooksOf } from "./stored-hooks.ts";
+
+/** On an instance, `retry` or `skip`: what to do with the hook that holds it up. The controller removes it. */
+export const requestAnnotation = "slipway/hook";
+
+/** Whether an instance needs a record. A new one does if a later render may show hooks, which then belong to its install. */
+export function tracksHooks(instance: KubernetesObject, rendered: Rendered, { state }: RunningKind): boolean {
+  const { serial, record } = storedHooksOf(instance);
+  if (serial > 0 || rendered.children.some(({ value }) => isHook(value.toJSON() as JsonObject))) return true;
+  const mayGrow = !isComplete(rendered) || mayVary(rendered.reads);
+  return record?.input === undefined && mayGrow && state.definition.spec.format >= hooksFormat;
+}
+
+/** Keeps the hook record on the instance during one pass. */
+export class InstanceHooks implements HookStore {
+  readonly request: HookStore["request"];
+  readonly #writer: InstanceWriter;
+  readonly #secrets: SecretValues;
+  readonly #kind: RunningKind;
+  #stored: StoredHooks;
+
+  constructor(writer: InstanceWriter, secrets: SecretValues, kind: RunningKind) {
+    const asked = writer.instance.metadata.annotations?.[requestAnnotation];
+    this.request = asked === "retry" || asked === "skip" ? asked : undefined;
+    this.#writer = writer;
+    this.#secrets = secrets;
+    this.#kind = kind;
+    this.#stored = storedHooksOf(writer.instance);
+  }
+
+  get record(): HookRecord | undefined {
+    return this.#stored.record;
+  }
+
+  /** The record as it is stored, for its copy in the status. */
+  get text(): string {
+    return formatHooks(this.#stored, this.#writer.instance);
+  }
+
+  async save({ failure: failed, ...rest }: HookRecord): Promise<void> {
+    const { instance } = this.#writer;
+    const { serial } = this.#stored;
+    const message = shorten(this.#secrets.mask(failed?.message ?? ""), 1_000).toWellFormed();
+    const record = { ...rest, failure: failed && { ...failed, message } };
+    const isSame = serial > 0 && formatHooks({ serial, record }, instance) === this.text;
+    const stored = { serial: isSame ? serial : serial + 1, record };
+    await this.#writer.annotate({
+      [hookRecordAnnotation]: formatHooks(stored, instance),
+      ...(this.request && { [requestAnnotation]: undefined }),
+    });
+    this.#stored = stored;
+  }
+
+  async confirm(): Promise<void> {
+    const { instance } = this.#writer;
+    const { client, signal } = this.#kind.options;
+    const live = await client.get(refOf(instance), { signal });
+    if (live?.metadata.resourceVersion === instance.metadata.resourceVersion) return;
+    throw new ApiStatusError(failure("Conflict", "the instance has changed since it was read"));
+  }
+}

@@ -1,0 +1,49 @@
+import { type JsonValue, jsonEquals, type KubernetesObject, textsAt } from "@slipway/objects";
+import { refOf } from "@slipway/objects/cluster";
+import { controllerManager } from "../../definition/names.ts";
+import type { RunningKind } from "./running-kind.ts";
+
+/** Writes an instance's metadata during one pass. A write rejects with a conflict if somebody else has changed the instance. */
+export class InstanceWriter {
+  readonly #kind: RunningKind;
+  #instance: KubernetesObject;
+
+  constructor(instance: KubernetesObject, kind: RunningKind) {
+    this.#instance = instance;
+    this.#kind = kind;
+  }
+
+  /** The instance after the writes so far. */
+  get instance(): KubernetesObject {
+    return this.#instance;
+  }
+
+  /** An `undefined` value removes its annotation. */
+  async annotate(changes: Readonly<Record<string, string | undefined>>): Promise<void> {
+    const { annotations = {} } = this.#instance.metadata;
+    const value = Object.fromEntries(
+      Object.entries({ ...annotations, ...changes }).filter(([, text]) => text !== undefined),
+    );
+    if (!jsonEquals(value, annotations)) this.#kind.instances.wrote(await this.#write("annotations", value));
+  }
+
+  /** @param wanted whether the instance is to have each of these */
+  async setFinalizers(wanted: Readonly<Record<string, boolean>>): Promise<void> {
+    const present = textsAt(this.#instance, "metadata", "finalizers");
+    const value = [...new Set([...present, ...Object.keys(wanted)])].filter((name) => wanted[name] !== false);
+    if (jsonEquals(value, present)) return;
+    const written = await this.#write("finalizers", value);
+    // The answer to the write that ends a deletion shows an object that is gone.
+    if (written.metadata.deletionTimestamp === undefined) this.#kind.instances.wrote(written);
+  }
+
+  async #write(member: string, value: JsonValue): Promise<KubernetesObject> {
+    const { client, signal } = this.#kind.options;
+    const operations = [
+      { op: "replace", path: "/metadata/resourceVersion", value: this.#instance.metadata.resourceVersion ?? "" },
+      { op: "add", path: `/metadata/${member}`, value },
+    ] as const;
+    this.#instance = await client.patch(refOf(this.#instance), operations, { fieldManager: controllerManager, signal });
+    return this.#instance;
+  }
+}

@@ -1,0 +1,107 @@
+import { expect, test } from "vitest";
+import { hookScene } from "./hook-scene.ts";
+import { kinds, type Platform, patience } from "./platform.ts";
+
+const dump = { on: "pre-delete" };
+const clean = { on: "post-delete" };
+
+/** The hooks that run when an instance is deleted. */
+export function deleteHookCases(platform: () => Platform) {
+  test("nothing goes before pre-delete, and post-delete has what it names and what it has observed", async () => {
+    const { admin, kind, ref, ran, resume } = await hookScene(platform());
+    await kind.ready({
+      hooks: { dump: { ...dump, waits: true }, clean: { ...clean, waits: true, usesSettings: true, observes: true } },
+    });
+    const main = await kind.child(kinds.configMap, "shop-main");
+    await admin.delete(ref);
+    await kind.reach(ref, "False Deleting", "pre-delete hook");
+    expect(await kind.names(kinds.configMap)).toEqual(["shop-main", "shop-settings"]);
+    await resume("dump");
+    const [, job] = await ran("dump", "clean");
+    expect(job?.spec.template.spec.containers[0].env).toEqual([{ name: "UID", value: main?.metadata.uid }]);
+    expect(await kind.names(kinds.configMap)).toEqual(["shop-settings"]);
+    await platform().restart();
+    await resume("clean");
+    await kind.gone(ref);
+    expect([await kind.names(kinds.configMap), await kind.names(kinds.job)]).toEqual([[], []]);
+  });
+
+  test.for([
+    { spec: { hooks: { dump: { ...dump, fails: true } } }, reason: "HookFailed" },
+    { spec: { throws: true }, reason: "RenderFailed" },
+  ])("a deletion that meets $reason keeps the children until it is told to skip", async ({ spec, reason }) => {
+    const { admin, kind, ref, ask, note, warnings } = await hookScene(platform());
+    await kind.ready({ hooks: { dump } });
+    await kind.order(spec);
+    await admin.delete(ref);
+    const command = `kubectl annotate app.${kind.kind.group} shop -n ${kind.namespace} slipway/hook=skip`;
+    await kind.reach(ref, `False ${reason}, stalled`, command);
+    expect(await note()).toBe("1");
+    await ask("skip");
+    await kind.gone(ref);
+    expect(await warnings()).toContain("a user has asked");
+  });
+
+  test.for([
+    { propagationPolicy: "Orphan", isStopped: true, runs: [] },
+    { propagationPolicy: "Orphan", isStopped: false, runs: [] },
+    { propagationPolicy: "Orphan", isStopped: true, isEmpty: true, runs: [] },
+    { propagationPolicy: "Background", isStopped: true, isEmpty: true, runs: ["dump", "clean"] },
+    { propagationPolicy: "Foreground", isStopped: true, runs: ["clean"] },
+    { propagationPolicy: "Foreground", isStopped: false, runs: ["clean"] },
+  ] as const)("the hooks of a deletion: %j", async ({ propagationPolicy, isStopped, runs, ...spec }) => {
+    const { admin, kind, ref, ran, warnings, note } = await hookScene(platform());
+    await kind.ready({ ...spec, hooks: { dump, clean } });
+    if (isStopped) await platform().controller[Symbol.asyncDispose]();
+    await admin.delete(ref, { propagationPolicy });
+    if (isStopped) {
+      await expect.poll(async () => (await admin.get(ref))?.metadata.finalizers, patience).toHaveLength(2);
+      await platform().restart();
+    }
+    await kind.gone(ref);
+    await ran(...runs);
+    expect((await warnings()).includes("Skipped pre-delete")).toBe(propagationPolicy === "Foreground");
+    expect((await note()) !== undefined).toBe(propagationPolicy === "Orphan" && !("isEmpty" in spec));
+  });
+
+  test("the backup of a nested instance runs before anything above it is deleted", async () => {
+    const inner = await hookScene(platform());
+    const middle = await hookScene(platform(), inner.kind.kind.group);
+    const { admin, kind, ref, ran, resume, warnings } = await hookScene(platform(), middle.kind.kind.group);
+    await kind.ready({ depth: 2, hooks: { dump: { ...dump, waits: true } } });
+    await admin.delete(ref);
+    await ran("inner-inner-dump");
+    expect(await kind.names(kinds.configMap)).toHaveLength(6);
+    await resume("inner-inner-dump");
+    await kind.gone(ref);
+    expect([await kind.names(kinds.configMap), await warnings()]).toEqual([[], ""]);
+  });
+
+  test("a terminating namespace skips the hooks, and says so outside of it", async () => {
+    const { admin, kind, ref, warnings } = await hookScene(platform());
+    await kind.ready({ hooks: { dump, clean } });
+    await admin.delete({ group: "", version: "v1", kind: "Namespace", namespace: "", name: kind.namespace });
+    await kind.gone(ref);
+    const fact = `${kind.namespace}/shop, because its namespace is being deleted`;
+    expect(await warnings("default")).toContain(fact);
+    expect(platform().logged.join()).toContain(fact);
+  });
+
+  test("a kind that has lost its rights skips the hooks after a while", async () => {
+    const { admin, kind, ref, warnings } = await hookScene(platform());
+    await kind.ready({ hooks: { dump: { ...dump, waits: true } } });
+    const name = `slipway:kind:${kind.ref.name}`;
+    await admin.delete({
+      group: "rbac.authorization.k8s.io",
+      version: "v1",
+      kind: "ClusterRoleBinding",
+      namespace: "",
+      name,
+    });
+    await admin.delete(ref);
+    await kind.reach(ref, "False Deleting", "forbidden");
+    platform().clock.advance(31_000);
+    await kind.gone(ref);
+    expect(await warnings()).toContain("the kind has lost its rights");
+  });
+}

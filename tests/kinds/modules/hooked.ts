@@ -1,0 +1,69 @@
+import { ApiObject } from "slipway/core";
+import { defineKind, hook, need } from "slipway/kinds";
+import * as z from "zod";
+
+const hooks = z
+  .record(
+    z.string(),
+    z.object({
+      on: z.string(),
+      fails: z.boolean().optional(),
+      /** The Job stays suspended until a test resumes it. */
+      waits: z.boolean().optional(),
+      ttl: z.int().optional(),
+      usesSettings: z.boolean().optional(),
+      observes: z.boolean().optional(),
+      annotations: z.record(z.string(), z.string()).optional(),
+    }),
+  )
+  .default({});
+
+/** A kind whose hooks are listed in its spec and in its config. */
+export default defineKind({
+  apiVersion: "test.example/v1",
+  kind: "App",
+  spec: z.object({
+    hooks,
+    note: z.string().default("1"),
+    image: z.string().optional(),
+    isEmpty: z.boolean().optional(),
+    throws: z.boolean().optional(),
+    /** The number of instances between this one and the one that has the hooks. */
+    depth: z.int().default(0),
+  }),
+  config: z.object({ hooks, release: z.string().default("1"), group: z.string().default("inner.example") }),
+  creates: ["configmaps", "deployments.apps", "jobs.batch", "apps.inner.example"],
+  render(chart, { name, spec, config, observed }) {
+    if (spec.throws) throw new Error("as asked");
+    const add = (apiVersion: string, kind: string, id: string, rest: object, annotations = {}) =>
+      new ApiObject(chart, id, { apiVersion, kind, metadata: { name: `${name}-${id}`, annotations }, ...rest });
+    const data = { note: spec.note, release: config.release };
+    const main = spec.isEmpty ? undefined : add("v1", "ConfigMap", "main", { data });
+    if (main) add("v1", "ConfigMap", "settings", { data: { color: "blue" } });
+    if (spec.depth > 0) {
+      add(`${config.group}/v1`, "App", "inner", { spec: { ...spec, depth: spec.depth - 1 } });
+      return;
+    }
+    if (spec.image) {
+      const annotations = spec.image === "missing" ? { "slipway/failure": "ImagePullBackOff" } : {};
+      const template = {
+        metadata: { labels: { name }, annotations },
+        spec: { containers: [{ name, image: spec.image }] },
+      };
+      add("apps/v1", "Deployment", "web", { spec: { selector: { matchLabels: { name } }, template } });
+    }
+    for (const [id, each] of Object.entries({ ...spec.hooks, ...config.hooks })) {
+      const container = {
+        name: "job",
+        image: "job",
+        command: ["sh", "-c", each.fails ? "exit 1" : "true"],
+        envFrom: each.usesSettings ? [{ configMapRef: { name: `${name}-settings` } }] : undefined,
+        env:
+          each.observes && main ? [{ name: "UID", value: need(observed(main)?.metadata.uid, "its uid") }] : undefined,
+      };
+      const template = { spec: { restartPolicy: "Never", containers: [container] } };
+      const job = { suspend: each.waits, backoffLimit: 0, ttlSecondsAfterFinished: each.ttl, template };
+      hook(add("batch/v1", "Job", id, { spec: job }, each.annotations), ...(each.on.split(",") as ["pre-install"]));
+    }
+  },
+});
