@@ -16,6 +16,8 @@ export interface Spec {
   /** A later schema adds it. */
   readonly port?: number;
   readonly store?: boolean;
+  /** The size of the store. @default 1 */
+  readonly gigabytes?: number;
   /** The store is rendered only while this is open. */
   readonly gate?: Gate;
   /** Whether the store is the child of a nested Vault. */
@@ -53,9 +55,12 @@ export const storeOf = (name: string, { store, nested }: Partial<Spec>) =>
 export const childrenOfVault = (name: string, spec: Partial<Spec>) =>
   spec.store ? [statefulSet(vaultStoreOf(name), spec)] : [];
 
-const claim = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
+export const claimOf = (gigabytes: number) => ({
+  accessModes: ["ReadWriteOnce"],
+  resources: { requests: { storage: `${gigabytes}Gi` } },
+});
 
-function statefulSet(name: string, { disposable, tier = "1" }: Partial<Spec>) {
+function statefulSet(name: string, { disposable, gigabytes = 1, tier = "1" }: Partial<Spec>) {
   const labels = { store: name };
   return {
     apiVersion: "apps/v1",
@@ -64,7 +69,7 @@ function statefulSet(name: string, { disposable, tier = "1" }: Partial<Spec>) {
     spec: {
       selector: { matchLabels: labels },
       template: { metadata: { labels }, spec: { containers: [{ name: "db", image: `db:${tier}` }] } },
-      volumeClaimTemplates: [{ metadata: { name: "data" }, spec: claim }],
+      volumeClaimTemplates: [{ metadata: { name: "data" }, spec: claimOf(gigabytes) }],
       persistentVolumeClaimRetentionPolicy: { whenDeleted: "Delete" },
     },
   };
@@ -92,10 +97,15 @@ export function childrenOf(name: string, spec: Spec, config: Config, password: s
     child("v1", "ConfigMap", { data: { release, ...port, ...(spec.note && { note: spec.note }) } }),
     child("v1", "Secret", { data: { password: btoa(password) } }),
     spec.extra && keeps && child("v1", "ConfigMap", { metadata: { name: `${name}-extra` }, data: { release } }),
-    spec.volume && keeps && child("v1", "PersistentVolumeClaim", { spec: claim }),
+    spec.volume && keeps && child("v1", "PersistentVolumeClaim", { spec: claimOf(1) }),
     spec.nested
       ? child("acme.example/v1", "Vault", {
-          spec: { store, disposable: spec.disposable === true, ...(config.hasTier && { tier: "2" }) },
+          spec: {
+            store,
+            disposable: spec.disposable === true,
+            ...(spec.gigabytes && { gigabytes: spec.gigabytes }),
+            ...(config.hasTier && { tier: "2" }),
+          },
         })
       : store && statefulSet(name, spec),
     spec.migration &&

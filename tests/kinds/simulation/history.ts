@@ -2,12 +2,12 @@
 import { watchInvariants } from "./invariants.ts";
 import { releaseSteps } from "./one-release.ts";
 import { Random } from "./random.ts";
-import { readSteps } from "./read-steps.ts";
+import { growthSteps, readSteps } from "./read-steps.ts";
 import { comeToRest, restartAtRest } from "./rest.ts";
 import { type StepType, steps } from "./steps.ts";
 import { type Violation, World } from "./world.ts";
 
-const allSteps = { ...steps, ...readSteps, ...releaseSteps };
+const allSteps = { ...steps, ...readSteps, ...releaseSteps, ...growthSteps };
 type StepName = keyof typeof allSteps;
 
 /** What happens, and how many milliseconds pass before the next step. */
@@ -40,11 +40,15 @@ export function drawHistory(seed: number): Step[] {
   };
   const drawRelease = (): Step[] =>
     random.chance(35) ? [draw("nest a store"), draw(random.pick(names)), draw("release both kinds")] : [];
+  const drawGrowth = (): Step[] =>
+    random.chance(40)
+      ? [draw("resize"), draw(random.pick(names)), draw("die"), draw("resize"), draw(random.pick(names))]
+      : [];
   if (random.chance(25)) return [...orders, ...others, ...drawLateCrash(), ...drawRelease()];
   const readNames = someOf(readSteps, "toggle");
   for (let count = 2 + random.below(4); count > 0; count--)
     others.splice(random.below(others.length + 1), 0, draw(random.pick(readNames)));
-  return [...orders, draw("order a store"), ...others, ...drawLateCrash(), ...drawRelease()];
+  return [...orders, draw("order a store"), ...others, ...drawLateCrash(), ...drawRelease(), ...drawGrowth()];
 }
 
 /** @param seed decides how long each request takes */

@@ -1,8 +1,10 @@
 /** What must hold after every write. */
+
 import { conditionOf, objectsAt } from "@slipway/objects";
 import { type Live, messageOf, stateOf } from "../live.ts";
 import { vaultStoreOf } from "./children.ts";
 import { countsEarlierWaves } from "./earlier-waves.ts";
+import { growsOwnClaims } from "./growth.ts";
 import { keyOf, type World } from "./world.ts";
 
 export const isPaused = ({ metadata }: Live) => metadata.annotations?.["slipway/paused"] === "true";
@@ -24,6 +26,7 @@ export function watchInvariants(world: World): void {
     traceStatuses,
     keepsData,
     keepsStores,
+    growsOwnClaims,
     sparesForeignObjects,
     keepsChildren,
     stopsWaves,

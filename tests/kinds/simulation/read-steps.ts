@@ -1,6 +1,8 @@
 /** The steps about what a render reads, and about the stores that depend on it. They are drawn in among those of `steps.ts`. */
+
 import { storeGates } from "./children.ts";
 import { toggle } from "./gates.ts";
+import { resize } from "./growth.ts";
 import type { Random } from "./random.ts";
 import { type StepType, step } from "./steps.ts";
 import { edit } from "./tenant.ts";
@@ -88,5 +90,14 @@ export const readSteps = {
       ms: random.pick([3_000, 20_000]),
     }),
     play: ({ controller }, { kind, ms }) => controller.lagsUntil.set(kind, Date.now() + ms),
+  }),
+};
+
+/** These are drawn after all others. */
+export const growthSteps = {
+  resize: onInstance({
+    weight: 1,
+    draw: (random) => ({ gigabytes: 1 + random.below(4) }),
+    play: (world, at, { gigabytes }) => resize(world, at, gigabytes),
   }),
 };

@@ -1,8 +1,10 @@
 /** What must hold once nothing happens any more. */
+
 import { kindsNamespace, withdrawnOf } from "@slipway/kinds/controller";
 import { type Live, messageOf, stateOf } from "../live.ts";
 import { brokenImage, childrenOf, childrenOfVault, defaultPort, flawOf } from "./children.ts";
 import { isOpen } from "./gates.ts";
+import { checkGrowth } from "./growth.ts";
 import { isForeign, isPaused, nameOf } from "./invariants.ts";
 import { progressDeadlineSeconds } from "./kind.ts";
 import { keyOf, type World } from "./world.ts";
@@ -74,6 +76,7 @@ function checkStores(world: World, instance: Live, children: readonly Live[]): v
     const at = { namespace, name: store.metadata.name };
     const live = world.find("StatefulSet", at);
     if (!contains(live, store)) world.fail("instances equal their render", `${nameOf(instance)} lacks its store`);
+    checkGrowth(world, namespace, store);
     world.givenUp.delete(keyOf(at));
     world.wanted.add(live?.metadata.uid);
   }
@@ -131,8 +134,10 @@ function isFull(world: World, namespace: string | undefined): boolean {
   return world.all("ConfigMap").filter(({ metadata }) => metadata.namespace === namespace).length >= Number(limit);
 }
 
-/** Whether `whole` has every field of `part`. The server adds defaults. */
+/** Whether `whole` has every field of `part`. The server adds defaults. A claim template keeps its first size, so `checkGrowth` looks at the claim. */
 function contains(whole: unknown, part: unknown): boolean {
   if (typeof part !== "object" || part === null) return whole === part;
-  return Object.entries(part).every(([key, value]) => contains((whole as Live | undefined)?.[key], value));
+  return Object.entries(part).every(
+    ([key, value]) => key === "volumeClaimTemplates" || contains((whole as Live | undefined)?.[key], value),
+  );
 }

@@ -8,6 +8,7 @@ export const fields = {
   extra: flag,
   migration: text,
   store: flag,
+  gigabytes: { type: "integer" },
   gate: text,
   nested: flag,
   disposable: flag,

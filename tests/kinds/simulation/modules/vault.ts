@@ -6,7 +6,8 @@ const flag = { type: "boolean" };
 export default defineKind({
   apiVersion: "acme.example/v1",
   kind: "Vault",
-  spec: { type: "object", properties: { store: flag, disposable: flag } },
+  spec: { type: "object", properties: { store: flag, disposable: flag, gigabytes: { type: "integer" } } },
   creates: ["statefulsets.apps"],
+  rules: [{ apiGroups: [""], resources: ["persistentvolumeclaims"], verbs: ["patch"] }],
   render() {},
 });
