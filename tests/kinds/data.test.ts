@@ -117,18 +117,21 @@ test("under the CRD of an earlier release, format 2 is refused until the install
   await expect(assertFormatsServed([definition], client, signal)).resolves.toBeUndefined();
 });
 
-test("a HelmRelease holds the claims of its chart, which have no owner", async () => {
-  const [group, names] = ["helm.toolkit.fluxcd.io", { kind: "HelmRelease", plural: "helmreleases" }];
-  const named = (name: string) =>
+test.for([
+  ["HelmRelease", "helm.toolkit.fluxcd.io"],
+  ["Application", "argoproj.io"],
+] as const)("%s holds data, unless the author marks it", async ([kind, group]) => {
+  const plural = `${kind.toLowerCase()}s`;
+  const named = (name: string, annotations = {}) =>
     moduleOf(
-      `readyWhen(add("${group}/v1", "HelmRelease")("${name}", { spec: {} }), () => true);`,
-      `creates: ["helmreleases.${group}"],`,
+      `readyWhen(add("${group}/v1", "${kind}")("a", ${JSON.stringify({ metadata: { name, annotations } })}), () => true);`,
+      `creates: ["${plural}.${group}"],`,
     );
   await using cluster = await startWith([named("db")]);
-  const spec = { ...storeCrd.spec, group, names };
-  await cluster.client.create({ ...storeCrd, metadata: { name: `helmreleases.${group}` }, spec });
+  const spec = { ...storeCrd.spec, group, names: { kind, plural } };
+  await cluster.client.create({ ...storeCrd, metadata: { name: `${plural}.${group}` }, spec });
   await cluster.reach(refs.thing, isReady);
-  const annotations = { "meta.helm.sh/release-name": "db" };
-  await cluster.client.create({ ...claim, metadata: { name: "data", namespace: "default", annotations } });
-  expect(messageOf(await cluster.publish(named("renamed")))).toContain("its chart has the claim data");
+  expect(messageOf(await cluster.publish(named("renamed")))).toContain("which holds data");
+  await cluster.publish(named("db", { "slipway/prune": "true" }));
+  expect(isReady(await cluster.publish(named("other")))).toBe(true);
 });

@@ -208,6 +208,13 @@ export function hasPruneConsent({ metadata }: KubernetesObject): boolean {
   return metadata.annotations?.["slipway/prune"] === "true";
 }
 
+/** These uninstall their objects when they go. No owner reference shows which, and they may be in another cluster. */
+const installers: ReadonlySet<string> = new Set([
+  "helm.toolkit.fluxcd.io/HelmRelease",
+  "argoproj.io/Application",
+  "argoproj.io/ApplicationSet",
+]);
+
 /** Says what data an object holds, as far as the object itself shows that. */
 export function describeOwnData(object: KubernetesObject): string | undefined {
   const group = groupOf(object.apiVersion);
@@ -215,6 +222,7 @@ export function describeOwnData(object: KubernetesObject): string | undefined {
   if (group === "apps" && object.kind === "StatefulSet") {
     return objectsAt(object, "spec", "volumeClaimTemplates").length > 0 ? "it has claim templates" : undefined;
   }
+  if (installers.has(`${group}/${object.kind}`)) return "what it has installed may include claims";
   const isAck = group.endsWith(".services.k8s.aws");
   const isConfigConnector = group.endsWith(".cnrm.cloud.google.com") && !/(?:^|\.)core\.cnrm\./.test(group);
   // Crossplane's providers and composites have groups of any name, so their fields tell them.

@@ -27,7 +27,6 @@ import { isKindAbsent, refOf } from "@slipway/objects/cluster";
 import { kindDefinitionKind, kindUser } from "../../../definition/kind-definition.ts";
 import { resourceName } from "../cache/child-cache.ts";
 import type { RunningKind } from "../running-kind.ts";
-import { isInstalledBy, releaseOf } from "./helm-release.ts";
 
 const claims = { group: "", version: "v1", kind: "PersistentVolumeClaim" } as const;
 const LISTED = "its resource is in holdsData";
@@ -155,16 +154,14 @@ class DataSearch {
     const live = await this.#read(refOfChild(child));
     if (live === "absent") return undefined;
     if (live === "forbidden") return { fact: `its child ${name} cannot be read`, isCertain: false };
-    // No owner reference leads from a chart's claim to the instance above.
-    const isRelease = releaseOf(live) !== undefined && !this.#access.isExempt(live);
-    const data = (await this.within(live, child, listed)) ?? (isRelease ? await this.claimOf(live) : undefined);
+    const data = await this.within(live, child, listed);
     return data?.isCertain ? { ...data, fact: `its child ${name} holds data` } : data;
   }
 
   /** Follows the owners of every claim that could be the object's. Only a custom object stays in case of doubt. */
   async claimOf(object: KubernetesObject): Promise<HeldData | undefined> {
     this.#seen.owners.clear();
-    const namespace = releaseOf(object)?.namespace ?? object.metadata.namespace;
+    const { namespace } = object.metadata;
     const all = await this.#list(claims, { namespace });
     const found: (HeldData | undefined)[] = [];
     if (all === undefined)
@@ -180,7 +177,6 @@ class DataSearch {
     sought: KubernetesObject,
   ): Promise<HeldData | undefined> {
     const { name: claimName } = claim.metadata;
-    if (isInstalledBy(sought, from)) return { fact: `its chart has the claim ${claimName}`, isCertain: true };
     const found: (HeldData | undefined)[] = [];
     for (const { apiVersion, kind, name, uid } of from.metadata.ownerReferences ?? []) {
       if (uid === sought.metadata.uid) return { fact: `it owns the claim ${claimName}`, isCertain: true };
