@@ -145,6 +145,10 @@ const lastApplied = (each: KubernetesObject) => ({
 test.for<[string, (shop: Shop) => Promise<unknown>]>([
   ["Helm 3", (shop) => shop.helm("create")],
   ["Helm 4", (shop) => shop.helm()],
+  [
+    "a program that embeds Helm",
+    (shop) => shop.write("create", "installer_v2.1", () => ({ annotations: { "meta.helm.sh/release-name": "shop" } })),
+  ],
   ["kubectl apply", (shop) => shop.write("create", "kubectl-client-side-apply", lastApplied)],
   ["kubectl apply --server-side", (shop) => shop.write("apply", "kubectl")],
   ["kubectl create", (shop) => shop.write("create", "kubectl-create")],
@@ -362,6 +366,19 @@ test.for<[string, number]>([
   const annotations = { "argocd.argoproj.io/tracking-id": id.replace("HERE", shop.namespace) };
   await shop.write("apply", "kubectl", ({ kind }) => (kind === "Secret" ? { annotations } : {}));
   expect(await shop.adopt({}, ["--dry-run"])).toMatchObject({ code });
+});
+
+test("a line that is deleted from the instance's file leaves, and an unknown one is refused", async () => {
+  const shop = await open();
+  await shop.helm();
+  expect(await shop.adopt({ imgae: "web:1" })).toMatchObject({ code: 1, output: expect.stringContaining("imgae") });
+  await shop.adopt({ image: "web:1", app: "shop" });
+  await shop.adopt({ image: "web:1" });
+  const instance = await shop.get("Thing");
+  expect(instance?.spec).toEqual({ image: "web:1" });
+  expect(JSON.stringify(instance?.metadata)).toMatch(/kubectl-client-side-apply/);
+  await shop.set([shop.thing()]);
+  expect((await shop.get("Thing"))?.spec ?? {}).toEqual({});
 });
 
 test("the summary names a workload that is scaled down", async () => {

@@ -214,3 +214,32 @@ describe("with a cache that lags", () => {
     expect((await pass([own("second")], [])).refusal?.reason).toBe("NotOwned");
   });
 });
+
+test("a Job that admission has rewritten takes a label in place, and is replaced only for another spec", async () => {
+  await using cluster = await startTestCluster({ namespaces: ["default"] });
+  const apply: KubeClient["apply"] = async (object, how) => {
+    const mirrored = JSON.parse(JSON.stringify(object).replace('"image":"', '"image":"mirror/'));
+    return cluster.client.apply((await cluster.client.get(refOf(object))) ? object : mirrored, how);
+  };
+  const client = { ...cluster.client, apply };
+  const place = { namespace: "default", name: "web" };
+  const object = await client.create({ apiVersion: "v1", kind: "Secret", metadata: place });
+  const options = {
+    parent: { object, labels: { app: "web" }, fieldManager: "test" },
+    recorded: [],
+    cached: [],
+    reader: client,
+    kinds: await client.kinds(),
+  };
+  const pass = async (team: string, image: string) => {
+    const metadata = { ...place, labels: { team }, annotations: { "slipway/replace-on-change": "true" } };
+    const template = { spec: { restartPolicy: "Never", containers: [{ name: "a", image }] } };
+    const job = { apiVersion: "batch/v1", kind: "Job", metadata, spec: { template } };
+    const compiled = [{ value: createValue(job), instance: "", component: "", transformer: "" }];
+    const { waitingFor } = await reconcileSet(compiled, client, { ...options, cause: "edit" });
+    return { ...(await client.get(refOf(job)))?.metadata, message: waitingFor?.message };
+  };
+  const { uid } = await pass("a", "job:1");
+  for (const team of ["b", "c"]) expect(await pass(team, "job:1")).toMatchObject({ uid, labels: { team } });
+  expect((await pass("c", "job:2")).message).toContain("the old one is being deleted");
+});

@@ -3,7 +3,7 @@ import { byCodeUnit, formatDifference, type JsonObject } from "@slipway/objects"
 import { expect } from "vitest";
 import { configMap } from "../deploy-contract.ts";
 import { custom, definition, service, spec, version } from "../vectors.ts";
-import { job, patched, type ShopTest } from "./shop.ts";
+import { job, patched, type ShopTest, workload } from "./shop.ts";
 
 const differencesOf = (plan: Plan, kind: string): string[] =>
   changesOf(plan).flatMap((change) =>
@@ -11,6 +11,16 @@ const differencesOf = (plan: Plan, kind: string): string[] =>
   );
 
 export function plans(test: ShopTest): void {
+  test("a dropped field that stays for another manager is named", async ({ shop }) => {
+    const web = (...names: string[]) =>
+      workload("web", { spec: { replicas: 0 }, container: { env: names.map((name) => ({ name, value: "1" })) } });
+    await shop.create(web("DEBUG"), "kubectl-set");
+    await shop.launch([web("DEBUG", "OURS")]);
+    expect((await shop.plan([web()])).notes.map(({ text }) => text)).toEqual([
+      expect.stringContaining('env[name="DEBUG"] is no longer wanted, but stays because "kubectl-set"'),
+    ]);
+  });
+
   test("a creation that the server refuses stops the run before it begins", async ({ shop }) => {
     expect((await shop.apply([configMap("a"), service(80_000)])).plan).toEqual([
       "create ConfigMap/a",

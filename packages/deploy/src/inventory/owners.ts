@@ -1,6 +1,6 @@
 import { groupOf, isJsonObject, type KubernetesObject, memberAt } from "@slipway/objects";
 import { replaceField } from "../model/field-path.ts";
-import { managedFieldsOf } from "../model/managed-fields.ts";
+import { managedFieldsOf, treeAt } from "../model/managed-fields.ts";
 import { type DeploySet, fieldManagerOf, setOfManager } from "../model/set.ts";
 import { type RecordEntry, recordedUid } from "./record.ts";
 
@@ -143,7 +143,24 @@ export function ownerOf(live: KubernetesObject, manager: string): Owner | undefi
   }
   const mark = marks.find((each) => nameIn(live, each) !== undefined);
   if (mark === undefined) return unmarkedOwnerOf(live, manager);
-  return { name: describeMark(live, mark), managers: mark.managers, advice: mark.advice };
+  return { name: describeMark(live, mark), managers: [...mark.managers, ...helmManagersOf(live)], advice: mark.advice };
+}
+
+/**
+ * A program that embeds Helm writes under its own file name, which may end in a version. It is known by holding Helm's
+ * annotation, or by its name if it has only upgraded the release.
+ */
+function helmManagersOf(live: KubernetesObject): readonly string[] {
+  const annotation = "meta.helm.sh/release-name";
+  if (live.metadata.annotations?.[annotation] === undefined) return [];
+  const programOf = (manager: string): string => manager.replace(/[_-]v?\d.*/, "");
+  const entries = managedFieldsOf(live).filter(({ manager }) => !/^(?:kubectl|slipway)\b/.test(manager));
+  const installers = entries
+    .filter(({ fieldsV1 }) => treeAt(fieldsV1, ["f:metadata", "f:annotations", `f:${annotation}`]) !== undefined)
+    .map(({ manager }) => programOf(manager));
+  return entries
+    .map(({ manager }) => manager)
+    .filter((manager) => installers.includes(programOf(manager)) || /\bhelm\d*\b/i.test(programOf(manager)));
 }
 
 function nameIn(

@@ -1,4 +1,5 @@
 /** A field that leaves the input stays in the object while another manager holds it too, as after an edit by hand. */
+
 import type { KubernetesObject } from "@slipway/objects";
 import {
   fieldsOf,
@@ -10,9 +11,10 @@ import {
   treeAt,
   valueAtPath,
 } from "./managed-fields.ts";
+import { adoptionManager, keepManager } from "./take-over.ts";
 
 /** The managers that hold annotations for an adoption, on purpose. */
-const isAdoptions = (manager: string): boolean => manager === "slipway-adopt" || manager === "slipway-keep";
+const isAdoptions = (manager: string): boolean => manager === adoptionManager || manager === keepManager;
 
 /**
  * Finds the fields that an apply of `body` gives up, and that are still in its result, `next`. An item of a list counts once.

@@ -30,6 +30,12 @@ const formerManagers: ReadonlySet<string> = new Set([
   "Update before-first-apply",
 ]);
 
+/** Holds the annotations that `slipway kinds adopt` needs while it runs. */
+export const adoptionManager = "slipway-adopt";
+
+/** Holds the keep marks that outlast an adoption, so that the parent's applies leave them. */
+export const keepManager = "slipway-keep";
+
 export interface TakeOverOptions {
   /** The field manager of the set. */
   readonly manager: string;

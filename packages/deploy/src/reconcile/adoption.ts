@@ -1,4 +1,5 @@
 /** Objects that exist before their parent does, and become its children with the consent of somebody who may change them. */
+
 import { groupOf, type JsonPatchOperation, type KubernetesObject } from "@slipway/objects";
 import { isParentManager, ownerOf, toolManagers } from "../inventory/owners.ts";
 import {
@@ -12,8 +13,9 @@ import {
   withoutField,
 } from "../model/managed-fields.ts";
 import { setOfManager } from "../model/set.ts";
-import { formerEntries } from "../model/take-over.ts";
+import { adoptionManager, formerEntries, keepManager } from "../model/take-over.ts";
 import { isBeyondNamespace, isControlledByOther, type Parent } from "./children.ts";
+import { pathOfMark, sortKeepMarks, withMarks } from "./keep-marks.ts";
 
 /** On an object: the parent that may take it over, such as `WebApp.acme.example/shop`. */
 export const adoptionAnnotation = "slipway/adopt-into";
@@ -52,32 +54,32 @@ export function formerEntriesOf(live: KubernetesObject, parent: Parent): readonl
   return formerEntries(live, { manager: parent.fieldManager, from: formerManagersOf(live, parent) });
 }
 
-/** Helm's mark outlasts an adoption. Those of other tools do not, because setting them is a step in leaving these tools. */
-const keepAnnotation = "helm.sh/resource-policy";
-const keepField = ["f:metadata", "f:annotations", `f:${keepAnnotation}`];
+/** The managers that have set {@link adoptionAnnotation} in Git or by hand, which leaves out that of `slipway kinds adopt`. */
+function consentingEntriesOf(live: KubernetesObject): readonly ManagedFieldsEntry[] {
+  const path = ["f:metadata", "f:annotations", `f:${adoptionAnnotation}`];
+  return managedFieldsOf(live).filter(({ manager, fieldsV1 }) => manager !== adoptionManager && treeAt(fieldsV1, path));
+}
 
-/** Holds {@link keepAnnotation} after an adoption, so that the parent's applies leave it. */
-const keepManager = "slipway-keep";
-
-/** A rendered child with the keep mark that {@link asAdopted} leaves on the live object, for a dry run of the adoption. */
+/** A rendered child with the keep marks that {@link asAdopted} leaves on the live object, for a dry run of the adoption. */
 export function withKeepMarkOf(live: KubernetesObject, body: KubernetesObject): KubernetesObject {
-  const value = live.metadata.annotations?.[keepAnnotation];
-  if (value === undefined) return body;
-  return {
-    ...body,
-    metadata: { ...body.metadata, annotations: { [keepAnnotation]: value, ...body.metadata.annotations } },
-  };
+  const { staying } = sortKeepMarks(live, consentingEntriesOf(live));
+  return withMarks(
+    body,
+    staying.filter(({ member, name }) => body.metadata[member]?.[name] === undefined),
+  );
 }
 
 /**
  * The object as the parent's child: with its labels, and without the mark, which is used up. The parent holds all fields of
- * the former managers, except Helm's keep mark, so that its next apply removes those that it does not set.
+ * the former managers, except the keep marks that stay, so that its next apply removes those that it does not set.
  */
 export function asAdopted(live: KubernetesObject, parent: Parent): KubernetesObject {
   const { fieldManager: manager, labels } = parent;
   const former = formerEntriesOf(live, parent);
   const taken = [appliedBy(live, manager) ?? [], former].flat();
-  const keeps = treeAt(fieldsOf(former), keepField) !== undefined;
+  const { staying, going } = sortKeepMarks(live, consentingEntriesOf(live));
+  const kept = staying.map(pathOfMark).filter((path) => treeAt(fieldsOf(former), path) !== undefined);
+  const { metadata } = withMarks(live, staying, going);
   const labelFields = Object.keys(labels).map((name) => treeOf(["f:metadata", "f:labels", `f:${name}`]));
   const own: ManagedFieldsEntry = {
     apiVersion: live.apiVersion,
@@ -85,16 +87,21 @@ export function asAdopted(live: KubernetesObject, parent: Parent): KubernetesObj
     manager,
     operation: "Apply",
     fieldsType: "FieldsV1",
-    fieldsV1: labelFields.reduce(uniteFields, keeps ? withoutField(fieldsOf(taken), keepField) : fieldsOf(taken)),
+    fieldsV1: labelFields.reduce(uniteFields, kept.reduce(withoutField, fieldsOf(taken))),
   };
-  const others = managedFieldsOf(live).filter((entry) => !taken.includes(entry));
-  const needsKeeper = keeps && treeAt(fieldsOf(others), keepField) === undefined;
-  const keeper = { ...own, manager: keepManager, fieldsV1: treeOf(keepField) };
-  const { [adoptionAnnotation]: _, ...annotations } = live.metadata.annotations ?? {};
+  const earlier = appliedBy(live, keepManager);
+  const others = managedFieldsOf(live).filter((entry) => !taken.includes(entry) && entry !== earlier);
+  const needsKeeper = kept.length > 0 || earlier !== undefined;
+  const keeper = {
+    ...own,
+    manager: keepManager,
+    fieldsV1: kept.map(treeOf).reduce(uniteFields, earlier?.fieldsV1 ?? {}),
+  };
+  const { [adoptionAnnotation]: _, ...annotations } = metadata.annotations ?? {};
   const managedFields = [own, ...others, ...(needsKeeper ? [keeper] : [])];
   return {
     ...live,
-    metadata: { ...live.metadata, annotations, labels: { ...live.metadata.labels, ...labels }, managedFields },
+    metadata: { ...metadata, annotations, labels: { ...metadata.labels, ...labels }, managedFields },
   };
 }
 

@@ -27,6 +27,7 @@ import { formerEntriesOf, withKeepMarkOf } from "./adoption.ts";
 import { hasLabelsOf, indexChildren, isControlledByOther, isManagedBy } from "./children.ts";
 import { canCreateOnly } from "./create-only.ts";
 import { isTenantsChange } from "./dropped-child.ts";
+import { withLiveTemplateGuards } from "./keep-marks.ts";
 import type { ReconcileOptions } from "./options.ts";
 import { type ChildProblem, faultOf, isRetriedSilently, problemOf } from "./refusal.ts";
 
@@ -110,7 +111,7 @@ async function examineOwn(
   });
   const present = live.get(target.key);
   const isAdopted = present !== undefined && options.mayAdopt?.(present) === true;
-  const { body, note } = keepClaimSize(target.body, present) ?? { body: target.body };
+  const { body, note } = keepClaimSize(target.body, present) ?? { body: withLiveTemplateGuards(target.body, present) };
   const wanted = { ...target, body: isAdopted ? withKeepMarkOf(present, body) : body };
   const change = await examine(wanted, present, entries.get(target.key), {
     ...state,

@@ -4,7 +4,6 @@ export { mapBounded } from "../live/timing.ts";
 export { isNamespaceTerminating } from "../live/verdict.ts";
 export { eventsOf, isHook, isHookEvent } from "../model/hook.ts";
 export { noteStalePods } from "../plan/change-annotations.ts";
-export { noteEffects } from "../plan/plan.ts";
 export { describeOwnData, hasPruneConsent, isKept, mayLoseData, type PassCause } from "../plan/prune-rules.ts";
 export { type Reader, readingOnce } from "../readiness/reasons.ts";
 export {

@@ -1,12 +1,16 @@
 /** Children that come back from a backup: with another uid, often without their field managers, and without completed Jobs. */
+
 import {
   isJsonArray,
   isJsonObject,
   type JsonObject,
   type JsonPatchOperation,
   type JsonValue,
+  type KubeClient,
   type KubernetesObject,
+  type RequestOptions,
 } from "@slipway/objects";
+import { refOf } from "@slipway/objects/cluster";
 import { jobSpecOf } from "../inventory/entry.ts";
 import {
   appliedBy,
@@ -16,7 +20,8 @@ import {
   treeOf,
   uniteFields,
 } from "../model/managed-fields.ts";
-import { hasLabelsOf, otherOwnersOf, type Parent } from "./children.ts";
+import { takeOverPatch } from "../model/take-over.ts";
+import { hasLabelsOf, isControlledByOther, otherOwnersOf, type Parent, withOwner } from "./children.ts";
 
 function labelPathsOf({ labels }: Parent): readonly string[][] {
   return Object.keys(labels).map((name) => ["f:metadata", "f:labels", `f:${name}`]);
@@ -71,6 +76,46 @@ export function reclaimPatch(
     { op: "add", path: "/metadata/labels", value: { ...live.metadata.labels, ...labels } },
     { op: "add", path: "/metadata/managedFields", value: [own, ...others] },
   ];
+}
+
+/** Holds a new owner reference between the two writes of {@link giveOwner}. */
+const ownerManager = "slipway-restore";
+
+/** Whether a restored child should have its parent as its owner, and {@link giveOwner} still has work to do. */
+export function lacksOwner(live: KubernetesObject, parent: Parent): boolean {
+  if (hasOwner(live, parent)) return managedFieldsOf(live).some(({ manager }) => manager === ownerManager);
+  return !isControlledByOther(live, parent) && withOwner(live, live, parent) !== live;
+}
+
+function hasOwner({ metadata }: KubernetesObject, { object }: Parent): boolean {
+  return metadata.ownerReferences?.some(({ uid }) => uid === object.metadata.uid) === true;
+}
+
+/**
+ * Makes the parent the owner of a child without applying the child. The reference then joins the parent's applied fields, so
+ * that an apply removes it once the child is marked to be kept.
+ */
+export async function giveOwner(
+  live: KubernetesObject,
+  parent: Parent,
+  client: KubeClient,
+  { signal }: RequestOptions,
+): Promise<KubernetesObject> {
+  const write = (patch: readonly JsonPatchOperation[]): Promise<KubernetesObject> =>
+    client.patch(refOf(live), patch, { fieldManager: ownerManager, signal });
+  const others = otherOwnersOf(live, parent);
+  const value =
+    withOwner(live, live, parent).metadata.ownerReferences?.filter(
+      (owner) => others.includes(owner) || owner.uid === parent.object.metadata.uid,
+    ) ?? [];
+  const owned = hasOwner(live, parent)
+    ? live
+    : await write([
+        { op: "replace", path: "/metadata/resourceVersion", value: live.metadata.resourceVersion ?? "" },
+        { op: "add", path: "/metadata/ownerReferences", value },
+      ]);
+  const patch = takeOverPatch(owned, { manager: parent.fieldManager, from: new Set([ownerManager]), isMember: true });
+  return patch === undefined ? owned : write(patch);
 }
 
 /**

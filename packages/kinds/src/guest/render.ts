@@ -9,6 +9,7 @@ import { keepOnly } from "./partial-tree.ts";
 import type { GuestRequest, Rendering, Verdict } from "./protocol.ts";
 import { notAllowed } from "./protocol.ts";
 import { beginRender } from "./render-state.ts";
+import { withoutVeleroMarks, withPruneGuards } from "./tool-labels.ts";
 
 const MAX_OBJECTS = 1000;
 
@@ -54,11 +55,11 @@ export function render(kind: Kind, request: GuestRequest & { readonly call: "ren
   });
   const whole =
     state.needs === undefined
-      ? unlessWaiting(() => serialize(app, nulls, { status: status as JsonObject, verdicts, used }))
+      ? unlessWaiting(() => serialize(app, nulls, request, { status: status as JsonObject, verdicts, used }))
       : undefined;
   if (whole !== undefined && state.needs === undefined) return whole;
   keepOnly(app, observed);
-  return serialize(app, nulls, { status: {}, verdicts, used, needs: state.needs });
+  return serialize(app, nulls, request, { status: {}, verdicts, used, needs: state.needs });
 }
 
 function observe(object: ApiObject, namespace: string): KubernetesObject | undefined {
@@ -78,13 +79,18 @@ function textOf(result: unknown): string | undefined {
   throw new Error("the rule of readyWhen must return true, or a text that says why the child is not ready.");
 }
 
-function serialize(app: App, nulls: ReadonlySet<string>, rest: Omit<Rendering, "children">): string {
+function serialize(
+  app: App,
+  nulls: ReadonlySet<string>,
+  { labels }: GuestRequest & { readonly call: "render" },
+  rest: Omit<Rendering, "children">,
+): string {
   const objects = app.node.findAll().filter(ApiObject.isApiObject);
   const count = objects.length;
   if (count > MAX_OBJECTS) throw new Error(`render created ${count} objects. The limit is ${MAX_OBJECTS}.`);
   const compiled = compileWithHooks(app, count);
   const children = compiled.map(({ value, component, transformer, location, dependsOn }) => ({
-    value: withNulls(value.toJSON() as JsonObject, objects, nulls),
+    value: withPruneGuards(withNulls(value.toJSON() as JsonObject, objects, nulls), labels),
     component,
     transformer,
     location,
@@ -121,8 +127,8 @@ function contextOf(
   const context: RenderContext & ClusterContext = {
     name,
     namespace,
-    labels,
-    annotations,
+    labels: withoutVeleroMarks(labels),
+    annotations: withoutVeleroMarks(annotations),
     spec,
     config,
     secret: (key) => callHost("secret", key),

@@ -1,11 +1,13 @@
 /** Carries out an adoption. Each step can be repeated, and Helm's record stays until the instances have the objects. */
+
 import { hasReason } from "@slipway/controller";
-import { type HelmRelease, retireRelease } from "@slipway/deploy/internal";
+import { adoptionManager, type HelmRelease, retireRelease } from "@slipway/deploy/internal";
 import { adoptionAnnotation, adoptionMarkOf, adoptionPatch, isManagedBy, type Parent } from "@slipway/deploy/reconcile";
 import { type KubernetesObject, textAt, textMapAt } from "@slipway/objects";
 import { pause, refOf } from "@slipway/objects/cluster";
 import { controllerManager, formatKey, seededAnnotation } from "../definition/names.ts";
 import { stateOf } from "../rollout-model/reported-state.ts";
+import { applyInstance } from "./apply-instance.ts";
 import { type WaitOptions, whileControllerRuns } from "./await-controller.ts";
 
 /** The writes that give one instance its objects. */
@@ -22,12 +24,6 @@ export interface AdoptionSteps {
   /** The objects to hand over, and those that an interrupted run has left annotations on. */
   readonly objects: readonly KubernetesObject[];
 }
-
-/** Holds the annotations that an adoption needs while it lasts. */
-export const adoptionManager = "slipway-adopt";
-
-/** Instances are applied under kubectl's name, so that a later `kubectl apply` of the same file meets no conflict. */
-export const instanceManager = "kubectl";
 
 /** On an instance: changing it makes the controller look at once, instead of after its pause. */
 const wakeAnnotation = "slipway/adopting-since";
@@ -107,10 +103,8 @@ function nameOf({ parent: { object } }: AdoptionSteps): string {
 async function begin(steps: AdoptionSteps, options: WaitOptions): Promise<KubernetesObject> {
   const { parent, manifest, exists, secret, chosenKeys, objects } = steps;
   const { client, signal, now } = options;
-  const applyInstance = async (): Promise<unknown> =>
-    manifest && client.apply(manifest, { fieldManager: instanceManager, force: true, signal });
   if (secret !== undefined && hasSeeds(steps)) await saveSeeds(secret, chosenKeys, options);
-  if (exists) await applyInstance();
+  if (exists && manifest) await applyInstance(manifest, client, { signal });
   for (const object of objects) {
     // Helm's annotations lead a repeated run to the release, so they must outlast the controller's first apply.
     const helm = Object.entries(object.metadata.annotations ?? {}).filter(([name]) => name.startsWith("meta.helm.sh/"));
@@ -123,7 +117,7 @@ async function begin(steps: AdoptionSteps, options: WaitOptions): Promise<Kubern
         client.patch(refOf(live), adoptionPatch(live, parent), { fieldManager: parent.fieldManager, signal }),
       );
   }
-  if (!exists) await applyInstance();
+  if (!exists && manifest) await applyInstance(manifest, client, { signal });
   const instance = (await client.get(refOf(parent.object), { signal })) ?? parent.object;
   return annotate(instance, { [wakeAnnotation]: now().toISOString() }, options);
 }

@@ -1,7 +1,8 @@
 /** Finds out what `slipway kinds adopt` would do, with the caller's rights. It writes nothing. */
+
 import { hostWithTimers } from "@slipway/controller";
 import { controllerRevisions, customResourceDefinitions } from "@slipway/controller/kinds";
-import { type FormerOwners, findFormerOwners, trackerOf } from "@slipway/deploy/internal";
+import { adoptionManager, type FormerOwners, findFormerOwners, trackerOf } from "@slipway/deploy/internal";
 import { formerEntriesOf, isAdoptable, isManagedBy, type Parent, readingOnce } from "@slipway/deploy/reconcile";
 import {
   formatObjectKey,
@@ -10,6 +11,7 @@ import {
   jsonEquals,
   type KubeClient,
   type KubernetesObject,
+  lastAppliedAnnotation,
   objectsAt,
   SlipwayError,
   textAt,
@@ -21,7 +23,8 @@ import { hashOf } from "../../definition/hash.ts";
 import { type KindDefinition, kindsNamespace } from "../../definition/kind-definition.ts";
 import { formatKey } from "../../definition/names.ts";
 import type { Revision } from "../../definition/revision.ts";
-import { type AdoptionSteps, adoptionManager, instanceManager } from "../../operations/adopt-instances.ts";
+import type { AdoptionSteps } from "../../operations/adopt-instances.ts";
+import { applyInstance } from "../../operations/apply-instance.ts";
 import { findDefinition } from "../../operations/find-definition.ts";
 import type { Renderer } from "../../render/renderer.ts";
 import { assignmentOf, revisionFor } from "../../rollout-model/assignment.ts";
@@ -91,7 +94,7 @@ async function previewInstance(given: KubernetesObject, options: PreviewOptions)
   const definition = await findDefinition(`${given.kind}.${groupOf(given.apiVersion) || "core"}`, client, signal);
   const manifest = toManifest(given, definition, options.namespace);
   const live = await client.get(refOf(manifest), { signal });
-  const instance = await client.apply(manifest, { fieldManager: instanceManager, force: true, dryRun: true, signal });
+  const instance = await applyInstance(manifest, client, { dryRun: true, signal });
   const parent = parentOf(instance, definition.metadata.name ?? "");
   const isStored = live !== undefined && jsonEquals(contentOf(live), contentOf(instance));
   const steps = {
@@ -163,7 +166,8 @@ function contentOf({
   spec = {},
   metadata: { labels = {}, annotations = {} },
 }: KubernetesObject): KubernetesObject["spec"] {
-  return { spec, labels, annotations };
+  const { [lastAppliedAnnotation]: _, ...others } = annotations;
+  return { spec, labels, annotations: others };
 }
 
 /** A new instance runs the last completed revision, which may not be the definition's own code. */

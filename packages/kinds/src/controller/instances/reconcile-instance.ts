@@ -14,15 +14,22 @@ import type { InstancePass } from "./instance-pass.ts";
 import { matchingStatus } from "./prune/applied-reads.ts";
 import { isComplete } from "./prune/pass-cause.ts";
 import { knownStateOf, type Rendered, type RenderRequest, renderInstance } from "./render/render-instance.ts";
-import { reclaimChildren } from "./restore/restore-instance.ts";
+import { ownRestoredChildren, reclaimChildren } from "./restore/restore-instance.ts";
 import type { RunningKind } from "./running-kind.ts";
 import { inheritSecret, isSecretOf } from "./secrets/generated-secret.ts";
 import type { Report } from "./status/instance-status.ts";
 
 /** Returns `undefined` if there is nothing to report, for example because the instance is gone. */
 export async function reconcileInstance(pass: InstancePass): Promise<Report | undefined> {
-  const { instance, revision, kind } = pass;
+  const { instance, memory, kind } = pass;
   if (instance.metadata.deletionTimestamp !== undefined) return finalize(pass);
+  const report = await advance(pass);
+  const retries = await ownRestoredChildren({ ...memory.marks, object: instance }, kind);
+  return report && retries ? { ...report, polls: true } : report;
+}
+
+async function advance(pass: InstancePass): Promise<Report | undefined> {
+  const { instance, revision, kind } = pass;
   if (isPaused(instance)) return paused;
   if (kind.failure !== undefined) return reportWatchFailure(kind);
   if (revision === undefined) return withoutRevision;

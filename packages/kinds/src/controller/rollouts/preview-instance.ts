@@ -1,4 +1,5 @@
 import type { Change } from "@slipway/deploy";
+import { noteEffects } from "@slipway/deploy/internal";
 import {
   type Fault,
   faultOf,
@@ -6,7 +7,6 @@ import {
   findInvalidHooks,
   forecastDropped,
   isMarkedFor,
-  noteEffects,
   noteStalePods,
   type PassPlan,
   planPass,

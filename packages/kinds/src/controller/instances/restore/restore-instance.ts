@@ -1,5 +1,7 @@
 /** Keeps the record of an instance where a backup finds it, and takes over what a restore has brought back. */
+
 import { isLostRace } from "@slipway/controller";
+import { giveOwner, lacksOwner } from "@slipway/deploy/internal";
 import {
   type ChildRecord,
   completionOf,
@@ -76,8 +78,7 @@ export async function saveRecord(
     return written;
   } catch (error) {
     // The instance still gets its status if it has changed meanwhile, which causes another pass, or if the record is refused.
-    const isRefused = ApiStatusError.isApiStatusError(error) && [400, 403, 422].includes(error.status.code);
-    if (isRefused || isTooLarge(error) || isLostRace(error)) return instance;
+    if (isRefusal(error) || isTooLarge(error) || isLostRace(error)) return instance;
     throw error;
   }
 }
@@ -150,10 +151,7 @@ export async function reclaimChildren(
   const formerManagers = formers.map((former) => former.fieldManager);
   const recorded = objectsAt(instance, "status", "children");
   const uids = new Set(recorded.map((child) => textAt(child, "uid").slice(0, 8)));
-  const patches = [parent, ...formers]
-    // A cluster-scoped child with a former id still belongs to the original, in its own namespace.
-    .flatMap((each) => kind.children.of(each).filter(({ metadata }) => each === parent || metadata.namespace))
-    .filter(({ metadata }) => metadata.labels?.[instanceLabel] !== undefined && !metadata.deletionTimestamp)
+  const patches = labelledFor(parent, formers, kind)
     // A server that tracks no managers would otherwise get this patch in every pass.
     .filter(({ metadata }) => metadata.managedFields !== undefined || !uids.has(metadata.uid?.slice(0, 8) ?? ""))
     .flatMap((live) => {
@@ -178,6 +176,49 @@ export async function reclaimChildren(
   }
   if (formerSecret !== undefined) await dropFormerSecret(parent, formerSecret, kind);
   return changed;
+}
+
+/**
+ * Gives an owner to the restored children that a pass has not applied, because they wait, are no longer wanted, or the instance
+ * is stalled or paused. Otherwise they would keep running when the instance is deleted.
+ *
+ * @returns whether the server has refused one, so that a later pass has to try again
+ */
+export async function ownRestoredChildren(parent: Parent, kind: RunningKind): Promise<boolean> {
+  const { object: instance } = parent;
+  const { client, childClient, signal } = kind.options;
+  const record = restoredRecordOf(instance);
+  if (record === undefined || kind.failure !== undefined) return false;
+  const formers = formerParentsOf(parent, findFormerSecret(parent, kind), kind);
+  const listed = new Set(record.children.map((child) => placeOf(instance, child)));
+  const isOwn = (live: KubernetesObject): boolean =>
+    [parent, ...formers].some((each) => isManagedBy(each, live)) ||
+    (listed.has(placeOf(instance, live)) && isRestoredWith(live, parent));
+  let isRefused = false;
+  for (const live of labelledFor(parent, formers, kind).filter((each) => lacksOwner(each, parent) && isOwn(each))) {
+    // An orphaned child lacks its owner too, and the cache may not show yet that the instance is deleted.
+    const { uid, deletionTimestamp } = (await client.get(refOf(instance), { signal }))?.metadata ?? {};
+    if (uid !== instance.metadata.uid || deletionTimestamp !== undefined) break;
+    try {
+      kind.children.wrote(await giveOwner(live, parent, childClient, { signal }));
+    } catch (error) {
+      if (!isRefusal(error)) throw error;
+      isRefused = true;
+    }
+  }
+  return isRefused;
+}
+
+function isRefusal(error: unknown): boolean {
+  return ApiStatusError.isApiStatusError(error) && [400, 403, 422].includes(error.status.code);
+}
+
+/** The objects with the labels that the instance has, or had before the restore. */
+function labelledFor(parent: Parent, formers: readonly Parent[], kind: RunningKind): readonly KubernetesObject[] {
+  // A cluster-scoped child with a former id still belongs to the original, in its own namespace.
+  return [parent, ...formers]
+    .flatMap((each) => kind.children.of(each).filter(({ metadata }) => each === parent || metadata.namespace))
+    .filter(({ metadata }) => metadata.labels?.[instanceLabel] !== undefined && !metadata.deletionTimestamp);
 }
 
 /** The marks that an instance of this name had in the namespace of the backup. They count only within its own namespace. */
