@@ -42,6 +42,7 @@ const internal = [
   "kinds/sandbox",
   "objects/compose",
   "objects/diagnostics",
+  "kinds/helm",
   "objects/internal",
   "objects/node",
   "objects/go",

@@ -65,7 +65,7 @@ export interface HelmProps {
 }
 
 /** Helm refuses longer release names. */
-const MAX_RELEASE_NAME_LENGTH = 53;
+export const MAX_RELEASE_NAME_LENGTH = 53;
 
 /** Includes the objects that `helm template` renders from a chart. `slipway plan` and `apply` render it for their cluster. */
 export class Helm extends Include {

@@ -3,6 +3,7 @@ import { hasDuplicateKey } from "@slipway/objects/internal";
 import { createYamlReader, type Manifest } from "@slipway/objects/yaml-reader";
 import { Construct } from "constructs";
 import { ApiObject, type ApiObjectProps } from "./api-object.ts";
+import { HelmObject } from "./helm-object.ts";
 import { describeSource, loadText } from "./node/load.ts";
 import { report } from "./node/report.ts";
 import { yamlLibrary } from "./node/yaml-library.ts";
@@ -31,9 +32,6 @@ export interface IncludedText extends IncludeProps {
   readonly [TEXT]?: string;
   readonly [PARSED]?: { readonly objects: readonly JsonObject[]; readonly namespace: string | undefined };
 }
-
-/** The name of this class is the `transformer` by which a plan knows the objects of a `Helm` construct. */
-class HelmObject extends ApiObject {}
 
 const { readManifests } = createYamlReader(yamlLibrary);
 

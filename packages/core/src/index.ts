@@ -11,6 +11,7 @@ export type { TimeConversionOptions } from "./duration.ts";
 export { Duration } from "./duration.ts";
 export type { HelmProps } from "./helm.ts";
 export { Helm } from "./helm.ts";
+export type { ImportedChart, ImportedChartClass, ImportedChartProps } from "./imported-chart.ts";
 export type { IncludeProps } from "./include.ts";
 export { Include } from "./include.ts";
 export { JsonPatch } from "./json-patch.ts";
@@ -24,6 +25,7 @@ export type {
 export { ApiObjectMetadataDefinition } from "./metadata.ts";
 export type { NameOptions } from "./names.ts";
 export { Names } from "./names.ts";
+export { defineHelmChart } from "./node/define-helm-chart.ts";
 export type { SynthOutput, WrittenDocument } from "./outputs.ts";
 export type { CheckCode, CheckSeverity, Checks, SynthProblem } from "./problem.ts";
 export type { SynthDocument } from "./render.ts";

@@ -10,6 +10,7 @@ export { otherSetOf, trackerOf } from "./inventory/owners.ts";
 export { recordName } from "./inventory/record.ts";
 export { hasRecord, readRecord } from "./inventory/record-store.ts";
 export type { Revision } from "./inventory/revision-store.ts";
+export { serverVersionOf } from "./live/server-version.ts";
 export { isDenial } from "./live/verdict.ts";
 export { isBookkeeping } from "./model/compare.ts";
 export { withHooks } from "./model/hook.ts";

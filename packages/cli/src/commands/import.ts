@@ -2,7 +2,14 @@ import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { connect } from "@slipway/deploy/node";
 import { coreSpecifier } from "@slipway/inputs";
-import { customTypeFiles, definitionsOfCluster, kubernetesTypeFiles, writeTypes } from "@slipway/inputs/import";
+import {
+  customTypeFiles,
+  definitionsOfCluster,
+  importChart,
+  isChart,
+  kubernetesTypeFiles,
+  writeTypes,
+} from "@slipway/inputs/import";
 import { type JsonObject, SlipwayError } from "@slipway/objects";
 import { loadDescriptions } from "@slipway/objects/kubernetes";
 import type { CliCommand } from "../command.ts";
@@ -14,25 +21,48 @@ import { inputHostOf } from "../input-host.ts";
 interface Flags extends ConnectionFlags {
   readonly output: string;
   readonly cluster?: boolean;
+  readonly repo?: string;
+  readonly chartVersion?: string;
 }
 
 export const importCommand: CliCommand = {
   register(program, host, run) {
     addConnectionFlags(program.command("import"))
-      .description("Generate TypeScript types and classes for built-in or custom kinds.")
+      .description("Generate TypeScript types and classes for built-in or custom kinds, or for Helm charts.")
       .argument(
         "[paths...]",
-        "files and folders with kind modules, CustomResourceDefinitions or ApplicationDefinitions",
+        "files and folders with kind modules, CustomResourceDefinitions or ApplicationDefinitions; or charts",
       )
       .option("--cluster", "import the custom kinds of the cluster; implied by --context and --kubeconfig")
+      .option("--repo <url>", "the repository of a chart that is given by its name")
+      .option("--chart-version <version>", "the version of a chart in a repository or registry (default: the latest)")
       .option("-o, --output <folder>", "the output folder", "imports")
       .addHelpText(
         "after",
-        "\nExamples:\n  slipway import\n  slipway import crds/ -o src/imports\n  slipway import --context staging",
+        "\nExamples:\n  slipway import\n  slipway import crds/ -o src/imports\n  slipway import --context staging\n  slipway import ./redis-23.1.1.tgz",
       )
-      .action((paths: readonly string[], flags: Flags) => run(() => importTypes(paths, flags, host)));
+      .action((paths: readonly string[], flags: Flags) => run(() => importAll(paths, flags, host)));
   },
 };
+
+async function importAll(paths: readonly string[], flags: Flags, host: CliHost): Promise<0> {
+  const charts = paths.filter((path) => isChart(path, flags, host.cwd));
+  if (charts.length === 0 && (flags.repo ?? flags.chartVersion) !== undefined)
+    throw new SlipwayError("--repo and --chart-version need the name of a chart.", { code: "USAGE" });
+  for (const chart of charts) {
+    const { file, text, advice } = await importChart(chart, flags, inputHostOf(host));
+    await writeTypes(resolve(host.cwd, flags.output), new Map([[file, text]]));
+    host.stdout.write(`${file}\n${advice}`);
+  }
+  const others = paths.filter((path) => !charts.includes(path));
+  return charts.length > 0 && others.length === 0 && !namesCluster(flags)
+    ? exitCodes.success
+    : importTypes(others, flags, host);
+}
+
+function namesCluster({ cluster, context, kubeconfig }: Flags): boolean {
+  return cluster === true || context !== undefined || kubeconfig !== undefined;
+}
 
 async function importTypes(given: readonly string[], flags: Flags, host: CliHost): Promise<0> {
   const url = given.find((path) => /^https?:\/\//.test(path));
@@ -40,7 +70,7 @@ async function importTypes(given: readonly string[], flags: Flags, host: CliHost
     throw new SlipwayError(`${url}: URLs are not supported. Download the file and pass its path.`, { code: "USAGE" });
   // `cdk8s import k8s` is how users of cdk8s ask for the built-in kinds.
   const paths = given.join() === "k8s" && !existsSync(resolve(host.cwd, "k8s")) ? [] : given;
-  const isOfCluster = flags.cluster === true || flags.context !== undefined || flags.kubeconfig !== undefined;
+  const isOfCluster = namesCluster(flags);
   const moreDefinitions = isOfCluster ? () => readCluster(flags, host) : undefined;
   const files =
     isOfCluster || paths.length > 0

@@ -26,9 +26,10 @@ export async function renderLive(path: string, key: string, flags: RenderFlags, 
   const live = await readLiveInstance(source, { namespace, name }, client, host.interrupted);
   const { instance, observed, config, read, inVersion, mask } = live;
   if (!isName && !live.runsSameCode) host.stderr.write(`warning: ${key} runs other code than ${path} has now.\n`);
-  const kind = isName
+  const { definition, files } = isName
     ? { definition: live.definition, files: [] }
     : await (flags.config === undefined ? buildModule(module, config) : loadKind(path, flags.config, host));
+  const kind = { files, definition: { ...definition, spec: { ...definition.spec, capabilities: live.capabilities } } };
   return await printRendered(kind, [instance], { module, observed, read, inVersion }, flags, host, mask).catch(
     (error: unknown) => {
       throw SlipwayError.isSlipwayError(error) && error.code === "RENDER_FAILED"

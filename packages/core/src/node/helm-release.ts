@@ -37,7 +37,8 @@ export function renderRelease(given: RenderOptions, target: HelmTarget, messages
   const helmFlags = addsDefinitions ? [...flags, "--include-crds"] : flags;
   const options = { ...given, namespace: given.namespace || target.namespace, helmFlags };
   const warnings = new Set<string>();
-  const read = (output: string): RenderedObject[] => parse(output, messages.describe, (text) => warnings.add(text));
+  const read = (output: string): RenderedObject[] =>
+    parseHelmOutput(output, messages.describe, (text) => warnings.add(text));
   const renderWith = (apiVersions: readonly string[]): RenderedObject[] => {
     const capabilities = [`--kube-version=${kubeVersion}`, ...apiVersions.map((each) => `--api-versions=${each}`)];
     return read(renderChart({ ...options, helmFlags: [...capabilities, ...helmFlags] }));
@@ -61,7 +62,7 @@ export function renderRelease(given: RenderOptions, target: HelmTarget, messages
 }
 
 /** As in Helm, the last value of a repeated key wins. */
-function parse(
+export function parseHelmOutput(
   output: string,
   describe: ReleaseMessages["describe"],
   onWarning: (text: string) => void,

@@ -14,11 +14,13 @@ import {
   type ObjectSelection,
   parseApiVersion,
   type RequestOptions,
+  textAt,
   type WatchOptions,
   type WriteOptions,
 } from "@slipway/objects";
 import { abortScope } from "@slipway/objects/cluster";
 import type { LogClient } from "../live/log-client.ts";
+import type { VersionClient } from "../live/server-version.ts";
 import { deployHost } from "../live/timing.ts";
 import { actingAs } from "./acting-as.ts";
 import { isKindMissing, isObjectMissing, isRefusal } from "./answers.ts";
@@ -105,7 +107,7 @@ export function createKubeClient(options: KubeClientOptions): KubeClient {
     }
   }
 
-  const client: LogClient = {
+  const client: LogClient & VersionClient = {
     as: (user) => createKubeClient({ ...options, transport: actingAs(options.transport, user) }),
     async get(ref, getOptions = {}) {
       try {
@@ -216,6 +218,9 @@ export function createKubeClient(options: KubeClientOptions): KubeClient {
         const request = { method: "PATCH", path, query, body, contentType, resource, name: ref.name, signal } as const;
         return readObject(await api.read(request), resource, path);
       });
+    },
+    async serverVersion({ signal } = {}) {
+      return textAt(await api.read({ method: "GET", path: "/version", signal }), "gitVersion");
     },
     kinds(kindsOptions) {
       return discovery.all(kindsOptions);

@@ -1,6 +1,7 @@
 import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { readRegularFile } from "@slipway/inputs";
+import { type Spelling, spellingsOf } from "@slipway/inputs/import";
 import {
   formatJson,
   isJsonObject,
@@ -16,7 +17,6 @@ import { readYamlDocuments } from "@slipway/objects/yaml";
 import { mergeValues, parseValues } from "../charts/release-values.ts";
 import { findRequiredValues, type RequiredValue } from "./required-values.ts";
 import { valuesSchema } from "./values-schema.ts";
-import { type Spelling, spellingsOf } from "./values-spelling.ts";
 
 interface DefineOptions {
   /** @default from the name of the chart */

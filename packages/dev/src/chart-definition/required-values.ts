@@ -3,8 +3,8 @@ import { existsSync } from "node:fs";
 import { readdir } from "node:fs/promises";
 import { join, relative } from "node:path";
 import { readRegularFile } from "@slipway/inputs";
+import { flatten } from "@slipway/inputs/import";
 import { byCodeUnit, getMember, isJsonObject, type JsonObject, objectAt, textsAt, valueAt } from "@slipway/objects";
-import { flatten } from "./values-schema.ts";
 
 export interface RequiredValue {
   /** Such as `auth.password`. */

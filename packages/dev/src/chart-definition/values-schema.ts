@@ -1,4 +1,6 @@
 /** From a chart's values, and its JSON Schema if it has one, to the closed schema of an application's spec. */
+
+import { flatten, type Spelling } from "@slipway/inputs/import";
 import {
   getMember,
   isJsonArray,
@@ -9,9 +11,7 @@ import {
   objectAt,
   objectsAt,
   textsAt,
-  valueAt,
 } from "@slipway/objects";
-import type { Spelling } from "./values-spelling.ts";
 
 export interface ValuesSchema {
   readonly schema: JsonObject;
@@ -167,20 +167,6 @@ function withValidDefaults(schema: JsonObject): JsonObject {
   ]);
   const { default: _, ...rest } = schema;
   return { ...(schema.required === undefined ? schema : rest), properties: Object.fromEntries(properties) };
-}
-
-/** Merges what `$ref` and `allOf` point to into one schema. References to other files are not followed. */
-export function flatten(schema: JsonValue | undefined, root: JsonObject, depth: number): JsonObject {
-  if (!isJsonObject(schema) || depth > 5) return {};
-  const { $ref } = schema;
-  const steps = typeof $ref === "string" && /^#(?:\/|$)/.test($ref) ? $ref.split("/").slice(1) : undefined;
-  const target = steps && valueAt(root, ...steps.map((step) => step.replaceAll("~1", "/").replaceAll("~0", "~")));
-  const parts = [...[target, ...objectsAt(schema, "allOf")].map((part) => flatten(part, root, depth + 1)), schema];
-  return {
-    ...Object.fromEntries(parts.flatMap((part) => Object.entries(part))),
-    properties: Object.fromEntries(parts.flatMap((part) => Object.entries(objectAt(part, "properties")))),
-    required: [...new Set(parts.flatMap((part) => textsAt(part, "required")))],
-  };
 }
 
 /** The types that the schema allows, or else those of the values. Null does not count. */

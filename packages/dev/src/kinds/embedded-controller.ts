@@ -68,10 +68,11 @@ async function start({ client: admin, host, identity, log, renders }: EmbeddedOp
     renders?.add(rendering);
     return rendering;
   };
-  const { render, specSchema } = sandbox;
+  const { render, renderChart, specSchema } = sandbox;
   const renderer: typeof sandbox = {
     ...sandbox,
     render: (...args) => tracked(render(...args)),
+    ...(renderChart && { renderChart: (request) => tracked(renderChart(request)) }),
     ...(specSchema && { specSchema: (...args) => tracked(specSchema(...args)) }),
   };
   const onDataDeleted = (definition: string, instance: string, message: string): void =>

@@ -75,7 +75,7 @@ export function assembleKind(
       metadata: { name: `${plural}.${group}` },
       spec: {
         ...{
-          format: formatFor({ ...plain, ...wider, fixedReads }, calls),
+          format: formatFor({ ...plain, ...wider, ...code, fixedReads }, calls),
           group,
           version,
           kind,

@@ -34,6 +34,7 @@ export const format3Features: readonly Feature[] = [
   { field: "clusterCreates" },
   { field: "clusterReads" },
   { call: "hook" },
+  { field: "charts" },
 ];
 
 /** The oldest format that can hold a definition, so that older controllers run whatever they can. */

@@ -45,6 +45,8 @@ export interface KindSpec extends KindCode {
   readonly clusterCreates?: readonly string[] | undefined;
   /** The cluster-scoped resources among `reads` that a namespaced kind may read. */
   readonly clusterReads?: readonly string[] | undefined;
+  /** The Helm charts in the bundle, each with its version: `redis-23.1.1`. */
+  readonly charts?: readonly string[] | undefined;
   readonly rollout?: RolloutSettings | undefined;
   /** Description, category and icon. */
   readonly catalog?: JsonObject | undefined;
@@ -69,6 +71,15 @@ export interface KindCode extends JsonObject {
   readonly readiness?: readonly JsonObject[] | undefined;
   /** The resources among `creates` whose objects hold data. */
   readonly holdsData?: readonly string[] | undefined;
+  /** Only in a stored revision that has charts: the cluster as it was when the revision was first accepted. */
+  readonly capabilities?: Capabilities | undefined;
+}
+
+/** What a Helm chart sees of a cluster. */
+export interface Capabilities extends JsonObject {
+  readonly kubeVersion: string;
+  /** In both of Helm's forms: `apps/v1` and `apps/v1/Deployment`. */
+  readonly apiVersions: readonly string[];
 }
 
 export interface RolloutSettings extends JsonObject {

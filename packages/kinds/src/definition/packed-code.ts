@@ -3,8 +3,8 @@ import { sha256 } from "@noble/hashes/sha2.js";
 import { bytesToHex } from "@noble/hashes/utils.js";
 import { gunzipSync, gzipSync, strToU8 } from "fflate/browser";
 
-export function compressCode(text: string): Uint8Array {
-  return gzipSync(strToU8(text), { level: 9, mtime: 0 });
+export function compressCode(code: string | Uint8Array): Uint8Array {
+  return gzipSync(typeof code === "string" ? strToU8(code) : code, { level: 9, mtime: 0 });
 }
 
 /** The sandbox loads no larger bundle. */

@@ -5,9 +5,11 @@ import { unavailable } from "./host.ts";
 // biome-ignore lint/performance/noReExportAll: it must have whatever core has
 export * from "@slipway/core";
 
+export { defineHelmChart } from "./helm-chart.ts";
+
 export const Helm: unknown = unavailable(
   "Helm",
-  "a render cannot run programs. Render a HelmRelease for Flux, or write the chart's objects as constructs.",
+  "a render cannot run programs. Run slipway import CHART, and use the class that it writes.",
 );
 
 export const Include: unknown = unavailable(

@@ -30,16 +30,25 @@ export interface HostCalls {
   lookup(resource: string, name: string, namespace: string | null): KubernetesObject | undefined;
   /** @param selector in JSON, as the module has written it */
   list(resource: string, selector: string, namespace: string | null): readonly KubernetesObject[];
+  /** Returns a chart's objects if helm has rendered them. `digest` stands for the archive, which is large. */
+  chart(digest: string, release: ChartRelease): readonly KubernetesObject[] | undefined;
+  /** Ends this run of the render, so that helm can render the chart. */
+  askChart(digest: string, release: ChartRelease, archive: string, label: string): never;
   /** Asks a question whose sort has no call of its own. */
   read(question: Question): readonly KubernetesObject[];
 }
 
 type Texts<Name extends string> = Readonly<Record<Name, string>>;
 
+/** `values` is JSON. */
+export type ChartRelease = Texts<"releaseName" | "namespace" | "values">;
+
 /** One thing that a render has asked for. `children` stands for all of them, where it is unknown which were observed. */
 export type Question =
   | { readonly sort: "labels" | "annotations" | "children" }
   | { readonly sort: "secret"; readonly key: string }
+  /** `input` is a digest of the chart, the release and the values. */
+  | { readonly sort: "chart"; readonly input: string }
   | ({ readonly sort: "observed"; readonly version?: string | undefined } & Texts<
       "group" | "kind" | "namespace" | "name"
     >)

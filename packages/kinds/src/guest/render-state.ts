@@ -2,8 +2,11 @@ import type { Chart } from "@slipway/core";
 
 export type AnyConstruct = Chart["node"]["root"];
 
-/** What `need` and `readyWhen` have noted during one render. */
+/** What `need`, `readyWhen` and Helm charts have noted during one render. */
 export interface RenderState {
+  /** That of the instance. */
+  readonly name: string;
+  readonly releases: Set<string>;
   /** Names the first value that was lacking. */
   needs?: string;
   readonly rules: { readonly child: AnyConstruct; readonly rule: (live: never) => unknown }[];
@@ -12,8 +15,8 @@ export interface RenderState {
 let current: RenderState | undefined;
 
 /** Each render starts from a snapshot of the sandbox, so the state needs no end. */
-export function beginRender(): RenderState {
-  current = { rules: [] };
+export function beginRender(name: string): RenderState {
+  current = { name, releases: new Set(), rules: [] };
   return current;
 }
 

@@ -20,7 +20,7 @@ export function render(kind: Kind, request: GuestRequest & { readonly call: "ren
   // Generated names and cdk8s-plus's selectors come from this id, and instances of two kinds may share a name.
   const chart = new InstanceChart(app, `${name}-${kind.kind.toLowerCase()}`, namespace === "" ? {} : { namespace });
   const nulls = freeFormNulls(kind, request);
-  const state = beginRender();
+  const state = beginRender(name);
   const observed = new Set<ApiObject>();
   const used: string[] = [];
   const context = new Proxy(contextOf(kind, request, observed), {

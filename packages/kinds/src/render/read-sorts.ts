@@ -34,6 +34,8 @@ const sorts: { readonly [Asked in Question as Asked["sort"]]: ReadSort<Asked> } 
   labels: { digest: (_, { labels }) => digestOfTexts(labels) },
   annotations: { digest: (_, { annotations }) => digestOfTexts(annotations) },
   secret: { digest: ({ key }, { secrets }) => hashOf(secrets[key] ?? ""), isWrittenOnce: true },
+  // The answer follows from the question and the revision, so a chart is never the cause of a change. The resolver fetches it.
+  chart: { digest: () => "", isWrittenOnce: true },
   children: { digest: (_, { observed }) => digestOfObjects(observed) },
   observed: {
     digest: (question, { observed }) => digestOfObjects([findChild(observed, question) ?? []].flat()),

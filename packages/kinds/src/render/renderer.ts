@@ -1,6 +1,7 @@
 import type { Compiled, JsonObject, KubernetesObject } from "@slipway/objects";
 import type { KindCode } from "../definition/kind-definition.ts";
 import type { Question, Verdict } from "../guest/protocol.ts";
+import type { AskedChart, ChartOutput, ChartRequest } from "./chart-read.ts";
 
 /** Runs the render functions of kinds, each render in a fresh state and within limits. */
 export interface Renderer extends AsyncDisposable {
@@ -12,6 +13,8 @@ export interface Renderer extends AsyncDisposable {
   render(revision: string, code: KindCode, input: RenderInput): Promise<RenderResult>;
   /** The JSON Schema of the spec that the code was written for, or why the code cannot be loaded. @default the served one */
   specSchema?(revision: string, code: KindCode): Promise<JsonObject | string>;
+  /** What helm makes of a chart, or why it has failed. That text is not masked. @default charts cannot be rendered */
+  renderChart?(request: ChartRequest): Promise<ChartOutput | string>;
 }
 
 export interface RenderInput {
@@ -34,6 +37,16 @@ export interface RenderInput {
   readonly lookups: readonly Answer[];
   /** The answers to other questions so far, by their JSON. @default none are asked, and children are not converted */
   readonly answers?: Readonly<Record<string, readonly KubernetesObject[]>> | undefined;
+  /** Names that stay readable in messages although a Secret repeats them. @default none */
+  readonly publicNames?: readonly string[] | undefined;
+}
+
+/** A chart at which a render has stopped. */
+export interface PendingChart extends AskedChart {
+  /** The author's file and line. */
+  readonly place: string | undefined;
+  /** What `secret(key)` has made so far. The chart's values may hold these, so the next run must get the same. */
+  readonly generated: Readonly<Record<string, string>>;
 }
 
 export interface Answer extends Lookup {
@@ -79,4 +92,5 @@ export type RenderResult =
       readonly isNotAllowed?: true | undefined;
       /** The render has asked this, and `answers` lacks it. Add the answer, and render again. */
       readonly unanswered?: Question | undefined;
+      readonly chart?: PendingChart | undefined;
     };

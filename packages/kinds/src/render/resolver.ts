@@ -1,14 +1,18 @@
 /** Runs a render, answers what it asks for, and records that. Its users differ only in their source of objects. */
-import { formatJson, type KubernetesObject } from "@slipway/objects";
-import type { SecretValues } from "@slipway/objects/secrets";
+
+import { formatJson, type KubernetesObject, shorten } from "@slipway/objects";
+import { type SecretValues, withoutGeneratedValues } from "@slipway/objects/secrets";
+import type { Capabilities } from "../definition/kind-definition.ts";
 import type { Revision } from "../definition/revision.ts";
 import { keyOfQuestion, type Question } from "../guest/protocol.ts";
+import { capabilitiesOf } from "./capabilities.ts";
+import { type ChartOutput, findRandomOutput } from "./chart-read.ts";
 import { describeLookup, type ReadBounds } from "./lookup-rules.ts";
 import type { ObjectSource } from "./object-source.ts";
 import { bytesRead, type Read, type ReadRecord } from "./read-record.ts";
 import { digestOfObjects, type KnownState, sortOf } from "./read-sorts.ts";
 import { ReadsTooLarge, RenderFailure } from "./render-failure.ts";
-import type { Answer, Renderer, RenderInput, RenderResult } from "./renderer.ts";
+import type { Answer, PendingChart, Renderer, RenderInput, RenderResult } from "./renderer.ts";
 
 /** Each fetched answer costs another run of the render, so their number is limited. */
 const maxFetches = 100;
@@ -26,11 +30,23 @@ export interface ResolverOptions {
   readonly secrets: SecretValues;
   /** @default maxReadBytes */
   readonly maxBytes?: number | undefined;
+  /** @default charts see the capabilities in the revision's code, or else those of plain Kubernetes */
+  readonly charts?: ChartContext | undefined;
+}
+
+interface ChartContext {
+  capabilities(): Promise<Capabilities>;
+  /** The digests of the outputs that the instance has, by input. */
+  readonly applied: ReadonlyMap<string, string>;
+  /** Whether no tenant waits for this render. */
+  readonly isRoutine: boolean;
 }
 
 /** A read, with the objects that were fetched for it. */
 export interface Fetched extends Read {
   readonly objects: readonly KubernetesObject[];
+  /** Only for a chart. */
+  readonly output?: ChartOutput | undefined;
 }
 
 export interface Resolved extends Extract<RenderResult, { outcome: "rendered" }> {
@@ -56,24 +72,43 @@ export async function resolveRender(
     namespace: bounds.namespace,
     fixedNamespaces: bounds.fixedReads?.map(({ namespace }) => namespace),
     secrets: values,
+    publicNames: [] as string[],
   };
   secrets.addGenerated(values);
   secrets.addObjects(input.observed);
   const fetched: Fetched[] = [];
+  const generated: Record<string, string> = {};
+  const keep = (more: RenderInput["secrets"]): void => {
+    secrets.addGenerated(more);
+    input.secrets = { ...values, ...Object.assign(generated, more) };
+  };
+  const run = (answers: readonly Fetched[]): Promise<RenderResult> =>
+    renderer.render(revision.name, revision.code, { ...input, ...answersOf(answers) });
   for (;;) {
-    const result = await renderer.render(revision.name, revision.code, { ...input, ...answersOf(fetched) });
+    const result = await run(fetched);
     if (result.outcome === "rendered") {
-      secrets.addGenerated(result.generated);
+      keep(result.generated);
       secrets.addObjects(result.children.map(({ value }) => value.toJSON()));
-      const known = { ...input, secrets: { ...values, ...result.generated } };
-      const reads = recordOf(result.asked ?? assumedQuestions(result.observes), known, fetched);
-      return { ...result, reads, fetched, known };
+      if (fetched.some(({ output }) => output?.repeated !== undefined)) {
+        const second = await run(fetched.map((each) => ({ ...each, objects: each.output?.repeated ?? each.objects })));
+        const random = findRandomOutput(result, second.outcome === "rendered" ? second : undefined);
+        if (random !== undefined) throw new RenderFailure("RenderFailed", secrets.mask(random));
+      }
+      const reads = recordOf(result.asked ?? assumedQuestions(result.observes), input, fetched);
+      return { ...result, generated, reads, fetched, known: input };
     }
     const question = openQuestionOf(result);
     if (fetched.length === maxFetches) {
       throw new RenderFailure("RenderFailed", `render looks up more than ${maxFetches} objects.`);
     }
-    const answer = findRead(given, question) ?? (await fetchAnswer(question, input, bytesRead(fetched), options));
+    const chart = result.outcome === "failed" ? result.chart : undefined;
+    if (chart !== undefined) {
+      keep(chart.generated);
+      input.publicNames.push(chart.label, chart.releaseName);
+      for (const name of [chart.label, chart.releaseName]) secrets.addPublicName(name);
+    }
+    const answer =
+      findRead(given, question) ?? (await fetchAnswer(question, input, bytesRead(fetched), options, chart));
     secrets.addObjects(answer.objects);
     fetched.push(answer);
   }
@@ -119,8 +154,10 @@ async function fetchAnswer(
   question: Question,
   known: KnownState,
   usedBytes: number,
-  { source, bounds, maxBytes = maxReadBytes }: ResolverOptions,
+  options: ResolverOptions,
+  chart?: PendingChart,
 ): Promise<Fetched> {
+  const { source, bounds, maxBytes = maxReadBytes } = options;
   let bytes = 0;
   const onBytes = (more: number): void => {
     bytes += more;
@@ -129,6 +166,11 @@ async function fetchAnswer(
     const fact = `${call} takes the render beyond the ${maxBytes / 2 ** 20} MiB that it may read.`;
     throw new ReadsTooLarge("RenderFailed", `${fact} Read fewer or smaller objects, for example with a selector.`);
   };
+  if (question.sort === "chart" && chart !== undefined) {
+    const output = await renderChart(question.input, chart, known, options);
+    onBytes(JSON.stringify(output).length);
+    return { question, bytes, digest: "", objects: output.objects, output };
+  }
   const objects = await sortOf(question).fetch?.(question, { source, bounds, known, onBytes });
   if (objects === undefined) {
     throw new RenderFailure(
@@ -138,6 +180,20 @@ async function fetchAnswer(
   }
   if (bytes === 0) for (const object of objects) onBytes(encoder.encode(formatJson(object)).length);
   return { question, bytes, digest: digestOfObjects(objects), objects: objects.map(withoutManagedFields) };
+}
+
+async function renderChart(
+  input: string,
+  { place, generated: _, ...chart }: PendingChart,
+  known: KnownState,
+  { renderer, revision, charts, secrets }: ResolverOptions,
+): Promise<ChartOutput> {
+  const capabilities = (await charts?.capabilities()) ?? revision.code.capabilities ?? capabilitiesOf();
+  const request = { ...chart, capabilities, expected: charts?.applied.get(input), isRoutine: charts?.isRoutine };
+  const output = (await renderer.renderChart?.(request)) ?? "this renderer cannot run helm.";
+  if (typeof output !== "string") return output;
+  const fact = secrets.mask(withoutGeneratedValues(output, Object.values(known.secrets))).replace(/\s+/g, " ");
+  throw new RenderFailure("RenderFailed", `${place ? `${place}: ` : ""}chart ${chart.label}: ${shorten(fact, 2000)}`);
 }
 
 /** Puts the fetched objects into the form in which a renderer takes them. */
@@ -161,7 +217,7 @@ function recordOf(asked: readonly Question[], known: KnownState, fetched: readon
   const unfetched = [...asked, ...generated].filter((question) => findRead(fetched, question) === undefined);
   return [
     ...unfetched.map((question) => ({ question, digest: sortOf(question).digest?.(question, known) ?? "", bytes: 0 })),
-    ...fetched.map(({ objects: _, ...read }) => read),
+    ...fetched.map(({ objects: _, output: __, ...read }) => read),
   ];
 }
 

@@ -18,10 +18,16 @@ export class SecretValues {
   #unread: JsonObject[] = [];
   readonly #all = new Set<string>();
   readonly #confidential = new Set<string>();
+  readonly #publicNames: string[] = [];
   #quotations: Quotations | undefined;
 
   addGenerated(values: Readonly<Record<string, string>>): void {
     for (const value of Object.values(values)) this.#add([], [value]);
+  }
+
+  /** A Secret's value that is only a part of this name is no secret. Charts often use their own name as a default. */
+  addPublicName(name: string): void {
+    this.#publicNames.push(name);
   }
 
   /** Adds the data of those objects that are Secrets. */
@@ -68,8 +74,9 @@ export class SecretValues {
     for (const secret of this.#unread.splice(0)) {
       for (const [key, bytes] of bytesOf(secret)) {
         const text = decodeUtf8(bytes);
-        const parts = confidentialParts(key, text);
-        if (text.length >= minLength)
+        const isPrivate = (value: string): boolean => !this.#publicNames.some((name) => name.includes(value));
+        const parts = confidentialParts(key, text).filter(isPrivate);
+        if (text.length >= minLength && isPrivate(text))
           this.#add([text, text.trim(), bytes], parts.includes(text) ? [...parts, bytes] : parts);
       }
     }

@@ -18,6 +18,7 @@ import { controllerManager, kindLabel } from "../../definition/names.ts";
 import { digestOfCode, isSameCode } from "../../definition/packed-code.ts";
 import { keptRevisions, type Revision } from "../../definition/revision.ts";
 import { assignmentOf, type KindRevisions } from "../../rollout-model/assignment.ts";
+import { capabilitiesFor } from "../instances/render/revision-capabilities.ts";
 
 /**
  * The revision of a definition's code. Its name leaves out the source map, which changes whenever a line moves, and the
@@ -43,7 +44,7 @@ export async function revisionOf(
   const inUse = [revision, ...(present === undefined ? [] : withdrawnOf(present)), ...completedRevisions.toReversed()];
   const name = nameOf({ ...running, bundle: digestOfCode(bundle) });
   if (name === revision) return { name, code };
-  const settingsOf = (each: KindCode): JsonObject => ({ ...each, bundle: "", sourceMap: "" });
+  const settingsOf = (each: KindCode): JsonObject => ({ ...each, bundle: "", sourceMap: "", capabilities: "" });
   const same = stored
     .flatMap((each) => readRevision(each) ?? [])
     .filter(
@@ -121,12 +122,13 @@ export async function saveRevision(
   }
   if (stored.some(({ metadata }) => metadata.name === revision.name)) return;
   const labels = { [kindLabel]: hashOf(name) };
+  const capabilities = definition.spec.charts && (await capabilitiesFor(revision, cluster));
   const body = {
     apiVersion: "apps/v1",
     kind: "ControllerRevision",
     metadata: { namespace: kindsNamespace, name: revision.name, labels, ownerReferences },
     revision: Math.max(0, ...stored.map(numberOf)) + 1,
-    data: { format: definition.spec.format, ...revision.code },
+    data: { format: definition.spec.format, ...revision.code, ...(capabilities && { capabilities }) },
   };
   // The bytes of `data` are immutable, and a patch encodes them anew. Unlike a create, an apply stores them in that encoding.
   cluster.objects(controllerRevisions).wrote(await client.apply(body, { fieldManager: controllerManager, signal }));

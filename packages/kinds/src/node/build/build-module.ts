@@ -29,7 +29,7 @@ export async function buildWith(
     const fact = cause.code === "ENOENT" ? "there is no such file." : `cannot be read: ${cause.message}`;
     throw new SlipwayError(`${modulePath}: ${fact}`, { code: "READ_FAILED" });
   });
-  const { files, calls, ...code } = await bundleModule(module);
+  const { files, calls, charts, ...code } = await bundleModule(module);
   const thread = new Thread();
   const outcome = await thread.run({ revision: "", code }).finally(() => thread.stop());
   const name = basename(module);
@@ -39,7 +39,7 @@ export async function buildWith(
   const description: Description = await withKubernetesTypes(JSON.parse(outcome.text));
   const { bundle, sourceMap } = description.settings.rollout === undefined ? code : await bundleModule(module, false);
   const configKeys = description.schemas.config && keysOf(convertSchema(description.schemas.config, "config").schema);
-  const assembled = assembleKind(description, { bundle, sourceMap }, configFor({ configKeys }), calls);
+  const assembled = assembleKind(description, { charts, bundle, sourceMap }, configFor({ configKeys }), calls);
   if (!("problems" in assembled)) return { ...assembled, files, configKeys };
   throw new KindError(assembled.problems.map((text) => `${name}${lineOf(text, source)}: ${text}`).join("\n"), files);
 }

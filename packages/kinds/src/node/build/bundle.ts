@@ -3,6 +3,7 @@ import { dirname, extname, join, relative, resolve, sep } from "node:path";
 import { fileURLToPath } from "node:url";
 import { stripVTControlCharacters } from "node:util";
 import { decode, encode, type SourceMapSegment } from "@jridgewell/sourcemap-codec";
+import { chartsIn } from "@slipway/core/internal";
 import { byCodeUnit } from "@slipway/objects";
 import { build, type OutputChunk, type Plugin, type RolldownLog } from "rolldown";
 import { compressCode } from "../../definition/packed-code.ts";
@@ -25,6 +26,8 @@ export interface Bundle {
   readonly bundle: string;
   readonly sourceMap: string;
   readonly files: string[];
+  /** The Helm charts in it, if there are any. */
+  readonly charts: readonly string[] | undefined;
   /** What the module or its libraries use, as `definition/format.ts` names it. */
   readonly calls: readonly string[];
 }
@@ -101,7 +104,9 @@ export async function bundleModule(module: string, keepsRollout = true): Promise
       ...files,
     ]);
   }
+  const charts = chartsIn(chunk.code);
   return {
+    charts: charts.length > 0 ? charts : undefined,
     bundle: bundle.toString("base64"),
     sourceMap: sourceMap.toString("base64"),
     files: [...files].sort(byCodeUnit),

@@ -1,7 +1,15 @@
 import { Buffer } from "node:buffer";
 import { createHash, createHmac, randomInt } from "node:crypto";
 import type { KubernetesObject } from "@slipway/objects";
-import { type HostCalls, keyOfQuestion, NOT_ALLOWED, notAllowed, type Question } from "../../guest/protocol.ts";
+import {
+  type ChartRelease,
+  type HostCalls,
+  keyOfQuestion,
+  NOT_ALLOWED,
+  notAllowed,
+  type Question,
+} from "../../guest/protocol.ts";
+import type { AskedChart } from "../../render/chart-read.ts";
 import { findChild } from "../../render/find-child.ts";
 import type { Answer, Lookup, RenderInput } from "../../render/renderer.ts";
 import type { Frame } from "./author-frames.ts";
@@ -21,6 +29,8 @@ export interface Effects {
   readonly observed: Map<string, Question>;
   needs?: Lookup;
   unanswered?: Question;
+  /** What helm needs, if `unanswered` is a chart. */
+  chart?: AskedChart;
 }
 
 /** Answers a bundle's calls. Arguments are whatever the bundle sent, so each call must be safe with any JSON. */
@@ -76,7 +86,7 @@ export function toJson(value: unknown): string {
   }
 }
 
-type InstanceCalls = Pick<HostCalls, "secret" | "observed" | "lookup" | "list" | "read">;
+type InstanceCalls = Pick<HostCalls, "secret" | "observed" | "lookup" | "list" | "read" | "chart" | "askChart">;
 
 function instanceCalls(input: RenderInput, effects: Effects): InstanceCalls {
   return {
@@ -101,6 +111,19 @@ function instanceCalls(input: RenderInput, effects: Effects): InstanceCalls {
       return child.apiVersion.split("/").at(-1) === version ? child : read(question)[0];
     },
     read,
+    chart: (digest, release) => input.answers?.[keyOfQuestion(chartQuestion(digest, release))],
+    askChart(digest, release, archive, label) {
+      const { releaseName, namespace, values } = release;
+      const chart = { releaseName, namespace, values, archive, label };
+      for (const [name, text] of Object.entries(chart)) {
+        if (typeof text !== "string") throw new Error(`the ${name} of a chart must be a string.`);
+      }
+      if (effects.needs === undefined && effects.unanswered === undefined) {
+        effects.unanswered = chartQuestion(digest, release);
+        effects.chart = chart;
+      }
+      throw new Error("The chart has not been rendered yet.");
+    },
     lookup: (resource, name, where) => answer("lookup", { resource, name }, where).object,
     list: (resource, selector, where) =>
       answer("list", { resource, name: "", selector: JSON.stringify(JSON.parse(selector)) }, where).items ?? [],
@@ -138,4 +161,14 @@ function instanceCalls(input: RenderInput, effects: Effects): InstanceCalls {
     effects.needs ??= namespace === undefined ? wanted : { ...wanted, namespace };
     throw new Error("The object has not been read yet.");
   }
+}
+
+function chartQuestion(digest: string, release: ChartRelease): Question {
+  return {
+    sort: "chart",
+    input: createHash("sha256")
+      .update(JSON.stringify([digest, release]))
+      .digest("hex")
+      .slice(0, 24),
+  };
 }

@@ -2,6 +2,7 @@ import { type Compiled, createValue, isJsonObject, nestsDeeperThan, objectAt, sh
 import { SecretValues, withoutGeneratedValues } from "@slipway/objects/secrets";
 import type { Rendering } from "../../guest/protocol.ts";
 import type { Renderer, RenderResult } from "../../render/renderer.ts";
+import type { ChartRenderer } from "../helm/chart-renderer.ts";
 import type { Effects } from "./host-calls.ts";
 import { Threads } from "./threads.ts";
 
@@ -17,15 +18,25 @@ export interface RendererOptions {
 /** Returns a renderer that runs kinds in QuickJS, on worker threads. While idle, it does not keep the process alive. */
 export function createRenderer({ log }: RendererOptions = {}): Renderer {
   const threads = new Threads();
+  const stop = new AbortController();
+  let charts: Promise<ChartRenderer> | undefined;
   return {
     async render(revision, { bundle, sourceMap, config }, input) {
       const outcome = await threads.run({ revision, code: { bundle, sourceMap, config }, input });
       const { effects } = outcome;
       if (effects?.unanswered !== undefined) {
-        return { outcome: "failed", message: "the render lacks an answer.", unanswered: effects.unanswered };
+        const place = "failure" in outcome && outcome.hasPlace ? outcome.failure.split(": ", 1)[0] : undefined;
+        const chart = effects.chart && { ...effects.chart, place, generated: Object.fromEntries(effects.generated) };
+        return {
+          outcome: "failed",
+          message: "the render lacks an answer.",
+          unanswered: effects.unanswered,
+          ...(chart && { chart }),
+        };
       }
       if (effects?.needs !== undefined) return { outcome: "needs", lookup: effects.needs };
       const secrets = new SecretValues();
+      for (const name of input.publicNames ?? []) secrets.addPublicName(name);
       secrets.addObjects([...input.observed, ...input.lookups.flatMap(({ object, items }) => items ?? object)]);
       secrets.addObjects(Object.values(input.answers ?? {}).flat());
       const generated = [...Object.values(input.secrets), ...(effects?.generated.values() ?? [])];
@@ -52,7 +63,15 @@ export function createRenderer({ log }: RendererOptions = {}): Renderer {
         return "the module's schema cannot be read.";
       }
     },
-    [Symbol.asyncDispose]: () => threads[Symbol.asyncDispose](),
+    async renderChart(request) {
+      const options = { path: process.env.PATH ?? "", signal: stop.signal };
+      charts ??= import("../helm/chart-renderer.ts").then(({ ChartRenderer }) => new ChartRenderer(options));
+      return (await charts).render(request);
+    },
+    [Symbol.asyncDispose]() {
+      stop.abort();
+      return threads[Symbol.asyncDispose]();
+    },
   };
 }
 

@@ -41,7 +41,12 @@ export function causeOf(
 export function reconciledAfter(instance: KubernetesObject, revision: Revision, rendered: Rendered): JsonObject {
   if (isComplete(rendered)) {
     const otherInput = otherInputOf(instance, revision, rendered.reads);
-    return { generation: instance.metadata.generation, revision: revision.name, ...(otherInput && { otherInput }) };
+    return {
+      generation: instance.metadata.generation,
+      revision: revision.name,
+      ...(otherInput && { otherInput }),
+      ...(rendered.charts && { charts: rendered.charts.digests }),
+    };
   }
   const { otherInput: _, ...before } = objectAt(instance, "status", "reconciled");
   return before.revision === revision.name ? before : { ...before, revision: "" };

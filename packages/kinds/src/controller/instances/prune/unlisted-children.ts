@@ -64,7 +64,7 @@ function differsOnlyInLists({ parent: { object }, revision, changed }: Compariso
 }
 
 /** The sorts of reads that the stored form of `otherInput` accounts for. */
-const storedSorts: ReadonlySet<string> = new Set(["labels", "annotations", "secret", "lookup", "list"]);
+const storedSorts: ReadonlySet<string> = new Set(["labels", "annotations", "secret", "lookup", "list", "chart"]);
 
 /**
  * A hash of a render's input apart from its lists, which the status keeps for a controller that has no record yet. There is

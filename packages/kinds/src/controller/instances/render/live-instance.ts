@@ -1,4 +1,5 @@
 /** Reads what an instance is rendered from, so that its render can be repeated outside the controller. It writes nothing. */
+
 import { controllerRevisions } from "@slipway/controller/kinds";
 import { isManagedBy } from "@slipway/deploy/reconcile";
 import {
@@ -13,7 +14,7 @@ import {
   textMapAt,
 } from "@slipway/objects";
 import { decodedDataOf, encodeBase64, SecretValues } from "@slipway/objects/secrets";
-import { type KindDefinition, kindsNamespace } from "../../../definition/kind-definition.ts";
+import { type Capabilities, type KindDefinition, kindsNamespace } from "../../../definition/kind-definition.ts";
 import { formatKey, secretLabel } from "../../../definition/names.ts";
 import { isSameCode } from "../../../definition/packed-code.ts";
 import { findDefinition } from "../../../operations/find-definition.ts";
@@ -25,6 +26,7 @@ import { parentOf } from "../parent.ts";
 import { servedAmong } from "../running-kind.ts";
 import { clusterSource } from "./cluster-source.ts";
 import { masked } from "./mask-object.ts";
+import { capabilitiesFor } from "./revision-capabilities.ts";
 
 export interface LiveInstance {
   /** The one that is to be rendered. */
@@ -34,6 +36,8 @@ export interface LiveInstance {
   readonly observed: readonly KubernetesObject[];
   /** The config with which the kind was published. */
   readonly config: JsonObject | undefined;
+  /** What the charts of the instance's revision see. @default the kind has no charts */
+  readonly capabilities?: Capabilities | undefined;
   /** Whether the instance runs the code of the given definition. */
   readonly runsSameCode: boolean;
   /** Reads the objects that answer a call of `lookup` or `list`. */
@@ -88,7 +92,9 @@ export async function readLiveInstance(
     replaced([(await cluster.inVersion(child, other)) ?? []].flat())[0];
   const isLatest = ["", textAt(published, "status", "revision")].includes(textAt(instance, "status", "revision"));
   const runsSameCode = isLatest && isSameCode(bundle, local.spec.bundle);
+  const revision = { name: textAt(instance, "status", "revision"), code: local.spec };
   return {
+    capabilities: local.spec.charts && (await capabilitiesFor(revision, { client, signal })),
     definition: local,
     instance,
     observed: replaced(children),

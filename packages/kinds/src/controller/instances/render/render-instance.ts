@@ -6,6 +6,7 @@ import {
   type JsonObject,
   jsonEquals,
   type KubernetesObject,
+  numberAt,
   textAt,
 } from "@slipway/objects";
 import { applyDefaults, dropNulls, prune, validate } from "@slipway/objects/schema";
@@ -26,8 +27,10 @@ import { findUnlisted } from "../prune/unlisted-children.ts";
 import type { RunningKind } from "../running-kind.ts";
 import { isSecretOf, readSecret } from "../secrets/generated-secret.ts";
 import { judgeChild } from "./allowed-children.ts";
+import { appliedOutputs, type ChartOutputs, compareOutputs } from "./chart-outputs.ts";
 import { type ClusterAccess, clusterSource } from "./cluster-source.ts";
 import { rulesFrom } from "./ready-when.ts";
+import { capabilitiesFor } from "./revision-capabilities.ts";
 
 export interface Rendered {
   /** Without those that cannot be applied before a CRD is installed. */
@@ -48,6 +51,8 @@ export interface Rendered {
   readonly needs: string | undefined;
   /** The rules of `readyWhen`, if the render has any. */
   readonly ruleOf: ReconcileOptions["ruleOf"];
+  /** Present if the render has Helm charts. */
+  readonly charts?: ChartOutputs | undefined;
 }
 
 export interface RenderRequest {
@@ -116,6 +121,11 @@ async function withResolver<Result>(
     bounds: { reads, fixedReads, clusterReads, namespace },
     source,
     secrets,
+    charts: {
+      capabilities: () => capabilitiesFor(revision, kind.options),
+      applied: appliedOutputs(parent.object, revision),
+      isRoutine: numberAt(parent.object, "status", "observedGeneration") === parent.object.metadata.generation,
+    },
   };
   const expectedBytes = bytesRead(applied?.reads ?? []);
   return kind.readBudget.run(namespace || kind.name, expectedBytes, (maxBytes) => work({ ...options, maxBytes }));
@@ -169,6 +179,7 @@ async function render(
     changed,
     unlisted: isPartial ? undefined : await findUnlisted({ ...request, changed }, result, options, kind.recentLists),
     needs: needs && secrets.mask(needs),
+    charts: compareOutputs(result.fetched, appliedOutputs(parent.object, request.revision)),
     ruleOf: verdicts && rulesFrom(verdicts, secrets),
   };
 }

@@ -1,0 +1,117 @@
+/** What the author of a kind must know about a chart: the rights that it needs, and what works differently in a kind. */
+import { type ChartFiles, type ChartOutput, pathInChart, pluralOf, templatesCalling } from "@slipway/kinds/helm";
+import {
+  builtInScope,
+  byCodeUnit,
+  diffObjects,
+  groupOf,
+  isJsonArray,
+  isJsonObject,
+  type JsonObject,
+  type JsonValue,
+  type KubernetesObject,
+  objectsAt,
+  textAt,
+} from "@slipway/objects";
+import { listFirst } from "@slipway/objects/internal";
+import { kubernetesKinds } from "@slipway/objects/kubernetes";
+import { literal, memberName } from "./type-text.ts";
+
+/** The lines of `creates` and `rules` for a kind with these children. */
+export function suggestSettings(objects: readonly KubernetesObject[]): string[] {
+  const creates = objects.map(({ apiVersion, kind }) => {
+    const group = groupOf(apiVersion);
+    const plural = kubernetesKinds().find((each) => each.group === group && each.kind === kind)?.plural;
+    const resource = [plural ?? pluralOf({ kind }), group].filter(Boolean).join(".");
+    return asCode(builtInScope({ group, kind }) === "Cluster" ? { resource, scope: "Cluster" } : resource);
+  });
+  const rules = [...new Set(rulesFor(objects).map(asCode))];
+  const lines = [`creates: [${[...new Set(creates)].sort(byCodeUnit).join(", ")}],`];
+  if (rules.length === 0) return lines;
+  const caution =
+    "// The chart's roles grant these rights, so the kind needs them, in every namespace. Check each one.";
+  return [...lines, caution, "rules: [", ...rules.map((rule) => `  ${rule},`), "],"];
+}
+
+/** The name of the release in the trial render. */
+export const trialRelease = "release-name";
+
+function rulesFor(objects: readonly KubernetesObject[]): JsonObject[] {
+  const group = "rbac.authorization.k8s.io";
+  const rbac = objects.filter(({ apiVersion }) => groupOf(apiVersion) === group);
+  const granted = rbac
+    .flatMap((role) => objectsAt(role, "rules"))
+    // A name that comes from the release's differs for each instance.
+    .map(({ resourceNames: names, ...rule }) =>
+      !names || String(names).includes(trialRelease) ? rule : { ...rule, resourceNames: names },
+    );
+  const bound = rbac.flatMap(({ roleRef }) => {
+    const [kind, name] = [textAt(roleRef, "kind"), textAt(roleRef, "name")];
+    if (name === "" || rbac.some((role) => role.kind === kind && role.metadata.name === name)) return [];
+    return { apiGroups: [group], resources: [pluralOf({ kind })], resourceNames: [name], verbs: ["bind"] };
+  });
+  return [...granted, ...bound];
+}
+
+function asCode(value: JsonValue | undefined): string {
+  if (isJsonArray(value)) return `[${value.map(asCode).join(", ")}]`;
+  if (!isJsonObject(value)) return literal(value ?? null);
+  return `{ ${Object.entries(value)
+    .map(([name, member]) => `${memberName(name)}: ${asCode(member)}`)
+    .join(", ")} }`;
+}
+
+export function findWarnings(files: ChartFiles, defaults: JsonObject, output: ChartOutput | undefined): string[] {
+  const inChart = (paths: readonly string[]): string[] => paths.map((path) => path.replace(/^[^/]*\//, ""));
+  const random = (output?.repeated ?? []).flatMap((second, index) => {
+    const first = output?.objects[index] ?? second;
+    return diffObjects(first, second, { showSecrets: true }).map(
+      ({ path }) => `${first.kind}/${first.metadata.name} ${path}`,
+    );
+  });
+  const warn = (fact: string, places: readonly string[], remedy: string, shown = 3): string[] =>
+    places.length === 0 ? [] : [`${fact}: ${listFirst(places, shown)}. ${remedy}`];
+  return [
+    ...warn(
+      "it has default passwords",
+      defaultPasswords(defaults, ""),
+      "Every instance would share them, so pass secret() for each.",
+      30,
+    ),
+    ...warn(
+      "its default output differs between two runs",
+      random,
+      "In a kind, pass secret() for the values that it generates.",
+      10,
+    ),
+    ...warn(
+      "it calls lookup",
+      inChart(templatesCalling(files, "lookup")),
+      "In a kind that finds nothing, so pass what it looks for as values.",
+    ),
+    ...warn(
+      "it calls now",
+      inChart(templatesCalling(files, "now")),
+      "A kind's render fails if the time reaches a child, so switch that field off or patch it.",
+    ),
+    ...warn(
+      "crds/ is left out",
+      inChart([...files.keys()].filter((path) => pathInChart(path).startsWith("crds/"))),
+      "All instances share those definitions, so install them once with slipway apply.",
+    ),
+  ];
+}
+
+/** The paths of the credentials that have a value. Names of Secrets and of their keys are none. */
+function defaultPasswords(value: JsonValue | undefined, path: string): string[] {
+  if (isJsonArray(value)) return value.flatMap((item, index) => defaultPasswords(item, `${path}[${index}]`));
+  if (isJsonObject(value))
+    return Object.entries(value).flatMap(([key, member]) => defaultPasswords(member, path ? `${path}.${key}` : key));
+  const isCredential =
+    /(?:passw(?:or)?d|passphrase|[._]pass|token|(?:^|\.|client|jwt|shared|cookie)_?secret|(?:secret|api|access|fernet|encryption)_?key)(?:\.value)?$/i.test(
+      path,
+    );
+  const isReference = /existing|secretKeys\.|Ref\.|(?:password|user|token)SecretKey$/i.test(path);
+  const hasValue = typeof value === "number" || (typeof value === "string" && value !== "" && !value.includes("{{"));
+  return isCredential && !isReference && hasValue ? [path] : [];
+}

@@ -1,0 +1,89 @@
+/** What a chart and its subcharts say about their values. */
+import type { ChartFiles } from "@slipway/kinds/helm";
+import { byCodeUnit, getMember, isJsonObject, type JsonObject, objectAt, objectsAt, textAt } from "@slipway/objects";
+import { decodeText } from "@slipway/objects/node";
+import { readYamlDocuments } from "@slipway/objects/yaml";
+import { spellingsOf } from "./values-spelling.ts";
+
+export interface ChartValues {
+  /** `Chart.yaml`. */
+  readonly metadata: JsonObject;
+  /** With the defaults of the subcharts. */
+  readonly defaults: JsonObject;
+  /** `values.schema.json`, or `{}`. */
+  readonly schema: JsonObject;
+  /** The paths that templates and conditions name, such as `image.tag`. `values.yaml` often has them only in a comment. */
+  readonly mentioned: readonly string[];
+  /** By the key of their values. */
+  readonly subcharts: ReadonlyMap<string, ChartValues>;
+  describe(path: string): string;
+}
+
+/** @param folder that of the chart among `files`, with its slash */
+export function readChartValues(files: ChartFiles, folder: string): ChartValues {
+  const textOf = (name: string): string =>
+    decodeText(files.get(folder + name) ?? Buffer.of(), { source: folder + name });
+  const documentsOf = (name: string) => readYamlDocuments(textOf(name), { source: folder + name, onDuplicateKey() {} });
+  const mapOf = (name: string): JsonObject =>
+    documentsOf(name)
+      .map(({ value }) => value)
+      .filter(isJsonObject)
+      .reduce(merge, {});
+  const names = [...files.keys()].filter((path) => path.startsWith(folder)).map((path) => path.slice(folder.length));
+  const metadata = { ...mapOf("requirements.yaml"), ...mapOf("Chart.yaml") };
+  const dependencies = objectsAt(metadata, "dependencies");
+  const inner = names
+    .flatMap((name) => /^charts\/[^/]+\/(?=Chart\.yaml$)/.exec(name) ?? [])
+    .map((name) => readChartValues(files, folder + name));
+  const subcharts = new Map(
+    inner.flatMap((chart) => {
+      const uses = dependencies.filter(({ name }) => name === chart.metadata.name);
+      return (uses.length > 0 ? uses : [chart.metadata]).map((use) => [
+        textAt(use, "alias") || textAt(use, "name"),
+        chart,
+      ]);
+    }),
+  );
+  const missing = dependencies.find(({ name }) => !inner.some((chart) => chart.metadata.name === name));
+  if (missing !== undefined && !folder.includes("/charts/")) {
+    throw new Error(`its dependency ${missing.name} is not in charts/. Run helm dependency build, and pack it again.`);
+  }
+  const templates = names.filter((name) => name.startsWith("templates/")).map((name) => files.get(folder + name));
+  const mentioned = [
+    ...(templates.join("\n").match(/(?<=\.Values\.)\w+(?:\.\w+)*/g) ?? []),
+    ...dependencies.flatMap((each) => textAt(each, "condition").match(/[^,\s]+/g) ?? []),
+    // A library's templates run with the values of the chart that calls them.
+    ...inner.flatMap((chart) => (chart.metadata.type === "library" ? chart.mentioned : [])),
+    ...(dependencies.some(({ tags }) => tags) ? ["tags"] : []),
+    "global",
+  ];
+  const inherited = [...subcharts].map(([key, { defaults }]) => ({
+    [key]: defaults,
+    global: objectAt(defaults, "global"),
+  }));
+  const spellingOf = spellingsOf(textOf("values.yaml"), documentsOf("values.yaml"));
+  return {
+    metadata,
+    defaults: [...inherited, mapOf("values.yaml")].reduce(merge, {}),
+    schema: parseSchema(textOf("values.schema.json"), folder),
+    mentioned: [...new Set(mentioned)].sort(byCodeUnit),
+    subcharts,
+    describe: (path) => spellingOf(path).description,
+  };
+}
+
+function parseSchema(text: string, folder: string): JsonObject {
+  try {
+    return objectAt(JSON.parse(text || "{}"));
+  } catch (cause) {
+    throw new Error(`${folder}values.schema.json is not JSON: ${(cause as Error).message}`, { cause });
+  }
+}
+
+function merge(base: JsonObject, over: JsonObject): JsonObject {
+  const members = Object.entries(over).map(([key, value]) => {
+    const below = getMember(base, key);
+    return [key, isJsonObject(below) && isJsonObject(value) ? merge(below, value) : value];
+  });
+  return { ...base, ...Object.fromEntries(members) };
+}

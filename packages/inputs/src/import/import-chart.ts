@@ -1,0 +1,108 @@
+import { existsSync, readFileSync } from "node:fs";
+import { resolve } from "node:path";
+import { chartsIn, formatChartUrl } from "@slipway/core/internal";
+import { ChartRenderer, capabilitiesOf, compressCode, withoutOuterReferences, writeTar } from "@slipway/kinds/helm";
+import { SlipwayError, textAt } from "@slipway/objects";
+import { listFirst } from "@slipway/objects/internal";
+import type { InputHost } from "../host.ts";
+import { coreSpecifier } from "../program/libraries.ts";
+import { findRenderedInput } from "../read/rendered-input.ts";
+import { findWarnings, suggestSettings, trialRelease } from "./chart-advice.ts";
+import { type ChartValues, readChartValues } from "./chart-values.ts";
+import { type ChartSource, loadChart, withoutUnused } from "./load-chart.ts";
+import { docComment, importLine } from "./type-text.ts";
+import { valuesType } from "./values-type.ts";
+
+interface ChartImportOptions extends ChartSource {
+  /** The folder of the generated files. */
+  readonly output: string;
+}
+
+interface ChartModule {
+  /** It has no version, so that the next one replaces it. */
+  readonly file: string;
+  readonly text: string;
+  /** How to use the class in a kind, as lines to print. */
+  readonly advice: string;
+}
+
+export function isChart(path: string, { repo }: ChartSource, cwd: string): boolean {
+  return findRenderedInput(path, cwd, { repo })?.type === "chart";
+}
+
+/**
+ * Makes the module that holds a chart, its class and the type of its values.
+ *
+ * @throws {SlipwayError} `READ_FAILED` if the chart cannot be read, or helm is missing.
+ */
+export async function importChart(path: string, options: ChartImportOptions, host: InputHost): Promise<ChartModule> {
+  try {
+    return await convert(findRenderedInput(path, host.cwd)?.path ?? path, options, host);
+  } catch (cause) {
+    host.interrupted.throwIfAborted();
+    throw new SlipwayError(`${path}: ${(cause as Error).message}`, { code: "READ_FAILED", cause });
+  }
+}
+
+async function convert(path: string, options: ChartImportOptions, host: InputHost): Promise<ChartModule> {
+  const files = await loadChart(path, options, host);
+  const [folder = ""] = [...files.keys()].flatMap((each) => /^[^/]+\/(?=Chart\.yaml$)/.exec(each) ?? []);
+  const chart = readChartValues(files, folder);
+  if (chart.metadata.type === "library")
+    throw new Error("a library chart has no objects. Import a chart that uses it.");
+  const words = String(chart.metadata.name).match(/[A-Za-z\d]+/g) ?? ["chart"];
+  const [file, label] = [`${words.join("-")}.ts`, `${words.join("-")}-${chart.metadata.version}`];
+  const target = resolve(host.cwd, options.output, file);
+  if (existsSync(target) && chartsIn(readFileSync(target, "utf8")).length === 0) {
+    throw new Error(`${target} exists, and is not an imported chart. Choose another folder with --output.`);
+  }
+
+  const warn = (text: string): void => host.warn(`${label}: ${text}`);
+  const references = new Set<string>();
+  const kept = withoutOuterReferences(withoutUnused(files), (_, url) => references.add(url));
+  if (references.size > 0) {
+    warn(
+      `values.schema.json refers to ${listFirst([...references], 3)}. A render downloads nothing, so each such reference is removed, and its values are not checked.`,
+    );
+  }
+  const archive = formatChartUrl(label, Buffer.from(compressCode(writeTar(kept))).toString("base64"));
+  const trial = {
+    archive,
+    label,
+    releaseName: trialRelease,
+    namespace: "default",
+    values: "{}",
+    capabilities: capabilitiesOf(),
+  };
+  const result = await new ChartRenderer({ path: host.env.PATH ?? "", signal: host.interrupted }).render(trial);
+  host.interrupted.throwIfAborted();
+  const output = typeof result === "string" ? undefined : result;
+  for (const warning of findWarnings(files, chart.defaults, output)) warn(warning);
+  if (output === undefined) warn(`it does not render with its default values: ${result}`);
+
+  const name = words
+    .map((word) => word.replace(/^./, (first) => first.toUpperCase()))
+    .join("")
+    .replace(/^(?:\d|Object$)/, "Chart$&");
+  const advice = output
+    ? [`With the default values, a kind that uses the class ${name} needs:`, ...suggestSettings(output.objects)].join(
+        "\n  ",
+      )
+    : `Use the class ${name} with your values, and slipway kinds render says what to add to creates.`;
+  const core = coreSpecifier(resolve(host.cwd, options.output));
+  return { file, text: moduleText(name, chart, archive, core), advice: `\n${advice}\n` };
+}
+
+function moduleText(name: string, chart: ChartValues, archive: string, core: string): string {
+  const { metadata } = chart;
+  const description = `The Helm chart ${metadata.name} ${metadata.version}. ${textAt(metadata, "description")}`;
+  return `${importLine("{ defineHelmChart, type ImportedChart as $Chart, type ImportedChartClass as $Class }", core)}
+export type ${name}Values = ${valuesType(chart)};
+
+export type ${name} = $Chart;
+
+${docComment(description, "")}export const ${name}: $Class<${name}Values> = /* @__PURE__ */ defineHelmChart(
+  "${archive}",
+);
+`;
+}

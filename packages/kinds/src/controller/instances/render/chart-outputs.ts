@@ -1,0 +1,39 @@
+/**
+ * `status.reconciled.charts` has a digest of what helm gave for each input. If the same input gives something else, helm has
+ * been upgraded, and applying that would change every instance at once.
+ */
+import { type KubernetesObject, objectAt, textAt } from "@slipway/objects";
+import type { Revision } from "../../../definition/revision.ts";
+import type { Fetched } from "../../../render/resolver.ts";
+
+export interface ChartOutputs {
+  /** For `status.reconciled.charts`: `INPUT=OUTPUT` for each chart, separated by spaces. */
+  readonly digests: string;
+  /** Whether the charts' objects stay as they are until the next revision or edit. */
+  readonly isPostponed: boolean;
+}
+
+export const postponedNote =
+  "This version of helm renders the chart differently, which waits for the next revision or an edit of the spec";
+
+/** The digests of the outputs from which the present children were made, by input. Empty after an edit or with a new revision. */
+export function appliedOutputs(instance: KubernetesObject, revision: Revision): ReadonlyMap<string, string> {
+  const reconciled = objectAt(instance, "status", "reconciled");
+  const isSame = reconciled.generation === instance.metadata.generation && reconciled.revision === revision.name;
+  const pairs = isSame ? textAt(reconciled, "charts").split(" ").filter(Boolean) : [];
+  return new Map(pairs.map((pair) => pair.split("=") as [string, string]));
+}
+
+/** Returns `undefined` for a render without charts. New values, such as a rotated secret, count as an edit. */
+export function compareOutputs(
+  fetched: readonly Fetched[],
+  applied: ReadonlyMap<string, string>,
+): ChartOutputs | undefined {
+  const present = fetched.flatMap(({ question, output }) =>
+    question.sort === "chart" ? [[question.input, output?.digest] as const] : [],
+  );
+  if (present.length === 0) return undefined;
+  const isPostponed =
+    present.every(([input]) => applied.has(input)) && present.some(([input, digest]) => applied.get(input) !== digest);
+  return { digests: [...(isPostponed ? applied : present)].map((pair) => pair.join("=")).join(" "), isPostponed };
+}

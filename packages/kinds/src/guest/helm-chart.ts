@@ -1,0 +1,47 @@
+/** The class of an imported Helm chart, as a bundle has it. Helm runs outside the sandbox. */
+import { Chart, type ImportedChartClass } from "@slipway/core";
+import { chartClass, parseChartUrl, plainValues } from "@slipway/core/internal";
+import { callHost } from "./host.ts";
+import { currentRender } from "./render-state.ts";
+
+const maxReleaseName = 53;
+
+export function defineHelmChart<Values>(archive: string): ImportedChartClass<Values> {
+  const { label } = parseChartUrl(archive);
+  const digest = callHost("hashText", "sha256", archive, "hex");
+  return chartClass((scope, _, props) => {
+    const { name, releases } = currentRender("A Helm chart");
+    const { releaseName = releaseNameOf(name), namespace = Chart.of(scope).namespace } = props;
+    if (!namespace) throw new Error("a Helm chart in a cluster-scoped kind needs the option namespace.");
+    const identity = [digest, namespace, releaseName].join();
+    if (releases.has(identity)) {
+      throw new Error(`this chart has a release named "${releaseName}" already. Give each one its own releaseName.`);
+    }
+    releases.add(identity);
+    const release = { releaseName, namespace, values: JSON.stringify(plainValues(props.values, refuseActiveText)) };
+    return {
+      releaseName,
+      objects: callHost("chart", digest, release) ?? callHost("askChart", digest, release, archive, label),
+    };
+  });
+}
+
+/** Charts put the release's name into those of Services, which have no dots and begin with a letter. */
+function releaseNameOf(instance: string): string {
+  if (instance.length <= maxReleaseName && /^[a-z][^.]*$/.test(instance)) return instance;
+  const start = instance.replaceAll(".", "-").replace(/^\d/, "n$&").slice(0, 20);
+  return `${start}-${callHost("hashText", "sha256", instance, "hex").slice(0, 8)}`;
+}
+
+/** Escaping cannot help, because a chart may evaluate a value once, twice or never. The text may be secret, so it is not quoted. */
+function refuseActiveText(text: string, place: string): void {
+  const [found] = /\{\{|[\n\r\u0085\u2028\u2029]/.exec(text) ?? [];
+  if (found === undefined) return;
+  const fact =
+    found === "{{"
+      ? '"{{", which a chart may run as a template'
+      : "a line break, which can add fields to a chart's objects";
+  throw new Error(
+    `${place} has ${fact}. Remove it. The kind's author can set such text with a patch, or mark their own with trusted() of the chart's class.`,
+  );
+}

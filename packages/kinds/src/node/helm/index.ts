@@ -1,0 +1,9 @@
+/** What `slipway import` needs to pack a chart and to try it as a kind would. Not part of the public surface. */
+export { pluralOf } from "../../author/settings.ts";
+export { compressCode } from "../../definition/packed-code.ts";
+export { capabilitiesOf } from "../../render/capabilities.ts";
+export type { ChartOutput } from "../../render/chart-read.ts";
+export { type ChartFiles, pathInChart, unpackChart, writeTar } from "./chart-files.ts";
+export { ChartRenderer } from "./chart-renderer.ts";
+export { templatesCalling, withoutOuterReferences } from "./offline-chart.ts";
+export { findHelm } from "./run-helm.ts";

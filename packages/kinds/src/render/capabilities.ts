@@ -1,0 +1,16 @@
+import { byCodeUnit, formatApiVersion, type GroupVersionKind } from "@slipway/objects";
+import { kubernetesVersion } from "@slipway/objects/internal";
+import { kubernetesKinds } from "@slipway/objects/kubernetes";
+import type { Capabilities } from "../definition/kind-definition.ts";
+
+/** Without arguments, these are the capabilities of the Kubernetes version that objects are checked against. */
+export function capabilitiesOf(
+  kinds: readonly GroupVersionKind[] = kubernetesKinds(),
+  kubeVersion: string = kubernetesVersion,
+): Capabilities {
+  const names = kinds.flatMap(({ group, version, kind }) => {
+    const apiVersion = formatApiVersion(group, version);
+    return [apiVersion, `${apiVersion}/${kind}`];
+  });
+  return { kubeVersion, apiVersions: [...new Set(names)].sort(byCodeUnit) };
+}
