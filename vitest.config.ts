@@ -29,7 +29,7 @@ export const heavy: readonly string[] = [
   "packages/apiserver/src/node/http/{listener,many-watchers,operation}.test.ts",
   "packages/apiserver/src/node/storage/{data-folder,sqlite-storage}.test.ts",
   "tests/cdk8s/large.test.ts",
-  "tests/charts/hooks.test.ts",
+  "tests/charts/{hooks,imported,in-kinds}.test.ts",
   "tests/cli/{data-folder,dev,history,serve}.test.ts",
   "tests/cli/synth-{failures,output,problems,programs}.test.ts",
   "tests/cluster/applies.test.ts",

@@ -17,6 +17,11 @@ import { checkNode, ensureBuilt, ensureInstalled, root, SetupError } from "./set
  */
 const suites = {
   "cert-manager": () => runWithOperator("cert-manager", "github.com/cert-manager/cert-manager"),
+  charts: () =>
+    runVitest(
+      ["tests/charts/imported", "tests/charts/in-kinds"],
+      ["env", `SLIPWAY_HELM=${buildPrograms("helm").trim().slice("helm ".length)}`],
+    ),
   cluster: runLongClusterFiles,
   conformance: () => runCommand("conformance/conformance", "--quick", "--jobs", "4"),
   install: () => runVitest(["--config", "vitest.e2e.config.ts", "tests/start/install"]),

@@ -1,7 +1,7 @@
 import { execFileSync, spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { Testing } from "@slipway/core";
+import { defineHelmChart, Testing } from "@slipway/core";
 import { renderKind } from "@slipway/inputs/render-kind";
 import { buildKind } from "@slipway/kinds/build";
 import { beforeAll, describe, expect, test } from "vitest";
@@ -63,8 +63,7 @@ ${wrong.map((each) => `// @ts-expect-error\n{ ${each} },\n`).join("")}];`,
     });
   });
 
-  test("the class works in a program", async () => {
-    const { defineHelmChart } = await import("@slipway/core");
+  test("the class works in a program", () => {
     const WebShop = defineHelmChart(/data:application[^"]*/.exec(readFileSync(generated, "utf8"))?.[0] ?? "");
     const chart = Testing.chart();
     const values = { greeting: "{{ .Release.Name }}", labels: { tier: null } };
@@ -115,7 +114,7 @@ ${wrong.map((each) => `// @ts-expect-error\n{ ${each} },\n`).join("")}];`,
     );
   });
 
-  test("a default password that is the chart's name hides neither a host nor a file", async () => {
+  test("a default password that is the chart's name may appear in the status", async () => {
     const module = kind("status", 'new WebShop(chart, "shop", { values }); return { host: "a-web-shop" };');
     expect((await render({}, module)).status).toEqual({ host: "a-web-shop" });
   });

@@ -1,4 +1,4 @@
-import { join } from "node:path";
+import { resolve } from "node:path";
 import { deploy } from "@slipway/deploy";
 import { buildKind } from "@slipway/kinds/build";
 import { controllerObjects, KindsController, kindDefinitionKind } from "@slipway/kinds/controller";
@@ -26,7 +26,7 @@ export const patience = { timeout: Number(process.env.SLIPWAY_PATIENCE_MS ?? 120
 
 const built = new Map<string, ReturnType<typeof buildKind>>();
 function build(module: string): ReturnType<typeof buildKind> {
-  if (!built.has(module)) built.set(module, buildKind(join(import.meta.dirname, "modules", `${module}.ts`)));
+  if (!built.has(module)) built.set(module, buildKind(resolve(import.meta.dirname, "modules", `${module}.ts`)));
   return built.get(module) as ReturnType<typeof buildKind>;
 }
 
@@ -35,7 +35,7 @@ export class Platform {
   readonly site: Site;
   readonly admin: KubeClient;
   readonly clock = createTestClock(new Date());
-  readonly renderer = createRenderer();
+  renderer = createRenderer();
   readonly logged: string[] = [];
   /** What the present controller has sent and received. */
   tap!: Tap;

@@ -26,6 +26,8 @@ export interface ReconcileOptions {
   readonly cause: PassCause;
   /** Whether the input is only a part of the children. The others stay as they are. @default false */
   readonly isPartial?: boolean | undefined;
+  /** Whether the objects that helm has rendered are only repaired, and not otherwise changed. @default false */
+  readonly postponesCharts?: boolean | undefined;
   /** Whether the input depends on other objects. A child without a record may then only seem unwanted. @default false */
   readonly readsCluster?: boolean | undefined;
   /** The uids of the children that are dropped only because a list has changed. They go at once, but data stays. @default none */

@@ -20,6 +20,7 @@ import { type ChildRecord, hasLabelsOf, indexChildren, isManagedBy, toEntry } fr
 import { type DropFacts, decideDropped } from "./dropped-child.ts";
 import { type Drift, type ExaminedChild, examineChild, type PassState } from "./examine-child.ts";
 import type { ReconcileOptions } from "./options.ts";
+import { unlessPostponed } from "./postponed-chart.ts";
 import { type PreparedPass, preparePass, setOf } from "./prepare-pass.ts";
 import { findRoom } from "./quota-room.ts";
 import { type ChildProblem, faultOf, type Refusal, refusalOf } from "./refusal.ts";
@@ -92,7 +93,7 @@ export async function planPass(
   };
   const { followed, ...restarting } = await followConfig(targets, live, options);
   const examined = await mapBounded(restarting.targets, concurrency, (target) =>
-    examineChild(target, state, client, options),
+    examineChild(target, state, client, options).then((child) => unlessPostponed(child, state, options)),
   );
   const children = options.checksCreations ? await excuseSwaps(examined, live, dropped, options) : examined;
   const problems = children.flatMap(({ problem }) => problem ?? []);

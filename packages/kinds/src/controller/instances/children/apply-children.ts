@@ -24,6 +24,7 @@ import { InstanceWriter } from "../instance-writer.ts";
 import { withListedData } from "../prune/held-data.ts";
 import { describeLeftBehind, findUnreachable, leavesNamespaceOpen } from "../prune/left-behind.ts";
 import { markIndirectEdit, reconciledAfter } from "../prune/pass-cause.ts";
+import { describePostponed } from "../render/chart-outputs.ts";
 import type { Rendered, RenderRequest } from "../render/render-instance.ts";
 import type { RunningKind } from "../running-kind.ts";
 import { mayHoldData, noteSecret, saveSecret } from "../secrets/generated-secret.ts";
@@ -111,7 +112,11 @@ export async function applyRendered(
   const dropped = children?.filter(({ prune }) => prune !== undefined) ?? [];
   const unwanted = dropped.length === 0 ? "" : `. No longer wanted: ${listSome(dropped.map(describeDropped))}`;
   const warnings = (result.warnings ?? []).slice(0, 5).map((each) => `. ${request.secrets.mask(each)}`);
-  const note = warnings.join("") + unwanted + describeLeftBehind(record?.children ?? [], objects);
+  const note =
+    warnings.join("") +
+    describePostponed(rendered.charts) +
+    unwanted +
+    describeLeftBehind(record?.children ?? [], objects);
   const cause = rendered.unserved ?? ([rendered.needs, waitingFor?.message].filter(Boolean).join("; ") || undefined);
   const report = { own: rendered.needs === undefined ? rendered.status : undefined, record, drift };
   if (cause === undefined) {

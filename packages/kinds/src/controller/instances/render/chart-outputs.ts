@@ -2,9 +2,11 @@
  * `status.reconciled.charts` has a digest of what helm gave for each input. If the same input gives something else, helm has
  * been upgraded, and applying that would change every instance at once.
  */
+
 import { type KubernetesObject, objectAt, textAt } from "@slipway/objects";
 import type { Revision } from "../../../definition/revision.ts";
 import type { Fetched } from "../../../render/resolver.ts";
+import { storedHooksOf } from "../hooks/stored-hooks.ts";
 
 export interface ChartOutputs {
   /** For `status.reconciled.charts`: `INPUT=OUTPUT` for each chart, separated by spaces. */
@@ -13,8 +15,12 @@ export interface ChartOutputs {
   readonly isPostponed: boolean;
 }
 
-export const postponedNote =
-  "This version of helm renders the chart differently, which waits for the next revision or an edit of the spec";
+/** A sentence to append to the instance's message, or nothing. */
+export function describePostponed(charts: ChartOutputs | undefined): string {
+  return charts?.isPostponed
+    ? ". Helm now renders the chart differently, which waits for the next revision or an edit of the spec"
+    : "";
+}
 
 /** The digests of the outputs from which the present children were made, by input. Empty after an edit or with a new revision. */
 export function appliedOutputs(instance: KubernetesObject, revision: Revision): ReadonlyMap<string, string> {
@@ -24,16 +30,23 @@ export function appliedOutputs(instance: KubernetesObject, revision: Revision): 
   return new Map(pairs.map((pair) => pair.split("=") as [string, string]));
 }
 
-/** Returns `undefined` for a render without charts. New values, such as a rotated secret, count as an edit. */
+/**
+ * Returns `undefined` for a render without charts. New values, such as a rotated secret, count as an edit. So does an install
+ * or upgrade whose hooks are unfinished, because a postponed pass runs none.
+ */
 export function compareOutputs(
   fetched: readonly Fetched[],
-  applied: ReadonlyMap<string, string>,
+  instance: KubernetesObject,
+  revision: Revision,
 ): ChartOutputs | undefined {
   const present = fetched.flatMap(({ question, output }) =>
     question.sort === "chart" ? [[question.input, output?.digest] as const] : [],
   );
   if (present.length === 0) return undefined;
+  const applied = appliedOutputs(instance, revision);
   const isPostponed =
-    present.every(([input]) => applied.has(input)) && present.some(([input, digest]) => applied.get(input) !== digest);
+    present.every(([input]) => applied.has(input)) &&
+    present.some(([input, digest]) => applied.get(input) !== digest) &&
+    !storedHooksOf(instance).record?.owed.length;
   return { digests: [...(isPostponed ? applied : present)].map((pair) => pair.join("=")).join(" "), isPostponed };
 }

@@ -179,7 +179,7 @@ async function render(
     changed,
     unlisted: isPartial ? undefined : await findUnlisted({ ...request, changed }, result, options, kind.recentLists),
     needs: needs && secrets.mask(needs),
-    charts: compareOutputs(result.fetched, appliedOutputs(parent.object, request.revision)),
+    charts: compareOutputs(result.fetched, parent.object, request.revision),
     ruleOf: verdicts && rulesFrom(verdicts, secrets),
   };
 }
