@@ -10,8 +10,12 @@ const results = new Map();
 
 /** @param {{ size: number, turns: number, log: (text: string) => void }} options */
 export async function run(options) {
+  return (await importSource("kinds/compare.ts")).compare(options, results);
+}
+
+/** Loads a TypeScript file of this folder, with the packages' sources. @param {string} path @returns {Promise<any>} */
+export async function importSource(path) {
   const resolve = { conditions: ["slipway-source", "module", "node", "default"], noExternal: [/slipway/] };
-  const source = fileURLToPath(new URL("kinds/compare.ts", import.meta.url));
-  const { module } = await runnerImport(source, { environments: { inline: { resolve } }, oxc: { target: "node20" } });
-  return /** @type {typeof import("./kinds/compare.ts")} */ (module).compare(options, results);
+  const source = fileURLToPath(new URL(path, import.meta.url));
+  return (await runnerImport(source, { environments: { inline: { resolve } }, oxc: { target: "node20" } })).module;
 }

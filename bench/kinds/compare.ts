@@ -12,12 +12,12 @@ import { median, row } from "../lib/statistics.mjs";
 import { childrenOf } from "./children.ts";
 import { bundles, pauseMs, timeEdit, timeEdits, timeRollout } from "./operate.ts";
 
-const here = dirname(fileURLToPath(import.meta.url));
-const slipway = join(here, "../../packages/cli/dist/bin.js");
-const workers = 16;
+export const here = dirname(fileURLToPath(import.meta.url));
+export const slipway = join(here, "../../packages/cli/dist/bin.js");
+export const workers = 16;
 const namespaces = Array.from({ length: 20 }, (_, index) => `tenant-${index}`);
 
-interface Figures {
+export interface Figures {
   readonly time: number;
   readonly cpu: number;
   readonly memory: number;
@@ -41,9 +41,9 @@ export type Results = Map<number, ReadonlyMap<string, readonly Figures[]>>;
 /** Larger sizes run once and without peers, and are compared with this one. */
 const largestWithPeers = 1000;
 
-type Contender = (cluster: RealCluster, client: KubeClient, size: number) => Promise<Figures>;
+export type Contender = (cluster: RealCluster, client: KubeClient, size: number) => Promise<Figures>;
 
-function instancesOf(size: number): { readonly name: string; readonly namespace: string }[] {
+export function instancesOf(size: number): { readonly name: string; readonly namespace: string }[] {
   return Array.from({ length: size }, (_, index) => ({
     name: `app-${index}`,
     namespace: namespaces[index % namespaces.length] ?? "",
@@ -61,7 +61,7 @@ const bareApplies: Contender = async (cluster, client, size) => {
 };
 
 /** From the first order until every instance is ready. */
-async function converge(
+export async function converge(
   cluster: RealCluster,
   client: KubeClient,
   size: number,
@@ -97,11 +97,15 @@ async function isBusy(pid: number): Promise<boolean> {
   return cpuMs(pid) - before > pauseMs / 5;
 }
 
-async function untilIdle(pid: number): Promise<void> {
+export async function untilIdle(pid: number): Promise<void> {
   for (let before = Number.NEGATIVE_INFINITY; cpuMs(pid) - before > 30; await sleep(1_000)) before = cpuMs(pid);
 }
 
-function start(command: string, args: readonly string[], { kubeconfig }: RealCluster): ChildProcess & AsyncDisposable {
+export function start(
+  command: string,
+  args: readonly string[],
+  { kubeconfig }: RealCluster,
+): ChildProcess & AsyncDisposable {
   // The allocator's setting is that of the Dockerfile.
   const child = spawn(command, args, {
     env: { ...process.env, KUBECONFIG: kubeconfig, MALLOC_MMAP_THRESHOLD_: "32768" },
@@ -209,7 +213,7 @@ const kro: Contender = async (cluster, client, size) => {
 };
 
 /** Each run has a cluster of its own. */
-async function measure(contender: Contender, size: number): Promise<Figures> {
+export async function measure(contender: Contender, size: number): Promise<Figures> {
   await using cluster = await startRealCluster();
   await using client = await connect({ kubeconfig: cluster.kubeconfig, env: {} });
   for (const name of namespaces) await client.create({ apiVersion: "v1", kind: "Namespace", metadata: { name } });
