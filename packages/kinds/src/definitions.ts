@@ -6,4 +6,5 @@ export { withdrawnOf } from "./definition/definition-status.ts";
 export { installedFormat } from "./definition/format.ts";
 export { type KindDefinition, kindDefinitionKind, kindsNamespace, kindUser } from "./definition/kind-definition.ts";
 export { formatKey, isNameOf, simulatedAnnotation } from "./definition/names.ts";
+export { protectionObjects, servesProtection, withoutProtection } from "./definition/protection-policy.ts";
 export { isPaused } from "./rollout-model/instance.ts";

@@ -5,10 +5,11 @@ import { defineKind } from "slipway/kinds";
 export default defineKind({
   apiVersion: "nested.example/v1",
   kind: "Stack",
-  spec: { type: "object", properties: { fails: { type: "boolean" } } },
+  spec: { type: "object", properties: { fails: { type: "boolean" }, drops: { type: "boolean" } } },
   config: { type: "object", properties: { nests: { type: "string", default: "Database" } } },
   creates: ["configmaps", "databases.nested.example"],
   render(chart, { name, spec, config }) {
+    if (spec.drops) return;
     const inner = new ApiObject(chart, "inner", {
       apiVersion: "nested.example/v1",
       kind: config.nests,

@@ -5,6 +5,7 @@ import type { Removal } from "../model/change.ts";
 import { type HookStep, isBefore } from "../model/hook.ts";
 import { masked } from "../model/printable-step.ts";
 import { isNamespace } from "../model/target.ts";
+import { hasProtected } from "../plan/protected-members.ts";
 import { confirmRemovals, planRemovals } from "../plan/prune.ts";
 import { keepDeleteHooks, planDeleteHooks } from "./keep-delete-hooks.ts";
 import type { DeleteOptions } from "./options.ts";
@@ -26,7 +27,7 @@ export async function removeSet(run: Run, confirm: DeleteOptions["confirm"]): Pr
   );
   const pruning = { ...run.context, set, kinds, desired: new Map(), mayDelete, isDeletion: true };
   const removals = await planRemovals(stored.record, present, pruning);
-  const hooks = await planDeleteHooks(stored.hooks, run);
+  const hooks = hasProtected(removals) ? [] : await planDeleteHooks(stored.hooks, run);
   if (confirm !== undefined && !(await run.ask(() => confirm(removals.map(masked), hooks.map(masked))))) return;
   if (stored.parent === undefined) return run.finish();
 
@@ -35,6 +36,7 @@ export async function removeSet(run: Run, confirm: DeleteOptions["confirm"]): Pr
   const home = await run.locked(stored, async (isStale) => {
     if (isStale) return undefined;
     const current = await confirmRemovals(removals, stored.record, pruning);
+    if (hasProtected(current)) return current.filter(({ action }) => action === "blocked"); // they are only reported
     await removeMembers(
       current.filter((removal) => !isHome(removal)),
       hooks,

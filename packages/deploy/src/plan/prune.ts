@@ -23,6 +23,7 @@ import type { Removal } from "../model/change.ts";
 import { isNamespace, keyOf, type Target } from "../model/target.ts";
 import { protectKindsInUse } from "./kinds-in-use.ts";
 import type { PlanOptions } from "./options.ts";
+import { blockProtected } from "./protected-members.ts";
 import {
   checkSetLimit,
   isExpendable,
@@ -57,7 +58,8 @@ export async function planRemovals(
     if (survey.unserved.has(key)) return planUnserved(entry.ref, options);
     return considerClaims(judgeMember(entry, live, options), options);
   });
-  const candidates = options.isDeletion ? judged : await protectKindsInUse(judged, targets, options);
+  const allowed = await blockProtected(judged, options);
+  const candidates = options.isDeletion ? allowed : await protectKindsInUse(allowed, targets, options);
   const deletions = candidates.filter(({ action }) => action === "delete").length;
   const tooMany = options.isDeletion ? undefined : checkSetLimit(deletions, record.size, options);
   const removals =

@@ -8,6 +8,7 @@ import {
   controllerSet,
   kindDefinitionKind,
   kindUser,
+  protectionObjects,
 } from "@slipway/kinds/definitions";
 import { watchUntil } from "@slipway/kinds/operations";
 import { ApiStatusError, type KubeClient, type KubernetesObject } from "@slipway/objects";
@@ -36,7 +37,11 @@ const permanentLease: KubernetesObject = {
 /** Installs the controller's objects. Its code and the sandbox are loaded once there is a definition. */
 export async function runEmbeddedController(options: EmbeddedOptions): Promise<AsyncDisposable> {
   const { client, host, identity } = options;
-  for (const object of [...controllerObjects, ...(identity === undefined ? [permanentLease] : [])]) {
+  for (const object of [
+    ...controllerObjects,
+    ...protectionObjects,
+    ...(identity === undefined ? [permanentLease] : []),
+  ]) {
     await client.apply(object, { fieldManager: fieldManagerOf(controllerSet), force: true }).catch((error: unknown) => {
       if (!ApiStatusError.isApiStatusError(error)) throw error;
       host.logError("kinds", error.message); // everything else can still be served

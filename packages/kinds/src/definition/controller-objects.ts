@@ -50,6 +50,9 @@ export const controllerObjects: readonly KubernetesObject[] = [
     // Without `escalate` and `bind`, it can grant only what it has.
     rule(rbac, ["clusterroles", "clusterrolebindings"], ["get", "create"]),
     rule("autoscaling", ["horizontalpodautoscalers"], ["list"]),
+    // A protected instance says whether its Namespace is protected, and whether the policy is installed.
+    rule("", ["namespaces"], ["get", "list", "watch"]),
+    rule("admissionregistration.k8s.io", ["validatingadmissionpolicybindings"], ["get", "list", "watch"]),
   ]),
   ...roleAndBinding("Role", [
     rule("apps", ["controllerrevisions"], ["list", "watch", "create", "patch", "delete"]),

@@ -5,6 +5,12 @@ import { pause, refOf } from "@slipway/objects/cluster";
 import { controllerObjects, controllerSet } from "../definition/controller-objects.ts";
 import { installedFormat, latestFormat } from "../definition/format.ts";
 import { kindDefinitionCrd, kindDefinitionCrdRef } from "../definition/kind-definition-crd.ts";
+import {
+  protectionBinding,
+  protectionObjects,
+  servesProtection,
+  withoutProtection,
+} from "../definition/protection-policy.ts";
 
 /** Creates what `slipway install --kinds` would, except the pods, so that a kubeconfig is all that a controller needs. */
 export async function setUpController(
@@ -29,8 +35,27 @@ export async function setUpController(
     onProgress(`${title}: created`);
   }
   await upgrade(client, onProgress, signal);
+  await protect(client, onProgress, signal);
   while (conditionOf(await client.get(kindDefinitionCrdRef, { signal }), "Established")?.status !== "True")
     await pause(100, signal);
+}
+
+/** Creates the policy for protected objects, and the controller's rights to report on it. The controller also runs without them. */
+async function protect(client: KubeClient, onProgress: (line: string) => void, signal: AbortSignal): Promise<void> {
+  if (!servesProtection(await client.kinds({ signal }))) return onProgress(withoutProtection);
+  try {
+    if ((await client.get(protectionBinding, { signal })) !== undefined) return;
+    // The binding goes last, because it marks this as done.
+    for (const object of [...controllerObjects.filter(({ kind }) => kind === "ClusterRole"), ...protectionObjects]) {
+      await client.apply(object, { fieldManager: fieldManagerOf(controllerSet), force: true, signal });
+      if (protectionObjects.includes(object)) onProgress(`${formatReference(refOf(object))}: created`);
+    }
+  } catch (error) {
+    if (!hasReason(error, "Forbidden")) throw error;
+    onProgress(
+      `the policy ${protectionBinding.name} is missing or cannot be read. To install it: slipway install --kinds`,
+    );
+  }
 }
 
 /** Brings the objects of an earlier release up to date. Without the rights for that, the controller runs with them as they are. */

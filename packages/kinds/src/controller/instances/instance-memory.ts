@@ -56,6 +56,7 @@ export class InstanceMemories {
     if (known !== undefined && known.uid === instance?.metadata.uid) return known;
     this.#memories.delete(key);
     kind.lookups.forget(key);
+    kind.protectors.forget(key);
     if (instance === undefined) {
       this.#keysById.delete(instanceIdOf(parseKey(key), kind.name));
       return undefined;

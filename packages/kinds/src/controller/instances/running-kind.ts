@@ -70,6 +70,8 @@ export class RunningKind implements AsyncDisposable {
   readonly instances: InstanceCache;
   readonly children: ChildCache;
   readonly lookups: LookupWatches;
+  /** The Namespaces, parents and policy of protected instances. These watches begin with the first such instance. */
+  readonly protectors: LookupWatches;
   readonly specs: RevisionSpecs;
   readonly readBudget: ReadBudget;
   readonly recentLists: RecentLists;
@@ -108,6 +110,10 @@ export class RunningKind implements AsyncDisposable {
     this.lookups = new LookupWatches(childClient, read, signal, {
       changed: (key) => listener.lookupChanged(key),
       stateChanged: () => listener.stateChanged(),
+    });
+    this.protectors = new LookupWatches(client, [], signal, {
+      changed: (key) => listener.lookupChanged(key),
+      stateChanged: () => {},
     });
     this.#instanceStore.onStateChange(() => listener.stateChanged());
   }
@@ -150,7 +156,12 @@ export class RunningKind implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     this.#stop();
-    await Promise.all([this.cluster.ended(), this.#childCluster.ended(), this.lookups.ended()]);
+    await Promise.all([
+      this.cluster.ended(),
+      this.#childCluster.ended(),
+      this.lookups.ended(),
+      this.protectors.ended(),
+    ]);
   }
 }
 

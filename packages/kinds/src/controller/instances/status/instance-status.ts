@@ -19,6 +19,7 @@ import type { Revision } from "../../../definition/revision.ts";
 import { controllerStatusFields } from "../../../definition/status-schema.ts";
 import { revisionChangeAfter } from "../../../rollout-model/blame.ts";
 import { conditionsFor, isTooLarge, writeStatus } from "../../conditions.ts";
+import { withProtection } from "../protection.ts";
 import type { AppliedReads } from "../prune/applied-reads.ts";
 import { saveRecord } from "../restore/restore-instance.ts";
 import type { RunningKind } from "../running-kind.ts";
@@ -65,7 +66,8 @@ export async function reportInstance(
   kind: RunningKind,
 ): Promise<KubernetesObject> {
   const { client, host, signal } = kind.options;
-  const found = statusOf(instance, report, assigned, formatTime(host.now()));
+  const now = formatTime(host.now());
+  const found = await withProtection(instance, statusOf(instance, report, assigned, now), now, kind);
   const { definition } = kind.state;
   const isAuthors = "revisionChange" in objectAt(definition.spec.schema.status, "properties");
   const revisionChange = isAuthors ? undefined : revisionChangeAfter(instance, found, definition);

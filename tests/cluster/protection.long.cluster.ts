@@ -1,0 +1,4 @@
+import { protectionCases } from "../kinds/protection.ts";
+import { real, usePlatform } from "../kinds/sites.ts";
+
+protectionCases(usePlatform(real));
