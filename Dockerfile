@@ -15,6 +15,7 @@ RUN npm ci --ignore-scripts --no-audit && mv package node_modules/slipway
 # The controller renders the charts of kinds with this helm. The checksum covers Helm's source, whose go.sum covers its libraries.
 FROM --platform=$BUILDPLATFORM golang:1.26 AS helm
 ARG TARGETARCH
+ARG GOPROXY
 ENV VERSION=v4.2.0 CHECKSUM=h1:J+0TmTtPK2NuS6z9Z2WOcIX0nGGJylokEZLt0fi0X4U=
 RUN go mod download -json helm.sh/helm/v4@$VERSION | grep -F "$CHECKSUM"
 RUN cd "$(go env GOMODCACHE)/helm.sh/helm/v4@$VERSION" && CGO_ENABLED=0 GOARCH=$TARGETARCH \

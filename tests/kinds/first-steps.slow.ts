@@ -18,7 +18,7 @@ const saying = (code: number, text: string) => ({ code, text: expect.stringConta
 
 test("a project's only kind needs no argument, and a kind answers to its module and to its name", async () => {
   expect(await run("plan")).toEqual(saying(2, "no input given. Pass a kind module"));
-  expect(await run("init --kind")).toEqual(saying(0, "npx slipway dev"));
+  expect(await run("init --kind")).toEqual(saying(0, "node_modules/.bin/slipway dev"));
   await using dev = await startServing(folder.path, ["dev", "--port", "0"], "kubectl get");
   expect(dev.stdout()).toContain("Written in TypeScript: WebApp.\n");
   expect(dev.stdout()).toContain("  kubectl apply -f shop.yaml\n");

@@ -91,6 +91,7 @@ describe("the tarball", () => {
     expect((await list(tarball)).filter((file) => /\.node$|node_modules|\/src\/|\.test\.|\.map$/.test(file))).toEqual(
       [],
     );
+    expect(await list(tarball)).toContain("package/docs/reference/installation.md");
     const separate = (await readdir(join(user.home, "separate"))).filter((name) => name.startsWith("slipway-"));
     for (const file of [tarball, ...separate.map((name) => join("separate", name))])
       expect(await list(file), file).toEqual(expect.arrayContaining(["package/LICENSE", "package/NOTICE"]));

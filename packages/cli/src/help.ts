@@ -46,7 +46,7 @@ const firstSteps = `
 Start here, without a cluster:
   slipway init --kind my-kind
   cd my-kind && npm install
-  npx slipway dev`;
+  node_modules/.bin/slipway dev`;
 
 /** For the commands that launch a set. Flags that are not listed go under the last heading. */
 const flagGroups: Readonly<Record<string, string>> = {

@@ -32,8 +32,7 @@ async function init(folder: string, isKind: boolean, host: CliHost): Promise<0> 
   stdout.write("imports/ (types for all built-in kinds)\n");
   const manager = existsSync(join(folder, "pnpm-lock.yaml")) ? "pnpm" : "npm";
   stdout.write(`\nNext, in the project folder: ${manager} install && ${manager} run ${isKind ? "render" : "synth"}\n`);
-  if (isKind)
-    stdout.write(`To run the kind without a cluster: ${manager === "npm" ? "npx" : "pnpm exec"} slipway dev\n`);
+  if (isKind) stdout.write("To run the kind without a cluster: node_modules/.bin/slipway dev\n");
   return exitCodes.success;
 }
 

@@ -92,7 +92,7 @@ function firstOrder(definitions: readonly KubernetesObject[], { hasExample, modu
 
 /** Only what works as it stands. */
 function firstSteps(definitions: readonly string[], { hasExample, cwd }: Surroundings): string[] {
-  const command = existsSync(join(cwd, "node_modules/.bin/slipway")) ? "npx slipway" : "slipway";
+  const command = existsSync(join(cwd, "node_modules/.bin/slipway")) ? "node_modules/.bin/slipway" : "slipway";
   const program = existsSync(join(cwd, "main.ts")) ? [`${command} apply main.ts`] : [];
   const [first] = definitions;
   if (!hasExample) {
