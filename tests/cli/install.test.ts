@@ -6,9 +6,13 @@ import { main } from "@slipway/cli";
 import { kindDefinitionKind } from "@slipway/kinds/definitions";
 import { type JsonObject, type KubernetesObject, objectAt, objectsAt, textsAt } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
+import { readManifests } from "@slipway/objects/yaml";
 import { afterEach, beforeEach, expect, test } from "vitest";
+import { preparePart } from "../../packages/install/src/index.ts";
+import { companyValues, parts } from "../install/values.ts";
 import { serve } from "../kube-client/test-server.ts";
 import { streams } from "../support/dev-run.ts";
+import { kindFolder } from "../support/kind-folder.ts";
 
 let cluster: TestCluster;
 let server: Awaited<ReturnType<typeof serve>>;
@@ -298,4 +302,81 @@ test("doctor notices the role and the CRD of release a745aaa0, and one command u
   });
   await makeAvailable(controller);
   expect(await slipway("doctor")).toEqual(healthy);
+});
+
+const folder = kindFolder();
+const dashboard = { ...deployment, namespace: "slipway-dashboard", name: "slipway-dashboard" };
+const loginFlags =
+  "--oidc-issuer-url=https://login.example --oidc-client-id=portal --public-url=https://portal.example";
+
+test.for(parts)("$flags takes a values file, and names no user by itself", async ({ flags, own: [own] }) => {
+  expect((await slipway(`${flags} --image=a --export`)).text).not.toMatch(/runAsUser|fsGroup/);
+  const { code, text } = await slipway(
+    `${flags} --export --values ${companyValues} --values ${folder.write("own.json", JSON.stringify(own))}`,
+  );
+  expect(code, text).toBe(0);
+  const objects = readManifests(text, { source: flags }).map(({ object }) => object);
+  const spec = objectAt(
+    objects.find(({ kind }) => kind === "Deployment"),
+    "spec",
+  );
+  expect(spec).toMatchObject({
+    replicas: 3,
+    template: {
+      metadata: { labels: { team: "platform", "cost-centre": "0042", ...objectAt(spec, "selector", "matchLabels") } },
+      spec: { nodeSelector: { pool: "platform" }, imagePullSecrets: [{ name: "registry" }] },
+    },
+  });
+  expect(spec).toHaveProperty("template.spec.containers.0.resources.limits", { cpu: 2 });
+});
+
+test.for([
+  ["nodeSelectr: {}", "v.yaml: nodeSelectr: there is no such value. Did you mean nodeSelector?"],
+  ["podLabels: { a: 1 }", "v.yaml: podLabels.a: expected a string"],
+  ["- a", "v.yaml: the values: expected a map"],
+  ["oidc: { sessionKey: short }", "oidc.sessionKey: expected 32 or more characters"],
+  ["publicUrl: http://portal.example", "publicUrl: expected an address that begins with https://"],
+  ["oidc: { issuerUrl: 'https://a' }", "oidc.issuerUrl needs oidc.clientId"],
+  ["ingress: { enabled: true }", "ingress.enabled needs oidc.issuerUrl"],
+] as const)("the values %s are refused", async ([values, message]) => {
+  const result = await slipway(`${install} --dashboard --values ${folder.write("v.yaml", values)}`);
+  expect(result).toEqual({ code: 2, text: expect.stringContaining(message) });
+  expect(created).toEqual([]);
+});
+
+test("an upgrade keeps the values and the login's secrets, and another issuer does not get the client's", async () => {
+  const run = async (flags: string) => {
+    const { code, text } = await slipway(`${install} --dashboard --no-wait ${flags}`);
+    expect(code, text).toBe(0);
+    expect(text + JSON.stringify(await cluster.client.get(dashboard))).not.toContain("hidden-word");
+    return objectAt(await cluster.client.get({ ...dashboard, group: "", kind: "Secret" }), "data");
+  };
+  const file = folder.write("v.yaml", "oidc: { clientSecret: hidden-word }\nnodeSelector: { pool: a }");
+  const first = await run(`${loginFlags} --values ${file}`);
+  expect(first["client-secret"]).toBe(btoa("hidden-word"));
+  const pods = async () => objectAt(await cluster.client.get(dashboard), "spec", "template");
+  const before = await pods();
+  expect(JSON.stringify(before)).not.toContain("--behind-proxy");
+  expect(await run("--replicas=1")).toEqual(first);
+  expect(await pods()).toEqual(before);
+  expect(await run("--oidc-issuer-url=https://other.example")).toEqual({
+    client: expect.any(String),
+    "client-secret": "",
+    "session-key": first["session-key"],
+  });
+  await run(`--values ${folder.write("v.yaml", "")}`);
+  expect(JSON.stringify(await pods())).toContain("--behind-proxy");
+  expect(await run(loginFlags)).toHaveProperty("session-key", first["session-key"]);
+});
+
+test("a cluster without admission policies gets none, and a warning", async () => {
+  const kinds = (await cluster.client.kinds()).filter(({ kind }) => !kind.includes("AdmissionPolicy"));
+  const client = { ...cluster.client, kinds: async () => kinds };
+  const warnings: string[] = [];
+  const { compiled } = await preparePart("controller", { ...controller, image: "a" }, client, (text) =>
+    warnings.push(text),
+  );
+  expect(JSON.stringify(compiled)).not.toContain("slipway-protection");
+  expect(warnings).toEqual([expect.stringContaining("needs Kubernetes 1.30")]);
+  expect((await slipway("install --kinds --image=a")).text).toContain("ValidatingAdmissionPolicy/slipway-protection");
 });

@@ -1,4 +1,8 @@
-export { writeHelmChart } from "./manifests/helm-chart.ts";
-export { defaultPort } from "./manifests/server-chart.ts";
-export { defaultSets, exportPart, type Part, preparePart } from "./parts.ts";
-export { defaultReplicas, lowestPort } from "./prepare-server.ts";
+export { handOverToHelm } from "./hand-over.ts";
+export { writeHelmChart } from "./helm-chart.ts";
+export type { Part } from "./manifests/charts.ts";
+export { defaultReplicas } from "./manifests/part-chart.ts";
+export { defaultPort, lowestPort } from "./manifests/server-chart.ts";
+export { defaultSets, exportPart, preparePart } from "./parts.ts";
+export { type PartSettings, readValues } from "./settings.ts";
+export { readGivenFile } from "./values/read-values.ts";

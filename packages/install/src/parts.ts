@@ -1,14 +1,23 @@
 /** The three parts of Slipway that can be installed in a cluster: where each goes, and its objects. */
-import { App } from "@slipway/core";
-import { controllerName, controllerSet } from "@slipway/kinds/definitions";
-import { type Compiled, type KubeClient, numberAt } from "@slipway/objects";
-import { ControllerChart } from "./manifests/controller-chart.ts";
-import { DashboardChart, dashboardName } from "./manifests/dashboard-chart.ts";
-import { defaultPort, ServerChart, type ServerChartProps } from "./manifests/server-chart.ts";
-import { defaultReplicas, prepareCleanUp, readServerSettings } from "./prepare-server.ts";
+import { ApiObject, type ApiObjectProps, App, Chart } from "@slipway/core";
+import { controllerSet, servesProtection, withoutProtection } from "@slipway/kinds/definitions";
+import {
+  type Compiled,
+  type JsonObject,
+  type KubeClient,
+  type KubernetesObject,
+  memberAt,
+  objectsAt,
+  SlipwayError,
+  textAt,
+} from "@slipway/objects";
+import { charts, type Part } from "./manifests/charts.ts";
+import { dashboardName, hasOwnSecret, withSecrets } from "./manifests/login-secret.ts";
+import { kept } from "./manifests/part-chart.ts";
+import { fillIn } from "./manifests/template.ts";
+import { prepareCleanUp, readServerSettings } from "./prepare-server.ts";
 import { deploymentKind } from "./read-installation.ts";
-
-export type Part = "server" | "controller" | "dashboard";
+import { completeValues, formatStoredValues, givenValues, type PartSettings, valuesAnnotation } from "./settings.ts";
 
 /** The set that tracks each part's objects by default. Other parts of Cozystack look for the server in `cozy-system`. */
 export const defaultSets: Readonly<Record<Part, { readonly name: string; readonly namespace: string }>> = {
@@ -17,26 +26,23 @@ export const defaultSets: Readonly<Record<Part, { readonly name: string; readonl
   dashboard: { name: dashboardName, namespace: dashboardName },
 };
 
-/** A setting that is not given keeps its installed value, or else gets its default. */
-export interface PartSettings {
-  readonly namespace: string;
-  readonly image: string;
-  readonly replicas?: number | undefined;
-  /** The port of the server's pods. */
-  readonly port?: number | undefined;
-  /** Whether cert-manager issues the server's certificate. */
-  readonly certManager?: boolean | undefined;
-}
-
 export interface PreparedPart {
   readonly compiled: readonly Compiled[];
+  /** The values that were given, now or earlier. */
+  readonly values?: JsonObject;
   /** Removes what would harm the cluster if it stayed after a failed installation. */
   cleanUp(): Promise<void>;
 }
 
 /** The manifests of a part as YAML, for a cluster of which nothing is known. */
-export function exportPart(part: Part, settings: PartSettings): string {
-  return appOf(part, settings).synthYaml();
+export function exportPart(part: Part, settings: PartSettings, warn?: (text: string) => void): string {
+  const values = completeValues(part, givenValues(part, settings));
+  if (hasOwnSecret(values) && textAt(values, "oidc", "sessionKey") === "") {
+    warn?.(
+      "each export has a new session key, which signs everybody out. Set oidc.existingSecret or SLIPWAY_SESSION_KEY.",
+    );
+  }
+  return appOf(part, settings.namespace, withSecrets(values)).synthYaml();
 }
 
 /**
@@ -51,21 +57,56 @@ export async function preparePart(
   warn: (text: string) => void,
 ): Promise<PreparedPart> {
   const { namespace } = settings;
-  if (part === "server") {
-    const app = appOf(part, { ...settings, ...(await readServerSettings({ client, namespace }, settings, warn)) });
-    return { cleanUp: await prepareCleanUp(client, warn), compiled: app.compile() };
+  const place = { namespace, name: charts[part].workload };
+  const asked = givenValues(part, settings, await client.get({ ...deploymentKind, ...place }));
+  const server = part === "server" ? await readServerSettings({ client, namespace }, asked, warn) : undefined;
+  const given = { ...asked, ...server?.values };
+  let values = completeValues(part, given);
+  const kinds = await client.kinds();
+  for (const name of ["serviceMonitor", "prometheusRule"]) {
+    if (!memberAt(values, name, "enabled") || kinds.some(({ group }) => group === "monitoring.coreos.com")) continue;
+    const message = `${name}.enabled: the Prometheus Operator is not installed. Install it first, or remove the value.`;
+    throw new SlipwayError(message, { code: "USAGE" });
   }
-  const name = part === "controller" ? controllerName : dashboardName;
-  const deployment = await client.get({ ...deploymentKind, namespace, name });
-  const replicas = settings.replicas ?? (numberAt(deployment, "spec", "replicas") || defaultReplicas);
-  return { compiled: appOf(part, { ...settings, replicas }).compile(), cleanUp: async () => {} };
+  if (memberAt(values, "protection", "enabled") && !servesProtection(kinds)) {
+    warn(withoutProtection);
+    values = { ...values, protection: { enabled: false } };
+  }
+  if (hasOwnSecret(values))
+    values = withSecrets(values, await client.get({ group: "", version: "v1", kind: "Secret", ...place }));
+  return {
+    compiled: appOf(part, namespace, values, server?.crds, formatStoredValues(given)).compile(),
+    values: given,
+    cleanUp: part === "server" ? await prepareCleanUp(client, warn) : async () => {},
+  };
 }
 
-const charts = { server: ServerChart, controller: ControllerChart, dashboard: DashboardChart };
-
-function appOf(part: Part, settings: PartSettings & Pick<ServerChartProps, "crds">): App {
-  const { replicas = defaultReplicas, port = defaultPort } = settings;
+function appOf(
+  part: Part,
+  namespace: string,
+  values: JsonObject,
+  crds: readonly KubernetesObject[] = [],
+  stored?: string,
+): App {
+  const { workload, objects } = charts[part];
+  // Any other namespace of the dashboard is the user's own.
+  const hasNamespace = part !== "dashboard" || namespace === dashboardName;
+  const home: KubernetesObject[] = hasNamespace
+    ? [{ apiVersion: "v1", kind: "Namespace", metadata: { name: namespace } }]
+    : [];
+  // Uninstalling these would delete what users have put in them.
+  const holders = [...home, ...crds].map(({ apiVersion, kind, metadata: { name, annotations }, spec }) => {
+    const labels = part === "server" ? { app: workload } : undefined;
+    return { apiVersion, kind, metadata: { name, labels, annotations: { ...annotations, ...kept } }, spec };
+  });
   const app = new App();
-  new charts[part](app, part, { ...settings, replicas, port });
+  const chart = new Chart(app, part);
+  const all = [...holders, ...objectsAt(fillIn(objects(), { ...values, namespace }))] as ApiObjectProps[];
+  const created = all.map((object) => new ApiObject(chart, `${object.kind}-${object.metadata?.name}`, object));
+  for (const deployment of created.filter(({ kind }) => kind === "Deployment")) {
+    if (stored !== undefined) deployment.metadata.addAnnotation(valuesAnnotation, stored);
+    // An APIService without a ready server blocks the deletion of every namespace.
+    for (const object of created) if (object.kind === "APIService") object.addDependency(deployment);
+  }
   return app;
 }

@@ -1,26 +1,22 @@
 import { definitionKind, releaseKind } from "@slipway/applications";
 import { readCustomResourceDefinitions } from "@slipway/applications/node";
 import { apiServiceKind, serverName } from "@slipway/applications/serve";
-import { conditionOf, type KubeClient, type KubernetesObject, numberAt, SlipwayError, textAt } from "@slipway/objects";
-import { defaultPort, type ServerChartProps } from "./manifests/server-chart.ts";
-import { flagOf, type InstallationPlace, readApiServices, readDeployment, readPod } from "./read-installation.ts";
-
-/** The lowest port that the pods can listen on, since they do not run as root. */
-export const lowestPort = 1024;
+import {
+  conditionOf,
+  type JsonObject,
+  type KubeClient,
+  type KubernetesObject,
+  SlipwayError,
+  textAt,
+} from "@slipway/objects";
+import { defaultPort, lowestPort } from "./manifests/server-chart.ts";
+import { flagOf, type InstallationPlace, readApiServices, readPod } from "./read-installation.ts";
 
 const crdKind = { group: "apiextensions.k8s.io", version: "v1", kind: "CustomResourceDefinition" } as const;
 
 /** The CustomResourceDefinitions that come with the server. Flux and Cilium install their own. */
 export async function readOwnCrds(): Promise<KubernetesObject[]> {
   return (await readCustomResourceDefinitions()).filter((crd) => textAt(crd, "spec", "group") === definitionKind.group);
-}
-
-export const defaultReplicas = 2;
-
-interface GivenSettings {
-  readonly replicas?: number | undefined;
-  readonly port?: number | undefined;
-  readonly certManager?: boolean | undefined;
 }
 
 /**
@@ -31,9 +27,9 @@ interface GivenSettings {
  */
 export async function readServerSettings(
   place: InstallationPlace,
-  given: GivenSettings,
+  given: JsonObject,
   warn: (text: string) => void,
-): Promise<Pick<ServerChartProps, "replicas" | "port" | "certManager" | "crds">> {
+): Promise<{ readonly values: JsonObject; readonly crds: readonly KubernetesObject[] }> {
   const [kinds, pod, crds] = await Promise.all([place.client.kinds(), readPod(place), crdsToApply(place.client)]);
   const hasCertManager = kinds.some(({ group, kind }) => group === "cert-manager.io" && kind === "Certificate");
   if (given.certManager === true && !hasCertManager) {
@@ -50,9 +46,10 @@ export async function readServerSettings(
   const installedPort = Number(flagOf(pod, "--secure-port"));
   return {
     crds,
-    replicas: given.replicas ?? (numberAt(await readDeployment(place), "spec", "replicas") || defaultReplicas),
-    port: given.port ?? (installedPort >= lowestPort ? installedPort : defaultPort),
-    certManager: given.certManager ?? (hasCertManager && flagOf(pod, "--tls-cert-file") !== undefined),
+    values: {
+      port: given.port ?? (installedPort >= lowestPort ? installedPort : defaultPort),
+      certManager: given.certManager ?? (hasCertManager && flagOf(pod, "--tls-cert-file") !== undefined),
+    },
   };
 }
 

@@ -1,32 +1,33 @@
 import { resolve } from "node:path";
+import type { PlanOptions } from "@slipway/deploy";
 import {
   defaultPort,
   defaultReplicas,
   defaultSets,
   exportPart,
+  handOverToHelm,
   lowestPort,
   type Part,
+  type PartSettings,
   preparePart,
   writeHelmChart,
 } from "@slipway/install";
+import { formatReference, SlipwayError, textAt } from "@slipway/objects";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import type { CliCommand } from "../command.ts";
 import { type ExitCode, exitCodes } from "../exit-codes.ts";
+import { readSettings, type SettingFlags } from "../flags/install-settings.ts";
 import { addConnectionFlags, type ClusterFlags, openCluster } from "../flags/set-flags.ts";
 import type { CliHost } from "../host.ts";
 import { addRunFlags, launch, type RunFlags } from "../launch/launch.ts";
+import { confirmed } from "../plan/confirm.ts";
 import { slipwayVersion } from "../version.ts";
 
-export interface InstallFlags extends ClusterFlags, RunFlags {
-  readonly image: string;
-  /** `undefined` if the flag is not given. */
-  readonly replicas: number | undefined;
-  readonly port?: number;
-  /** `undefined` if neither flag is given. */
-  readonly certManager: boolean | undefined;
+export interface InstallFlags extends ClusterFlags, RunFlags, SettingFlags {
   readonly adopt?: boolean;
   readonly export?: boolean;
   readonly chart?: string;
+  readonly handOver?: boolean;
   readonly kinds?: boolean;
   readonly dashboard?: boolean;
 }
@@ -47,17 +48,28 @@ export const installCommand: CliCommand = {
       .addOption(
         new Option(
           "--dashboard",
-          `install the dashboard instead, for your login proxy, in the namespace ${defaultSets.dashboard.namespace}`,
-        ).conflicts(["kinds", "chart", "certManager", "port"]),
+          `install the dashboard instead, in the namespace ${defaultSets.dashboard.namespace}`,
+        ).conflicts(["kinds", "certManager", "port"]),
       )
-      .requiredOption("--image <name>", "the container image; to build it: docker build -t NAME node_modules/slipway")
+      .option("--image <name>", "the container image; to build it: docker build -t NAME node_modules/slipway")
+      .option(
+        "--values <file>",
+        "a values file of the part's chart; may be repeated (default: the installed values)",
+        (file: string, earlier: readonly string[] = []) => [...earlier, file],
+      )
       .option("--replicas <number>", "number of replicas", parseReplicas, defaultReplicas)
       .option("--cert-manager", "let cert-manager issue the serving certificate, instead of the server itself", false)
       .option("--no-cert-manager", "stop using cert-manager; without either flag, an upgrade changes nothing")
       .option("--port <number>", `the port of the pods (default: the installed one, or ${defaultPort})`, parsePodPort)
+      .option("--oidc-issuer-url <url>", "with --dashboard: users log in at this issuer, instead of a login proxy")
+      .option("--oidc-client-id <id>", "its client; a secret is read from SLIPWAY_OIDC_CLIENT_SECRET")
+      .option("--oidc-scopes <names>", "the scopes to ask for, separated by commas")
+      .option("--oidc-ca-file <file>", "the issuer's CA, if that is a private one")
+      .option("--public-url <url>", "the address at which users open the dashboard")
       .option("--adopt", "take over an installation that helm, Flux or another tool manages")
       .option("--export", "print the manifests instead of applying them")
       .option("--chart <folder>", "write an equivalent Helm chart to this folder instead of installing")
+      .option("--hand-over", "with --chart: give the installed objects and values to the chart, for helm install")
       .addHelpText(
         "after",
         "\nExamples:\n  slipway install --image registry.example.com/slipway:0.1.0\n  slipway install --kinds --image registry.example.com/slipway:0.1.0\n",
@@ -121,31 +133,64 @@ function describePart(part: Part): string {
   return `This installs ${parts[part].title}.\n${lines.join("")}\n`;
 }
 
+/** What an earlier installation has kept has no manager any more, so Kubernetes gives its fields to this one. */
+const policyOf: PlanOptions["policyOf"] = ({ holder }) => (holder === "before-first-apply" ? "take" : undefined);
+
 async function install(given: InstallFlags, host: CliHost): Promise<ExitCode> {
   const flags = inUsualPlace(given);
+  const part = partOf(flags);
+  const settings = await readSettings(part, flags, host);
+  const warn = (text: string): void => void host.stderr.write(`warning: ${text}\n`);
+  if (flags.handOver === true) return handOver(flags, settings, host, warn);
   if (flags.chart !== undefined) {
-    const { image, replicas = defaultReplicas, port = defaultPort, certManager = false } = flags;
-    await writeHelmChart(
-      resolve(host.cwd, flags.chart),
-      flags.kinds === true ? "controller" : "server",
-      { image, replicas, port, certManager },
-      slipwayVersion,
+    await writeHelmChart(resolve(host.cwd, flags.chart), part, settings, slipwayVersion);
+    const secrets = [settings.values, settings.overrides].flatMap((each) =>
+      ["clientSecret", "sessionKey"].filter((name) => textAt(each, "oidc", name)),
     );
+    for (const name of new Set(secrets))
+      warn(`oidc.${name} is not written to the chart. Pass it to Helm, or set oidc.existingSecret.`);
     return exitCodes.success;
   }
   if (flags.export === true) {
-    host.stdout.write(exportPart(partOf(flags), flags));
+    host.stdout.write(exportPart(part, settings, warn));
     return exitCodes.success;
   }
   await using cluster = await openCluster(flags, [], host);
-  (flags.output === "text" ? host.stdout : host.stderr).write(describePart(partOf(flags)));
-  const warn = (text: string): void => void host.stderr.write(`warning: ${text}\n`);
-  const { compiled, cleanUp } = await preparePart(partOf(flags), flags, cluster.client, warn);
+  (flags.output === "text" ? host.stdout : host.stderr).write(describePart(part));
+  const { compiled, cleanUp } = await preparePart(part, settings, cluster.client, warn);
   let exitCode: ExitCode = exitCodes.failure;
   try {
-    exitCode = await launch(compiled, { cluster, flags, options: { adopts: flags.adopt }, question: "Install?", host });
+    exitCode = await launch(compiled, {
+      cluster,
+      flags,
+      options: { adopts: flags.adopt, policyOf },
+      question: "Install?",
+      host,
+    });
     return exitCode;
   } finally {
     if (exitCode !== exitCodes.success) await cleanUp();
   }
+}
+
+async function handOver(
+  flags: InstallFlags,
+  settings: PartSettings,
+  host: CliHost,
+  warn: (text: string) => void,
+): Promise<ExitCode> {
+  if (flags.chart === undefined)
+    throw new SlipwayError("--hand-over needs a chart. Add --chart FOLDER.", { code: "USAGE" });
+  const part = partOf(flags);
+  await using cluster = await openCluster(flags, [], host);
+  const { client, set } = cluster;
+  const { compiled, values } = await preparePart(part, settings, client, warn);
+  if (!(await confirmed(`Hand ${parts[part].title} over to Helm?`, flags.yes === true, host)))
+    return exitCodes.interrupted;
+  await writeHelmChart(resolve(host.cwd, flags.chart), part, { ...settings, values }, slipwayVersion);
+  const { release, objects } = await handOverToHelm({ part, set, compiled, client });
+  for (const ref of objects) host.stdout.write(`${formatReference(ref)}: handed over\n`);
+  if (objects.length === 0) warn("nothing was handed over, because Slipway manages none of the chart's objects here.");
+  host.stdout.write(`Now install the chart as the release ${release}, in the namespace ${set.namespace}.\n`);
+  return exitCodes.success;
 }

@@ -1,73 +1,103 @@
-import { ApiObject, type ApiObjectProps, type App, Chart } from "@slipway/core";
-import { controllerName, controllerObjects, kindsNamespace } from "@slipway/kinds/definitions";
+import { readFileSync } from "node:fs";
+import {
+  controllerName,
+  controllerObjects,
+  kindsNamespace,
+  protectionObjects,
+  withoutProtection,
+} from "@slipway/kinds/definitions";
 import type { JsonObject } from "@slipway/objects";
-
-interface ControllerChartProps {
-  readonly image: string;
-  readonly replicas: number;
-  /** `false` if Helm creates the namespace. @default true */
-  readonly hasNamespace?: boolean;
-}
+import { readYaml } from "@slipway/objects/yaml";
+import { flag, section } from "../values/schema.ts";
+import {
+  deployment,
+  disruptionBudget,
+  kept,
+  type Manifest,
+  manifest,
+  manifestOf,
+  monitoringValues,
+  type PartChart,
+  podAddress,
+  serviceMonitor,
+  slipwayCommand,
+  workloadValues,
+} from "./part-chart.ts";
+import { type Fields, merged, type Template, value, when } from "./template.ts";
 
 const port = 9440;
-const labels = { app: controllerName };
-const metadata = { namespace: kindsNamespace, name: controllerName, labels };
+const lacksPolicies = 'semverCompare "<1.30.0-0" .Capabilities.KubeVersion.Version';
+const advice = `The controller runs in the namespace ${kindsNamespace}. Pass -n ${kindsNamespace} --create-namespace.`;
 
-/** Everything that `slipway controller` needs to run in a cluster. */
-export class ControllerChart extends Chart {
-  constructor(scope: App, id: string, props: ControllerChartProps) {
-    super(scope, id);
-    const budget: ApiObjectProps = {
-      apiVersion: "policy/v1",
-      kind: "PodDisruptionBudget",
-      metadata,
-      spec: { maxUnavailable: 1, selector: { matchLabels: labels } },
-    };
-    const shared = controllerObjects as unknown as readonly ApiObjectProps[]; // the same, but not read-only
-    for (const object of [...shared, deployment(props), budget]) {
-      if (object.kind === "Namespace" && props.hasNamespace === false) continue;
-      // Uninstalling these would delete the users' definitions, with their revisions and accounts.
-      const isKept = object.kind === "CustomResourceDefinition" || object.kind === "Namespace";
-      const annotations = { ...object.metadata?.annotations, "helm.sh/resource-policy": "keep" };
-      new ApiObject(this, object.kind, { ...object, metadata: { ...object.metadata, ...(isKept && { annotations }) } });
-    }
-  }
+/** Everything that `slipway controller` needs to run in a cluster. Its CRD is a template, because Helm never upgrades `crds/`. */
+export const controllerChart: PartChart = {
+  name: controllerName,
+  workload: controllerName,
+  schema: section("Runs the kinds of a cluster that are written in TypeScript.", {
+    ...workloadValues(controllerName, {
+      resources: { requests: { cpu: "100m", memory: "256Mi" }, limits: { memory: "1Gi" } },
+    }),
+    serviceMonitor: monitoringValues("A ServiceMonitor that scrapes the metrics."),
+    prometheusRule: monitoringValues("A PrometheusRule with the alerts."),
+    protection: section("The policy that enforces the label slipway/protected.", {
+      enabled: flag("It is left out before Kubernetes 1.30.", true),
+    }),
+  }),
+  objects: () => [
+    ...(controllerObjects as readonly Manifest[])
+      .filter(({ kind }) => kind !== "Namespace")
+      .map((object) => manifest(object.kind === "CustomResourceDefinition" ? keep(object) : object)),
+    ...(protectionObjects as readonly Manifest[]).map((each) =>
+      when(value("protection.enabled"), manifest(keep(each))),
+    ),
+    workload(),
+    disruptionBudget(controllerName),
+    ...monitoring(),
+  ],
+  prelude: `{{- if ne .Release.Namespace "${kindsNamespace}" }}{{ fail "${advice}" }}{{ end }}
+{{- if ${lacksPolicies} }}{{ $_ := set $values.protection "enabled" false }}{{ end }}`,
+  notes: `{{ if ${lacksPolicies} }}Warning: ${withoutProtection}\n{{ end }}To check the installation, run: slipway doctor`,
+};
+
+/** Definitions and instances outlive the installation, so their CRD and their protection do too. */
+function keep(object: Manifest): Manifest {
+  return { ...object, metadata: { ...object.metadata, annotations: merged(object.metadata?.annotations, kept) } };
 }
 
-function deployment({ image, replicas }: ControllerChartProps): ApiObjectProps {
+function workload(): Fields {
   const probe = (path: string): JsonObject => ({ httpGet: { path, port: "metrics" }, timeoutSeconds: 5 });
-  const container = {
-    name: "controller",
-    image,
-    // The image's entry point is `slipway serve`.
-    command: ["node", "/slipway/node_modules/slipway/packages/cli/dist/bin.js", "controller"],
-    args: ["--bind-address=$(POD_IP)", `--port=${port}`],
-    env: [{ name: "POD_IP", valueFrom: { fieldRef: { fieldPath: "status.podIP" } } }],
-    ports: [{ name: "metrics", containerPort: port }],
-    readinessProbe: { ...probe("/readyz"), periodSeconds: 5 },
-    livenessProbe: { ...probe("/healthz"), periodSeconds: 10, failureThreshold: 6 },
-    resources: { requests: { cpu: "100m", memory: "256Mi" }, limits: { memory: "1Gi" } },
-    securityContext: { allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: { drop: ["ALL"] } },
-    volumeMounts: [{ name: "tmp", mountPath: "/tmp" }],
-  };
-  const spread = {
-    maxSkew: 1,
-    topologyKey: "kubernetes.io/hostname",
-    whenUnsatisfiable: "ScheduleAnyway",
-    labelSelector: { matchLabels: labels },
-  };
-  const pod = {
-    serviceAccountName: controllerName,
-    securityContext: { runAsNonRoot: true, runAsUser: 1000, seccompProfile: { type: "RuntimeDefault" } },
-    topologySpreadConstraints: [spread],
-    containers: [container],
+  return deployment(controllerName, {
     // Helm reads the charts of kinds from files.
-    volumes: [{ name: "tmp", emptyDir: { sizeLimit: "256Mi" } }],
-  };
-  return {
-    apiVersion: "apps/v1",
-    kind: "Deployment",
-    metadata,
-    spec: { replicas, selector: { matchLabels: labels }, template: { metadata: { labels }, spec: pod } },
-  };
+    pod: { serviceAccountName: controllerName, volumes: [{ name: "tmp", emptyDir: { sizeLimit: "256Mi" } }] },
+    container: {
+      name: "controller",
+      command: [...slipwayCommand, "controller"],
+      ports: [{ name: "metrics", containerPort: port }],
+      startupProbe: { ...probe("/healthz"), periodSeconds: 2, failureThreshold: 150 },
+      readinessProbe: { ...probe("/readyz"), periodSeconds: 5 },
+      livenessProbe: { ...probe("/healthz"), periodSeconds: 10, failureThreshold: 6 },
+      volumeMounts: [{ name: "tmp", mountPath: "/tmp" }],
+    },
+    args: ["--bind-address=$(POD_IP)", `--port=${port}`],
+    env: [podAddress],
+  });
+}
+
+function monitoring(): Template[] {
+  const service = manifestOf(controllerName, {
+    apiVersion: "v1",
+    kind: "Service",
+    spec: { selector: { app: controllerName }, ports: [{ name: "metrics", port, targetPort: "metrics" }] },
+  });
+  const rule = manifestOf(controllerName, {
+    apiVersion: "monitoring.coreos.com/v1",
+    kind: "PrometheusRule",
+    metadata: { labels: value("prometheusRule.labels") },
+    spec: readYaml(readFileSync(new URL("../../alerts.yaml", import.meta.url), "utf8"), { source: "alerts.yaml" }),
+  });
+  return [
+    when(value("serviceMonitor.enabled"), service),
+    serviceMonitor(controllerName, { port: "metrics" }),
+    when(value("prometheusRule.enabled"), rule),
+  ];
 }

@@ -6,87 +6,83 @@ import {
   servedGroups,
   serverName,
 } from "@slipway/applications/serve";
-import { ApiObject, type ApiObjectProps, type App, Chart } from "@slipway/core";
-import type { JsonObject, KubernetesObject } from "@slipway/objects";
-
-export interface ServerChartProps {
-  readonly namespace: string;
-  readonly image: string;
-  readonly replicas: number;
-  /** The port that the pods listen on. */
-  readonly port: number;
-  /** CustomResourceDefinitions to include. @default none */
-  readonly crds?: readonly KubernetesObject[] | undefined;
-  /** Whether cert-manager issues the serving certificate. @default false: the server issues it */
-  readonly certManager?: boolean | undefined;
-  /** Whether the Namespace is included. @default true */
-  readonly hasNamespace?: boolean | undefined;
-}
+import type { JsonObject } from "@slipway/objects";
+import { flag, section } from "../values/schema.ts";
+import {
+  deployment,
+  disruptionBudget,
+  type Manifest,
+  manifest,
+  manifestOf,
+  monitoringValues,
+  namespace,
+  type PartChart,
+  serviceMonitor,
+  workloadValues,
+} from "./part-chart.ts";
+import { type Fields, merged, provided, text, unless, value, when } from "./template.ts";
 
 export const defaultPort = 6443;
-/** The unprivileged user of the Node image. */
-const userId = 1000;
+/** The lowest port that the pods can listen on, since they do not run as root. */
+export const lowestPort = 1024;
+
 const labels = { app: serverName };
 const certificateFolder = "/tmp/cozystack-api-certs";
+const certManager = value("certManager");
+const serviceName = text`${serverName}.${namespace}.svc`;
+const controlPlane = { matchExpressions: [{ key: "node-role.kubernetes.io/control-plane", operator: "Exists" }] };
 
-/** Everything that `slipway serve` needs in a cluster. */
-export class ServerChart extends Chart {
-  constructor(scope: App, id: string, props: ServerChartProps) {
-    super(scope, id, { labels });
-    const objects = [
-      ...(props.hasNamespace === false ? [] : [sharedNamespace(props)]),
-      ...(props.crds ?? []).map(keptDefinition),
-      ...serverAccess(props),
-      ...userRoles,
-      ...(props.certManager === true ? certificates(props) : []),
-      deployment(props),
-      ...networking,
-      ...apiServices(props),
-    ];
-    const created = objects.map((object) => {
-      const metadata = {
-        name: serverName,
-        ...(isOfCluster(object) ? {} : { namespace: props.namespace }),
-        ...object.metadata,
-      };
-      return new ApiObject(this, `${object.kind}-${metadata.name}`, { ...object, metadata });
-    });
-    // An APIService without a ready server blocks the deletion of every namespace.
-    const servers = created.filter(({ kind }) => kind === "Deployment");
-    for (const object of created) if (object.kind === "APIService") object.addDependency(...servers);
-  }
-}
+/** Everything that `slipway serve` needs in a cluster, apart from its CRDs. */
+export const serverChart: PartChart = {
+  name: "slipway",
+  workload: serverName,
+  schema: section("Serves the kinds that a cluster declares, behind its aggregation layer.", {
+    ...workloadValues(serverName, {
+      resources: { requests: { cpu: "100m", memory: "256Mi" }, limits: { memory: "1Gi" } },
+      tolerations: [{ operator: "Exists" }],
+      affinity: {
+        nodeAffinity: { preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 100, preference: controlPlane }] },
+      },
+    }),
+    port: {
+      type: "integer",
+      description: "The port of the pods.",
+      minimum: lowestPort,
+      maximum: 65_535,
+      default: defaultPort,
+    },
+    certManager: flag("Whether cert-manager issues the serving certificate, instead of the server itself."),
+    serviceMonitor: monitoringValues("A ServiceMonitor that scrapes the metrics, with the token of Prometheus."),
+  }),
+  objects: () => [
+    ...[...serverAccess(), ...userRoles].map(own),
+    ...certificates().map((object) => when(certManager, own(object))),
+    workload(),
+    disruptionBudget(serverName),
+    ...[...networking, ...apiServices()].map(own),
+    serviceMonitor(serverName, {
+      port: "https",
+      scheme: "https",
+      bearerTokenFile: "/var/run/secrets/kubernetes.io/serviceaccount/token",
+      tlsConfig: { serverName: serviceName, ca: { secret: { name: certificateSecret, key: "ca.crt" } } },
+    }),
+  ],
+};
 
-const kept = { "helm.sh/resource-policy": "keep" };
-
-/** Marks a CustomResourceDefinition to be kept, because uninstalling it would delete the platform's definitions. */
-function keptDefinition({
-  apiVersion,
-  kind,
-  metadata: { name = "", annotations },
-  spec,
-}: KubernetesObject): ApiObjectProps {
-  return { apiVersion, kind, metadata: { name, annotations: { ...annotations, ...kept } }, spec };
-}
-
-/** Other components live in the namespace too, so uninstalling keeps it. */
-function sharedNamespace({ namespace: name }: ServerChartProps): ApiObjectProps {
-  return {
-    apiVersion: "v1",
-    kind: "Namespace",
-    metadata: { name, annotations: kept },
-  };
+function own(object: Manifest): Fields {
+  const { kind, metadata } = object;
+  if (!kind.startsWith("Cluster") && kind !== "APIService") return manifestOf(serverName, object);
+  return manifest({ ...object, metadata: { name: serverName, ...metadata, labels: merged(metadata?.labels, labels) } });
 }
 
 /** Extends `view`, `edit` and `admin`. The roles of tenants belong to the platform's own charts. */
-const userRoles: readonly ApiObjectProps[] = applicationRoles.flatMap(
-  ({ metadata: { name = "", labels = {} }, ...role }) =>
-    name === "tenantnamespaces-read" || name.startsWith(`${applicationGroup}:`)
-      ? { ...role, metadata: { name, labels } }
-      : [],
+const userRoles: readonly Manifest[] = applicationRoles.flatMap(({ metadata: { name = "", labels = {} }, ...role }) =>
+  name === "tenantnamespaces-read" || name.startsWith(`${applicationGroup}:`)
+    ? { ...role, metadata: { name, labels } }
+    : [],
 );
 
-const networking: readonly ApiObjectProps[] = [
+const networking: readonly Manifest[] = [
   {
     apiVersion: "v1",
     kind: "Service",
@@ -94,11 +90,6 @@ const networking: readonly ApiObjectProps[] = [
       selector: labels,
       ports: [{ name: "https", port: 443, targetPort: "https" }],
     },
-  },
-  {
-    apiVersion: "policy/v1",
-    kind: "PodDisruptionBudget",
-    spec: { maxUnavailable: 1, selector: { matchLabels: labels } },
   },
   {
     apiVersion: "networking.k8s.io/v1",
@@ -109,8 +100,8 @@ const networking: readonly ApiObjectProps[] = [
 ];
 
 /** `caBundle` is filled in by cert-manager or by the server. */
-function apiServices({ namespace, certManager }: ServerChartProps): ApiObjectProps[] {
-  const annotations = certManager === true ? { "cert-manager.io/inject-ca-from": `${namespace}/${serverName}` } : {};
+function apiServices(): Manifest[] {
+  const annotations = { "cert-manager.io/inject-ca-from": provided(certManager, text`${namespace}/${serverName}`) };
   return servedGroups.map(({ group, version }) => ({
     apiVersion: "apiregistration.k8s.io/v1",
     kind: "APIService",
@@ -120,9 +111,9 @@ function apiServices({ namespace, certManager }: ServerChartProps): ApiObjectPro
 }
 
 /** A CA of its own, whose key never changes, so that renewing the serving certificate leaves `caBundle` valid. */
-function certificates({ namespace }: ServerChartProps): ApiObjectProps[] {
+function certificates(): Manifest[] {
   const [selfSigned, ca] = [`${serverName}-selfsigned`, `${serverName}-ca`];
-  const object = (kind: string, name: string, spec: JsonObject): ApiObjectProps => ({
+  const object = (kind: string, name: string, spec: Fields): Manifest => ({
     apiVersion: "cert-manager.io/v1",
     kind,
     metadata: { name },
@@ -141,7 +132,7 @@ function certificates({ namespace }: ServerChartProps): ApiObjectProps[] {
     object("Issuer", ca, { ca: { secretName: ca } }),
     object("Certificate", serverName, {
       secretName: certificateSecret,
-      dnsNames: [serverName, `${serverName}.${namespace}.svc`],
+      dnsNames: [serverName, serviceName],
       duration: "8760h",
       renewBefore: "720h",
       issuerRef: { name: ca },
@@ -149,73 +140,38 @@ function certificates({ namespace }: ServerChartProps): ApiObjectProps[] {
   ];
 }
 
-function isOfCluster({ kind }: ApiObjectProps): boolean {
-  return kind.startsWith("Cluster") || ["Namespace", "APIService", "CustomResourceDefinition"].includes(kind);
-}
-
-function deployment(props: ServerChartProps): ApiObjectProps {
-  const controlPlane = { matchExpressions: [{ key: "node-role.kubernetes.io/control-plane", operator: "Exists" }] };
-  const volumes = [{ name: "cozystack-api-certs", secret: { secretName: certificateSecret, defaultMode: 0o440 } }];
-  const pod = {
-    serviceAccountName: serverName,
-    terminationGracePeriodSeconds: 60,
-    tolerations: [{ operator: "Exists" }],
-    affinity: {
-      nodeAffinity: { preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 100, preference: controlPlane }] },
-    },
-    topologySpreadConstraints: [
-      {
-        maxSkew: 1,
-        topologyKey: "kubernetes.io/hostname",
-        whenUnsatisfiable: "ScheduleAnyway",
-        labelSelector: { matchLabels: labels },
-      },
-    ],
-    securityContext: {
-      runAsNonRoot: true,
-      runAsUser: userId,
-      fsGroup: userId,
-      seccompProfile: { type: "RuntimeDefault" },
-    },
-    containers: [container(props)],
-    ...(props.certManager === true ? { volumes } : {}),
-  };
-  return {
-    apiVersion: "apps/v1",
-    kind: "Deployment",
-    spec: {
-      replicas: props.replicas,
-      selector: { matchLabels: labels },
-      template: { metadata: { labels }, spec: pod },
-    },
-  };
-}
-
-function container({ image, namespace, port, certManager = false }: ServerChartProps): JsonObject {
+function workload(): Fields {
   const probe = (path: string): JsonObject => ({
     httpGet: { path, port: "https", scheme: "HTTPS" },
     timeoutSeconds: 5,
   });
-  const certificate = certManager
-    ? [`--tls-cert-file=${certificateFolder}/tls.crt`, `--tls-private-key-file=${certificateFolder}/tls.key`]
-    : [`--certificate-secret=${namespace}/${certificateSecret}`];
-  return {
-    name: serverName,
-    image,
-    args: [`--secure-port=${port}`, ...certificate, "--shutdown-delay-duration=10s"],
-    ports: [{ name: "https", containerPort: port }],
-    startupProbe: { ...probe("/readyz"), periodSeconds: 2, failureThreshold: 900 },
-    readinessProbe: { ...probe("/readyz"), periodSeconds: 5 },
-    livenessProbe: { ...probe("/livez"), periodSeconds: 10, failureThreshold: 6 },
-    resources: { requests: { cpu: "100m", memory: "256Mi" }, limits: { memory: "1Gi" } },
-    securityContext: { allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: { drop: ["ALL"] } },
-    ...(certManager
-      ? { volumeMounts: [{ name: "cozystack-api-certs", mountPath: certificateFolder, readOnly: true }] }
-      : {}),
-  };
+  const volume = "cozystack-api-certs";
+  return deployment(serverName, {
+    pod: {
+      serviceAccountName: serverName,
+      terminationGracePeriodSeconds: 60,
+      // The pod's only process may have any user and group.
+      volumes: when(certManager, [{ name: volume, secret: { secretName: certificateSecret, defaultMode: 0o444 } }]),
+    },
+    container: {
+      name: serverName,
+      ports: [{ name: "https", containerPort: value("port") }],
+      startupProbe: { ...probe("/readyz"), periodSeconds: 2, failureThreshold: 900 },
+      readinessProbe: { ...probe("/readyz"), periodSeconds: 5 },
+      livenessProbe: { ...probe("/livez"), periodSeconds: 10, failureThreshold: 6 },
+      volumeMounts: when(certManager, [{ name: volume, mountPath: certificateFolder, readOnly: true }]),
+    },
+    args: [
+      text`--secure-port=${value("port")}`,
+      when(certManager, `--tls-cert-file=${certificateFolder}/tls.crt`),
+      when(certManager, `--tls-private-key-file=${certificateFolder}/tls.key`),
+      unless(certManager, text`--certificate-secret=${namespace}/${certificateSecret}`),
+      "--shutdown-delay-duration=10s",
+    ],
+  });
 }
 
-function serverAccess({ namespace, certManager }: ServerChartProps): ApiObjectProps[] {
+function serverAccess(): Manifest[] {
   const rbac = "rbac.authorization.k8s.io";
   const apiVersion = `${rbac}/v1`;
   const subjects = [{ kind: "ServiceAccount", name: serverName, namespace }];
@@ -225,10 +181,14 @@ function serverAccess({ namespace, certManager }: ServerChartProps): ApiObjectPr
     roleRef: { apiGroup: rbac, kind, name },
     subjects,
   });
-  const granted = certManager === true ? features : [...features, certificateRotation];
+  const rotation = certificateRotation.rules.map((rule) => unless(certManager, { ...rule }));
   return [
     { apiVersion: "v1", kind: "ServiceAccount" },
-    { apiVersion, kind: "ClusterRole", rules: granted.flatMap(({ rules }) => rules) },
+    {
+      apiVersion,
+      kind: "ClusterRole",
+      rules: [...features.flatMap(({ rules }) => rules.map((rule) => ({ ...rule }))), ...rotation],
+    },
     bind("ClusterRole", serverName),
     { ...bind("ClusterRole", "system:auth-delegator"), metadata: { name: "cozystack:system:auth-delegator" } },
     {

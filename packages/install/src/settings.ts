@@ -1,0 +1,73 @@
+/** What a user asks of an installation, as the values of its chart. */
+import { type JsonObject, type KubernetesObject, numberAt, objectAt, SlipwayError } from "@slipway/objects";
+import { readYaml } from "@slipway/objects/yaml";
+import { charts, type Part } from "./manifests/charts.ts";
+import { withoutSecrets } from "./manifests/login-secret.ts";
+import { fillIn, value, when } from "./manifests/template.ts";
+import { mergeValues, withDefaults } from "./values/merge-values.ts";
+import { checkValues, readValuesFiles } from "./values/read-values.ts";
+
+/** A setting that is not given keeps its installed value, or else gets its default. */
+export interface PartSettings {
+  readonly namespace: string;
+  readonly image: string;
+  readonly replicas?: number | undefined;
+  /** The port of the server's pods. */
+  readonly port?: number | undefined;
+  /** Whether cert-manager issues the server's certificate. */
+  readonly certManager?: boolean | undefined;
+  /** The values of files, which replace those of the previous installation. */
+  readonly values?: JsonObject | undefined;
+  /** The values of flags, which win over all others. */
+  readonly overrides?: JsonObject | undefined;
+}
+
+/** @throws {SlipwayError} if a file cannot be read, or does not fit the part's schema */
+export function readValues(part: Part, files: readonly string[], cwd: string): Promise<JsonObject> {
+  return readValuesFiles(files, cwd, charts[part].schema);
+}
+
+/** On a part's Deployment: the values that `slipway install` was given, as JSON. */
+export const valuesAnnotation = "slipway/values.v1";
+
+/** The values without their defaults. */
+export function givenValues(
+  part: Part,
+  settings: Omit<PartSettings, "namespace">,
+  installed?: KubernetesObject,
+): JsonObject {
+  const { image, replicas, port, certManager, values, overrides = {} } = settings;
+  const stored = installed?.metadata.annotations?.[valuesAnnotation] ?? "{}";
+  return mergeValues(
+    { replicas: numberAt(installed, "spec", "replicas") || undefined },
+    values ?? objectAt(readYaml(stored, { source: `the annotation ${valuesAnnotation}` })),
+    { image, replicas, ...(part === "server" && { port, certManager }) },
+    overrides,
+  );
+}
+
+/** Leaves out what the Deployment itself shows, so that a change by `kubectl scale` lasts. */
+export function formatStoredValues(given: JsonObject): string | undefined {
+  const { image: _image, replicas: _replicas, port: _port, certManager: _issuer, ...rest } = withoutSecrets(given);
+  return Object.keys(rest).length === 0 ? undefined : JSON.stringify(rest);
+}
+
+const flagNames: Readonly<Record<string, string>> = {
+  "oidc.issuerUrl": "--oidc-issuer-url",
+  "oidc.clientId": "--oidc-client-id",
+  publicUrl: "--public-url",
+};
+
+/** Checks the values, and adds the defaults. */
+export function completeValues(part: Part, given: JsonObject): JsonObject {
+  const { schema, needs = [] } = charts[part];
+  const values = withDefaults(checkValues(given, schema), schema);
+  const has = (path: string): boolean => fillIn(when(value(path)), values) !== undefined;
+  for (const [first, second] of needs) {
+    if (!has(first) || has(second)) continue;
+    throw new SlipwayError(`${first} needs ${second}. Set that value, or pass ${flagNames[second]}.`, {
+      code: "USAGE",
+    });
+  }
+  return values;
+}

@@ -1,0 +1,30 @@
+import { resolve } from "node:path";
+import { type JsonObject, type JsonValue, objectAt, SlipwayError } from "@slipway/objects";
+import { readTextFile } from "@slipway/objects/node";
+import { readYamlDocuments } from "@slipway/objects/yaml";
+import { mergeValues } from "./merge-values.ts";
+import { findProblems, type Schema } from "./schema.ts";
+
+/** Reads and merges values files. The last one wins. */
+export async function readValuesFiles(files: readonly string[], cwd: string, schema: Schema): Promise<JsonObject> {
+  const layers: JsonObject[] = [];
+  for (const source of files) {
+    for (const { value } of readYamlDocuments(await readGivenFile(source, cwd), { source })) {
+      layers.push(checkValues(value ?? {}, schema, `${source}: `));
+    }
+  }
+  return mergeValues(...layers);
+}
+
+export function readGivenFile(source: string, cwd: string): Promise<string> {
+  return readTextFile(resolve(cwd, source), { source }).catch((cause: NodeJS.ErrnoException) => {
+    if (SlipwayError.isSlipwayError(cause)) throw cause;
+    throw new SlipwayError(`${source}: cannot be read (${cause.code}). Check the path.`, { code: "USAGE", cause });
+  });
+}
+
+export function checkValues(values: JsonValue, schema: Schema, prefix = ""): JsonObject {
+  const problems = findProblems(values, schema).map((problem) => prefix + problem);
+  if (problems.length > 0) throw new SlipwayError(problems.join("\n"), { code: "USAGE" });
+  return objectAt(values);
+}
