@@ -10,6 +10,7 @@ import {
 } from "@slipway/objects";
 import { SpecResolver } from "../schema/resolve-spec.ts";
 import { type Rename, servedSchema } from "../schema/served-schema.ts";
+import { catalogNoteOf } from "./catalog-note.ts";
 import type { KindSpec } from "./kind-definition.ts";
 import { controllerStatusFields, readyColumns, revisionChangeSchema } from "./status-schema.ts";
 
@@ -46,6 +47,7 @@ export function instanceCrd(spec: KindSpec, present?: KubernetesObject): Kuberne
   const description = textAt(catalog, "description");
   const openAPIV3Schema = {
     ...(description === "" ? {} : { description }),
+    ...catalogNoteOf(spec),
     type: "object",
     ...(isRequired ? { required: ["spec"] } : {}),
     properties: { spec: isRequired ? specSchema : { default: {}, ...specSchema }, status },
