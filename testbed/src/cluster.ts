@@ -14,6 +14,7 @@ import { egressProxy } from "./egress.ts";
 import { TestbedError } from "./errors.ts";
 import { network } from "./node/network.ts";
 import { ensureNodePrograms, type RealNode, startNode } from "./node/node.ts";
+import { type OidcOptions, oidcFlags } from "./oidc.ts";
 import { assertFreePort, findFreePorts } from "./ports.ts";
 import { ensurePrograms, type ProgramPaths } from "./program-cache.ts";
 import type { ProgramName } from "./programs.ts";
@@ -26,6 +27,8 @@ export interface RealClusterOptions extends StartOptions {
   readonly pods?: boolean | undefined;
   /** Also runs Flux's source-controller and helm-controller, with their CustomResourceDefinitions. @default false */
   readonly flux?: boolean | undefined;
+  /** An OpenID provider whose ID tokens kube-apiserver accepts. @default none */
+  readonly oidc?: OidcOptions | undefined;
   /** Where kube-apiserver listens on 127.0.0.1. @default any free port */
   readonly port?: number | undefined;
   /**
@@ -151,7 +154,7 @@ async function startPrograms(start: Start, options: RealClusterOptions): Promise
   const run = kubectlRunner(paths.kubectl, files);
 
   const startedAtMs = performance.now();
-  const node = options.pods === true ? await startNode(start, files, url, client) : undefined;
+  const node = options.pods === true ? await startNode(start, files, url, client, options.oidc) : undefined;
   if (node === undefined) {
     await supervisor.start({
       name: "egress-proxy",
@@ -161,7 +164,10 @@ async function startPrograms(start: Start, options: RealClusterOptions): Promise
     await start.program("etcd", etcdArguments(files, { isKept: options.data !== undefined }));
     await start.ready("etcd", (signal) => poll(() => isSocketHealthy(files.etcdSocket), signal));
     await start.ready("egress-proxy", (signal) => poll(() => isSocketHealthy(files.egressSocket), signal));
-    await start.program("kube-apiserver", apiServerArguments(files, options.port ?? port));
+    await start.program(
+      "kube-apiserver",
+      apiServerArguments(files, options.port ?? port, await oidcFlags(files, "127.0.0.1", options.oidc)),
+    );
     await start.ready("kube-apiserver", (signal) => client.waitFor("/readyz", signal));
     await Promise.all([
       startControllerManager(start, files, client),

@@ -5,6 +5,7 @@ export { kubectlRunner, startRealCluster } from "./cluster.ts";
 export { hasOnlyLoopback } from "./egress.ts";
 export { MachineLacksError, ModuleRefusedError, TestbedError } from "./errors.ts";
 export { ensureSlipwayImage, ensureWorkloadImages, images } from "./images/images.ts";
+export { network } from "./node/network.ts";
 export type { RealNode } from "./node/node.ts";
 export { ensureNodePrograms } from "./node/node.ts";
 export type { ProgramCacheOptions, ProgramPaths } from "./program-cache.ts";

@@ -3,6 +3,7 @@ import { type ApiClient, poll } from "../api-client.ts";
 import type { ClusterFiles } from "../cluster-files.ts";
 import { apiServerArguments, controllerManagerArguments, etcdArguments } from "../command-lines.ts";
 import { ensureWorkloadImages } from "../images/images.ts";
+import { type OidcOptions, oidcFlags } from "../oidc.ts";
 import { ensurePrograms, type ProgramPaths } from "../program-cache.ts";
 import { type RunOptions, runProgram } from "../run-program.ts";
 import { isSocketHealthy, type Start } from "../start.ts";
@@ -36,7 +37,13 @@ export async function ensureNodePrograms(signal?: AbortSignal): Promise<ProgramP
 }
 
 /** Starts a control plane and a node in one sandbox. Resolves when pods can run and find Services. */
-export async function startNode(start: Start, files: ClusterFiles, url: string, client: ApiClient): Promise<RealNode> {
+export async function startNode(
+  start: Start,
+  files: ClusterFiles,
+  url: string,
+  client: ApiClient,
+  oidc: OidcOptions | undefined,
+): Promise<RealNode> {
   const debian = await ensureDebianTools();
   const sandbox = await startSandbox(start, {
     ...debian.env,
@@ -55,11 +62,23 @@ export async function startNode(start: Start, files: ClusterFiles, url: string, 
   const listen = [`TCP4-LISTEN:${port},bind=127.0.0.1,fork,nodelay,backlog=512`, `UNIX-CONNECT:${socket}`];
   await start.supervisor.start({ name: "relay-outside", command: "socat", args: listen, env: debian.env });
   await sandbox.start("relay", [`UNIX-LISTEN:${socket},fork,backlog=512`, `TCP4:127.0.0.1:${port},nodelay`], "socat");
+  if (oidc !== undefined) {
+    // Another socket carries connections the other way, from the node's address to the provider's port on loopback.
+    const path = join(files.runtime, "oidc.sock");
+    const args = [`UNIX-LISTEN:${path},fork`, `TCP4:127.0.0.1:${oidc.port}`];
+    await start.supervisor.start({ name: "oidc-relay-outside", command: "socat", args, env: debian.env });
+    await sandbox.start(
+      "oidc-relay",
+      [`TCP4-LISTEN:${oidc.port},bind=${network.node},fork`, `UNIX-CONNECT:${path}`],
+      "socat",
+    );
+  }
 
   await sandbox.start("containerd", programs.containerd);
   await sandbox.start("etcd", etcdArguments(files, { isKept: false }), start.paths.etcd);
   await start.ready("etcd", (signal) => poll(() => isSocketHealthy(files.etcdSocket), signal));
-  await sandbox.start("kube-apiserver", apiServerArguments(files, port, apiServerFlags(files)));
+  const overrides = { ...apiServerFlags(files), ...(await oidcFlags(files, network.node, oidc)) };
+  await sandbox.start("kube-apiserver", apiServerArguments(files, port, overrides));
   await succeeds("containerd", "ctr", "version");
   await start.ready("containerd", async (signal) => node.loadImages(await ensureWorkloadImages(signal), signal));
   await start.ready("kube-apiserver", (signal) => client.waitFor("/readyz", signal));
