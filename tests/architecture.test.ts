@@ -50,7 +50,7 @@ const tiers: Readonly<Record<string, Tier>> = {
   controller: { ours: ["objects"], others: [] },
   core: { ours: ["objects"], others: ["yaml"], peers: ["constructs"], callsNode: true },
   dashboard: {
-    ours: ["applications", "deploy", "kinds", "objects"],
+    ours: ["apiserver", "applications", "deploy", "kinds", "objects"],
     bundles: ["kinds/renames", "kinds/rollout-model", "objects"],
     others: ["openid-client"],
     isPage: true,

@@ -57,6 +57,24 @@ export class Visitor {
     await this.heading("Objects").waitFor();
   }
 
+  /** Goes from the dashboard's sign-in page through the form of the tests' provider. */
+  async signIn(user: string): Promise<void> {
+    await this.link("Sign in").click();
+    await this.page.getByLabel("User").fill(user);
+    await this.button("Log in").click();
+  }
+
+  /** Checks that the page is accessible and fits a phone. With `SLIPWAY_SCREENSHOTS`, saves pictures in that folder. */
+  async look(name: string): Promise<void> {
+    const folder = process.env.SLIPWAY_SCREENSHOTS;
+    for (const width of [375, 1280]) {
+      await this.page.setViewportSize({ width, height: 720 });
+      if (folder) await this.page.screenshot({ path: `${folder}/${name}-${width}.png` });
+      expect(await this.page.evaluate("document.documentElement.scrollWidth")).toBeLessThanOrEqual(width);
+    }
+    await this.expectAccessible();
+  }
+
   /** Runs axe, in light and dark. */
   async expectAccessible(): Promise<void> {
     await this.page.evaluate(`if (!window.axe) { ${axe.source} }; 0`);
@@ -76,16 +94,16 @@ export class Visitor {
 
 /**
  * One Chromium for a file. The result opens a link for one test, which then fails on an uncaught error, a dialog, a
- * violation of the content security policy, or a request to another origin.
+ * violation of the content security policy, or a request to another origin than the link's and the login provider's.
  */
-export function useBrowser(): (link: string) => Promise<Visitor> {
+export function useBrowser(): (link: string, provider?: string) => Promise<Visitor> {
   let browser: Browser;
   beforeAll(async () => {
     browser = await chromium.launch(launchOptions());
   });
   afterAll(() => browser?.close());
-  return async (link) => {
-    const context = await browser.newContext({ reducedMotion: "reduce" });
+  return async (link, provider) => {
+    const context = await browser.newContext({ reducedMotion: "reduce", ignoreHTTPSErrors: provider !== undefined });
     context.setDefaultTimeout(patience.timeout);
     const faults: string[] = [];
     await context.exposeFunction("reportFault", (fault: string) => faults.push(fault));
@@ -99,7 +117,8 @@ export function useBrowser(): (link: string) => Promise<Visitor> {
     });
     context.on("request", (request) => {
       const url = new URL(request.url());
-      if (url.protocol !== "data:" && url.origin !== new URL(link).origin) faults.push(`request: ${url}`);
+      if (url.protocol !== "data:" && ![new URL(link).origin, provider].includes(url.origin))
+        faults.push(`request: ${url}`);
     });
     const page = await context.newPage();
     let shown = "";
@@ -110,7 +129,7 @@ export function useBrowser(): (link: string) => Promise<Visitor> {
       expect(faults).toEqual([]);
     });
     await page.goto(link);
-    await page.getByRole("navigation", { name: "Main" }).waitFor();
+    if (provider === undefined) await page.getByRole("navigation", { name: "Main" }).waitFor();
     return new Visitor(page);
   };
 }

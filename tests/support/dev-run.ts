@@ -62,9 +62,14 @@ export interface ServingRun extends AsyncDisposable {
 }
 
 /** Resolves when the command has said `ready`, and rejects when it ends before. */
-export async function startServing(folder: string, args: readonly string[], ready: string): Promise<ServingRun> {
+export async function startServing(
+  folder: string,
+  args: readonly string[],
+  ready: string,
+  env = {},
+): Promise<ServingRun> {
   const { host, interrupt, stdout, stderr, waitFor } = streams(folder);
-  const running = main(args, host);
+  const running = main(args, { ...host, env });
   const early = running.then((code) => {
     throw new Error(`ended with ${code}: ${stderr()}`);
   });

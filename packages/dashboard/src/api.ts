@@ -1,5 +1,6 @@
 /** Requests to the Kubernetes API, which the page's own server passes on with the user's rights. */
 import { formatJson, type JsonValue, parseJson, type Status } from "@slipway/objects";
+import { isRejection, withFreshToken } from "./login.ts";
 import { currentToken, setConnection } from "./session.ts";
 
 interface Cause {
@@ -19,6 +20,9 @@ export class ApiError extends Error {
     this.causes = causes;
   }
 }
+
+/** The user has signed in, but the cluster does not accept the token. */
+export class RejectedError extends ApiError {}
 
 interface RequestOptions {
   /** Sent as JSON. */
@@ -54,17 +58,23 @@ export async function request<Body = JsonValue>(
 /** As {@link request}, but leaves the body of a successful response unread. */
 export async function send(method: string, path: string, options: RequestOptions): Promise<Response> {
   const { body, contentType = "application/json", signal } = options;
-  const response = await fetch(`.${path}`, {
-    method,
-    headers: {
-      Accept: options.accept ?? "application/json",
-      "Slipway-Token": currentToken() || "none",
-      ...(body !== undefined && { "Content-Type": contentType }),
-    },
-    body: body === undefined ? null : formatJson(body as JsonValue),
-    signal: signal ?? null,
-    redirect: "manual", // a login proxy redirects when the session has expired
-  }).catch((cause) => unreachable(cause, signal));
+  const attempt = () =>
+    fetch(`.${path}`, {
+      method,
+      headers: {
+        Accept: options.accept ?? "application/json",
+        "Slipway-Token": currentToken() || "none",
+        ...(body !== undefined && { "Content-Type": contentType }),
+      },
+      body: body === undefined ? null : formatJson(body as JsonValue),
+      signal: signal ?? null,
+      redirect: "manual", // a login proxy redirects when the session has expired
+    });
+  const response = await withFreshToken(attempt).catch((cause) => unreachable(cause, signal));
+  if (isRejection(response)) {
+    setConnection("rejected");
+    throw new RejectedError(401, "The cluster rejects your token.");
+  }
   if (response.status === 401 || response.type === "opaqueredirect") {
     setConnection("signed-out");
     throw new ApiError(401, "You are signed out. Sign in again, then retry.");

@@ -1,16 +1,19 @@
 import { useEffect, useRef } from "preact/hooks";
-import { request } from "./api.ts";
+import { ApiError, RejectedError, request } from "./api.ts";
 import type { Kind } from "./catalog/kind.ts";
+import { hasLogin } from "./login.ts";
 import { Page } from "./page.tsx";
-import { recall, remember } from "./session.ts";
 import { loadAccount } from "./shell/account.ts";
 import { ConnectionBanner } from "./shell/banner.tsx";
+import { ControllerNotice } from "./shell/controller-notice.tsx";
+import { RejectedPage, SignInPage, SignOut } from "./shell/login-page.tsx";
 import logo from "./shell/logo.svg";
+import { NamespacePage } from "./shell/namespace-page.tsx";
 import { Heading, Pending } from "./shell/parts.tsx";
 import { Picker } from "./shell/picker.tsx";
-import { review, rightsOf } from "./shell/rights.ts";
 import { goTo, linkTo, useRoute } from "./shell/route.ts";
 import { useLoaded } from "./shell/use-loaded.ts";
+import { useNamespace } from "./shell/use-namespace.ts";
 
 export function App() {
   const route = useRoute();
@@ -20,11 +23,10 @@ export function App() {
     async (signal) => (await request<{ kinds: Kind[] }>("GET", "/slipway/catalog", { signal })).body.kinds,
     () => 20_000,
   );
-  const storageKey = `slipway.namespace ${account.value?.server} ${account.value?.user}`;
-  const [namespace = account.value && (recall(storageKey) ?? account.value.home), page = "catalog", ...rest] = route;
-  const rules = useLoaded(namespace ?? "", async (signal) =>
-    namespace === undefined ? undefined : review("authorization", "SelfSubjectRulesReview", { namespace }, signal),
-  );
+  const [named, page = "catalog", ...rest] = route;
+  const { namespace, can, usable, offered, error, refreshRights } = useNamespace(named, account.value, catalog.value);
+  // Once a page has been shown, it may hold typed input, so only a banner says that the session has ended.
+  const isLockedOut = hasLogin() && !account.value && account.error instanceof ApiError && account.error.code === 401;
 
   const main = useRef<HTMLElement>(null);
   const place = route.join("/");
@@ -32,7 +34,7 @@ export function App() {
   useEffect(() => {
     if (shown.current === place) return;
     shown.current = place;
-    if (page === "catalog") for (const each of [catalog, rules]) each.refresh();
+    if (page === "catalog") for (const refresh of [catalog.refresh, refreshRights]) refresh();
     // Arrow keys change a closed select at once, so it must keep the focus.
     if (document.activeElement?.tagName !== "SELECT") main.current?.focus({ preventScroll: true });
     scrollTo(0, 0);
@@ -40,11 +42,31 @@ export function App() {
 
   const tab = page === "order" ? "catalog" : page === "edit" ? "instances" : page;
   const pick = (next: string): void => {
-    remember(storageKey, next);
     if (page === "order" || page === "platform") goTo(next, page, ...rest);
     else goTo(next, tab, ...rest.slice(0, 1));
   };
   const tabs = ["Catalog", "Instances", ...(account.value?.runsPlatform ? ["Platform"] : [])];
+  function content() {
+    const kinds = catalog.value;
+    if (isLockedOut) return account.error instanceof RejectedError ? <RejectedPage /> : <SignInPage />;
+    if (kinds && namespace === undefined && usable) return <NamespacePage usable={usable} kinds={kinds} />;
+    if (kinds && namespace !== undefined && can)
+      return (
+        <Page
+          key={[namespace, page, ...rest].join("/")}
+          route={[page, ...rest]}
+          namespace={namespace}
+          kinds={kinds}
+          can={can}
+        />
+      );
+    return (
+      <>
+        <Heading title="Dashboard" />
+        <Pending error={account.error ?? catalog.error ?? error} />
+      </>
+    );
+  }
   return (
     <>
       <header class="top">
@@ -55,7 +77,7 @@ export function App() {
           <img src={logo} alt="" width="26" height="26" />
           Slipway
         </a>
-        {namespace !== undefined && (
+        {namespace !== undefined && !isLockedOut && (
           <nav class="tabs" aria-label="Main">
             {tabs.map((name) => (
               <a
@@ -69,30 +91,19 @@ export function App() {
           </nav>
         )}
         {account.value && namespace !== undefined && (
-          <Picker account={account.value} namespace={namespace} onPick={pick} />
+          <Picker tenants={account.value.tenants} namespaces={offered} namespace={namespace} onPick={pick} />
         )}
         {account.value && (
           <span class="user" title={`${account.value.user} on ${account.value.server}`}>
             {account.value.user.replace(/^system:serviceaccount:/, "")}
           </span>
         )}
+        {account.value && hasLogin() && <SignOut />}
       </header>
       <main ref={main} tabIndex={-1}>
-        <ConnectionBanner />
-        {namespace !== undefined && catalog.value && rules.value ? (
-          <Page
-            key={[namespace, page, ...rest].join("/")}
-            route={[page, ...rest]}
-            namespace={namespace}
-            kinds={catalog.value}
-            can={rightsOf(rules.value)}
-          />
-        ) : (
-          <>
-            <Heading title="Dashboard" />
-            <Pending error={account.error ?? catalog.error ?? rules.error} />
-          </>
-        )}
+        {!isLockedOut && <ConnectionBanner />}
+        {account.value && <ControllerNotice />}
+        {content()}
       </main>
     </>
   );

@@ -2,7 +2,7 @@
 
 const storageKey = "slipway.token";
 
-export type Connection = "connected" | "signed-out" | "unreachable";
+export type Connection = "connected" | "signed-out" | "rejected" | "unreachable";
 
 let connection: Connection = "connected";
 let tokenOfTab = "";

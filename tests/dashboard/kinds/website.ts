@@ -3,12 +3,14 @@ import { defineKind } from "slipway/kinds";
 import * as z from "zod";
 
 const immutable = { "x-kubernetes-validations": [{ rule: "self == oldSelf", message: "cannot be changed" }] };
+const icon =
+  '<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 8 8"><circle cx="4" cy="4" r="4" fill="teal"/></svg>';
 
 /** On a simulated node, only images of registry.example.com can be pulled. */
 export default defineKind({
   apiVersion: "acme.example/v1",
   kind: "Website",
-  catalog: { description: "A web server with an address and a password.", category: "Applications" },
+  catalog: { description: "A web server with an address and a password.", category: "Applications", icon },
   spec: z.object({
     image: z.string().describe("The container image to run."),
     replicas: z.int().min(1).max(20).default(2),

@@ -11,6 +11,7 @@ export { MirroredObjects } from "./cacher/mirrored-objects.ts";
 export { Catalog } from "./catalog.ts";
 export { ageOf } from "./go/age.ts";
 export type { ServerHost } from "./host.ts";
+export { parseJsonPath } from "./kinds/json-path.ts";
 export type { Dialect, ServedKind, TableColumn, TableColumns } from "./kinds/kind.ts";
 export type {
   Caller,

@@ -3,11 +3,12 @@ import { checkConnection, startDashboard, usualPort } from "@slipway/dashboard/s
 import { SlipwayError } from "@slipway/objects";
 import type { CliCommand } from "../command.ts";
 import { exitCodes } from "../exit-codes.ts";
+import { type LoginFlags, loginOptions } from "../flags/login-options.ts";
 import { aborted, parsePort, watchIdleMs } from "../flags/server-flags.ts";
 import { addConnectionFlags, type ConnectionFlags, connectOptions } from "../flags/set-flags.ts";
 import type { CliHost } from "../host.ts";
 
-interface DashboardFlags extends ConnectionFlags {
+interface DashboardFlags extends ConnectionFlags, LoginFlags {
   readonly port?: number;
   readonly behindProxy?: boolean;
   readonly bindAddress?: string;
@@ -19,7 +20,21 @@ export const dashboardCommand: CliCommand = {
       .description("Serve a page on which to order and inspect a cluster's applications. Ctrl-C stops it.")
       .option("--port <number>", `the port; 0 picks a free one (default: ${usualPort}, if it is free)`, parsePort)
       .option("--behind-proxy", "act with the bearer token of each request, and never with the kubeconfig's user")
-      .option("--bind-address <ip>", "with --behind-proxy: the address to listen on (default: 127.0.0.1)")
+      .option(
+        "--oidc-issuer-url <url>",
+        "sign users in at this OpenID provider, and act with their tokens; needs SLIPWAY_SESSION_KEY",
+      )
+      .option(
+        "--oidc-client-id <id>",
+        "the dashboard's client there; its secret, if any, is SLIPWAY_OIDC_CLIENT_SECRET",
+      )
+      .option(
+        "--oidc-scopes <a,b>",
+        "the scopes beside openid (default: email, profile, groups and offline_access, if offered)",
+      )
+      .option("--oidc-ca-file <file>", "the authority of the provider's certificate")
+      .option("--public-url <url>", "with a login: the address at which browsers reach the dashboard")
+      .option("--bind-address <ip>", "with a login or --behind-proxy: the address to listen on (default: 127.0.0.1)")
       .addHelpText("after", "\nExamples:\n  slipway dashboard\n  slipway dashboard --context production\n")
       .action((flags: DashboardFlags) => run(() => dashboard(flags, host)));
   },
@@ -27,21 +42,30 @@ export const dashboardCommand: CliCommand = {
 
 async function dashboard(flags: DashboardFlags, host: CliHost): Promise<0> {
   const { port, bindAddress, behindProxy = false } = flags;
-  if (bindAddress !== undefined && !behindProxy) {
-    const message = "--bind-address would offer your own rights to the network. Add --behind-proxy, or remove it.";
+  if (behindProxy && flags.oidcIssuerUrl !== undefined)
+    throw new SlipwayError("--behind-proxy and --oidc-issuer-url are two ways to sign in. Remove one.", {
+      code: "USAGE",
+    });
+  const login = await loginOptions(flags, host);
+  const isShared = behindProxy || login !== undefined;
+  if (bindAddress !== undefined && !isShared) {
+    const message =
+      "--bind-address would offer your own rights to the network. Add --behind-proxy or --oidc-issuer-url, or remove it.";
     throw new SlipwayError(message, { code: "USAGE" });
   }
   const connection = connectOptions(flags, host);
-  const server = await checkConnection(connection, behindProxy); // a bad kubeconfig fails before a link is printed
+  const server = await checkConnection(connection, isShared); // a bad kubeconfig fails before a link is printed
   await using served = await startDashboard({
     port,
     address: bindAddress,
     connection,
     watchIdleMs,
-    token: behindProxy ? undefined : randomBytes(24).toString("base64url"),
+    login,
+    token: isShared ? undefined : randomBytes(24).toString("base64url"),
     logError: (error) => host.server.logError("dashboard", error),
   });
   host.stdout.write(`  Cluster:   ${server}\n  Dashboard: ${served.link}\n`);
+  if (login !== undefined) host.stdout.write(`  Users open ${login.publicUrl}, and sign in at ${login.issuerUrl}\n`);
   await aborted(host.interrupted);
   return exitCodes.success;
 }

@@ -44,6 +44,11 @@ export function pathOf(
   return `/${parts.map(encodeURIComponent).join("/")}`;
 }
 
+/** Whether an ApplicationDefinition declares the kind. */
+export function isApplication({ group }: Kind): boolean {
+  return group === "apps.cozystack.io";
+}
+
 /** Where the user is, and what they may do there. */
 export interface Scope {
   readonly namespace: string;

@@ -1,6 +1,6 @@
 import { useEffect, useRef, useState } from "preact/hooks";
 import { request } from "../api.ts";
-import { type Kind, pathOf } from "../catalog/kind.ts";
+import { isApplication, type Kind, pathOf } from "../catalog/kind.ts";
 import { Failure } from "../shell/parts.tsx";
 import type { Description } from "./description.ts";
 
@@ -40,7 +40,6 @@ export function DeleteDialog({ kind, namespace, description, onClose, onDeleted 
       ))}
     </ul>
   );
-  const isApplication = kind.group === "apps.cozystack.io";
   return (
     <dialog ref={dialog} class="card" aria-labelledby="delete-title" onClose={onClose}>
       <form onSubmit={submit}>
@@ -50,11 +49,11 @@ export function DeleteDialog({ kind, namespace, description, onClose, onDeleted 
         <div class="fates">
           <div>
             <h3>Deleted for good</h3>
-            {list(isApplication ? [...goes, "Everything else that its chart installed"] : goes)}
+            {list(isApplication(kind) ? [...goes, "Everything else that its chart installed"] : goes)}
           </div>
           <div>
             <h3>Kept</h3>
-            {list(isApplication ? [...stays, "Volumes and backups that the chart does not remove"] : stays)}
+            {list(isApplication(kind) ? [...stays, "Volumes and backups that the chart does not remove"] : stays)}
           </div>
         </div>
         <label>

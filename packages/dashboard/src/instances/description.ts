@@ -33,6 +33,7 @@ export interface Description {
   readonly tree: Tree;
   /** The objects that are not ready although all their descendants are. */
   readonly causes: readonly Member[];
+  readonly isProtected: boolean;
   readonly terminations: readonly Termination[];
   /** `null` if the user may not read events. */
   readonly events: readonly InstanceEvent[] | null;

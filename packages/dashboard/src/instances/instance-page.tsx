@@ -1,7 +1,7 @@
 import { type Condition, type JsonObject, objectAt, objectsAt } from "@slipway/objects";
 import { useEffect, useState } from "preact/hooks";
 import { ApiError, request } from "../api.ts";
-import { idOf, type Kind, keyOf, type Scope } from "../catalog/kind.ts";
+import { idOf, isApplication, type Kind, keyOf, type Scope } from "../catalog/kind.ts";
 import { KindIcon } from "../catalog/kind-icon.tsx";
 import { Age, Badge, Copy, counted, Empty, Failure, Heading, Pending, Section } from "../shell/parts.tsx";
 import { goTo, linkTo } from "../shell/route.ts";
@@ -11,6 +11,7 @@ import { DeleteDialog } from "./delete-dialog.tsx";
 import { type Description, flatten } from "./description.ts";
 import { Events } from "./events.tsx";
 import { Graph } from "./graph.tsx";
+import { ProtectButton, ProtectedMark, ProtectionGap } from "./protection.tsx";
 import { Terminations } from "./terminations.tsx";
 import { useInstances } from "./use-instances.ts";
 
@@ -26,6 +27,7 @@ export function InstancePage({ kind, name, ...scope }: Scope & { kind: Kind; nam
   const { rows } = useInstances(can("watch", kind, name) ? [keyOf(kind)] : [], namespace, name);
   useEffect(refresh, [rows?.[0]?.resourceVersion]);
   const [isDeleting, setDeleting] = useState(false);
+  const [refusal, setRefusal] = useState<Error>();
 
   const list = linkTo(namespace, "instances", idOf(kind));
   const heading = {
@@ -53,7 +55,7 @@ export function InstancePage({ kind, name, ...scope }: Scope & { kind: Kind; nam
       </>
     );
   }
-  const { object, tree, causes, addresses, events } = value;
+  const { object, tree, causes, addresses, events, isProtected } = value;
   const cause = causes.find(({ state }) => state === "failed") ?? causes[0];
   const state = tree.state === "terminating" ? tree.state : cause?.state === "failed" ? "failed" : tree.state;
   const isActive = state !== "terminating";
@@ -61,7 +63,12 @@ export function InstancePage({ kind, name, ...scope }: Scope & { kind: Kind; nam
     <>
       <Heading
         {...heading}
-        badge={<Badge state={state} />}
+        badge={
+          <>
+            <Badge state={state} />
+            {isProtected && <ProtectedMark />}
+          </>
+        }
         summary={
           <>
             {kind.title}
@@ -75,13 +82,30 @@ export function InstancePage({ kind, name, ...scope }: Scope & { kind: Kind; nam
             Edit
           </a>
         )}
+        {isActive && can("patch", kind, name) && !isApplication(kind) && (
+          <ProtectButton
+            kind={kind}
+            object={object}
+            isProtected={isProtected}
+            onDone={(failure) => {
+              setRefusal(failure);
+              refresh();
+            }}
+          />
+        )}
         {isActive && can("delete", kind, name) && (
-          <button type="button" class="button danger" onClick={() => setDeleting(true)}>
+          <button
+            type="button"
+            class="button danger"
+            disabled={isProtected}
+            title={isProtected ? "Remove its protection first." : undefined}
+            onClick={() => setDeleting(true)}
+          >
             Delete
           </button>
         )}
       </Heading>
-      <Failure error={error} />
+      <Failure error={error ?? refusal} />
       <div role="status" aria-label="Cause">
         {cause && (
           <p class={`notice cause ${state === "failed" ? "error" : "warning"}`}>
@@ -93,6 +117,7 @@ export function InstancePage({ kind, name, ...scope }: Scope & { kind: Kind; nam
           </p>
         )}
       </div>
+      {isProtected && <ProtectionGap object={object} />}
       <Terminations terminations={value.terminations} />
       <Section title="Objects">
         <Graph tree={tree} kinds={kinds} />
@@ -121,7 +146,7 @@ export function InstancePage({ kind, name, ...scope }: Scope & { kind: Kind; nam
             </Section>
           )}
           <Credentials {...scope} kind={kind} tree={tree} />
-          <Status status={objectAt(object, "status")} />
+          <Status status={objectAt(object, "status")} lacksChild={causes.some((each) => each.state === "missing")} />
         </div>
         <Section title="Events">
           <Events events={events} />
@@ -140,12 +165,13 @@ export function InstancePage({ kind, name, ...scope }: Scope & { kind: Kind; nam
   );
 }
 
-function Status({ status }: { status: JsonObject }) {
+function Status({ status, lacksChild }: { status: JsonObject; lacksChild: boolean }) {
   const facts = Object.entries(status).filter(
     ([key, fact]) => typeof fact !== "object" && fact !== "" && key !== "observedGeneration",
   );
   const all = objectsAt(status, "conditions") as readonly Condition[]; // by the convention of Kubernetes
-  const conditions = all.filter(({ type }) => type.endsWith("Ready"));
+  // A condition that still holds beside a missing child is out of date.
+  const conditions = all.filter((each) => each.type.endsWith("Ready") && !(lacksChild && each.status === "True"));
   if (facts.length + conditions.length === 0) return null;
   return (
     <Section title="Status">

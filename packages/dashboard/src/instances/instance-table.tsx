@@ -3,7 +3,8 @@ import { idOf, type Kind, keyOf } from "../catalog/kind.ts";
 import { KindIcon } from "../catalog/kind-icon.tsx";
 import { Age, Badge } from "../shell/parts.tsx";
 import { linkTo } from "../shell/route.ts";
-import type { Row } from "./use-instances.ts";
+import { ProtectedMark } from "./protection.tsx";
+import type { Cell, Row } from "./use-instances.ts";
 
 /** The height of a row in instances.css. */
 const rowHeight = 52;
@@ -16,7 +17,7 @@ interface InstanceTableProps {
   namespace: string;
 }
 
-/** Draws only the rows in view. */
+/** Draws only the rows in view. Where kinds are mixed or the screen is narrow, a kind's columns go below the name. */
 export function InstanceTable({ rows, kinds, namespace }: InstanceTableProps) {
   const [top, setTop] = useState(0);
   const count = Math.ceil(Math.max(innerHeight, screen.height) / rowHeight) + 2 * margin;
@@ -27,15 +28,22 @@ export function InstanceTable({ rows, kinds, namespace }: InstanceTableProps) {
     paddingBottom: `${(rows.length - first - shown.length) * rowHeight}px`,
   };
   const byKey = new Map(kinds.map((kind) => [keyOf(kind), kind]));
+  const isMixed = kinds.length > 1;
+  const columns = isMixed ? [] : (rows[0]?.cells ?? []);
   return (
     <div class="card rows" onScroll={({ currentTarget }) => setTop(Math.floor(currentTarget.scrollTop / rowHeight))}>
       <div style={padding}>
         <table aria-label="Instances" aria-rowcount={rows.length + 1}>
           <thead>
             <tr aria-rowindex={1}>
-              <th class="column-name">Name</th>
-              <th class="column-kind wide">Kind</th>
+              <th class={isMixed ? "column-name" : undefined}>Name</th>
+              {isMixed && <th class="column-kind wide">Kind</th>}
               <th class="column-state">Status</th>
+              {columns.map(({ name }) => (
+                <th key={name} class="wide">
+                  {name}
+                </th>
+              ))}
               <th class="wide">Message</th>
               <th class="column-age wide">Created</th>
             </tr>
@@ -50,12 +58,28 @@ export function InstanceTable({ rows, kinds, namespace }: InstanceTableProps) {
                       <a class="row-name" href={linkTo(namespace, "instances", idOf(kind), row.name)}>
                         <KindIcon kind={kind} />
                         <span>{row.name}</span>
+                        {row.isProtected && <ProtectedMark />}
                       </a>
+                      <div class={`row-cells muted${isMixed ? "" : " narrow"}`}>
+                        {row.cells
+                          .filter(({ text }) => text !== "")
+                          .map((cell) => (
+                            <span key={cell.name} title={cell.text}>
+                              {cell.name}: {contentOf(cell)}
+                            </span>
+                          ))}
+                      </div>
                     </td>
-                    <td class="wide">{kind.title}</td>
+                    {isMixed && <td class="wide">{kind.title}</td>}
                     <td>
                       <Badge state={row.state} />
                     </td>
+                    {!isMixed &&
+                      row.cells.map((cell) => (
+                        <td key={cell.name} class="wide" title={cell.text}>
+                          {contentOf(cell)}
+                        </td>
+                      ))}
                     <td class="wide muted" title={row.message}>
                       {row.state === "ready" ? "" : row.message}
                     </td>
@@ -71,4 +95,9 @@ export function InstanceTable({ rows, kinds, namespace }: InstanceTableProps) {
       </div>
     </div>
   );
+}
+
+/** A date in the past is shown as an age. */
+function contentOf({ text, isDate }: Cell) {
+  return isDate && Date.parse(text) <= Date.now() ? <Age time={text} /> : text;
 }

@@ -5,6 +5,7 @@ import { Chip, Empty, Failure, Heading, Pending, Search, type State, stateNames 
 import { linkTo } from "../shell/route.ts";
 import { Failures } from "./failures.tsx";
 import { InstanceTable } from "./instance-table.tsx";
+import { LeftVolumes } from "./left-volumes.tsx";
 import { useInstances } from "./use-instances.ts";
 
 const states: readonly State[] = ["failed", "waiting", "terminating", "ready"];
@@ -85,6 +86,7 @@ export function ListPage({ namespace, kinds, can, kind }: Scope & { kind: Kind |
               {order}
             </Empty>
           )}
+          {can("list", { group: "", plural: "persistentvolumeclaims" }) && <LeftVolumes namespace={namespace} />}
         </>
       )}
     </>

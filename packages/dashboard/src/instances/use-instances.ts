@@ -4,6 +4,13 @@ import { useEffect, useState } from "preact/hooks";
 import { send } from "../api.ts";
 import type { State } from "../shell/parts.tsx";
 
+/** An instance's value in one of its kind's `columns`. */
+export interface Cell {
+  readonly name: string;
+  readonly text: string;
+  readonly isDate?: boolean;
+}
+
 export interface Row {
   /** `GROUP/VERSION/KIND` */
   readonly kind: string;
@@ -14,6 +21,8 @@ export interface Row {
   readonly revision: string;
   readonly state: State;
   readonly message: string;
+  readonly cells: readonly Cell[];
+  readonly isProtected: boolean;
   /** As a rollout judges the instance. */
   readonly isActive: boolean;
   readonly isReady: boolean;

@@ -1,5 +1,5 @@
 /** The kinds that a platform offers, as far as the user may know them. */
-import { kindDefinitionKind } from "@slipway/kinds/definitions";
+import { kindDefinitionKind, readCatalogNote } from "@slipway/kinds/definitions";
 import { readSpecNames } from "@slipway/kinds/renames";
 import {
   type ApiResource,
@@ -61,7 +61,15 @@ export async function readCatalog(
     if (schema === undefined) return undefined;
     const description = textAt(schema, "description");
     const { schema: spec, renamed } = readSpecNames(objectAt(schema, "properties", "spec"));
-    return { ...names, description, ...described, schema: spec, ...(renamed.length > 0 && { renamed }) };
+    const note = readCatalogNote(schema);
+    return {
+      ...names,
+      description,
+      ...(note && { category: note.category, icon: note.icon }),
+      ...described,
+      schema: spec,
+      ...(renamed.length > 0 && { renamed }),
+    };
   }
 
   const entries = await Promise.all(served.filter(({ verbs }) => verbs.includes("list")).map(entryOf));

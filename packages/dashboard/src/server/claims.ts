@@ -8,11 +8,11 @@ import {
   objectsAt,
   textAt,
 } from "@slipway/objects";
-import { isForbidden } from "./events.ts";
+import { ifAllowed } from "./events.ts";
 
 export type ObjectOf = (node: ObjectRef) => KubernetesObject | undefined;
 
-const claimKind = { group: "", version: "v1", kind: "PersistentVolumeClaim" } as const;
+export const claimKind = { group: "", version: "v1", kind: "PersistentVolumeClaim" } as const;
 
 export function flatten<Node extends { readonly children: readonly Node[] }>(node: Node): Node[] {
   return [node, ...node.children.flatMap(flatten)];
@@ -27,7 +27,7 @@ export function isClaimOf(set: KubernetesObject, { kind, namespace, name }: Obje
 }
 
 /** The names of the claims that a pod mounts, or that the pods of a workload would. */
-function mountedClaims({ spec }: KubernetesObject): string[] {
+export function mountedClaims({ spec }: KubernetesObject): string[] {
   return [[], ["template", "spec"], ["jobTemplate", "spec", "template", "spec"]]
     .flatMap((path) => objectsAt(spec, ...path, "volumes"))
     .map((volume) => textAt(volume, "persistentVolumeClaim", "claimName"))
@@ -42,24 +42,20 @@ export async function withClaims(
   signal: AbortSignal,
 ): Promise<ObjectTree> {
   const seen = new Set(flatten(tree).map(formatObjectKey));
-  const forbidden =
-    <Value>(value: Value) =>
-    (error: unknown) =>
-      isForbidden(error) ? value : Promise.reject(error);
 
   async function claimsOf(object: KubernetesObject): Promise<ObjectRef[]> {
     const { namespace = "" } = object.metadata;
     const refTo = (name: string): ObjectRef => ({ ...claimKind, namespace, name });
-    const { items } =
-      object.kind === "StatefulSet"
-        ? await client.listMetadata(claimKind, { namespace, signal }).catch(forbidden({ items: [] }))
-        : { items: [] };
-    const made = items.map(({ metadata }) => refTo(metadata.name ?? "")).filter((ref) => isClaimOf(object, ref));
+    const claims =
+      object.kind === "StatefulSet" ? await ifAllowed(client.listMetadata(claimKind, { namespace, signal })) : null;
+    const made = (claims?.items ?? [])
+      .map(({ metadata }) => refTo(metadata.name ?? ""))
+      .filter((ref) => isClaimOf(object, ref));
     return namespace === "" ? [] : [...made, ...mountedClaims(object).map(refTo)];
   }
 
   async function nodeOf(ref: ObjectRef): Promise<ObjectTree> {
-    const claim = await client.get(ref, { signal }).catch(forbidden(null));
+    const claim = await ifAllowed(client.get(ref, { signal }));
     if (claim === null) return { ...ref, state: "unknown", message: "you may not read it", children: [] };
     if (claim === undefined) return { ...ref, state: "missing", message: "not found in the cluster", children: [] };
     return { ...ref, ...verdictOf(claim), children: [] };

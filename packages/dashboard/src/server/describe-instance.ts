@@ -4,8 +4,9 @@ import { formatObjectKey, type KubeClient, type KubernetesObject, objectsAt, tex
 import { refOf } from "@slipway/objects/cluster";
 import { flatten, type ObjectOf, withClaims } from "./claims.ts";
 import { eventsOf } from "./events.ts";
+import { judgeMissingChildren, missingIn } from "./missing-children.ts";
 import { generatedSecretOf, previewDeletion } from "./preview-deletion.ts";
-import { shownTree, shownVerdict } from "./shown-state.ts";
+import { isShownProtected, shownTree, shownVerdict } from "./shown-state.ts";
 
 /** The result is a `Description` of `packages/dashboard/src/instances/description.ts`. */
 export async function describeInstance(
@@ -21,7 +22,7 @@ export async function describeInstance(
   const own = shownTree(explanation.tree);
   const members = new Set(flatten(own).map(formatObjectKey));
   const whole = await withClaims(withGeneratedSecrets(own, objectOf), objectOf, reader, signal);
-  const { tree, deletion } = previewDeletion(whole, members, objectOf);
+  const { tree, deletion } = previewDeletion(judgeMissingChildren(whole, objectOf), members, objectOf);
   const nodes = flatten(tree);
   const objects = nodes.flatMap((node) => objectOf(node) ?? []);
   const events = await eventsOf(nodes, root.metadata.namespace ?? "", client, signal);
@@ -29,7 +30,8 @@ export async function describeInstance(
   return {
     object: { ...root, metadata },
     tree,
-    causes,
+    causes: [...causes.filter(({ state }) => state !== "missing"), ...missingIn(tree)],
+    isProtected: isShownProtected(root),
     terminations: explanation.terminations ?? [],
     events,
     addresses: objects.flatMap(addressesOf),

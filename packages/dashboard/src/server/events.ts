@@ -39,3 +39,8 @@ export async function eventsOf(
 export function isForbidden(error: unknown): boolean {
   return ApiStatusError.isApiStatusError(error) && error.status.code === 403;
 }
+
+/** Resolves to `null` if the user lacks the right. */
+export function ifAllowed<Value>(result: Promise<Value>): Promise<Value | null> {
+  return result.catch((error: unknown) => (isForbidden(error) ? null : Promise.reject(error)));
+}

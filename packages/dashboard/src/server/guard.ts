@@ -26,12 +26,21 @@ export function checkToken({ headers }: IncomingMessage, token: string): void {
 }
 
 /**
- * The bearer token that a login proxy has added. The proxy also adds it to requests that other sites make the browser
- * send, but those cannot carry a header of our own. `Origin` is no help here, because proxies rewrite `Host`.
+ * Refuses the requests that other sites make a browser send. They may carry its cookies, but no header of our own.
+ *
+ * @param origin the dashboard's own, which is unknown behind a login proxy
  */
-export function forwardedToken({ headers }: IncomingMessage): string {
+export function checkOwnPage({ headers }: IncomingMessage, origin?: string): void {
   const site = headers["sec-fetch-site"] ?? "same-origin";
   if (headers["slipway-token"] === undefined || site !== "same-origin") throw otherSite();
+  if (origin !== undefined && (headers.origin ?? origin) !== origin)
+    throw new Refusal(403, `The dashboard answers only its own page, at ${origin}.`);
+}
+
+/** Returns the bearer token that a login proxy has added. */
+export function forwardedToken(request: IncomingMessage): string {
+  checkOwnPage(request);
+  const { headers } = request;
   const token = /^Bearer +(\S+)$/i.exec(headers.authorization ?? "")?.[1] ?? headers["x-forwarded-access-token"];
   if (typeof token !== "string" || token === "") throw new Refusal(401, "The login proxy has sent no bearer token.");
   return token;

@@ -5,9 +5,12 @@ import { createKubeClient, type HttpMethod, type Transport } from "@slipway/depl
 import type { ConnectOptions } from "@slipway/deploy/node";
 import { ApiStatusError, type GroupVersionKind, SlipwayError } from "@slipway/objects";
 import { readCatalog } from "./catalog.ts";
+import { isControllerAbsent } from "./controller.ts";
 import { describeInstance } from "./describe-instance.ts";
 import { describeObject } from "./describe-object.ts";
 import { checkHost, checkToken, forwardedToken, Refusal } from "./guard.ts";
+import { findLeftVolumes } from "./left-volumes.ts";
+import type { LoginOptions } from "./login/options.ts";
 import { commonHeaders, sendFile, sendJson } from "./responses.ts";
 import { type SchemaCache, schemaFinder } from "./served-schemas.ts";
 import { streamInstances } from "./stream-instances.ts";
@@ -15,8 +18,10 @@ import { openUpstream, type Upstream, withToken } from "./upstream.ts";
 
 export interface HandlerOptions {
   readonly connection: ConnectOptions;
-  /** Whoever has this token acts as the kubeconfig's user. Without it, each request must bring its own bearer token. */
+  /** Whoever has this token acts as the kubeconfig's user. Without it, each request acts as its own user. */
   readonly token: string | undefined;
+  /** Without `token`: signs users in. @default a login proxy adds a bearer token to each request */
+  readonly login?: LoginOptions | undefined;
   /** A watch that is silent for this long is reopened. */
   readonly watchIdleMs: number;
   logError(error: unknown): void;
@@ -30,7 +35,9 @@ const methods: readonly HttpMethod[] = ["GET", "POST", "PUT", "PATCH", "DELETE"]
 /** kube-apiserver's limit on the body of a request. */
 const maxBodyBytes = 3 * 1024 * 1024;
 
-export async function createHandler({ connection, token, watchIdleMs, logError }: HandlerOptions): Promise<Handler> {
+export async function createHandler(options: HandlerOptions): Promise<Handler> {
+  const { connection, token, watchIdleMs, logError } = options;
+  const login = options.login && new (await import("./login/login.ts")).Login(options.login, logError);
   const upstream = await openUpstream(connection, token === undefined);
   const schemas: SchemaCache = new Map();
 
@@ -38,10 +45,18 @@ export async function createHandler({ connection, token, watchIdleMs, logError }
     if (token !== undefined) checkHost(request);
     if (request.url?.startsWith("/") !== true) throw new Refusal(400, "The request has no path.");
     const url = new URL(`http://dashboard${request.url}`);
+    // The public address may have a path. The page's relative links need the slash at its end.
+    const base = login?.home.pathname ?? "/";
+    if (`${url.pathname}/` === base) return void response.writeHead(303, { location: login?.home.href }).end();
+    if (url.pathname.startsWith(base)) url.pathname = url.pathname.slice(base.length - 1);
     if (url.pathname === "/healthz") return sendJson(response, {});
+    if (login !== undefined && url.pathname.startsWith("/auth/")) return login.answer(url, response);
     if (!/^\/(?:api|apis|slipway)\//.test(url.pathname)) return sendFile(response, url.pathname);
     if (token !== undefined) checkToken(request, token);
-    const transport = token === undefined ? withToken(upstream.transport, forwardedToken(request)) : upstream.transport;
+    const transport =
+      token === undefined
+        ? withToken(upstream.transport, login?.tokenFor(response) ?? forwardedToken(request))
+        : upstream.transport;
     if (url.pathname.startsWith("/slipway/"))
       return answerSlipwayRoute(url, { ...upstream, transport, watchIdleMs }, schemas, response, signal);
     return proxy(url, transport, response, signal);
@@ -86,11 +101,15 @@ async function answerSlipwayRoute(
   const kinds = url.searchParams.getAll("kind").map(parseKind);
   const namespace = url.searchParams.get("namespace") ?? "";
   const name = url.searchParams.get("name") ?? "";
+  const findSchema = schemaFinder(schemas, transport, signal);
   if (url.pathname === "/slipway/context") return sendJson(response, { server, namespace: upstream.namespace });
-  if (url.pathname === "/slipway/catalog")
-    return sendJson(response, await readCatalog(client, schemaFinder(schemas, transport, signal), signal));
+  if (url.pathname === "/slipway/catalog") return sendJson(response, await readCatalog(client, findSchema, signal));
+  if (url.pathname === "/slipway/controller")
+    return sendJson(response, { isAbsent: await isControllerAbsent(client, signal) });
+  if (url.pathname === "/slipway/volumes")
+    return sendJson(response, { volumes: await findLeftVolumes(namespace, client, signal) });
   if (url.pathname === "/slipway/instances")
-    return streamInstances({ kinds, namespace, name }, client, response, signal);
+    return streamInstances({ kinds, namespace, name }, client, findSchema, response, signal);
   if (url.pathname === "/slipway/object" && kinds[0] !== undefined)
     return sendJson(response, await describeObject({ ...kinds[0], namespace, name }, client, signal));
   if (url.pathname !== "/slipway/instance" || kinds[0] === undefined) throw new Refusal(404, "There is no such route.");

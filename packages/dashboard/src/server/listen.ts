@@ -35,7 +35,7 @@ export async function checkConnection(connection: ConnectOptions, isAnonymous: b
 export async function startDashboard(options: ListenOptions & HandlerOptions): Promise<Dashboard> {
   const { port, address = "127.0.0.1", token } = options;
   let handler: Promise<Handler> | undefined;
-  // A login proxy sends a user's groups twice, in the token and in its cookie, which can exceed Node's 16 kB.
+  // Tokens and session cookies hold a user's groups, which can exceed Node's 16 kB.
   const server = createServer({ maxHeaderSize: 128 * 1024 }, (request, response) => {
     handler ??= import("./handler.ts").then(({ createHandler }) => createHandler(options));
     handler.catch(() => (handler = undefined)); // the next request tries again

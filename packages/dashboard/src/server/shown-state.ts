@@ -1,4 +1,6 @@
 import type { ObjectTree } from "@slipway/applications/explain";
+import { isProtected, type KubernetesObject } from "@slipway/objects";
+import { applicationGroup } from "./served-schemas.ts";
 
 type Verdict = Pick<ObjectTree, "state" | "message">;
 
@@ -7,6 +9,11 @@ const retried = /\b(?:\w+BackOff|ErrImage\w+|InvalidImageName|CreateContainer\w*
 
 export function shownVerdict({ state, message }: Verdict): Verdict {
   return { state: state === "waiting" && retried.test(message) ? "failed" : state, message };
+}
+
+/** The label has no effect on an application, which the controller's admission policy does not cover. */
+export function isShownProtected(object: KubernetesObject): boolean {
+  return isProtected(object) && !object.apiVersion.startsWith(`${applicationGroup}/`);
 }
 
 /** Leaves out the bookkeeping of Kubernetes while nothing is wrong with it. */

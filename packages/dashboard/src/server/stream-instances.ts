@@ -10,7 +10,9 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { verdictOf } from "@slipway/applications/explain";
 import { rolloutInstanceOf } from "@slipway/kinds/rollout-model";
 import { ApiStatusError, type GroupVersionKind, type KubeClient, type KubernetesObject } from "@slipway/objects";
-import { shownVerdict } from "./shown-state.ts";
+import { cellReader } from "./columns.ts";
+import { applicationGroup, type FindSchema } from "./served-schemas.ts";
+import { isShownProtected, shownVerdict } from "./shown-state.ts";
 
 interface Selection {
   readonly kinds: readonly GroupVersionKind[];
@@ -27,6 +29,7 @@ const heartbeatMs = 20_000;
 export async function streamInstances(
   { kinds, namespace, name }: Selection,
   client: KubeClient,
+  findSchema: FindSchema,
   response: ServerResponse,
   signal: AbortSignal,
 ): Promise<void> {
@@ -41,6 +44,8 @@ export async function streamInstances(
       const line = JSON.stringify({ kind: `${kind.group}/${kind.version}/${kind.kind}`, ...message });
       if (!response.write(`${line}\n`)) await once(response, "drain", { signal });
     }
+    const cellsOf = cellReader(kind.group === applicationGroup ? undefined : await findSchema(kind));
+    const rowOf = (object: KubernetesObject): object => ({ ...summaryOf(object), cells: cellsOf(object) });
     for (; ; await sleep(retryMs, undefined, { signal })) {
       try {
         const { items, resourceVersion } = await client.list(kind, options);
@@ -67,7 +72,7 @@ export async function streamInstances(
   }
 }
 
-function rowOf(object: KubernetesObject): object {
+function summaryOf(object: KubernetesObject): object {
   const { name, namespace = "", creationTimestamp: created, resourceVersion } = object.metadata;
   const { revision, isActive, isReady, trouble } = rolloutInstanceOf(object);
   return {
@@ -79,6 +84,7 @@ function rowOf(object: KubernetesObject): object {
     isActive,
     isReady,
     trouble,
+    isProtected: isShownProtected(object),
     ...shownVerdict(verdictOf(object)),
   };
 }

@@ -1,15 +1,16 @@
 import type { KubernetesObject } from "@slipway/objects";
 import { ApiError, request } from "../api.ts";
-import { review } from "./rights.ts";
+import { may, review } from "./rights.ts";
 
 export interface Account {
   readonly user: string;
+  readonly groups: readonly string[];
   readonly server: string;
   readonly tenants: readonly string[];
   /** The other namespaces, if the user may list them. */
   readonly namespaces: readonly string[];
-  /** Where to start. */
-  readonly home: string;
+  /** The namespace of the kubeconfig's context. */
+  readonly contextNamespace: string;
   readonly runsPlatform: boolean;
 }
 
@@ -32,30 +33,22 @@ export async function listIfAvailable(path: string, signal: AbortSignal, accept?
 export async function loadAccount(signal: AbortSignal): Promise<Account> {
   const names = async (path: string): Promise<string[]> =>
     (await listIfAvailable(path, signal)).map(({ metadata }) => metadata.name ?? "").sort((a, b) => a.localeCompare(b));
-  const may = async (verb: string, group: string, resource: string): Promise<boolean> =>
-    (
-      await review(
-        "authorization",
-        "SelfSubjectAccessReview",
-        { resourceAttributes: { verb, group, resource } },
-        signal,
-      )
-    ).allowed;
   const [{ body: context }, self, tenants, all, ...rights] = await Promise.all([
     request<{ server: string; namespace: string }>("GET", "/slipway/context", { signal }),
     ifAvailable(review("authentication", "SelfSubjectReview", undefined, signal)),
     names("/apis/core.cozystack.io/v1alpha1/tenantnamespaces"),
-    names("/api/v1/namespaces"),
-    may("list", "kinds.slipway", "kinddefinitions"),
-    may("patch", "cozystack.io", "applicationdefinitions"),
+    // OpenShift lists a user's own namespaces as projects.
+    names("/api/v1/namespaces").then((all) => (all.length > 0 ? all : names("/apis/project.openshift.io/v1/projects"))),
+    may({ verb: "list", group: "kinds.slipway", resource: "kinddefinitions" }, signal),
+    may({ verb: "patch", group: "cozystack.io", resource: "applicationdefinitions" }, signal),
   ]);
-  const isUsable = context.namespace !== "default" || all.length > 0;
   return {
     user: self?.userInfo?.username ?? "",
+    groups: self?.userInfo?.groups ?? [],
     server: context.server,
     tenants,
     namespaces: all.filter((name) => !tenants.includes(name)),
-    home: isUsable ? context.namespace : (tenants[0] ?? context.namespace),
+    contextNamespace: context.namespace,
     runsPlatform: rights.includes(true),
   };
 }

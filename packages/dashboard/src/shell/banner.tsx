@@ -1,5 +1,6 @@
 import { useEffect, useState } from "preact/hooks";
 import { request } from "../api.ts";
+import { hasLogin, signInLink } from "../login.ts";
 import { type Connection, currentToken, followConnection } from "../session.ts";
 
 /** Says that requests fail, until they work again. It never leaves the page, which may hold typed input. */
@@ -20,14 +21,14 @@ export function ConnectionBanner() {
       </p>
     );
   }
-  const isLocal = currentToken() !== "" || ["127.0.0.1", "localhost"].includes(location.hostname);
+  const isLocal = !hasLogin() && (currentToken() !== "" || ["127.0.0.1", "localhost"].includes(location.hostname));
   return (
     <p class="banner notice error" role="alert">
-      <strong>Sign in again.</strong>{" "}
+      <strong>{connection === "rejected" ? "The cluster rejects your token." : "Sign in again."}</strong>{" "}
       {isLocal ? (
         "Open the link that slipway printed, or renew the credentials of your kubeconfig."
       ) : (
-        <a href="./" target="_blank" rel="noopener">
+        <a href={hasLogin() ? signInLink() : "./"} target="_blank" rel="noopener">
           Sign in from a new tab.
         </a>
       )}{" "}

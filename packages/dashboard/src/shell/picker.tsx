@@ -1,14 +1,15 @@
 import { useEffect, useRef, useState } from "preact/hooks";
-import type { Account } from "./account.ts";
+import { namespacePattern } from "./namespaces.ts";
 
 interface PickerProps {
-  account: Account;
+  tenants: readonly string[];
+  namespaces: readonly string[];
   namespace: string;
   onPick(namespace: string): void;
 }
 
-/** Offers the namespaces that the user may list. Any other can be typed, since most users may list none. */
-export function Picker({ account: { tenants, namespaces }, namespace, onPick }: PickerProps) {
+/** Offers the namespaces that were found. Any other can be typed, since most users may list none. */
+export function Picker({ tenants, namespaces, namespace, onPick }: PickerProps) {
   const [isTyping, setTyping] = useState(false);
   const field = useRef<HTMLInputElement>(null);
   useEffect(() => field.current?.focus(), [isTyping]);
@@ -24,7 +25,7 @@ export function Picker({ account: { tenants, namespaces }, namespace, onPick }: 
           ref={field}
           aria-label="Namespace"
           placeholder="Namespace"
-          pattern="[a-z0-9]([a-z0-9\-]*[a-z0-9])?"
+          pattern={namespacePattern}
           title="Lower-case letters, digits and hyphens"
           onKeyDown={({ key }) => key === "Escape" && setTyping(false)}
         />
@@ -34,7 +35,9 @@ export function Picker({ account: { tenants, namespaces }, namespace, onPick }: 
       </form>
     );
   }
-  const others = [...tenants, ...namespaces].includes(namespace) ? namespaces : [namespace, ...namespaces];
+  const others = [...new Set([namespace, ...namespaces])]
+    .filter((name) => !tenants.includes(name))
+    .sort((a, b) => a.localeCompare(b));
   const group = (label: string, names: readonly string[]) =>
     names.length > 0 && (
       <optgroup label={label}>

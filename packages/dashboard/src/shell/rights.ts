@@ -16,7 +16,9 @@ interface ResourceRule {
 /** The status of each kind of review. */
 interface Reviews {
   readonly SelfSubjectAccessReview: { readonly allowed: boolean };
-  readonly SelfSubjectReview: { readonly userInfo?: { readonly username?: string } };
+  readonly SelfSubjectReview: {
+    readonly userInfo?: { readonly username?: string; readonly groups?: readonly string[] };
+  };
   readonly SelfSubjectRulesReview: { readonly incomplete?: boolean; readonly resourceRules?: readonly ResourceRule[] };
 }
 
@@ -25,12 +27,19 @@ export async function review<Kind extends keyof Reviews>(
   group: string,
   kind: Kind,
   spec: object | undefined,
-  signal: AbortSignal,
+  signal: AbortSignal | undefined,
 ): Promise<Reviews[Kind]> {
   const apiVersion = `${group}.k8s.io/v1`;
   const path = `/apis/${apiVersion}/${kind.toLowerCase()}s`;
   return (await request<{ status: Reviews[Kind] }>("POST", path, { body: { apiVersion, kind, spec }, signal })).body
     .status;
+}
+
+export async function may(
+  resourceAttributes: { verb: string; group: string; resource: string; namespace?: string },
+  signal: AbortSignal | undefined,
+): Promise<boolean> {
+  return (await review("authorization", "SelfSubjectAccessReview", { resourceAttributes }, signal)).allowed;
 }
 
 /** @param status of a SelfSubjectRulesReview. If the server cannot list all rules, it is left to refuse what it must. */
