@@ -17,7 +17,7 @@ export const missingChromium = "There is no chromium on the PATH. Install it, or
 export function launchOptions() {
   if (chromiumPath === undefined) throw new Error(missingChromium);
   const args = [
-    "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1",
+    "--host-resolver-rules=MAP localhost 127.0.0.1, MAP * ~NOTFOUND, EXCLUDE 127.0.0.1",
     "--no-proxy-server",
     "--disable-background-networking",
     "--disable-component-update",
