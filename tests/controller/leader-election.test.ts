@@ -60,3 +60,37 @@ test("a Lease lasts as long as its holder says", async () => {
   }
   expect(startedAt).toBeGreaterThanOrEqual(137);
 });
+
+test("a slow leader asks for a longer Lease and keeps it, and returns to 15 seconds once it is fast", async () => {
+  await using cluster = await startTestCluster();
+  const lease = { namespace: "default", name: "work" };
+  const log: string[] = [];
+  let delayMs = 5_000;
+  const candidate = (identity: string, get: typeof cluster.client.get) => {
+    const start = () => {
+      log.push(`${identity} starts`);
+      return { [Symbol.asyncDispose]: async () => void log.push(`${identity} stops`) };
+    };
+    const host = { ...cluster.clock, logError: () => {} };
+    return runAsLeader(start, { identity, lease, host, client: { ...cluster.client, get } });
+  };
+  const pass = async (seconds: number) => {
+    for (let second = 0; second < seconds; second++) {
+      cluster.clock.advance(1000);
+      await new Promise((resolve) => setTimeout(resolve, 0));
+    }
+    return (await cluster.client.get({ group: "coordination.k8s.io", version: "v1", kind: "Lease", ...lease }))?.spec;
+  };
+  await using _a = candidate("a", async (ref) => {
+    if (delayMs > 0) await new Promise<void>((resolve) => cluster.clock.after(delayMs, resolve));
+    return cluster.client.get(ref);
+  });
+  await pass(20);
+  await using _b = candidate("b", cluster.client.get);
+  delayMs = 18_000;
+  const slow = await pass(100);
+  delayMs = 0;
+  expect(await pass(350)).toMatchObject({ leaseDurationSeconds: 15 });
+  expect(slow).toMatchObject({ leaseDurationSeconds: 120 });
+  expect(log).toEqual(["a starts"]);
+});

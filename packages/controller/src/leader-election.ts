@@ -10,10 +10,18 @@ export interface LeaderElectionOptions {
   readonly lease: { readonly namespace: string; readonly name: string };
   /** Unique among the candidates. */
   readonly identity: string;
+  /** How long a few requests have just taken. A slow candidate begins with a longer Lease. @default 0 */
+  readonly lagMs?: number | undefined;
 }
 
-/** The defaults of kube-controller-manager. A leader that cannot renew stops well before another may take over. */
-const timing = { leaseMs: 15_000, renewDeadlineMs: 10_000, retryMs: 2_000 } as const;
+/** The defaults of kube-controller-manager. A leader that cannot renew stops after two thirds of its Lease. */
+const timing = { leaseMs: 15_000, leadingShare: 2 / 3, retryMs: 2_000 } as const;
+
+/**
+ * A candidate that is short of CPU asks for a multiple of its lag, because losing the Lease would make it begin its work again.
+ * The Lease shrinks slowly, so that the leader still stops in time if it misses the answer to a write that has shortened it.
+ */
+const stretching = { factor: 10, longestMs: 120_000, decay: 0.98 } as const;
 
 const how = { fieldManager: "slipway" } as const;
 
@@ -32,6 +40,7 @@ class Candidate implements AsyncDisposable {
   readonly #options: LeaderElectionOptions;
   /** Expiry is measured from when we saw the Lease change, because the clocks of two machines may differ. */
   #observed = { version: "", atMs: 0 };
+  #leaseMs: number = timing.leaseMs;
   #held: KubernetesObject | undefined;
   #work: AsyncDisposable | undefined;
   #stopping: PromiseLike<void> | undefined;
@@ -42,7 +51,7 @@ class Candidate implements AsyncDisposable {
   constructor(start: () => AsyncDisposable, options: LeaderElectionOptions) {
     this.#start = start;
     this.#options = options;
-    this.#round = this.#campaign();
+    this.#round = this.#campaign(options.host.now().getTime() - (options.lagMs ?? 0));
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -55,12 +64,19 @@ class Candidate implements AsyncDisposable {
     await this.#options.client.update({ ...this.#held, spec }, how).catch(() => {}); // it expires by itself
   }
 
-  async #campaign(): Promise<void> {
-    const { host, lease } = this.#options;
+  /** @param dueMs when this round should have begun */
+  async #campaign(dueMs: number): Promise<void> {
+    const { client, host, lease } = this.#options;
     try {
       await this.#stopping;
-      const deadlineMs = host.now().getTime() + timing.renewDeadlineMs;
-      this.#held = await this.#acquireOrRenew();
+      const present = await client.get({ ...leases, ...lease });
+      this.#noteLag(dueMs);
+      const seconds = Math.ceil(this.#leaseMs / 1000);
+      // Others count from when they see the write, which cannot be before it is sent.
+      const deadlineMs = host.now().getTime() + seconds * 1000 * timing.leadingShare;
+      this.#held = await this.#acquireOrRenew(present, seconds);
+      this.#leaseMs *= stretching.decay;
+      this.#noteLag(dueMs);
       const leftMs = deadlineMs - host.now().getTime();
       if (this.#held !== undefined && leftMs > 0) this.#lead(leftMs);
       else this.#stepDown();
@@ -68,9 +84,15 @@ class Candidate implements AsyncDisposable {
       const isLostRace = hasReason(error, "Conflict") || hasReason(error, "AlreadyExists");
       if (!isLostRace) host.logError(`Lease/${lease.namespace}/${lease.name}`, error);
     }
+    const nextMs = host.now().getTime() + timing.retryMs;
     this.#cancelRound = host.after(timing.retryMs, () => {
-      this.#round = this.#campaign();
+      this.#round = this.#campaign(nextMs);
     });
+  }
+
+  #noteLag(dueMs: number): void {
+    const neededMs = (this.#options.host.now().getTime() - dueMs) * stretching.factor;
+    this.#leaseMs = Math.max(timing.leaseMs, this.#leaseMs, Math.min(neededMs, stretching.longestMs));
   }
 
   #lead(forMs: number): void {
@@ -86,13 +108,15 @@ class Candidate implements AsyncDisposable {
   }
 
   /** `undefined` while another candidate holds the Lease. */
-  async #acquireOrRenew(): Promise<KubernetesObject | undefined> {
+  async #acquireOrRenew(
+    present: KubernetesObject | undefined,
+    leaseDurationSeconds: number,
+  ): Promise<KubernetesObject | undefined> {
     const { client, host, lease, identity } = this.#options;
-    const present = await client.get({ ...leases, ...lease });
     const now = host.now().toISOString().replace("Z", "000Z");
     const spec = {
       holderIdentity: identity,
-      leaseDurationSeconds: timing.leaseMs / 1000,
+      leaseDurationSeconds,
       acquireTime: now,
       renewTime: now,
     };
@@ -101,7 +125,10 @@ class Candidate implements AsyncDisposable {
     }
     const holder = textAt(present, "spec", "holderIdentity");
     if (holder === identity)
-      return client.update({ ...present, spec: { ...objectAt(present, "spec"), renewTime: now } }, how);
+      return client.update(
+        { ...present, spec: { ...objectAt(present, "spec"), leaseDurationSeconds, renewTime: now } },
+        how,
+      );
     if (holder !== "" && !this.#hasExpired(present)) return undefined;
     const leaseTransitions = (numberAt(present, "spec", "leaseTransitions") ?? 0) + 1;
     return client.update({ ...present, spec: { ...spec, leaseTransitions } }, how);

@@ -29,6 +29,7 @@ export async function runKindsController(flags: ControllerFlags, cli: CliHost): 
   let [leading, isReady]: [KindsController | undefined, boolean] = [undefined, false];
   const metrics = new ControllerMetrics(() => leading?.statistics());
   await using probes = await serveProbes({ ...flags, metrics, isReady: () => isReady && !signal.aborted });
+  const setUpMs = performance.now();
   await setUpController(own, tell, signal);
   const client = (await asControllerAccount(own, signal)) ?? own;
   if (client === own)
@@ -73,6 +74,7 @@ export async function runKindsController(flags: ControllerFlags, cli: CliHost): 
     client,
     host,
     lease: controllerLease,
+    lagMs: performance.now() - setUpMs,
     identity: `${hostname()}_${server.uuid()}`,
   });
   cli.stdout.write(`Slipway controller, with /healthz, /readyz and /metrics on ${probes.url}\n`);

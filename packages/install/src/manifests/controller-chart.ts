@@ -75,7 +75,8 @@ function workload(): Fields {
       ports: [{ name: "metrics", containerPort: port }],
       startupProbe: { ...probe("/healthz"), periodSeconds: 2, failureThreshold: 150 },
       readinessProbe: { ...probe("/readyz"), periodSeconds: 5 },
-      livenessProbe: { ...probe("/healthz"), periodSeconds: 10, failureThreshold: 6 },
+      // A controller that is short of CPU answers late, and a restart would only add to its work.
+      livenessProbe: { ...probe("/healthz"), timeoutSeconds: 30, periodSeconds: 10, failureThreshold: 6 },
       volumeMounts: [{ name: "tmp", mountPath: "/tmp" }],
     },
     args: ["--bind-address=$(POD_IP)", `--port=${port}`],
