@@ -107,7 +107,7 @@ export type Removal =
     }
   /** It stays in the record, since other members need it. */
   | { readonly action: "keep"; readonly ref: ObjectRef; readonly reason: string }
-  | { readonly action: "blocked"; readonly ref: ObjectRef; readonly reason: string };
+  | { readonly action: "blocked"; readonly ref: ObjectRef; readonly reason: string; readonly isForProtection?: true };
 
 /** Whether a change writes to the cluster. */
 export function isWrite(change: Change): boolean {

@@ -20,7 +20,7 @@ export async function blockProtected(removals: readonly Removal[], options: Opti
 
 /** Whether `blockProtected` has stopped the deletions. */
 export function hasProtected(removals: readonly Removal[]): boolean {
-  return removals.some((each) => "isForProtection" in each);
+  return removals.some((each) => each.action === "blocked" && each.isForProtection);
 }
 
 /** Asks the server, because the label protects only instances and Namespaces, and only where the policy is installed. */
