@@ -26,6 +26,8 @@ ENV NODE_ENV=production
 # Makes glibc return large buffers to the system after a burst of traffic; see SECURITY.md.
 ENV MALLOC_MMAP_THRESHOLD_=32768
 COPY --from=helm /helm /usr/local/bin/helm
+# This fails if the builder has not passed the right TARGETARCH.
+RUN ["helm", "version"]
 COPY --from=install /slipway /slipway
 
 # `--target cozystack-api` fits the unchanged Deployment of cozystack-api, which needs root: it listens on port 443 and

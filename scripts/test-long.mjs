@@ -24,6 +24,7 @@ const suites = {
     ),
   cluster: runLongClusterFiles,
   conformance: () => runCommand("conformance/conformance", "--quick", "--jobs", "4"),
+  image: () => runVitest(["--config", "vitest.e2e.config.ts", "tests/start/image"]),
   install: () => runVitest(["--config", "vitest.e2e.config.ts", "tests/start/install"]),
   kill: () => runVitest(["--config", "vitest.e2e.config.ts", "tests/start/kill.e2e"]),
   "kinds-killed": () => runVitest(["--config", "vitest.slow.config.ts", "tests/kinds/acceptance", "-t", "next leader"]),

@@ -145,7 +145,9 @@ async function buildImage(name: string, copy: string, dockerfile: string) {
   let cwd = image;
   const nodeStages = dockerfile.split(/^(?=FROM )/m).filter((stage) => stage.startsWith("FROM node:"));
   // The stages share one folder here, so nothing has to be copied between them.
-  for (const [, instruction, text = ""] of nodeStages.join("").matchAll(/^(WORKDIR|COPY|RUN) (?!--from)(.*)$/gm)) {
+  for (const [, instruction, text = ""] of nodeStages
+    .join("")
+    .matchAll(/^(WORKDIR|COPY|RUN) (?!--from|\["helm")(.*)$/gm)) {
     if (instruction === "WORKDIR") cwd = await user.folder(join(name, text));
     else await user.run(instruction === "RUN" ? inImage(text) : copy, cwd);
   }

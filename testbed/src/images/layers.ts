@@ -97,7 +97,7 @@ export async function slipwayLayer(
 }
 
 /** Copies the shared libraries of programs to `/lib`, and their loader to the path that the programs name. */
-async function copyLibraries(layer: string, programs: readonly string[], { env }: DebianTools): Promise<void> {
+export async function copyLibraries(layer: string, programs: readonly string[], { env }: DebianTools): Promise<void> {
   const listed = await runProgram("ldd", programs, { env });
   const lines = [...listed.matchAll(/^\t(?:(\S+) => )?(\/.*) \(0x/gm)];
   const sources = new Map(lines.map(([, name, path = ""]) => [name === undefined ? path : join("lib", name), path]));

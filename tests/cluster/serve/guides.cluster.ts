@@ -49,7 +49,7 @@ function shell(script: string): Promise<string> {
 
 /**
  * Runs the commands of a guide, one test for each section. `after` declares further tests, by the heading of the section they
- * follow. Images cannot be built here; tests/start/install.e2e.ts runs the commands of the Dockerfile.
+ * follow. Images cannot be built here; tests/start/image.e2e.ts builds the Dockerfile.
  */
 function followGuide(name: string, after: Readonly<Record<string, () => void>>): void {
   const sections = readFileSync(join(repository, "docs/guide", name), "utf8").split(/^## /m);
