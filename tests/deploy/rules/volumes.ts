@@ -39,6 +39,13 @@ export function volumes(test: ShopTest): void {
     expect((await shop.plan([next])).notes[0]?.text).toContain(`the StorageClass ${name} cannot expand`);
   });
 
+  test("a claim that is itself in the input keeps the size that it has there", async ({ shop }) => {
+    const spec = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
+    const claim = { ...named("PersistentVolumeClaim", "data-db-0"), spec };
+    await shop.launch([claim, database("1Gi")]);
+    expect(isEmptyPlan(await shop.plan([claim, database("2Gi")]))).toBe(true);
+  });
+
   test("a recreation that could take the claims is not suggested", async ({ shop }) => {
     const first = database("1Gi", { replicas: 0, persistentVolumeClaimRetentionPolicy: { whenDeleted: "Delete" } });
     await shop.launch([first]);

@@ -26,6 +26,8 @@ export interface WantedClaims {
   readonly firstOrdinal: number;
   readonly replicas: number;
   readonly templates: readonly WantedSize[];
+  /** The names of the claims that are objects of the input themselves, and get their sizes from there. @default none */
+  readonly declared?: readonly string[] | undefined;
 }
 
 interface WantedSize {
@@ -136,6 +138,7 @@ export function decideGrowth(wanted: WantedClaims, claims: readonly KubernetesOb
     let waits = mounted.length < wanted.replicas && compareSizes(initial, size) < 0;
     let larger = compareSizes(initial, size) > 0 ? cannotShrink(`each claim ${prefix}*`, initial, size) : undefined;
     for (const claim of [...retained, ...mounted]) {
+      if (wanted.declared?.includes(nameOf(claim))) continue;
       const from = sizeOf(claim) ?? size;
       const order = compareSizes(from, size);
       if (order > 0) larger = cannotShrink(`the claim ${nameOf(claim)}`, from, size);

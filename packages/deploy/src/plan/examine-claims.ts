@@ -1,4 +1,4 @@
-import type { Difference, KubernetesObject } from "@slipway/objects";
+import { type Difference, formatObjectKey, type KubernetesObject } from "@slipway/objects";
 import { growClaims } from "../live/grow-claims.ts";
 import type { Effects } from "../model/change.ts";
 import type { Target } from "../model/target.ts";
@@ -15,8 +15,11 @@ export async function examineClaims(
   applied: KubernetesObject,
   context: ExamineContext,
 ): Promise<{ readonly differences: readonly Difference[]; readonly effects?: Effects }> {
-  const wanted = wantedClaimsOf(body, applied);
-  if (wanted === undefined || context.newNamespaces.has(wanted.namespace)) return { differences: [] };
+  const all = wantedClaimsOf(body, applied);
+  if (all === undefined || context.newNamespaces.has(all.namespace)) return { differences: [] };
+  const start = formatObjectKey({ group: "", kind: "PersistentVolumeClaim", namespace: all.namespace, name: "" });
+  const declared = [...context.desired].filter((key) => key.startsWith(start)).map((key) => key.slice(start.length));
+  const wanted = { ...all, declared };
   const { growths, notes, isPending } = await growClaims(wanted, { ...context, dryRun: true });
   const differences = growths.map(
     ({ claim, from, to }): Difference => ({
