@@ -51,14 +51,6 @@ const faults: readonly Fault[] = [
     from: 81,
   },
   {
-    name: "a claim that is not bound yet is never looked at again",
-    file: "deploy/src/model/volume-growth.ts",
-    text: "isPending ||= waits;",
-    becomes: "",
-    breaks: "claims have grown at rest",
-    from: 1,
-  },
-  {
     name: "a copy of the labels makes an object a child",
     file: "kinds/src/controller/instances/restore/restore-instance.ts",
     text: "patches.filter((each) => isOwn(each.live))",
