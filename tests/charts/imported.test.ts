@@ -114,9 +114,12 @@ ${wrong.map((each) => `// @ts-expect-error\n{ ${each} },\n`).join("")}];`,
     );
   });
 
-  test("a default password that is the chart's name may appear in the status", async () => {
+  test("a default password that is the chart's name may appear in a status and in a message", async () => {
     const module = kind("status", 'new WebShop(chart, "shop", { values }); return { host: "a-web-shop" };');
     expect((await render({}, module)).status).toEqual({ host: "a-web-shop" });
+    const observed = (await render({})).children;
+    const failing = renderKind(plain, { metadata: { name: "shop" }, spec: { greeting: "{{" } }, { observed });
+    await expect(failing).rejects.toThrow(/^web-shop\.ts:8/);
   });
 
   test.for(["a.b", "1st", "x".repeat(60)])("the instance %s gets a release name that suits a Service", async (name) => {

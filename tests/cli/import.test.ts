@@ -1,5 +1,5 @@
 import { spawnSync } from "node:child_process";
-import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promises";
+import { cp, mkdir, mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { main } from "@slipway/cli";
@@ -204,4 +204,10 @@ new My_Kind(chart, "a", { spec: { any: 1 } });
 new Stored(chart, "b", { a: "text" });
 `;
   expect(await compile(join(folder, "any"), user)).toBe("");
+});
+
+test("a chart's folder gives the types of its CRDs, even if the chart itself cannot be imported", async () => {
+  await cp(join(repository, "packages/applications/crds"), join(folder, "operator/crds"), { recursive: true });
+  await writeFile(join(folder, "operator/Chart.yaml"), "name: operator\n");
+  expect(await run("operator", "-o", "of-chart")).toBe(await run("operator/crds", "-o", "of-crds"));
 });

@@ -5,6 +5,7 @@ import { coreSpecifier } from "@slipway/inputs";
 import {
   customTypeFiles,
   definitionsOfCluster,
+  holdsDefinitions,
   importChart,
   isChart,
   kubernetesTypeFiles,
@@ -49,12 +50,19 @@ async function importAll(paths: readonly string[], flags: Flags, host: CliHost):
   const charts = paths.filter((path) => isChart(path, flags, host.cwd));
   if (charts.length === 0 && (flags.repo ?? flags.chartVersion) !== undefined)
     throw new SlipwayError("--repo and --chart-version need the name of a chart.", { code: "USAGE" });
+  // A chart's folder also gives the types of the CRDs in it, for which no helm is needed.
+  const others = paths.filter((path) => !charts.includes(path) || holdsDefinitions(resolve(host.cwd, path)));
+  const inputHost = inputHostOf(host);
   for (const chart of charts) {
-    const { file, text, advice } = await importChart(chart, flags, inputHostOf(host));
+    const imported = await importChart(chart, flags, inputHost).catch((error: unknown) => {
+      if (!others.includes(chart) || !SlipwayError.isSlipwayError(error)) throw error;
+      inputHost.warn(`only the chart's definitions are imported. ${error.message}`);
+    });
+    if (imported === undefined) continue;
+    const { file, text, advice } = imported;
     await writeTypes(resolve(host.cwd, flags.output), new Map([[file, text]]));
     host.stdout.write(`${file}\n${advice}`);
   }
-  const others = paths.filter((path) => !charts.includes(path));
   return charts.length > 0 && others.length === 0 && !namesCluster(flags)
     ? exitCodes.success
     : importTypes(others, flags, host);

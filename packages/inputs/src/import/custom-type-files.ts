@@ -1,4 +1,4 @@
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync, readFileSync, statSync } from "node:fs";
 import { resolve } from "node:path";
 import { readCustomResourceDefinitions } from "@slipway/applications/node";
 import { formatGroupKind, type JsonObject, type KubeClient, SlipwayError } from "@slipway/objects";
@@ -45,6 +45,17 @@ export async function customTypeFiles(
     files.set(name, mergeTypeFile(existsSync(path) ? readFileSync(path, "utf8") : "", kinds, core));
   }
   return new Map([...files, ...definitionFiles(definitions)]);
+}
+
+/** Whether `path` is a folder with definitions of custom kinds in it. */
+export function holdsDefinitions(path: string): boolean {
+  if (statSync(path, { throwIfNoEntry: false })?.isDirectory() !== true) return false;
+  try {
+    return findDefinitions({ named: [path] }, { readManifests, warn() {} }).next().done !== true;
+  } catch (error) {
+    if (!SlipwayError.isSlipwayError(error)) throw error;
+    return false; // a chart's values may mention definitions, and are no manifests
+  }
 }
 
 const definingKinds = ["CustomResourceDefinition", "ApplicationDefinition"];

@@ -40,7 +40,9 @@ export async function importChart(path: string, options: ChartImportOptions, hos
     return await convert(findRenderedInput(path, host.cwd)?.path ?? path, options, host);
   } catch (cause) {
     host.interrupted.throwIfAborted();
-    throw new SlipwayError(`${path}: ${(cause as Error).message}`, { code: "READ_FAILED", cause });
+    const mayBeMistyped = !path.includes("://") && options.repo === undefined && !existsSync(resolve(host.cwd, path));
+    const start = mayBeMistyped ? "cannot be read. Check the path. As a chart in a repository: " : "";
+    throw new SlipwayError(`${path}: ${start}${(cause as Error).message}`, { code: "READ_FAILED", cause });
   }
 }
 

@@ -1,5 +1,5 @@
 /** TypeScript types and classes for built-in and custom kinds, and for Helm charts. */
-export { customTypeFiles, definitionsOfCluster } from "./custom-type-files.ts";
+export { customTypeFiles, definitionsOfCluster, holdsDefinitions } from "./custom-type-files.ts";
 export { flatten } from "./flatten-schema.ts";
 export { importChart, isChart } from "./import-chart.ts";
 export { kubernetesTypeFiles } from "./kubernetes-types.ts";

@@ -3,14 +3,14 @@ import { tmpdir } from "node:os";
 import { delimiter, join, resolve } from "node:path";
 import { formatHelmTarget, HELM_TARGET_VARIABLE, type HelmTarget } from "@slipway/core/internal";
 import { readRecord } from "@slipway/deploy/internal";
-import { kubernetesRelease } from "@slipway/objects";
+import { kubernetesVersion } from "@slipway/objects/internal";
 import type { InputHost } from "../host.ts";
 import type { InputOptions } from "./options.ts";
 
 /** Without a cluster, charts are rendered for the version of Kubernetes that objects are validated against. */
 export async function helmTargetOf(options: InputOptions, host: InputHost): Promise<HelmTarget> {
   const { target, adopts = false } = options;
-  const kubeVersion = `${kubernetesRelease.replace(/^\D+/, "")}.0`;
+  const kubeVersion = kubernetesVersion.slice("v".length);
   if (target === undefined) return { namespace: options.set?.namespace ?? "default", kubeVersion };
   const { client, set, connection } = target;
   const request = { signal: host.interrupted };

@@ -12,5 +12,6 @@ export function capabilitiesOf(
     const apiVersion = formatApiVersion(group, version);
     return [apiVersion, `${apiVersion}/${kind}`];
   });
-  return { kubeVersion, apiVersions: [...new Set(names)].sort(byCodeUnit) };
+  // The controller inside `slipway dev` sees no suffix, and a plan must see the same.
+  return { kubeVersion: kubeVersion.replace(/-slipway.*/, ""), apiVersions: [...new Set(names)].sort(byCodeUnit) };
 }

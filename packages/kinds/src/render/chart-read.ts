@@ -1,6 +1,6 @@
 /** A Helm chart as one of a render's reads. */
 import { type Compiled, diffObjects, type JsonObject, jsonEquals, type KubernetesObject } from "@slipway/objects";
-import type { Capabilities } from "../definition/kind-definition.ts";
+import type { Capabilities, KindSpec } from "../definition/kind-definition.ts";
 import { listSome } from "../definition/names.ts";
 import type { ChartRelease } from "../guest/protocol.ts";
 import { describeChild } from "./forbidden-child.ts";
@@ -26,6 +26,11 @@ export interface ChartOutput {
   readonly repeated?: readonly KubernetesObject[] | undefined;
   /** Of what both runs agree on. */
   readonly digest: string;
+}
+
+/** Charts put their own name and the release's into Secrets. Masking those would garble the names of files and children. */
+export function publicNamesOf({ charts }: KindSpec, instance: string): readonly string[] {
+  return charts === undefined ? [] : [...charts, instance];
 }
 
 interface Result {

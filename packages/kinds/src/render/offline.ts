@@ -18,6 +18,7 @@ import type { KindSpec } from "../definition/kind-definition.ts";
 import { admit, admitMember } from "../schema/admit.ts";
 import { SpecResolver } from "../schema/resolve-spec.ts";
 import { servedSchema } from "../schema/served-schema.ts";
+import { publicNamesOf } from "./chart-read.ts";
 import { describeChild, findForbidden } from "./forbidden-child.ts";
 import { metadataForRender } from "./instance-metadata.ts";
 import { isOfResource, offlineSource } from "./offline-source.ts";
@@ -63,7 +64,7 @@ export async function renderOffline(
   const resolving = {
     renderer: options.renderer,
     revision: { name: options.revision, code: kind },
-    input: { ...admitted, ...metadataForRender(instance), observed },
+    input: { ...admitted, ...metadataForRender(instance), observed, publicNames: publicNamesOf(kind, admitted.name) },
     bounds: { ...kind, namespace },
     source: offlineSource(observed, options),
     secrets,

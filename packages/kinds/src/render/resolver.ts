@@ -23,7 +23,7 @@ export const maxReadBytes: number = 16 * 2 ** 20;
 export interface ResolverOptions {
   readonly renderer: Renderer;
   readonly revision: Revision;
-  readonly input: Pick<RenderInput, "name" | "spec" | "labels" | "annotations" | "observed">;
+  readonly input: Pick<RenderInput, "name" | "spec" | "labels" | "annotations" | "observed" | "publicNames">;
   readonly bounds: ReadBounds;
   readonly source: ObjectSource;
   /** Gains every secret value that the render can see or has made, also if the render fails. */
@@ -72,8 +72,8 @@ export async function resolveRender(
     namespace: bounds.namespace,
     fixedNamespaces: bounds.fixedReads?.map(({ namespace }) => namespace),
     secrets: values,
-    publicNames: [] as string[],
   };
+  for (const name of input.publicNames ?? []) secrets.addPublicName(name);
   secrets.addGenerated(values);
   secrets.addObjects(input.observed);
   const fetched: Fetched[] = [];
@@ -102,11 +102,7 @@ export async function resolveRender(
       throw new RenderFailure("RenderFailed", `render looks up more than ${maxFetches} objects.`);
     }
     const chart = result.outcome === "failed" ? result.chart : undefined;
-    if (chart !== undefined) {
-      keep(chart.generated);
-      input.publicNames.push(chart.label, chart.releaseName);
-      for (const name of [chart.label, chart.releaseName]) secrets.addPublicName(name);
-    }
+    if (chart !== undefined) keep(chart.generated);
     const answer =
       findRead(given, question) ?? (await fetchAnswer(question, input, bytesRead(fetched), options, chart));
     secrets.addObjects(answer.objects);

@@ -18,6 +18,7 @@ import { type Capabilities, type KindDefinition, kindsNamespace } from "../../..
 import { formatKey, secretLabel } from "../../../definition/names.ts";
 import { isSameCode } from "../../../definition/packed-code.ts";
 import { findDefinition } from "../../../operations/find-definition.ts";
+import { publicNamesOf } from "../../../render/chart-read.ts";
 import { selectionOf } from "../../../render/lookup-rules.ts";
 import { placeholderFor } from "../../../render/offline.ts";
 import type { Lookup } from "../../../render/renderer.ts";
@@ -75,6 +76,7 @@ export async function readLiveInstance(
   const parent = parentOf(instance, published.metadata.name ?? "");
   const kinds = await client.kinds({ signal });
   const secrets = new SecretValues();
+  for (const name of publicNamesOf(local.spec, wanted.name)) secrets.addPublicName(name);
   const objects = await listObjectsOf([parent], servedAmong(creates, kinds), client, signal);
   const children = objects.filter((object) => isManagedBy(parent, object));
   for (const each of objects) if (each.metadata.labels?.[secretLabel]) secrets.addGenerated(decodedDataOf(each));

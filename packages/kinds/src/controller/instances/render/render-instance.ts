@@ -15,6 +15,7 @@ import { decodedDataOf } from "@slipway/objects/secrets";
 import { listSome } from "../../../definition/names.ts";
 import { type ReconcileOutcome, reconciling, stalled } from "../../../definition/outcome.ts";
 import type { Revision } from "../../../definition/revision.ts";
+import { publicNamesOf } from "../../../render/chart-read.ts";
 import { metadataForRender } from "../../../render/instance-metadata.ts";
 import type { ReadBounds } from "../../../render/lookup-rules.ts";
 import { bytesRead, type ReadRecord } from "../../../render/read-record.ts";
@@ -112,7 +113,7 @@ async function withResolver<Result>(
   const { name = "", namespace = "" } = parent.object.metadata;
   const spec = await kind.specs.specOf(parent.object, revision, kind.state.crd);
   if (typeof spec === "string") throw new RenderFailure("RenderFailed", spec);
-  const input = { name, spec, ...knownStateOf(request) };
+  const input = { name, spec, publicNames: publicNamesOf(kind.state.definition.spec, name), ...knownStateOf(request) };
   const source = clusterSource({ client, kinds: kind.state.kinds, signal, onRead });
   const options = {
     renderer,
