@@ -110,7 +110,8 @@ export async function previewKind(
   kind.instances.onChange(listener.changed);
   await new Promise<void>((resolve, reject) => {
     signal.throwIfAborted();
-    signal.addEventListener("abort", () => reject(signal.reason), { once: true });
+    // The kind's own signal ends with it, so a plan of many kinds leaves no listeners behind.
+    kind.options.signal.addEventListener("abort", () => reject(signal.reason), { once: true });
     onState = () => {
       if (kind.failure !== undefined) reject(new SlipwayError(`${name}: ${kind.failure}`, { code: "READ_FAILED" }));
       else if (kind.isComplete) resolve();
