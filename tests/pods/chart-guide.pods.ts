@@ -60,7 +60,12 @@ test.skipIf(namedContext)(
 
     expect(await followUntil("slipway plan")).toContain(images.nextWeb);
     await followUntil("slipway apply");
-    expect(await run("kubectl get kinddefinitions -o jsonpath='{..status.rollout.waves}'")).toBe("2");
+    const columns = '{.spec.containers[0].image} {.metadata.creationTimestamp} {..running.startedAt}{"\\n"}';
+    const rows = (await run(`kubectl get pods -o jsonpath='{range .items[*]}${columns}{end}'`)).split("\n");
+    const times = (column: number) =>
+      rows.filter((row) => row.startsWith(images.nextWeb)).map((row) => Date.parse(row.split(" ")[column] ?? ""));
+    // The last wave's pod is created only once that of the first wave runs.
+    expect(Math.max(...times(1))).toBeGreaterThanOrEqual(Math.min(...times(2)));
     await expectAnswers("v2");
 
     await followUntil("kinds undo");
