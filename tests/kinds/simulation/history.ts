@@ -1,5 +1,6 @@
 /** Draws a history from a seed, and plays it. */
 import { watchInvariants } from "./invariants.ts";
+import { playsHooks } from "./hooks.ts";
 import { releaseSteps } from "./one-release.ts";
 import { Random } from "./random.ts";
 import { growthSteps, readSteps } from "./read-steps.ts";
@@ -56,7 +57,7 @@ export async function play(history: readonly Step[], seed = 0): Promise<Outcome>
   await using world = new World();
   const { time } = world;
   watchInvariants(world);
-  await time.during(world.start(seed));
+  await time.during(world.start(seed, playsHooks(seed)));
   await time.pass(2_000); // the first revision is complete
   for (const [name, choice, thenMs] of history) {
     if (world.violation !== undefined) break;

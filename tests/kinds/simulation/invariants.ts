@@ -1,6 +1,7 @@
 /** What must hold after every write. */
 
 import { conditionOf, objectsAt } from "@slipway/objects";
+import { runsHooks } from "./hooks.ts";
 import { type Live, messageOf, stateOf } from "../live.ts";
 import { vaultStoreOf } from "./children.ts";
 import { countsEarlierWaves } from "./earlier-waves.ts";
@@ -32,6 +33,7 @@ export function watchInvariants(world: World): void {
     stopsWaves,
     countsEarlierWaves,
     movesInWaves,
+    runsHooks,
   ];
   for (const watch of watches) watch(world);
 }

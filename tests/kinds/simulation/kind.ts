@@ -32,16 +32,17 @@ export interface Publication {
   readonly hasPort: boolean;
   /** Whether the Vault has the field `tier`, and the App sets it. */
   readonly hasTier?: true;
+  readonly hasHooks?: true;
 }
 
 export const progressDeadlineSeconds = 30;
 
-export function definitionOf({ config: given, isRenamed, hasPort, hasTier, ...settings }: Publication): Live {
+export function definitionOf({ config: given, isRenamed, hasPort, hasTier, hasHooks, ...settings }: Publication): Live {
   const built = builtDefinition(isRenamed);
-  const config = { ...given, isRenamed, hasPort, ...(hasTier && { hasTier }) };
+  const config = { ...given, isRenamed, hasPort, ...(hasTier && { hasTier }), ...(hasHooks && { hasHooks }) };
   const schema = { ...built.spec.schema, spec: specSchemaOf(config) };
   const rollout = { ...settings, maxWave: 2, progressDeadlineSeconds };
-  return { ...built, spec: { ...built.spec, config, schema, rollout } } as Live;
+  return { ...built, spec: { ...built.spec, config, schema, rollout, ...(hasHooks && { format: 3 }) } } as Live;
 }
 
 export function vaultDefinitionOf({ hasTier }: Publication): Live {

@@ -1,5 +1,6 @@
 /** Renders the simulated kinds without a sandbox, and asks for what they read as the sandbox does. */
 import type { Renderer } from "@slipway/kinds/sandbox";
+import { hooksOf } from "./hooks.ts";
 import { createValue, type JsonObject } from "@slipway/objects";
 import type { Lookup, RenderInput, RenderResult } from "../../../packages/kinds/src/render/renderer.ts";
 import { childrenOf, childrenOfVault, closedMark, type Gate, type Spec } from "./children.ts";
@@ -34,6 +35,7 @@ function renderApp(input: RenderInput, config: JsonObject, generate: () => strin
   if (typeof isMet !== "boolean") return { outcome: "needs", lookup: isMet };
   const password = secrets.password || generate();
   const children = childrenOf(name, spec, config as never, password, isOpen);
+  const hooks = config.hasHooks && isMet ? hooksOf(children.at(-1) as never) : [];
   const observes = gate === "observed";
   const asked = [
     ...(gate === "labels" || gate === "annotations" ? [{ sort: gate }] : []),
@@ -41,7 +43,7 @@ function renderApp(input: RenderInput, config: JsonObject, generate: () => strin
   ];
   return {
     // While `need` waits, only the observed child is applied.
-    ...rendered(name, isMet ? children : children.slice(0, observes ? 1 : 0)),
+    ...rendered(name, isMet ? children : children.slice(0, observes ? 1 : 0), hooks),
     generated: secrets.password || !isMet ? {} : { password },
     observes,
     asked: config.release === silentRelease ? undefined : asked,
@@ -63,14 +65,14 @@ function read(gate: Gate, input: RenderInput): boolean | Lookup {
   return (answer.object ?? answer.items?.[0]) === undefined;
 }
 
-function rendered(instance: string, objects: readonly { kind: string }[]) {
-  const children = objects.map((each) => ({
+function rendered(instance: string, objects: readonly { kind: string }[], hooks: typeof objects = []) {
+  const children = [...hooks, ...objects].map((each) => ({
     value: createValue(each),
     instance,
     component: each.kind,
     transformer: "",
   }));
-  const dependsOn = children.filter(({ component }) => component === "Job");
+  const dependsOn = children.slice(hooks.length).filter(({ component }) => component === "Job");
   if (dependsOn.length > 0) Object.assign(children.at(-1) ?? {}, { dependsOn });
   return { outcome: "rendered", children, status: {}, generated: {}, observes: false, asked: [] } as const;
 }

@@ -69,7 +69,7 @@ export class World implements AsyncDisposable {
   #kubernetes: AsyncDisposable | undefined;
   #hasEnded = false;
 
-  async start(seed: number): Promise<void> {
+  async start(seed: number, hasHooks: boolean): Promise<void> {
     const namespaces = [...tenants, drillNamespace];
     this.cluster = await startTestCluster({ roles: true, garbageCollection: true, namespaces, startTime });
     this.admin = this.cluster.client;
@@ -78,7 +78,7 @@ export class World implements AsyncDisposable {
     this.controller = new FaultyController(this.admin, new Random(seed), (line) => this.log(line));
     for (const object of [...controllerObjects, ...roles]) await this.admin.create(object);
     for (const kind of [kinds.definition, kinds.revision, kinds.quota, kinds.event]) await this.#follow(kind);
-    await this.publish({});
+    await this.publish(hasHooks ? { hasHooks } : {});
     this.controller.start();
     for (const kind of tenantKinds) await this.#follow(kind);
   }

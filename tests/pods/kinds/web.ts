@@ -1,15 +1,15 @@
 import { ApiObject } from "slipway/core";
-import { defineKind } from "slipway/kinds";
+import { defineKind, hook } from "slipway/kinds";
 import * as z from "zod";
 
-/** A web server behind a Service. */
+/** A web server behind a Service. With `answer`, a smoke test checks what it says. */
 export default defineKind({
   apiVersion: "pods.example/v1",
   kind: "App",
   spec: z.object({}),
-  config: z.object({ image: z.string() }),
-  creates: ["deployments.apps", "services"],
-  render(chart, { name, config: { image } }) {
+  config: z.object({ image: z.string(), answer: z.string().optional() }),
+  creates: ["deployments.apps", "jobs.batch", "services"],
+  render(chart, { name, config: { image, answer } }) {
     const labels = { app: name };
     const container = {
       name: "web",
@@ -34,5 +34,12 @@ export default defineKind({
       metadata: { name },
       spec: { selector: labels, ports: [{ port: 80, targetPort: "http" }] },
     });
+    if (answer === undefined) return;
+    // The Service may lead to an old pod for a moment longer, so one right answer proves nothing.
+    const ask = `wget -q -T 5 -O - http://${name}/`;
+    const script = `until ${ask}; do sleep 1; done; for n in $(seq 8); do [ "$(${ask})" = ${answer} ]; sleep 1; done`;
+    const template = { spec: { restartPolicy: "Never", containers: [{ name: "smoke", image, command: ["sh", "-ec", script] }] } };
+    const job = { apiVersion: "batch/v1", kind: "Job", metadata: { name: `${name}-smoke` }, spec: { backoffLimit: 1, template } };
+    hook(new ApiObject(chart, "smoke", job), "post-install", "post-upgrade");
   },
 });

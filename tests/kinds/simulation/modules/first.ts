@@ -1,4 +1,4 @@
-import { defineKind } from "slipway/kinds";
+import { defineKind, hook } from "slipway/kinds";
 
 const [text, flag] = [{ type: "string" }, { type: "boolean" }];
 export const fields = {
@@ -33,5 +33,5 @@ export default defineKind({
   spec: { type: "object", properties: { ...fields, replicas: count } },
   creates,
   reads,
-  render() {},
+  render: (chart) => hook(chart, "pre-delete"), // for the rights that hooks need
 });

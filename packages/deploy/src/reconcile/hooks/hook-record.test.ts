@@ -1,0 +1,24 @@
+import { expect, test } from "vitest";
+import { type HookFacts, type HookRecord, recordFor } from "./hook-record.ts";
+
+const facts = { input: "b", isEdited: true, hasInherited: false, changesChildren: true, childUids: [], foreignUids: [] };
+const install = ["pre-install", "post-install"] as const;
+const upgrade = ["pre-upgrade", "post-upgrade"];
+
+test.for<[string, Partial<HookRecord> | undefined, Partial<HookFacts>, readonly string[], number]>([
+  ["a new parent", undefined, {}, install, 0],
+  ["a new parent over orphans", undefined, { hasInherited: true, changesChildren: false }, [], 0],
+  ["a repair", { input: "b" }, {}, [], 0],
+  ["a change without an edit", {}, { isEdited: false }, upgrade, 1],
+  ["a partial input", {}, { input: undefined }, [], 0],
+  ["children that appear during the install", { owed: install }, { isEdited: false }, install, 0],
+  ["an edit before the children were ready", { owed: install }, {}, install, 1],
+  ["an edit after that", { owed: ["post-install"] }, {}, ["pre-upgrade", "post-install", "post-upgrade"], 1],
+  ["a name that was freed", { owed: install, input: "b", taken: ["x"] }, { childUids: ["y"] }, install, 0],
+  ["an adoption that changes children", { owed: install, taken: ["x"] }, { childUids: ["x"] }, upgrade, 1],
+  ["the first input after a restore", { input: undefined, isSettling: true }, {}, [], 0],
+  ["children that appear after a restore", { isSettling: true }, { isEdited: false }, [], 0],
+])("what is owed after %s", ([, stored, changed, owed, run]) => {
+  const record = stored && { run: 0, owed: [], done: [], input: "a", ...stored };
+  expect(recordFor(record, { ...facts, ...changed })).toMatchObject({ owed, run });
+});
