@@ -8,7 +8,8 @@ test.concurrent("PostgreSQL's rows survive the growth of its disk, and its last 
   const { expect } = context;
   const scene = await openScene(context, "database.ts");
   const sql = async (text: string) => (await scene.kubectl("exec", "db-0", "--", "psql", "-Atc", text)).trim();
-  const field = (object: string, path: string) => scene.kubectl("get", object, "--ignore-not-found", `-ojsonpath={${path}}`);
+  const field = (object: string, path: string) =>
+    scene.kubectl("get", object, "--ignore-not-found", `-ojsonpath={${path}}`);
   expectSuccess(await scene.publish({ image: images.postgres }));
   await scene.order(["db"], { size: "1Gi" });
   await sql("insert into rows select generate_series(1, 100)");

@@ -1,6 +1,7 @@
 /** Draws a history from a seed, and plays it. */
-import { watchInvariants } from "./invariants.ts";
+
 import { playsHooks } from "./hooks.ts";
+import { watchInvariants } from "./invariants.ts";
 import { releaseSteps } from "./one-release.ts";
 import { Random } from "./random.ts";
 import { growthSteps, readSteps } from "./read-steps.ts";

@@ -79,7 +79,9 @@ export function runsHooks(world: World): void {
     const object = (after ?? before) as Live;
     const { ownerReferences, labels, deletionTimestamp } = object.metadata;
     if (object.kind === "App") return onApp(object, after === undefined);
-    const life = lives.get(labels?.legacy ? world.find("App", object.metadata)?.metadata.uid : ownerReferences?.[0]?.uid);
+    const life = lives.get(
+      labels?.legacy ? world.find("App", object.metadata)?.metadata.uid : ownerReferences?.[0]?.uid,
+    );
     if (life === undefined) return;
     if (labels?.legacy) life.isNew = false;
     else if (labels?.hook && after) onJob(before, after, labels.hook, life);

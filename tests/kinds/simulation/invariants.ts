@@ -1,11 +1,11 @@
 /** What must hold after every write. */
 
 import { conditionOf, objectsAt } from "@slipway/objects";
-import { runsHooks } from "./hooks.ts";
 import { type Live, messageOf, stateOf } from "../live.ts";
 import { vaultStoreOf } from "./children.ts";
 import { countsEarlierWaves } from "./earlier-waves.ts";
 import { growsOwnClaims } from "./growth.ts";
+import { runsHooks } from "./hooks.ts";
 import { keyOf, type World } from "./world.ts";
 
 export const isPaused = ({ metadata }: Live) => metadata.annotations?.["slipway/paused"] === "true";

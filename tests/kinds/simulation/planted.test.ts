@@ -82,6 +82,14 @@ const faults: readonly Fault[] = [
     breaks: "instances equal their render",
     from: 3,
   },
+  {
+    name: "children do not wait for their pre-install hook",
+    file: "deploy/src/reconcile/reconcile-set.ts",
+    text: "if (this.#hooks?.holds(key)) return true;",
+    becomes: "",
+    breaks: "no hook is skipped",
+    from: 26,
+  },
 ];
 
 describe.runIf(process.env.SLIPWAY_LONG)("the simulation finds a planted fault:", () => {

@@ -1,9 +1,9 @@
 /** Renders the simulated kinds without a sandbox, and asks for what they read as the sandbox does. */
 import type { Renderer } from "@slipway/kinds/sandbox";
-import { hooksOf } from "./hooks.ts";
 import { createValue, type JsonObject } from "@slipway/objects";
 import type { Lookup, RenderInput, RenderResult } from "../../../packages/kinds/src/render/renderer.ts";
 import { childrenOf, childrenOfVault, closedMark, type Gate, type Spec } from "./children.ts";
+import { hooksOf } from "./hooks.ts";
 import { specSchemaOf } from "./kind.ts";
 
 /** This release stands for an earlier bundle, which cannot say what it has read. */

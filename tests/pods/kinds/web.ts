@@ -38,8 +38,15 @@ export default defineKind({
     // The Service may lead to an old pod for a moment longer, so one right answer proves nothing.
     const ask = `wget -q -T 5 -O - http://${name}/`;
     const script = `until ${ask}; do sleep 1; done; for n in $(seq 8); do [ "$(${ask})" = ${answer} ]; sleep 1; done`;
-    const template = { spec: { restartPolicy: "Never", containers: [{ name: "smoke", image, command: ["sh", "-ec", script] }] } };
-    const job = { apiVersion: "batch/v1", kind: "Job", metadata: { name: `${name}-smoke` }, spec: { backoffLimit: 1, template } };
+    const template = {
+      spec: { restartPolicy: "Never", containers: [{ name: "smoke", image, command: ["sh", "-ec", script] }] },
+    };
+    const job = {
+      apiVersion: "batch/v1",
+      kind: "Job",
+      metadata: { name: `${name}-smoke` },
+      spec: { backoffLimit: 1, template },
+    };
     hook(new ApiObject(chart, "smoke", job), "post-install", "post-upgrade");
   },
 });

@@ -12,6 +12,7 @@ import { canConfirm, confirmed } from "../plan/confirm.ts";
 import { describeRelease } from "../plan/format-adoption.ts";
 import { formatRows, type Row } from "../plan/format-plan.ts";
 import { usage } from "../usage.ts";
+import { betweenHooks } from "./format-preview.ts";
 import { printingProgress } from "./progress.ts";
 import { readObjects } from "./render-command.ts";
 
@@ -152,7 +153,7 @@ function describeInstance(instance: Instance): readonly Row[] {
     return `secret(${JSON.stringify(key)}) keeps the value of ${entry} in Secret/${place}`;
   });
   const sign = !steps.exists ? "+" : steps.manifest === undefined ? "o" : "~";
-  return [{ sign, name: nameOf(instance), facts }, ...children.flatMap(describeChild)];
+  return [{ sign, name: nameOf(instance), facts }, ...betweenHooks(children.flatMap(describeChild), instance.hooks)];
 }
 
 function describeChild({ action, ref, differences, restarts }: Instance["children"][number]): readonly Row[] {

@@ -136,19 +136,14 @@ function generalize(value: unknown, name: string, namespace = name): unknown {
 }
 
 function formatGroup(
-  { instances, effect: { failure, waits, warnings, changes, hooks = [] } }: Group,
+  { instances, effect: { failure, waits, warnings, changes, hooks } }: Group,
   options: FormatPlanOptions,
 ): string[] {
   const { isComplete = false, hasColors } = options;
-  const hookRows = (phase: string): Row[] =>
-    hooks
-      .filter(({ event }) => event.startsWith(phase))
-      .map(({ event, ref }) => ({ sign: ">", name: printable(formatReference(ref)), facts: [`${event} hook`] }));
-  const rows = [
-    ...hookRows("pre"),
-    ...changes.map((change) => describeChange(change, isComplete)),
-    ...hookRows("post"),
-  ];
+  const rows = betweenHooks(
+    changes.map((change) => describeChange(change, isComplete)),
+    hooks,
+  );
   if (warnings !== undefined) rows.push({ sign: "o", name: "Warning", facts: warnings.map(printable) });
   if (waits !== undefined) {
     rows.push({ sign: "o", name: "Waiting", facts: [printable(waits), "its other changes are not known before that"] });
@@ -158,6 +153,15 @@ function formatGroup(
   }
   const names = printable(listSome(instances, isComplete ? instances.length : shown.instances));
   return [names, ...formatRows(rows, hasColors).map((line) => `  ${line}`)];
+}
+
+/** Puts the rows of an instance's hooks before and after those of its children. */
+export function betweenHooks(rows: readonly Row[], hooks: InstancePreview["hooks"] = []): Row[] {
+  const rowsOf = (phase: string): Row[] =>
+    hooks
+      .filter(({ event }) => event.startsWith(phase))
+      .map(({ event, ref }) => ({ sign: ">", name: printable(formatReference(ref)), facts: [`${event} hook`] }));
+  return [...rowsOf("pre"), ...rows, ...rowsOf("post")];
 }
 
 function describeChange({ action, ref, differences, restarts }: ChildChange, isComplete: boolean): Row {

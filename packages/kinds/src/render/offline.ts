@@ -149,6 +149,7 @@ function* findChildProblems(
       formatGroupKind({ group, kind }),
       own || namespace,
       textAt(object, "metadata", "name"),
+      textAt(object, "metadata", "annotations", "helm.sh/hook"), // hooks for different events may share a name
     ]);
     const first = seen.get(key);
     if (first === undefined) seen.set(key, child);

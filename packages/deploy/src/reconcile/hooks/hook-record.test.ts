@@ -1,7 +1,14 @@
 import { expect, test } from "vitest";
 import { type HookFacts, type HookRecord, recordFor } from "./hook-record.ts";
 
-const facts = { input: "b", isEdited: true, hasInherited: false, changesChildren: true, childUids: [], foreignUids: [] };
+const facts = {
+  input: "b",
+  isEdited: true,
+  hasInherited: false,
+  changesChildren: true,
+  childUids: [],
+  foreignUids: [],
+};
 const install = ["pre-install", "post-install"] as const;
 const upgrade = ["pre-upgrade", "post-upgrade"];
 

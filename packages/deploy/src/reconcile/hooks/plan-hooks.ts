@@ -22,7 +22,7 @@ export function planHooks(
   stored: HookRecord | undefined,
   compiled: readonly Compiled[],
   plan: PassPlan,
-  { parent, cause, isPartial }: ReconcileOptions,
+  { parent, cause, isPartial, mayAdopt }: ReconcileOptions,
 ): PlannedHooks {
   const { hooks = [], changes, refusal } = plan;
   const children = changes.flatMap(({ target }) => plan.live.get(target.key) ?? []);
@@ -35,7 +35,7 @@ export function planHooks(
   const record = recordFor(stored, {
     input: isPartial ? undefined : digestOfAll(rendered.filter((each) => !isHook(each) || isForUpgrade(each))),
     isEdited: cause !== "other",
-    hasInherited: unrecorded.some((live) => !isKept(live) && !isCollected(live, parent.object)),
+    hasInherited: unrecorded.some((live) => mayAdopt?.(live) || (!isKept(live) && !isCollected(live, parent.object))),
     changesChildren: changes.some(changesContent),
     childUids: children.map(uidOf),
     foreignUids: refusal?.foreign?.map(uidOf) ?? [],

@@ -31,6 +31,7 @@ import { assignmentOf, revisionFor } from "../../rollout-model/assignment.ts";
 import { isPaused, pausedAnnotation } from "../../rollout-model/instance.ts";
 import { type AdoptionPlan, planAdoption, valuesOf } from "../instances/children/adopt-children.ts";
 import { describeHolder } from "../instances/children/find-holder.ts";
+import type { HookPreview } from "../instances/hooks/preview-hooks.ts";
 import { parentOf } from "../instances/parent.ts";
 import { RunningKind } from "../instances/running-kind.ts";
 import { secretWith } from "../instances/secrets/generated-secret.ts";
@@ -57,6 +58,8 @@ interface PreviewOptions {
 interface InstanceAdoption {
   readonly steps: AdoptionSteps;
   readonly children: readonly AdoptedChild[];
+  /** The hooks that would run, in their order. @default none */
+  readonly hooks?: readonly HookPreview[] | undefined;
   readonly seeds: readonly SeedSource[];
   /** The keys of `secret()` that get new values. */
   readonly newKeys: readonly string[];
@@ -142,6 +145,7 @@ async function previewInstance(given: KubernetesObject, options: PreviewOptions)
       objects: plan.existing.filter((object) => mayAdopt(object) || isUnfinished(object)),
     },
     children: describeAdoption(plan.pass, adopted, parent, secrets),
+    hooks: plan.hooks,
     seeds: plan.seeds.map(({ value: _, ...source }) => source),
     newKeys: adopted.length === 0 ? [] : plan.newKeys,
     waits,

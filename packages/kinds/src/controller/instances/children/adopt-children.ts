@@ -14,6 +14,7 @@ import { refOf } from "@slipway/objects/cluster";
 import { decodedDataOf } from "@slipway/objects/secrets";
 import { listSome, seededAnnotation } from "../../../definition/names.ts";
 import { type ReconcileOutcome, reconciling, stalled } from "../../../definition/outcome.ts";
+import { type HookPreview, previewHooks } from "../hooks/preview-hooks.ts";
 import { type Rendered, type RenderRequest, renderInstance } from "../render/render-instance.ts";
 import type { RunningKind } from "../running-kind.ts";
 import { isSecretOf, mayHoldData, readSecret, saveSecret, secretWith } from "../secrets/generated-secret.ts";
@@ -25,6 +26,7 @@ import { passOptions } from "./pass-options.ts";
 export interface AdoptionPlan {
   readonly rendered: Rendered;
   readonly pass: PassPlan;
+  readonly hooks: readonly HookPreview[];
   /** The rendered objects that exist: those to adopt, and those that are children already. */
   readonly existing: readonly KubernetesObject[];
   /** The instance's generated Secret, as it is stored. */
@@ -94,14 +96,16 @@ export async function planAdoption(
     seeds.push(...found);
     if (found.length > 0) continue;
 
+    const options = passOptions(request, rendered, kind, reader);
     const pass = await planPass(rendered.children, kind.options.childClient, {
-      ...passOptions(request, rendered, kind, reader),
+      ...options,
       mayAdopt,
       checksCreations,
     });
     const existing = bodies.filter((body) => !isHook(body)).flatMap((body) => objects.get(keyOf(body)) ?? []);
     const [keys, newKeys] = [Object.keys(values), free.map(([key]) => key)];
-    return { rendered, pass, existing, secret: stored.secret, seeds, keys, newKeys };
+    const hooks = previewHooks(rendered, pass, { ...options, mayAdopt });
+    return { rendered, pass, hooks, existing, secret: stored.secret, seeds, keys, newKeys };
   }
   return stalled("RenderFailed", `render still shows new children after ${maxRenders} runs with the existing objects.`);
 }

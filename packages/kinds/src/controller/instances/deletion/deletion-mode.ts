@@ -1,5 +1,12 @@
 /** Tells how an instance was deleted. Kubernetes' own finalizers are gone within seconds, so the children have to show it. */
-import { isKept, isManagedBy, isNamespaceTerminating, type Parent, refOfChild } from "@slipway/deploy/reconcile";
+import {
+  isHook,
+  isKept,
+  isManagedBy,
+  isNamespaceTerminating,
+  type Parent,
+  refOfChild,
+} from "@slipway/deploy/reconcile";
 import { formatObjectKey, type KubernetesObject, textsAt } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { recordedChildren } from "../children/pass-options.ts";
@@ -25,7 +32,8 @@ export async function isOrphanDeletion(
 ): Promise<boolean> {
   const dependents = dependentsAmong(objects, parent);
   if (dependents.length === 0) return isAnchorOrphaned(parent.object, kind);
-  return !dependents.some((each) => isOwnedBy(parent, each));
+  const children = dependents.filter((each) => !isHook(each));
+  return !(children.length > 0 ? children : dependents).some((each) => isOwnedBy(parent, each));
 }
 
 export function isCollecting(instance: KubernetesObject): boolean {
