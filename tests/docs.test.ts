@@ -1,5 +1,5 @@
 import { spawnSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 
@@ -35,7 +35,10 @@ beforeAll(() => {
   // Below the repository, so that packages and compiler settings are found as from any of its files.
   mkdirSync(join(repository, "node_modules/.cache"), { recursive: true });
   folder = mkdtempSync(join(repository, "node_modules/.cache/docs-"));
-  symlinkSync(join(repository, "examples/postgres/imports"), join(folder, "imports")); // what `slipway import` writes
+  // These files stand for what `slipway import` writes.
+  cpSync(join(repository, "examples/postgres/imports"), join(folder, "imports"), { recursive: true });
+  const chart = 'export declare const Redis: import("slipway/core").ImportedChartClass<Record<string, unknown>>;';
+  writeFileSync(join(folder, "imports/redis.ts"), chart);
   errors = compile([...all, planted]);
 });
 afterAll(() => rmSync(folder, { recursive: true, force: true }));

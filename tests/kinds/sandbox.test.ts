@@ -77,11 +77,14 @@ test.for(Object.entries(failures))("%s: fails with file and line, and leaves no 
 test.for([
   ["many", "render created 1001 objects. The limit is 1000."],
   ["nan", "thing.ts:6: a: data.x is NaN"],
-  ["hook", "ConfigMap/a is a Helm hook"],
   ["promise", "must be synchronous"],
   ["survives", "limit of 64 MiB"],
 ])("%s fails", async ([name = "", fact = ""]) => {
   expect(await render(name)).toEqual({ outcome: "failed", message: expect.stringContaining(fact) });
+});
+
+test("a Helm hook is a child", async () => {
+  expect(await render("hook")).toMatchObject({ outcome: "rendered", children: [{ component: "a" }] });
 });
 
 test("a lookup beyond the kind's bounds is told from other failures", async () => {

@@ -5,7 +5,7 @@ import { type Live, messageOf, stateOf } from "../live.ts";
 import { vaultStoreOf } from "./children.ts";
 import { countsEarlierWaves } from "./earlier-waves.ts";
 import { growsOwnClaims } from "./growth.ts";
-import { runsHooks } from "./hooks.ts";
+import { runsHooks } from "./hook-invariants.ts";
 import { keyOf, type World } from "./world.ts";
 
 export const isPaused = ({ metadata }: Live) => metadata.annotations?.["slipway/paused"] === "true";

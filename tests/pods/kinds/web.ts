@@ -36,7 +36,7 @@ export default defineKind({
     });
     if (answer === undefined) return;
     // The Service may lead to an old pod for a moment longer, so one right answer proves nothing.
-    const ask = `wget -q -T 5 -O - http://${name}/`;
+    const ask = `timeout 5 wget -q -O - http://${name}/`;
     const script = `until ${ask}; do sleep 1; done; for n in $(seq 8); do [ "$(${ask})" = ${answer} ]; sleep 1; done`;
     const template = {
       spec: { restartPolicy: "Never", containers: [{ name: "smoke", image, command: ["sh", "-ec", script] }] },

@@ -5,6 +5,7 @@ import { definitionKind } from "@slipway/applications";
 import { findDefinitionFiles, findKindModules, isSourceFile, readRegularFile } from "@slipway/inputs";
 import {
   ApiStatusError,
+  byCodeUnit,
   formatApiVersion,
   formatJson,
   isJsonObject,
@@ -74,6 +75,8 @@ export async function readDefinitionFolder(path: string): Promise<DefinitionFold
       problems.push({ file, problem: error.message });
     }
   }
+  // The older of two clashing definitions wins, and within one second the first by name. In this order, both are the same one.
+  definitions.sort((a, b) => byCodeUnit(a.object.metadata.name ?? "", b.object.metadata.name ?? ""));
   return { definitions: [...customKinds, ...definitions], problems };
 }
 

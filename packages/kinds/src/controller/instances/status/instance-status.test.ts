@@ -10,6 +10,7 @@ test("the status of a paused instance stays as it is while another revision awai
   const kind = {
     options: { client: { patch }, host: { now: () => new Date(nowMs) } },
     instances: { wrote() {} },
+    protectors: { forget() {} },
     state: { definition: { metadata: {}, spec: { schema: {} } } },
   };
   const report = { outcome: { state: "paused", reason: "Paused", message: "" }, polls: false } as const;

@@ -1,0 +1,65 @@
+/** No hook is skipped, and none that has succeeded is repeated. */
+import { type Live, stateOf } from "../live.ts";
+import { containerOf, events } from "./hooks.ts";
+import { set } from "./tenant.ts";
+import { keyOf, type World } from "./world.ts";
+
+const versionOf = (workload: Live) => `${containerOf(workload).image} ${containerOf(workload).env[0].value}`;
+
+interface Life {
+  /** Whether it has begun without any object of an earlier life. */
+  isNew: boolean;
+  wasReady?: boolean;
+  /** Whether it was deleted in a way that lets its delete hooks be left out. */
+  isExcused?: boolean;
+  /** By hook, the versions for which it has succeeded. */
+  readonly runs: Record<string, string[]>;
+}
+
+export function runsHooks(world: World): void {
+  const lives = new Map<string | undefined, Life>();
+  const skipped = (object: Live, fact: string) => world.fail("no hook is skipped", `${keyOf(object.metadata)} ${fact}`);
+
+  const onApp = (app: Live, isGone: boolean) => {
+    const { uid, annotations, finalizers = [], deletionTimestamp } = app.metadata;
+    const hasObjects = ["ConfigMap", "Secret", "Deployment"].some((kind) => world.find(kind, app.metadata));
+    const life = lives.get(uid) ?? { isNew: annotations === undefined && !hasObjects, runs: {} };
+    lives.set(uid, life);
+    life.isExcused ||= finalizers.includes("orphan") || finalizers.includes("foregroundDeletion");
+    if (isGone) life.isExcused = true; // a disaster removes the finalizers
+    if (deletionTimestamp && !isGone && stateOf(app).includes("RenderFailed")) {
+      life.isExcused = true;
+      setTimeout(() => set(world, app, "/metadata/annotations/slipway~1hook", "skip")?.catch(() => {}));
+    }
+    if (stateOf(app) !== "True Ready") return;
+    life.wasReady = true;
+    if (life.isNew && !(life.runs.seed && life.runs.smoke)) skipped(app, "is ready without its install hooks");
+  };
+
+  const onJob = (before: Live | undefined, job: Live, hook: string, { runs }: Life) => {
+    if (before === undefined && runs[hook] && !events[hook as keyof typeof events].includes("upgrade"))
+      world.fail("no hook is repeated", `${keyOf(job.metadata)} had succeeded`);
+    if (job.status?.succeeded === 1) runs[hook] = [...(runs[hook] ?? []), versionOf(job)];
+  };
+
+  const onDeployment = (web: Live, isGoing: boolean, life: Life) => {
+    const isPrepared = life.runs.prepare?.includes(versionOf(web)) || containerOf(web).image === "edited";
+    if (life.isNew && !isPrepared) skipped(web, `has ${versionOf(web)} before its hook`);
+    if (isGoing && life.wasReady && !life.isExcused && !life.runs.dump && !world.removed.has(web.metadata.uid))
+      skipped(web, "was deleted before its dump");
+  };
+
+  world.onChange((before, after) => {
+    if (!world.published.hasHooks) return;
+    const object = (after ?? before) as Live;
+    const { ownerReferences, labels, deletionTimestamp } = object.metadata;
+    if (object.kind === "App") return onApp(object, after === undefined);
+    const life = lives.get(
+      labels?.legacy ? world.find("App", object.metadata)?.metadata.uid : ownerReferences?.[0]?.uid,
+    );
+    if (life === undefined) return;
+    if (labels?.legacy) life.isNew = false;
+    else if (labels?.hook && after) onJob(before, after, labels.hook, life);
+    else if (object.kind === "Deployment") onDeployment(object, !after || deletionTimestamp !== undefined, life);
+  });
+}
