@@ -64,6 +64,41 @@ export function deleteHookCases(platform: () => Platform) {
     expect((await note()) !== undefined).toBe(propagationPolicy === "Orphan" && !("isEmpty" in spec));
   });
 
+  test("a request to skip from before the deletion does not cost the backup", async () => {
+    const { admin, kind, ref, ran, ask, set } = await hookScene(platform());
+    await kind.ready({ hooks: { dump } });
+    await set(ref, "/metadata/annotations/slipway~1paused", "true");
+    await ask("skip");
+    await admin.delete(ref);
+    await kind.gone(ref);
+    await ran("dump");
+  });
+
+  test("a custom backup counts only once its operator has reported on this very run", async () => {
+    const group = "backups.example";
+    const schema = { openAPIV3Schema: { type: "object", "x-kubernetes-preserve-unknown-fields": true } };
+    const versions = [{ name: "v1", served: true, storage: true, schema }];
+    await platform().admin.create({
+      apiVersion: "apiextensions.k8s.io/v1",
+      kind: "CustomResourceDefinition",
+      metadata: { name: `apps.${group}` },
+      spec: { group, scope: "Namespaced", names: { kind: "App", plural: "apps" }, versions },
+    });
+    const { admin, kind, ref, set, note } = await hookScene(platform(), group);
+    const spec = { backup: { "helm.sh/hook": "pre-delete", "helm.sh/resource-policy": "keep" } };
+    await kind.ready(spec);
+    await admin.delete(ref);
+    await kind.reach(ref, "False Deleting", "no operator has reported on it");
+    const backup = kind.at({ group, version: "v1", kind: "App" }, "shop-backup");
+    await set(backup, "/status", { conditions: [{ type: "Ready", status: "True" }] });
+    await kind.gone(ref);
+
+    await kind.ready(spec);
+    await admin.delete(ref);
+    await kind.reach(ref, "False HookFailed, stalled", "is kept from an earlier run");
+    expect(await note()).toBe("1");
+  });
+
   test("the backup of a nested instance runs before anything above it is deleted", async () => {
     const inner = await hookScene(platform());
     const middle = await hookScene(platform(), inner.kind.kind.group);

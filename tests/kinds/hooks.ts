@@ -111,6 +111,26 @@ export function hookCases(platform: () => Platform) {
     await ran("copy-prepare", "copy-seed");
   });
 
+  test("a deleted Secret comes back while a hook holds up the children", async () => {
+    const { admin, kind, ref } = await hookScene(platform());
+    await kind.ready({ hasSecret: true });
+    await kind.order({ hasSecret: true, hooks: { migrate: { ...migrate, waits: true } } });
+    await kind.reach(ref, "False Waiting", "pre-upgrade hook");
+    await admin.delete(kind.at(kinds.secret, "shop-login"));
+    await expect.poll(() => kind.child(kinds.secret, "shop-login"), patience).toBeDefined();
+  });
+
+  test("a restore onto a later revision is an upgrade", async () => {
+    const { admin, kind, ref, ran } = await hookScene(platform());
+    const hooks = { seed, migrate: { on: "pre-upgrade" } };
+    const { metadata } = await kind.ready({ hooks });
+    await admin.delete(ref, { propagationPolicy: "Foreground" });
+    await kind.gone(ref);
+    await kind.reach(await kind.republish({ config: { release: "2" } }), "True Ready");
+    await kind.reach(await kind.order({ hooks }, "shop", metadata.annotations), "True Ready");
+    await ran("seed", "migrate");
+  });
+
   test("a hook never replaces somebody else's object", async () => {
     const { admin, kind, ref } = await hookScene(platform());
     const template = { spec: { restartPolicy: "Never", containers: [{ name: "job", image: "job" }] } };

@@ -27,12 +27,15 @@ export default defineKind({
     note: z.string().default("1"),
     image: z.string().optional(),
     isEmpty: z.boolean().optional(),
+    /** The annotations of a custom object, on which no operator reports. */
+    backup: z.record(z.string(), z.string()).optional(),
+    hasSecret: z.boolean().optional(),
     throws: z.boolean().optional(),
     /** The number of instances between this one and the one that has the hooks. */
     depth: z.int().default(0),
   }),
   config: z.object({ hooks, release: z.string().default("1"), group: z.string().default("inner.example") }),
-  creates: ["configmaps", "deployments.apps", "jobs.batch", "apps.inner.example"],
+  creates: ["configmaps", "deployments.apps", "jobs.batch", "secrets", "apps.inner.example"],
   render(chart, { name, spec, config, observed }) {
     if (spec.throws) throw new Error("as asked");
     const add = (apiVersion: string, kind: string, id: string, rest: object, annotations = {}) =>
@@ -44,6 +47,8 @@ export default defineKind({
       add(`${config.group}/v1`, "App", "inner", { spec: { ...spec, depth: spec.depth - 1 } });
       return;
     }
+    if (spec.backup) add(`${config.group}/v1`, "App", "backup", {}, spec.backup);
+    if (spec.hasSecret) add("v1", "Secret", "login", { stringData: { user: "somebody" } });
     if (spec.image) {
       const annotations = spec.image === "missing" ? { "slipway/failure": "ImagePullBackOff" } : {};
       const template = {

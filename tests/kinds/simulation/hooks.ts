@@ -27,4 +27,3 @@ export function hooksOf(deployment: Live) {
     spec: { template: { spec: { restartPolicy: "Never", containers: [{ name: hook, image, env }] } } },
   }));
 }
-

@@ -11,6 +11,7 @@ import { ownerOf } from "../inventory/owners.ts";
 import { withRetries } from "../live/timing.ts";
 import { exceedsQuota, hasStatusCode } from "../live/verdict.ts";
 import type { Change } from "../model/change.ts";
+import { dependentsFirst } from "../model/hook.ts";
 import { managedFieldsOf } from "../model/managed-fields.ts";
 import { handOverPatch, takeOverPatch, versionPatch } from "../model/take-over.ts";
 import type { Target } from "../model/target.ts";
@@ -126,7 +127,7 @@ async function recreate(
   const { client, signal } = context;
   const { ref } = target;
   // The pods of a StatefulSet stay, and its successor takes them over.
-  const propagationPolicy: PropagationPolicy = ref.kind === "StatefulSet" ? "Orphan" : "Foreground";
+  const propagationPolicy: PropagationPolicy = ref.kind === "StatefulSet" ? "Orphan" : dependentsFirst(live);
   const { uid } = live.metadata;
   await deleteObject(client, ref, uid, propagationPolicy, signal);
   return create(target, live, context);

@@ -1,4 +1,12 @@
-import { type Compiled, type JsonObject, type KubernetesObject, memberAt, type ObjectRef } from "@slipway/objects";
+import {
+  type Compiled,
+  type JsonObject,
+  type KubernetesObject,
+  memberAt,
+  type ObjectRef,
+  type PropagationPolicy,
+  textsAt,
+} from "@slipway/objects";
 import type { Target } from "./target.ts";
 import { isJob } from "./workloads.ts";
 
@@ -94,4 +102,16 @@ export function withGeneratedName<Body extends JsonObject>(object: Body, suffix:
   const prefix = generateName.slice(0, MAX_PREFIX_LENGTH);
   if (name && name !== prefix + PLACEHOLDER) return object;
   return { ...object, metadata: { ...(object.metadata as JsonObject), name: prefix + suffix } };
+}
+
+/** The finalizer of a parent that has delete hooks, or a descendant with some. */
+export const hooksFinalizer = "slipway/hooks";
+
+export function hasDeleteHooks(object: KubernetesObject): boolean {
+  return textsAt(object, "metadata", "finalizers").includes(hooksFinalizer);
+}
+
+/** The policy with which an object goes after its dependents. A foreground deletion would skip its `pre-delete` hooks. */
+export function dependentsFirst(object: KubernetesObject): PropagationPolicy {
+  return hasDeleteHooks(object) ? "Background" : "Foreground";
 }

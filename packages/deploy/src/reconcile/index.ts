@@ -2,7 +2,7 @@
 
 export { mapBounded } from "../live/timing.ts";
 export { isNamespaceTerminating } from "../live/verdict.ts";
-export { eventsOf, isHook, isHookEvent } from "../model/hook.ts";
+export { eventsOf, hasDeleteHooks, hooksFinalizer, isHook, isHookEvent, runsToEnd } from "../model/hook.ts";
 export { noteStalePods } from "../plan/change-annotations.ts";
 export { describeOwnData, hasPruneConsent, isKept, mayLoseData, type PassCause } from "../plan/prune-rules.ts";
 export { type Reader, readingOnce } from "../readiness/reasons.ts";
@@ -26,7 +26,7 @@ export {
 } from "./children.ts";
 export type { Drift } from "./examine-child.ts";
 export { withoutFormerPublishers } from "./former-publishers.ts";
-export { type DeleteHooks, hasDeleteHooks, hooksFinalizer, planDeleteHooks } from "./hooks/delete-hooks.ts";
+export { type DeleteHooks, planDeleteHooks } from "./hooks/delete-hooks.ts";
 export type { DueHook } from "./hooks/due-hooks.ts";
 export type { HookRecord, HookStore } from "./hooks/hook-record.ts";
 export { HookRunner, type HookWait } from "./hooks/hook-runner.ts";

@@ -28,6 +28,8 @@ export interface ReconcileOptions {
   readonly isPartial?: boolean | undefined;
   /** Whether the objects that helm has rendered are only repaired, and not otherwise changed. @default false */
   readonly postponesCharts?: boolean | undefined;
+  /** The name of the code that has made the input. */
+  readonly revision?: string | undefined;
   /** Whether the input depends on other objects. A child without a record may then only seem unwanted. @default false */
   readonly readsCluster?: boolean | undefined;
   /** The uids of the children that are dropped only because a list has changed. They go at once, but data stays. @default none */

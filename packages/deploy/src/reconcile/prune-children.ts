@@ -11,13 +11,12 @@ import { createRecord, recordedUid } from "../inventory/record.ts";
 import { CONCURRENCY, mapBounded } from "../live/timing.ts";
 import { hasStatusCode } from "../live/verdict.ts";
 import type { Removal } from "../model/change.ts";
-import { runsToEnd } from "../model/hook.ts";
+import { dependentsFirst, hasDeleteHooks, runsToEnd } from "../model/hook.ts";
 import { keyOf, type Target } from "../model/target.ts";
 import { protectContents } from "../plan/prune.ts";
 import { hasPruneConsent, isKept, judgeRemoval, mayLoseData } from "../plan/prune-rules.ts";
 import { type ChildRecord, type HeldData, indexChildren, refOfChild, toChild } from "./children.ts";
 import { type DropDecision, type DropFacts, decideDropped } from "./dropped-child.ts";
-import { hasDeleteHooks } from "./hooks/delete-hooks.ts";
 import { runOf } from "./hooks/due-hooks.ts";
 import type { ReconcileOptions } from "./options.ts";
 import { type Dropped, factsOf } from "./plan-pass.ts";
@@ -202,13 +201,7 @@ export async function deleteChildren(
     const current = isDeleted ? undefined : await client.get(ref, { signal });
     if (current !== undefined && isOwned(current)) {
       await onDeleting?.(current);
-      await deleteObject(
-        client,
-        ref,
-        current.metadata.uid,
-        hasDeleteHooks(current) ? "Background" : "Foreground",
-        signal,
-      );
+      await deleteObject(client, ref, current.metadata.uid, dependentsFirst(current), signal);
     }
   }
   return going;

@@ -13,6 +13,7 @@ import { entryOf, jobSpecOf } from "../inventory/entry.ts";
 import type { RecordEntry } from "../inventory/record.ts";
 import { CONCURRENCY, deployHost, workAlong } from "../live/timing.ts";
 import type { Change } from "../model/change.ts";
+import { dependentsFirst } from "../model/hook.ts";
 import type { Target } from "../model/target.ts";
 import { rollsOut } from "../model/workloads.ts";
 import { isCompleteJob } from "../readiness/outcomes.ts";
@@ -250,7 +251,7 @@ class Pass {
     // A successor is created by a later pass, which the deletion of its predecessor triggers.
     if (change.action === "recreate") {
       await this.#options.onDeleting?.(change.live, "it has to be replaced in order to change");
-      await deleteObject(this.#client, ref, change.live.metadata.uid, "Foreground", signal);
+      await deleteObject(this.#client, ref, change.live.metadata.uid, dependentsFirst(change.live), signal);
     }
     if (change.action === "recreate" || (change.action === "create" && change.after !== undefined)) {
       this.#leaving.push(change.target);

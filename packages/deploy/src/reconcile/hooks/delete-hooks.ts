@@ -1,16 +1,9 @@
-import { type Compiled, type KubernetesObject, type ObjectKey, textsAt } from "@slipway/objects";
+import type { Compiled, ObjectKey } from "@slipway/objects";
 import { stepsOf } from "../../plan/hook-order.ts";
 import type { ReconcileOptions } from "../options.ts";
 import { preparePass } from "../prepare-pass.ts";
 import { type DueHook, dueHooks } from "./due-hooks.ts";
 import { childrenNamedBy } from "./hook-needs.ts";
-
-/** The finalizer of a parent that has delete hooks, or a descendant with some. It is never deleted in the foreground. */
-export const hooksFinalizer = "slipway/hooks";
-
-export function hasDeleteHooks(object: KubernetesObject): boolean {
-  return textsAt(object, "metadata", "finalizers").includes(hooksFinalizer);
-}
 
 export interface DeleteHooks {
   readonly pre: readonly DueHook[];

@@ -1,5 +1,6 @@
 /** Writes, judges and deletes the objects of one parent's hooks. */
 import {
+  formatGroupKind,
   formatReference,
   type JsonPatchOperation,
   type KubeClient,
@@ -57,9 +58,15 @@ export class HookObjects {
   }
 
   /** Returns `undefined` if the hook has succeeded. */
-  async judge(target: Target, live: KubernetesObject): Promise<Wait | undefined> {
+  async judge({ target, event }: DueHook, live: KubernetesObject): Promise<Wait | undefined> {
     if (!isAwaited(target)) return undefined;
     const readinessRules = new Map([...(this.#options.readinessRules ?? []), ...hookRules]);
+    const hasRule = this.#options.ruleOf?.(live) !== undefined || readinessRules.has(formatGroupKind(target.ref));
+    // A silent child counts as ready after a while. Here that guess would delete data without its backup.
+    if (event === "pre-delete" && !runsToEnd(target.ref) && !hasRule && live.status === undefined) {
+      const fact = "no operator has reported on it. If none will, the kind's author can say so with readyWhen";
+      return { message: `${formatReference(target.ref)}: ${fact}`, hasFailed: false, live };
+    }
     const readiness = new ChildReadiness({ ...this.#options, readinessRules, recorded: [] });
     readiness.judge({ action: "create", target }, live, { ref: target.ref, uid: "" });
     const wait = await readiness.findWait([target], []);
@@ -68,7 +75,7 @@ export class HookObjects {
     return { message: `${formatReference(target.ref)}: it has not completed`, hasFailed: false, live };
   }
 
-  /** The wait for a Job that is still at work. Killing a migration halfway may lose data, and so may a second one beside it. */
+  /** The wait for a Job or Pod that is still at work. Killing a migration halfway may lose data, and so may a second one beside it. */
   async findRunning({ key }: Target): Promise<Wait | undefined> {
     for (const live of new Set([...this.started, this.#live.get(key)])) {
       const wait = live && (await waitForPredecessor(live, this.#options));
@@ -86,7 +93,7 @@ export class HookObjects {
     return !inherits || !isHook(live) || otherParentOf(live, parent.fieldManager) !== undefined;
   }
 
-  /** Creates a hook's object, in place of an earlier one. Returns a wait while that is being deleted. */
+  /** Creates a hook's object, in place of an earlier one. Returns a wait while that is in the way. */
   async start(hook: DueHook): Promise<Wait | undefined> {
     const { key, ref, body } = hook.target;
     const { parent, signal } = this.#options;
@@ -96,6 +103,11 @@ export class HookObjects {
     const left = this.#live.get(key);
     if (left?.metadata.deletionTimestamp !== undefined) {
       return { message: `${formatReference(ref)}: the old one is being deleted`, hasFailed: false };
+    }
+    if (left !== undefined && hook.event.endsWith("-delete") && isAwaited(hook.target)) {
+      const fact =
+        "is kept from an earlier run, whose result does not count. The kind has to give each run its own name";
+      return { message: `${formatReference(ref)} ${fact}`, hasFailed: true };
     }
     const annotations = { ...body.metadata.annotations, [runAnnotation]: formatRun(hook, parent) };
     const metadata = { ...body.metadata, annotations, ...(left && { uid: left.metadata.uid }) };

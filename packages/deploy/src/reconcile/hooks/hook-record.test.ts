@@ -24,6 +24,8 @@ test.for<[string, Partial<HookRecord> | undefined, Partial<HookFacts>, readonly 
   ["a name that was freed", { owed: install, input: "b", taken: ["x"] }, { childUids: ["y"] }, install, 0],
   ["an adoption that changes children", { owed: install, taken: ["x"] }, { childUids: ["x"] }, upgrade, 1],
   ["the first input after a restore", { input: undefined, isSettling: true }, {}, [], 0],
+  ["a restore onto the same code", { input: undefined, revision: "1" }, { revision: "1" }, [], 0],
+  ["a restore onto other code", { input: undefined, revision: "1" }, { revision: "2" }, upgrade, 1],
   ["children that appear after a restore", { isSettling: true }, { isEdited: false }, [], 0],
 ])("what is owed after %s", ([, stored, changed, owed, run]) => {
   const record = stored && { run: 0, owed: [], done: [], input: "a", ...stored };

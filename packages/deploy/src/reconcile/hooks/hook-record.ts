@@ -11,6 +11,8 @@ export interface HookRecord {
   readonly done: readonly string[];
   /** A hash of the children and the upgrade hooks. @default no complete input has been seen */
   readonly input?: string | undefined;
+  /** The revision that has rendered `input`. Unlike that hash, it can be compared after a restore. */
+  readonly revision?: string | undefined;
   /** Hashes of the children whose `pre-` hooks have succeeded. These are repaired while later hooks hold up the others. */
   readonly released?: readonly string[] | undefined;
   /** The uids of others' objects that were in the way of the install. Taking one over makes it an adoption. */
@@ -42,6 +44,7 @@ export interface HookStore {
 export interface HookFacts {
   /** `undefined` if the input is only a part of the children. */
   readonly input: string | undefined;
+  readonly revision?: string | undefined;
   /** Whether the parent's spec or code has changed since the previous pass. */
   readonly isEdited: boolean;
   /** Whether a child exists that the parent has neither made nor merely been left, as a claim is. */
@@ -57,15 +60,27 @@ export interface HookFacts {
 export function recordFor(stored: HookRecord | undefined, facts: HookFacts): HookRecord {
   const { input, foreignUids } = facts;
   const record = stored ?? { run: 0, owed: ["pre-install", "post-install"], done: [] };
+  const revision = input === undefined ? record.revision : facts.revision;
   const isAdopted = stored ? stored.taken?.some((uid) => facts.childUids.includes(uid)) : facts.hasInherited;
   if (isAdopted) {
-    const adopted: HookRecord = { run: record.run, owed: [], done: [], input, inherits: true, isSettling: true };
+    const adopted: HookRecord = {
+      run: record.run,
+      owed: [],
+      done: [],
+      input,
+      revision,
+      inherits: true,
+      isSettling: true,
+    };
     return facts.changesChildren && input !== undefined ? upgraded(adopted) : adopted;
   }
   const isInstalling = record.owed.includes("pre-install");
   const taken = isInstalling && foreignUids.length > 0 ? foreignUids : undefined;
-  const next = { ...record, taken, input: input ?? record.input };
-  if (record.input === undefined || next.input === record.input) return next;
+  const next = { ...record, taken, revision, input: input ?? record.input };
+  // Restored data needs the migrations of the code that has come since its backup.
+  if (record.input === undefined)
+    return isInstalling || (record.revision ?? revision) === revision ? next : upgraded(next);
+  if (next.input === record.input) return next;
   // Children that are made from the status of others appear one by one, which is a part of coming up.
   if ((isInstalling || record.isSettling) && !facts.isEdited) return next;
   // A hook that is only for upgrades may need children that have never been ready, and would hold up their repair.

@@ -75,14 +75,15 @@ export class HookRunner {
   }
 
   /** What the record and the known objects say about a hook; `undefined` if it has to be started. */
-  async #look({ id, attempt, event, target }: DueHook): Promise<Exclude<Progress, "blocked"> | undefined> {
+  async #look(hook: DueHook): Promise<Exclude<Progress, "blocked"> | undefined> {
+    const { id, attempt, event, target } = hook;
     const { parent, deleted = [] } = this.#options;
     const { failure } = this.#record;
     if (deleted.some((job) => runOf(job, parent.object)?.id === id && isCompleteJob(job))) return "done";
     const live = this.#objects.at(target.key);
     const run = live && runOf(live, parent.object);
     if (live !== undefined && run?.id === id) {
-      const wait = await this.#objects.judge(target, live);
+      const wait = await this.#objects.judge(hook, live);
       if (wait === undefined) return "done";
       if (run.attempt === attempt && live.metadata.deletionTimestamp === undefined) return { ...wait, event };
     }
@@ -94,14 +95,14 @@ export class HookRunner {
     try {
       await this.#objects.refresh(target);
       if (this.#objects.isForeign(target, this.#record.inherits === true)) {
-        const fact = "already exists, and is not this instance's. Delete it, or choose another name";
+        const fact = "already exists, and is not this instance's. Choose another name";
         return { event, hasFailed: true, refusal: {}, message: `${formatReference(target.ref)} ${fact}` };
       }
       const seen = await this.#look(hook);
       if (seen !== undefined) return seen;
       await this.#store.confirm();
       const wait = (await this.#objects.findRunning(target)) ?? (await this.#objects.start(hook));
-      if (wait !== undefined) return { ...wait, event };
+      if (wait !== undefined) return { ...wait, event, ...(wait.hasFailed && { refusal: {} }) };
     } catch (error) {
       if (!ApiStatusError.isApiStatusError(error) || isRetriedSilently(error)) throw error;
       return { event, hasFailed: true, refusal: { error }, message: problemOf(target, error).message };

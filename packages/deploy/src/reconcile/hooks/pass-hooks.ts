@@ -69,7 +69,10 @@ export class PassHooks {
 
   holds(key: ObjectKey): boolean {
     if (this.#needed === undefined || this.#needed.has(key)) return false;
-    return this.#runner.record.released?.includes(digestOf(this.#children.get(key)?.body ?? null)) !== true;
+    const body = this.#children.get(key)?.body;
+    // The record has no hash of a Secret, so only its deletion is known to call for a repair.
+    if (body && isSecret(body)) return this.#plan.live.has(key) || !this.#plan.entries.has(key);
+    return this.#runner.record.released?.includes(digestOf(body ?? null)) !== true;
   }
 
   async advance(readiness: ChildReadiness, children: ChildrenState): Promise<HookProgress> {

@@ -22,7 +22,7 @@ export function planHooks(
   stored: HookRecord | undefined,
   compiled: readonly Compiled[],
   plan: PassPlan,
-  { parent, cause, isPartial, mayAdopt }: ReconcileOptions,
+  { parent, cause, revision, isPartial, mayAdopt }: ReconcileOptions,
 ): PlannedHooks {
   const { hooks = [], changes, refusal } = plan;
   const children = changes.flatMap(({ target }) => plan.live.get(target.key) ?? []);
@@ -34,6 +34,7 @@ export function planHooks(
   const rendered = compiled.map(({ value }) => value.toJSON()).filter(isJsonObject);
   const record = recordFor(stored, {
     input: isPartial ? undefined : digestOfAll(rendered.filter((each) => !isHook(each) || isForUpgrade(each))),
+    revision,
     isEdited: cause !== "other",
     hasInherited: unrecorded.some((live) => mayAdopt?.(live) || (!isKept(live) && !isCollected(live, parent.object))),
     changesChildren: changes.some(changesContent),

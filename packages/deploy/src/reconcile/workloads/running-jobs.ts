@@ -3,6 +3,7 @@ import { formatReference, type KubernetesObject, numberAt, type ObjectKey, objec
 import { refOf } from "@slipway/objects/cluster";
 import { deployHost } from "../../live/timing.ts";
 import type { Change } from "../../model/change.ts";
+import { runsToEnd } from "../../model/hook.ts";
 import { isJob } from "../../model/workloads.ts";
 import { readinessOf } from "../../readiness/readiness.ts";
 import type { Wait } from "../child-readiness.ts";
@@ -25,12 +26,15 @@ export async function findRunningPredecessors(
   return waits;
 }
 
-/** Returns `undefined` unless the object is a Job that is at work, and within its deadline. */
+/** Returns `undefined` unless the object is a Job or Pod that is at work, and within its deadline. */
 export async function waitForPredecessor(live: KubernetesObject, options: ReconcileOptions): Promise<Wait | undefined> {
   const { deadlineMs = 0, host = deployHost } = options;
-  if (deadlineMs === 0 || !isJob(refOf(live))) return undefined;
+  if (deadlineMs === 0 || !runsToEnd(refOf(live))) return undefined;
   const recheckMs = Date.parse(textAt(live, "status", "startTime")) + deadlineMs - host.now().getTime();
-  if (!(recheckMs > 0 && (await isAtWork(live, host.now().getTime(), options)))) return undefined;
+  if (!(recheckMs > 0)) return undefined;
+  const isRunning =
+    live.kind === "Pod" ? hasRunningContainer(live) : await isAtWork(live, host.now().getTime(), options);
+  if (!isRunning) return undefined;
   const fact = "it is still running, and its successor starts when it has finished";
   const message = `${formatReference(refOf(live))}: ${fact}. To end it now: ${deleteCommand(live)}`;
   return { message, hasFailed: false, live, recheckMs };
@@ -79,6 +83,6 @@ export function retryAdvice({ live, hasFailed }: Wait): string | undefined {
   return hasFailed && live && isJob(refOf(live)) ? `To run it again: ${deleteCommand(live)}` : undefined;
 }
 
-function deleteCommand({ metadata }: KubernetesObject): string {
-  return `kubectl delete job ${metadata.name} -n ${metadata.namespace}`;
+function deleteCommand({ kind, metadata }: KubernetesObject): string {
+  return `kubectl delete ${kind.toLowerCase()} ${metadata.name} -n ${metadata.namespace}`;
 }

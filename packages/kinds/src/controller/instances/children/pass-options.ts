@@ -40,6 +40,7 @@ export function passOptions(
     cached: cached.filter((object) => !isSecretOf(parent, object)),
     kinds: state.kinds,
     cause: causeOf(instance, revision.name, rendered),
+    revision: revision.name,
     isPartial: rendered.needs !== undefined || rendered.charts?.isPostponed === true,
     postponesCharts: rendered.charts?.isPostponed,
     readsCluster: mayVary(rendered.reads),

@@ -9,7 +9,7 @@ import {
   type Parent,
   planDeleteHooks,
 } from "@slipway/deploy/reconcile";
-import { formatObjectKey, isSecret, type KubernetesObject, SlipwayError } from "@slipway/objects";
+import { conditionOf, formatObjectKey, isSecret, type KubernetesObject, SlipwayError } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import type { SecretValues } from "@slipway/objects/secrets";
 import { controllerManager, formatKey } from "../../../definition/names.ts";
@@ -68,6 +68,11 @@ export class DeletionHooks {
     if (this.#owed.length === 0) return "done";
     const { instance, kind } = this.#pass;
     const { definition, kinds } = kind.state;
+    // A request from before the deletion was reported is meant for another hook, and must not cost the backup.
+    if (this.#store.request && conditionOf(instance, "Ready")?.observedGeneration !== instance.metadata.generation) {
+      await this.#store.save(this.#record);
+      return "again";
+    }
     // The cache may not show yet that the garbage collector has orphaned or deleted the children.
     const resources = servedAmong(definition.spec.creates, kinds);
     const objects = await listObjectsOf([this.#parent], resources, kind.options.childClient, kind.options.signal);

@@ -1,6 +1,7 @@
 /** What an instance says about its hooks. */
-import { type DueHook, faultOf, type HookWait } from "@slipway/deploy/reconcile";
+import { type DueHook, faultOf, type HookWait, runsToEnd } from "@slipway/deploy/reconcile";
 import { formatReference, groupOf, type KubernetesObject } from "@slipway/objects";
+import { refOf } from "@slipway/objects/cluster";
 import { reconciling, stalled } from "../../../definition/outcome.ts";
 import type { Report } from "../status/instance-status.ts";
 import { requestAnnotation } from "./instance-hooks.ts";
@@ -19,7 +20,8 @@ export function describeHook(wait: HookWait, instance: KubernetesObject): string
   const fact = wait.message.replace(/\.$/, "");
   if (!hasFailed) return `waiting for the ${event} hook ${fact}`;
   if (refusal !== undefined) return `the ${event} hook cannot start: ${fact}`;
-  const retry = live === undefined ? requestCommand("retry", instance) : `kubectl delete ${argumentsFor(live)}`;
+  const retry =
+    live && runsToEnd(refOf(live)) ? `kubectl delete ${argumentsFor(live)}` : requestCommand("retry", instance);
   return `the ${event} hook has failed: ${fact}. To run it again: ${retry}`;
 }
 

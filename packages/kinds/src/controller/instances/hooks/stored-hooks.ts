@@ -36,8 +36,16 @@ export function storedHooksOf(instance: KubernetesObject): StoredHooks {
 
   const former = found.find((each) => each.name === name);
   if (former !== undefined || restoredRecordOf(instance) !== undefined) {
-    const { run, owed, done, onDelete } = recordIn(former ?? {});
-    const record = { run, owed, done: owed.length > 0 ? done : [], onDelete, inherits: true, isSettling: true };
+    const { run, owed, done, onDelete, revision } = recordIn(former ?? {});
+    const record = {
+      run,
+      owed,
+      done: owed.length > 0 ? done : [],
+      onDelete,
+      revision,
+      inherits: true,
+      isSettling: true,
+    };
     return { serial: 0, record };
   }
   // An instance that has run without hooks is installed, and any input with hooks differs from what it had.
@@ -73,6 +81,7 @@ function recordIn(stored: JsonObject): HookRecord {
     owed: textsAt(stored, "owed").filter(isHookEvent),
     done: textsAt(stored, "done"),
     input: textAt(stored, "input") || undefined,
+    revision: textAt(stored, "revision") || undefined,
     released: some(textsAt(stored, "released")),
     taken: some(textsAt(stored, "taken")),
     inherits: stored.inherits === true || undefined,
