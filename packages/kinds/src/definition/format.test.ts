@@ -33,3 +33,8 @@ test("only a CRD of an earlier release is too old, and only for format 2", () =>
   expect(findOutdatedCrd(3, kindDefinitionCrd)).toBeUndefined();
   expect(findOutdatedCrd(3, { ...kindDefinitionCrd, spec: {} })).toContain("supports only format 2");
 });
+
+test.for(["clusterCreates", "clusterReads", "charts"])("a CRD without %s cannot hold format 3", (field) => {
+  const crd = JSON.parse(JSON.stringify(kindDefinitionCrd, (key, value) => (key === field ? undefined : value)));
+  expect(findOutdatedCrd(3, crd)).toContain("supports only format 2");
+});

@@ -55,7 +55,7 @@ export function installedFormat(crd: JsonObject): number {
   if (textAt(crd, "metadata", "annotations", formatAnnotation) === "") return 1;
   const [version] = objectsAt(crd, "spec", "versions");
   const fields = memberAt(version, "schema", "openAPIV3Schema", "properties", "spec", "properties");
-  return memberAt(fields, "clusterCreates") === undefined ? 2 : 3;
+  return format3Features.some((each) => "field" in each && memberAt(fields, each.field) === undefined) ? 2 : 3;
 }
 
 /** Says why the cluster's CRD of definitions cannot hold a definition. */

@@ -82,7 +82,7 @@ function textOf(result: unknown): string | undefined {
 function serialize(
   app: App,
   nulls: ReadonlySet<string>,
-  { labels }: GuestRequest & { readonly call: "render" },
+  request: GuestRequest & { readonly call: "render" },
   rest: Omit<Rendering, "children">,
 ): string {
   const objects = app.node.findAll().filter(ApiObject.isApiObject);
@@ -90,7 +90,7 @@ function serialize(
   if (count > MAX_OBJECTS) throw new Error(`render created ${count} objects. The limit is ${MAX_OBJECTS}.`);
   const compiled = compileWithHooks(app, count);
   const children = compiled.map(({ value, component, transformer, location, dependsOn }) => ({
-    value: withPruneGuards(withNulls(value.toJSON() as JsonObject, objects, nulls), labels),
+    value: withPruneGuards(withNulls(value.toJSON() as JsonObject, objects, nulls), request),
     component,
     transformer,
     location,

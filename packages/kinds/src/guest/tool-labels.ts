@@ -3,6 +3,7 @@
  * running children with a new revision and in waves, and not with an upgrade of the controller.
  */
 import type { JsonObject } from "@slipway/objects";
+import type { GuestRequest } from "./protocol.ts";
 
 type Texts = Readonly<Record<string, string>>;
 
@@ -25,14 +26,19 @@ const syncOptions = "argocd.argoproj.io/sync-options";
  * Marks a claim, a Namespace, a volume or the claim templates of a StatefulSet if they have the instance's tracking label. They
  * get no owner, so Argo CD would take them for its own objects that have left Git, and prune them.
  */
-export function withPruneGuards(child: Shape, instanceLabels: Texts = {}): JsonObject {
-  const application = instanceLabels[trackingLabel];
+export function withPruneGuards(
+  child: Shape,
+  { labels, runsHooks }: Pick<GuestRequest & { readonly call: "render" }, "labels" | "runsHooks">,
+): JsonObject {
+  const application = labels?.[trackingLabel];
   if (!application) return child;
   const isTracked = (object: Shape): boolean => object.metadata?.labels?.[trackingLabel] === application;
   if (child.apiVersion === "v1" && /^(?:PersistentVolume(?:Claim)?|Namespace)$/.test(String(child.kind))) {
     const hasOwner = child.metadata?.annotations?.["slipway/prune"] === "true";
     return isTracked(child) && !hasOwner ? guarded(child) : child;
   }
+  // A controller without hooks would also send the mark to an existing StatefulSet, whose templates cannot change.
+  if (runsHooks !== true) return child;
   const templates = child.spec?.volumeClaimTemplates;
   if (child.apiVersion !== "apps/v1" || child.kind !== "StatefulSet" || !Array.isArray(templates)) return child;
   const isSelected = child.spec?.selector?.matchLabels?.[trackingLabel] === application;
