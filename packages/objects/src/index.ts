@@ -131,7 +131,7 @@ export {
 } from "./meta/names.ts";
 export type { NamespacedName } from "./meta/namespaced-name.ts";
 export type { KubernetesObject, ObjectMeta, OwnerReference } from "./meta/object.ts";
-export { isProtected, protectedLabel } from "./meta/protected-label.ts";
+export { protectedLabel } from "./meta/protected-label.ts";
 export type { Quantity, QuantityFormat } from "./meta/quantity.ts";
 export { addQuantities, compareQuantities, formatQuantity, parseQuantity, roundQuantityUp } from "./meta/quantity.ts";
 export type { KindScope, Scope } from "./meta/scope.ts";

@@ -1,5 +1,6 @@
 import type { ObjectTree } from "@slipway/applications/explain";
-import { isProtected, type KubernetesObject } from "@slipway/objects";
+import type { KubernetesObject } from "@slipway/objects";
+import { isProtected } from "@slipway/objects/internal";
 import { applicationGroup } from "./served-schemas.ts";
 
 type Verdict = Pick<ObjectTree, "state" | "message">;

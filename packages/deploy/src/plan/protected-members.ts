@@ -1,4 +1,5 @@
-import { formatReference, isProtected, type KubeClient, type RequestOptions } from "@slipway/objects";
+import { formatReference, type KubeClient, type RequestOptions } from "@slipway/objects";
+import { isProtected } from "@slipway/objects/internal";
 import { CONCURRENCY, mapBounded } from "../live/timing.ts";
 import { hasStatusCode } from "../live/verdict.ts";
 import type { Removal } from "../model/change.ts";

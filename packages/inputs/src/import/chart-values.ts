@@ -1,6 +1,7 @@
 /** What a chart and its subcharts say about their values. */
 import type { ChartFiles } from "@slipway/kinds/helm";
-import { byCodeUnit, getMember, isJsonObject, type JsonObject, objectAt, objectsAt, textAt } from "@slipway/objects";
+import { byCodeUnit, isJsonObject, type JsonObject, objectAt, objectsAt, textAt } from "@slipway/objects";
+import { mergeValues } from "@slipway/objects/internal";
 import { decodeText } from "@slipway/objects/node";
 import { readYamlDocuments } from "@slipway/objects/yaml";
 import { spellingsOf } from "./values-spelling.ts";
@@ -25,10 +26,11 @@ export function readChartValues(files: ChartFiles, folder: string): ChartValues 
     decodeText(files.get(folder + name) ?? Buffer.of(), { source: folder + name });
   const documentsOf = (name: string) => readYamlDocuments(textOf(name), { source: folder + name, onDuplicateKey() {} });
   const mapOf = (name: string): JsonObject =>
-    documentsOf(name)
-      .map(({ value }) => value)
-      .filter(isJsonObject)
-      .reduce(merge, {});
+    mergeValues(
+      ...documentsOf(name)
+        .map(({ value }) => value)
+        .filter(isJsonObject),
+    );
   const names = [...files.keys()].filter((path) => path.startsWith(folder)).map((path) => path.slice(folder.length));
   const metadata = { ...mapOf("requirements.yaml"), ...mapOf("Chart.yaml") };
   const dependencies = objectsAt(metadata, "dependencies");
@@ -64,7 +66,7 @@ export function readChartValues(files: ChartFiles, folder: string): ChartValues 
   const spellingOf = spellingsOf(textOf("values.yaml"), documentsOf("values.yaml"));
   return {
     metadata,
-    defaults: [...inherited, mapOf("values.yaml")].reduce(merge, {}),
+    defaults: mergeValues(...inherited, mapOf("values.yaml")),
     schema: parseSchema(textOf("values.schema.json"), folder),
     mentioned: [...new Set(mentioned)].sort(byCodeUnit),
     subcharts,
@@ -78,12 +80,4 @@ function parseSchema(text: string, folder: string): JsonObject {
   } catch (cause) {
     throw new Error(`${folder}values.schema.json is not JSON: ${(cause as Error).message}`, { cause });
   }
-}
-
-function merge(base: JsonObject, over: JsonObject): JsonObject {
-  const members = Object.entries(over).map(([key, value]) => {
-    const below = getMember(base, key);
-    return [key, isJsonObject(below) && isJsonObject(value) ? merge(below, value) : value];
-  });
-  return { ...base, ...Object.fromEntries(members) };
 }

@@ -3,7 +3,6 @@ import {
   builtInScope,
   type Condition,
   formatReference,
-  isProtected,
   type JsonObject,
   type KubernetesObject,
   type ObjectRef,
@@ -14,6 +13,7 @@ import {
   setCondition,
 } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
+import { isProtected } from "@slipway/objects/internal";
 import { formatKey, instanceLabel } from "../../definition/names.ts";
 import { protectionBinding, servesProtection } from "../../definition/protection-policy.ts";
 import { findHolder } from "./children/find-holder.ts";
