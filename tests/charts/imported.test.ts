@@ -1,5 +1,5 @@
 import { execFileSync, spawnSync } from "node:child_process";
-import { readFileSync } from "node:fs";
+import { cpSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { defineHelmChart, Testing } from "@slipway/core";
 import { renderKind } from "@slipway/inputs/render-kind";
@@ -39,6 +39,19 @@ describe.skipIf(helm === undefined)("an imported chart (needs helm)", () => {
       code: 1,
       stderr: expect.stringContaining("gzipped"),
     });
+  });
+
+  test.for([
+    ["name: web-shop", 1],
+    ["name: [", 1],
+    ["name: other", 0],
+  ] as const)("a broken chart with CRDs and %j exits with %i beside an earlier import", async ([metadata, code]) => {
+    cpSync(resolve(import.meta.dirname, "../../packages/applications/crds"), join(folder.path, "next/crds"), {
+      recursive: true,
+    });
+    folder.write("next/Chart.yaml", metadata);
+    folder.write("earlier/web-shop.ts", readFileSync(generated, "utf8"));
+    expect(await slipway("import", "next", "-o", "earlier")).toMatchObject({ code });
   });
 
   test("the type of the values joins the schema, the defaults, the templates and the subcharts", () => {

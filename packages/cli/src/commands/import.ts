@@ -9,6 +9,7 @@ import {
   importChart,
   isChart,
   kubernetesTypeFiles,
+  wasImported,
   writeTypes,
 } from "@slipway/inputs/import";
 import { type JsonObject, SlipwayError } from "@slipway/objects";
@@ -56,6 +57,8 @@ async function importAll(paths: readonly string[], flags: Flags, host: CliHost):
   for (const chart of charts) {
     const imported = await importChart(chart, flags, inputHost).catch((error: unknown) => {
       if (!others.includes(chart) || !SlipwayError.isSlipwayError(error)) throw error;
+      // After a mere warning, the module of the earlier import would be published as if it were the new one.
+      if (wasImported(chart, flags, host.cwd)) throw error;
       inputHost.warn(`only the chart's definitions are imported. ${error.message}`);
     });
     if (imported === undefined) continue;

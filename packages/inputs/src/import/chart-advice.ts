@@ -25,12 +25,23 @@ export function suggestSettings(objects: readonly KubernetesObject[]): string[] 
     const resource = [plural ?? pluralOf({ kind }), group].filter(Boolean).join(".");
     return asCode(builtInScope({ group, kind }) === "Cluster" ? { resource, scope: "Cluster" } : resource);
   });
-  const rules = [...new Set(rulesFor(objects).map(asCode))];
+  const granted = [...new Set(rulesFor(objects).map((rule) => `  ${asCode(rule)},`))];
+  const rules = lacksGrowthRule(objects) ? [...granted, `  ${asCode(growthRule)}, // lets volumes grow`] : granted;
   const lines = [`creates: [${[...new Set(creates)].sort(byCodeUnit).join(", ")}],`];
   if (rules.length === 0) return lines;
   const caution =
     "// The chart's roles grant these rights, so the kind needs them, in every namespace. Check each one.";
-  return [...lines, caution, "rules: [", ...rules.map((rule) => `  ${rule},`), "],"];
+  return [...lines, ...(granted.length > 0 ? [caution] : []), "rules: [", ...rules, "],"];
+}
+
+const growthRule = { apiGroups: [""], resources: ["persistentvolumeclaims"], verbs: ["patch"] };
+
+/** A kind that creates claims may already patch those of its StatefulSets. */
+function lacksGrowthRule(objects: readonly KubernetesObject[]): boolean {
+  return (
+    objects.some((each) => each.kind === "StatefulSet" && objectsAt(each, "spec", "volumeClaimTemplates").length > 0) &&
+    !objects.some(({ kind }) => kind === "PersistentVolumeClaim")
+  );
 }
 
 /** The name of the release in the trial render. */

@@ -1,9 +1,10 @@
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { chartsIn, formatChartUrl } from "@slipway/core/internal";
 import { ChartRenderer, capabilitiesOf, compressCode, withoutOuterReferences, writeTar } from "@slipway/kinds/helm";
 import { SlipwayError, textAt } from "@slipway/objects";
 import { listFirst } from "@slipway/objects/internal";
+import { readYamlDocuments } from "@slipway/objects/yaml";
 import type { InputHost } from "../host.ts";
 import { coreSpecifier } from "../program/libraries.ts";
 import { findRenderedInput } from "../read/rendered-input.ts";
@@ -46,16 +47,41 @@ export async function importChart(path: string, options: ChartImportOptions, hos
   }
 }
 
+/** Whether the output has a module of the chart in this folder. If the chart's name cannot be read, that of any chart counts. */
+export function wasImported(path: string, { output }: ChartImportOptions, cwd: string): boolean {
+  const folder = resolve(cwd, output);
+  const name = readChartName(resolve(cwd, findRenderedInput(path, cwd)?.path ?? path, "Chart.yaml"));
+  return (existsSync(folder) ? readdirSync(folder) : [])
+    .filter((file) => (name === "" ? file.endsWith(".ts") : file === `${wordsOf(name).join("-")}.ts`))
+    .some((file) => holdsChart(resolve(folder, file)));
+}
+
+function readChartName(source: string): string {
+  try {
+    return textAt(readYamlDocuments(readFileSync(source, "utf8"), { source })[0]?.value, "name");
+  } catch {
+    return "";
+  }
+}
+
+function wordsOf(name: string): string[] {
+  return name.match(/[A-Za-z\d]+/g) ?? ["chart"];
+}
+
+function holdsChart(module: string): boolean {
+  return chartsIn(readFileSync(module, "utf8")).length > 0;
+}
+
 async function convert(path: string, options: ChartImportOptions, host: InputHost): Promise<ChartModule> {
   const files = await loadChart(path, options, host);
   const [folder = ""] = [...files.keys()].flatMap((each) => /^[^/]+\/(?=Chart\.yaml$)/.exec(each) ?? []);
   const chart = readChartValues(files, folder);
   if (chart.metadata.type === "library")
     throw new Error("a library chart has no objects. Import a chart that uses it.");
-  const words = String(chart.metadata.name).match(/[A-Za-z\d]+/g) ?? ["chart"];
+  const words = wordsOf(String(chart.metadata.name));
   const [file, label] = [`${words.join("-")}.ts`, `${words.join("-")}-${chart.metadata.version}`];
   const target = resolve(host.cwd, options.output, file);
-  if (existsSync(target) && chartsIn(readFileSync(target, "utf8")).length === 0) {
+  if (existsSync(target) && !holdsChart(target)) {
     throw new Error(`${target} exists, and is not an imported chart. Choose another folder with --output.`);
   }
 
