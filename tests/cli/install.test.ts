@@ -9,6 +9,7 @@ import { refOf } from "@slipway/objects/cluster";
 import { readManifests } from "@slipway/objects/yaml";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { preparePart } from "../../packages/install/src/index.ts";
+import { ca } from "../dashboard/company.ts";
 import { companyValues, parts } from "../install/values.ts";
 import { serve } from "../kube-client/test-server.ts";
 import { streams } from "../support/dev-run.ts";
@@ -364,7 +365,7 @@ test("an upgrade keeps the values and the login's secrets, and another issuer do
     "client-secret": "",
     "session-key": first["session-key"],
   });
-  await run(`--values ${folder.write("v.yaml", "")}`);
+  await run(`--values ${folder.write("v.yaml", 'oidc: { issuerUrl: "" }')}`);
   expect(JSON.stringify(await pods())).toContain("--behind-proxy");
   expect(await run(loginFlags)).toHaveProperty("session-key", first["session-key"]);
 });
@@ -379,4 +380,36 @@ test("a cluster without admission policies gets none, and a warning", async () =
   expect(JSON.stringify(compiled)).not.toContain("slipway-protection");
   expect(warnings).toEqual([expect.stringContaining("needs Kubernetes 1.30")]);
   expect((await slipway("install --kinds --image=a")).text).toContain("ValidatingAdmissionPolicy/slipway-protection");
+});
+
+test("values that omit the installed login are refused, also where none are stored, as with Helm", async () => {
+  const line = `${install} --dashboard --no-wait`;
+  await slipway(`${line} ${loginFlags}`);
+  const refusal = { code: 2, text: expect.stringContaining("would remove its login") };
+  for (const values of ["replicas: 3", "oidc: null"])
+    expect(await slipway(`${line} --values ${folder.write("v.yaml", values)}`)).toEqual(refusal);
+  await cluster.client.patch(dashboard, [{ op: "remove", path: "/metadata/annotations" }]);
+  expect(await slipway(`${line} --adopt`)).toEqual(refusal);
+});
+
+test("only the certificates of --oidc-ca-file are installed", async () => {
+  const file = folder.write("ca.pem", `hidden-word\n${ca}`);
+  const { text } = await slipway(`${install} --dashboard --export ${loginFlags} --oidc-ca-file ${file}`);
+  expect(text).toContain(ca.split("\n")[1]);
+  expect(text).not.toContain("hidden-word");
+});
+
+test("turning protection off says how to remove an installed policy", async () => {
+  const line = `${install} --kinds --no-wait`;
+  const run = async (enabled: boolean) =>
+    (await slipway(`${line} --values ${folder.write("v.yaml", `protection: { enabled: ${enabled} }`)}`)).text;
+  expect((await run(false)) + (await run(true))).not.toContain("stays in force");
+  expect(await run(false)).toMatch(/stays in force.*kubectl delete \S+ slipway-protection/);
+});
+
+test("--export hands nothing over", async () => {
+  expect(await slipway(`${install} --export --chart ${folder.path}/chart --hand-over`)).toEqual({
+    code: 2,
+    text: expect.stringMatching(/--hand-over.*--export/),
+  });
 });

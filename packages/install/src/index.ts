@@ -5,4 +5,3 @@ export { defaultReplicas } from "./manifests/part-chart.ts";
 export { defaultPort, lowestPort } from "./manifests/server-chart.ts";
 export { defaultSets, exportPart, preparePart } from "./parts.ts";
 export { type PartSettings, readValues } from "./settings.ts";
-export { readGivenFile } from "./values/read-values.ts";

@@ -1,6 +1,6 @@
 /** The three parts of Slipway that can be installed in a cluster: where each goes, and its objects. */
 import { ApiObject, type ApiObjectProps, App, Chart } from "@slipway/core";
-import { controllerSet, servesProtection, withoutProtection } from "@slipway/kinds/definitions";
+import { controllerSet, protectionObjects, servesProtection, withoutProtection } from "@slipway/kinds/definitions";
 import {
   type Compiled,
   type JsonObject,
@@ -11,13 +11,22 @@ import {
   SlipwayError,
   textAt,
 } from "@slipway/objects";
+import { refOf } from "@slipway/objects/cluster";
 import { charts, type Part } from "./manifests/charts.ts";
+import { protectionStays } from "./manifests/controller-chart.ts";
 import { dashboardName, hasOwnSecret, withSecrets } from "./manifests/login-secret.ts";
 import { kept } from "./manifests/part-chart.ts";
 import { fillIn } from "./manifests/template.ts";
 import { prepareCleanUp, readServerSettings } from "./prepare-server.ts";
 import { deploymentKind } from "./read-installation.ts";
-import { completeValues, formatStoredValues, givenValues, type PartSettings, valuesAnnotation } from "./settings.ts";
+import {
+  checkLoginStays,
+  completeValues,
+  formatStoredValues,
+  givenValues,
+  type PartSettings,
+  valuesAnnotation,
+} from "./settings.ts";
 
 /** The set that tracks each part's objects by default. Other parts of Cozystack look for the server in `cozy-system`. */
 export const defaultSets: Readonly<Record<Part, { readonly name: string; readonly namespace: string }>> = {
@@ -58,7 +67,9 @@ export async function preparePart(
 ): Promise<PreparedPart> {
   const { namespace } = settings;
   const place = { namespace, name: charts[part].workload };
-  const asked = givenValues(part, settings, await client.get({ ...deploymentKind, ...place }));
+  const installed = await client.get({ ...deploymentKind, ...place });
+  const asked = givenValues(part, settings, installed);
+  if (part === "dashboard") checkLoginStays(asked, installed);
   const server = part === "server" ? await readServerSettings({ client, namespace }, asked, warn) : undefined;
   const given = { ...asked, ...server?.values };
   let values = completeValues(part, given);
@@ -71,6 +82,11 @@ export async function preparePart(
   if (memberAt(values, "protection", "enabled") && !servesProtection(kinds)) {
     warn(withoutProtection);
     values = { ...values, protection: { enabled: false } };
+  }
+  if (part === "controller" && !memberAt(values, "protection", "enabled") && servesProtection(kinds)) {
+    // The value may be off because the installer has no rights on policies, so a failed read stops nothing.
+    const left = await Promise.all(protectionObjects.map((each) => client.get(refOf(each)).catch(() => undefined)));
+    if (left.some(Boolean)) warn(protectionStays);
   }
   if (hasOwnSecret(values))
     values = withSecrets(values, await client.get({ group: "", version: "v1", kind: "Secret", ...place }));

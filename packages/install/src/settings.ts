@@ -1,11 +1,22 @@
 /** What a user asks of an installation, as the values of its chart. */
-import { type JsonObject, type KubernetesObject, numberAt, objectAt, SlipwayError } from "@slipway/objects";
+import {
+  type JsonObject,
+  type KubernetesObject,
+  memberAt,
+  mergePatch,
+  numberAt,
+  objectAt,
+  objectsAt,
+  SlipwayError,
+  textsAt,
+} from "@slipway/objects";
+import { mergeValues } from "@slipway/objects/internal";
 import { readYaml } from "@slipway/objects/yaml";
 import { charts, type Part } from "./manifests/charts.ts";
 import { withoutSecrets } from "./manifests/login-secret.ts";
 import { fillIn, value, when } from "./manifests/template.ts";
-import { mergeValues, withDefaults } from "./values/merge-values.ts";
 import { checkValues, readValuesFiles } from "./values/read-values.ts";
+import { defaultsOf } from "./values/schema.ts";
 
 /** A setting that is not given keeps its installed value, or else gets its default. */
 export interface PartSettings {
@@ -46,6 +57,20 @@ export function givenValues(
   );
 }
 
+/** Refuses values that drop the dashboard's login by omission. The pods' flags show the login whoever has installed it. */
+export function checkLoginStays(given: JsonObject, installed: KubernetesObject | undefined): void {
+  const flag = objectsAt(installed, "spec", "template", "spec", "containers")
+    .filter(({ name }) => name === "dashboard")
+    .flatMap((container) => textsAt(container, "args"))
+    .find((each) => each.startsWith("--oidc-issuer-url="));
+  if (flag === undefined || typeof memberAt(given, "oidc", "issuerUrl") === "string") return;
+  throw new SlipwayError(
+    `the dashboard runs with ${flag}, and these values would remove its login. ` +
+      'Pass its oidc values and publicUrl again, in the file or as flags. To remove the login, set oidc.issuerUrl to "".',
+    { code: "USAGE" },
+  );
+}
+
 /** Leaves out what the Deployment itself shows, so that a change by `kubectl scale` lasts. */
 export function formatStoredValues(given: JsonObject): string | undefined {
   const { image: _image, replicas: _replicas, port: _port, certManager: _issuer, ...rest } = withoutSecrets(given);
@@ -61,7 +86,9 @@ const flagNames: Readonly<Record<string, string>> = {
 /** Checks the values, and adds the defaults. */
 export function completeValues(part: Part, given: JsonObject): JsonObject {
   const { schema, needs = [] } = charts[part];
-  const values = withDefaults(checkValues(given, schema), schema);
+  const defaults = defaultsOf(schema);
+  // A top-level value that is `null` has its default, as in the chart.
+  const values = { ...defaults, ...objectAt(mergePatch(defaults, checkValues(given, schema))) };
   const has = (path: string): boolean => fillIn(when(value(path)), values) !== undefined;
   for (const [first, second] of needs) {
     if (!has(first) || has(second)) continue;

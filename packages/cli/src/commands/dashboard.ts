@@ -3,7 +3,8 @@ import { checkConnection, startDashboard, usualPort } from "@slipway/dashboard/s
 import { SlipwayError } from "@slipway/objects";
 import type { CliCommand } from "../command.ts";
 import { exitCodes } from "../exit-codes.ts";
-import { type LoginFlags, loginOptions } from "../flags/login-options.ts";
+import { addLoginFlags, type LoginFlags } from "../flags/login-flags.ts";
+import { loginOptions } from "../flags/login-options.ts";
 import { aborted, parsePort, watchIdleMs } from "../flags/server-flags.ts";
 import { addConnectionFlags, type ConnectionFlags, connectOptions } from "../flags/set-flags.ts";
 import type { CliHost } from "../host.ts";
@@ -16,24 +17,14 @@ interface DashboardFlags extends ConnectionFlags, LoginFlags {
 
 export const dashboardCommand: CliCommand = {
   register(program, host, run) {
-    addConnectionFlags(program.command("dashboard"))
+    const options = addConnectionFlags(program.command("dashboard"))
       .description("Serve a page on which to order and inspect a cluster's applications. Ctrl-C stops it.")
       .option("--port <number>", `the port; 0 picks a free one (default: ${usualPort}, if it is free)`, parsePort)
-      .option("--behind-proxy", "act with the bearer token of each request, and never with the kubeconfig's user")
-      .option(
-        "--oidc-issuer-url <url>",
-        "sign users in at this OpenID provider, and act with their tokens; needs SLIPWAY_SESSION_KEY",
-      )
-      .option(
-        "--oidc-client-id <id>",
-        "the dashboard's client there; its secret, if any, is SLIPWAY_OIDC_CLIENT_SECRET",
-      )
-      .option(
-        "--oidc-scopes <a,b>",
-        "the scopes beside openid (default: email, profile, groups and offline_access, if offered)",
-      )
-      .option("--oidc-ca-file <file>", "the authority of the provider's certificate")
-      .option("--public-url <url>", "with a login: the address at which browsers reach the dashboard")
+      .option("--behind-proxy", "act with the bearer token of each request, and never with the kubeconfig's user");
+    addLoginFlags(
+      options,
+      "sign users in at this OpenID provider, and act with their tokens; needs SLIPWAY_SESSION_KEY",
+    )
       .option("--bind-address <ip>", "with a login or --behind-proxy: the address to listen on (default: 127.0.0.1)")
       .addHelpText("after", "\nExamples:\n  slipway dashboard\n  slipway dashboard --context production\n")
       .action((flags: DashboardFlags) => run(() => dashboard(flags, host)));

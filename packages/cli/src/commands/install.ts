@@ -17,6 +17,7 @@ import { type Command, InvalidArgumentError, Option } from "commander";
 import type { CliCommand } from "../command.ts";
 import { type ExitCode, exitCodes } from "../exit-codes.ts";
 import { readSettings, type SettingFlags } from "../flags/install-settings.ts";
+import { addLoginFlags } from "../flags/login-flags.ts";
 import { addConnectionFlags, type ClusterFlags, openCluster } from "../flags/set-flags.ts";
 import type { CliHost } from "../host.ts";
 import { addRunFlags, launch, type RunFlags } from "../launch/launch.ts";
@@ -34,7 +35,7 @@ export interface InstallFlags extends ClusterFlags, RunFlags, SettingFlags {
 
 export const installCommand: CliCommand = {
   register(program, host, run) {
-    addRunFlags(addInstallationFlags(program.command("install")))
+    const options = addRunFlags(addInstallationFlags(program.command("install")))
       .description(
         "Install or upgrade one part of Slipway in a cluster. Without --kinds or --dashboard, that is the API server for ApplicationDefinitions (slipway serve).",
       )
@@ -60,16 +61,17 @@ export const installCommand: CliCommand = {
       .option("--replicas <number>", "number of replicas", parseReplicas, defaultReplicas)
       .option("--cert-manager", "let cert-manager issue the serving certificate, instead of the server itself", false)
       .option("--no-cert-manager", "stop using cert-manager; without either flag, an upgrade changes nothing")
-      .option("--port <number>", `the port of the pods (default: the installed one, or ${defaultPort})`, parsePodPort)
-      .option("--oidc-issuer-url <url>", "with --dashboard: users log in at this issuer, instead of a login proxy")
-      .option("--oidc-client-id <id>", "its client; a secret is read from SLIPWAY_OIDC_CLIENT_SECRET")
-      .option("--oidc-scopes <names>", "the scopes to ask for, separated by commas")
-      .option("--oidc-ca-file <file>", "the issuer's CA, if that is a private one")
-      .option("--public-url <url>", "the address at which users open the dashboard")
+      .option("--port <number>", `the port of the pods (default: the installed one, or ${defaultPort})`, parsePodPort);
+    addLoginFlags(options, "with --dashboard: users log in at this OpenID provider, instead of a login proxy")
       .option("--adopt", "take over an installation that helm, Flux or another tool manages")
       .option("--export", "print the manifests instead of applying them")
       .option("--chart <folder>", "write an equivalent Helm chart to this folder instead of installing")
-      .option("--hand-over", "with --chart: give the installed objects and values to the chart, for helm install")
+      .addOption(
+        new Option(
+          "--hand-over",
+          "with --chart: give the installed objects and values to the chart, for helm install",
+        ).conflicts("export"),
+      )
       .addHelpText(
         "after",
         "\nExamples:\n  slipway install --image registry.example.com/slipway:0.1.0\n  slipway install --kinds --image registry.example.com/slipway:0.1.0\n",

@@ -28,6 +28,12 @@ import { type Fields, merged, type Template, value, when } from "./template.ts";
 const port = 9440;
 const lacksPolicies = 'semverCompare "<1.30.0-0" .Capabilities.KubeVersion.Version';
 const advice = `The controller runs in the namespace ${kindsNamespace}. Pass -n ${kindsNamespace} --create-namespace.`;
+const isUnprotected = 'eq (toString (.Values.protection).enabled) "false"';
+
+/** The policy has a keep mark, so leaving it out does not delete it. */
+export const protectionStays: string =
+  "protection.enabled is off, but a policy that is already installed stays in force. To remove it, run: " +
+  "kubectl delete validatingadmissionpolicybinding,validatingadmissionpolicy slipway-protection";
 
 /** Everything that `slipway controller` needs to run in a cluster. Its CRD is a template, because Helm never upgrades `crds/`. */
 export const controllerChart: PartChart = {
@@ -40,7 +46,7 @@ export const controllerChart: PartChart = {
     serviceMonitor: monitoringValues("A ServiceMonitor that scrapes the metrics."),
     prometheusRule: monitoringValues("A PrometheusRule with the alerts."),
     protection: section("The policy that enforces the label slipway/protected.", {
-      enabled: flag("It is left out before Kubernetes 1.30.", true),
+      enabled: flag("It is left out before Kubernetes 1.30. Turning it off deletes no installed policy.", true),
     }),
   }),
   objects: () => [
@@ -56,7 +62,7 @@ export const controllerChart: PartChart = {
   ],
   prelude: `{{- if ne .Release.Namespace "${kindsNamespace}" }}{{ fail "${advice}" }}{{ end }}
 {{- if ${lacksPolicies} }}{{ $_ := set $values.protection "enabled" false }}{{ end }}`,
-  notes: `{{ if ${lacksPolicies} }}Warning: ${withoutProtection}\n{{ end }}To check the installation, run: slipway doctor`,
+  notes: `{{ if ${lacksPolicies} }}Warning: ${withoutProtection}\n{{ else if ${isUnprotected} }}Warning: ${protectionStays}\n{{ end }}To check the installation, run: slipway doctor`,
 };
 
 /** Definitions and instances outlive the installation, so their CRD and their protection do too. */

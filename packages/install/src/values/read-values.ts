@@ -1,8 +1,8 @@
 import { resolve } from "node:path";
 import { type JsonObject, type JsonValue, objectAt, SlipwayError } from "@slipway/objects";
+import { mergeValues } from "@slipway/objects/internal";
 import { readTextFile } from "@slipway/objects/node";
 import { readYamlDocuments } from "@slipway/objects/yaml";
-import { mergeValues } from "./merge-values.ts";
 import { findProblems, type Schema } from "./schema.ts";
 
 /** Reads and merges values files. The last one wins. */
@@ -16,7 +16,7 @@ export async function readValuesFiles(files: readonly string[], cwd: string, sch
   return mergeValues(...layers);
 }
 
-export function readGivenFile(source: string, cwd: string): Promise<string> {
+function readGivenFile(source: string, cwd: string): Promise<string> {
   return readTextFile(resolve(cwd, source), { source }).catch((cause: NodeJS.ErrnoException) => {
     if (SlipwayError.isSlipwayError(cause)) throw cause;
     throw new SlipwayError(`${source}: cannot be read (${cause.code}). Check the path.`, { code: "USAGE", cause });
