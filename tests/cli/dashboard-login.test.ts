@@ -66,9 +66,13 @@ class Client {
   ask = (method: string, path: string) => this.send(method, path, { "slipway-token": "none" });
   session = async () => (await this.ask("GET", "api/v1")).headers["slipway-session"];
 
+  signIn(user: string, route = "", until = "#") {
+    return this.follow(`${ingress.url}/auth/sign-in?${new URLSearchParams({ route })}`, user, until);
+  }
+
   /** Follows redirects, and resolves to the first address that is not a step of the login or that has `until`. */
-  async signIn(user: string, route = "", until = "#") {
-    let url = `${ingress.url}/auth/sign-in?${new URLSearchParams({ route })}`;
+  async follow(start: string, user: string, until = "#") {
+    let url = start;
     while ([provider.url, `${ingress.url}/auth/`].some((step) => url.startsWith(step)) && !url.includes(until)) {
       const { headers } = await (url.includes("/interaction/")
         ? this.send("POST", url, {}, `user=${user}`)
@@ -164,9 +168,31 @@ test("only the browser that began a sign-in can finish it, even if it has begun 
   const callback = await client.signIn("developer", "", "/callback");
   expect((await new Client().send("GET", callback)).headers.location).toBe(`${ingress.url}/?login=expired`);
   await client.send("GET", "auth/sign-in");
-  await client.send("GET", callback);
+  await client.follow(callback, "developer");
   expect(await client.session()).toBe("fresh");
 });
+
+test("a user who cancels the page that asks for consent is not signed in", async () => {
+  await start();
+  const client = new Client();
+  const state = new URL(await client.signIn("developer", "", "prompt=consent")).searchParams.get("state") ?? "";
+  const query = new URLSearchParams({ error: "access_denied", state, iss: provider.issuer });
+  expect((await client.send("GET", `auth/callback?${query}`)).headers.location).toBe(`${ingress.url}/?login=denied`);
+  expect(await client.session()).toBe("none");
+});
+
+test.for([130, 1000])(
+  "unfinished sign-ins with routes of %i characters take one cookie, which expires",
+  async (length) => {
+    await start();
+    const client = new Client();
+    for (let tab = 0; tab < 7; tab++) {
+      const codes = Array.from({ length }, (_, index) => 0x4e00 + ((tab * length + index) ** 3 % 20_011));
+      const { headers } = await client.send("GET", `auth/sign-in?route=/${String.fromCodePoint(...codes)}`);
+      expect(headers["set-cookie"]).toEqual([expect.stringContaining("; Max-Age=1800;")]);
+    }
+  },
+);
 
 test.for([
   ["stranger", {}, "denied", "access_denied"],

@@ -1,5 +1,5 @@
 /** The claims that no instance's page shows any more, although they still hold data and count against a quota. */
-import { hashOf, kindLabel } from "@slipway/kinds/definitions";
+import { hashOf, instanceIdOf, instanceLabel, kindLabel } from "@slipway/kinds/definitions";
 import { type GroupVersionKind, type KubeClient, type KubernetesObject, objectsAt, textAt } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { claimKind, isClaimOf, mountedClaims } from "./claims.ts";
@@ -41,7 +41,11 @@ export async function findLeftVolumes(namespace: string, client: KubeClient, sig
         .filter((child) => child.kind === claimKind.kind && (child.namespace ?? namespace) === namespace)
         .map(({ name }) => name),
     );
-    left = left.filter(({ metadata }) => !recorded.has(metadata.name));
+    // The claim of a hook has its instance's label, but is not among the children.
+    const ids = new Set(instances?.map(({ metadata }) => instanceIdOf(metadata, `${kind.resource}.${kind.group}`)));
+    left = left.filter(
+      ({ metadata }) => !recorded.has(metadata.name) && !ids.has(metadata.labels?.[instanceLabel] ?? ""),
+    );
     isCertain &&= instances !== undefined;
   }
   return left.map((claim) => ({

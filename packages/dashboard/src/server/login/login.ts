@@ -30,7 +30,8 @@ interface Session {
 const attemptMs = 30 * 60_000;
 /** Each tab may have begun a sign-in of its own. */
 const maxAttempts = 5;
-const maxRouteLength = 1000;
+/** All attempts fit into one cookie, because an ingress refuses large headers. A longer route leads to the first page. */
+const maxRouteBytes = 400;
 const sessionMs = 7 * 24 * 60 * 60_000;
 
 export class Login {
@@ -47,7 +48,7 @@ export class Login {
     this.#logError = logError;
     this.home = new URL(options.publicUrl.replace(/\/*$/, "/"));
     this.#provider = discoverer(options);
-    this.#attempts = new SealedCookie("attempts", options);
+    this.#attempts = new SealedCookie("attempts", options, attemptMs / 1000);
     this.#session = new SealedCookie("session", options);
   }
 
@@ -64,7 +65,8 @@ export class Login {
   async answer({ pathname, searchParams: query }: URL, response: ServerResponse): Promise<void> {
     const route = `${response.req.method} ${pathname}`;
     if (route === "GET /auth/sign-in") {
-      const page = (query.get("route") ?? "").slice(0, maxRouteLength);
+      const asked = query.get("route") ?? "";
+      const page = Buffer.byteLength(JSON.stringify(asked)) > maxRouteBytes ? "" : asked;
       return this.#redirect(response, this.#begin(response, page, query.has("again") ? "login" : undefined));
     }
     if (route === "GET /auth/callback") return this.#redirect(response, this.#finish(response, query));
@@ -107,12 +109,12 @@ export class Login {
       await oidc.authorizationCodeGrant(provider, new URL(`auth/callback?${query}`, this.home), checks),
     );
     if (session === undefined) throw new Error("the provider has sent no ID token");
-    this.#session.write(response, session);
     const others = attempts.filter((each) => each !== attempt);
     // Strict providers ignore `offline_access` without `prompt=consent`. Only they get it, since it costs a further page.
     const lacksRefresh =
       session.refreshToken === undefined && scopesFor(provider, this.#options.scopes).includes("offline_access");
     if (lacksRefresh && attempt.prompt !== "consent") return this.#begin(response, attempt.route, "consent", others);
+    this.#session.write(response, session);
     if (others.length > 0) this.#attempts.write(response, others);
     else this.#attempts.clear(response);
     return new URL(`#${attempt.route.startsWith("/") ? attempt.route : "/"}`, this.home);

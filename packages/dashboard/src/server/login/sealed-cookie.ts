@@ -19,9 +19,11 @@ export class CookieTooLargeError extends Error {}
 export class SealedCookie<Value> {
   readonly #prefix: string;
   readonly #attributes: string;
+  readonly #maxAge: string;
   readonly #key: Buffer;
 
-  constructor(purpose: string, { sessionKey, publicUrl, issuerUrl, clientId }: LoginOptions) {
+  /** @param maxAgeSeconds by default, the cookies end with the browser's session */
+  constructor(purpose: string, { sessionKey, publicUrl, issuerUrl, clientId }: LoginOptions, maxAgeSeconds?: number) {
     const { protocol, href } = new URL(publicUrl);
     const isSecure = protocol === "https:";
     // Dashboards that share a host or a key neither overwrite nor accept each other's cookies.
@@ -29,6 +31,7 @@ export class SealedCookie<Value> {
     // Browsers let no other host, not even a subdomain, set a cookie whose name begins with `__Host-`.
     this.#prefix = `${isSecure ? "__Host-" : ""}slipway-${site.slice(0, 6)}-${purpose}-`;
     this.#attributes = `Path=/; HttpOnly; SameSite=Lax${isSecure ? "; Secure" : ""}`;
+    this.#maxAge = maxAgeSeconds === undefined ? "" : `; Max-Age=${maxAgeSeconds}`;
     this.#key = Buffer.from(hkdfSync("sha256", sessionKey, site, `${format} ${purpose}`, 32));
   }
 
@@ -71,7 +74,7 @@ export class SealedCookie<Value> {
 
   #replace(response: ServerResponse, parts: readonly string[]): void {
     for (const [index, before] of this.#partsIn(response.req).entries()) {
-      const value = parts[index] ?? (before === undefined ? undefined : "; Max-Age=0");
+      const value = parts[index]?.concat(this.#maxAge) ?? (before === undefined ? undefined : "; Max-Age=0");
       if (value !== undefined)
         response.appendHeader("set-cookie", `${this.#prefix}${index}=${value}; ${this.#attributes}`);
     }
