@@ -46,6 +46,19 @@ export function volumes(test: ShopTest): void {
     expect(isEmptyPlan(await shop.plan([claim, database("2Gi")]))).toBe(true);
   });
 
+  test("a claim of the input that somebody has enlarged keeps its size, and takes other changes", async ({ shop }) => {
+    const spec = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
+    const claim = { ...named("PersistentVolumeClaim", "data-db-0"), spec };
+    await shop.launch([claim, database("1Gi")]);
+    const ref = { group: "", version: "v1", kind: claim.kind, namespace: shop.namespace, name: "data-db-0" };
+    await shop.client.patch(ref, [{ op: "add", path: "/spec/resources/requests/storage", value: "3Gi" }]);
+    const next = [patched(claim, { metadata: { labels: { tier: "gold" } } }), database("1Gi")];
+    expect((await shop.plan(next)).notes[0]?.text).toContain("it keeps 3Gi");
+    expect((await shop.launch(next)).summary).toMatchObject({ changed: 1, failed: 0 });
+    expect(await sizeOf(shop, 0)).toBe("3Gi");
+    expect(isEmptyPlan(await shop.plan(next))).toBe(true);
+  });
+
   test("a recreation that could take the claims is not suggested", async ({ shop }) => {
     const first = database("1Gi", { replicas: 0, persistentVolumeClaimRetentionPolicy: { whenDeleted: "Delete" } });
     await shop.launch([first]);

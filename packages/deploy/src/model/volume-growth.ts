@@ -99,6 +99,13 @@ export function keepClaimSize(
   return { body: kept, note: cannotShrink("it", present, wanted) };
 }
 
+/** Whether the claim's volume has the wanted size or more. Until then, Kubernetes may accept a lower request, to end a failed growth. */
+export function hasCapacityFor(body: KubernetesObject, live: KubernetesObject): boolean {
+  if (body.apiVersion !== "v1" || body.kind !== "PersistentVolumeClaim") return false;
+  const [wanted, capacity] = [sizeOf(body), textAt(live, "status", "capacity", "storage")];
+  return wanted !== undefined && capacity !== "" && compareSizes(wanted, capacity) <= 0;
+}
+
 function cannotShrink(subject: string, present: string, wanted: string): string {
   return `${subject} keeps ${present}, because a volume cannot shrink to the smaller size ${wanted}`;
 }

@@ -34,7 +34,7 @@ import {
   versionPatch,
 } from "../model/take-over.ts";
 import { isDefinition, type Target } from "../model/target.ts";
-import { withLiveTemplateSizes } from "../model/volume-growth.ts";
+import { hasCapacityFor, keepClaimSize, withLiveTemplateSizes } from "../model/volume-growth.ts";
 import { isAutoscaled, REPLICAS, replicasToKeep } from "./autoscalers.ts";
 import { examineClaims } from "./examine-claims.ts";
 import { asRefusal, blocked, type ExamineContext } from "./examine-context.ts";
@@ -81,7 +81,8 @@ export async function examineChange(
   const replicas = await replicasToKeep(target, live, replaced, context);
   const withReplicas = (body: KubernetesObject, value: number | undefined): KubernetesObject =>
     replicas === undefined ? body : (replaceField(body, ["spec", "replicas"], value) as KubernetesObject); // still the same object
-  const wanted = withLiveTemplateSizes(withKappLabels(target.body, live), live);
+  const larger = hasCapacityFor(target.body, live) ? keepClaimSize(target.body, live) : undefined;
+  const wanted = withLiveTemplateSizes(withKappLabels(larger?.body ?? target.body, live), live);
   const attempt = await tryApply(withReplicas(wanted, replicas), update, context);
   if ("action" in attempt) return attempt;
   const { answer, body, force, left } = attempt;
@@ -98,11 +99,12 @@ export async function examineChange(
   if (hasMoved && differences.length > 0 && triesLeft > 0) return startOver();
   const claims = await examineClaims(target, next, context);
   differences.unshift(...claims.differences);
+  const effects = larger === undefined ? claims.effects : { sizeNotes: [larger.note] };
   const keeps = replicas === undefined ? [] : [REPLICAS];
   const handOver = removes.length + keeps.length === 0 ? undefined : { removes, keeps };
   const isOwned = !ApiStatusError.isApiStatusError(answer) && ownsTheSame(live, answer, body, manager);
   if (differences.length === 0 && former.length === 0 && isOwned && keeps.length === 0) {
-    return { action: "unchanged", target, live: metadata, left, ...claims.effects };
+    return { action: "unchanged", target, live: metadata, left, ...effects };
   }
   const kept = fieldsOfOtherVersions(live, former);
   const remarks = [
@@ -121,7 +123,7 @@ export async function examineChange(
     handOver,
     remark,
     sharedFields: findSharedFields({ live, body: withReplicas(wanted, replicas), next }, replaced),
-    ...claims.effects,
+    ...effects,
   };
 }
 
