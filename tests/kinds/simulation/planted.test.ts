@@ -90,6 +90,14 @@ const faults: readonly Fault[] = [
     breaks: "no hook is skipped",
     from: 26,
   },
+  {
+    name: "a claim is compared with the size of the live template, which never changes",
+    file: "deploy/src/model/volume-growth.ts",
+    text: "const order = compareSizes(from, size);",
+    becomes: "const order = compareSizes(from, initial);",
+    breaks: "claims have grown at rest",
+    from: 88,
+  },
 ];
 
 describe.runIf(process.env.SLIPWAY_LONG)("the simulation finds a planted fault:", () => {
