@@ -35,6 +35,7 @@ export const shownRows = [
   ["charts", "converge", 200, "200 instances of a Helm chart become ready"],
   ["charts", "peak memory with helm", 1000, "The memory of the controller and helm for 1,000"],
   ["charts", "an edit while a new leader renders", 1000, "Edit one while a new leader renders them"],
+  ["charts", "the first edit of a new leader", 1000, "Edit one as that leader's process starts"],
   ["reload", "slipway dev, from a save to the changed child", 1, "From saving a kind to the changed child"],
   ["start", "restart of slipway dev", 0, "Restart `slipway dev`"],
   ["server", "create, 1 client, p50", 7000, "`dev`: create an object"],

@@ -54,6 +54,20 @@ describe.skipIf(helm === undefined)("an imported chart (needs helm)", () => {
     expect(await slipway("import", "next", "-o", "earlier")).toMatchObject({ code });
   });
 
+  test("import warns of what only upgrades render, passes over templates of CRDs, and refuses a syntax error", async () => {
+    folder.write("small/Chart.yaml", "apiVersion: v2\nname: small\nversion: 1.0.0\n");
+    folder.write(
+      "small/crds/a.yaml",
+      readFileSync(resolve(import.meta.dirname, "../../examples/postgres/cluster-crd.yaml"), "utf8"),
+    );
+    folder.write("small/templates/a.yaml", "{{- if $.Release.IsUpgrade }}\nkind: CustomResourceDefinition\n{{- end }}");
+    const { stderr } = await slipway("import", "small");
+    expect(stderr).toContain("an install from an upgrade: templates/a.yaml");
+    expect(stderr).not.toContain("skipped the definitions");
+    folder.write("small/templates/a.yaml", "{{ if }");
+    expect(await slipway("import", "small")).toMatchObject({ code: 1, stderr: expect.stringContaining("parse error") });
+  });
+
   test("the type of the values joins the schema, the defaults, the templates and the subcharts", () => {
     const wrong = ['size: "huge"', "greting: 1", "greeting: true", "auth: { pasword: 1 }", 'store: { port: "1" }'];
     folder.write(

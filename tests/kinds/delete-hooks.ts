@@ -1,3 +1,4 @@
+import { refOf } from "@slipway/objects/cluster";
 import { expect, test } from "vitest";
 import { hookScene } from "./hook-scene.ts";
 import { kinds, type Platform, patience } from "./platform.ts";
@@ -62,6 +63,31 @@ export function deleteHookCases(platform: () => Platform) {
     await ran(...runs);
     expect((await warnings()).includes("Skipped pre-delete")).toBe(propagationPolicy === "Foreground");
     expect((await note()) !== undefined).toBe(propagationPolicy === "Orphan" && !("isEmpty" in spec));
+  });
+
+  test("a backup that waits names the children that were deleted by hand", async () => {
+    const { admin, kind, ref } = await hookScene(platform());
+    await admin.delete(refOf(await kind.ready({ hooks: { dump: { ...dump, waits: true } } })));
+    await kind.reach(ref, "False Deleting", "pre-delete hook");
+    await admin.delete(kind.at(kinds.configMap, "shop-main"));
+    await kind.reach(ref, "False Deleting", `during a deletion: ConfigMap/${kind.namespace}/shop-main`);
+  });
+
+  test("an invalid backup is reported while the instance lives", async () => {
+    const { kind } = await hookScene(platform());
+    const ref = await kind.order({ hooks: { dump: { ...dump, ttl: -1 } } });
+    await kind.reach(ref, "False HookFailed, stalled", "the pre-delete hook cannot start");
+    await kind.ready({ hooks: { dump } });
+  });
+
+  test("an instance that never got a child goes without a backup", async () => {
+    const { admin, kind, ref, ran, warnings } = await hookScene(platform());
+    await kind.order({ hooks: { dump, clean, prepare: { on: "pre-install", waits: true } } });
+    await ran("prepare");
+    await admin.delete(ref);
+    await kind.gone(ref);
+    await ran("clean");
+    expect(await warnings()).toContain("it was never installed");
   });
 
   test("a request to skip from before the deletion does not cost the backup", async () => {

@@ -113,11 +113,27 @@ export function hookCases(platform: () => Platform) {
 
   test("a deleted Secret comes back while a hook holds up the children", async () => {
     const { admin, kind, ref } = await hookScene(platform());
-    await kind.ready({ hasSecret: true });
-    await kind.order({ hasSecret: true, hooks: { migrate: { ...migrate, waits: true } } });
+    await kind.ready({ login: {} });
+    await kind.order({ login: {}, hooks: { migrate: { ...migrate, waits: true } } });
     await kind.reach(ref, "False Waiting", "pre-upgrade hook");
     await admin.delete(kind.at(kinds.secret, "shop-login"));
     await expect.poll(() => kind.child(kinds.secret, "shop-login"), patience).toBeDefined();
+  });
+
+  test("a Secret that is a hook keeps its value in an adoption, and comes back if a child needs it", async () => {
+    const { admin, kind } = await hookScene(platform());
+    const [login, data] = [{ "helm.sh/hook": migrate.on }, { key: btoa("the earlier master key") }];
+    const placed = (name: string, annotations: Record<string, string>) => ({
+      namespace: kind.namespace,
+      name,
+      annotations,
+    });
+    const consent = { "slipway/adopt-into": `App.${kind.kind.group}/shop` };
+    await admin.create({ apiVersion: "v1", kind: "ConfigMap", metadata: placed("shop-main", consent) });
+    await admin.create({ apiVersion: "v1", kind: "Secret", metadata: placed("shop-login", login), data });
+    await kind.ready({ login, image: "web" });
+    await admin.delete(kind.at(kinds.secret, "shop-login"));
+    await expect.poll(() => kind.child(kinds.secret, "shop-login"), patience).toMatchObject({ data });
   });
 
   test("a restore onto a later revision is an upgrade", async () => {

@@ -48,6 +48,8 @@ export function protectionCases(platform: () => Platform): void {
     await label(home);
     await says(shop, "Protected");
     expect(await refusalOf(home)).toContain(`kubectl label namespace ${home.name} slipway/protected-`);
+    await label(shop, "yes");
+    await says(shop, "InvalidValue");
     await label(shop, "false");
     await says(shop, undefined);
     expect(await refusalOf(shop)).toBe("");

@@ -29,14 +29,15 @@ export default defineKind({
     isEmpty: z.boolean().optional(),
     /** The annotations of a custom object, on which no operator reports. */
     backup: z.record(z.string(), z.string()).optional(),
-    hasSecret: z.boolean().optional(),
+    /** The annotations of a Secret, which the Deployment uses. */
+    login: z.record(z.string(), z.string()).optional(),
     throws: z.boolean().optional(),
     /** The number of instances between this one and the one that has the hooks. */
     depth: z.int().default(0),
   }),
   config: z.object({ hooks, release: z.string().default("1"), group: z.string().default("inner.example") }),
   creates: ["configmaps", "deployments.apps", "jobs.batch", "secrets", "apps.inner.example"],
-  render(chart, { name, spec, config, observed }) {
+  render(chart, { name, spec, config, observed, secret }) {
     if (spec.throws) throw new Error("as asked");
     const add = (apiVersion: string, kind: string, id: string, rest: object, annotations = {}) =>
       new ApiObject(chart, id, { apiVersion, kind, metadata: { name: `${name}-${id}`, annotations }, ...rest });
@@ -48,12 +49,14 @@ export default defineKind({
       return;
     }
     if (spec.backup) add(`${config.group}/v1`, "App", "backup", {}, spec.backup);
-    if (spec.hasSecret) add("v1", "Secret", "login", { stringData: { user: "somebody" } });
+    if (spec.login) add("v1", "Secret", "login", { stringData: { key: secret("key") } }, spec.login);
     if (spec.image) {
       const annotations = spec.image === "missing" ? { "slipway/failure": "ImagePullBackOff" } : {};
       const template = {
         metadata: { labels: { name }, annotations },
-        spec: { containers: [{ name, image: spec.image }] },
+        spec: {
+          containers: [{ name, image: spec.image, envFrom: spec.login && [{ secretRef: { name: `${name}-login` } }] }],
+        },
       };
       add("apps/v1", "Deployment", "web", { spec: { selector: { matchLabels: { name } }, template } });
     }

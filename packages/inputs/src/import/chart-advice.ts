@@ -72,6 +72,11 @@ function asCode(value: JsonValue | undefined): string {
     .join(", ")} }`;
 }
 
+const releaseFields = ["IsUpgrade", "IsInstall", "Revision"].flatMap((name) => [
+  `.Release.${name}`,
+  `$.Release.${name}`,
+]);
+
 export function findWarnings(files: ChartFiles, defaults: JsonObject, output: ChartOutput | undefined): string[] {
   const inChart = (paths: readonly string[]): string[] => paths.map((path) => path.replace(/^[^/]*\//, ""));
   const random = (output?.repeated ?? []).flatMap((second, index) => {
@@ -106,6 +111,11 @@ export function findWarnings(files: ChartFiles, defaults: JsonObject, output: Ch
       "A kind's render fails if the time reaches a child, so switch that field off or patch it.",
     ),
     ...warn(
+      "it tells an install from an upgrade",
+      inChart([...new Set(releaseFields.flatMap((name) => templatesCalling(files, name)))]),
+      "In a kind every render is a first install, so check that no migration is left out.",
+    ),
+    ...warn(
       "crds/ is left out",
       inChart([...files.keys()].filter((path) => pathInChart(path).startsWith("crds/"))),
       "All instances share those definitions, so install them once with slipway apply.",
@@ -122,7 +132,7 @@ function defaultPasswords(value: JsonValue | undefined, path: string): string[] 
     /(?:passw(?:or)?d|passphrase|[._]pass|token|(?:^|\.|client|jwt|shared|cookie)_?secret|(?:secret|api|access|fernet|encryption)_?key)(?:\.value)?$/i.test(
       path,
     );
-  const isReference = /existing|secretKeys\.|Ref\.|(?:password|user|token)SecretKey$/i.test(path);
+  const isReference = /existing|secretKeys\.|Ref\.|(?:config|password|user|token)SecretKey$/i.test(path);
   const hasValue = typeof value === "number" || (typeof value === "string" && value !== "" && !value.includes("{{"));
   return isCredential && !isReference && hasValue ? [path] : [];
 }

@@ -104,6 +104,8 @@ async function convert(path: string, options: ChartImportOptions, host: InputHos
   };
   const result = await new ChartRenderer({ path: host.env.PATH ?? "", signal: host.interrupted }).render(trial);
   host.interrupted.throwIfAborted();
+  // Other values may cure any other failure.
+  if (typeof result === "string" && /\bparse error (?:at|in) \(/.test(result)) throw new Error(result);
   const output = typeof result === "string" ? undefined : result;
   for (const warning of findWarnings(files, chart.defaults, output)) warn(warning);
   if (output === undefined) warn(`it does not render with its default values: ${result}`);

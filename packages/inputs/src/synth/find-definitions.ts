@@ -84,12 +84,19 @@ function readDefinitions(file: string, { readManifests, warn }: Reader): JsonObj
   const text = readTextFileSync(file);
   // Most nearby files contain no definitions, and parsing them as YAML is slow.
   if (!/\b(?:CustomResource|Application)Definition\b/.test(text)) return [];
+  if (isHelmTemplate(file, text)) return [];
   return readManifests(text, { source: file, skipEmpty: true }).flatMap(({ object, line }) => {
     if (readKindDefinition(object) !== undefined) return [object];
     const needed = neededFields.get(String(object.kind));
     if (needed !== undefined) warn(`${file}:${line}: skipped this ${object.kind}, because it needs ${needed}.`);
     return [];
   });
+}
+
+/** A template with an action on a line of its own is no YAML, and each of its lines would be reported. */
+function isHelmTemplate(file: string, text: string): boolean {
+  const chart = /^(.*)\btemplates[/\\]/.exec(file)?.[1];
+  return chart !== undefined && /^\{\{/m.test(text) && existsSync(join(chart, "Chart.yaml"));
 }
 
 function unreadable(path: string, cause: unknown): SlipwayError {

@@ -17,3 +17,8 @@ export function childrenNamedBy(hook: Target, children: readonly Target[], order
   );
   return withNeeds([...[...named, ...bindings].map(({ key }) => key), ...(hook.dependsOn ?? [])], order);
 }
+
+/** Whether a child names a hook's object. Many charts make their pods' Secret a hook, so that a migration finds it. */
+export function isNamedByChild(hook: Target, children: readonly Target[]): boolean {
+  return useEdges([...children, hook]).some(({ before }) => before === hook);
+}

@@ -25,6 +25,8 @@ export interface HookRecord {
   readonly failure?: { readonly attempt: string; readonly message: string } | undefined;
   /** The delete events for which the last input had hooks. */
   readonly onDelete?: readonly HookEvent[] | undefined;
+  /** A hash of the delete hooks that the server has accepted in a dry run. */
+  readonly checked?: string | undefined;
   /** How far the parent's deletion has got. @default the `pre-delete` hooks are still owed */
   readonly deletion?: "children" | "foreground" | "done" | undefined;
 }

@@ -1,12 +1,13 @@
 import { ApiStatusError, formatReference, type KubeClient, type KubernetesObject } from "@slipway/objects";
-import { createStep, type HookEvent } from "../../model/hook.ts";
+import { createStep, type HookEvent, type HookStep } from "../../model/hook.ts";
 import { createTarget } from "../../model/target.ts";
 import { isCompleteJob } from "../../readiness/outcomes.ts";
 import type { Wait } from "../child-readiness.ts";
 import { isRetriedSilently, problemOf } from "../refusal.ts";
-import { type DueHook, isOnceId, runOf } from "./due-hooks.ts";
+import { type DueHook, digestOfAll, dueHooks, isOnceId, runOf } from "./due-hooks.ts";
 import { HookObjects, type HookOptions } from "./hook-objects.ts";
 import type { HookRecord, HookStore } from "./hook-record.ts";
+import { findInvalidHooks } from "./invalid-hooks.ts";
 import { holdPatch, releasePatch } from "./time-to-live.ts";
 
 /** The hook that holds up a parent. A failed one has no `live` if its delete policy has removed it. */
@@ -25,6 +26,7 @@ type Progress = "done" | "blocked" | HookWait;
  */
 export class HookRunner {
   readonly #store: HookStore;
+  readonly #client: KubeClient;
   readonly #options: HookOptions;
   readonly #objects: HookObjects;
   #record: HookRecord;
@@ -33,6 +35,7 @@ export class HookRunner {
   constructor(record: HookRecord, store: HookStore, client: KubeClient, options: HookOptions) {
     this.#record = record;
     this.#store = store;
+    this.#client = client;
     this.#request = store.request;
     this.#options = options;
     this.#objects = new HookObjects(client, options);
@@ -57,6 +60,29 @@ export class HookRunner {
       if (progress !== "done") return progress;
     }
     return "done";
+  }
+
+  /** Creates the objects of those hooks again that are gone and still needed. That is no run, so nothing is recorded. */
+  async repair(steps: readonly HookStep[], isNeeded: (step: HookStep) => boolean): Promise<HookWait | undefined> {
+    const isGone = ({ target }: HookStep): boolean => this.#objects.at(target.key) === undefined;
+    for (const hook of dueHooks(steps.filter(isGone).filter(isNeeded), this.#record.run, this.#options.parent)) {
+      await this.#objects.refresh(hook.target);
+      const progress = isGone(hook) ? await this.#start(hook) : "done";
+      if (typeof progress === "object") return progress;
+    }
+    return undefined;
+  }
+
+  /** Dry-runs the delete hooks whenever they have changed. */
+  async check(steps: readonly HookStep[]): Promise<HookWait | undefined> {
+    const checked = steps.length === 0 ? undefined : digestOfAll(steps.map(({ target }) => target.body));
+    if (checked === this.#record.checked) return undefined;
+    for (const { event, target } of steps) {
+      const refusal = await findInvalidHooks({ hooks: [target] }, this.#client, this.#options);
+      if (refusal !== undefined) return { event, hasFailed: true, refusal: {}, message: refusal.message };
+    }
+    await this.save({ checked });
+    return undefined;
   }
 
   async #advance(hook: DueHook, mayStart: (hook: DueHook) => boolean): Promise<Progress> {

@@ -1,11 +1,11 @@
 import { type Compiled, isSecret, type KubeClient, type ObjectKey } from "@slipway/objects";
-import { isBefore } from "../../model/hook.ts";
+import { type HookEvent, type HookStep, isBefore } from "../../model/hook.ts";
 import type { Target } from "../../model/target.ts";
-import { membersBefore } from "../../plan/hook-order.ts";
+import { membersBefore, stepsOf } from "../../plan/hook-order.ts";
 import type { ChildReadiness } from "../child-readiness.ts";
 import type { PassPlan } from "../plan-pass.ts";
-import { type DueHook, digestOf } from "./due-hooks.ts";
-import { childrenNamedBy } from "./hook-needs.ts";
+import { type DueHook, digestOf, isAwaited } from "./due-hooks.ts";
+import { childrenNamedBy, isNamedByChild } from "./hook-needs.ts";
 import type { HookOptions } from "./hook-objects.ts";
 import type { HookStore } from "./hook-record.ts";
 import { HookRunner, type HookWait } from "./hook-runner.ts";
@@ -76,9 +76,24 @@ export class PassHooks {
   }
 
   async advance(readiness: ChildReadiness, children: ChildrenState): Promise<HookProgress> {
-    const progress = await this.#advance(readiness, children);
+    const unrepaired = this.isHolding || children === "taken" ? undefined : await this.#repair();
+    const progress = unrepaired ? { wait: unrepaired } : await this.#advance(readiness, children);
     await this.#runner.tidy(this.#due);
     return progress;
+  }
+
+  #repair(): Promise<HookWait | undefined> {
+    const lasting = this.#stepsOf("pre-install", "pre-upgrade").filter(
+      ({ target, deletePolicies }) => !isAwaited(target) && !deletePolicies.includes("hook-succeeded"),
+    );
+    return this.#runner.repair(lasting, ({ target }) => isNamedByChild(target, [...this.#children.values()]));
+  }
+
+  #stepsOf(...events: readonly HookEvent[]): readonly HookStep[] {
+    const { hooks = [], order } = this.#plan;
+    return events
+      .flatMap((event) => stepsOf(event, hooks, order))
+      .filter(({ target }) => !this.#children.has(target.key));
   }
 
   async #advance(readiness: ChildReadiness, children: ChildrenState): Promise<HookProgress> {
@@ -106,8 +121,9 @@ export class PassHooks {
     );
     if (after === "blocked") return { next: runner.pending(post).find(waitsForChildren) };
     if (after !== "done") return { wait: after };
-    if (isReady) await runner.save({ owed: [], failure: undefined });
-    return {};
+    if (!isReady) return {};
+    await runner.save({ owed: [], failure: undefined });
+    return { wait: await runner.check(this.#stepsOf("pre-delete", "post-delete")) };
   }
 
   #needsOf({ target }: DueHook): ReadonlySet<ObjectKey> {

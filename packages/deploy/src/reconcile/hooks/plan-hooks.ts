@@ -1,13 +1,11 @@
 /** Finds the install and upgrade hooks that a pass owes. Nothing here writes. */
-import { type Compiled, isJsonObject, type KubeClient, type KubernetesObject } from "@slipway/objects";
-import { hasStatusCode } from "../../live/verdict.ts";
+import { type Compiled, isJsonObject, type KubernetesObject } from "@slipway/objects";
 import type { Change } from "../../model/change.ts";
 import { eventsOf, isForUpgrade, isHook } from "../../model/hook.ts";
 import { stepsOfRun } from "../../plan/hook-order.ts";
 import { isKept } from "../../plan/prune-rules.ts";
 import type { ReconcileOptions } from "../options.ts";
 import type { PassPlan } from "../plan-pass.ts";
-import { problemOf, type Refusal, refusalOf } from "../refusal.ts";
 import { type DueHook, digestOfAll, dueHooks } from "./due-hooks.ts";
 import { type HookRecord, recordFor } from "./hook-record.ts";
 
@@ -61,20 +59,4 @@ function isCollected({ metadata }: KubernetesObject, parent: KubernetesObject): 
 function changesContent(change: Change): boolean {
   if (change.action !== "change" && change.action !== "adopt") return change.action !== "unchanged";
   return change.differences.some(({ path }) => !path.startsWith("metadata"));
-}
-
-/** Dry-runs all hooks, so that an invalid backup is found before the day of a deletion. */
-export async function findInvalidHooks(
-  { hooks = [] }: PassPlan,
-  client: KubeClient,
-  { parent, signal }: ReconcileOptions,
-): Promise<Refusal | undefined> {
-  const how = { dryRun: true, fieldManager: parent.fieldManager, signal };
-  const problems = hooks.map((target) =>
-    client.create(target.body, how).then(
-      () => [],
-      (error: unknown) => (hasStatusCode(error, 400, 422) ? [problemOf(target, error)] : []),
-    ),
-  );
-  return refusalOf((await Promise.all(problems)).flat(), parent);
 }

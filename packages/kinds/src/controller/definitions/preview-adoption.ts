@@ -60,6 +60,8 @@ interface InstanceAdoption {
   readonly children: readonly AdoptedChild[];
   /** The hooks that would run, in their order. @default none */
   readonly hooks?: readonly HookPreview[] | undefined;
+  /** The keys of all rendered hooks, whether they would run or not. @default none */
+  readonly hookKeys?: readonly string[] | undefined;
   readonly seeds: readonly SeedSource[];
   /** The keys of `secret()` that get new values. */
   readonly newKeys: readonly string[];
@@ -86,6 +88,7 @@ export async function previewAdoption(
     const refusals = shared.map(({ ref }) => `${formatReference(ref)}: an earlier instance renders it too.`);
     instances.push({ ...instance, refusals: [...instance.refusals, ...refusals] });
     for (const { ref } of instance.children) rendered.add(formatObjectKey(ref));
+    for (const key of instance.hookKeys ?? []) rendered.add(key);
   }
   const objects = instances.flatMap(({ steps }) => steps.objects);
   const kinds = await client.kinds({ signal });
@@ -146,6 +149,7 @@ async function previewInstance(given: KubernetesObject, options: PreviewOptions)
     },
     children: describeAdoption(plan.pass, adopted, parent, secrets),
     hooks: plan.hooks,
+    hookKeys: plan.pass.hooks?.map(({ key }) => key),
     seeds: plan.seeds.map(({ value: _, ...source }) => source),
     newKeys: adopted.length === 0 ? [] : plan.newKeys,
     waits,

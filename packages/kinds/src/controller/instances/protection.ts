@@ -31,7 +31,8 @@ export async function withProtection(
 ): Promise<JsonObject> {
   const conditions = objectsAt(status, "conditions") as readonly Condition[]; // only this controller writes them
   kind.protectors.forget(formatKey(instance.metadata));
-  if (!isProtected(instance)) return { ...status, conditions: removeCondition(conditions, type) };
+  if ((instance.metadata.labels?.[protectedLabel] ?? "false") === "false")
+    return { ...status, conditions: removeCondition(conditions, type) };
   const found = await examine(instance, kind).catch((error: unknown): Condition => {
     if (!hasReason(error, "Forbidden")) throw error;
     return { type, status: "Unknown", reason: "NotAllowed", message: `${(error as Error).message}. ${reinstall}` }; // checked
@@ -41,6 +42,10 @@ export async function withProtection(
 }
 
 async function examine(instance: KubernetesObject, { options, protectors }: RunningKind): Promise<Condition> {
+  if (!isProtected(instance)) {
+    const message = `Only the value "true" of the label ${protectedLabel} protects the instance.`;
+    return { type, status: "False", reason: "InvalidValue", message };
+  }
   const { client, signal } = options;
   const kinds = await client.kinds({ signal });
   const read = async (ref: ObjectRef): Promise<KubernetesObject | undefined> => {

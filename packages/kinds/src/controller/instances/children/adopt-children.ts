@@ -12,7 +12,7 @@ import {
 import { formatObjectKey, formatReference, type KubernetesObject, type ObjectRef, textAt } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { decodedDataOf } from "@slipway/objects/secrets";
-import { listSome, seededAnnotation } from "../../../definition/names.ts";
+import { instanceLabel, listSome, seededAnnotation } from "../../../definition/names.ts";
 import { type ReconcileOutcome, reconciling, stalled } from "../../../definition/outcome.ts";
 import { type HookPreview, previewHooks } from "../hooks/preview-hooks.ts";
 import { type Rendered, type RenderRequest, renderInstance } from "../render/render-instance.ts";
@@ -90,7 +90,10 @@ export async function planAdoption(
     );
     const secrets = bodies.flatMap((body) => {
       const live = objects.get(keyOf(body));
-      return live?.kind === "Secret" && adopted.includes(live) ? [{ rendered: body, live }] : [];
+      if (live?.kind !== "Secret") return [];
+      // A Secret that Helm has left as a hook has no mark of consent. The next upgrade replaces it, so its values must stay.
+      const isInherited = isHook(body) && isHook(live) && !live.metadata.labels?.[instanceLabel];
+      return adopted.includes(live) || isInherited ? [{ rendered: body, live }] : [];
     });
     const found = findSeeds(Object.fromEntries(free), secrets);
     seeds.push(...found);

@@ -9,10 +9,18 @@ import {
   type Parent,
   planDeleteHooks,
 } from "@slipway/deploy/reconcile";
-import { conditionOf, formatObjectKey, isSecret, type KubernetesObject, SlipwayError } from "@slipway/objects";
+import {
+  conditionOf,
+  formatObjectKey,
+  formatReference,
+  isSecret,
+  type KubernetesObject,
+  type ObjectRef,
+  SlipwayError,
+} from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import type { SecretValues } from "@slipway/objects/secrets";
-import { controllerManager, formatKey } from "../../../definition/names.ts";
+import { controllerManager, formatKey, listSome } from "../../../definition/names.ts";
 import { reconciling, stalled } from "../../../definition/outcome.ts";
 import { listObjectsOf } from "../cache/list-objects.ts";
 import { passOptions } from "../children/pass-options.ts";
@@ -24,7 +32,13 @@ import { type Rendered, type RenderRequest, renderInstance } from "../render/ren
 import { servedAmong } from "../running-kind.ts";
 import { mayHoldData, saveSecret } from "../secrets/generated-secret.ts";
 import type { Report } from "../status/instance-status.ts";
-import { hasLostChildren, isCollecting, isInTerminatingNamespace, isOrphanDeletion } from "./deletion-mode.ts";
+import {
+  hasLostChildren,
+  isCollecting,
+  isInTerminatingNamespace,
+  isOrphanDeletion,
+  missingChildren,
+} from "./deletion-mode.ts";
 import { observedAmong, saveLastSeen, withLastSeen } from "./last-seen.ts";
 
 /** `done`: no hook is owed any more. `again`: a write causes another pass. */
@@ -39,7 +53,10 @@ interface RenderedHooks extends DeleteHooks {
   readonly rendered: Rendered;
 }
 
-const inForeground = "a foreground deletion removes the children at once";
+/** What `pre-install` hooks usually consist of. */
+const preparingKinds = new Set(["ConfigMap", "Job", "Pod", "Role", "RoleBinding", "Secret", "ServiceAccount"]);
+
+const inForeground = "its children have not waited for them, as in a foreground deletion";
 
 export class DeletionHooks {
   readonly #pass: InstancePass;
@@ -101,7 +118,9 @@ export class DeletionHooks {
       const remedy = `The controller keeps retrying. To skip them: ${requestCommand("skip", instance)}`;
       return { outcome: stalled("RenderFailed", `${fact}. ${remedy}`), polls: true };
     }
-    return this.#record.deletion === undefined ? this.#before(hooks) : this.#after(hooks, objects, deleteChildren);
+    return this.#record.deletion === undefined
+      ? this.#before(hooks, objects)
+      : this.#after(hooks, objects, deleteChildren);
   }
 
   /** Gives up the hooks that are still owed. @param about takes the Event if the instance's namespace cannot */
@@ -110,8 +129,12 @@ export class DeletionHooks {
     return this.#reach("done");
   }
 
-  async #before(hooks: RenderedHooks): Promise<Step> {
-    const step = await this.#run(hooks.pre, hooks.runner);
+  async #before(hooks: RenderedHooks, objects: readonly KubernetesObject[]): Promise<Step> {
+    const { owed, released } = this.#record;
+    // An install that was stuck in its preparation has nothing to back up, and a hook would hang for the same reason.
+    const isEmpty = owed.includes("pre-install") && !released && objects.every(({ kind }) => preparingKinds.has(kind));
+    if (isEmpty && hooks.pre.length > 0) await this.#warn(["pre-delete"], "it was never installed");
+    const step = isEmpty ? "done" : await this.#run(hooks.pre, hooks.runner, missingChildren(this.#parent, objects));
     if (step !== "done") return step;
     if (hooks.post.length === 0) return this.#reach("done");
     if (await saveLastSeen(hooks.request, hooks.rendered.reads, this.#pass.kind)) return "again";
@@ -136,7 +159,7 @@ export class DeletionHooks {
     return step === "done" ? this.#reach("done") : step;
   }
 
-  async #run(hooks: readonly DueHook[], runner: HookRunner): Promise<Step> {
+  async #run(hooks: readonly DueHook[], runner: HookRunner, missing: readonly ObjectRef[] = []): Promise<Step> {
     const { instance } = this.#pass;
     const [next] = runner.pending(hooks);
     const wait = await runner.advance(hooks, () => true);
@@ -147,7 +170,11 @@ export class DeletionHooks {
     const { error } = wait.refusal ?? {};
     if (faultOf(error) === "authorization") throw error;
     if (isNamespaceTerminating(error)) return this.skip("their namespace is being deleted");
-    const message = `${describeHook(wait, instance)}. To skip it: ${requestCommand("skip", instance)}`;
+    const lost =
+      missing.length === 0
+        ? ""
+        : `. Gone, and not repaired during a deletion: ${listSome(missing.map(formatReference))}`;
+    const message = `${describeHook(wait, instance)}${lost}. To skip it: ${requestCommand("skip", instance)}`;
     const outcome = wait.hasFailed ? stalled("HookFailed", message) : reconciling("Deleting", message);
     return { outcome, polls: true, recheckMs: wait.recheckMs };
   }

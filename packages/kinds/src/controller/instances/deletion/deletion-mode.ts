@@ -7,7 +7,7 @@ import {
   type Parent,
   refOfChild,
 } from "@slipway/deploy/reconcile";
-import { formatObjectKey, type KubernetesObject, textsAt } from "@slipway/objects";
+import { formatObjectKey, type KubernetesObject, type ObjectRef, textsAt } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { recordedChildren } from "../children/pass-options.ts";
 import type { RunningKind } from "../running-kind.ts";
@@ -42,11 +42,15 @@ export function isCollecting(instance: KubernetesObject): boolean {
 
 /** Whether the instance has had dependents and has none left, as after a foreground deletion. */
 export function hasLostChildren(parent: Parent, objects: readonly KubernetesObject[]): boolean {
+  return missingChildren(parent, objects).length > 0 && dependentsAmong(objects, parent).length === 0;
+}
+
+export function missingChildren(parent: Parent, objects: readonly KubernetesObject[]): readonly ObjectRef[] {
   const present = new Set(objects.map(refOf).map(formatObjectKey));
-  const missing = recordedChildren(parent.object).filter(
-    (child) => !child.isComplete && !child.isLeftBehind && !present.has(formatObjectKey(refOfChild(child))),
-  );
-  return missing.length > 0 && dependentsAmong(objects, parent).length === 0;
+  return recordedChildren(parent.object)
+    .filter((child) => !child.isComplete && !child.isLeftBehind)
+    .map(refOfChild)
+    .filter((ref) => !present.has(formatObjectKey(ref)));
 }
 
 /** Asks with the dry run of an Event, for which the controller has the right in every namespace. */

@@ -88,6 +88,7 @@ function recordIn(stored: JsonObject): HookRecord {
     isSettling: stored.isSettling === true || undefined,
     failure: failure.attempt === "" ? undefined : failure,
     onDelete: some(textsAt(stored, "onDelete").filter(isHookEvent)),
+    checked: textAt(stored, "checked") || undefined,
     deletion: (["children", "foreground", "done"] as const).find((each) => each === stored.deletion),
   };
 }
