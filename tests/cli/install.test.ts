@@ -413,3 +413,12 @@ test("--export hands nothing over", async () => {
     text: expect.stringMatching(/--hand-over.*--export/),
   });
 });
+
+test("uninstall refuses what was handed over to Helm", async () => {
+  await slipway(`${install} --kinds --no-wait`);
+  await slipway(`${install} --kinds --chart ${folder.path}/handed --hand-over`);
+  expect(await slipway("uninstall --kinds --yes")).toEqual({
+    code: 2,
+    text: expect.stringContaining("helm uninstall"),
+  });
+});

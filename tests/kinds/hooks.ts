@@ -120,7 +120,7 @@ export function hookCases(platform: () => Platform) {
     await expect.poll(() => kind.child(kinds.secret, "shop-login"), patience).toBeDefined();
   });
 
-  test("a Secret that is a hook keeps its value in an adoption, and comes back if a child needs it", async () => {
+  test("an adoption takes over Helm's hooks with their values, and one that a child needs comes back", async () => {
     const { admin, kind } = await hookScene(platform());
     const [login, data] = [{ "helm.sh/hook": migrate.on }, { key: btoa("the earlier master key") }];
     const placed = (name: string, annotations: Record<string, string>) => ({
@@ -131,7 +131,12 @@ export function hookCases(platform: () => Platform) {
     const consent = { "slipway/adopt-into": `App.${kind.kind.group}/shop` };
     await admin.create({ apiVersion: "v1", kind: "ConfigMap", metadata: placed("shop-main", consent) });
     await admin.create({ apiVersion: "v1", kind: "Secret", metadata: placed("shop-login", login), data });
-    await kind.ready({ login, image: "web" });
+    const template = { spec: { restartPolicy: "Never", containers: [{ name: "job", image: "job" }] } };
+    const metadata = placed("shop-seed", { "helm.sh/hook": seed.on });
+    const job = await admin.create({ apiVersion: "batch/v1", kind: "Job", metadata, spec: { template } });
+    const instance = await kind.ready({ login, image: "web", hooks: { seed } });
+    const ownerReferences = [{ uid: instance.metadata.uid }];
+    expect((await admin.get(refOf(job)))?.metadata).toMatchObject({ uid: job.metadata.uid, ownerReferences });
     await admin.delete(kind.at(kinds.secret, "shop-login"));
     await expect.poll(() => kind.child(kinds.secret, "shop-login"), patience).toMatchObject({ data });
   });

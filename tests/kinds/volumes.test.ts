@@ -38,8 +38,9 @@ test("claims grow once the kind may patch them, and no message advises a deletio
   expect(await cluster.client.get(at("Pod", "shop-0"))).toEqual(pod);
 });
 
-test("a claim that is a child keeps the size that somebody has given it", async () => {
-  await using cluster = await startWith([database('creates: ["persistentvolumeclaims"],')], {
+test("a claim that is a child keeps the size that somebody has given it, and the instance above says so too", async () => {
+  const outer = moduleOf("inner(name, { spec });", 'creates: ["inners.acme.example"],');
+  await using cluster = await startWith([database('kind: "Inner", creates: ["persistentvolumeclaims"],'), outer], {
     size: "1Gi",
     alone: true,
   });

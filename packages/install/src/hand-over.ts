@@ -13,6 +13,7 @@ import {
 } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { charts, type Part } from "./manifests/charts.ts";
+import { deploymentKind } from "./read-installation.ts";
 
 interface HandOver {
   readonly part: Part;
@@ -68,4 +69,14 @@ export async function handOverToHelm({
   }
   await deleteRecord(client, set, stored, {});
   return { release, objects };
+}
+
+/** @throws {SlipwayError} `USAGE` if Helm manages a part, so that deleting its set would remove nothing. */
+export async function refuseHelmRelease(part: Part, namespace: string, client: KubeClient): Promise<void> {
+  const name = charts[part].workload;
+  const live = await client.get({ ...deploymentKind, namespace, name });
+  const release = live?.metadata.annotations?.["meta.helm.sh/release-name"];
+  if (release === undefined) return;
+  const fact = `Deployment/${namespace}/${name} belongs to the Helm release ${JSON.stringify(release)}`;
+  throw new SlipwayError(`${fact}. Remove it with helm uninstall.`, { code: "USAGE" });
 }

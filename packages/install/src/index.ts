@@ -1,4 +1,4 @@
-export { handOverToHelm } from "./hand-over.ts";
+export { handOverToHelm, refuseHelmRelease } from "./hand-over.ts";
 export { writeHelmChart } from "./helm-chart.ts";
 export type { Part } from "./manifests/charts.ts";
 export { defaultReplicas } from "./manifests/part-chart.ts";

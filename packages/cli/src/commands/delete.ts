@@ -1,6 +1,7 @@
 import { deleteSet } from "@slipway/deploy";
 import { readRecord } from "@slipway/deploy/internal";
 import { prepareKindDeletion } from "@slipway/kinds/operations";
+import type { KubeClient } from "@slipway/objects";
 import type { CliCommand } from "../command.ts";
 import { type ExitCode, exitCodes } from "../exit-codes.ts";
 import { parseSeconds } from "../flags/seconds.ts";
@@ -36,8 +37,16 @@ export const deleteCommand: CliCommand = {
   },
 };
 
-/** @param paths the input that names the set when no flag does */
-export async function removeSet(paths: readonly string[], flags: RemovalFlags, host: CliHost): Promise<ExitCode> {
+/**
+ * @param paths the input that names the set when no flag does
+ * @param onMissing may throw if the set does not exist
+ */
+export async function removeSet(
+  paths: readonly string[],
+  flags: RemovalFlags,
+  host: CliHost,
+  onMissing?: (client: KubeClient) => Promise<void>,
+): Promise<ExitCode> {
   await using cluster = await openCluster(flags, paths, host);
   if (flags.set === undefined) await verifySet(paths, cluster, host, flags);
   const progress = new Progress(host, 0);
@@ -54,6 +63,7 @@ export async function removeSet(paths: readonly string[], flags: RemovalFlags, h
       const isEmpty = removals.length + hooks.length === 0;
       // A set of nothing but hooks has a record too.
       const isMissing = isEmpty && (await readRecord(cluster.client, cluster.set)).parent === undefined;
+      if (isMissing) await onMissing?.(cluster.client);
       host.stdout.write(printRemovals(cluster, removals, flags.output ?? "text", hooks));
       if (isMissing) host.stderr.write(`warning: ${describeMissingSet(cluster.set)}\n`);
       const deleteKinds = await prepareKindDeletion(removals, printingProgress(cluster.client, host));

@@ -118,7 +118,7 @@ export function inUsualPlace<Flags extends ClusterFlags & Pick<InstallFlags, "ki
   return { ...flags, set: flags.set ?? name, namespace: flags.namespace ?? namespace };
 }
 
-function partOf(flags: Pick<InstallFlags, "kinds" | "dashboard">): Part {
+export function partOf(flags: Pick<InstallFlags, "kinds" | "dashboard">): Part {
   if (flags.kinds === true) return "controller";
   return flags.dashboard === true ? "dashboard" : "server";
 }

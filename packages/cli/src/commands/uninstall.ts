@@ -1,7 +1,8 @@
+import { refuseHelmRelease } from "@slipway/install";
 import { Option } from "commander";
 import type { CliCommand } from "../command.ts";
 import { type RemovalFlags, removeSet } from "./delete.ts";
-import { addInstallationFlags, type InstallFlags, inUsualPlace, kindsOption } from "./install.ts";
+import { addInstallationFlags, type InstallFlags, inUsualPlace, kindsOption, partOf } from "./install.ts";
 
 export const uninstallCommand: CliCommand = {
   register(program, host, run) {
@@ -13,7 +14,12 @@ export const uninstallCommand: CliCommand = {
       .addOption(new Option("--dashboard", "remove the dashboard instead").conflicts("kinds"))
       .option("-y, --yes", "do not ask for confirmation")
       .action((flags: Omit<RemovalFlags, "timeout"> & Pick<InstallFlags, "kinds" | "dashboard">) =>
-        run(() => removeSet([], { ...inUsualPlace(flags), timeout: 600 }, host)),
+        run(() => {
+          const place = inUsualPlace(flags);
+          return removeSet([], { ...place, timeout: 600 }, host, (client) =>
+            refuseHelmRelease(partOf(flags), place.namespace, client),
+          );
+        }),
       );
   },
 };

@@ -6,6 +6,7 @@ import {
   type KubeClient,
   type KubernetesObject,
   type ObjectKey,
+  objectsAt,
 } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { deleteObject } from "../../apply/apply-change.ts";
@@ -17,6 +18,7 @@ import { isJob } from "../../model/workloads.ts";
 import { isKept } from "../../plan/prune-rules.ts";
 import { hookRules } from "../../readiness/hook-rules.ts";
 import { isCompleteJob } from "../../readiness/outcomes.ts";
+import { adoptionPatch } from "../adoption.ts";
 import { ChildReadiness, type JudgingOptions, type Wait } from "../child-readiness.ts";
 import { hasLabelsOf, isControlledByOther, isManagedBy } from "../children.ts";
 import { creatingOnly } from "../create-only.ts";
@@ -93,6 +95,21 @@ export class HookObjects {
     return !inherits || !isHook(live) || otherParentOf(live, parent.fieldManager) !== undefined;
   }
 
+  /** Takes over the object that a former owner has left for a hook, so that it goes with the parent. Its content stays. */
+  async inherit(target: Target): Promise<void> {
+    if (this.#live.has(target.key)) return;
+    await this.refresh(target);
+    const [live, { parent, findData }] = [this.#live.get(target.key), this.#options];
+    if (live === undefined || isManagedBy(parent, live) || this.isForeign(target, true)) return;
+    if ((await findData?.(live)) !== undefined) return;
+    const owners = isKept(live) ? [] : (target.body.metadata.ownerReferences ?? []);
+    const value = [
+      ...objectsAt(live, "metadata", "ownerReferences").filter(({ controller }) => !controller),
+      ...owners,
+    ];
+    await this.patch(live, [...adoptionPatch(live, parent), { op: "add", path: "/metadata/ownerReferences", value }]);
+  }
+
   /** Creates a hook's object, in place of an earlier one. Returns a wait while that is in the way. */
   async start(hook: DueHook): Promise<Wait | undefined> {
     const { key, ref, body } = hook.target;
@@ -132,7 +149,7 @@ export class HookObjects {
     try {
       this.#wrote(await this.#client.patch(refOf(live), operations, { fieldManager: parent.fieldManager, signal }));
     } catch (error) {
-      // A hook does not fail because admission insists on another time to live.
+      // A hook does not fail because admission insists on another time to live or owner.
       if (!hasStatusCode(error, 400, 403, 404, 422)) throw error;
     }
   }

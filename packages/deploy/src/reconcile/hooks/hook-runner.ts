@@ -1,6 +1,6 @@
 import { ApiStatusError, formatReference, type KubeClient, type KubernetesObject } from "@slipway/objects";
 import { createStep, type HookEvent, type HookStep } from "../../model/hook.ts";
-import { createTarget } from "../../model/target.ts";
+import { createTarget, type Target } from "../../model/target.ts";
 import { isCompleteJob } from "../../readiness/outcomes.ts";
 import type { Wait } from "../child-readiness.ts";
 import { isRetriedSilently, problemOf } from "../refusal.ts";
@@ -62,6 +62,11 @@ export class HookRunner {
     return "done";
   }
 
+  /** Takes over what a former owner has left of these hooks. */
+  async inherit(hooks: readonly Target[]): Promise<void> {
+    if (this.#record.isSettling) for (const hook of hooks) await this.#objects.inherit(hook);
+  }
+
   /** Creates the objects of those hooks again that are gone and still needed. That is no run, so nothing is recorded. */
   async repair(steps: readonly HookStep[], isNeeded: (step: HookStep) => boolean): Promise<HookWait | undefined> {
     const isGone = ({ target }: HookStep): boolean => this.#objects.at(target.key) === undefined;
@@ -121,7 +126,8 @@ export class HookRunner {
     try {
       await this.#objects.refresh(target);
       if (this.#objects.isForeign(target, this.#record.inherits === true)) {
-        const fact = "already exists, and is not this instance's. Choose another name";
+        const fact =
+          "already exists, and is not this instance's. Choose another name, or remove it if it is known to be a leftover";
         return { event, hasFailed: true, refusal: {}, message: `${formatReference(target.ref)} ${fact}` };
       }
       const seen = await this.#look(hook);

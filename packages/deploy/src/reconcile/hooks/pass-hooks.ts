@@ -76,6 +76,8 @@ export class PassHooks {
   }
 
   async advance(readiness: ChildReadiness, children: ChildrenState): Promise<HookProgress> {
+    if (children !== "taken")
+      await this.#runner.inherit((this.#plan.hooks ?? []).filter(({ key }) => !this.#children.has(key)));
     const unrepaired = this.isHolding || children === "taken" ? undefined : await this.#repair();
     const progress = unrepaired ? { wait: unrepaired } : await this.#advance(readiness, children);
     await this.#runner.tidy(this.#due);

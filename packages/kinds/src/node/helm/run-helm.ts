@@ -86,6 +86,9 @@ function failureOf({ code, killed, signal, message }: ExecFileException, stderr:
   if (code !== 1 && /out of memory|cannot allocate memory/.test(stderr)) {
     return new ChartRefusal(over(`${limits.memoryMib} MiB of memory`));
   }
+  // Go's runtime does not check all of its own allocations.
+  if (stderr.includes("SIGSEGV") && code !== 1)
+    return new Error(over(`${limits.memoryMib} MiB of memory, or has crashed`));
   const [, said] = /^Error: (.*?)(?:\s*Use --debug flag.*)?(?![\s\S])/ms.exec(stderr) ?? [];
   if (said !== undefined) return new ChartRefusal(said.trim());
   return new Error(`helm ended with ${signal ?? code}: ${stderr.trim().split("\n", 1)[0]}`);

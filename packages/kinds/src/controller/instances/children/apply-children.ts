@@ -11,7 +11,7 @@ import {
   reconcileSet,
   refOfChild,
 } from "@slipway/deploy/reconcile";
-import { formatReference, type KubernetesObject } from "@slipway/objects";
+import { conditionOf, formatReference, type KubernetesObject, textAt } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { listSome } from "../../../definition/names.ts";
 import { type ReconcileOutcome, reconciling, stalled } from "../../../definition/outcome.ts";
@@ -127,7 +127,7 @@ export async function applyRendered(
     const outcome: ReconcileOutcome = {
       state: "ready",
       reason: "Ready",
-      message: `All children are ready${noteSimulated(request.cached)}${note}${describeKept(options)}${stale}`,
+      message: `All children are ready${noteSimulated(request.cached)}${note}${describeKept(options)}${stale}${describeNested(request.cached)}`,
     };
     return {
       ...report,
@@ -162,6 +162,13 @@ async function reconcileChildren(
   const handover = foreign && (await takeFromAbove(foreign, options.parent, kind));
   if (handover === "taken") return reconcileSet(children, childClient, options);
   return { ...result, isHeldAbove: handover === "held" };
+}
+
+/** Repeats what ready nested instances say about single children, such as a disk that cannot grow. A tenant looks only here. */
+function describeNested(children: readonly KubernetesObject[]): string {
+  const messages = children.map((child) => textAt(conditionOf(child, "Ready"), "message"));
+  const notes = messages.flatMap((each) => /^All children are ready.*?(\. [A-Z]\w*\/\S+: .*)/.exec(each)?.[1] ?? []);
+  return notes.sort().slice(0, 5).join("");
 }
 
 /** Names the children that somebody else's mark saves from pruning and from the instance's deletion. */

@@ -38,7 +38,7 @@ function argumentsFor({ apiVersion, kind, metadata: { name, namespace } }: Kuber
 /** A sentence for an instance whose children may be waiting for a hook that waits for them. */
 export function describeDeadlock({ event, target }: DueHook): string {
   return (
-    `. The ${event} hook ${formatReference(target.ref)} starts once all children are ready. If they need it first, ` +
+    `. The ${event} hook ${formatReference(target.ref)} starts once all children are ready. Only if they need it first, ` +
     `the kind's author can annotate it with slipway/hook-wait: "false", or give its chart waitBeforeHooks: false`
   );
 }
