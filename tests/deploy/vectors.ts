@@ -196,9 +196,9 @@ const vectors: readonly Vector[] = [
     says: "spec.template",
   },
   {
-    given: "a claim that shrinks: it holds data, so it is never made anew",
-    first: [claim("2Gi")],
-    next: [claim("1Gi")],
+    given: "a claim that shrinks before it is bound: it is never made anew",
+    first: [{ ...claim("2Gi"), spec: { ...claimSpec("2Gi"), volumeName: "absent" } }],
+    next: [{ ...claim("1Gi"), spec: { ...claimSpec("1Gi"), volumeName: "absent" } }],
     plan: ["blocked PersistentVolumeClaim/data"],
     says: "spec",
   },

@@ -28,7 +28,7 @@ export function deleteHookCases(platform: () => Platform) {
   });
 
   test.for([
-    { spec: { hooks: { dump: { ...dump, fails: true } } }, reason: "HookFailed" },
+    { spec: { hooks: { dump: { ...dump, fails: true } } }, reason: "ApplyFailed" },
     { spec: { throws: true }, reason: "RenderFailed" },
   ])("a deletion that meets $reason keeps the children until it is told to skip", async ({ spec, reason }) => {
     const { admin, kind, ref, ask, note, warnings } = await hookScene(platform());
@@ -76,7 +76,7 @@ export function deleteHookCases(platform: () => Platform) {
   test("an invalid backup is reported while the instance lives", async () => {
     const { kind } = await hookScene(platform());
     const ref = await kind.order({ hooks: { dump: { ...dump, ttl: -1 } } });
-    await kind.reach(ref, "False HookFailed, stalled", "the pre-delete hook cannot start");
+    await kind.reach(ref, "False ApplyFailed, stalled", "the pre-delete hook cannot start");
     await kind.ready({ hooks: { dump } });
   });
 
@@ -121,7 +121,7 @@ export function deleteHookCases(platform: () => Platform) {
 
     await kind.ready(spec);
     await admin.delete(ref);
-    await kind.reach(ref, "False HookFailed, stalled", "is kept from an earlier run");
+    await kind.reach(ref, "False ApplyFailed, stalled", "is kept from an earlier run");
     expect(await note()).toBe("1");
   });
 

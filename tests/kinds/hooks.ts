@@ -6,7 +6,7 @@ import { kinds, type Platform, patience, stateOf } from "./platform.ts";
 const seed = { on: "post-install" };
 const smoke = { on: "post-install,post-upgrade" };
 const migrate = { on: "pre-install,pre-upgrade" };
-const failed = "False HookFailed, stalled";
+const failed = "False ApplyFailed, stalled";
 
 /** The install and upgrade hooks of a kind. */
 export function hookCases(platform: () => Platform) {

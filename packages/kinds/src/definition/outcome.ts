@@ -2,7 +2,6 @@
 export type StallReason =
   | "ApplyFailed"
   | "Contested"
-  | "HookFailed"
   | "IncompatibleSchema"
   | "InvalidDefinition"
   | "NotAllowed"

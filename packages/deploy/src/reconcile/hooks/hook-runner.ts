@@ -4,7 +4,7 @@ import { createTarget, type Target } from "../../model/target.ts";
 import { isCompleteJob } from "../../readiness/outcomes.ts";
 import type { Wait } from "../child-readiness.ts";
 import { isRetriedSilently, problemOf } from "../refusal.ts";
-import { type DueHook, digestOfAll, dueHooks, isOnceId, runOf } from "./due-hooks.ts";
+import { type DueHook, digestOfAll, dueHooks, isOnceId, runAnnotation, runOf } from "./due-hooks.ts";
 import { HookObjects, type HookOptions } from "./hook-objects.ts";
 import type { HookRecord, HookStore } from "./hook-record.ts";
 import { findInvalidHooks } from "./invalid-hooks.ts";
@@ -112,6 +112,10 @@ export class HookRunner {
     const { failure } = this.#record;
     if (deleted.some((job) => runOf(job, parent.object)?.id === id && isCompleteJob(job))) return "done";
     const live = this.#objects.at(target.key);
+    // A restore may bring back the Job of an install hook whose result the backup's record did not have yet.
+    const isRestored = this.#record.inherits === true && event.endsWith("-install") && isOnceId(id);
+    if (isRestored && live?.metadata.annotations?.[runAnnotation]?.includes(` ${id} `) && isCompleteJob(live))
+      return "done";
     const run = live && runOf(live, parent.object);
     if (live !== undefined && run?.id === id) {
       const wait = await this.#objects.judge(hook, live);

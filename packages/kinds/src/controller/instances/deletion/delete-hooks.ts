@@ -175,7 +175,7 @@ export class DeletionHooks {
         ? ""
         : `. Gone, and not repaired during a deletion: ${listSome(missing.map(formatReference))}`;
     const message = `${describeHook(wait, instance)}${lost}. To skip it: ${requestCommand("skip", instance)}`;
-    const outcome = wait.hasFailed ? stalled("HookFailed", message) : reconciling("Deleting", message);
+    const outcome = wait.hasFailed ? stalled("ApplyFailed", message) : reconciling("Deleting", message);
     return { outcome, polls: true, recheckMs: wait.recheckMs };
   }
 

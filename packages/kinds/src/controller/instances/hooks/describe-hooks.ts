@@ -10,7 +10,7 @@ import { requestAnnotation } from "./instance-hooks.ts";
 export function reportHook(wait: HookWait, instance: KubernetesObject, isLate: boolean): Report {
   const message = describeHook(wait, instance);
   const outcome = wait.hasFailed
-    ? stalled("HookFailed", message)
+    ? stalled("ApplyFailed", message)
     : (isLate ? stalled : reconciling)("Waiting", message);
   return { outcome, fault: faultOf(wait.refusal?.error), polls: true, recheckMs: wait.recheckMs };
 }
