@@ -13,6 +13,6 @@ test("a claim with the label of a live instance is not left, even if it is no ch
   const client = {
     kinds: async () => [{ group: "acme.example", version: "v1", kind: "Site", resource: "sites", namespaced: true }],
     list: async ({ kind }: { kind: string }) => ({ items: objects.filter((each) => each.kind === kind) }),
-  } as unknown as KubeClient;
+  } as unknown as KubeClient; // the stand-in has only the methods that the search calls
   expect(await findLeftVolumes(namespace, client, new AbortController().signal)).toMatchObject([{ name: "gone" }]);
 });
