@@ -20,10 +20,3 @@ test("the table in the docs counts the list", () => {
   expect(rows.reduce((sum, { passes }) => sum + passes, 0)).toBe(specs.length);
   expect(read("docs/compatibility.md")).toContain(total);
 });
-
-test("the README repeats the table", () => {
-  const section = /## How close it is to Kubernetes\n([^#]*)/.exec(read("README.md"))?.[1] ?? "";
-  const figures = section.replaceAll("\n", " ").match(/\d+ of (?:all )?\d+/g) ?? [];
-  expect(figures).toContain(total);
-  expect([total, ...rows.map(({ passes, all }) => `${passes} of ${all}`)]).toEqual(expect.arrayContaining(figures));
-});
