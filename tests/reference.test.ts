@@ -61,7 +61,7 @@ test("the page of commands is up to date", async () => {
 test("the page of the apply order is up to date", async () => {
   const meanings: Record<string, string> = {
     Class: "Any kind whose name ends in `Class`",
-    Other: "Any other kind, such as a claim, a Job, an Ingress or a custom resource",
+    Other: "Any other kind, such as a Pod or a custom resource",
     Webhook: "MutatingWebhookConfiguration, ValidatingWebhookConfiguration",
   };
   const page = [

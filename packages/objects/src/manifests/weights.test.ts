@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { type GroupVersionKind, parseApiVersion } from "../meta/gvk.ts";
-import { explainWeight, type GroupKind, type KindWeight, sort, weightOf } from "./weights.ts";
+import { explainWeight, type GroupKind, type KindWeight, sort, Weight, weightOf } from "./weights.ts";
 
 function gvk(text: string): GroupVersionKind {
   const [apiVersion = "", kind = ""] = text.split(" ");
@@ -81,6 +81,21 @@ test.for([
   },
 ])("$weight: $kinds", ({ weight, kinds }) => {
   for (const kind of kinds) expect(weightOf(gvk(kind)), kind).toBe(weight);
+});
+
+test.for([
+  ["StorageClass", 6, "a kind whose name ends in Class"],
+  ["PersistentVolume", 1000, "any other kind"],
+  ["PersistentVolumeClaim", 1000, "any other kind"],
+  ["DaemonSet", 1000, "any other kind"],
+  ["Job", 1000, "any other kind"],
+  ["Ingress", 1000, "any other kind"],
+  ["NetworkPolicy", 1000, "any other kind"],
+  ["HorizontalPodAutoscaler", 1000, "any other kind"],
+  ["VerticalPodAutoscaler", 1000, "any other kind"],
+] as const)("Weight.%s is %i, the weight of %s", ([kind, weight, reason]) => {
+  expect(Weight[kind]).toBe(weight);
+  expect(explainWeight({ group: "", kind })).toEqual({ weight, reason });
 });
 
 describe("weights of the caller's own", () => {

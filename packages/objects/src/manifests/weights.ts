@@ -30,6 +30,7 @@ export const Weight = {
   ClusterRole: 5,
   /** StorageClass, IngressClass and whatever else ends in Class. */
   Class: 6,
+  StorageClass: 6,
   ClusterRoleBinding: 7,
   ResourceQuota: 8,
   ServiceAccount: 10,
@@ -43,6 +44,14 @@ export const Weight = {
   StatefulSet: 100,
   CronJob: 105,
   PodDisruptionBudget: 108,
+  PersistentVolume: 1000,
+  PersistentVolumeClaim: 1000,
+  DaemonSet: 1000,
+  Job: 1000,
+  Ingress: 1000,
+  NetworkPolicy: 1000,
+  HorizontalPodAutoscaler: 1000,
+  VerticalPodAutoscaler: 1000,
   /** Any other kind. */
   Other: 1000,
   /** Of both webhook configurations. */
@@ -61,7 +70,8 @@ const definitions: ReadonlyMap<string, number> = new Map([
 const definitionKinds: ReadonlySet<string> = new Set(["CustomResourceDefinition", "Namespace", "ClusterRole"]);
 
 const kinds: ReadonlyMap<string, number> = new Map<string, number>([
-  ...Object.entries(inAnyGroup),
+  // Names such as `Weight.Job` only repeat a general rule, so that rule remains their reason.
+  ...Object.entries(inAnyGroup).filter(([, weight]) => weight !== Class && weight !== Other),
   ["ValidatingWebhookConfiguration", Webhook],
   ["MutatingWebhookConfiguration", Webhook],
 ]);
