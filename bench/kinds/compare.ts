@@ -13,7 +13,9 @@ import { childrenOf } from "./children.ts";
 import { bundles, pauseMs, timeEdit, timeEdits, timeRollout } from "./operate.ts";
 
 export const here = dirname(fileURLToPath(import.meta.url));
-export const slipway = join(here, "../../packages/cli/dist/bin.js");
+export const repository = join(here, "../..");
+const [commandPath, modulePath] = ["packages/cli/dist/bin.js", "bench/kinds/module.ts"];
+export const slipway = join(repository, commandPath);
 export const workers = 16;
 const namespaces = Array.from({ length: 20 }, (_, index) => `tenant-${index}`);
 
@@ -133,18 +135,26 @@ async function versionsIn(client: KubeClient): Promise<ReadonlyMap<string, unkno
   return new Map(objects.map(({ metadata }) => [metadata.name ?? "", metadata.resourceVersion]));
 }
 
-const ours: Contender = async (cluster, client, size) => {
-  const args = [slipway, "controller", "--port", "0", "--workers", `${workers}`];
+/** Measures the controller of a built checkout, with that checkout's own command and module. */
+export function controllerOf(checkout: string): Contender {
+  return (cluster, client, size) => measureController(checkout, cluster, client, size);
+}
+
+async function measureController(
+  checkout: string,
+  cluster: RealCluster,
+  client: KubeClient,
+  size: number,
+): Promise<Figures> {
+  const [command, module] = [join(checkout, commandPath), join(checkout, modulePath)];
+  const args = [command, "controller", "--port", "0", "--workers", `${workers}`];
   const edited = instancesOf(size).slice(-41);
   const [first, idle, busy] = [edited[0] as (typeof edited)[0], edited.slice(1, 21), edited.slice(21)];
   let figures: Figures;
   {
     await using controller = start(process.execPath, args, cluster);
     await cluster.run(["wait", "--for=create", "--timeout=60s", "lease/slipway-controller", "-n", "slipway-kinds"]);
-    const [code] = await once(
-      start(process.execPath, [slipway, "apply", "--yes", join(here, "module.ts")], cluster),
-      "close",
-    );
+    const [code] = await once(start(process.execPath, [command, "apply", "--yes", module], cluster), "close");
     if (code !== 0) throw new Error(`slipway apply ended with ${code}`);
     figures = await converge(cluster, client, size, controller);
     figures = { ...figures, edit: await timeEdits(client, idle, (count) => sleep(pauseMs, count < idle.length)) };
@@ -163,13 +173,13 @@ const ours: Contender = async (cluster, client, size) => {
   if (untouched(await versionsIn(client)) !== versions) throw new Error("the controller has written after a restart");
   const memory = Math.max(figures.memory, peakMemoryMb(pid));
   const rollout = await timeRollout(client, busy);
-  const [memoryInRollout, planMemory] = [peakMemoryMb(pid), await measurePlan(cluster)];
+  const [memoryInRollout, planMemory] = [peakMemoryMb(pid), await measurePlan(command, module, cluster)];
   return { ...figures, memory, firstEdit, editDuringStart, ...rollout, memoryInRollout, planMemory };
-};
+}
 
 /** The module has no config, so its plan takes back the field that the rollout has added. */
-async function measurePlan(cluster: RealCluster): Promise<number> {
-  await using plan = start(process.execPath, [slipway, "plan", "--force-conflicts", join(here, "module.ts")], cluster);
+async function measurePlan(command: string, module: string, cluster: RealCluster): Promise<number> {
+  await using plan = start(process.execPath, [command, "plan", "--force-conflicts", module], cluster);
   let peak = 0;
   for (; plan.exitCode === null && plan.signalCode === null; await sleep(20))
     peak = peakMemoryMb(plan.pid ?? 0) || peak;
@@ -226,6 +236,7 @@ export async function compare(
   earlier: Results,
 ): Promise<object[]> {
   const hasPeers = size <= largestWithPeers;
+  const ours = controllerOf(repository);
   const contenders = hasPeers ? { ours, bareApplies, ...(process.env.KRO !== undefined && { kro }) } : { ours };
   const results = new Map<string, Figures[]>();
   for (let turn = 0; turn < (hasPeers ? turns : 1); turn++) {
