@@ -92,16 +92,32 @@ export function keepClaimSize(
   body: KubernetesObject,
   live: KubernetesObject | undefined,
 ): { readonly body: KubernetesObject; readonly note: string } | undefined {
-  if (body.apiVersion !== "v1" || body.kind !== "PersistentVolumeClaim") return undefined;
+  if (!isClaim(body)) return undefined;
   const [wanted, present] = [sizeOf(body), sizeOf(live)];
   if (wanted === undefined || present === undefined || compareSizes(present, wanted) <= 0) return undefined;
   const kept = replaceField(body, SIZE, present) as KubernetesObject; // only the size differs
   return { body: kept, note: cannotShrink("it", present, wanted) };
 }
 
+/** Gives a claim its live size while it is not bound, because Kubernetes refuses to grow it until then. */
+export function deferClaimGrowth(
+  body: KubernetesObject,
+  live: KubernetesObject | undefined,
+): ReturnType<typeof keepClaimSize> {
+  if (!isClaim(body) || textAt(live, "status", "phase") !== "Pending") return undefined;
+  const [wanted, present] = [sizeOf(body), sizeOf(live)];
+  if (wanted === undefined || present === undefined || compareSizes(present, wanted) >= 0) return undefined;
+  const kept = replaceField(body, SIZE, present) as KubernetesObject; // only the size differs
+  return { body: kept, note: `it grows to ${wanted} once it is bound` };
+}
+
+function isClaim({ apiVersion, kind }: KubernetesObject): boolean {
+  return apiVersion === "v1" && kind === "PersistentVolumeClaim";
+}
+
 /** Whether the claim's volume has the wanted size or more. Until then, Kubernetes may accept a lower request, to end a failed growth. */
 export function hasCapacityFor(body: KubernetesObject, live: KubernetesObject): boolean {
-  if (body.apiVersion !== "v1" || body.kind !== "PersistentVolumeClaim") return false;
+  if (!isClaim(body)) return false;
   const [wanted, capacity] = [sizeOf(body), textAt(live, "status", "capacity", "storage")];
   return wanted !== undefined && capacity !== "" && compareSizes(wanted, capacity) <= 0;
 }

@@ -19,7 +19,7 @@ import { hasStatusCode } from "../live/verdict.ts";
 import type { Change } from "../model/change.ts";
 import { type Conflict, defaultPolicy } from "../model/conflicts.ts";
 import { describeProblem, type Target } from "../model/target.ts";
-import { keepClaimSize } from "../model/volume-growth.ts";
+import { deferClaimGrowth, keepClaimSize } from "../model/volume-growth.ts";
 import { type ExamineContext, examine } from "../plan/examine.ts";
 import { keepDataAdvice } from "../plan/examine-recreation.ts";
 import { describeOwnData } from "../plan/prune-rules.ts";
@@ -111,7 +111,8 @@ async function examineOwn(
   });
   const present = live.get(target.key);
   const isAdopted = present !== undefined && options.mayAdopt?.(present) === true;
-  const { body, note } = keepClaimSize(target.body, present) ?? { body: withLiveTemplateGuards(target.body, present) };
+  const resized = keepClaimSize(target.body, present) ?? deferClaimGrowth(target.body, present);
+  const { body, note } = resized ?? { body: withLiveTemplateGuards(target.body, present) };
   const wanted = { ...target, body: isAdopted ? withKeepMarkOf(present, body) : body };
   const change = await examine(wanted, present, entries.get(target.key), {
     ...state,
