@@ -19,5 +19,4 @@ async function buildPrograms() {
     run(process.execPath, ["scripts/testbed.mjs", "build", ...names], { cwd: root, stdio: ["ignore", "ignore", 2] });
   const code = await build();
   if (code !== 0) throw new SetupError("The real cluster cannot be built; the reason is above.", { exitCode: code });
-  await build("helm-controller", "source-controller"); // tests/cluster/flux-programs.ts judges a failure
 }

@@ -5,6 +5,7 @@
  */
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
+import { join } from "node:path";
 import { sumCounts } from "./counts.mjs";
 import { run } from "./run.mjs";
 import { runTestSteps, runVitest } from "./run-tests.mjs";
@@ -24,6 +25,10 @@ const suites = {
     ),
   cluster: runLongClusterFiles,
   conformance: () => runCommand("conformance/conformance", "--quick", "--jobs", "4"),
+  "drop-in": async () => {
+    await ensureInstalled(join(root, "tests", "drop-in", "peers"));
+    return runVitest(["--config", "vitest.e2e.config.ts", "tests/drop-in/project"]);
+  },
   image: () => runVitest(["--config", "vitest.e2e.config.ts", "tests/start/image"]),
   install: () => runVitest(["--config", "vitest.e2e.config.ts", "tests/start/install"]),
   kill: () => runVitest(["--config", "vitest.e2e.config.ts", "tests/start/kill.e2e"]),

@@ -258,7 +258,9 @@ describe("a project that is compiled", () => {
     await older[Symbol.asyncDispose]();
   });
 
-  describe.for(compilers)("by TypeScript $version", ({ version, name, modes: [usual, ...others], constructs }) => {
+  // CI takes the oldest and the newest compiler.
+  const chosen = compilers.filter((_, index) => process.env.SLIPWAY_LONG || [0, compilers.length - 1].includes(index));
+  describe.for(chosen)("by TypeScript $version", ({ version, name, modes: [usual, ...others], constructs }) => {
     const compile = async (settings: object, files: readonly string[]): Promise<string> => {
       const { path } = constructs === undefined ? latest : older;
       const deprecations = version === "6.0" ? { ignoreDeprecations: "6.0" } : {};
