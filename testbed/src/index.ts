@@ -4,7 +4,7 @@ export type { RealCluster, RealClusterOptions } from "./cluster.ts";
 export { kubectlRunner, startRealCluster } from "./cluster.ts";
 export { hasOnlyLoopback } from "./egress.ts";
 export { MachineLacksError, ModuleRefusedError, TestbedError } from "./errors.ts";
-export { ensureSlipwayImage, ensureWorkloadImages, images } from "./images/images.ts";
+export { ensureRelease, ensureSlipwayImage, ensureWorkloadImages, images } from "./images/images.ts";
 export { network } from "./node/network.ts";
 export type { RealNode } from "./node/node.ts";
 export { ensureNodePrograms } from "./node/node.ts";

@@ -15,7 +15,7 @@ export interface Image {
 }
 
 export const repository: string = join(import.meta.dirname, "..", "..", "..");
-const archives = join(repository, "node_modules", ".cache", "slipway-images");
+export const archives: string = join(repository, "node_modules", ".cache", "slipway-images");
 const recipes = join(repository, "testbed", "src", "images");
 
 /**

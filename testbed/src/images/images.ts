@@ -1,10 +1,10 @@
 import { lstatSync, readFileSync } from "node:fs";
-import { cp } from "node:fs/promises";
+import { cp, mkdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { ensureDebianTools, ensureKubernetes } from "../node/tools.ts";
 import { runProgram } from "../run-program.ts";
-import { ensureArchive, repository } from "./archive.ts";
-import { busyboxLayer, helmLayer, postgresLayer, slipwayLayer } from "./layers.ts";
+import { archives, ensureArchive, repository } from "./archive.ts";
+import { busyboxLayer, helmLayer, ledgerLayer, memcachedLayer, postgresLayer, slipwayLayer } from "./layers.ts";
 
 /** The images that the testbed makes from local files. */
 export const images = {
@@ -13,12 +13,23 @@ export const images = {
   web: "images.test/shop:1",
   /** The same, answering "v2". */
   nextWeb: "images.test/shop:2",
+  /** On port 8080, `/cgi-bin/write?TEXT` adds a row to the table `rows` at DATABASE_URL, and answers "v1". It ends at once on SIGTERM. */
+  ledger: "images.test/ledger:1",
+  /** The same, answering "v2". */
+  nextLedger: "images.test/ledger:2",
+  /** Stands in for the public image that the example chart names. */
+  memcached: "docker.io/library/memcached:1.6",
   /** Stands in for the public image that the example kinds name, with whichever version Debian has. */
   postgres: "docker.io/library/postgres:17",
   slipway: "images.test/slipway:1",
 } as const;
 
 const PATH = "PATH=/usr/local/bin:/usr/bin:/bin";
+const slipwayConfig = {
+  User: "1000:1000",
+  Env: [PATH, "NODE_ENV=production", "MALLOC_MMAP_THRESHOLD_=32768"],
+  Entrypoint: ["node", "/slipway/node_modules/slipway/packages/cli/dist/bin.js", "serve"],
+};
 
 /** Resolves to an archive of all images but Slipway's. Every node starts with them. */
 export async function ensureWorkloadImages(signal?: AbortSignal): Promise<string> {
@@ -30,11 +41,20 @@ export async function ensureWorkloadImages(signal?: AbortSignal): Promise<string
       const serve = `echo ${text} >/tmp/index.html; trap exit TERM; httpd -f -vv -p 8080 -h /tmp & wait`;
       return { User: "1000", Env: [PATH], Cmd: ["sh", "-c", serve] };
     };
+    const ledger = [...layers, await ledgerLayer(join(folder, "ledger"))];
+    const writing = (version: string) => {
+      const serve = "trap exit TERM; httpd -f -p 8080 -h /www & wait";
+      return { User: "1000", Env: [PATH, `VERSION=${version}`], Cmd: ["sh", "-c", serve] };
+    };
+    const memcached = [busybox, await memcachedLayer(join(folder, "memcached"), debian)];
     const postgres = { Env: [PATH, "PGDATA=/var/lib/postgresql/data"], Cmd: ["start-postgres"], StopSignal: "SIGINT" };
     return [
       { name: images.pause, layers: [busybox], config: { Entrypoint: ["/bin/sleep", "1000d"] } },
       { name: images.web, layers, config: answering("v1") },
       { name: images.nextWeb, layers, config: answering("v2") },
+      { name: images.ledger, layers: ledger, config: writing("v1") },
+      { name: images.nextLedger, layers: ledger, config: writing("v2") },
+      { name: images.memcached, layers: memcached, config: { User: "11211", Env: [PATH], Entrypoint: ["memcached"] } },
       { name: images.postgres, layers, config: postgres },
     ];
   });
@@ -55,13 +75,29 @@ export async function ensureSlipwayImage(signal?: AbortSignal): Promise<string> 
       await helmLayer(join(folder, "helm"), helm),
       await slipwayLayer(join(folder, "slipway"), sources, debian, signal),
     ];
-    const config = {
-      User: "1000:1000",
-      Env: [PATH, "NODE_ENV=production", "MALLOC_MMAP_THRESHOLD_=32768"],
-      Entrypoint: ["node", "/slipway/node_modules/slipway/packages/cli/dist/bin.js", "serve"],
-    };
-    return [{ name: images.slipway, layers, config }];
+    return [{ name: images.slipway, layers, config: slipwayConfig }];
   });
+}
+
+/** Builds an earlier commit. Resolves to its image, an archive of that image, and the folder of its installed package. */
+export async function ensureRelease(
+  commit: string,
+): Promise<Readonly<Record<"image" | "archive" | "installed", string>>> {
+  const debian = await ensureDebianTools();
+  const [image, project] = [`images.test/slipway:${commit}`, join(archives, commit)];
+  const archive = await ensureArchive(commit, [debian.root, process.version], async (folder) => {
+    const sources = join(folder, "sources");
+    await mkdir(sources);
+    await runProgram("git", ["archive", `--output=${sources}.tar`, commit], { cwd: repository });
+    await runProgram("tar", ["-xf", `${sources}.tar`], { cwd: sources });
+    const slipway = await slipwayLayer(join(folder, "slipway"), sources, debian, undefined);
+    await rm(project, { recursive: true, force: true });
+    await cp(join(slipway, "slipway"), project, { recursive: true, verbatimSymlinks: true });
+    return [
+      { name: image, layers: [await busyboxLayer(join(folder, "busybox"), debian), slipway], config: slipwayConfig },
+    ];
+  });
+  return { image, archive, installed: join(project, "node_modules/slipway") };
 }
 
 async function listWorkingTree(): Promise<string[]> {

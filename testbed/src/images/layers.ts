@@ -69,6 +69,29 @@ export async function postgresLayer(layer: string, debian: DebianTools): Promise
   return layer;
 }
 
+/** Debian's memcached. */
+export async function memcachedLayer(layer: string, debian: DebianTools): Promise<string> {
+  const program = join(layer, "usr/local/bin/memcached");
+  await cp(join(debian.root, "usr/bin/memcached"), program);
+  await copyLibraries(layer, [program], debian);
+  return layer;
+}
+
+/** Answers only once the row is committed. */
+const writeRow = `#!/bin/sh
+echo "insert into rows values (:'row')" | PGCONNECT_TIMEOUT=5 psql -q -v ON_ERROR_STOP=1 -v row="$QUERY_STRING" "$DATABASE_URL" ||
+  exec printf 'Status: 503\\r\\n\\r\\n'
+printf 'Content-Type: text/plain\\r\\n\\r\\n%s\\n' "$VERSION"
+`;
+
+/** The pages of a web server that writes rows. */
+export async function ledgerLayer(layer: string): Promise<string> {
+  await mkdir(join(layer, "www/cgi-bin"), { recursive: true });
+  await writeFile(join(layer, "www/index.html"), "ledger\n");
+  await writeFile(join(layer, "www/cgi-bin/write"), writeRow, { mode: 0o755 });
+  return layer;
+}
+
 /** A static helm of the version that the Dockerfile compiles. */
 export async function helmLayer(layer: string, helm: string): Promise<string> {
   await cp(helm, join(layer, "usr/local/bin/helm"), { dereference: true });

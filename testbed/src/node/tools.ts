@@ -23,6 +23,7 @@ const debianPackages = [
   "containernetworking-plugins",
   "iproute2",
   "iptables",
+  "memcached",
   "runc",
   "socat",
 ];
