@@ -30,7 +30,10 @@ export async function runTestSteps(steps) {
 /** Checks the types of sources and tests; counts as one. */
 export async function typeCheck() {
   const check = (project) => run(process.execPath, [tool("typescript/bin/tsc"), "-p", project], shown);
-  const code = (await check("tsconfig.test.json")) || (await check("packages/dashboard/src"));
+  const code =
+    (await check("tsconfig.test.json")) ||
+    (await check("packages/dashboard/src")) ||
+    (await check("tsconfig.examples.json"));
   if (code !== 0) process.stdout.write("\nThe type check has failed.\n\n");
   return { passed: code === 0 ? 1 : 0, failed: code === 0 ? 0 : 1, skipped: 0 };
 }

@@ -1,4 +1,4 @@
-import { mkdir, mkdtemp, readFile, rename, rm, writeFile } from "node:fs/promises";
+import { cp, mkdir, mkdtemp, readFile, rename, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { startTestCluster } from "@slipway/apiserver/testing";
@@ -6,7 +6,7 @@ import { main } from "@slipway/cli";
 import { connect } from "@slipway/deploy/node";
 import { kindDefinitionKind } from "@slipway/kinds/definitions";
 import { conditionOf, type KubeClient, textAt } from "@slipway/objects";
-import { afterEach, beforeEach, expect, test } from "vitest";
+import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import { startServing, streams } from "../support/dev-run.ts";
 
 let folder: string;
@@ -308,7 +308,9 @@ test("slipway controller sets a cluster up, and uninstalling keeps definitions a
   expect(await slipway("apply note.ts")).toMatchObject({ code: 1, stderr: remedy });
 });
 
-test("the example platform runs a Site, and never replaces a definition that the user has changed", async () => {
+test("the example platform runs a Site without helm, and never replaces a definition that the user has changed", async () => {
+  vi.stubEnv("PATH", "");
+  onTestFinished(() => void vi.unstubAllEnvs());
   const site = { group: "platform.example", version: "v1", kind: "Site", ...place("shop") };
   const webApps = {
     group: "kinds.slipway",
@@ -319,7 +321,9 @@ test("the example platform runs a Site, and never replaces a definition that the
   };
   {
     await using dev = await startDev();
-    expect(dev.stderr()).toBe("");
+    expect(dev.stderr()).toMatch(
+      /^ {2}not served: .*cache\.ts: Cache renders a Helm chart, and helm is not on the PATH.*\n$/,
+    );
     expect(dev.stdout()).toContain("Written in TypeScript: Database, Site, WebApp.");
     await using client = await open();
     const spec = { image: "shop:1", migrate: ["true"] };
@@ -328,9 +332,10 @@ test("the example platform runs a Site, and never replaces a definition that the
     expect((await slipway("explain site/shop")).stdout).toMatch(
       /Database\/shop-db.*StatefulSet\/shop-db.*Pod\/shop-db-0.*WebApp\/shop.*Pod\/shop-/s,
     );
-    const source = await readFile(join(import.meta.dirname, "../../examples/platform/kinds/web-app.ts"), "utf8");
-    await write("web-app.ts", source.replace("A stateless web server", "Mine"));
-    const applied = await slipway("apply web-app.ts");
+    await cp(join(import.meta.dirname, "../../examples/platform/kinds"), join(folder, "mine"), { recursive: true });
+    const source = await readFile(join(folder, "mine/web-app.ts"), "utf8");
+    await write("mine/web-app.ts", source.replace("A stateless web server", "Mine"));
+    const applied = await slipway("apply mine/web-app.ts");
     expect(applied.code, applied.all).toBe(0);
   }
   await using _dev = await startDev();

@@ -8,6 +8,7 @@ import { promisify } from "node:util";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { parse } from "yaml";
 import { type ControlPlaneProcess, startProcess } from "../support/control-plane-process.ts";
+import { findProgram } from "../support/find-program.ts";
 import { smallSpecs } from "../support/small-specs.ts";
 
 const repository = resolve(import.meta.dirname, "../..");
@@ -64,6 +65,7 @@ async function kindsOf(folder: string): Promise<ServedKind[]> {
   );
 }
 
+const hasHelm = findProgram("helm") === "helm";
 const kinds = await kindsOf(join(repository, "examples/platform/definitions"));
 const collection = (plural: string): string => `/apis/apps.cozystack.io/v1alpha1/namespaces/tenant-root/${plural}`;
 const releases = "/apis/helm.toolkit.fluxcd.io/v2/namespaces/tenant-root/helmreleases";
@@ -72,7 +74,7 @@ const nameOf = (plural: string): string => `${plural.slice(0, 12).replaceAll(/[^
 test("npm start in a fresh copy says where it is, and that 31 kinds are served", async () => {
   expect(kinds).toHaveLength(31);
   expect(controlPlane.output()).toContain("31 kinds in apps.cozystack.io/v1alpha1");
-  expect(controlPlane.output()).not.toContain("not served:");
+  expect(controlPlane.output()).not.toMatch(hasHelm ? /not served:/ : /not served:(?!.*helm is not on the PATH)/);
   expect((await stat(controlPlane.kubeconfig)).mode & 0o777).toBe(0o600);
 });
 
@@ -81,7 +83,9 @@ test("the namespaces and definitions are there, and nothing else", async () => {
     (await controlPlane.client.send("GET", path)).body.items.map(
       (item: { metadata: { name: string } }) => item.metadata.name,
     );
-  const examples = ["databases", "sites", "webapps"].map((plural) => `${plural}.platform.example`);
+  const examples = [...(hasHelm ? ["caches"] : []), "databases", "sites", "webapps"].map(
+    (plural) => `${plural}.platform.example`,
+  );
   await expect
     .poll(() => names("/apis/kinds.slipway/v1alpha1/kinddefinitions"), { timeout: 120_000 })
     .toEqual(examples);

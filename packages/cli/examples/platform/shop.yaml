@@ -3,5 +3,6 @@ kind: Site
 metadata:
   name: shop
 spec:
-  image: registry.example.com/shop:1.0
-  migrate: [npm, run, migrate]
+  image: nginxinc/nginx-unprivileged:1.29
+  migrate: [echo, There is nothing to migrate yet.]
+  restricted: true

@@ -17,9 +17,10 @@ import { printable } from "@slipway/kinds/operations";
 import { SlipwayError } from "@slipway/objects";
 import { Option } from "commander";
 import type { CliCommand } from "../command.ts";
-import { describeFirstSteps, describeServer, example } from "../dev/banner.ts";
+import { describeFirstSteps, describeServer } from "../dev/banner.ts";
 import { printKindEvent } from "../dev/print-kind-event.ts";
 import { addStorageFlags, readStorageFlags, type StorageFlags } from "../dev/storage-flags.ts";
+import { example } from "../example.ts";
 import { exitCodes } from "../exit-codes.ts";
 import {
   aborted,
@@ -56,7 +57,7 @@ export const devCommand: CliCommand = {
       .description("Run a control plane in this process, without a cluster. Ctrl-C stops it.")
       .argument(
         "[path]",
-        "a kind, or a folder of kind modules, ApplicationDefinitions and CRDs; modules reload on save (default: this folder if it has a kind module, or else an example platform)",
+        "a kind, or a folder of kind modules, ApplicationDefinitions and CRDs; modules reload on save (default: this folder or kinds/ if it has a kind module, or else an example platform)",
       )
       .option("--port <number>", "port on 127.0.0.1; 0 picks a free port", parsePort, 6443)
       .option(
@@ -107,7 +108,8 @@ export const devCommand: CliCommand = {
           if (path !== undefined && flags.definitions !== undefined)
             throw usage(`${path} already says what to load. Remove --${flags.definitions ? "" : "no-"}definitions.`);
           warnOfIgnored(paths, flags, host);
-          const definitions = path ?? flags.definitions ?? (findKindModules(host.cwd).length > 0 ? "." : undefined);
+          const hasModules = (folder: string): boolean => findKindModules(join(host.cwd, folder)).length > 0;
+          const definitions = path ?? flags.definitions ?? [".", "kinds"].find(hasModules);
           return dev(definitions === undefined ? flags : { ...flags, definitions }, host);
         }),
       );

@@ -1,13 +1,14 @@
 import { existsSync } from "node:fs";
 import { mkdir, readFile, writeFile } from "node:fs/promises";
-import { basename, join, resolve } from "node:path";
+import { basename, dirname, join, posix, resolve } from "node:path";
 import { kubernetesTypeFiles, writeTypes } from "@slipway/inputs/import";
 import { loadDescriptions } from "@slipway/objects/kubernetes";
+import { Option } from "commander";
 import type { CliCommand } from "../command.ts";
 import { exitCodes } from "../exit-codes.ts";
 import type { CliHost } from "../host.ts";
 import { type CompletedManifest, completeManifest } from "../init/manifest.ts";
-import { projectFiles } from "../init/project-files.ts";
+import { projectFiles, type Template, templates } from "../init/templates.ts";
 
 export const initCommand: CliCommand = {
   register(program, host, run) {
@@ -16,29 +17,39 @@ export const initCommand: CliCommand = {
       .description("Create a TypeScript project with a typed program and a test. Existing files are kept.")
       .argument("[folder]", "the project folder, created if missing", ".")
       .option("--kind", "start with a Kubernetes kind of your own instead of a program", false)
-      .action((folder: string, flags: { readonly kind: boolean }) =>
-        run(() => init(resolve(host.cwd, folder), flags.kind, host)),
-      );
+      .addOption(
+        new Option("--platform", "start with a platform of four kinds: WebApp, Database, Cache and Site").conflicts(
+          "kind",
+        ),
+      )
+      .action((folder: string, flags: { readonly kind: boolean; readonly platform?: boolean }) => {
+        const template = templates[flags.platform ? "platform" : flags.kind ? "kind" : "program"];
+        return run(() => init(resolve(host.cwd, folder), template, host));
+      });
   },
 };
 
-async function init(folder: string, isKind: boolean, host: CliHost): Promise<0> {
+async function init(folder: string, template: Template, host: CliHost): Promise<0> {
   const { stdout } = host;
   await mkdir(folder, { recursive: true });
-  const { core, command } = await writeManifest(folder, isKind, host);
-  for (const [file, text] of projectFiles(core, command, isKind))
+  const { core, command } = await writeManifest(folder, template, host);
+  const imports = posix.join(template.sources, "imports");
+  const types = kubernetesTypeFiles(await loadDescriptions(), core);
+  for (const [file, text] of projectFiles(core, command, template)) {
+    if (types.has(posix.relative(imports, file))) continue; // the example's own copy lacks the descriptions
     stdout.write((await writeNew(join(folder, file), text)) ? `${file}\n` : `${file} exists and is kept\n`);
-  await writeTypes(join(folder, "imports"), kubernetesTypeFiles(await loadDescriptions(), core));
-  stdout.write("imports/ (types for all built-in kinds)\n");
+  }
+  await writeTypes(join(folder, imports), types);
+  stdout.write(`${imports}/ (types for all built-in kinds)\n`);
   const manager = existsSync(join(folder, "pnpm-lock.yaml")) ? "pnpm" : "npm";
-  stdout.write(`\nNext, in the project folder: ${manager} install && ${manager} run ${isKind ? "render" : "synth"}\n`);
-  if (isKind) stdout.write("To run the kind without a cluster: node_modules/.bin/slipway dev\n");
+  stdout.write(`\nNext, in the project folder: ${manager} install && ${manager} run ${template.firstScript}\n`);
+  if (template.hint !== undefined) stdout.write(`${template.hint}\n`);
   return exitCodes.success;
 }
 
 async function writeManifest(
   folder: string,
-  isKind: boolean,
+  template: Template,
   { stdout }: CliHost,
 ): Promise<CompletedManifest["imports"]> {
   const path = join(folder, "package.json");
@@ -47,7 +58,7 @@ async function writeManifest(
     .replace(/[^a-z0-9-]+/g, "-");
   const isNew = !existsSync(path);
   const before = isNew ? JSON.stringify({ name, private: true, type: "module" }) : await readFile(path, "utf8");
-  const { text, added, imports } = await completeManifest(before, folder, isKind);
+  const { text, added, imports } = await completeManifest(before, folder, template);
   if (added.length > 0) await writeFile(path, text);
   if (isNew) stdout.write("package.json\n");
   else
@@ -58,6 +69,7 @@ async function writeManifest(
 }
 
 async function writeNew(path: string, text: string): Promise<boolean> {
+  await mkdir(dirname(path), { recursive: true });
   try {
     await writeFile(path, text, { flag: "wx" });
     return true;

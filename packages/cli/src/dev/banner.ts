@@ -1,17 +1,14 @@
 /** What `slipway dev` prints when it has started. */
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
-import { dirname, isAbsolute, join } from "node:path";
-import { fileURLToPath } from "node:url";
+import { basename, dirname, isAbsolute, join } from "node:path";
 import type { ControllerChoice, ControlPlane } from "@slipway/dev";
 import { isSourceFile, shortPath } from "@slipway/inputs";
 import { printable } from "@slipway/kinds/operations";
 import { type KubernetesObject, textAt } from "@slipway/objects";
 import { kubernetesKinds } from "@slipway/objects/kubernetes";
+import { example } from "../example.ts";
 import { counted } from "../output/diagnostics.ts";
 import type { StorageFlags } from "./storage-flags.ts";
-
-/** A platform that comes with this package. */
-export const example: string = fileURLToPath(new URL("../../examples/platform", import.meta.url));
 
 interface Surroundings extends ControllerChoice, StorageFlags {
   /** Whether the example platform is loaded. */
@@ -68,15 +65,15 @@ function describeControllers({ workloads, releases, chartCount }: Surroundings):
     : "Workloads are simulated: pods and releases become ready, but no container runs.";
 }
 
-/** Names a file with an instance that lies beside the user's modules. */
+/** Names a file with an instance that lies beside the user's modules, or in the working folder. */
 function firstOrder(definitions: readonly KubernetesObject[], { hasExample, modules, cwd }: Surroundings): string[] {
   if (hasExample || modules === undefined) return [];
   const folder = isSourceFile(modules) ? dirname(modules) : modules;
   const lines = definitions.map((each) => `kind: ${textAt(each, "spec", "kind")}`);
   try {
-    const file = readdirSync(folder)
-      .filter((name) => /^\w[\w.-]*\.ya?ml$/.test(name))
-      .map((name) => join(folder, name))
+    const file = [folder, cwd]
+      .flatMap((each) => readdirSync(each).map((name) => join(each, name)))
+      .filter((path) => /^\w[\w.-]*\.ya?ml$/.test(basename(path)))
       .find(
         (path) =>
           statSync(path).isFile() &&

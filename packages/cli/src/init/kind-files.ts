@@ -67,7 +67,7 @@ test("more than twenty replicas are refused", async () => {
 });
 `;
 
-/** A kind, an instance of it and a test, by file name. `core` and `command` are as in `projectFiles`. */
+/** A kind, an instance of it and a test, by file name. */
 export function kindFiles(core: string, command: string): [string, string][] {
   return [
     ["web-app.ts", importLine("{ defineKind }", core.replace(/core$/, "kinds")) + module],

@@ -1,12 +1,6 @@
 import { isJsonObject, type JsonObject, type JsonValue, SlipwayError } from "@slipway/objects";
 import { constructsVersion, ownPackages, sourceOf } from "./installation.ts";
-
-const scripts = { synth: "slipway synth main.ts", typecheck: "tsc", test: "node --test" };
-const kindScripts = {
-  ...scripts,
-  synth: "slipway synth web-app.ts",
-  render: "slipway kinds render web-app.ts shop.yaml",
-};
+import type { Template } from "./templates.ts";
 
 /** The versions that Slipway itself is tested with. */
 const tools = { "@types/node": "20.19.43", typescript: "7.0.2" };
@@ -29,7 +23,7 @@ export interface CompletedManifest {
  * Adds the scripts and dependencies that a project needs to the text of its package.json, and changes nothing else.
  * @throws {SlipwayError} `INVALID_JSON`.
  */
-export async function completeManifest(text: string, folder: string, isKind = false): Promise<CompletedManifest> {
+export async function completeManifest(text: string, folder: string, template: Template): Promise<CompletedManifest> {
   const manifest: Record<string, JsonValue | undefined> = { ...parseManifest(text, folder) };
   const field = (name: string): JsonObject => {
     const value = manifest[name];
@@ -37,14 +31,16 @@ export async function completeManifest(text: string, folder: string, isKind = fa
   };
   const has = (name: string): boolean => dependencyFields.some((each) => Object.hasOwn(field(each), name));
   const added: string[] = [];
-  const add = (place: string, name: string, value: string): void => {
+  const add = (place: string, name: string, value: JsonValue): void => {
     manifest[place] = { ...field(place), [name]: value };
     added.push(place === "scripts" ? `the ${name} script` : name);
   };
-  for (const [name, command] of Object.entries(isKind ? kindScripts : scripts))
+  for (const [name, command] of Object.entries(template.scripts))
     if ((field("scripts")[name] ?? placeholder) === placeholder) add("scripts", name, command);
+  if (template.environments !== undefined && !Object.hasOwn(field("slipway"), "environments"))
+    add("slipway", "environments", template.environments);
   if (!has("constructs")) add("dependencies", "constructs", constructsVersion());
-  if (isKind && !has("zod")) add("dependencies", "zod", zodVersion);
+  if (template.hasKinds && !has("zod")) add("dependencies", "zod", zodVersion);
   if (!has("slipway") && !(has("@slipway/cli") && has("@slipway/core"))) {
     for (const [name, installed] of ownPackages())
       if (!has(name)) add("dependencies", name, await sourceOf(name, installed, folder));

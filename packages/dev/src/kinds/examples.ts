@@ -1,10 +1,18 @@
 /** Tells example kinds that are still as `slipway dev` published them from those that the user has made their own. */
 import { hash } from "node:crypto";
-import { readFileSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
+import { dirname, join } from "node:path";
 import { customResourceDefinitions } from "@slipway/controller/kinds";
 import type { BuiltKind } from "@slipway/kinds/build";
 import { kindDefinitionKind } from "@slipway/kinds/definitions";
-import { formatJson, type KubeClient, type KubernetesObject, objectAt, sortMembers } from "@slipway/objects";
+import {
+  byCodeUnit,
+  formatJson,
+  type KubeClient,
+  type KubernetesObject,
+  objectAt,
+  sortMembers,
+} from "@slipway/objects";
 
 /** On a definition: hashes of the example's source and of the spec that was made from it. */
 const annotation = "slipway/example";
@@ -19,8 +27,15 @@ interface Example {
   readonly version: string;
 }
 
+/** What an example may have been built from: its module, and the files in the folders beside it. */
+export function sourcesOfExample(module: string): string[] {
+  const entries = readdirSync(dirname(module), { recursive: true, withFileTypes: true });
+  const shared = entries.filter((entry) => entry.isFile() && entry.parentPath !== dirname(module));
+  return [module, ...shared.map(({ parentPath, name }) => join(parentPath, name)).sort(byCodeUnit)];
+}
+
 function sourceHash({ module, version }: Example): string {
-  return shortHash(`${version} ${readFileSync(module, "utf8")}`);
+  return shortHash([version, ...sourcesOfExample(module).map((file) => readFileSync(file, "utf8"))].join(" "));
 }
 
 function specHash(definition: KubernetesObject): string {

@@ -9,7 +9,7 @@ import { buildModule, innermostFirst, publishKind, refuseUndeclared, whenServed 
 import { type JsonObject, type KubeClient, type KubernetesObject, SlipwayError, textAt } from "@slipway/objects";
 import { abortScope, followObjects } from "@slipway/objects/cluster";
 import { SourceWatcher } from "../source-watcher.ts";
-import { isExampleLoaded, markExample } from "./examples.ts";
+import { isExampleLoaded, markExample, sourcesOfExample } from "./examples.ts";
 
 export type KindEvent =
   /** A saved module was published again. */
@@ -95,7 +95,8 @@ export class KindReloader implements AsyncDisposable {
     this.#watcher.add(statSync(path).isDirectory() ? path : dirname(path));
     if (configFile !== undefined) this.#watcher.add(dirname(configFile));
     const [modules, present] = [findKindModules(path), await definitions()];
-    for (const module of modules) this.#modules.set(module, { files: [], isBroken: false });
+    for (const module of modules)
+      this.#remember(module, { files: version === undefined ? [] : sourcesOfExample(module), isBroken: false });
     await this.#load(
       modules.filter((module) => version === undefined || !isExampleLoaded({ module, version }, present)),
     );
@@ -172,6 +173,7 @@ export class KindReloader implements AsyncDisposable {
       const fact = `${basename(other)} defines ${metadata.name} too. Rename one of the kinds.`;
       throw new SlipwayError(`${basename(module)}: ${fact}`, { code: "INVALID_KIND" });
     }
+    if (spec.charts !== undefined) await requireHelm(module, spec.kind);
     const wasBroken = this.#modules.get(module)?.isBroken === true;
     this.#remember(module, { files: built.files, isBroken: false, name: metadata.name, configKeys: built.configKeys });
     const kind = version === undefined ? built : await markExample({ module, version }, built, client);
@@ -210,6 +212,15 @@ export class KindReloader implements AsyncDisposable {
     if (state === "stalled") onEvent({ type: "stalled", kind, reason, message });
     else if (this.#hasStarted) onEvent({ type: "ready", kind, message });
   }
+}
+
+/** A kind with a chart is not served without helm, because each of its instances would fail. */
+async function requireHelm(module: string, kind: string): Promise<void> {
+  const { findHelm } = await import("@slipway/kinds/helm");
+  await findHelm(process.env.PATH ?? "").catch((cause: Error) => {
+    const message = `${basename(module)}: ${kind} renders a Helm chart, and ${cause.message}`;
+    throw new SlipwayError(message, { code: "INVALID_KIND", cause });
+  });
 }
 
 /** Leaves out `rollout.minReadySeconds`, so that a save reaches all instances without a pause after each wave. */

@@ -1,65 +1,70 @@
-import { ApiObject } from "slipway/core";
-import { defineKind } from "slipway/kinds";
+/** A Database is one server. It is not replicated, it is down while its pod restarts, and its dumps stay in its namespace. */
+import { defineKind, hook } from "slipway/kinds";
 import * as z from "zod";
-
-const immutable = { "x-kubernetes-validations": [{ rule: "self == oldSelf", message: "cannot be changed" }] };
+import { StatefulSet } from "./imports/apps-v1.ts";
+import { CronJob, Job } from "./imports/batch-v1.ts";
+import { PersistentVolumeClaim, Secret, Service } from "./imports/core-v1.ts";
+import { dumpJob, lastDumpJob, restoreJob, serverPod } from "./postgres/pods.ts";
+import { databaseSpec } from "./specs/database.ts";
 
 export default defineKind({
   apiVersion: "platform.example/v1",
   kind: "Database",
-  catalog: { description: "One PostgreSQL server with a volume and a generated password.", category: "Databases" },
-  spec: z.object({
-    version: z.enum(["16", "17"]).meta(immutable).default("17").describe("The major version of PostgreSQL."),
-    gigabytes: z.int().min(1).max(1000).default(1).describe("The size of the volume. It can only grow."),
-  }),
-  status: z.object({ host: z.string().optional(), secret: z.string().optional() }),
-  columns: { Version: ".spec.version", Host: ".status.host" },
-  creates: ["secrets", "services", "statefulsets.apps"],
-  rules: [{ apiGroups: [""], resources: ["persistentvolumeclaims"], verbs: ["patch"] }],
+  catalog: { description: "One PostgreSQL server with scheduled dumps. It is not replicated.", category: "Databases" },
+  spec: databaseSpec,
+  config: z.object({ databaseMemory: z.string().default("256Mi") }),
+  status: z.object({ host: z.string(), secret: z.string(), dumps: z.string(), lastDump: z.string() }).partial(),
+  columns: { Version: ".spec.version", Host: ".status.host", Dumped: ".status.lastDump" },
+  creates: ["cronjobs.batch", "jobs.batch", "persistentvolumeclaims", "secrets", "services", "statefulsets.apps"],
+  rules: [{ apiGroups: [""], resources: ["pods"], verbs: ["delete"] }], // so that an undo replaces a broken pod
   credentials: ["credentials"],
-  render(chart, { name, namespace, spec, secret }) {
+  rollout: { minReadySeconds: 30 },
+  render(chart, { name, namespace, spec, config, secret, observed }) {
     const labels = { "app.kubernetes.io/name": "database", "app.kubernetes.io/instance": name };
     const metadata = { name, labels };
-    const host = `${name}.${namespace}.svc`;
-    // PostgreSQL reads the password only when it initialises its volume. Both outlive the instance.
-    const password = secret("password");
-    new ApiObject(chart, "credentials", {
-      apiVersion: "v1",
-      kind: "Secret",
-      metadata,
-      stringData: { PGPASSWORD: password, DATABASE_URL: `postgres://app:${password}@${host}:5432/app` },
+    const server = { name, image: `postgres:${spec.version}` };
+    const disk = (size: number) => ({
+      accessModes: ["ReadWriteOnce"],
+      resources: { requests: { storage: `${size}Gi` } },
     });
-    const container = {
-      name: "postgres",
-      image: `postgres:${spec.version}`,
-      ports: [{ name: "postgres", containerPort: 5432 }],
-      env: [
-        { name: "POSTGRES_USER", value: "app" },
-        { name: "POSTGRES_PASSWORD", valueFrom: { secretKeyRef: { name, key: "PGPASSWORD" } } },
-        { name: "PGDATA", value: "/data/postgres" },
-      ],
-      volumeMounts: [{ name: "data", mountPath: "/data" }],
-      readinessProbe: { exec: { command: ["pg_isready", "--host=127.0.0.1", "--username=app"] } },
-      resources: { requests: { cpu: "100m", memory: "256Mi" } },
-    };
-    const claim = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: `${spec.gigabytes}Gi` } } };
-    new ApiObject(chart, "server", {
-      apiVersion: "apps/v1",
-      kind: "StatefulSet",
-      metadata,
-      spec: {
-        serviceName: name,
-        selector: { matchLabels: labels },
-        template: { metadata: { labels }, spec: { containers: [container] } },
-        volumeClaimTemplates: [{ metadata: { name: "data" }, spec: claim }],
-      },
-    });
-    new ApiObject(chart, "service", {
-      apiVersion: "v1",
-      kind: "Service",
+
+    // The address has no namespace, so a copy that is restored into another one reaches its own server.
+    const password = secret(spec.passwordVersion === 1 ? "password" : `password-${spec.passwordVersion}`);
+    const stringData = { PGPASSWORD: password, DATABASE_URL: `postgres://app:${password}@${name}:5432/app` };
+    new Secret(chart, "credentials", { metadata, stringData });
+    new Service(chart, "service", {
       metadata,
       spec: { clusterIP: "None", selector: labels, ports: [{ name: "postgres", port: 5432 }] },
     });
-    return { host, secret: name };
+    new StatefulSet(chart, "server", {
+      metadata: { ...metadata, annotations: { "slipway/restart-on-config-change": "true" } },
+      spec: {
+        serviceName: name,
+        selector: { matchLabels: labels },
+        template: { metadata: { labels }, spec: serverPod(server, config.databaseMemory) },
+        volumeClaimTemplates: [{ metadata: { name: "data" }, spec: disk(spec.gigabytes) }],
+      },
+    });
+
+    // Like every claim, this one outlives the instance.
+    const { name: claim } = new PersistentVolumeClaim(chart, "dumps", {
+      metadata: { name: `${name}-dumps`, labels },
+      spec: disk(spec.dumps.gigabytes ?? spec.gigabytes),
+    });
+    const jobTemplate = { spec: dumpJob(server, claim, spec.dumps.keep) };
+    const schedule = new CronJob(chart, "schedule", {
+      metadata,
+      spec: { schedule: spec.dumps.schedule, timeZone: "Etc/UTC", concurrencyPolicy: "Forbid", jobTemplate },
+    });
+    hook(
+      new Job(chart, "last-dump", { metadata: { name: `${name}-last-dump` }, spec: lastDumpJob(server, claim) }),
+      "pre-delete",
+    );
+    if (spec.restore !== undefined) {
+      const job = restoreJob(server, spec.restore.claim, spec.restore.file);
+      hook(new Job(chart, "restore", { metadata: { name: `${name}-restore` }, spec: job }), "post-install");
+    }
+    const lastDump = observed(schedule)?.status?.lastSuccessfulTime;
+    return { host: `${name}.${namespace}.svc`, secret: name, dumps: claim, lastDump };
   },
 });

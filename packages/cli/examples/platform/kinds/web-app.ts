@@ -1,47 +1,96 @@
-import { ApiObject } from "slipway/core";
-import { defineKind } from "slipway/kinds";
+/** A WebApp keeps no files, and brings no ingress controller, certificate issuer, metrics server or NetworkPolicy. */
+import { defineKind, hook } from "slipway/kinds";
 import * as z from "zod";
+import { Deployment } from "./imports/apps-v1.ts";
+import { HorizontalPodAutoscaler } from "./imports/autoscaling-v2.ts";
+import { Job } from "./imports/batch-v1.ts";
+import { type Container, Service } from "./imports/core-v1.ts";
+import { Ingress } from "./imports/networking-v1.ts";
+import { PodDisruptionBudget } from "./imports/policy-v1.ts";
+import { containerOf } from "./lib/container.ts";
+import { webAppSpec } from "./specs/web-app.ts";
 
 export default defineKind({
   apiVersion: "platform.example/v1",
   kind: "WebApp",
-  catalog: { description: "A stateless web server behind a Service.", category: "Applications" },
-  spec: z.object({
-    image: z.string().describe("The container image to run."),
-    replicas: z.int().min(1).max(20).default(2),
-    port: z.int().min(1).max(65535).default(8080).describe("The port on which the container listens."),
-    envFrom: z.string().optional().describe("A Secret whose keys become environment variables."),
-  }),
+  catalog: { description: "A stateless web server behind a Service. It keeps no files.", category: "Applications" },
+  spec: webAppSpec,
+  config: z.object({ ingressClassName: z.string().optional(), clusterIssuer: z.string().optional() }),
   status: z.object({ url: z.string().optional() }),
   columns: { Image: ".spec.image", URL: ".status.url" },
-  creates: ["deployments.apps", "services"],
-  render(chart, { name, namespace, spec }) {
+  creates: [
+    "deployments.apps",
+    "horizontalpodautoscalers.autoscaling",
+    "ingresses.networking.k8s.io",
+    "jobs.batch",
+    "poddisruptionbudgets.policy",
+    "services",
+  ],
+  reads: ["configmaps", "secrets"], // so that a change of the tenant's own settings restarts the pods
+  rollout: { minReadySeconds: 30 },
+  render(chart, { name, namespace, spec, config: { ingressClassName, clusterIssuer } }) {
+    const { replicas, maxReplicas, readinessPath: path, host } = spec;
     const labels = { "app.kubernetes.io/name": "web-app", "app.kubernetes.io/instance": name };
-    const metadata = { name, labels };
-    const container = {
-      name: "web",
-      image: spec.image,
-      ports: [{ name: "http", containerPort: spec.port }],
-      envFrom: spec.envFrom === undefined ? undefined : [{ secretRef: { name: spec.envFrom } }],
-      readinessProbe: { tcpSocket: { port: "http" } },
-      resources: { requests: { cpu: "50m", memory: "64Mi" } },
+    const [metadata, selector, port] = [{ name, labels }, { matchLabels: labels }, "http"];
+    const web: Container = {
+      ...containerOf("web", spec),
+      ports: [{ name: port, containerPort: spec.port }],
+      readinessProbe: { ...(path ? { httpGet: { path, port } } : { tcpSocket: { port } }), periodSeconds: 3 },
+      // A pod that is being deleted gets requests until every proxy has heard of it, so it keeps serving for a while.
+      lifecycle: { preStop: { sleep: { seconds: 10 } } },
     };
-    new ApiObject(chart, "deployment", {
-      apiVersion: "apps/v1",
-      kind: "Deployment",
-      metadata,
+    const spread = {
+      topologyKey: "kubernetes.io/hostname",
+      maxSkew: 1,
+      whenUnsatisfiable: "ScheduleAnyway",
+      labelSelector: selector,
+    };
+    const { apiVersion, kind } = new Deployment(chart, "deployment", {
+      metadata: { ...metadata, annotations: { "slipway/restart-on-config-change": "true" } },
       spec: {
-        replicas: spec.replicas,
-        selector: { matchLabels: labels },
-        template: { metadata: { labels }, spec: { containers: [container] } },
+        replicas,
+        selector,
+        strategy: { rollingUpdate: { maxUnavailable: 0 } },
+        template: { metadata: { labels }, spec: { containers: [web], topologySpreadConstraints: [spread] } },
       },
     });
-    new ApiObject(chart, "service", {
-      apiVersion: "v1",
-      kind: "Service",
+    new Service(chart, "service", {
       metadata,
-      spec: { selector: labels, ports: [{ name: "http", port: 80, targetPort: "http" }] },
+      spec: { selector: labels, ports: [{ name: port, port: 80, targetPort: port }] },
     });
-    return { url: `http://${name}.${namespace}.svc` };
+    new PodDisruptionBudget(chart, "budget", {
+      metadata,
+      spec: { selector, maxUnavailable: 1, unhealthyPodEvictionPolicy: "AlwaysAllow" },
+    });
+    if (maxReplicas !== undefined) {
+      const range = { minReplicas: replicas, maxReplicas: Math.max(replicas, maxReplicas) };
+      new HorizontalPodAutoscaler(chart, "autoscaler", {
+        metadata,
+        spec: { scaleTargetRef: { apiVersion, kind, name }, ...range },
+      });
+    }
+    if (spec.smokeTest !== undefined) {
+      const env = [...(spec.env ?? []).filter((each) => each.name !== "URL"), { name: "URL", value: `http://${name}` }];
+      const containers = [{ ...containerOf("smoke-test", spec), command: spec.smokeTest, env }];
+      const job = {
+        backoffLimit: 2,
+        activeDeadlineSeconds: 300,
+        template: { spec: { restartPolicy: "Never", containers } },
+      };
+      hook(
+        new Job(chart, "smoke-test", { metadata: { name: `${name}-smoke` }, spec: job }),
+        "post-install",
+        "post-upgrade",
+      );
+    }
+    if (host === undefined) return { url: `http://${name}.${namespace}.svc` };
+    const paths = [{ path: "/", pathType: "Prefix", backend: { service: { name, port: { name: port } } } }];
+    const tls = clusterIssuer ? [{ hosts: [host], secretName: `${name}-tls` }] : undefined;
+    const ingress = new Ingress(chart, "ingress", {
+      metadata,
+      spec: { ingressClassName, tls, rules: [{ host, http: { paths } }] },
+    });
+    if (clusterIssuer) ingress.metadata.addAnnotation("cert-manager.io/cluster-issuer", clusterIssuer);
+    return { url: `${tls ? "https" : "http"}://${host}` };
   },
 });

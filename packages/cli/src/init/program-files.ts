@@ -1,5 +1,4 @@
 import { importLine } from "@slipway/inputs/import";
-import { kindFiles } from "./kind-files.ts";
 
 const main = `import { Deployment } from "./imports/apps-v1.ts";
 import { Namespace, Service } from "./imports/core-v1.ts";
@@ -48,28 +47,10 @@ test("the shop runs on more than one pod", () => {
 });
 `;
 
-const compilerOptions = {
-  target: "ES2023",
-  module: "nodenext",
-  types: ["node"],
-  strict: true,
-  noEmit: true,
-  allowImportingTsExtensions: true,
-  skipLibCheck: true,
-};
-
-/** `.slipway/` holds the keys and the kubeconfig of `slipway dev`. */
-const ignored = "node_modules/\ndist/\n.slipway/\n";
-
-/** The files of a new project, by name, except package.json. `core` and `command` name the library and the command's package. */
-export function projectFiles(core: string, command: string, isKind: boolean): ReadonlyMap<string, string> {
-  const program: [string, string][] = [
+/** A program and its test, by file name. */
+export function programFiles(core: string, command: string): [string, string][] {
+  return [
     ["main.ts", importLine("{ App, Chart }", core) + main],
     ["main.test.mjs", test(command)],
   ];
-  return new Map([
-    ...(isKind ? kindFiles(core, command) : program),
-    ["tsconfig.json", `${JSON.stringify({ compilerOptions, include: ["*.ts"] }, undefined, 2)}\n`],
-    [".gitignore", ignored],
-  ]);
 }

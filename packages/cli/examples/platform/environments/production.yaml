@@ -1,0 +1,5 @@
+# The config of the kinds in production. Each kind takes the keys that it declares.
+databaseMemory: 1Gi
+# Host names use the cluster's default IngressClass and plain HTTP, unless you name a class and a ClusterIssuer of cert-manager.
+# ingressClassName: traefik
+# clusterIssuer: letsencrypt

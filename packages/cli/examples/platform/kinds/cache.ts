@@ -1,0 +1,39 @@
+/** A Cache is not a store: a restart empties it. It has no password, so every pod that can reach it can read it. */
+import { JsonPatch } from "slipway/core";
+import { defineKind } from "slipway/kinds";
+import * as z from "zod";
+import { Memcached } from "./imports/memcached.ts";
+import { restricted } from "./lib/restricted.ts";
+import { cacheSpec } from "./specs/cache.ts";
+
+const memcacheUser = 11211;
+
+export default defineKind({
+  apiVersion: "platform.example/v1",
+  kind: "Cache",
+  catalog: {
+    description: "One memcached server. It has no password, and a restart empties it.",
+    category: "Databases",
+  },
+  spec: cacheSpec,
+  status: z.object({ address: z.string().optional() }),
+  columns: { Megabytes: ".spec.megabytes", Address: ".status.address" },
+  creates: ["services", "statefulsets.apps"],
+  rules: [{ apiGroups: [""], resources: ["pods"], verbs: ["delete"] }], // so that an undo replaces a broken pod
+  rollout: { minReadySeconds: 30 },
+  render(chart, { spec: { megabytes } }) {
+    const memcached = new Memcached(chart, "memcached", { values: { replicas: 1, memory: megabytes } });
+    // The chart has no values for these fields, so they are patched in.
+    const container = "/spec/template/spec/containers/0";
+    memcached
+      .find("StatefulSet")
+      .addJsonPatch(
+        JsonPatch.add(`${container}/securityContext`, restricted(memcacheUser)),
+        JsonPatch.add(`${container}/readinessProbe`, { tcpSocket: { port: 11211 }, periodSeconds: 3 }),
+        JsonPatch.add(`${container}/resources`, { requests: { cpu: "20m", memory: `${megabytes + 16}Mi` } }),
+      );
+    // The chart's Secret names the namespace, which would lead a restored copy to the original's server.
+    memcached.drop("Secret");
+    return { address: `${memcached.find("Service").name}:11211` };
+  },
+});

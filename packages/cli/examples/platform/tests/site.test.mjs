@@ -1,0 +1,19 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { render } from "./render.mjs";
+
+const shop = { image: "shop:1", migrate: ["./migrate"] };
+
+test("the migration and the server use the Site's own database", async () => {
+  const { child } = await render("site.ts", shop);
+  const { name } = child("Database").metadata;
+  assert.equal(child("WebApp").spec.envFrom, name);
+  assert.deepEqual(child("Job").spec.template.spec.containers[0].envFrom, [{ secretRef: { name } }]);
+  assert.equal(child("Cache"), undefined);
+});
+
+test("the server learns the address of a Cache", async () => {
+  const { child } = await render("site.ts", { ...shop, cache: {} });
+  const value = `${child("Cache").metadata.name}:11211`;
+  assert.deepEqual(child("WebApp").spec.env, [{ name: "CACHE_ADDRESS", value }]);
+});

@@ -1,0 +1,26 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { render } from "./render.mjs";
+
+const image = "shop:1";
+
+test("a release keeps every pod serving until its successor does", async () => {
+  const { child } = await render("web-app.ts", { image });
+  const { strategy, template } = child("Deployment").spec;
+  assert.equal(strategy.rollingUpdate.maxUnavailable, 0);
+  assert.ok(template.spec.containers[0].lifecycle.preStop.sleep.seconds > 0);
+});
+
+test("restricted covers the smoke test as well as the server", async () => {
+  const { child } = await render("web-app.ts", { image, restricted: true, smokeTest: ["./check"] });
+  for (const kind of ["Deployment", "Job"]) {
+    assert.equal(child(kind).spec.template.spec.containers[0].securityContext.runAsNonRoot, true);
+  }
+});
+
+test("a host name gets a certificate where the environment names an issuer", async () => {
+  const config = { clusterIssuer: "letsencrypt" };
+  const { child, status } = await render("web-app.ts", { image, host: "shop.example.com" }, { config });
+  assert.deepEqual(child("Ingress").spec.tls[0].hosts, ["shop.example.com"]);
+  assert.equal(status.url, "https://shop.example.com");
+});

@@ -1,0 +1,82 @@
+/** The projects that `slipway init` can write. */
+import { posix } from "node:path";
+import type { JsonObject } from "@slipway/objects";
+import { kindFiles } from "./kind-files.ts";
+import { platformFiles } from "./platform-files.ts";
+import { programFiles } from "./program-files.ts";
+
+export interface Template {
+  /** `core` and `command` are the project's names for the core library and for the command's package. */
+  files(core: string, command: string): [string, string][];
+  /** The folder of the TypeScript sources. */
+  readonly sources: string;
+  readonly hasKinds: boolean;
+  readonly scripts: Readonly<Record<string, string>>;
+  /** The script that the user should run first. */
+  readonly firstScript: string;
+  /** A line on what to do after that. @default none */
+  readonly hint?: string;
+  /** @default none */
+  readonly environments?: JsonObject;
+}
+
+const checks = { typecheck: "tsc", test: "node --test" };
+
+export const templates: Readonly<Record<"program" | "kind" | "platform", Template>> = {
+  program: {
+    files: programFiles,
+    sources: ".",
+    hasKinds: false,
+    scripts: { synth: "slipway synth main.ts", ...checks },
+    firstScript: "synth",
+  },
+  kind: {
+    files: kindFiles,
+    sources: ".",
+    hasKinds: true,
+    scripts: { synth: "slipway synth web-app.ts", ...checks, render: "slipway kinds render web-app.ts shop.yaml" },
+    firstScript: "render",
+    hint: "To run the kind without a cluster: node_modules/.bin/slipway dev",
+  },
+  platform: {
+    files: platformFiles,
+    sources: "kinds",
+    hasKinds: true,
+    scripts: {
+      start: "slipway dev",
+      import: "slipway import kinds charts/memcached --output kinds/imports",
+      ...checks,
+    },
+    firstScript: "start",
+    hint: "README.md leads from there to a Site in your cluster.",
+    environments: Object.fromEntries(
+      ["staging", "production"].map((name) => [
+        name,
+        { context: name, set: "platform", config: `environments/${name}.yaml` },
+      ]),
+    ),
+  },
+};
+
+const compilerOptions = {
+  target: "ES2023",
+  module: "nodenext",
+  types: ["node"],
+  strict: true,
+  noEmit: true,
+  allowImportingTsExtensions: true,
+  skipLibCheck: true,
+};
+
+/** `.slipway/` holds the keys and the kubeconfig of `slipway dev`. */
+const ignored = "node_modules/\ndist/\n.slipway/\n";
+
+/** The files of a new project, by name, except package.json and the types of the built-in kinds. */
+export function projectFiles(core: string, command: string, template: Template): ReadonlyMap<string, string> {
+  const include = [posix.join(template.sources, "*.ts")];
+  return new Map([
+    ...template.files(core, command),
+    ["tsconfig.json", `${JSON.stringify({ compilerOptions, include }, undefined, 2)}\n`],
+    [".gitignore", ignored],
+  ]);
+}

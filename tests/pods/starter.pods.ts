@@ -1,0 +1,125 @@
+import { chmodSync, readFileSync } from "node:fs";
+import { delimiter, dirname, join, resolve } from "node:path";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { ensurePrograms, images } from "../../testbed/src/index.ts";
+import { blocksOf, runBlock } from "../support/guide-blocks.ts";
+import { kindFolder } from "../support/kind-folder.ts";
+import { namedContext, openCluster, type PodCluster } from "./cluster.ts";
+
+const folder = kindFolder();
+const bin = resolve(import.meta.dirname, "../../packages/cli/dist/bin.js");
+const slowly = { interval: 2_000, timeout: 300_000 };
+let cluster: PodCluster;
+
+const kubectl = (...args: string[]) => cluster.run(["--namespace=shop", ...args]);
+const wait = (condition: string, object: string) =>
+  kubectl("wait", `--for=condition=${condition}`, "--timeout=300s", object);
+const sql = async (name: string, text: string) =>
+  (await kubectl("exec", `${name}-0`, "--", "psql", "-U", "app", "-Atc", text)).trim();
+const patch = (object: string, change: object) =>
+  kubectl("patch", object, "--type=merge", "-p", JSON.stringify(change));
+
+async function order(name: string, spec: object = {}, condition = "Ready") {
+  const database = { apiVersion: "platform.example/v1", kind: "Database", metadata: { name, namespace: "shop" }, spec };
+  await cluster.run(["apply", "-f", "-"], { input: JSON.stringify(database) });
+  await wait(condition, `database/${name}`);
+}
+
+async function remove(name: string) {
+  await kubectl("delete", "--timeout=300s", `database/${name}`);
+  await kubectl("wait", "--for=delete", "--timeout=300s", `pod/${name}-0`);
+}
+
+/** Makes a dump, and returns the names of all. */
+async function dump(name: string) {
+  await kubectl("create", "job", `--from=cronjob/${name}`, `${name}-now`);
+  await wait("Complete", `job/${name}-now`);
+  const log = await kubectl("logs", `job/${name}-now`);
+  await kubectl("delete", `job/${name}-now`);
+  return log.match(/\S+\.dump$/gm) ?? [];
+}
+
+// The README uses fixed names, which it could not leave clean in somebody's own cluster.
+describe.skipIf(namedContext)("the project of init --platform", () => {
+  afterAll(() => cluster?.[Symbol.asyncDispose]());
+  /** Follows the README from the cluster on. The testbed's images stand in for those that it builds and pulls. */
+  beforeAll(async () => {
+    cluster = await openCluster();
+    const slipway = folder.write("bin/slipway", `#!/bin/sh\nexec '${process.execPath}' '${bin}' "$@"\n`);
+    chmodSync(slipway, 0o755);
+    const path = [...[slipway, (await ensurePrograms(["kubectl"])).kubectl].map(dirname), process.env.PATH].join(
+      delimiter,
+    );
+    const run = async (text: string) => {
+      const { isRefused, output } = await runBlock(text, folder.path, path);
+      expect(isRefused, text + output).toBe(false);
+    };
+    await run(
+      `export KUBECONFIG='${cluster.kubeconfig}'; slipway init --platform; sed -i 's|image: .*|image: ${images.web}|' shop.yaml`,
+    );
+    for (const { text } of blocksOf(readFileSync(join(folder.path, "README.md"), "utf8")).slice(1)) {
+      await run(text.replace(/^docker .*/m, `IMAGE=${images.slipway}`));
+    }
+  });
+
+  test.concurrent("the README's Site answers, and follows a changed setting and an emptied password", async ({
+    expect,
+  }) => {
+    const inPod = (script: string) => kubectl("exec", "deployment/shop", "--", "sh", "-c", script);
+    expect(await inPod("wget -qO- http://shop")).toBe("v1\n");
+    await kubectl("create", "configmap", "settings", "--from-literal=color=red");
+    const env = [{ name: "COLOR", valueFrom: { configMapKeyRef: { name: "settings", key: "color" } } }];
+    await patch("site/shop", { spec: { env, host: "shop.example.com", maxReplicas: 3 } });
+    await wait("Ready", "site/shop");
+    await patch("configmap/settings", { data: { color: "blue" } });
+    await expect.poll(() => inPod("echo $COLOR"), slowly).toBe("blue\n");
+
+    const former = await inPod("echo $PGPASSWORD");
+    const generated = (await kubectl("get", "secrets", "-l", "slipway/secrets-of", "-oname")).match(/.*shop-db.*/)?.[0];
+    await patch(generated ?? "", { data: { password: "" } });
+    const logIn = `[ "$PGPASSWORD" != ${former.trim()} ] && psql "$DATABASE_URL" -Atc 'select 1'`;
+    await expect.poll(() => inPod(logIn), slowly).toBe("1\n");
+  });
+
+  test.concurrent("a last dump has every row of a client that never stops, and no later dump removes it", async ({
+    expect,
+  }) => {
+    await order("busy");
+    await sql("busy", "create table rows (n serial)");
+    const url = atob(await kubectl("get", "secret/busy", "-ojsonpath={.data.DATABASE_URL}")).replace(
+      "@busy",
+      "@busy.shop",
+    );
+    const write = `while :; do printf '%s\\n' 'insert into rows default values returning n \\watch 0.05' | psql -Atq ${url}; sleep 1; done`;
+    await cluster.run(["run", "writer", `--image=${images.web}`, "--", "sh", "-c", write]);
+    await expect.poll(() => sql("busy", "select count(*) > 0 from rows"), slowly).toBe("t");
+    await dump("busy");
+    await remove("busy");
+    const last = Number((await cluster.run(["logs", "writer"])).match(/^\d+$/gm)?.at(-1));
+    await cluster.run(["delete", "pod/writer", "--grace-period=1"]);
+    await kubectl("delete", "pvc/data-busy-0");
+
+    await order("busy", { restore: { claim: "busy-dumps" }, dumps: { keep: 1 } });
+    expect(Number(await sql("busy", "select max(n) from rows"))).toBeGreaterThanOrEqual(last);
+    const [first, second] = [await dump("busy"), await dump("busy")];
+    expect(first.map((file) => file.replace(/.*-/, ""))).toEqual(["scheduled.dump", "last.dump", "scheduled.dump"]);
+    expect(second.map((file) => first.some((each) => each === file))).toEqual([true, true, false]);
+  });
+
+  test.concurrent("a restore overwrites no disk that has outlived its instance", async ({ expect }) => {
+    await order("kept");
+    expect(await dump("kept")).toEqual([]);
+    await sql("kept", "create table rows as select 1 as n");
+    const [file] = await dump("kept");
+    await sql("kept", "insert into rows values (2)");
+    await remove("kept");
+    await order("kept", { restore: { claim: "kept-dumps" } });
+    await remove("kept");
+    await order("kept", { restore: { claim: "kept-dumps", file } }, "Stalled");
+    expect(await kubectl("logs", "job/kept-restore")).toContain("already has tables");
+    await order("kept");
+    expect(await sql("kept", "select count(*) from rows")).toBe("2");
+    await order("earlier", { restore: { claim: "kept-dumps", file } });
+    expect(await sql("earlier", "select count(*) from rows")).toBe("1");
+  });
+});
