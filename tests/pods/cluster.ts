@@ -7,6 +7,7 @@ import {
   ensureWorkloadImages,
   kubectlRunner,
   type RealCluster,
+  type RealNode,
   runProgram,
   startRealCluster,
 } from "../../testbed/src/index.ts";
@@ -18,8 +19,12 @@ export const namedContext = process.env.SLIPWAY_PODS_CONTEXT || undefined;
 export type PodCluster = Pick<RealCluster, "kubeconfig" | "run"> & AsyncDisposable;
 
 /** A cluster that runs pods and has the testbed's images: that of the named context, or a new one. */
-export async function openCluster(): Promise<PodCluster> {
-  if (namedContext !== undefined) return openContext(namedContext);
+export function openCluster(): Promise<PodCluster> {
+  return namedContext === undefined ? openNode() : openContext(namedContext);
+}
+
+/** A new node of the testbed, with Slipway's image. */
+export async function openNode(): Promise<RealCluster & { node: RealNode }> {
   const image = await ensureSlipwayImage();
   const cluster = await startRealCluster({ pods: true });
   await cluster.node.loadImages(image);

@@ -1,15 +1,15 @@
 import { chmodSync, readFileSync } from "node:fs";
 import { delimiter, dirname, join, resolve } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { ensurePrograms, images } from "../../testbed/src/index.ts";
+import { images, type RealCluster, type RealNode } from "../../testbed/src/index.ts";
 import { blocksOf, runBlock } from "../support/guide-blocks.ts";
 import { kindFolder } from "../support/kind-folder.ts";
-import { namedContext, openCluster, type PodCluster } from "./cluster.ts";
+import { namedContext, openNode } from "./cluster.ts";
 
 const folder = kindFolder();
 const bin = resolve(import.meta.dirname, "../../packages/cli/dist/bin.js");
 const slowly = { interval: 2_000, timeout: 300_000 };
-let cluster: PodCluster;
+let cluster: RealCluster & { node: RealNode };
 
 const kubectl = (...args: string[]) => cluster.run(["--namespace=shop", ...args]);
 const wait = (condition: string, object: string) =>
@@ -44,12 +44,10 @@ describe.skipIf(namedContext)("the project of init --platform", () => {
   afterAll(() => cluster?.[Symbol.asyncDispose]());
   /** Follows the README from the cluster on. The testbed's images stand in for those that it builds and pulls. */
   beforeAll(async () => {
-    cluster = await openCluster();
+    cluster = await openNode();
     const slipway = folder.write("bin/slipway", `#!/bin/sh\nexec '${process.execPath}' '${bin}' "$@"\n`);
     chmodSync(slipway, 0o755);
-    const path = [...[slipway, (await ensurePrograms(["kubectl"])).kubectl].map(dirname), process.env.PATH].join(
-      delimiter,
-    );
+    const path = [...[slipway, cluster.kubectl].map(dirname), process.env.PATH].join(delimiter);
     const run = async (text: string) => {
       const { isRefused, output } = await runBlock(text, folder.path, path);
       expect(isRefused, text + output).toBe(false);
@@ -110,6 +108,8 @@ describe.skipIf(namedContext)("the project of init --platform", () => {
     await order("kept");
     expect(await dump("kept")).toEqual([]);
     await sql("kept", "create table rows as select 1 as n");
+    await sql("kept", "create role web; grant select on rows to web; create policy own on rows to web using (true)");
+    await sql("kept", "alter database app set timezone = 'Asia/Tokyo'");
     const [file] = await dump("kept");
     await sql("kept", "insert into rows values (2)");
     await remove("kept");
@@ -121,5 +121,45 @@ describe.skipIf(namedContext)("the project of init --platform", () => {
     expect(await sql("kept", "select count(*) from rows")).toBe("2");
     await order("earlier", { restore: { claim: "kept-dumps", file } });
     expect(await sql("earlier", "select count(*) from rows")).toBe("1");
+    const settings = "select current_setting('timezone'), has_table_privilege('web', 'rows', 'select')";
+    expect(await sql("earlier", settings)).toBe("Asia/Tokyo|t");
+  });
+
+  test.concurrent("on a full claim, older dumps make room, and the newest stays", async ({ expect }) => {
+    await order("full");
+    const volume = await kubectl("get", "pvc/full-dumps", "-ojsonpath={.spec.volumeName}");
+    const path = await kubectl("get", `pv/${volume}`, "-ojsonpath={.spec.hostPath.path}");
+    await cluster.node.run(["mount", "-t", "tmpfs", "-o", "size=5m", "tmpfs", path]);
+    const twoMegabytes = "select md5(random()::text) from generate_series(1, 100000)";
+    await sql("full", `create table rows as ${twoMegabytes}`);
+    await dump("full");
+    const [[, second], third] = [await dump("full"), await dump("full")];
+    expect(third).toEqual([second, expect.any(String)]);
+    await sql("full", `insert into rows ${twoMegabytes}`);
+    await kubectl("create", "job", "--from=cronjob/full", "too-large");
+    await expect.poll(() => kubectl("logs", "job/too-large"), slowly).toContain("Raise dumps.gigabytes");
+    expect((await cluster.node.run(["ls", path])).match(/\S+\.dump$/gm)).toEqual([third[1]]);
+  });
+
+  test("a Site that is restored into another namespace, children first, writes to its own database", async () => {
+    const inDrill = (...args: string[]) => cluster.run(["--namespace=drill", ...args]);
+    const restore = async (...objects: string[]) => {
+      for (const { metadata, status, ...rest } of JSON.parse(await kubectl("get", ...objects, "-ojson")).items) {
+        const { name, labels, annotations } = metadata;
+        const input = JSON.stringify({ ...rest, metadata: { name, labels, annotations, namespace: "drill" } });
+        await cluster.run(["create", "-f", "-"], { input });
+      }
+    };
+    await cluster.run(["create", "namespace", "drill"]);
+    await restore("secrets");
+    await restore("configmap/settings", "statefulset/shop-db", "deployment/shop");
+    await inDrill("rollout", "status", "deployment/shop");
+    const write = () =>
+      inDrill("exec", "deployment/shop", "--", "sh", "-c", 'psql "$DATABASE_URL" -c "create table drill ()"');
+    await expect(write()).rejects.toThrow("could not translate host name");
+    await restore("database/shop-db", "webapp/shop", "site/shop");
+    await inDrill("wait", "--for=condition=Ready", "--timeout=300s", "site/shop");
+    await expect.poll(write, slowly).toContain("CREATE TABLE");
+    expect(await sql("shop-db", "select to_regclass('drill')")).toBe("");
   });
 });

@@ -2,9 +2,9 @@
 import { readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { expect, test } from "vitest";
-import { ensureRelease, ensureSlipwayImage, images, runProgram, startRealCluster } from "../../testbed/src/index.ts";
+import { ensureRelease, images, runProgram } from "../../testbed/src/index.ts";
 import { kindFolder } from "../support/kind-folder.ts";
-import { namedContext } from "./cluster.ts";
+import { namedContext, openNode } from "./cluster.ts";
 import { isServed, LedgerSite } from "./ledger-site.ts";
 
 const folder = kindFolder();
@@ -13,9 +13,9 @@ const smokeTest = ["sh", "-c", 'timeout 20 wget -qO- "$URL" | grep ledger'];
 
 // The test replaces the controller and uses fixed names, which it could not do in somebody's own cluster.
 test.skipIf(namedContext)("a year loses no row, and no request during a release", { timeout: 3_600_000 }, async () => {
-  const [release, image] = await Promise.all([ensureRelease("c7191abe"), ensureSlipwayImage()]);
-  await using cluster = await startRealCluster({ pods: true });
-  for (const archive of [release.archive, image]) await cluster.node.loadImages(archive);
+  const release = await ensureRelease("c7191abe");
+  await using cluster = await openNode();
+  await cluster.node.loadImages(release.archive);
   const commandOf =
     (root: string) =>
     (...args: string[]) =>
@@ -24,7 +24,7 @@ test.skipIf(namedContext)("a year loses no row, and no request during a release"
         env: { KUBECONFIG: cluster.kubeconfig, NO_COLOR: "1" },
       });
   const [earlier, slipway] = [commandOf(release.installed), commandOf(repository)];
-  const publish = () => slipway("apply", "kinds", "--set=platform", "--yes", "--timeout=900");
+  const publish = () => slipway("apply", "kinds", "--env=staging", "--yes", "--timeout=900");
   const revise = (file: string, from: string, to: string) => {
     const source = readFileSync(join(folder.path, file), "utf8");
     expect(source).toContain(from);
@@ -94,6 +94,8 @@ test.skipIf(namedContext)("a year loses no row, and no request during a release"
   expect(await pods()).toEqual(firstPods);
 
   await slipway("init", "--platform");
+  const context = (await cluster.run(["config", "current-context"])).trim();
+  revise("package.json", '"context": "staging"', `"context": "${context}"`);
   await step("The starter's kinds replace the earlier example", sites, publish);
 
   await step("Each tenant releases, and turns on `restricted` and a smoke test; one adds a Cache", [], () =>
@@ -129,7 +131,7 @@ test.skipIf(namedContext)("a year loses no row, and no request during a release"
   await step("It ships a revision whose pods crash, and undoes it", [], async () => {
     await expect(publish()).rejects.toThrow("slipway kinds undo");
     expect((await templates()).filter((template) => template.includes('["false"]'))).toHaveLength(1);
-    await slipway("kinds", "undo", "WebApp");
+    await slipway("kinds", "undo", "WebApp", "--env=staging");
   });
   expect(await templates()).toEqual(good);
 
@@ -145,6 +147,7 @@ test.skipIf(namedContext)("a year loses no row, and no request during a release"
     sites.push(copy);
   });
   expect(inherited).toEqual(expect.arrayContaining(beforeDump));
+  expect(await a.rows()).toEqual(expect.arrayContaining(inherited));
 
   await step("One is deleted with its disk, and brought back from its last dump", [b], async () => {
     await b.kubectl("delete", "site/shop", "--timeout=300s");

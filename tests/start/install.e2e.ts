@@ -77,7 +77,9 @@ test("the project of init --platform passes its checks, has current imports, and
   await ensurePacked();
   const project = await user.folder("platform");
   await user.run(`npm init -y && npm install ${tarball} && npx slipway init --platform && npm install`, project);
-  expect(await user.run("npm run typecheck && npm test", project)).toContain("tests 9");
+  expect(await user.run("npm run typecheck && npm test", project)).toContain(
+    findProgram("helm") ? "pass 10" : "pass 9",
+  );
   const importAgain = findProgram("helm") ? "npm run import" : "npx slipway import kinds -o kinds/imports";
   await user.run(`cp -R kinds/imports ~/shipped && ${importAgain} && diff -r kinds/imports ~/shipped`, project);
   await user.run("npx slipway check kinds --env production", project);
@@ -167,43 +169,39 @@ async function buildImage(name: string, copy: string, dockerfile: string) {
   return { image, inImage };
 }
 
-// CI runs an image that is made by the same steps, on real pods.
-test.runIf(isLong)(
-  "the Dockerfile builds an image whose server and controller start, from a clone and from the package",
-  async () => {
-    const fromClone = await buildImage(
-      "first",
-      `git -C ${user.clone} archive HEAD | tar -x`,
-      read(repository, "Dockerfile"),
-    );
-    const installedPackage = join(fromClone.image, "slipway/node_modules/slipway");
-    const dockerfile = read(installedPackage, "Dockerfile");
-    const { image, inImage } = await buildImage("image", `cp -R ${installedPackage}/. .`, dockerfile);
-    await user.run(`diff -r ${fromClone.image} ${image}`, image);
-    const locked = JSON.parse(read(repository, "package-lock.json")).packages;
-    const { packages } = JSON.parse(read(image, "slipway/node_modules/.package-lock.json"));
-    expect(packages).toHaveProperty(["node_modules/constructs"]);
-    expect(packages).not.toHaveProperty(["node_modules/vitest"]);
-    for (const path of Object.keys(packages)) expect(packages[path].version, path).toBe(locked[path].version);
+test("the Dockerfile builds an image whose server and controller start, from a clone and from the package", async () => {
+  const fromClone = await buildImage(
+    "first",
+    `git -C ${user.clone} archive HEAD | tar -x`,
+    read(repository, "Dockerfile"),
+  );
+  const installedPackage = join(fromClone.image, "slipway/node_modules/slipway");
+  const dockerfile = read(installedPackage, "Dockerfile");
+  const { image, inImage } = await buildImage("image", `cp -R ${installedPackage}/. .`, dockerfile);
+  await user.run(`diff -r ${fromClone.image} ${image}`, image);
+  const locked = JSON.parse(read(repository, "package-lock.json")).packages;
+  const { packages } = JSON.parse(read(image, "slipway/node_modules/.package-lock.json"));
+  expect(packages).toHaveProperty(["node_modules/constructs"]);
+  expect(packages).not.toHaveProperty(["node_modules/vitest"]);
+  for (const path of Object.keys(packages)) expect(packages[path].version, path).toBe(locked[path].version);
 
-    const [node, bin, ...args] = JSON.parse(inImage(/^ENTRYPOINT (.*)$/m.exec(dockerfile)?.[1] ?? ""));
-    await user.start(`${node} ${bin} dev --port 0`, image, devIsReady);
-    const flags = "--kubeconfig .slipway/kubeconfig --bind-address 127.0.0.1 --secure-port 0 --cert-dir certificates";
-    const command = `${node} ${bin} ${args.join(" ")} ${flags} --authentication-skip-lookup`;
-    const [url] = await user.start(command, image, /https:\/\/127\.0\.0\.1:\d+(?=\D)/);
-    const client = await HttpsClient.fromKubeconfig(join(image, ".slipway/kubeconfig"), url);
-    await expect.poll(async () => (await client.send("GET", "/readyz")).status, { timeout: 60_000 }).toBe(200);
-    client.close();
+  const [node, bin, ...args] = JSON.parse(inImage(/^ENTRYPOINT (.*)$/m.exec(dockerfile)?.[1] ?? ""));
+  await user.start(`${node} ${bin} dev --port 0`, image, devIsReady);
+  const flags = "--kubeconfig .slipway/kubeconfig --bind-address 127.0.0.1 --secure-port 0 --cert-dir certificates";
+  const command = `${node} ${bin} ${args.join(" ")} ${flags} --authentication-skip-lookup`;
+  const [url] = await user.start(command, image, /https:\/\/127\.0\.0\.1:\d+(?=\D)/);
+  const client = await HttpsClient.fromKubeconfig(join(image, ".slipway/kubeconfig"), url);
+  await expect.poll(async () => (await client.send("GET", "/readyz")).status, { timeout: 60_000 }).toBe(200);
+  client.close();
 
-    const manifests = await user.run(`${node} ${bin} install --kinds --image slipway --export`, image);
-    const installed = [...(/command:\n((?: +- .*\n)+)/.exec(manifests)?.[1] ?? "").matchAll(/- (.*)/g)].map(
-      ([, word]) => word,
-    );
-    const controller = `${inImage(installed.join(" "))} --kubeconfig .slipway/kubeconfig --port 0`;
-    const [probes] = await user.start(controller, image, /http:\/\/127\.0\.0\.1:\d+(?=\D)/);
-    await expect.poll(async () => (await fetch(`${probes}/readyz`)).status).toBe(200);
-  },
-);
+  const manifests = await user.run(`${node} ${bin} install --kinds --image slipway --export`, image);
+  const installed = [...(/command:\n((?: +- .*\n)+)/.exec(manifests)?.[1] ?? "").matchAll(/- (.*)/g)].map(
+    ([, word]) => word,
+  );
+  const controller = `${inImage(installed.join(" "))} --kubeconfig .slipway/kubeconfig --port 0`;
+  const [probes] = await user.start(controller, image, /http:\/\/127\.0\.0\.1:\d+(?=\D)/);
+  await expect.poll(async () => (await fetch(`${probes}/readyz`)).status).toBe(200);
+});
 
 describe.runIf(isLong)("the other routes", () => {
   test("npm installs it from git", async () => {

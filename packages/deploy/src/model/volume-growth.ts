@@ -87,28 +87,38 @@ export function withLiveTemplateSizes(body: KubernetesObject, live: KubernetesOb
   }, body);
 }
 
-/** Gives a claim its live size, and says so. Returns `undefined` unless `body` is a claim that would shrink. */
-export function keepClaimSize(
-  body: KubernetesObject,
-  live: KubernetesObject | undefined,
-): { readonly body: KubernetesObject; readonly note: string } | undefined {
-  if (!isClaim(body)) return undefined;
-  const [wanted, present] = [sizeOf(body), sizeOf(live)];
-  if (wanted === undefined || present === undefined || compareSizes(present, wanted) <= 0) return undefined;
-  const kept = replaceField(body, SIZE, present) as KubernetesObject; // only the size differs
-  return { body: kept, note: cannotShrink("it", present, wanted) };
+/** A claim with its live size, and a sentence that says why it keeps that. */
+type KeptSize = { readonly body: KubernetesObject; readonly note: string };
+
+/** Returns `undefined` unless `body` is a claim that would shrink. */
+export function keepClaimSize(body: KubernetesObject, live: KubernetesObject | undefined): KeptSize | undefined {
+  return keepSizeIf(
+    body,
+    live,
+    (present, wanted) => compareSizes(present, wanted) > 0 && cannotShrink("it", present, wanted),
+  );
 }
 
-/** Gives a claim its live size while it is not bound, because Kubernetes refuses to grow it until then. */
-export function deferClaimGrowth(
+/** Returns `undefined` unless `body` is a claim that would grow before it is bound, which Kubernetes refuses. */
+export function deferClaimGrowth(body: KubernetesObject, live: KubernetesObject | undefined): KeptSize | undefined {
+  if (textAt(live, "status", "phase") !== "Pending") return undefined;
+  return keepSizeIf(
+    body,
+    live,
+    (present, wanted) => compareSizes(present, wanted) < 0 && `it grows to ${wanted} once it is bound`,
+  );
+}
+
+function keepSizeIf(
   body: KubernetesObject,
   live: KubernetesObject | undefined,
-): ReturnType<typeof keepClaimSize> {
-  if (!isClaim(body) || textAt(live, "status", "phase") !== "Pending") return undefined;
+  reason: (present: string, wanted: string) => string | false,
+): KeptSize | undefined {
+  if (!isClaim(body)) return undefined;
   const [wanted, present] = [sizeOf(body), sizeOf(live)];
-  if (wanted === undefined || present === undefined || compareSizes(present, wanted) >= 0) return undefined;
-  const kept = replaceField(body, SIZE, present) as KubernetesObject; // only the size differs
-  return { body: kept, note: `it grows to ${wanted} once it is bound` };
+  if (wanted === undefined || present === undefined) return undefined;
+  const note = reason(present, wanted);
+  return note ? { body: replaceField(body, SIZE, present) as KubernetesObject, note } : undefined; // only the size differs
 }
 
 function isClaim({ apiVersion, kind }: KubernetesObject): boolean {

@@ -3,6 +3,7 @@ import { hash } from "node:crypto";
 import { readdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { customResourceDefinitions } from "@slipway/controller/kinds";
+import { findKindModules } from "@slipway/inputs";
 import type { BuiltKind } from "@slipway/kinds/build";
 import { kindDefinitionKind } from "@slipway/kinds/definitions";
 import {
@@ -27,11 +28,12 @@ interface Example {
   readonly version: string;
 }
 
-/** What an example may have been built from: its module, and the files in the folders beside it. */
+/** What an example may have been built from: its module, and every file in its folder that is no module. */
 export function sourcesOfExample(module: string): string[] {
   const entries = readdirSync(dirname(module), { recursive: true, withFileTypes: true });
-  const shared = entries.filter((entry) => entry.isFile() && entry.parentPath !== dirname(module));
-  return [module, ...shared.map(({ parentPath, name }) => join(parentPath, name)).sort(byCodeUnit)];
+  const files = entries.filter((entry) => entry.isFile()).map(({ parentPath, name }) => join(parentPath, name));
+  const modules = findKindModules(dirname(module));
+  return [module, ...files.filter((file) => !modules.includes(file)).sort(byCodeUnit)];
 }
 
 function sourceHash({ module, version }: Example): string {

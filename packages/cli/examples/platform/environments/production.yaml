@@ -3,3 +3,6 @@ databaseMemory: 1Gi
 # Host names use the cluster's default IngressClass and plain HTTP, unless you name a class and a ClusterIssuer of cert-manager.
 # ingressClassName: traefik
 # clusterIssuer: letsencrypt
+
+# The tag postgres:17 follows Debian's releases, and a new one can sort text differently, which breaks indexes. Pin one here.
+# postgresTagSuffix: -trixie

@@ -1,2 +1,5 @@
 # The config of the kinds in staging. Each kind takes the keys that it declares.
 databaseMemory: 256Mi
+
+# The tag postgres:17 follows Debian's releases, and a new one can sort text differently, which breaks indexes. Pin one here.
+# postgresTagSuffix: -trixie

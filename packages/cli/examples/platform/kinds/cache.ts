@@ -4,7 +4,7 @@ import { defineKind } from "slipway/kinds";
 import * as z from "zod";
 import { Memcached } from "./imports/memcached.ts";
 import { restricted } from "./lib/restricted.ts";
-import { cacheSpec } from "./specs/cache.ts";
+import { cachePort, cacheSpec } from "./specs/cache.ts";
 
 const memcacheUser = 11211;
 
@@ -29,11 +29,11 @@ export default defineKind({
       .find("StatefulSet")
       .addJsonPatch(
         JsonPatch.add(`${container}/securityContext`, restricted(memcacheUser)),
-        JsonPatch.add(`${container}/readinessProbe`, { tcpSocket: { port: 11211 }, periodSeconds: 3 }),
+        JsonPatch.add(`${container}/readinessProbe`, { tcpSocket: { port: cachePort }, periodSeconds: 3 }),
         JsonPatch.add(`${container}/resources`, { requests: { cpu: "20m", memory: `${megabytes + 16}Mi` } }),
       );
     // The chart's Secret names the namespace, which would lead a restored copy to the original's server.
     memcached.drop("Secret");
-    return { address: `${memcached.find("Service").name}:11211` };
+    return { address: `${memcached.find("Service").name}:${cachePort}` };
   },
 });

@@ -12,7 +12,7 @@ export default defineKind({
   kind: "Database",
   catalog: { description: "One PostgreSQL server with scheduled dumps. It is not replicated.", category: "Databases" },
   spec: databaseSpec,
-  config: z.object({ databaseMemory: z.string().default("256Mi") }),
+  config: z.object({ databaseMemory: z.string().default("256Mi"), postgresTagSuffix: z.string().default("") }),
   status: z.object({ host: z.string(), secret: z.string(), dumps: z.string(), lastDump: z.string() }).partial(),
   columns: { Version: ".spec.version", Host: ".status.host", Dumped: ".status.lastDump" },
   creates: ["cronjobs.batch", "jobs.batch", "persistentvolumeclaims", "secrets", "services", "statefulsets.apps"],
@@ -22,7 +22,7 @@ export default defineKind({
   render(chart, { name, namespace, spec, config, secret, observed }) {
     const labels = { "app.kubernetes.io/name": "database", "app.kubernetes.io/instance": name };
     const metadata = { name, labels };
-    const server = { name, image: `postgres:${spec.version}` };
+    const server = { name, image: `postgres:${spec.version}${config.postgresTagSuffix}` };
     const disk = (size: number) => ({
       accessModes: ["ReadWriteOnce"],
       resources: { requests: { storage: `${size}Gi` } },

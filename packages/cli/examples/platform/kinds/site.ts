@@ -3,8 +3,8 @@ import { defineKind } from "slipway/kinds";
 import * as z from "zod";
 import { Job } from "./imports/batch-v1.ts";
 import { Cache, Database, WebApp } from "./imports/platform-example-v1.ts";
-import { containerOf } from "./lib/container.ts";
-import { cacheSpec } from "./specs/cache.ts";
+import { containerOf, withVariable } from "./lib/container.ts";
+import { cachePort, cacheSpec } from "./specs/cache.ts";
 import { databaseSpec } from "./specs/database.ts";
 import { webAppSpec } from "./specs/web-app.ts";
 
@@ -34,7 +34,7 @@ export default defineKind({
     const database = new Database(chart, "database", { metadata: { name: `${name}-db` }, spec: databaseSettings });
     const cache =
       cacheSettings && new Cache(chart, "cache", { metadata: { name: `${name}-cache` }, spec: cacheSettings });
-    const env = cache ? [{ name: "CACHE_ADDRESS", value: `${cache.name}:11211` }, ...(spec.env ?? [])] : spec.env;
+    const env = cache ? withVariable("CACHE_ADDRESS", `${cache.name}:${cachePort}`, spec.env) : spec.env;
     // A Database puts its credentials into a Secret of its own name.
     const settings = { ...webSettings, env, envFrom: database.name };
 

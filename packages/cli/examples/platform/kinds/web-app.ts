@@ -7,7 +7,7 @@ import { Job } from "./imports/batch-v1.ts";
 import { type Container, Service } from "./imports/core-v1.ts";
 import { Ingress } from "./imports/networking-v1.ts";
 import { PodDisruptionBudget } from "./imports/policy-v1.ts";
-import { containerOf } from "./lib/container.ts";
+import { containerOf, withVariable } from "./lib/container.ts";
 import { webAppSpec } from "./specs/web-app.ts";
 
 export default defineKind({
@@ -70,7 +70,7 @@ export default defineKind({
       });
     }
     if (spec.smokeTest !== undefined) {
-      const env = [...(spec.env ?? []).filter((each) => each.name !== "URL"), { name: "URL", value: `http://${name}` }];
+      const env = withVariable("URL", `http://${name}`, spec.env);
       const containers = [{ ...containerOf("smoke-test", spec), command: spec.smokeTest, env }];
       const job = {
         backoffLimit: 2,

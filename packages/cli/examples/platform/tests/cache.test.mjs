@@ -10,5 +10,6 @@ test("the chart's server gets its size, and does not run as root", { skip }, asy
   const [{ args, securityContext }] = child("StatefulSet").spec.template.spec.containers;
   assert.deepEqual(args, ["--memory-limit=128"]);
   assert.equal(securityContext.runAsNonRoot, true);
+  assert.equal(child("Secret"), undefined);
   assert.equal(status.address, "shop:11211");
 });

@@ -13,7 +13,7 @@ test("the migration and the server use the Site's own database", async () => {
 });
 
 test("the server learns the address of a Cache", async () => {
-  const { child } = await render("site.ts", { ...shop, cache: {} });
+  const { child } = await render("site.ts", { ...shop, cache: {}, env: [{ name: "CACHE_ADDRESS", value: "old" }] });
   const value = `${child("Cache").metadata.name}:11211`;
   assert.deepEqual(child("WebApp").spec.env, [{ name: "CACHE_ADDRESS", value }]);
 });

@@ -9,6 +9,7 @@ test("a release keeps every pod serving until its successor does", async () => {
   const { strategy, template } = child("Deployment").spec;
   assert.equal(strategy.rollingUpdate.maxUnavailable, 0);
   assert.ok(template.spec.containers[0].lifecycle.preStop.sleep.seconds > 0);
+  assert.deepEqual(child("PodDisruptionBudget").spec.selector.matchLabels, template.metadata.labels);
 });
 
 test("restricted covers the smoke test as well as the server", async () => {
@@ -23,4 +24,10 @@ test("a host name gets a certificate where the environment names an issuer", asy
   const { child, status } = await render("web-app.ts", { image, host: "shop.example.com" }, { config });
   assert.deepEqual(child("Ingress").spec.tls[0].hosts, ["shop.example.com"]);
   assert.equal(status.url, "https://shop.example.com");
+});
+
+test("an autoscaler has a request for CPU to go by, even if the tenant sets only memory", async () => {
+  const { child } = await render("web-app.ts", { image, maxReplicas: 5, resources: { limits: { memory: "32Mi" } } });
+  assert.equal(child("HorizontalPodAutoscaler").spec.maxReplicas, 5);
+  assert.deepEqual(child("Deployment").spec.template.spec.containers[0].resources.requests, { cpu: "50m" });
 });

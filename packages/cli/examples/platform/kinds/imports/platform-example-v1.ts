@@ -125,7 +125,7 @@ export interface DatabaseProps {
        */
       readonly schedule?: string;
       /**
-       * How many scheduled dumps are kept.
+       * How many scheduled dumps are kept, if their volume has room.
        * @default 7
        */
       readonly keep?: number;
@@ -422,7 +422,7 @@ export interface SiteProps {
          */
         readonly schedule?: string;
         /**
-         * How many scheduled dumps are kept.
+         * How many scheduled dumps are kept, if their volume has room.
          * @default 7
          */
         readonly keep?: number;

@@ -1,6 +1,6 @@
 /** The pods of a Database: its server, and the Jobs that run the scripts of this folder. */
 import type { JobSpec } from "../imports/batch-v1.ts";
-import type { Container, PodSpec } from "../imports/core-v1.ts";
+import type { Container, PodSpec, Volume } from "../imports/core-v1.ts";
 import { restricted } from "../lib/restricted.ts";
 import close from "./close.sh";
 import connect from "./connect.sh";
@@ -11,20 +11,25 @@ import restore from "./restore.sh";
 type Server = { readonly name: string; readonly image: string };
 
 const postgresUser = 999;
+/** Whatever a tenant has configured, the platform's own sessions can write, and leave no password in the server's log. */
+const PGOPTIONS = "-c default_transaction_read_only=off -c log_statement=none -c log_min_error_statement=panic";
 
-function podOf(container: Container): PodSpec {
+function podOf(volume: Volume, container: Container): PodSpec {
   return {
     automountServiceAccountToken: false,
     securityContext: { fsGroup: postgresUser, fsGroupChangePolicy: "OnRootMismatch" },
     containers: [{ ...container, securityContext: restricted(postgresUser) }],
+    volumes: [volume],
   };
 }
 
 export function serverPod({ name, image }: Server, memory: string): PodSpec {
   const isUp = "pg_isready -q -h 127.0.0.1 -U app";
   // The image sets the password only on an empty disk. The startup probe sets it at each start, so a ready server accepts it.
-  const setPassword = `echo "alter role app password :'new'" | psql -U app -v ON_ERROR_STOP=1 -v new="$POSTGRES_PASSWORD" postgres`;
-  return podOf({
+  const setPassword = `echo "alter role app password :'new'" |
+    PGOPTIONS="${PGOPTIONS}" psql -U app -v ON_ERROR_STOP=1 -v new="$POSTGRES_PASSWORD" postgres`;
+  const sharedMemory = { name: "shm", emptyDir: { medium: "Memory" } }; // parallel queries need more than the usual 64 MB
+  return podOf(sharedMemory, {
     name: "postgres",
     image,
     ports: [{ name: "postgres", containerPort: 5432 }],
@@ -33,7 +38,10 @@ export function serverPod({ name, image }: Server, memory: string): PodSpec {
       { name: "POSTGRES_PASSWORD", valueFrom: { secretKeyRef: { name, key: "PGPASSWORD" } } },
       { name: "PGDATA", value: "/data/postgres" },
     ],
-    volumeMounts: [{ name: "data", mountPath: "/data" }],
+    volumeMounts: [
+      { name: "data", mountPath: "/data" },
+      { name: "shm", mountPath: "/dev/shm" },
+    ],
     // Recovery from a crash may take an hour before the kubelet gives up.
     startupProbe: {
       exec: { command: ["sh", "-c", `${isUp} && ${setPassword}`] },
@@ -47,26 +55,29 @@ export function serverPod({ name, image }: Server, memory: string): PodSpec {
 }
 
 function jobOf({ name, image }: Server, claimName: string, script: string, variables: Record<string, string>): JobSpec {
-  const pod = podOf({
+  const dumps = { name: "dumps", persistentVolumeClaim: { claimName } };
+  const env = { PGHOST: name, PGUSER: "app", PGOPTIONS, CLAIM: claimName, ...variables };
+  const pod = podOf(dumps, {
     name: "client",
     image,
     command: ["sh", "-euc", connect + script],
-    env: Object.entries({ PGHOST: name, PGUSER: "app", ...variables }).map(([name, value]) => ({ name, value })),
+    env: Object.entries(env).map(([name, value]) => ({ name, value })),
     envFrom: [{ secretRef: { name } }],
     volumeMounts: [{ name: "dumps", mountPath: "/dumps" }],
     resources: { requests: { cpu: "50m", memory: "64Mi" } },
   });
-  const volumes = [{ name: "dumps", persistentVolumeClaim: { claimName } }];
-  return { backoffLimit: 2, template: { spec: { ...pod, restartPolicy: "Never", volumes } } };
+  return { backoffLimit: 2, template: { spec: { ...pod, restartPolicy: "Never" } } };
 }
 
-export const dumpJob = (server: Server, claim: string, keep: number): JobSpec =>
-  jobOf(server, claim, dump, { LABEL: "scheduled", KEEP: `${keep}` });
+export const dumpJob = (server: Server, claim: string, keep: number): JobSpec => ({
+  ...jobOf(server, claim, dump, { LABEL: "scheduled", KEEP: `${keep}` }),
+  activeDeadlineSeconds: 12 * 3600, // a Job that hangs would hold up all later ones
+});
 
 export const lastDumpJob = (server: Server, claim: string): JobSpec =>
   jobOf(server, claim, close + dump, { LABEL: "last" });
 
 export const restoreJob = (server: Server, claim: string, file = ""): JobSpec => ({
-  ...jobOf(server, claim, restore, { CLAIM: claim, FILE: file }),
+  ...jobOf(server, claim, restore, { FILE: file }),
   ttlSecondsAfterFinished: 3600, // until the Job is gone, its pod prevents the deletion of the claim
 });

@@ -6,10 +6,19 @@ comment=$(sql "select shobj_description(oid, 'pg_database') from pg_database whe
 if [ "$tables" != 0 ] && [ "$comment" = "$mark" ]; then
   echo "The disk was $mark before, and keeps its present data."
 elif [ ! -f "$file" ]; then
-  ls -lh
+  list
   fail "The claim $CLAIM has no dump${FILE:+ $FILE}. Make one and delete this Job, or order the instance again with another restore."
 elif [ "$tables" = 0 ]; then
-  pg_restore --dbname=app --single-transaction --no-owner --no-privileges "$file"
+  # The user app keeps its own password. A dump from elsewhere has no file of roles, so app gets all of its objects.
+  flags="--no-owner --no-privileges"
+  if [ -f "$file.roles" ]; then
+    grep -vE '^(CREATE ROLE app;|ALTER ROLE app WITH )' "$file.roles" | psql -Xq
+    flags=
+  fi
+  # Without --create, pg_restore leaves out the settings and grants of the database itself.
+  pg_restore $flags --create --schema-only -f - "$file" |
+    grep -E '^(ALTER (ROLE .* IN )?DATABASE app SET|(GRANT|REVOKE) .* ON DATABASE app) ' | psql -Xq -v ON_ERROR_STOP=1
+  pg_restore $flags --dbname=app --single-transaction "$file"
   echo "comment on database app is :'mark'" | psql -Xq -v ON_ERROR_STOP=1 -v mark="$mark"
   echo "The database was restored from $file."
 elif [ -z "$FILE" ] && [ "${file%-"$disk"-last.dump}" != "$file" ]; then
