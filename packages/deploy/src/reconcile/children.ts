@@ -30,6 +30,8 @@ export interface ChildRecord extends StatusNotes {
   readonly name: string;
   /** The length of the longest chain of children that it waits for. @default 0 */
   readonly order?: number | undefined;
+  /** Present if other children wait for it. On a dropped child, it says that one of them may still be wanted. */
+  readonly isAwaited?: boolean | undefined;
   /** Present if it is no longer wanted. */
   readonly prune?: PruneTime | undefined;
   /** Present if no tenant has asked for its pending deletion (`prune` is `Now`) or change, which must then delete no data. */
@@ -73,6 +75,7 @@ export function toEntry(child: ChildRecord): RecordEntry {
     namespace: _s,
     name: _n,
     order: _o,
+    isAwaited: _i,
     prune: _p,
     sparesData: _d,
     holdsData: _h,
@@ -86,7 +89,11 @@ export function toEntry(child: ChildRecord): RecordEntry {
 
 export function toChild(
   { ref, dependsOn: _, ...entry }: RecordEntry,
-  more: Pick<ChildRecord, "order" | "prune" | "sparesData" | "holdsData" | "mayHoldData" | "awaitsEmpty"> & StatusNotes,
+  more: Pick<
+    ChildRecord,
+    "order" | "isAwaited" | "prune" | "sparesData" | "holdsData" | "mayHoldData" | "awaitsEmpty"
+  > &
+    StatusNotes,
 ): ChildRecord {
   const { group, version, kind, namespace, name } = ref;
   const all = { apiVersion: formatApiVersion(group, version), kind, namespace, name, ...entry, ...more };

@@ -18,6 +18,8 @@ export interface DropFacts {
   readonly makesRoom?: boolean | undefined;
   /** Whether a wanted child may still take it over, or waits for it to finish. @default false */
   readonly isNeeded?: boolean | undefined;
+  /** Whether a wanted child may have depended on it, so that its old pods may still call it. @default false */
+  readonly hadDependents?: boolean | undefined;
   /** @default the child holds none */
   readonly data?: HeldData | undefined;
 }
@@ -46,11 +48,18 @@ export function decideDropped(facts: DropFacts): DropDecision {
   const isHeldUp = others === "refused" || (others === "over quota" && !isTenantsWish && !makesRoom);
   if (isHeldUp && !isUnlisted) return stays("another child is refused");
   if (others === "waiting" && schedule.prune === "WhenReady") return stays("the other children are not ready");
-  if (facts.isNeeded) return stays("another child still needs it");
+  if (facts.isNeeded || (facts.hadDependents && others === "waiting" && !isUnlisted))
+    return stays("another child still needs it");
   if (isTenantsWish) return goes("an edit of the spec has dropped it");
   if (hasPruneConsent(live)) return goes("it is no longer rendered, and is marked slipway/prune");
   if (data !== undefined) return stays(`it ${data.isCertain ? "holds" : "may hold"} data`);
   return goes("it is no longer rendered");
+}
+
+/** The record has no edges, so a wanted child counts as a dependent of an awaited one if it came later in the order. */
+export function hadDependents(dropped: ChildRecord | undefined, wanted: readonly (ChildRecord | undefined)[]): boolean {
+  if (dropped?.isAwaited !== true) return false;
+  return dropped.prune !== undefined || wanted.some((each) => (each?.order ?? 0) > (dropped.order ?? 0));
 }
 
 type Schedule = Omit<DropDecision, "goes" | "why">;

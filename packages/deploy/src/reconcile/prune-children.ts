@@ -16,7 +16,7 @@ import { keyOf, type Target } from "../model/target.ts";
 import { protectContents } from "../plan/prune.ts";
 import { hasPruneConsent, isKept, judgeRemoval, mayLoseData } from "../plan/prune-rules.ts";
 import { type ChildRecord, type HeldData, indexChildren, refOfChild, toChild } from "./children.ts";
-import { type DropDecision, type DropFacts, decideDropped } from "./dropped-child.ts";
+import { type DropDecision, type DropFacts, decideDropped, hadDependents } from "./dropped-child.ts";
 import { runOf } from "./hooks/due-hooks.ts";
 import type { ReconcileOptions } from "./options.ts";
 import { type Dropped, factsOf } from "./plan-pass.ts";
@@ -24,7 +24,7 @@ import { setOf } from "./prepare-pass.ts";
 import { findUsedByPods } from "./used-by-pods.ts";
 
 /** How far the pass has got with the wanted children. */
-interface Progress extends Pick<DropFacts, "others"> {
+interface Progress extends Pick<DropFacts, "others" | "hadDependents"> {
   readonly targets: readonly Target[];
   /** The dropped children whose deletion lets a wanted one fit into its quota. */
   readonly room: readonly Dropped[];
@@ -57,10 +57,10 @@ async function examineDropped(
   child: Dropped,
   recorded: ChildRecord | undefined,
   options: ReconcileOptions,
-  { others, room, isNeeded }: Progress,
+  { others, room, isNeeded, hadDependents }: Progress,
 ): Promise<DropDecision & DropForecast> {
   const { live } = child;
-  const facts = { ...factsOf(live, recorded, options), others, makesRoom: room.includes(child) };
+  const facts = { ...factsOf(live, recorded, options), others, hadDependents, makesRoom: room.includes(child) };
   const decision = decideDropped(facts);
   if (!decision.goes) return decision;
   if (await isNeeded(live)) return decideDropped({ ...facts, isNeeded: true });
@@ -80,17 +80,22 @@ export async function pruneChildren(
   const known = indexChildren(options.recorded);
   const records = new Map<ObjectKey, ChildRecord>();
   const reasons = new Map<ObjectKey, string>();
+  const wanted = progress.targets.map(({ key }) => known.get(key));
   for (const child of dropped) {
     const { ref, live, prune, sparesData } = child;
     const key = formatObjectKey(ref);
-    const { goes, why, awaitsEmpty, data } = await examineDropped(child, known.get(key), options, progress);
+    const isAwaited = hadDependents(known.get(key), wanted);
+    const { goes, why, awaitsEmpty, data } = await examineDropped(child, known.get(key), options, {
+      ...progress,
+      hadDependents: isAwaited,
+    });
     if (goes) reasons.set(key, why);
     const isConsented = mayLoseData(child) || hasPruneConsent(live);
     const holdsData = isConsented ? undefined : data?.isCertain ? data.fact : known.get(key)?.holdsData;
     const mayHoldData = data?.isCertain === false ? data.fact : undefined;
     records.set(
       key,
-      toChild({ ref, uid: recordedUid(live) }, { prune, sparesData, holdsData, mayHoldData, awaitsEmpty }),
+      toChild({ ref, uid: recordedUid(live) }, { prune, isAwaited, sparesData, holdsData, mayHoldData, awaitsEmpty }),
     );
   }
   const due = dropped.filter(({ ref }) => reasons.has(formatObjectKey(ref)));

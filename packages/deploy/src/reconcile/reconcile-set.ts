@@ -302,6 +302,7 @@ class Pass {
   /** In apply order. A child that was never created has no record. */
   #record(targets: readonly Target[]): readonly ChildRecord[] {
     const { order, live, entries } = this.#plan;
+    const awaited = new Set([...new Set(targets.map(({ key }) => order.awaits(key)))].flat());
     const depths = new Map<ObjectKey, number>();
     const depthOf = (key: ObjectKey): number => depths.get(key) ?? 0;
     return targets.flatMap(({ key, ref }) => {
@@ -315,7 +316,15 @@ class Pass {
       const sparesData = this.#deferred.has(key) && live.has(key) && !this.#isTenantsChange(key);
       return entry === undefined
         ? []
-        : [toChild(entry, { order: depth, sparesData, ...this.#configs.get(key), ...this.#readiness.notesOn(key) })];
+        : [
+            toChild(entry, {
+              order: depth,
+              isAwaited: awaited.has(key),
+              sparesData,
+              ...this.#configs.get(key),
+              ...this.#readiness.notesOn(key),
+            }),
+          ];
     });
   }
 }
