@@ -1,3 +1,4 @@
+import { explainObject } from "@slipway/applications/explain";
 import { refOf } from "@slipway/objects/cluster";
 import { expect, test } from "vitest";
 import { hookScene } from "./hook-scene.ts";
@@ -136,6 +137,18 @@ export function deleteHookCases(platform: () => Platform) {
     await resume("inner-inner-dump");
     await kind.gone(ref);
     expect([await kind.names(kinds.configMap), await warnings()]).toEqual([[], ""]);
+  });
+
+  test("the outer instance and its explanation say how to skip the failed backup of a nested one", async () => {
+    const inner = await hookScene(platform());
+    const { admin, kind, ref } = await hookScene(platform(), inner.kind.kind.group);
+    await kind.ready({ depth: 1, hooks: { dump: { ...dump, fails: true } } });
+    await admin.delete(ref);
+    const outer = await kind.reach(ref, "False Waiting, stalled", "slipway/hook=skip");
+    const [cause] = (await explainObject(outer, admin, new AbortController().signal)).causes;
+    expect(cause?.message).toContain("slipway/hook=skip");
+    await admin.patch(cause ?? ref, [{ op: "add", path: "/metadata/annotations/slipway~1hook", value: "skip" }]);
+    await kind.gone(ref);
   });
 
   test("a terminating namespace skips the hooks, and says so outside of it", async () => {

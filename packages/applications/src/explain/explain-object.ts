@@ -141,6 +141,8 @@ async function verdictUnder(
 ): Promise<Verdict & { readonly isUnconfirmed: boolean }> {
   const recorded = parentVerdict(object, parent);
   const { state, basis } = recorded ?? readinessOf(object);
+  if (state === "terminating" && hasOwnFailure(object))
+    return { state, message: textAt(conditionOf(object, "Stalled"), "message"), isUnconfirmed: false };
   const isOfChart = parent !== undefined && (isRelease(refOf(parent)) || refOf(parent).group === applicationGroup);
   // Helm does not wait for custom objects, and in a simulated cluster their operators will never report.
   if (

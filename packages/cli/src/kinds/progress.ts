@@ -9,13 +9,19 @@ export function printingProgress(client: KubeClient, host: CliHost): Omit<WaitOp
     client,
     signal: host.interrupted,
     now: () => host.server.now(),
-    onProgress: (line) => host.stderr.write(`${printable(line)}\n`),
+    onProgress: (line) => host.stderr.write(`${printable(line)}\n${noteOnCluster(line)}`),
   };
+}
+
+/** Advice to undo or resume is written without knowing how this run has chosen its cluster. */
+function noteOnCluster(message: string): string {
+  const note = "If this run had --env, --context or --kubeconfig, pass the same to slipway kinds.\n";
+  return /slipway kinds (?:undo|resume)/.test(message) ? note : "";
 }
 
 export function reportFailure(kind: string, failure: string | undefined, { stderr }: CliHost): ExitCode {
   if (failure === undefined) return exitCodes.success;
-  stderr.write(`error: ${printable(`${kind}: ${failure}`)}\n`);
+  stderr.write(`error: ${printable(`${kind}: ${failure}`)}\n${noteOnCluster(failure)}`);
   return exitCodes.failure;
 }
 

@@ -73,6 +73,7 @@ export async function resolveRender(
     fixedNamespaces: bounds.fixedReads?.map(({ namespace }) => namespace),
     secrets: values,
   };
+  secrets.setSubject(input.name);
   for (const name of input.publicNames ?? []) secrets.addPublicName(name);
   secrets.addGenerated(values);
   secrets.addObjects(input.observed);

@@ -82,3 +82,11 @@ test.for<[string, string, string, boolean]>([
 ])("case %#: what a status may show of the key %s", ([key, value, shown, isRevealed]) => {
   expect(withData({ [key]: value }).isRevealedBy({ shown })).toBe(isRevealed);
 });
+
+test("a long name stays readable although it is the host in a secret URL", () => {
+  const name = "customer-portal-of-the-north-db";
+  const url = `postgres://app:hunter2hunter2@${name}:5432/app`;
+  const secrets = holding(url);
+  secrets.setSubject(name);
+  expect(secrets.mask(`Job/${name}: cannot reach ${url}`)).toBe(`Job/${name}: cannot reach ***`);
+});

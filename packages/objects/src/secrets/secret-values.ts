@@ -19,6 +19,7 @@ export class SecretValues {
   readonly #all = new Set<string>();
   readonly #confidential = new Set<string>();
   readonly #publicNames: string[] = [];
+  #subject = "";
   #quotations: Quotations | undefined;
 
   addGenerated(values: Readonly<Record<string, string>>): void {
@@ -28,6 +29,11 @@ export class SecretValues {
   /** A Secret's value that is only a part of this name is no secret. Charts often use their own name as a default. */
   addPublicName(name: string): void {
     this.#publicNames.push(name);
+  }
+
+  /** Names the object that messages are about. Its name stays readable although it may be a long part of a value, such as a URL's host. */
+  setSubject(name: string): void {
+    this.#subject = name;
   }
 
   /** Adds the data of those objects that are Secrets. */
@@ -41,6 +47,8 @@ export class SecretValues {
     this.#quotations ??= new Quotations(values, { findsParts: true });
     let [result, done] = ["", 0];
     for (const [start, end] of this.#quotations.in(text).toSorted(([a], [b]) => a - b)) {
+      const part = text.slice(start, end).replace(/^\W|\W$/g, "");
+      if (part.length >= minLength && !values.has(part) && this.#subject.includes(part)) continue;
       if (start > done || result === "") result += text.slice(done, start) + MASK;
       done = Math.max(done, end);
     }

@@ -110,7 +110,11 @@ export async function applyRendered(
   }
 
   const dropped = children?.filter(({ prune }) => prune !== undefined) ?? [];
-  const unwanted = dropped.length === 0 ? "" : `. No longer wanted: ${listSome(dropped.map(describeDropped))}`;
+  // While a kind is not served, the children that depend on it look dropped.
+  const unwanted =
+    dropped.length === 0 || rendered.unserved !== undefined
+      ? ""
+      : `. No longer wanted: ${listSome(dropped.map(describeDropped))}`;
   const warnings = (result.warnings ?? []).slice(0, 5).map((each) => `. ${request.secrets.mask(each)}`);
   const note =
     warnings.join("") +

@@ -1,10 +1,18 @@
 import { hasReason } from "@slipway/controller";
 import { deleteChildren, faultOf, hasDeleteHooks, hooksFinalizer, refOfChild } from "@slipway/deploy/reconcile";
-import { formatObjectKey, formatReference, type KubernetesObject, type ObjectRef, textsAt } from "@slipway/objects";
+import {
+  conditionOf,
+  formatObjectKey,
+  formatReference,
+  type KubernetesObject,
+  type ObjectRef,
+  textAt,
+  textsAt,
+} from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import type { SecretValues } from "@slipway/objects/secrets";
 import { controllerManager, formatKey, listSome } from "../../../definition/names.ts";
-import { reconciling } from "../../../definition/outcome.ts";
+import { reconciling, stalled } from "../../../definition/outcome.ts";
 import { recordedChildren } from "../children/pass-options.ts";
 import type { InstancePass } from "../instance-pass.ts";
 import { InstanceWriter } from "../instance-writer.ts";
@@ -35,7 +43,7 @@ export async function finalizeInstance(pass: InstancePass, secrets: SecretValues
     hasHooks && !orphans ? await advanceHooks(new DeletionHooks(pass, writer, secrets), pass, deletion) : "done";
   if (hooks !== "done") return hooks === "again" ? undefined : hooks;
   const { going, left = [], why, isOrphaned = false } = orphans ? { going: [] } : await deleteNext(pass, deletion);
-  if (going.length > 0) return reportGoing(going);
+  if (going.length > 0) return reportGoing(going, pass);
   await writer.setFinalizers({ [childrenFinalizer]: false, [hooksFinalizer]: false });
   deletion.orphans ||= isOrphaned;
   const warn = (message: string): Promise<void> =>
@@ -57,7 +65,19 @@ export async function finalizeInstance(pass: InstancePass, secrets: SecretValues
   return undefined;
 }
 
-function reportGoing(going: readonly ObjectRef[]): Report {
+/** A nested instance whose delete hook has failed says how to go on, and the tenant looks only at the outer one. */
+function reportGoing(going: readonly ObjectRef[], { objects }: InstancePass): Report {
+  const keys = new Set(going.map(formatObjectKey));
+  for (const child of objects.values()) {
+    const stall = conditionOf(child, "Stalled");
+    const isCurrent = child.metadata.deletionTimestamp && stall?.observedGeneration === child.metadata.generation;
+    if (stall?.status !== "True" || !isCurrent || !hasDeleteHooks(child) || !keys.has(formatObjectKey(refOf(child))))
+      continue;
+    return {
+      outcome: stalled("Waiting", `${formatReference(refOf(child))}: ${textAt(stall, "message")}`),
+      polls: true,
+    };
+  }
   const outcome = reconciling("Deleting", `waiting for the deletion of ${listSome(going.map(formatReference))}`);
   return { outcome, polls: true };
 }
@@ -72,7 +92,7 @@ async function advanceHooks(
   try {
     const step = await hooks.advance(async (spared) => {
       const { going } = await deleteNext(pass, deletion, spared);
-      return going.length > 0 ? reportGoing(going) : undefined;
+      return going.length > 0 ? reportGoing(going, pass) : undefined;
     });
     if (step !== "done") memory.refusedSinceMs = undefined;
     return step;
