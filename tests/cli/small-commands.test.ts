@@ -71,6 +71,15 @@ test("init keeps to the separate packages in a project that has them", async () 
     expect(await readFile(join(folder, file), "utf8")).toContain('from "@slipway/core"');
 });
 
+test("init --platform keeps a repository's README, and uses the project's names for the libraries", async () => {
+  await writeFile(join(folder, "README.md"), "# Mine\n");
+  await writeFile(join(folder, "package.json"), '{ "dependencies": { "@slipway/cli": "0", "@slipway/core": "0" } }');
+  expect(await run("init", "--platform")).toContain("PLATFORM.md leads");
+  expect(await readFile(join(folder, "README.md"), "utf8")).toBe("# Mine\n");
+  expect(await readFile(join(folder, "PLATFORM.md"), "utf8")).toContain("# A starter platform");
+  expect(await readFile(join(folder, "kinds/site.ts"), "utf8")).toContain('from "@slipway/kinds"');
+});
+
 test("init writes nothing beside a package.json that it cannot read", async () => {
   await writeFile(join(folder, "package.json"), "{ name: mine }");
   const { host, stderr } = streams(folder);

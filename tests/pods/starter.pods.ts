@@ -102,6 +102,7 @@ describe.skipIf(namedContext)("the project of init --platform", () => {
     const [first, second] = [await dump("busy"), await dump("busy")];
     expect(first.map((file) => file.replace(/.*-/, ""))).toEqual(["scheduled.dump", "last.dump", "scheduled.dump"]);
     expect(second.map((file) => first.some((each) => each === file))).toEqual([true, true, false]);
+    await order("busy-copy", { restore: { claim: "busy-dumps" } });
   });
 
   test.concurrent("a restore overwrites no disk that has outlived its instance", async ({ expect }) => {
@@ -123,6 +124,19 @@ describe.skipIf(namedContext)("the project of init --platform", () => {
     expect(await sql("earlier", "select count(*) from rows")).toBe("1");
     const settings = "select current_setting('timezone'), has_table_privilege('web', 'rows', 'select')";
     expect(await sql("earlier", settings)).toBe("Asia/Tokyo|t");
+  });
+
+  test.concurrent("a restore does not guess between a lost disk's dump and that of its empty successor", async ({
+    expect,
+  }) => {
+    for (const rows of [5, 0]) {
+      await order("lost");
+      await sql("lost", `create table rows as select generate_series(1, ${rows})`);
+      await remove("lost");
+      await kubectl("delete", "pvc/data-lost-0");
+    }
+    await order("found", { restore: { claim: "lost-dumps" } }, "Stalled");
+    expect(await kubectl("logs", "job/found-restore")).toContain("with restore.file");
   });
 
   test.concurrent("on a full claim, older dumps make room, and the newest stays", async ({ expect }) => {

@@ -78,13 +78,16 @@ test("the project of init --platform passes its checks, has current imports, and
   const project = await user.folder("platform");
   await user.run(`npm init -y && npm install ${tarball} && npx slipway init --platform && npm install`, project);
   expect(await user.run("npm run typecheck && npm test", project)).toContain(
-    findProgram("helm") ? "pass 10" : "pass 9",
+    findProgram("helm") ? "pass 11" : "pass 10",
   );
-  const importAgain = findProgram("helm") ? "npm run import" : "npx slipway import kinds -o kinds/imports";
+  const importAgain = findProgram("helm") ? "npm run import:chart && npm run import" : "npm run import";
   await user.run(`cp -R kinds/imports ~/shipped && ${importAgain} && diff -r kinds/imports ~/shipped`, project);
   await user.run("npx slipway check kinds --env production", project);
   await user.start("npm start -- --port 0", project, /kubectl apply -f shop\.yaml/);
-  await user.run("KUBECONFIG=.slipway/kubeconfig npx slipway apply shop.yaml --yes", project);
+  await user.run(
+    "KUBECONFIG=.slipway/kubeconfig npx slipway apply shop.yaml --context slipway --set shop --yes",
+    project,
+  );
 });
 
 describe("the tarball", () => {

@@ -35,7 +35,10 @@ async function init(folder: string, template: Template, host: CliHost): Promise<
   const { core, command } = await writeManifest(folder, template, host);
   const imports = posix.join(template.sources, "imports");
   const types = kubernetesTypeFiles(await loadDescriptions(), core);
-  for (const [file, text] of projectFiles(core, command, template)) {
+  const files = projectFiles(core, command, template);
+  const readme = await nameReadme(folder, files.get("README.md"));
+  for (const [name, text] of files) {
+    const file = name === "README.md" ? readme : name;
     if (types.has(posix.relative(imports, file))) continue; // the example's own copy lacks the descriptions
     stdout.write((await writeNew(join(folder, file), text)) ? `${file}\n` : `${file} exists and is kept\n`);
   }
@@ -43,8 +46,14 @@ async function init(folder: string, template: Template, host: CliHost): Promise<
   stdout.write(`${imports}/ (types for all built-in kinds)\n`);
   const manager = existsSync(join(folder, "pnpm-lock.yaml")) ? "pnpm" : "npm";
   stdout.write(`\nNext, in the project folder: ${manager} install && ${manager} run ${template.firstScript}\n`);
-  if (template.hint !== undefined) stdout.write(`${template.hint}\n`);
+  if (template.hint !== undefined) stdout.write(`${template.hint.replace("README.md", readme)}\n`);
   return exitCodes.success;
+}
+
+/** A repository often starts with a README of its own, which must not keep the template's instructions from the user. */
+async function nameReadme(folder: string, text = ""): Promise<string> {
+  const present = await readFile(join(folder, "README.md"), "utf8").catch(() => text);
+  return present.startsWith(text.split("\n", 1)[0] ?? "") ? "README.md" : "PLATFORM.md";
 }
 
 async function writeManifest(

@@ -43,8 +43,9 @@ export const templates: Readonly<Record<"program" | "kind" | "platform", Templat
     sources: "kinds",
     hasKinds: true,
     scripts: {
-      start: "slipway dev",
-      import: "slipway import kinds charts/memcached --output kinds/imports",
+      start: "slipway dev kinds",
+      import: "slipway import kinds --output kinds/imports",
+      "import:chart": "slipway import charts/memcached --output kinds/imports",
       ...checks,
     },
     firstScript: "start",

@@ -3,6 +3,7 @@ import { JsonPatch } from "slipway/core";
 import { defineKind } from "slipway/kinds";
 import * as z from "zod";
 import { Memcached } from "./imports/memcached.ts";
+import { checkName } from "./lib/name.ts";
 import { restricted } from "./lib/restricted.ts";
 import { cachePort, cacheSpec } from "./specs/cache.ts";
 
@@ -21,7 +22,8 @@ export default defineKind({
   creates: ["services", "statefulsets.apps"],
   rules: [{ apiGroups: [""], resources: ["pods"], verbs: ["delete"] }], // so that an undo replaces a broken pod
   rollout: { minReadySeconds: 30 },
-  render(chart, { spec: { megabytes } }) {
+  render(chart, { name, spec: { megabytes } }) {
+    checkName(name, 52);
     const memcached = new Memcached(chart, "memcached", { values: { replicas: 1, memory: megabytes } });
     // The chart has no values for these fields, so they are patched in.
     const container = "/spec/template/spec/containers/0";

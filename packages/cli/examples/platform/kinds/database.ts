@@ -4,6 +4,7 @@ import * as z from "zod";
 import { StatefulSet } from "./imports/apps-v1.ts";
 import { CronJob, Job } from "./imports/batch-v1.ts";
 import { PersistentVolumeClaim, Secret, Service } from "./imports/core-v1.ts";
+import { checkName } from "./lib/name.ts";
 import { dumpJob, lastDumpJob, restoreJob, serverPod } from "./postgres/pods.ts";
 import { databaseSpec } from "./specs/database.ts";
 
@@ -20,6 +21,7 @@ export default defineKind({
   credentials: ["credentials"],
   rollout: { minReadySeconds: 30 },
   render(chart, { name, namespace, spec, config, secret, observed }) {
+    checkName(name, 52);
     const labels = { "app.kubernetes.io/name": "database", "app.kubernetes.io/instance": name };
     const metadata = { name, labels };
     const server = { name, image: `postgres:${spec.version}${config.postgresTagSuffix}` };

@@ -4,6 +4,7 @@ import * as z from "zod";
 import { Job } from "./imports/batch-v1.ts";
 import { Cache, Database, WebApp } from "./imports/platform-example-v1.ts";
 import { containerOf, withVariable } from "./lib/container.ts";
+import { checkName } from "./lib/name.ts";
 import { cachePort, cacheSpec } from "./specs/cache.ts";
 import { databaseSpec } from "./specs/database.ts";
 import { webAppSpec } from "./specs/web-app.ts";
@@ -30,6 +31,7 @@ export default defineKind({
   creates: ["caches.platform.example", "databases.platform.example", "jobs.batch", "webapps.platform.example"],
   rollout: { minReadySeconds: 30 },
   render(chart, { name, spec, observed }) {
+    checkName(name, spec.cache ? 46 : 49);
     const { migrate, database: databaseSettings, cache: cacheSettings, ...webSettings } = spec;
     const database = new Database(chart, "database", { metadata: { name: `${name}-db` }, spec: databaseSettings });
     const cache =

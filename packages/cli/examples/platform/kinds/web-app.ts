@@ -8,6 +8,7 @@ import { type Container, Service } from "./imports/core-v1.ts";
 import { Ingress } from "./imports/networking-v1.ts";
 import { PodDisruptionBudget } from "./imports/policy-v1.ts";
 import { containerOf, withVariable } from "./lib/container.ts";
+import { checkName } from "./lib/name.ts";
 import { webAppSpec } from "./specs/web-app.ts";
 
 export default defineKind({
@@ -29,6 +30,7 @@ export default defineKind({
   reads: ["configmaps", "secrets"], // so that a change of the tenant's own settings restarts the pods
   rollout: { minReadySeconds: 30 },
   render(chart, { name, namespace, spec, config: { ingressClassName, clusterIssuer } }) {
+    checkName(name, spec.smokeTest ? 57 : 63);
     const { replicas, maxReplicas, readinessPath: path, host } = spec;
     const labels = { "app.kubernetes.io/name": "web-app", "app.kubernetes.io/instance": name };
     const [metadata, selector, port] = [{ name, labels }, { matchLabels: labels }, "http"];

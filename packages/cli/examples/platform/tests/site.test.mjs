@@ -17,3 +17,7 @@ test("the server learns the address of a Cache", async () => {
   const value = `${child("Cache").metadata.name}:11211`;
   assert.deepEqual(child("WebApp").spec.env, [{ name: "CACHE_ADDRESS", value }]);
 });
+
+test("a name that is too long for the Database is refused before anything is created", async () => {
+  await assert.rejects(render("site.ts", shop, { name: "a".repeat(50) }), /at most 49 characters/);
+});

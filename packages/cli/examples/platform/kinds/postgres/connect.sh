@@ -2,9 +2,12 @@
 fail() { echo "$*" >&2; exit 1; }
 sql() { psql -XAtqc "$1"; }
 list() { ls -lh | grep '\.dump$' || true; }
-# Sets disk to a number that PostgreSQL has chosen for this disk, and tables to the number of tables on it.
+# Sets tables to the number of tables, and disk to the number that PostgreSQL has chosen for this disk. After a restore,
+# comment says where the data came from, and disk starts with "restored".
 inspect() {
   disk=$(sql "select system_identifier from pg_control_system()")
+  comment=$(sql "select shobj_description(oid, 'pg_database') from pg_database where datname = 'app'")
+  case $comment in "restored from "*) disk=restored$disk ;; esac
   tables=$(sql "select count(*) from pg_tables where schemaname !~ '^(pg_|information_schema)'")
 }
 cd /dumps

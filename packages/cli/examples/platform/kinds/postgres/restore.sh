@@ -2,12 +2,15 @@
 inspect
 file=${FILE:-$(ls | grep '\.dump$' | tail -n 1)}
 mark="restored from $CLAIM/$FILE"
-comment=$(sql "select shobj_description(oid, 'pg_database') from pg_database where datname = 'app'")
+disks=$(ls | grep '\.dump$' | cut -d - -f 3 | sort -u | wc -l)
 if [ "$tables" != 0 ] && [ "$comment" = "$mark" ]; then
   echo "The disk was $mark before, and keeps its present data."
 elif [ ! -f "$file" ]; then
   list
   fail "The claim $CLAIM has no dump${FILE:+ $FILE}. Make one and delete this Job, or order the instance again with another restore."
+elif [ -z "$FILE" ] && [ "$disks" -gt 1 ] && [ "${file#*-restored}" = "$file" ]; then
+  list
+  fail "The newest dump in $CLAIM is of a disk that started empty, so it may lack the data of the others. Order a new instance with restore.file."
 elif [ "$tables" = 0 ]; then
   # The user app keeps its own password. A dump from elsewhere has no file of roles, so app gets all of its objects.
   flags="--no-owner --no-privileges"
