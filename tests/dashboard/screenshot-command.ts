@@ -14,7 +14,7 @@ export async function main(): Promise<number> {
   await using _folder = { [Symbol.asyncDispose]: () => rm(folder, { recursive: true, force: true }) };
   await using dev = await serve(folder, "dev", "--port", "0");
   await using browser = await chromium.launch(launchOptions());
-  const page = await browser.newPage({ viewport: { width: 1280, height: 900 }, deviceScaleFactor: 1.5 });
+  const page = await browser.newPage({ viewport: { width: 1400, height: 1110 }, deviceScaleFactor: 1.25 });
   page.setDefaultTimeout(120_000);
   await page.goto(dev.link);
   await page.getByRole("link", { name: "Order Site" }).click();
