@@ -323,9 +323,8 @@ test("the example platform runs a Site without helm, and never replaces a defini
   };
   {
     await using dev = await startDev();
-    expect(dev.stderr()).toMatch(
-      /^ {2}not served: .*cache\.ts: Cache renders a Helm chart, and helm is not on the PATH.*\n$/,
-    );
+    expect(dev.stderr()).toBe("");
+    expect(dev.stdout()).toMatch(/Cache is left out, .* helm is not on the PATH/);
     expect(dev.stdout()).toContain("Written in TypeScript: Database, Site, WebApp.");
     await using client = await open();
     const spec = { image: "shop:1", migrate: ["true"] };
@@ -334,13 +333,14 @@ test("the example platform runs a Site without helm, and never replaces a defini
     expect((await slipway("explain site/shop")).stdout).toMatch(
       /Database\/shop-db.*StatefulSet\/shop-db.*Pod\/shop-db-0.*WebApp\/shop.*Pod\/shop-/s,
     );
-    await cp(join(import.meta.dirname, "../../examples/platform/kinds"), join(folder, "mine"), { recursive: true });
-    const source = await readFile(join(folder, "mine/web-app.ts"), "utf8");
-    await write("mine/web-app.ts", source.replace("A stateless web server", "Mine"));
-    const applied = await slipway("apply mine/web-app.ts");
+    await cp(join(import.meta.dirname, "../../examples/platform/kinds"), join(folder, "kinds"), { recursive: true });
+    const source = await readFile(join(folder, "kinds/web-app.ts"), "utf8");
+    await write("kinds/web-app.ts", source.replace("A stateless web server", "Mine"));
+    const applied = await slipway("apply kinds/web-app.ts");
     expect(applied.code, applied.all).toBe(0);
   }
-  await using _dev = await startDev();
+  await using dev = await startDev();
+  expect(dev.stdout()).toContain("run: slipway dev kinds");
   await using client = await open();
   expect(textAt(await client.get(webApps), "spec", "catalog", "description")).toContain("Mine");
 });

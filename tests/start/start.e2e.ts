@@ -74,7 +74,7 @@ const nameOf = (plural: string): string => `${plural.slice(0, 12).replaceAll(/[^
 test("npm start in a fresh copy says where it is, and that 31 kinds are served", async () => {
   expect(kinds).toHaveLength(31);
   expect(controlPlane.output()).toContain("31 kinds in apps.cozystack.io/v1alpha1");
-  expect(controlPlane.output()).not.toMatch(hasHelm ? /not served:/ : /not served:(?!.*helm is not on the PATH)/);
+  expect(controlPlane.output()).not.toContain("not served:");
   expect((await stat(controlPlane.kubeconfig)).mode & 0o777).toBe(0o600);
 });
 

@@ -57,7 +57,7 @@ export const devCommand: CliCommand = {
       .description("Run a control plane in this process, without a cluster. Ctrl-C stops it.")
       .argument(
         "[path]",
-        "a kind, or a folder of kind modules, ApplicationDefinitions and CRDs; modules reload on save (default: this folder or kinds/ if it has a kind module, or else an example platform)",
+        "a kind, or a folder of kind modules, ApplicationDefinitions and CRDs; modules reload on save (default: this folder if it has a kind module, or else an example platform)",
       )
       .option("--port <number>", "port on 127.0.0.1; 0 picks a free port", parsePort, 6443)
       .option(
@@ -108,8 +108,7 @@ export const devCommand: CliCommand = {
           if (path !== undefined && flags.definitions !== undefined)
             throw usage(`${path} already says what to load. Remove --${flags.definitions ? "" : "no-"}definitions.`);
           warnOfIgnored(paths, flags, host);
-          const hasModules = (folder: string): boolean => findKindModules(join(host.cwd, folder)).length > 0;
-          const definitions = path ?? flags.definitions ?? [".", "kinds"].find(hasModules);
+          const definitions = path ?? flags.definitions ?? (findKindModules(host.cwd).length > 0 ? "." : undefined);
           return dev(definitions === undefined ? flags : { ...flags, definitions }, host);
         }),
       );

@@ -2,7 +2,7 @@
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { basename, dirname, isAbsolute, join } from "node:path";
 import type { ControllerChoice, ControlPlane } from "@slipway/dev";
-import { isSourceFile, shortPath } from "@slipway/inputs";
+import { findKindModules, isSourceFile, shortPath } from "@slipway/inputs";
 import { printable } from "@slipway/kinds/operations";
 import { type KubernetesObject, textAt } from "@slipway/objects";
 import { kubernetesKinds } from "@slipway/objects/kubernetes";
@@ -45,8 +45,10 @@ export function describeFirstSteps(definitions: readonly KubernetesObject[], sur
   const names = served.map(({ metadata }) => metadata.name ?? "");
   const kinds = printable(served.map((each) => textAt(each, "spec", "kind")).join(", "));
   const source = surroundings.hasExample ? ` The examples are in ${examplePath("kinds", surroundings.cwd)}.` : "";
+  const hasUnloaded = surroundings.hasExample && findKindModules(join(surroundings.cwd, "kinds")).length > 0;
   const notes = [
     ...(kinds === "" ? [] : [`Written in TypeScript: ${kinds}.${source}`]),
+    ...(hasUnloaded ? ["Your modules in kinds/ are not loaded. To serve them instead, run: slipway dev kinds"] : []),
     describeControllers(surroundings),
   ];
   return [[...firstOrder(served, surroundings), ...firstSteps(names, surroundings)], notes]

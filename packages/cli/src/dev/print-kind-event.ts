@@ -16,6 +16,10 @@ export function printKindEvent(event: KindEvent | StandInEvent, { stdout, stderr
       );
       break;
     case "failed": {
+      if (event.lacksHelm) {
+        stdout.write(`  ${printable(event.message)}\n`);
+        break;
+      }
       // The builder names files from the module's folder, and the user's terminal opens them from its own.
       const located = (line: string): string =>
         line.replace(/^[^\s:]+\.[cm]?[jt]s(?=:)/, (file) => shortPath(join(dirname(event.module), file), cwd));

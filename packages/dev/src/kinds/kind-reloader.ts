@@ -23,6 +23,8 @@ export type KindEvent =
       readonly message: string;
       readonly isReload: boolean;
       readonly hasRunningCode: boolean;
+      /** Whether the module is sound, and only lacks helm. @default false */
+      readonly lacksHelm?: boolean;
     }
   | { readonly type: "ready"; readonly kind: string; readonly message: string }
   | { readonly type: "stalled"; readonly kind: string; readonly reason: string; readonly message: string };
@@ -173,7 +175,12 @@ export class KindReloader implements AsyncDisposable {
       const fact = `${basename(other)} defines ${metadata.name} too. Rename one of the kinds.`;
       throw new SlipwayError(`${basename(module)}: ${fact}`, { code: "INVALID_KIND" });
     }
-    if (spec.charts !== undefined) await requireHelm(module, spec.kind);
+    const lack = spec.charts !== undefined ? await describeMissingHelm() : undefined;
+    if (lack !== undefined) {
+      const message = `${spec.kind} is left out, because it renders a Helm chart, and ${lack}`;
+      onEvent({ type: "failed", module, message, isReload: this.#hasStarted, hasRunningCode: false, lacksHelm: true });
+      return undefined;
+    }
     const wasBroken = this.#modules.get(module)?.isBroken === true;
     this.#remember(module, { files: built.files, isBroken: false, name: metadata.name, configKeys: built.configKeys });
     const kind = version === undefined ? built : await markExample({ module, version }, built, client);
@@ -215,12 +222,12 @@ export class KindReloader implements AsyncDisposable {
 }
 
 /** A kind with a chart is not served without helm, because each of its instances would fail. */
-async function requireHelm(module: string, kind: string): Promise<void> {
+async function describeMissingHelm(): Promise<string | undefined> {
   const { findHelm } = await import("@slipway/kinds/helm");
-  await findHelm(process.env.PATH ?? "").catch((cause: Error) => {
-    const message = `${basename(module)}: ${kind} renders a Helm chart, and ${cause.message}`;
-    throw new SlipwayError(message, { code: "INVALID_KIND", cause });
-  });
+  return findHelm(process.env.PATH ?? "").then(
+    () => undefined,
+    ({ message }: Error) => message,
+  );
 }
 
 /** Leaves out `rollout.minReadySeconds`, so that a save reaches all instances without a pause after each wave. */
