@@ -1,4 +1,4 @@
-import { textAt } from "@slipway/objects";
+import { conditionOf, textAt } from "@slipway/objects";
 import { expect, test } from "vitest";
 import { isReady, messageOf, moduleOf, refs, startWith } from "./operator-cluster.ts";
 
@@ -26,7 +26,8 @@ test("claims grow once the kind may patch them, and no message advises a deletio
   const pod = await cluster.client.get(at("Pod", "shop-0"));
   await cluster.edit(refs.thing, { spec: { size: "2Gi" } });
   const rule = '{ apiGroups: [""], resources: ["persistentvolumeclaims"], verbs: ["patch"] }';
-  expect(isReady(await cluster.says(`Add ${rule} to its rules`))).toBe(true);
+  const refused = await cluster.reach(refs.thing, (each) => conditionOf(each, "Stalled")?.reason === "ApplyFailed");
+  expect(messageOf(refused)).toContain(`Add ${rule} to its rules`);
   await cluster.publish(database(`rules: [${rule}],`));
   await hasGrown("data-shop-0");
   await cluster.edit(refs.thing, { spec: { replicas: 2 } });

@@ -4,6 +4,7 @@ import { growClaims } from "../live/grow-claims.ts";
 import { type Change, notesOn } from "../model/change.ts";
 import { valueAtPath } from "../model/managed-fields.ts";
 import type { SharedField } from "../model/shared-fields.ts";
+import { isResized } from "../model/volume-growth.ts";
 import type { ChildEntry } from "./applied-values.ts";
 import { claimRightsAdvice, listingWith } from "./examine-child.ts";
 import type { ReconcileOptions } from "./options.ts";
@@ -13,6 +14,8 @@ export interface ChildWarnings {
   readonly warnings?: readonly string[] | undefined;
   /** Whether a claim still has to grow. No watch tells when it can. @default false */
   readonly awaitsGrowth?: boolean | undefined;
+  /** Whether a claim template has a new size that the parent has no right to give to the claims. @default false */
+  readonly mayNotGrow?: boolean | undefined;
 }
 
 /**
@@ -27,7 +30,7 @@ export async function growAndWarn(
   { reader, signal }: ReconcileOptions,
 ): Promise<ChildWarnings> {
   const warnings: string[] = [];
-  let awaitsGrowth = false;
+  let [awaitsGrowth, mayNotGrow] = [false, false];
   for (const { target, claims, sizeNotes } of changes) {
     const entry = entries.get(target.key);
     if (entry === undefined) continue;
@@ -40,9 +43,11 @@ export async function growAndWarn(
       : undefined;
     awaitsGrowth ||= (grown ?? claims)?.isPending === true;
     const notes = notesOn({ sizeNotes: grown?.notes ?? sizeNotes, sharedFields: entry.sharedFields });
+    mayNotGrow ||=
+      claims !== undefined && isResized(claims.wanted) && notes.some((note) => note.endsWith(claimRightsAdvice));
     warnings.push(...notes.map((note) => `${formatReference(target.ref)}: ${note}`));
   }
-  return { warnings, awaitsGrowth };
+  return { warnings, awaitsGrowth, mayNotGrow };
 }
 
 /** Keeps the status of a parent small. */

@@ -123,6 +123,10 @@ export async function applyRendered(
     describeLeftBehind(record?.children ?? [], objects);
   const cause = rendered.unserved ?? ([rendered.needs, waitingFor?.message].filter(Boolean).join("; ") || undefined);
   const report = { own: rendered.needs === undefined ? rendered.status : undefined, record, drift };
+  if (cause === undefined && result.mayNotGrow) {
+    const outcome = stalled("ApplyFailed", `All changes are applied, except for the size of a volume${note}`);
+    return { ...report, outcome, fault: "authorization", polls: true };
+  }
   if (cause === undefined) {
     const stale = (result.notes ?? [])
       .slice(0, 5)
