@@ -3,7 +3,7 @@ import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { delimiter, dirname, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { mapBounded } from "@slipway/deploy/reconcile";
+import { mapBounded } from "@slipway/deploy/engine";
 import { ensurePrograms, runProgram } from "../../testbed/src/index.ts";
 import { cpuMs, peakMemoryMb } from "../lib/process-figures.mjs";
 import { row } from "../lib/statistics.mjs";

@@ -24,7 +24,7 @@ const internal = [
   "dashboard",
   "deploy/internal",
   "deploy/is-plan-text",
-  "deploy/reconcile",
+  "deploy/engine",
   "deploy/rollback",
   "deploy/saved-plan",
   "deploy/set",

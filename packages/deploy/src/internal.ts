@@ -20,4 +20,3 @@ export type { HelmRelease } from "./plan/helm-releases.ts";
 export { findOwningSet, noteEffects } from "./plan/plan.ts";
 export { compileReadinessRules } from "./readiness/expression-rules.ts";
 export { readTerminations } from "./readiness/terminations.ts";
-export { giveOwner, lacksOwner } from "./reconcile/restored-children.ts";

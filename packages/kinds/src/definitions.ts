@@ -1,6 +1,5 @@
 /** What the controller keeps in a cluster, for code that must not pay for loading the controller itself. */
 
-export { instanceIdOf } from "./controller/instances/parent.ts";
 export { readCatalogNote } from "./definition/catalog-note.ts";
 export { controllerLease, controllerName, controllerObjects, controllerSet } from "./definition/controller-objects.ts";
 export { crdsFor } from "./definition/crds-for.ts";
@@ -10,4 +9,5 @@ export { hashOf } from "./definition/hash.ts";
 export { type KindDefinition, kindDefinitionKind, kindsNamespace, kindUser } from "./definition/kind-definition.ts";
 export { formatKey, instanceLabel, isNameOf, kindLabel, simulatedAnnotation } from "./definition/names.ts";
 export { protectionObjects, servesProtection, withoutProtection } from "./definition/protection-policy.ts";
+export { instanceIdOf } from "./record/parent.ts";
 export { isPaused } from "./rollout-model/instance.ts";

@@ -52,7 +52,7 @@ const faults: readonly Fault[] = [
   },
   {
     name: "a copy of the labels makes an object a child",
-    file: "kinds/src/controller/instances/restore/restore-instance.ts",
+    file: "kinds/src/controller/instances/ownership/restore-instance.ts",
     text: "patches.filter((each) => isOwn(each.live))",
     becomes: "patches",
     breaks: "no foreign object is touched",
@@ -84,7 +84,7 @@ const faults: readonly Fault[] = [
   },
   {
     name: "children do not wait for their pre-install hook",
-    file: "deploy/src/reconcile/reconcile-set.ts",
+    file: "kinds/src/controller/instances/apply/reconcile-set.ts",
     text: "if (this.#hooks?.holds(key)) return true;",
     becomes: "",
     breaks: "no hook is skipped",

@@ -1,6 +1,6 @@
 /** An instance of a kind judges its children by rules that only its controller can run, and records the result. */
 import type { Readiness } from "@slipway/deploy";
-import { type ChildRecord, recordedReadiness, refOfChild } from "@slipway/deploy/reconcile";
+import { type ChildRecord, recordedReadiness, refOfChild } from "@slipway/deploy/engine";
 import {
   formatObjectKey,
   type KubeClient,

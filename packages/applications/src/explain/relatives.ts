@@ -1,4 +1,4 @@
-import { type ChildRecord, refOfChild } from "@slipway/deploy/reconcile";
+import { type ChildRecord, refOfChild } from "@slipway/deploy/engine";
 import {
   type ApiResource,
   ApiStatusError,

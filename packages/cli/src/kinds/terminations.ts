@@ -1,7 +1,7 @@
 /** Reads why the containers of a kind's instances end. The controller cannot say that, because it stores no logs. */
 import type { Termination } from "@slipway/deploy";
+import { readingOnce } from "@slipway/deploy/engine";
 import { readTerminations } from "@slipway/deploy/internal";
-import { readingOnce } from "@slipway/deploy/reconcile";
 import { kindDefinitionKind } from "@slipway/kinds/definitions";
 import { type KindStatus, readKind } from "@slipway/kinds/operations";
 import { conditionOf, type KubeClient, textsAt } from "@slipway/objects";

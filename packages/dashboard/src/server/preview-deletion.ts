@@ -1,5 +1,5 @@
 import type { ObjectTree } from "@slipway/applications/explain";
-import { isKept } from "@slipway/deploy/reconcile";
+import { isKept } from "@slipway/deploy/engine";
 import { formatApiVersion, formatObjectKey, type KubernetesObject, objectsAt, textAt } from "@slipway/objects";
 import { flatten, isClaimOf, type ObjectOf } from "./claims.ts";
 import { applicationGroup } from "./served-schemas.ts";

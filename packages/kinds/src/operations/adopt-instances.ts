@@ -2,10 +2,11 @@
 
 import { hasReason } from "@slipway/controller";
 import { adoptionManager, type HelmRelease, retireRelease } from "@slipway/deploy/internal";
-import { adoptionAnnotation, adoptionMarkOf, adoptionPatch, isManagedBy, type Parent } from "@slipway/deploy/reconcile";
 import { type KubernetesObject, textAt, textMapAt } from "@slipway/objects";
 import { pause, refOf } from "@slipway/objects/cluster";
 import { controllerManager, formatKey, seededAnnotation } from "../definition/names.ts";
+import { adoptionAnnotation, adoptionMarkOf, adoptionPatch } from "../record/adoption-marks.ts";
+import { isManagedBy, type Parent } from "../record/owners.ts";
 import { stateOf } from "../rollout-model/reported-state.ts";
 import { applyInstance } from "./apply-instance.ts";
 import { type WaitOptions, whileControllerRuns } from "./await-controller.ts";

@@ -1,10 +1,10 @@
 /** Which revision each instance runs. */
 import { type KubernetesObject, textAt } from "@slipway/objects";
 import { type RolloutStatus, statusOf, withdrawnOf } from "../definition/definition-status.ts";
-import { restoredRecordOf } from "../definition/instance-record.ts";
 import { formatKey } from "../definition/names.ts";
 import type { Revision } from "../definition/revision.ts";
 import { type RecordedInstances, rolloutRecordOf } from "../definition/rollout-record.ts";
+import { restoredRecordOf } from "../record/instance-record.ts";
 
 /** Which revisions a definition's instances should run. It follows from the stored definition alone. */
 export interface Assignment {

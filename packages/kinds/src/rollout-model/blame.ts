@@ -1,7 +1,7 @@
 /** Decides whether a revision is to blame for an instance that is not ready. */
 import { conditionOf, type JsonObject, jsonEquals, type KubernetesObject, objectAt, textAt } from "@slipway/objects";
 import { statusOf, withdrawnOf } from "../definition/definition-status.ts";
-import { type RevisionChange, specHashOf } from "../definition/revision-change.ts";
+import { type RevisionChange, specHashOf } from "../record/revision-change.ts";
 import { lastCompleted } from "./assignment.ts";
 import { type RolloutInstance, rolloutInstanceOf } from "./instance.ts";
 

@@ -1,6 +1,6 @@
 import { conditionOf, type JsonObject, type KubernetesObject, textAt } from "@slipway/objects";
 import { formatKey } from "../definition/names.ts";
-import { type RevisionChange, revisionChangeOf } from "../definition/revision-change.ts";
+import { type RevisionChange, revisionChangeOf } from "../record/revision-change.ts";
 
 /** On an instance: the controller leaves it and its children alone. */
 export const pausedAnnotation = "slipway/paused";

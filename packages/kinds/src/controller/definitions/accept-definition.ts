@@ -1,6 +1,5 @@
 import { type CachedClient, isTrue } from "@slipway/controller";
 import { customResourceDefinitions } from "@slipway/controller/kinds";
-import { faultOf } from "@slipway/deploy/reconcile";
 import { ApiStatusError, conditionOf, formatJson, type KubernetesObject, textAt } from "@slipway/objects";
 import { findOutdatedCrd, isKnownFormat, latestFormat } from "../../definition/format.ts";
 import { hashOf } from "../../definition/hash.ts";
@@ -11,7 +10,8 @@ import { controllerManager } from "../../definition/names.ts";
 import { type ReconcileOutcome, reconciling, stalled } from "../../definition/outcome.ts";
 import type { Revision } from "../../definition/revision.ts";
 import { stateOf } from "../../rollout-model/reported-state.ts";
-import { readinessRulesOf } from "../instances/children/pass-options.ts";
+import { readinessRulesOf } from "../instances/apply/pass-options.ts";
+import { faultOf } from "../instances/apply/refusal.ts";
 import { saveRevision } from "../rollouts/revisions.ts";
 import { changesSchema, findCycle, findIncompatibility, findTakenCrd } from "./compatibility.ts";
 

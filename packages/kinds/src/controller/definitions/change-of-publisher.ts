@@ -1,8 +1,8 @@
 /** Server-side apply merges what two field managers publish, but a definition is only sound as one of them has built it. */
 import type { CachedClient } from "@slipway/controller";
-import { withoutFormerPublishers } from "@slipway/deploy/reconcile";
 import { jsonEquals } from "@slipway/objects";
 import type { KindDefinition } from "../../definition/kind-definition.ts";
+import { withoutFormerPublishers } from "./former-publishers.ts";
 
 /** Removes what only an earlier publisher has set. Every publisher sets `plural`, and the present one holds `bundle`. */
 export async function dropFormerFields(definition: KindDefinition, cluster: CachedClient): Promise<KindDefinition> {

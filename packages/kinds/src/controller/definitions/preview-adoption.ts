@@ -2,8 +2,8 @@
 
 import { hostWithTimers } from "@slipway/controller";
 import { controllerRevisions, customResourceDefinitions } from "@slipway/controller/kinds";
+import { readingOnce } from "@slipway/deploy/engine";
 import { adoptionManager, type FormerOwners, findFormerOwners, trackerOf } from "@slipway/deploy/internal";
-import { formerEntriesOf, isAdoptable, isManagedBy, type Parent, readingOnce } from "@slipway/deploy/reconcile";
 import {
   formatObjectKey,
   formatReference,
@@ -26,13 +26,15 @@ import type { Revision } from "../../definition/revision.ts";
 import type { AdoptionSteps } from "../../operations/adopt-instances.ts";
 import { applyInstance } from "../../operations/apply-instance.ts";
 import { findDefinition } from "../../operations/find-definition.ts";
+import { formerEntriesOf, isAdoptable } from "../../record/adoption-marks.ts";
+import { isManagedBy, type Parent } from "../../record/owners.ts";
+import { parentOf } from "../../record/parent.ts";
 import type { Renderer } from "../../render/renderer.ts";
 import { assignmentOf, revisionFor } from "../../rollout-model/assignment.ts";
 import { isPaused, pausedAnnotation } from "../../rollout-model/instance.ts";
-import { type AdoptionPlan, planAdoption, valuesOf } from "../instances/children/adopt-children.ts";
-import { describeHolder } from "../instances/children/find-holder.ts";
 import type { HookPreview } from "../instances/hooks/preview-hooks.ts";
-import { parentOf } from "../instances/parent.ts";
+import { type AdoptionPlan, planAdoption, valuesOf } from "../instances/ownership/adopt-children.ts";
+import { describeHolder } from "../instances/ownership/find-holder.ts";
 import { RunningKind } from "../instances/running-kind.ts";
 import { secretWith } from "../instances/secrets/generated-secret.ts";
 import { type Seed, textOfEntry } from "../instances/secrets/seed-secret.ts";

@@ -1,6 +1,6 @@
 import { hostWithTimers } from "@slipway/controller";
 import { customResourceDefinitions } from "@slipway/controller/kinds";
-import { readingOnce, refOfChild } from "@slipway/deploy/reconcile";
+import { readingOnce, refOfChild } from "@slipway/deploy/engine";
 import {
   type ApiResource,
   ApiStatusError,
@@ -20,17 +20,17 @@ import { isKindAbsent } from "@slipway/objects/cluster";
 import { statusOf, withdrawnOf } from "../../definition/definition-status.ts";
 import { hashOf } from "../../definition/hash.ts";
 import { instanceCrd, servedBy } from "../../definition/instance-crd.ts";
-import { recordAnnotation } from "../../definition/instance-record.ts";
 import { type KindDefinition, kindDefinitionKind } from "../../definition/kind-definition.ts";
 import { listSome } from "../../definition/names.ts";
 import type { Revision } from "../../definition/revision.ts";
+import { recordAnnotation } from "../../record/instance-record.ts";
 import type { Renderer } from "../../render/renderer.ts";
 import { withdrawnMessage } from "../../rollout-model/describe.ts";
 import { rolloutInstanceOf } from "../../rollout-model/instance.ts";
 import { removesUsedField } from "../../rollout-model/nested-kinds.ts";
 import { findLagging } from "../../rollout-model/phase.ts";
+import { recordedChildren } from "../instances/apply/pass-options.ts";
 import { resourceName } from "../instances/cache/child-cache.ts";
-import { recordedChildren } from "../instances/children/pass-options.ts";
 import { RunningKind } from "../instances/running-kind.ts";
 import type { InstancePreview } from "../rollouts/preview-instance.ts";
 import { previewInstances } from "../rollouts/preview-instances.ts";

@@ -1,10 +1,10 @@
-import type { Parent } from "@slipway/deploy/reconcile";
 import type { KubernetesObject } from "@slipway/objects";
 import type { SecretValues } from "@slipway/objects/secrets";
 import { parseKey } from "../../definition/names.ts";
+import type { Parent } from "../../record/owners.ts";
+import { instanceIdOf, parentOf } from "../../record/parent.ts";
+import { Contest } from "./apply/contested-fields.ts";
 import { PassCache, RenderCache } from "./cache/pass-cache.ts";
-import { Contest } from "./children/contested-fields.ts";
-import { instanceIdOf, parentOf } from "./parent.ts";
 import type { AppliedReads } from "./prune/applied-reads.ts";
 import type { Rendered } from "./render/render-instance.ts";
 import type { RunningKind } from "./running-kind.ts";

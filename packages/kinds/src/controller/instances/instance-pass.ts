@@ -1,4 +1,4 @@
-import type { Reader } from "@slipway/deploy/reconcile";
+import type { Reader } from "@slipway/deploy/engine";
 import type { KubernetesObject } from "@slipway/objects";
 import type { Revision } from "../../definition/revision.ts";
 import type { WasFree } from "./cache/free-names.ts";

@@ -1,19 +1,6 @@
 import type { Change } from "@slipway/deploy";
+import { noteStalePods, type Reader, refOfChild } from "@slipway/deploy/engine";
 import { noteEffects } from "@slipway/deploy/internal";
-import {
-  type Fault,
-  faultOf,
-  findCutOffServices,
-  findInvalidHooks,
-  forecastDropped,
-  isMarkedFor,
-  noteStalePods,
-  type PassPlan,
-  planPass,
-  type Reader,
-  type ReconcileOptions,
-  refOfChild,
-} from "@slipway/deploy/reconcile";
 import {
   conditionOf,
   type Difference,
@@ -27,11 +14,18 @@ import { refOf } from "@slipway/objects/cluster";
 import { SecretValues } from "@slipway/objects/secrets";
 import { formatKey, listSome } from "../../definition/names.ts";
 import type { Revision } from "../../definition/revision.ts";
-import { passOptions, recordedChildren } from "../instances/children/pass-options.ts";
+import { isMarkedFor } from "../../record/adoption-marks.ts";
+import { parentOf } from "../../record/parent.ts";
+import type { ReconcileOptions } from "../instances/apply/options.ts";
+import { passOptions, recordedChildren } from "../instances/apply/pass-options.ts";
+import { type PassPlan, planPass } from "../instances/apply/plan-pass.ts";
+import { type Fault, faultOf } from "../instances/apply/refusal.ts";
+import { findInvalidHooks } from "../instances/hooks/invalid-hooks.ts";
 import { type HookPreview, previewHooks } from "../instances/hooks/preview-hooks.ts";
-import { parentOf } from "../instances/parent.ts";
+import { forecastDropped } from "../instances/prune/prune-children.ts";
 import { type RenderRequest, renderInstance } from "../instances/render/render-instance.ts";
 import type { RunningKind } from "../instances/running-kind.ts";
+import { findCutOffServices } from "../instances/workloads/cut-off-services.ts";
 import type { AddRunningSecrets } from "./running-secrets.ts";
 
 /** What a revision would do to one instance. Secret values are masked. */

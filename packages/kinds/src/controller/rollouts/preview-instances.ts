@@ -1,10 +1,10 @@
-import { mapBounded, type Reader } from "@slipway/deploy/reconcile";
+import { mapBounded, type Reader } from "@slipway/deploy/engine";
 import type { KubernetesObject } from "@slipway/objects";
 import { instanceLabel, secretLabel } from "../../definition/names.ts";
 import type { Revision } from "../../definition/revision.ts";
+import { parentOf } from "../../record/parent.ts";
 import { hasUnseenEdit, rolloutInstanceOf } from "../../rollout-model/instance.ts";
 import { listObjectsOf } from "../instances/cache/list-objects.ts";
-import { parentOf } from "../instances/parent.ts";
 import { type RunningKind, servedAmong } from "../instances/running-kind.ts";
 import { type InstancePreview, type PreviewAttempt, previewInstance } from "./preview-instance.ts";
 import type { AddRunningSecrets } from "./running-secrets.ts";

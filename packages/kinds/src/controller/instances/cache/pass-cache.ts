@@ -1,7 +1,7 @@
 /** The caches that let a pass over an instance, or its render, be skipped. Losing them costs only time. */
 import { byCodeUnit, formatJson, type KubernetesObject } from "@slipway/objects";
 import { hashOf } from "../../../definition/hash.ts";
-import { recordAnnotation } from "../../../definition/instance-record.ts";
+import { recordAnnotation } from "../../../record/instance-record.ts";
 import { isCurrent, type ReadRecord } from "../../../render/read-record.ts";
 import type { KnownState } from "../../../render/read-sorts.ts";
 

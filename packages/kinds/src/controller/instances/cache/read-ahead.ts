@@ -1,7 +1,7 @@
 /** A new leader needs seconds to list many children. Meanwhile it reads those of an edited instance by themselves. */
 import { ApiStatusError, type KubernetesObject, memberAt } from "@slipway/objects";
-import { restoredRecordOf } from "../../../definition/instance-record.ts";
-import { parentOf } from "../parent.ts";
+import { restoredRecordOf } from "../../../record/instance-record.ts";
+import { parentOf } from "../../../record/parent.ts";
 import { type RunningKind, servedAmong } from "../running-kind.ts";
 import { listObjectsOf } from "./list-objects.ts";
 

@@ -1,10 +1,11 @@
 /** A cluster-scoped child cannot have a namespaced owner, so Kubernetes does not collect it. The instance's finalizer does. */
-import { isKept, isManagedBy, type Parent, refOfChild } from "@slipway/deploy/reconcile";
+import { isKept, refOfChild } from "@slipway/deploy/engine";
 import { type Compiled, groupOf, type KubernetesObject, type ObjectRef, textAt } from "@slipway/objects";
+import { isManagedBy, type Parent } from "../../../record/owners.ts";
+import { recordedChildren } from "../apply/pass-options.ts";
 import { listObjectsOf } from "../cache/list-objects.ts";
-import { recordedChildren } from "../children/pass-options.ts";
+import { isAnchorOrphaned } from "../ownership/anchor.ts";
 import { type KindState, type RunningKind, servedAmong } from "../running-kind.ts";
-import { isAnchorOrphaned } from "./anchor.ts";
 import { dependentsAmong, isOwnedBy } from "./deletion-mode.ts";
 
 export function rendersClusterChildren(children: readonly Compiled[], { definition, kinds }: KindState): boolean {

@@ -1,14 +1,6 @@
 /** Runs an instance's `pre-delete` and `post-delete` hooks around the deletion of its children. */
-import {
-  type DeleteHooks,
-  type DueHook,
-  faultOf,
-  type HookRecord,
-  HookRunner,
-  isNamespaceTerminating,
-  type Parent,
-  planDeleteHooks,
-} from "@slipway/deploy/reconcile";
+
+import { isNamespaceTerminating } from "@slipway/deploy/engine";
 import {
   conditionOf,
   formatObjectKey,
@@ -22,9 +14,14 @@ import { refOf } from "@slipway/objects/cluster";
 import type { SecretValues } from "@slipway/objects/secrets";
 import { controllerManager, formatKey, listSome } from "../../../definition/names.ts";
 import { reconciling, stalled } from "../../../definition/outcome.ts";
+import type { HookRecord } from "../../../record/hook-record.ts";
+import type { Parent } from "../../../record/owners.ts";
+import { passOptions } from "../apply/pass-options.ts";
+import { faultOf } from "../apply/refusal.ts";
 import { listObjectsOf } from "../cache/list-objects.ts";
-import { passOptions } from "../children/pass-options.ts";
 import { describeHook, requestCommand } from "../hooks/describe-hooks.ts";
+import type { DueHook } from "../hooks/due-hooks.ts";
+import { HookRunner } from "../hooks/hook-runner.ts";
 import { InstanceHooks } from "../hooks/instance-hooks.ts";
 import type { InstancePass } from "../instance-pass.ts";
 import type { InstanceWriter } from "../instance-writer.ts";
@@ -40,6 +37,7 @@ import {
   missingChildren,
 } from "./deletion-mode.ts";
 import { observedAmong, saveLastSeen, withLastSeen } from "./last-seen.ts";
+import { type DeleteHooks, planDeleteHooks } from "./plan-delete-hooks.ts";
 
 /** `done`: no hook is owed any more. `again`: a write causes another pass. */
 type Step = "done" | "again" | Report;

@@ -1,5 +1,5 @@
 import { hasReason } from "@slipway/controller";
-import { deleteChildren, faultOf, hasDeleteHooks, hooksFinalizer, refOfChild } from "@slipway/deploy/reconcile";
+import { hasDeleteHooks, hooksFinalizer, refOfChild } from "@slipway/deploy/engine";
 import {
   conditionOf,
   formatObjectKey,
@@ -13,14 +13,16 @@ import { refOf } from "@slipway/objects/cluster";
 import type { SecretValues } from "@slipway/objects/secrets";
 import { controllerManager, formatKey, listSome } from "../../../definition/names.ts";
 import { reconciling, stalled } from "../../../definition/outcome.ts";
-import { recordedChildren } from "../children/pass-options.ts";
+import { recordedChildren } from "../apply/pass-options.ts";
+import { faultOf } from "../apply/refusal.ts";
 import type { InstancePass } from "../instance-pass.ts";
 import { InstanceWriter } from "../instance-writer.ts";
+import { deleteAnchor } from "../ownership/anchor.ts";
 import { isKeptNamespace } from "../prune/left-behind.ts";
+import { deleteChildren } from "../prune/prune-children.ts";
 import type { RunningKind } from "../running-kind.ts";
 import { briefFaultMs } from "../status/fault-timer.ts";
 import type { Report } from "../status/instance-status.ts";
-import { deleteAnchor } from "./anchor.ts";
 import { hasOrphans, readClusterChildren, recordedClusterChildren, unreachableChildren } from "./cluster-children.ts";
 import { DeletionHooks } from "./delete-hooks.ts";
 import { announceFinalized } from "./deleted-data.ts";

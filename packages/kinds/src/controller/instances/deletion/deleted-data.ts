@@ -1,9 +1,10 @@
 /** Announces the data that goes with a deleted instance. */
-import { type ChildRecord, type HeldData, hasPruneConsent, refOfChild } from "@slipway/deploy/reconcile";
+import { type ChildRecord, hasPruneConsent, refOfChild } from "@slipway/deploy/engine";
 import { formatObjectKey, type KubernetesObject } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
+import type { HeldData } from "../../../record/children.ts";
+import { recordedChildren } from "../apply/pass-options.ts";
 import { unpack } from "../cache/packed-object.ts";
-import { recordedChildren } from "../children/pass-options.ts";
 import { announceDeletion, recordDataEvent } from "../prune/data-events.ts";
 import { findAnyData, resourceNameOf } from "../prune/held-data.ts";
 import type { RunningKind } from "../running-kind.ts";

@@ -1,17 +1,11 @@
 /** Tells how an instance was deleted. Kubernetes' own finalizers are gone within seconds, so the children have to show it. */
-import {
-  isHook,
-  isKept,
-  isManagedBy,
-  isNamespaceTerminating,
-  type Parent,
-  refOfChild,
-} from "@slipway/deploy/reconcile";
+import { isHook, isKept, isNamespaceTerminating, refOfChild } from "@slipway/deploy/engine";
 import { formatObjectKey, type KubernetesObject, type ObjectRef, textsAt } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
-import { recordedChildren } from "../children/pass-options.ts";
+import { isManagedBy, type Parent } from "../../../record/owners.ts";
+import { recordedChildren } from "../apply/pass-options.ts";
+import { isAnchorOrphaned } from "../ownership/anchor.ts";
 import type { RunningKind } from "../running-kind.ts";
-import { isAnchorOrphaned } from "./anchor.ts";
 
 /** The objects that have the instance as their owner, unless they were orphaned. */
 export function dependentsAmong(objects: readonly KubernetesObject[], parent: Parent): readonly KubernetesObject[] {

@@ -2,13 +2,16 @@
  * The `post-delete` hooks are rendered after the children are gone, and may be made from what `observed` has returned. The
  * status keeps those objects, because a tenant could forge an annotation. An observed Secret stays in the cluster instead.
  */
-import { asAdopted, type ChildRecord, type Parent, refOfChild } from "@slipway/deploy/reconcile";
+
+import { type ChildRecord, refOfChild } from "@slipway/deploy/engine";
 import { formatObjectKey, isJsonObject, isSecret, type KubernetesObject, objectAt } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
+import { asAdopted } from "../../../record/adoption-marks.ts";
+import type { Parent } from "../../../record/owners.ts";
 import type { ReadRecord } from "../../../render/read-record.ts";
 import { withoutManagedFields } from "../../../render/resolver.ts";
 import { isTooLarge, writeStatus } from "../../conditions.ts";
-import { recordedChildren } from "../children/pass-options.ts";
+import { recordedChildren } from "../apply/pass-options.ts";
 import { masked } from "../render/mask-object.ts";
 import type { RenderRequest } from "../render/render-instance.ts";
 import type { RunningKind } from "../running-kind.ts";

@@ -1,10 +1,10 @@
-import { eventsOf, hasDeleteHooks, hooksFinalizer, isHook, isKept } from "@slipway/deploy/reconcile";
+import { eventsOf, hasDeleteHooks, hooksFinalizer, isHook, isKept } from "@slipway/deploy/engine";
 import type { KubernetesObject } from "@slipway/objects";
 import type { InstanceWriter } from "../instance-writer.ts";
+import { ensureAnchor } from "../ownership/anchor.ts";
 import { isComplete } from "../prune/pass-cause.ts";
 import type { Rendered, RenderRequest } from "../render/render-instance.ts";
 import type { RunningKind } from "../running-kind.ts";
-import { ensureAnchor } from "./anchor.ts";
 import { rendersClusterChildren } from "./cluster-children.ts";
 import { childrenFinalizer } from "./delete-instance.ts";
 

@@ -1,7 +1,7 @@
 import type { KubernetesObject } from "@slipway/objects";
+import { parentOf } from "../../../record/parent.ts";
 import { summaryOf } from "../cache/instance-cache.ts";
 import { unpack } from "../cache/packed-object.ts";
-import { parentOf } from "../parent.ts";
 import type { RunningKind } from "../running-kind.ts";
 
 export interface SeenDeletion {

@@ -1,9 +1,13 @@
 /** What an instance says about its hooks. */
-import { type DueHook, faultOf, type HookWait, runsToEnd } from "@slipway/deploy/reconcile";
+
+import { runsToEnd } from "@slipway/deploy/engine";
 import { formatReference, groupOf, type KubernetesObject } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { reconciling, stalled } from "../../../definition/outcome.ts";
+import { faultOf } from "../apply/refusal.ts";
 import type { Report } from "../status/instance-status.ts";
+import type { DueHook } from "./due-hooks.ts";
+import type { HookWait } from "./hook-runner.ts";
 import { requestAnnotation } from "./instance-hooks.ts";
 
 /** @param isLate whether the instance is past its deadline */

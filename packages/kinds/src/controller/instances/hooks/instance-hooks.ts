@@ -1,14 +1,15 @@
-import { type HookRecord, type HookStore, isHook } from "@slipway/deploy/reconcile";
+import { isHook } from "@slipway/deploy/engine";
 import { ApiStatusError, failure, type JsonObject, type KubernetesObject, shorten } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import type { SecretValues } from "@slipway/objects/secrets";
 import { hooksFormat } from "../../../definition/format.ts";
+import type { HookRecord, HookStore } from "../../../record/hook-record.ts";
+import { formatHooks, hookRecordAnnotation, type StoredHooks, storedHooksOf } from "../../../record/stored-hooks.ts";
 import { mayVary } from "../../../render/read-record.ts";
 import type { InstanceWriter } from "../instance-writer.ts";
 import { isComplete } from "../prune/pass-cause.ts";
 import type { Rendered } from "../render/render-instance.ts";
 import type { RunningKind } from "../running-kind.ts";
-import { formatHooks, hookRecordAnnotation, type StoredHooks, storedHooksOf } from "./stored-hooks.ts";
 
 /** On an instance, `retry` or `skip`: what to do with the hook that holds it up. The controller removes it. */
 export const requestAnnotation = "slipway/hook";

@@ -1,7 +1,9 @@
-import { type PassPlan, planHooks, type ReconcileOptions } from "@slipway/deploy/reconcile";
 import type { ObjectRef } from "@slipway/objects";
+import { storedHooksOf } from "../../../record/stored-hooks.ts";
+import type { ReconcileOptions } from "../apply/options.ts";
+import type { PassPlan } from "../apply/plan-pass.ts";
 import type { Rendered } from "../render/render-instance.ts";
-import { storedHooksOf } from "./stored-hooks.ts";
+import { planHooks } from "./plan-hooks.ts";
 
 export interface HookPreview {
   /** For example `pre-upgrade`. */

@@ -1,8 +1,9 @@
 import { hasReason } from "@slipway/controller";
-import type { ChildRecord, HeldData } from "@slipway/deploy/reconcile";
+import type { ChildRecord } from "@slipway/deploy/engine";
 import { formatReference, type KubernetesObject } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { controllerManager, formatKey } from "../../../definition/names.ts";
+import type { HeldData } from "../../../record/children.ts";
 import type { RunningKind } from "../running-kind.ts";
 import { findAnyData } from "./held-data.ts";
 

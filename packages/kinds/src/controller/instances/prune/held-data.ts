@@ -1,13 +1,6 @@
 /** Finds out whether deleting a child would delete data. It reads the cluster anew each time, and never a cache. */
 import { hasReason } from "@slipway/controller";
-import {
-  type ChildRecord,
-  describeOwnData,
-  type HeldData,
-  hasPruneConsent,
-  isKept,
-  refOfChild,
-} from "@slipway/deploy/reconcile";
+import { type ChildRecord, describeOwnData, hasPruneConsent, isKept, refOfChild } from "@slipway/deploy/engine";
 import {
   type ApiResource,
   builtInScope,
@@ -25,6 +18,7 @@ import {
 } from "@slipway/objects";
 import { isKindAbsent, refOf } from "@slipway/objects/cluster";
 import { kindDefinitionKind, kindUser } from "../../../definition/kind-definition.ts";
+import type { HeldData } from "../../../record/children.ts";
 import { resourceName } from "../cache/child-cache.ts";
 import type { RunningKind } from "../running-kind.ts";
 

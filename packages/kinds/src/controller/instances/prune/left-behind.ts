@@ -1,10 +1,10 @@
 /** Names what an instance leaves in the cluster, where nothing else would show it. */
-import { type ChildRecord, isKept, refOfChild } from "@slipway/deploy/reconcile";
+import { type ChildRecord, isKept, refOfChild } from "@slipway/deploy/engine";
 import { formatReference, type KubernetesObject, numberAt } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { listSome } from "../../../definition/names.ts";
+import { recordedChildren } from "../apply/pass-options.ts";
 import { resourceName } from "../cache/child-cache.ts";
-import { recordedChildren } from "../children/pass-options.ts";
 import type { KindState } from "../running-kind.ts";
 
 /**

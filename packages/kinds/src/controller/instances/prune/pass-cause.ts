@@ -1,5 +1,5 @@
 /** Tells a tenant's own edit, which alone may delete data, from the other causes of a pass. */
-import type { PassCause } from "@slipway/deploy/reconcile";
+import type { PassCause } from "@slipway/deploy/engine";
 import { type JsonObject, type KubernetesObject, numberAt, objectAt, textAt } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { controllerManager } from "../../../definition/names.ts";

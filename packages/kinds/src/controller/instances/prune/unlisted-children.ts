@@ -1,6 +1,6 @@
 /** Finds the children that a render has dropped only because `list` returns something else. They are pruned at once. */
 
-import { type ChildRecord, type Parent, refOfChild } from "@slipway/deploy/reconcile";
+import { type ChildRecord, refOfChild } from "@slipway/deploy/engine";
 import {
   type Compiled,
   formatObjectKey,
@@ -13,6 +13,7 @@ import {
 import { refOf } from "@slipway/objects/cluster";
 import { hashOf } from "../../../definition/hash.ts";
 import type { Revision } from "../../../definition/revision.ts";
+import type { Parent } from "../../../record/owners.ts";
 import { metadataForRender } from "../../../render/instance-metadata.ts";
 import type { ReadRecord } from "../../../render/read-record.ts";
 import { RenderFailure } from "../../../render/render-failure.ts";

@@ -5,8 +5,8 @@
 
 import { type KubernetesObject, objectAt, textAt } from "@slipway/objects";
 import type { Revision } from "../../../definition/revision.ts";
+import { storedHooksOf } from "../../../record/stored-hooks.ts";
 import type { Fetched } from "../../../render/resolver.ts";
-import { storedHooksOf } from "../hooks/stored-hooks.ts";
 
 export interface ChartOutputs {
   /** For `status.reconciled.charts`: `INPUT=OUTPUT` for each chart, separated by spaces. */

@@ -1,7 +1,6 @@
 /** Reads what an instance is rendered from, so that its render can be repeated outside the controller. It writes nothing. */
 
 import { controllerRevisions } from "@slipway/controller/kinds";
-import { isManagedBy } from "@slipway/deploy/reconcile";
 import {
   type JsonObject,
   type JsonValue,
@@ -18,12 +17,13 @@ import { type Capabilities, type KindDefinition, kindsNamespace } from "../../..
 import { formatKey, secretLabel } from "../../../definition/names.ts";
 import { isSameCode } from "../../../definition/packed-code.ts";
 import { findDefinition } from "../../../operations/find-definition.ts";
+import { isManagedBy } from "../../../record/owners.ts";
+import { parentOf } from "../../../record/parent.ts";
 import { publicNamesOf } from "../../../render/chart-read.ts";
 import { selectionOf } from "../../../render/lookup-rules.ts";
 import { placeholderFor } from "../../../render/offline.ts";
 import type { Lookup } from "../../../render/renderer.ts";
 import { listObjectsOf } from "../cache/list-objects.ts";
-import { parentOf } from "../parent.ts";
 import { servedAmong } from "../running-kind.ts";
 import { clusterSource } from "./cluster-source.ts";
 import { masked } from "./mask-object.ts";

@@ -1,4 +1,3 @@
-import { isManagedBy, type Parent, type ReconcileOptions } from "@slipway/deploy/reconcile";
 import {
   type Compiled,
   formatFieldError,
@@ -15,6 +14,7 @@ import { decodedDataOf } from "@slipway/objects/secrets";
 import { listSome } from "../../../definition/names.ts";
 import { type ReconcileOutcome, reconciling, stalled } from "../../../definition/outcome.ts";
 import type { Revision } from "../../../definition/revision.ts";
+import { isManagedBy, type Parent } from "../../../record/owners.ts";
 import { publicNamesOf } from "../../../render/chart-read.ts";
 import { metadataForRender } from "../../../render/instance-metadata.ts";
 import type { ReadBounds } from "../../../render/lookup-rules.ts";
@@ -23,6 +23,7 @@ import type { KnownState } from "../../../render/read-sorts.ts";
 import { RenderFailure } from "../../../render/render-failure.ts";
 import { findChanged, type ResolverOptions, resolveRender, withoutManagedFields } from "../../../render/resolver.ts";
 import { findLeak } from "../../../render/status-leak.ts";
+import type { ReconcileOptions } from "../apply/options.ts";
 import type { AppliedReads, ChangedReads } from "../prune/applied-reads.ts";
 import { findUnlisted } from "../prune/unlisted-children.ts";
 import type { RunningKind } from "../running-kind.ts";

@@ -1,5 +1,4 @@
 import { controllerRef, isLostRace } from "@slipway/controller";
-import type { Parent } from "@slipway/deploy/reconcile";
 import {
   type ApiResource,
   builtInScope,
@@ -17,8 +16,9 @@ import { encodeBase64 } from "@slipway/objects/secrets";
 import { kindsNamespace } from "../../../definition/kind-definition.ts";
 import { controllerManager, instanceLabel, kindLabel, secretLabel } from "../../../definition/names.ts";
 import { type ReconcileOutcome, stalled } from "../../../definition/outcome.ts";
+import type { Parent } from "../../../record/owners.ts";
+import { withInstanceId } from "../../../record/parent.ts";
 import { resourceName } from "../cache/child-cache.ts";
-import { withInstanceId } from "../parent.ts";
 import type { RunningKind } from "../running-kind.ts";
 
 /** On an instance: the name of its generated Secret. It outlasts a restore, so that a lost Secret is noticed. */

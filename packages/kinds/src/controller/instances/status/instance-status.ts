@@ -1,5 +1,4 @@
 import { hasReason } from "@slipway/controller";
-import type { Fault, PassResult } from "@slipway/deploy/reconcile";
 import {
   type Condition,
   conditionOf,
@@ -11,17 +10,19 @@ import {
   setCondition,
   textAt,
 } from "@slipway/objects";
-import { restoredRecordOf } from "../../../definition/instance-record.ts";
 import { controllerManager } from "../../../definition/names.ts";
 import type { ReconcileOutcome } from "../../../definition/outcome.ts";
 import { stalled } from "../../../definition/outcome.ts";
 import type { Revision } from "../../../definition/revision.ts";
 import { controllerStatusFields } from "../../../definition/status-schema.ts";
+import { restoredRecordOf } from "../../../record/instance-record.ts";
 import { revisionChangeAfter } from "../../../rollout-model/blame.ts";
 import { conditionsFor, isTooLarge, writeStatus } from "../../conditions.ts";
-import { withProtection } from "../protection.ts";
+import type { PassResult } from "../apply/reconcile-set.ts";
+import type { Fault } from "../apply/refusal.ts";
+import { withProtection } from "../deletion/protection.ts";
+import { saveRecord } from "../ownership/restore-instance.ts";
 import type { AppliedReads } from "../prune/applied-reads.ts";
-import { saveRecord } from "../restore/restore-instance.ts";
 import type { RunningKind } from "../running-kind.ts";
 
 /** What one pass over an instance has found. */

@@ -1,0 +1,37 @@
+import { type JsonObject, type ObjectRef, parseApiVersion } from "@slipway/objects";
+import type { StatusNotes } from "../readiness/status-notes.ts";
+import type { PruneTime } from "./prune-rules.ts";
+
+/** What a parent remembers about a child, in its status. If that is lost, the next pass rebuilds it. */
+export interface ChildRecord extends StatusNotes {
+  readonly apiVersion: string;
+  readonly kind: string;
+  readonly namespace?: string | undefined;
+  readonly name: string;
+  /** The length of the longest chain of children that it waits for. @default 0 */
+  readonly order?: number | undefined;
+  /** Present if other children wait for it. On a dropped child, it says that one of them may still be wanted. */
+  readonly isAwaited?: boolean | undefined;
+  /** Present if it is no longer wanted. */
+  readonly prune?: PruneTime | undefined;
+  /** Present if no tenant has asked for its pending deletion (`prune` is `Now`) or change, which must then delete no data. */
+  readonly sparesData?: boolean | undefined;
+  /** Present if the parent may no longer see or delete it. */
+  readonly isLeftBehind?: boolean | undefined;
+  /** How it is known to hold data. With `prune`, this is why it stays. */
+  readonly holdsData?: string | undefined;
+  /** Why it stays for now, if it cannot be ruled out that it holds data. */
+  readonly mayHoldData?: string | undefined;
+  /** Present on a dropped Namespace that goes once nothing can be seen in it. */
+  readonly awaitsEmpty?: boolean | undefined;
+  /** Checksums of the values that a workload's pods have started with; see `workloads/stale-pods.ts`. */
+  readonly startedConfig?: JsonObject | undefined;
+  /** Checksums of the values whose change restarts a workload; see `workloads/follow-config.ts`. */
+  readonly followedConfig?: JsonObject | undefined;
+  /** The child as it was when its parent's deletion began, if `post-delete` hooks are made from it. */
+  readonly lastSeen?: JsonObject | undefined;
+}
+
+export function refOfChild({ apiVersion, kind, namespace = "", name }: ChildRecord): ObjectRef {
+  return { ...parseApiVersion(apiVersion), kind, namespace, name };
+}

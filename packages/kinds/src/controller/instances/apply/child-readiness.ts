@@ -1,0 +1,220 @@
+import { type Change, type Readiness, readinessOf, type Target } from "@slipway/deploy";
+import {
+  type ChildRecord,
+  deployHost,
+  diagnose,
+  exitsOf,
+  hasLostReport,
+  hasStatusCode,
+  isCustom,
+  isEarlierDeadline,
+  isJob,
+  isWorkload,
+  podsOf,
+  type RecordEntry,
+  ready,
+  renewNotes,
+  type StatusNotes,
+  untilCurrentMs,
+  untilSteadyMs,
+  waiting,
+  withNotes,
+  withRemedy,
+} from "@slipway/deploy/engine";
+import {
+  conditionOf,
+  formatGroupKind,
+  formatReference,
+  type KubernetesObject,
+  type ObjectKey,
+  textAt,
+} from "@slipway/objects";
+import { indexChildren } from "../../../record/children.ts";
+import type { ReconcileOptions } from "./options.ts";
+
+export interface JudgingOptions extends ReconcileOptions {
+  /** Whether to read pods and events to say why a child is not ready. @default false */
+  readonly diagnoses?: boolean | undefined;
+}
+
+/** The child that keeps a set from being ready. A failed one will not recover by itself. */
+export interface Wait {
+  readonly message: string;
+  readonly hasFailed: boolean;
+  /** @default it does not exist yet */
+  readonly live?: KubernetesObject | undefined;
+  /** When the verdict changes even if the child does not, in milliseconds from now. @default never */
+  readonly recheckMs?: number | undefined;
+}
+
+interface Judged {
+  readonly readiness: Readiness;
+  readonly live?: KubernetesObject;
+  readonly notes?: StatusNotes;
+  readonly hasLostReport?: boolean;
+  /** Whether it is a workload that a crash loop holds up. An author's rule overrules that. */
+  readonly mustRun?: boolean;
+}
+
+const overruleByKind = "the kind's author can say so with readyWhen or readiness";
+
+/** How long a controller may take to write the first condition of a custom resource, in milliseconds. */
+const firstConditionMs = 10_000;
+
+/** A workload that reports to be ready, but does not count as ready yet. */
+interface Hold {
+  readonly message: string;
+  readonly recheckMs?: number;
+}
+
+/** The readiness of the children that one pass has found in their wanted state. */
+export class ChildReadiness {
+  readonly #options: JudgingOptions;
+  readonly #judged = new Map<ObjectKey, Judged>();
+  readonly #recorded: ReadonlyMap<ObjectKey, ChildRecord>;
+  readonly #holds = new Map<ObjectKey, Hold>();
+
+  constructor(options: JudgingOptions) {
+    this.#options = options;
+    this.#recorded = indexChildren(options.recorded);
+  }
+
+  /** Whether the child is in its wanted state. The others have to wait for another child, or were rejected. */
+  has(key: ObjectKey): boolean {
+    return this.#judged.has(key);
+  }
+
+  isReady(key: ObjectKey): boolean {
+    return this.#judged.get(key)?.readiness.state === "ready";
+  }
+
+  /** Whether an operator's report on a child is gone. Children that were made from it then only seem unwanted. */
+  get hasLostReport(): boolean {
+    return [...this.#judged.values()].some(({ hasLostReport }) => hasLostReport);
+  }
+
+  /** What the child's record has to keep for the next pass. */
+  notesOn(key: ObjectKey): StatusNotes | undefined {
+    return this.#judged.get(key)?.notes;
+  }
+
+  /** Notes a Job that was cleaned up, or a child that is marked not to be created. */
+  excuse(key: ObjectKey): void {
+    this.#judged.set(key, { readiness: ready("") });
+  }
+
+  /** Reads the pods of the workloads that are back after a crash. Call it before `judge`. Healthy children cost no request. */
+  async findCrashLoops(children: ReadonlyMap<ObjectKey, KubernetesObject>): Promise<void> {
+    for (const [key, { mayCrash }] of this.#recorded) {
+      const live = mayCrash ? children.get(key) : undefined;
+      if (live === undefined || readinessOf(live).state !== "ready") continue;
+      try {
+        const recheckMs = await this.#untilSteadyMs(live);
+        if (recheckMs > 0)
+          this.#holds.set(key, { message: "a container has restarted and must stay up for longer", recheckMs });
+      } catch (error) {
+        if (!hasStatusCode(error, 403)) this.#holds.set(key, { message: "it was down, and its pods cannot be read" });
+      }
+    }
+  }
+
+  async #untilSteadyMs(workload: KubernetesObject): Promise<number> {
+    const { reader, host = deployHost, signal } = this.#options;
+    const exits = (await podsOf(workload, reader, { signal })).flatMap(exitsOf);
+    return Math.max(0, ...exits.map((exit) => untilSteadyMs(exit, host.now())));
+  }
+
+  /** Notes the workloads that crash before their parent is ready. The reader shares its lists with the diagnosis. */
+  async #noteCrashes(unready: readonly Target[]): Promise<void> {
+    for (const { key } of unready) {
+      const judged = this.#judged.get(key);
+      if (judged?.live === undefined || !judged.mustRun || judged.notes?.mayCrash) continue;
+      const mayCrash = (await this.#untilSteadyMs(judged.live).catch(() => 0)) > 0;
+      this.#judged.set(key, { ...judged, notes: { ...judged.notes, mayCrash } });
+    }
+  }
+
+  /** @param entry what the pass records about the child */
+  judge(change: Change, live: KubernetesObject, entry: RecordEntry): void {
+    const { key, ref } = change.target;
+    const { parent, readinessRules, host = deployHost } = this.#options;
+    const now = host.now();
+    const ownRule = this.#options.ruleOf?.(live);
+    const rule = ownRule ?? readinessRules?.get(formatGroupKind(ref));
+    const ageMs = now.getTime() - Date.parse(live.metadata.creationTimestamp ?? "");
+    const reportsConditions = isCustom(live) && Math.abs(ageMs) < firstConditionMs; // the server's clock may be ahead
+    const present = readinessOf(live, { rule, reportsConditions });
+    const isBuiltIn = present.state === readinessOf(live).state;
+    const before = this.#recorded.get(key);
+    const mustRun = rule === undefined && isWorkload(ref) && !isJob(ref);
+    const hold = mustRun && present.state === "ready" ? this.#holds.get(key) : undefined;
+    const wasUp = change.action === "unchanged" && conditionOf(parent.object, "Ready")?.status === "True";
+    const isDown = present.state !== "ready" || hold !== undefined;
+    const notes: StatusNotes = {
+      ...renewNotes(before ?? {}, live, hasNewSpec(change, entry, before), now),
+      readiness: isBuiltIn ? undefined : rule === undefined ? "new" : present.state,
+      waits: ownRule !== undefined && present.state === "waiting" ? present.message : hold?.message,
+      mayCrash: mustRun && isDown && (wasUp || before?.mayCrash),
+    };
+    const isRetrying = present.state === "failed" && isEarlierDeadline(live, parent.fieldManager, now.getTime());
+    const readiness = isRetrying
+      ? waiting(`an earlier attempt failed (${present.message})`)
+      : withNotes(hold === undefined ? present : waiting(hold.message), live, notes);
+    this.#judged.set(key, {
+      live,
+      readiness,
+      notes,
+      mustRun,
+      hasLostReport: hasLostReport(live, before?.reported) && readiness.state !== "ready",
+    });
+  }
+
+  /** @param leaving children whose predecessors are still being deleted */
+  async findWait(targets: readonly Target[], [leaving]: readonly Target[]): Promise<Wait | undefined> {
+    const { reader, diagnoses = false, host = deployHost, signal } = this.#options;
+    const unready = targets.filter(({ key }) => this.has(key) && !this.isReady(key));
+    const failed = unready.filter(({ key }) => this.#judged.get(key)?.readiness.state === "failed");
+    if (diagnoses) await this.#noteCrashes(unready);
+    for (const target of [...failed, ...unready]) {
+      const { live, readiness: known, notes } = this.#judged.get(target.key) ?? {};
+      if (live === undefined || known === undefined) continue;
+      const hasFailed = known.state === "failed";
+      const readiness = diagnoses || hasFailed ? await diagnose(live, known, reader, { signal }) : known;
+      if (readiness.state === "ready") continue;
+      const message = diagnoses ? withRemedy(readiness, overruleByKind) : readiness.message;
+      const ownMessage = notes?.waits === undefined ? "" : notReadyMessageOf(live);
+      // The text of `readyWhen` is the author's, so the operator's reason goes with the operator's message.
+      const parts =
+        ownMessage === "" || message.includes(ownMessage)
+          ? [formatReference(target.ref), reasonOf(live, message), message]
+          : [formatReference(target.ref), message, reasonOf(live, ownMessage), ownMessage];
+      const recheckMs = notes?.outdated ? untilCurrentMs(notes, host.now()) : this.#holds.get(target.key)?.recheckMs;
+      return { message: parts.filter(Boolean).join(": "), hasFailed, live, recheckMs };
+    }
+    const absent = leaving ?? targets.find(({ key }) => !this.has(key));
+    const fact = leaving === undefined ? "not applied yet" : "the old one is being deleted";
+    return absent && { message: `${formatReference(absent.ref)}: ${fact}`, hasFailed: false };
+  }
+}
+
+/** The parent has changed the child's spec: in this pass, or in one that ended before it could record that. */
+function hasNewSpec(change: Change, entry: RecordEntry, before: ChildRecord | undefined): boolean {
+  if (change.action === "change" || change.action === "adopt") {
+    if (change.live.metadata.generation !== entry.generation) return true;
+  }
+  return (
+    before?.uid === entry.uid && before.generation !== entry.generation && before.fingerprint !== entry.fingerprint
+  );
+}
+
+function notReadyMessageOf(live: KubernetesObject): string {
+  const condition = conditionOf(live, "Ready");
+  return condition?.status === "True" ? "" : textAt(condition, "message");
+}
+
+/** The reason why a custom object is not `Ready`, unless that is all the message says. */
+function reasonOf(live: KubernetesObject, message: string): string {
+  const condition = isCustom(live) ? conditionOf(live, "Ready") : undefined;
+  const reason = condition?.status === "True" ? "" : textAt(condition, "reason");
+  return reason === message ? "" : reason;
+}

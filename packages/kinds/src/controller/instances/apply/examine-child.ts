@@ -1,0 +1,226 @@
+/** Finds out what a pass would do to one child. */
+
+import type { Change, Conflict, Target } from "@slipway/deploy";
+import {
+  defaultPolicy,
+  deferClaimGrowth,
+  deployHost,
+  describeOwnData,
+  describeProblem,
+  type ExamineContext,
+  examine,
+  hasStatusCode,
+  keepClaimSize,
+  keepDataAdvice,
+  ownerOf,
+  type RecordEntry,
+} from "@slipway/deploy/engine";
+import {
+  ApiStatusError,
+  failure,
+  formatObjectKey,
+  formatReference,
+  type KubeClient,
+  type KubernetesObject,
+  type ObjectKey,
+  type ObjectRef,
+  SlipwayError,
+} from "@slipway/objects";
+import { refOf } from "@slipway/objects/cluster";
+import { formerEntriesOf, withKeepMarkOf } from "../../../record/adoption-marks.ts";
+import { indexChildren } from "../../../record/children.ts";
+import { withLiveTemplateGuards } from "../../../record/keep-marks.ts";
+import { hasLabelsOf, isControlledByOther, isManagedBy } from "../../../record/owners.ts";
+import { isTenantsChange } from "../prune/dropped-child.ts";
+import { canCreateOnly } from "./create-only.ts";
+import type { ReconcileOptions } from "./options.ts";
+import { type ChildProblem, faultOf, isRetriedSilently, problemOf } from "./refusal.ts";
+
+/** A field that somebody else has changed, and that the pass sets back. */
+export interface Drift extends Pick<Conflict, "field" | "holder"> {
+  readonly ref: ObjectRef;
+}
+
+export interface ExaminedChild {
+  /** It is `blocked` if there is a problem. */
+  readonly change: Change;
+  readonly problem?: ChildProblem;
+  readonly drift: readonly Drift[];
+  /** Whether its name is taken to be free without a read. @default false */
+  readonly isUnread?: boolean;
+}
+
+export interface PassState extends Pick<ExamineContext, "desired" | "homeNamespace" | "newNamespaces"> {
+  /** Gains the children that the cache lacks, and newer states that are read. */
+  readonly live: Map<ObjectKey, KubernetesObject>;
+  readonly entries: ReadonlyMap<ObjectKey, RecordEntry>;
+}
+
+export const claimRightsAdvice =
+  'the kind may not patch claims. Add { apiGroups: [""], resources: ["persistentvolumeclaims"], verbs: ["patch"] } to its rules';
+
+/** Carries a fault past the planner, which would take it for the server's opinion of the object. */
+class Interruption extends Error {}
+
+/** @throws if a request has lost a race */
+export async function examineChild(
+  target: Target,
+  state: PassState,
+  client: KubeClient,
+  options: ReconcileOptions,
+): Promise<ExaminedChild> {
+  const { key, ref } = target;
+  const { parent, signal } = options;
+  try {
+    const isUnread = !state.live.has(key) && canCreateOnly(ref) && (await options.wasFree?.(ref));
+    if (isUnread) return { ...(await examineOwn(target, state, client, options)), isUnread };
+    const live = state.live.get(key) ?? (await client.get(ref, { signal }));
+    if (
+      live !== undefined &&
+      options.mayAdopt?.(live) !== true &&
+      !isManagedBy(parent, live) &&
+      (!hasLabelsOf(parent, live) || isControlledByOther(live, parent))
+    ) {
+      state.live.delete(key);
+      const owner = ownerOf(live, parent.fieldManager)?.name;
+      const message = `${formatReference(ref)} already exists${owner === undefined ? "" : ` and belongs to ${owner}`}`;
+      return refused({ target, message, foreign: live });
+    }
+    if (live !== undefined) state.live.set(key, live);
+    return await examineOwn(target, state, client, options);
+  } catch (thrown) {
+    const error = thrown instanceof Interruption ? thrown.cause : thrown;
+    // The client refuses by itself what fits into no request, such as a name with a slash.
+    const isAnswer = ApiStatusError.isApiStatusError(error) || SlipwayError.isSlipwayError(error);
+    if (!isAnswer || isRetriedSilently(error) || signal?.aborted) throw error;
+    return refused(problemOf(target, error));
+  }
+}
+
+function refused(problem: ChildProblem): ExaminedChild {
+  const change: Change = { action: "blocked", target: problem.target, reason: problem.message, conflicts: [] };
+  return { change, problem, drift: [] };
+}
+
+async function examineOwn(
+  target: Target,
+  { live, entries, ...state }: PassState,
+  client: KubeClient,
+  options: ReconcileOptions,
+): Promise<ExaminedChild> {
+  const { parent, kinds, host = deployHost, signal, checksCreations = false } = options;
+  const drift = new Map<string, Drift>();
+  let lastError: unknown;
+  const planning = planningClient(target.key, live, client, options, (error) => {
+    lastError = error;
+  });
+  const present = live.get(target.key);
+  const isAdopted = present !== undefined && options.mayAdopt?.(present) === true;
+  const resized = keepClaimSize(target.body, present) ?? deferClaimGrowth(target.body, present);
+  const { body, note } = resized ?? { body: withLiveTemplateGuards(target.body, present) };
+  const wanted = { ...target, body: isAdopted ? withKeepMarkOf(present, body) : body };
+  const change = await examine(wanted, present, entries.get(target.key), {
+    ...state,
+    client: planning,
+    host,
+    signal,
+    kinds,
+    manager: parent.fieldManager,
+    checksCreations,
+    ignoresLiveMarks: true,
+    adopts: true, // only objects with the parent's labels, or with consent, get this far
+    takesFrom: new Set(isAdopted ? formerEntriesOf(present, parent).map(({ manager }) => manager) : []),
+    claimRightsAdvice,
+    mayRecreate: () => false,
+    policyOf: (conflict) => {
+      if (defaultPolicy(conflict) === "give-up") return "give-up";
+      drift.set(conflict.field, { ref: target.ref, field: conflict.field, holder: conflict.holder });
+      return "take";
+    },
+    defined: [],
+  });
+  const fact = await findObstacle(change, isAdopted, options);
+  if (fact !== undefined) {
+    const error = change.action === "blocked" && !hasStatusCode(lastError, 409) ? lastError : undefined;
+    return refused({ target, message: describeProblem(target, target.ref, fact), error });
+  }
+  // Where a webhook turns our value into the one that another manager holds, nothing is set back.
+  const isChanged = "differences" in change && (change.differences ?? []).length > 0;
+  return {
+    change: note === undefined ? change : { ...change, sizeNotes: [note] },
+    drift: isChanged ? [...drift.values()] : [],
+  };
+}
+
+async function findObstacle(
+  change: Change,
+  isAdopted: boolean,
+  { cause, recorded, findData }: ReconcileOptions,
+): Promise<string | undefined> {
+  if (change.action === "blocked") return change.reason;
+  if (change.action !== "recreate") return undefined;
+  if (!change.consented) {
+    const data = describeOwnData(change.live) ?? (await findData?.(change.live))?.fact;
+    if (data !== undefined) return `${change.fields.join("; ")}. ${keepDataAdvice(data)}`;
+    const remedy = isAdopted ? "Render it as it is, or delete it" : "Delete the child";
+    return `${change.fields.join("; ")}. ${remedy} to have it made anew.`;
+  }
+  const isTenants = isTenantsChange(cause, indexChildren(recorded).get(change.target.key));
+  const data = isTenants ? undefined : await findData?.(change.live);
+  const remedy = 'Render it as it is. Only if that data may be lost, annotate it with slipway/prune: "true".';
+  return data && `replacing it would delete data: ${data.fact}. ${remedy}`;
+}
+
+/** @param live answers the first read of `key`. The planner reads again if that state was stale, which replaces it. */
+function planningClient(
+  key: ObjectKey,
+  live: PassState["live"],
+  client: KubeClient,
+  { reader }: ReconcileOptions,
+  onRefusal: (error: unknown) => void,
+): KubeClient {
+  const cached = live.get(key);
+  let unread = cached;
+  const judge = (error: unknown): never => {
+    const fault = hasStatusCode(error, 409) ? undefined : faultOf(error);
+    if (fault === "outage" || fault === "authorization") throw new Interruption(fault, { cause: error });
+    onRefusal(error);
+    throw error;
+  };
+  return {
+    ...client,
+    async get(ref, options) {
+      const object = unread;
+      unread = undefined;
+      const isChild = cached !== undefined && formatObjectKey(ref) === key;
+      if (isChild && object !== undefined && refOf(object).version === ref.version) return object;
+      const present = await client.get(ref, options).catch(judge);
+      if (!isChild || present === undefined) return present;
+      if (present.metadata.uid !== cached.metadata.uid) {
+        // Only the cached object is known to be the parent's.
+        const cause = new ApiStatusError(failure("Conflict", `${formatReference(ref)} has been replaced`));
+        throw new Interruption("replaced", { cause });
+      }
+      if (present.metadata.resourceVersion !== cached.metadata.resourceVersion) live.set(key, present);
+      return present;
+    },
+    list: (kind, options) =>
+      listingWith(reader, client)(kind, options).catch((error) =>
+        hasStatusCode(error, 403) ? Promise.reject(error) : judge(error),
+      ),
+    apply: (object, options) => client.apply(object, options).catch(judge),
+    update: (object, options) => client.update(object, options).catch(judge),
+    // A refusal to patch one of the child's claims does not hold up the child.
+    patch: (ref, operations, options) =>
+      client.patch(ref, operations, options).catch(formatObjectKey(ref) === key ? judge : undefined),
+    delete: (ref, options) => client.delete(ref, options).catch(judge),
+  };
+}
+
+/** Lists Events, autoscalers or claims. Either client may be the one with the right. */
+export function listingWith(reader: ReconcileOptions["reader"], client: KubeClient): KubeClient["list"] {
+  return (kind, options) =>
+    reader
+      .list(kind, options)
+      .catch((error) => (hasStatusCode(error, 403) ? client.list(kind, options) : Promise.reject(error)));
+}

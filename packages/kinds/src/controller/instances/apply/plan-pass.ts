@@ -1,0 +1,194 @@
+import type { Change, Target } from "@slipway/deploy";
+import {
+  type ApplyOrder,
+  type ChildRecord,
+  CONCURRENCY,
+  checkRevisionLimit,
+  createRecord,
+  isCompleteJob,
+  isKept,
+  isNamespace,
+  keyOf,
+  mapBounded,
+  orderTargets,
+  type PruneTime,
+  type RecordEntry,
+} from "@slipway/deploy/engine";
+import {
+  type Compiled,
+  formatObjectKey,
+  type KubeClient,
+  type KubernetesObject,
+  type ObjectKey,
+  type ObjectRef,
+  SlipwayError,
+} from "@slipway/objects";
+import { refOf } from "@slipway/objects/cluster";
+import { indexChildren, toEntry } from "../../../record/children.ts";
+import { hasLabelsOf, isManagedBy } from "../../../record/owners.ts";
+import { type DropFacts, decideDropped } from "../prune/dropped-child.ts";
+import { findUsedByPods } from "../prune/used-by-pods.ts";
+import { followConfig } from "../workloads/follow-config.ts";
+import { withValidProof } from "./applied-values.ts";
+import { type Drift, type ExaminedChild, examineChild, type PassState } from "./examine-child.ts";
+import type { ReconcileOptions } from "./options.ts";
+import { unlessPostponed } from "./postponed-chart.ts";
+import { type PreparedPass, preparePass, setOf } from "./prepare-pass.ts";
+import { findRoom } from "./quota-room.ts";
+import { type ChildProblem, faultOf, type Refusal, refusalOf } from "./refusal.ts";
+
+/** A child that is no longer wanted. */
+export interface Dropped {
+  readonly ref: ObjectRef;
+  readonly live: KubernetesObject;
+  readonly prune: PruneTime;
+  /** Whether it stays if it holds data, although `prune` is `Now`. @default false */
+  readonly sparesData?: boolean | undefined;
+}
+
+export interface PassPlan {
+  /** Without `problems`, it concerns the whole input, and nothing may be written. */
+  readonly refusal: Refusal | undefined;
+  /** @default none */
+  readonly problems?: readonly ChildProblem[] | undefined;
+  readonly changes: readonly Change[];
+  /** The Helm hooks of the input, which are no children. @default none */
+  readonly hooks?: readonly Target[] | undefined;
+  /** The new children whose names were free a while ago, and have not been read since. @default none */
+  readonly unread?: ReadonlySet<ObjectKey> | undefined;
+  /** For each workload that follows live configuration, the checksums to record once it is applied. @default none */
+  readonly followed?: ReadonlyMap<ObjectKey, Readonly<Record<string, string>>> | undefined;
+  readonly dropped: readonly Dropped[];
+  readonly drift: readonly Drift[];
+  readonly order: ApplyOrder;
+  readonly live: ReadonlyMap<ObjectKey, KubernetesObject>;
+  readonly entries: ReadonlyMap<ObjectKey, RecordEntry>;
+}
+
+/**
+ * Finds out what one pass would do, by reads and dry runs. Children that are cached and unchanged need no request.
+ * The plan holds the values of Secrets.
+ */
+export async function planPass(
+  compiled: readonly Compiled[],
+  client: KubeClient,
+  options: ReconcileOptions,
+): Promise<PassPlan> {
+  const { parent, cached, concurrency = CONCURRENCY } = options;
+  const live = new Map(cached.map((object) => [keyOf(object), object]));
+  const entries = entriesOf(options, live);
+  const refuse = (reason: Refusal["reason"], message: string): PassPlan => {
+    const order = orderTargets([], new Map(), undefined);
+    return { refusal: { reason, message }, changes: [], dropped: [], drift: [], order, live, entries };
+  };
+  let prepared: PreparedPass;
+  try {
+    prepared = preparePass(compiled, options);
+  } catch (error) {
+    if (!SlipwayError.isSlipwayError(error)) throw error;
+    return refuse("ApplyFailed", error.message);
+  }
+
+  const { targets, hooks, order } = prepared;
+  const { dropped, tooMany } = options.isPartial ? { dropped: [], tooMany: undefined } : findDropped(prepared, options);
+  if (tooMany !== undefined) return refuse("NotAllowed", tooMany);
+
+  const absentNamespaces = targets.filter(({ key, ref }) => isNamespace(ref) && !live.has(key));
+  const state: PassState = {
+    live,
+    entries,
+    desired: new Set(targets.map(({ key }) => key)),
+    homeNamespace: setOf(options).namespace,
+    newNamespaces: new Set(absentNamespaces.map(({ ref }) => ref.name)),
+  };
+  const { followed, ...restarting } = await followConfig(targets, live, options);
+  const examined = await mapBounded(restarting.targets, concurrency, (target) =>
+    examineChild(target, state, client, options).then((child) => unlessPostponed(child, state, options)),
+  );
+  const children = options.checksCreations ? await excuseSwaps(examined, live, dropped, options) : examined;
+  const problems = children.flatMap(({ problem }) => problem ?? []);
+  const [changes, drift] = [children.map(({ change }) => change), children.flatMap((child) => child.drift)];
+  const unread = new Set(examined.flatMap(({ isUnread, change }) => (isUnread ? [change.target.key] : [])));
+  return {
+    refusal: refusalOf(problems, parent),
+    problems,
+    changes,
+    hooks,
+    unread,
+    followed,
+    dropped,
+    drift,
+    order,
+    live,
+    entries,
+  };
+}
+
+/** A dry run cannot know that the pass will delete dropped children to make room in a quota. */
+async function excuseSwaps(
+  children: readonly ExaminedChild[],
+  live: PassPlan["live"],
+  dropped: readonly Dropped[],
+  { kinds, reader, signal }: ReconcileOptions,
+): Promise<readonly ExaminedChild[]> {
+  if (children.every(({ problem }) => faultOf(problem?.error) !== "quota")) return children;
+  const used = await findUsedByPods(dropped, reader, { signal });
+  const free = dropped.filter((child) => child.prune !== "AfterNextChange" && !used.has(child.live));
+  const missing = children.flatMap(({ change: { target } }) => (live.has(target.key) ? [] : [target.ref]));
+  return children.map(({ problem, ...child }) =>
+    problem !== undefined && findRoom(problem, missing, free, kinds).length > 0
+      ? { change: { action: "create", target: problem.target }, drift: [] }
+      : { ...child, ...(problem && { problem }) },
+  );
+}
+
+/** A Job with a short time to live may complete and disappear between two passes. */
+function entriesOf(
+  { parent, recorded, deleted = [] }: ReconcileOptions,
+  live: ReadonlyMap<ObjectKey, KubernetesObject>,
+): ReadonlyMap<ObjectKey, RecordEntry> {
+  const completed = new Set(deleted.filter(isCompleteJob).map(({ metadata }) => metadata.uid));
+  return createRecord(
+    recorded
+      .map(toEntry)
+      .map((entry) => withValidProof(entry, live.get(formatObjectKey(entry.ref)), parent.fieldManager))
+      .map((entry) => (entry.jobSpec && completed.has(entry.uid) ? { ...entry, isComplete: true } : entry)),
+  );
+}
+
+/** Only what has both the labels and the manager is a child: controllers and people copy labels to other objects. */
+function findDropped(
+  { targets, hooks }: PreparedPass,
+  options: ReconcileOptions,
+): { readonly dropped: readonly Dropped[]; readonly tooMany: string | undefined } {
+  const { parent, cached, recorded, cause, pruneLimit } = options;
+  const wanted = new Set(targets.map(({ key }) => key));
+  const known = indexChildren(recorded);
+  const hookKeys = new Set(hooks.map(({ key }) => key));
+  const children = cached
+    .filter(
+      (live) => hasLabelsOf(parent, live) && isManagedBy(parent, live) && live.metadata.deletionTimestamp === undefined,
+    )
+    .filter((live) => hooks.length === 0 || !hookKeys.has(keyOf(live)));
+  let byRevision = 0;
+  const dropped = children
+    .filter((live) => !wanted.has(keyOf(live)) && !isKept(live))
+    .map((live): Dropped => {
+      const child = known.get(keyOf(live));
+      const { prune, sparesData } = decideDropped({ ...factsOf(live, child, options), others: "ready" });
+      if (cause === "revision" && prune === "WhenReady" && child !== undefined && child.prune === undefined)
+        byRevision += 1;
+      return { ref: refOf(live), live, prune, ...(sparesData && { sparesData }) };
+    });
+  const counts = { deletions: byRevision, children: children.length, wanted: targets.length };
+  return { dropped, tooMany: checkRevisionLimit(counts, pruneLimit) };
+}
+
+/** What is known about a dropped child before the pass has written anything. */
+export function factsOf(
+  live: KubernetesObject,
+  recorded: ChildRecord | undefined,
+  { cause, unlisted, readsCluster = false }: ReconcileOptions,
+): Omit<DropFacts, "others"> {
+  return { live, recorded, cause, readsCluster, isUnlisted: unlisted?.has(live.metadata.uid) === true };
+}

@@ -1,0 +1,182 @@
+import type { HookStep, Target } from "@slipway/deploy";
+import { createStep, createTarget, type HookEvent, isCompleteJob } from "@slipway/deploy/engine";
+import { ApiStatusError, formatReference, type KubeClient, type KubernetesObject } from "@slipway/objects";
+import type { HookRecord, HookStore } from "../../../record/hook-record.ts";
+import type { Wait } from "../apply/child-readiness.ts";
+import { isRetriedSilently, problemOf } from "../apply/refusal.ts";
+import { type DueHook, digestOfAll, dueHooks, isOnceId, runAnnotation, runOf } from "./due-hooks.ts";
+import { HookObjects, type HookOptions } from "./hook-objects.ts";
+import { findInvalidHooks } from "./invalid-hooks.ts";
+import { holdPatch, releasePatch } from "./time-to-live.ts";
+
+/** The hook that holds up a parent. A failed one has no `live` if its delete policy has removed it. */
+export interface HookWait extends Wait {
+  readonly event: HookEvent;
+  /** Present if the hook's object cannot be created, which each pass tries again. */
+  readonly refusal?: { readonly error?: unknown } | undefined;
+}
+
+/** `blocked`: the next hook may not start yet. */
+type Progress = "done" | "blocked" | HookWait;
+
+/**
+ * Moves a parent's hooks a step forward, one at a time and without waiting. An object is removed only after its result is in
+ * the record, so the process may die at any write.
+ */
+export class HookRunner {
+  readonly #store: HookStore;
+  readonly #client: KubeClient;
+  readonly #options: HookOptions;
+  readonly #objects: HookObjects;
+  #record: HookRecord;
+  #request: HookStore["request"];
+
+  constructor(record: HookRecord, store: HookStore, client: KubeClient, options: HookOptions) {
+    this.#record = record;
+    this.#store = store;
+    this.#client = client;
+    this.#request = store.request;
+    this.#options = options;
+    this.#objects = new HookObjects(client, options);
+  }
+
+  get record(): HookRecord {
+    return this.#record;
+  }
+
+  async save(change: Partial<HookRecord> = {}): Promise<void> {
+    this.#record = { ...this.#record, ...change };
+    await this.#store.save(this.#record);
+  }
+
+  pending(hooks: readonly DueHook[]): readonly DueHook[] {
+    return hooks.filter(({ id }) => !this.#record.done.includes(id));
+  }
+
+  async advance(hooks: readonly DueHook[], mayStart: (hook: DueHook) => boolean): Promise<Progress> {
+    for (const hook of this.pending(hooks)) {
+      const progress = await this.#advance(hook, mayStart);
+      if (progress !== "done") return progress;
+    }
+    return "done";
+  }
+
+  /** Takes over what a former owner has left of these hooks. */
+  async inherit(hooks: readonly Target[]): Promise<void> {
+    if (this.#record.isSettling) for (const hook of hooks) await this.#objects.inherit(hook);
+  }
+
+  /** Creates the objects of those hooks again that are gone and still needed. That is no run, so nothing is recorded. */
+  async repair(steps: readonly HookStep[], isNeeded: (step: HookStep) => boolean): Promise<HookWait | undefined> {
+    const isGone = ({ target }: HookStep): boolean => this.#objects.at(target.key) === undefined;
+    for (const hook of dueHooks(steps.filter(isGone).filter(isNeeded), this.#record.run, this.#options.parent)) {
+      await this.#objects.refresh(hook.target);
+      const progress = isGone(hook) ? await this.#start(hook) : "done";
+      if (typeof progress === "object") return progress;
+    }
+    return undefined;
+  }
+
+  /** Dry-runs the delete hooks whenever they have changed. */
+  async check(steps: readonly HookStep[]): Promise<HookWait | undefined> {
+    const checked = steps.length === 0 ? undefined : digestOfAll(steps.map(({ target }) => target.body));
+    if (checked === this.#record.checked) return undefined;
+    for (const { event, target } of steps) {
+      const refusal = await findInvalidHooks({ hooks: [target] }, this.#client, this.#options);
+      if (refusal !== undefined) return { event, hasFailed: true, refusal: {}, message: refusal.message };
+    }
+    await this.save({ checked });
+    return undefined;
+  }
+
+  async #advance(hook: DueHook, mayStart: (hook: DueHook) => boolean): Promise<Progress> {
+    const request = this.#request;
+    this.#request = undefined;
+    const seen = await this.#look(hook);
+    const stuck = typeof seen === "object" ? seen : undefined;
+    if (request === "skip" || (request === "retry" && stuck?.hasFailed)) {
+      if (stuck?.live !== undefined) await this.#objects.delete(stuck.live);
+      await this.save({ failure: undefined });
+    } else if (stuck !== undefined) return this.#noteFailure(hook, stuck);
+    const isDone = seen === "done" || request === "skip";
+    const progress = isDone ? "done" : mayStart(hook) ? await this.#start(hook) : "blocked";
+    if (progress === "done") await this.save({ done: [...this.#record.done, hook.id], failure: undefined });
+    return typeof progress === "object" ? this.#noteFailure(hook, progress) : progress;
+  }
+
+  /** What the record and the known objects say about a hook; `undefined` if it has to be started. */
+  async #look(hook: DueHook): Promise<Exclude<Progress, "blocked"> | undefined> {
+    const { id, attempt, event, target } = hook;
+    const { parent, deleted = [] } = this.#options;
+    const { failure } = this.#record;
+    if (deleted.some((job) => runOf(job, parent.object)?.id === id && isCompleteJob(job))) return "done";
+    const live = this.#objects.at(target.key);
+    // A restore may bring back the Job of an install hook whose result the backup's record did not have yet.
+    const isRestored = this.#record.inherits === true && event.endsWith("-install") && isOnceId(id);
+    if (isRestored && live?.metadata.annotations?.[runAnnotation]?.includes(` ${id} `) && isCompleteJob(live))
+      return "done";
+    const run = live && runOf(live, parent.object);
+    if (live !== undefined && run?.id === id) {
+      const wait = await this.#objects.judge(hook, live);
+      if (wait === undefined) return "done";
+      if (run.attempt === attempt && live.metadata.deletionTimestamp === undefined) return { ...wait, event };
+    }
+    return failure?.attempt === id + attempt ? { event, hasFailed: true, message: failure.message } : undefined;
+  }
+
+  async #start(hook: DueHook): Promise<Progress> {
+    const { target, event } = hook;
+    try {
+      await this.#objects.refresh(target);
+      if (this.#objects.isForeign(target, this.#record.inherits === true)) {
+        const fact =
+          "already exists, and is not this instance's. Choose another name, or remove it if it is known to be a leftover";
+        return { event, hasFailed: true, refusal: {}, message: `${formatReference(target.ref)} ${fact}` };
+      }
+      const seen = await this.#look(hook);
+      if (seen !== undefined) return seen;
+      await this.#store.confirm();
+      const wait = (await this.#objects.findRunning(target)) ?? (await this.#objects.start(hook));
+      if (wait !== undefined) return { ...wait, event, ...(wait.hasFailed && { refusal: {} }) };
+    } catch (error) {
+      if (!ApiStatusError.isApiStatusError(error) || isRetriedSilently(error)) throw error;
+      return { event, hasFailed: true, refusal: { error }, message: problemOf(target, error).message };
+    }
+    return (await this.#look(hook)) ?? "blocked";
+  }
+
+  async #noteFailure({ id, attempt, deletePolicies }: DueHook, wait: HookWait): Promise<HookWait> {
+    if (!wait.hasFailed || wait.live === undefined || !deletePolicies.includes("hook-failed")) return wait;
+    if (this.#record.failure?.attempt !== id + attempt) {
+      await this.save({ failure: { attempt: id + attempt, message: wait.message } });
+    }
+    await this.#objects.delete(wait.live);
+    return { ...wait, live: undefined };
+  }
+
+  /**
+   * Applies the policy `hook-succeeded` and the time to live to the hooks whose success is recorded, and forgets past runs.
+   *
+   * @param due all hooks of the present run. The objects of an event stay until its end, because a later hook may need them.
+   */
+  async tidy(due: readonly DueHook[]): Promise<void> {
+    const { done } = this.#record;
+    const open = new Set(this.pending(due).map(({ event }) => event));
+    const needed = new Set(due.map(({ id }) => id));
+    for (const live of this.#objects.started) {
+      const run = runOf(live, this.#options.parent.object);
+      if (run === undefined) continue;
+      needed.add(run.id);
+      if (!done.includes(run.id)) await this.#objects.patch(live, holdPatch(live));
+      else if (!open.has(run.event) && goesOnSuccess(run.event, live)) await this.#objects.delete(live);
+      else await this.#objects.patch(live, releasePatch(live));
+    }
+    const kept = done.filter((id) => needed.has(id) || isOnceId(id));
+    // Forgetting is not worth a write of its own until the record grows.
+    if (done.length - kept.length > 20) await this.save({ done: kept });
+  }
+}
+
+function goesOnSuccess(event: HookEvent, live: KubernetesObject): boolean {
+  return createStep(event, createTarget(live)).deletePolicies.includes("hook-succeeded");
+}

@@ -1,0 +1,61 @@
+/** Finds the install and upgrade hooks that a pass owes. Nothing here writes. */
+
+import type { Change } from "@slipway/deploy";
+import { eventsOf, isForUpgrade, isHook, isKept, stepsOfRun } from "@slipway/deploy/engine";
+import { type Compiled, isJsonObject, type KubernetesObject } from "@slipway/objects";
+import { type HookRecord, recordFor } from "../../../record/hook-record.ts";
+import type { ReconcileOptions } from "../apply/options.ts";
+import type { PassPlan } from "../apply/plan-pass.ts";
+import { type DueHook, digestOfAll, dueHooks } from "./due-hooks.ts";
+
+export interface PlannedHooks {
+  /** What must be stored before the pass writes a child. */
+  readonly record: HookRecord;
+  /** The hooks of the present install or upgrade in their order, including those that have succeeded. */
+  readonly due: readonly DueHook[];
+}
+
+export function planHooks(
+  stored: HookRecord | undefined,
+  compiled: readonly Compiled[],
+  plan: PassPlan,
+  { parent, cause, revision, isPartial, mayAdopt }: ReconcileOptions,
+): PlannedHooks {
+  const { hooks = [], changes, refusal } = plan;
+  const children = changes.flatMap(({ target }) => plan.live.get(target.key) ?? []);
+  const unrecorded = changes.flatMap(({ target: { key } }) =>
+    plan.entries.has(key) ? [] : (plan.live.get(key) ?? []),
+  );
+  const uidOf = ({ metadata }: KubernetesObject): string => metadata.uid?.slice(-12) ?? "";
+  // The hash covers the input as it was rendered, so that an upgrade of the controller is no upgrade of its instances.
+  const rendered = compiled.map(({ value }) => value.toJSON()).filter(isJsonObject);
+  const record = recordFor(stored, {
+    input: isPartial ? undefined : digestOfAll(rendered.filter((each) => !isHook(each) || isForUpgrade(each))),
+    revision,
+    isEdited: cause !== "other",
+    hasInherited: unrecorded.some((live) => mayAdopt?.(live) || (!isKept(live) && !isCollected(live, parent.object))),
+    changesChildren: changes.some(changesContent),
+    childUids: children.map(uidOf),
+    foreignUids: refusal?.foreign?.map(uidOf) ?? [],
+  });
+  if (isPartial) return { record, due: [] };
+  const members = new Set(changes.map(({ target }) => target.key));
+  const due = dueHooks(stepsOfRun(record.owed, hooks, members, plan.order), record.run, parent);
+  // A parent whose names were taken from the start may be a duplicate, whose delete hooks would clean up after the original.
+  const onDelete = (["pre-delete", "post-delete"] as const).filter(
+    (event) => record.taken === undefined && hooks.some(({ body }) => eventsOf(body).includes(event)),
+  );
+  return { record: { ...record, onDelete: onDelete.length > 0 ? onDelete : undefined }, due };
+}
+
+/** Whether an object is on its way out, with an earlier parent of the same name. */
+function isCollected({ metadata }: KubernetesObject, parent: KubernetesObject): boolean {
+  const owner = metadata.ownerReferences?.find(({ controller }) => controller);
+  return metadata.deletionTimestamp !== undefined || (owner !== undefined && owner.uid !== parent.metadata.uid);
+}
+
+/** An adoption rewrites the marks of the former owner, which is no upgrade. */
+function changesContent(change: Change): boolean {
+  if (change.action !== "change" && change.action !== "adopt") return change.action !== "unchanged";
+  return change.differences.some(({ path }) => !path.startsWith("metadata"));
+}

@@ -1,0 +1,163 @@
+/** Takes over the existing objects that an instance renders: all of them, or none. */
+
+import { isHook, type Reader } from "@slipway/deploy/engine";
+import { formatObjectKey, formatReference, type KubernetesObject, type ObjectRef, textAt } from "@slipway/objects";
+import { refOf } from "@slipway/objects/cluster";
+import { decodedDataOf } from "@slipway/objects/secrets";
+import { instanceLabel, listSome, seededAnnotation } from "../../../definition/names.ts";
+import { type ReconcileOutcome, reconciling, stalled } from "../../../definition/outcome.ts";
+import { adoptionPatch, asAdopted, isMarkedFor } from "../../../record/adoption-marks.ts";
+import { isManagedBy } from "../../../record/owners.ts";
+import { passOptions } from "../apply/pass-options.ts";
+import { type PassPlan, planPass } from "../apply/plan-pass.ts";
+import { type HookPreview, previewHooks } from "../hooks/preview-hooks.ts";
+import { type Rendered, type RenderRequest, renderInstance } from "../render/render-instance.ts";
+import type { RunningKind } from "../running-kind.ts";
+import { isSecretOf, mayHoldData, readSecret, saveSecret, secretWith } from "../secrets/generated-secret.ts";
+import { findSeeds, isUsedBy, type Seed } from "../secrets/seed-secret.ts";
+import type { Report } from "../status/instance-status.ts";
+import { describeHolder } from "./find-holder.ts";
+
+export interface AdoptionPlan {
+  readonly rendered: Rendered;
+  readonly pass: PassPlan;
+  readonly hooks: readonly HookPreview[];
+  /** The rendered objects that exist: those to adopt, and those that are children already. */
+  readonly existing: readonly KubernetesObject[];
+  /** The instance's generated Secret, as it is stored. */
+  readonly secret: KubernetesObject | undefined;
+  readonly seeds: readonly Seed[];
+  /** All keys of `secret()`. */
+  readonly keys: readonly string[];
+  /** Those whose values are neither seeded nor in use. */
+  readonly newKeys: readonly string[];
+}
+
+interface AdoptionOptions {
+  readonly reader: Reader;
+  readonly mayAdopt: (live: KubernetesObject) => boolean;
+  /** They go before the seeds that the render shows. @default none */
+  readonly seeds?: readonly Seed[] | undefined;
+  /** Whether to dry-run new children too. @default false */
+  readonly checksCreations?: boolean | undefined;
+}
+
+/** Each render may show more children, because `observed` then finds those of the one before. */
+const maxRenders = 20;
+
+/** Renders an instance as if the existing objects were its children, and dry-runs the result. It writes nothing. */
+export async function planAdoption(
+  request: RenderRequest,
+  kind: RunningKind,
+  { reader, mayAdopt, seeds: given = [], checksCreations }: AdoptionOptions,
+): Promise<AdoptionPlan | ReconcileOutcome> {
+  const { parent } = request;
+  const stored = kind.state.definition.spec.creates.includes("secrets")
+    ? await readSecret(parent, kind)
+    : { secret: undefined };
+  if ("state" in stored) return stored;
+  const chosen = textAt(stored.secret, "metadata", "annotations", seededAnnotation).split(",");
+  const children = request.cached.filter((each) => !isSecretOf(parent, each));
+  const objects = new Map<string, KubernetesObject | undefined>(children.map((each) => [keyOf(each), each]));
+  const seeds = [...given];
+  let values = decodedDataOf(stored.secret);
+
+  for (let count = 0; count < maxRenders; count += 1) {
+    values = { ...values, ...valuesOf(seeds) };
+    const known = [...objects.values()].filter((each) => each !== undefined);
+    const own = known.filter((each) => isManagedBy(parent, each) && !mayAdopt(each));
+    const adopted = known.filter(mayAdopt);
+    const cached = [...own, ...adopted.map((each) => asAdopted(each, parent)), secretWith(parent, values)];
+    const rendered = await renderInstance({ ...request, cached }, kind);
+    if ("state" in rendered) return rendered;
+    if (Object.keys(rendered.generated).length > 0) {
+      values = { ...rendered.generated, ...values };
+      continue;
+    }
+
+    const bodies = rendered.children.map(({ value }) => placed(value.toJSON() as KubernetesObject, request, kind)); // renderInstance has checked them
+    const unread = bodies.filter((body) => !objects.has(keyOf(body)));
+    for (const body of unread) objects.set(keyOf(body), await read(refOf(body), kind));
+    if (unread.some((body) => objects.get(keyOf(body)) !== undefined)) continue;
+
+    const free = Object.entries(values).filter(
+      ([key, value]) => !chosen.includes(key) && !seeds.some((seed) => seed.key === key) && !isUsedBy(own, value),
+    );
+    const secrets = bodies.flatMap((body) => {
+      const live = objects.get(keyOf(body));
+      if (live?.kind !== "Secret") return [];
+      // A Secret that Helm has left as a hook has no mark of consent. The next upgrade replaces it, so its values must stay.
+      const isInherited = isHook(body) && isHook(live) && !live.metadata.labels?.[instanceLabel];
+      return adopted.includes(live) || isInherited ? [{ rendered: body, live }] : [];
+    });
+    const found = findSeeds(Object.fromEntries(free), secrets);
+    seeds.push(...found);
+    if (found.length > 0) continue;
+
+    const options = passOptions(request, rendered, kind, reader);
+    const pass = await planPass(rendered.children, kind.options.childClient, {
+      ...options,
+      mayAdopt,
+      checksCreations,
+    });
+    const existing = bodies.filter((body) => !isHook(body)).flatMap((body) => objects.get(keyOf(body)) ?? []);
+    const [keys, newKeys] = [Object.keys(values), free.map(([key]) => key)];
+    const hooks = previewHooks(rendered, pass, { ...options, mayAdopt });
+    return { rendered, pass, hooks, existing, secret: stored.secret, seeds, keys, newKeys };
+  }
+  return stalled("RenderFailed", `render still shows new children after ${maxRenders} runs with the existing objects.`);
+}
+
+/** Makes the objects that are marked for the instance its children. The pass that this causes applies them. */
+export async function adoptChildren(request: RenderRequest, kind: RunningKind, reader: Reader): Promise<Report> {
+  const { parent } = request;
+  const { childClient, signal } = kind.options;
+  const mayAdopt = (live: KubernetesObject): boolean => isMarkedFor(live, parent);
+  const plan = await planAdoption(request, kind, { reader, mayAdopt });
+  if ("state" in plan) return { outcome: plan, polls: true };
+  const { refusal } = plan.pass;
+  if (refusal !== undefined) {
+    return { outcome: stalled(refusal.reason, refusal.message), fault: refusal.fault, polls: true };
+  }
+  const marked = plan.existing.filter(mayAdopt);
+  for (const live of marked.filter(({ metadata }) => metadata.namespace === undefined)) {
+    const held = await describeHolder(live, parent, kind.options.client, signal);
+    if (held !== undefined) return { outcome: stalled("NotOwned", `${held} Choose another name.`), polls: true };
+  }
+  const outlives = mayHoldData(kind.state.definition.spec.creates, kind.state.kinds);
+  const secret = await saveSecret(parent, plan.secret, valuesOf(plan.seeds), childClient, { outlives, signal });
+  // Also without seeds: a cache that lacks those of `slipway kinds adopt` would replace the passwords.
+  if (secret !== undefined) kind.children.wrote(secret);
+  for (const live of marked) {
+    const options = { fieldManager: parent.fieldManager, signal };
+    kind.children.wrote(await childClient.patch(refOf(live), adoptionPatch(live, parent), options));
+  }
+  const names = listSome(marked.map(refOf).map(formatReference));
+  return { outcome: reconciling("Waiting", `taking over ${names}`), polls: true };
+}
+
+export function valuesOf(seeds: readonly Seed[]): Readonly<Record<string, string>> {
+  return Object.fromEntries(seeds.map(({ key, value }) => [key, value]));
+}
+
+function keyOf(object: KubernetesObject): string {
+  return formatObjectKey(refOf(object));
+}
+
+/** A name that fits into no request is left to the plan, which says why. */
+function read(
+  ref: ObjectRef,
+  { options: { childClient, signal } }: RunningKind,
+): Promise<KubernetesObject | undefined> {
+  return /^[^/%]+$/.test(ref.name) ? childClient.get(ref, { signal }) : Promise.resolve(undefined);
+}
+
+/** The child with the namespace that the pass will give it. */
+function placed(body: KubernetesObject, { parent }: RenderRequest, { state }: RunningKind): KubernetesObject {
+  const ref = refOf(body);
+  const isNamespaced = state.kinds.some(
+    (each) => each.group === ref.group && each.kind === ref.kind && each.namespaced,
+  );
+  const namespace = isNamespaced ? ref.namespace || (parent.object.metadata.namespace ?? "default") : "";
+  return { ...body, metadata: { ...body.metadata, namespace } };
+}

@@ -1,0 +1,53 @@
+import { refOfChild } from "@slipway/deploy/engine";
+import { formatObjectKey, formatReference, type KubeClient, type KubernetesObject } from "@slipway/objects";
+import { refOf } from "@slipway/objects/cluster";
+import { hashOf } from "../../../definition/hash.ts";
+import { type KindDefinition, kindDefinitionKind } from "../../../definition/kind-definition.ts";
+import { formatKey, instanceLabel, kindLabel } from "../../../definition/names.ts";
+import type { Parent } from "../../../record/owners.ts";
+import { instanceIdOf, parentOf } from "../../../record/parent.ts";
+import { recordedChildren } from "../apply/pass-options.ts";
+
+/** Names the other instance that has an object as its child. */
+export async function describeHolder(
+  object: KubernetesObject,
+  parent: Parent,
+  client: KubeClient,
+  signal: AbortSignal,
+): Promise<string | undefined> {
+  if (object.metadata.labels?.[instanceLabel] === parent.labels[instanceLabel]) return undefined;
+  const holder = (await findHolder(object, client, signal))?.object;
+  if (holder === undefined || !isWantedBy(holder, object)) return undefined;
+  return `${formatReference(refOf(object))}: it is a child of ${holder.kind} ${formatKey(holder.metadata)}.`;
+}
+
+/** Finds the instance that lists an object as its child, or else the one that its labels name. A kept or cluster-scoped child has no owner reference. */
+export async function findHolder(
+  object: KubernetesObject,
+  client: KubeClient,
+  signal: AbortSignal,
+): Promise<Parent | undefined> {
+  const { labels = {} } = object.metadata;
+  if (labels[instanceLabel] === undefined) return undefined;
+  for (const { metadata, spec } of (await client.list(kindDefinitionKind, { signal })).items as KindDefinition[]) {
+    const { name = "" } = metadata;
+    if (hashOf(name) !== labels[kindLabel]) continue;
+    const { group, version, kind, scope } = spec;
+    const namespace = scope === "Cluster" ? undefined : object.metadata.namespace;
+    const isNamed = (each: KubernetesObject): boolean => instanceIdOf(each.metadata, name) === labels[instanceLabel];
+    // A kind may have thousands of instances, so the others lose their content as each page arrives.
+    const reduce = (each: KubernetesObject): KubernetesObject =>
+      isNamed(each) || isWantedBy(each, object) ? each : { apiVersion: each.apiVersion, kind, metadata: {} };
+    const { items } = await client.list({ group, version, kind }, { namespace, signal, reduce });
+    const holder = items.find((each) => isWantedBy(each, object)) ?? items.find(isNamed);
+    return holder && parentOf(holder, name);
+  }
+  return undefined;
+}
+
+export function isWantedBy(instance: KubernetesObject, object: KubernetesObject): boolean {
+  const key = formatObjectKey(refOf(object));
+  return recordedChildren(instance).some(
+    (child) => child.prune === undefined && formatObjectKey(refOfChild(child)) === key,
+  );
+}

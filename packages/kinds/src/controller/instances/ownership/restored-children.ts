@@ -1,0 +1,143 @@
+/** Children that come back from a backup: with another uid, often without their field managers, and without completed Jobs. */
+
+import {
+  appliedBy,
+  jobSpecOf,
+  type ManagedFieldsEntry,
+  managedFieldsOf,
+  takeOverPatch,
+  treeAt,
+  treeOf,
+  uniteFields,
+} from "@slipway/deploy/engine";
+import {
+  isJsonArray,
+  isJsonObject,
+  type JsonObject,
+  type JsonPatchOperation,
+  type JsonValue,
+  type KubeClient,
+  type KubernetesObject,
+  type RequestOptions,
+} from "@slipway/objects";
+import { refOf } from "@slipway/objects/cluster";
+import { hasLabelsOf, isControlledByOther, otherOwnersOf, type Parent, withOwner } from "../../../record/owners.ts";
+
+function labelPathsOf({ labels }: Parent): readonly string[][] {
+  return Object.keys(labels).map((name) => ["f:metadata", "f:labels", `f:${name}`]);
+}
+
+function labelHoldersOf(live: KubernetesObject, parent: Parent): readonly ManagedFieldsEntry[] {
+  const paths = labelPathsOf(parent);
+  return managedFieldsOf(live).filter(
+    ({ manager, fieldsV1 }) =>
+      manager !== parent.fieldManager && paths.every((path) => treeAt(fieldsV1, path) !== undefined),
+  );
+}
+
+/** Whether an object has no other owner, and has its labels from a tool that has also written the parent, as a restore does. */
+export function isRestoredWith(live: KubernetesObject, parent: Parent): boolean {
+  const tools = new Set(managedFieldsOf(parent.object).map(({ manager }) => manager));
+  return (
+    otherOwnersOf(live, parent).length === 0 && labelHoldersOf(live, parent).every(({ manager }) => tools.has(manager))
+  );
+}
+
+/**
+ * The patch that makes a restored object the parent's child again; `undefined` if it needs none.
+ *
+ * The tool that has restored it holds all its fields, so none could ever leave. That tool is known by holding the parent's
+ * labels. Its fields become nobody's: the next apply claims those of the parent, and what others had added stays.
+ *
+ * @param formerManagers those of the same parent in the namespace of the backup
+ */
+export function reclaimPatch(
+  live: KubernetesObject,
+  parent: Parent,
+  formerManagers: readonly string[],
+): readonly JsonPatchOperation[] | undefined {
+  const { fieldManager: manager, labels } = parent;
+  const paths = labelPathsOf(parent);
+  const entries = managedFieldsOf(live);
+  const holders = labelHoldersOf(live, parent);
+  if (holders.length === 0 && entries.length > 0 && hasLabelsOf(parent, live)) return undefined;
+  const applied = [manager, ...formerManagers].flatMap((name) => appliedBy(live, name) ?? []);
+  const own: ManagedFieldsEntry = {
+    apiVersion: live.apiVersion,
+    ...applied[0],
+    manager,
+    operation: "Apply",
+    fieldsType: "FieldsV1",
+    fieldsV1: [...paths.map(treeOf), ...applied.map(({ fieldsV1 = {} }) => fieldsV1)].reduce(uniteFields),
+  };
+  const others = entries.filter((entry) => !holders.includes(entry) && !applied.includes(entry));
+  return [
+    { op: "replace", path: "/metadata/resourceVersion", value: live.metadata.resourceVersion ?? "" },
+    { op: "add", path: "/metadata/labels", value: { ...live.metadata.labels, ...labels } },
+    { op: "add", path: "/metadata/managedFields", value: [own, ...others] },
+  ];
+}
+
+/** Holds a new owner reference between the two writes of {@link giveOwner}. */
+const ownerManager = "slipway-restore";
+
+/** Whether a restored child should have its parent as its owner, and {@link giveOwner} still has work to do. */
+export function lacksOwner(live: KubernetesObject, parent: Parent): boolean {
+  if (hasOwner(live, parent)) return managedFieldsOf(live).some(({ manager }) => manager === ownerManager);
+  return !isControlledByOther(live, parent) && withOwner(live, live, parent) !== live;
+}
+
+function hasOwner({ metadata }: KubernetesObject, { object }: Parent): boolean {
+  return metadata.ownerReferences?.some(({ uid }) => uid === object.metadata.uid) === true;
+}
+
+/**
+ * Makes the parent the owner of a child without applying the child. The reference then joins the parent's applied fields, so
+ * that an apply removes it once the child is marked to be kept.
+ */
+export async function giveOwner(
+  live: KubernetesObject,
+  parent: Parent,
+  client: KubeClient,
+  { signal }: RequestOptions,
+): Promise<KubernetesObject> {
+  const write = (patch: readonly JsonPatchOperation[]): Promise<KubernetesObject> =>
+    client.patch(refOf(live), patch, { fieldManager: ownerManager, signal });
+  const others = otherOwnersOf(live, parent);
+  const value =
+    withOwner(live, live, parent).metadata.ownerReferences?.filter(
+      (owner) => others.includes(owner) || owner.uid === parent.object.metadata.uid,
+    ) ?? [];
+  const owned = hasOwner(live, parent)
+    ? live
+    : await write([
+        { op: "replace", path: "/metadata/resourceVersion", value: live.metadata.resourceVersion ?? "" },
+        { op: "add", path: "/metadata/ownerReferences", value },
+      ]);
+  const patch = takeOverPatch(owned, { manager: parent.fieldManager, from: new Set([ownerManager]), isMember: true });
+  return patch === undefined ? owned : write(patch);
+}
+
+/**
+ * The members of a child's record which say that a Job has run, although a backup has left it out.
+ *
+ * @param completedSpec from its record before the backup
+ * @param namespaces the Job's input counts as unchanged if only the name of the namespace in it differs
+ */
+export function completionOf(
+  job: JsonObject,
+  completedSpec: string,
+  namespaces: { readonly former: string; readonly present: string },
+): JsonObject {
+  const { former, present } = namespaces;
+  const isRenamed =
+    present !== "" && jobSpecOf({ body: { spec: replaceText(job.spec, present, former) } }) === completedSpec;
+  return { jobSpec: isRenamed ? jobSpecOf({ body: job }) : completedSpec, isComplete: true };
+}
+
+function replaceText(value: JsonValue | undefined, from: string, to: string): JsonValue {
+  if (typeof value === "string") return value.split(from).join(to);
+  if (isJsonArray(value)) return value.map((item) => replaceText(item, from, to));
+  if (!isJsonObject(value)) return value ?? null;
+  return Object.fromEntries(Object.entries(value).map(([name, member]) => [name, replaceText(member, from, to)]));
+}

@@ -1,0 +1,91 @@
+/** The ConfigMaps and Secrets that a workload's containers read, and checksums of what they read there. */
+
+import { configUsesOf, groupBy, sha256 } from "@slipway/deploy/engine";
+import {
+  formatJson,
+  formatObjectKey,
+  type JsonObject,
+  type KubernetesObject,
+  type ObjectKey,
+  type ObjectRef,
+  objectAt,
+  objectsAt,
+  sortMembers,
+  textAt,
+} from "@slipway/objects";
+
+export interface ConfigSource {
+  readonly ref: ObjectRef;
+  readonly key: ObjectKey;
+  /** `Secret/login` */
+  readonly name: string;
+  /** Whether the pods start without it. */
+  readonly isOptional: boolean;
+  /** The entries without which they do not start. */
+  readonly required: readonly string[];
+  /** Whether the pods read an entry. */
+  reads(entry: string): boolean;
+}
+
+/** By the name of a source. */
+export type Checksums = Readonly<Record<string, string>>;
+
+export function configSourcesOf(workload: KubernetesObject): readonly ConfigSource[] {
+  return Array.from(
+    groupBy(configUsesOf(workload), ({ kind, name }) => `${kind}/${name}`),
+    ([name, same]) => {
+      const [{ group, kind, namespace }] = same;
+      const ref = { group, version: "v1", kind, namespace, name: same[0].name };
+      const entries = same.map(({ holder }) => entriesOf(holder));
+      const reads = (entry: string): boolean => entries.some((some) => some.length === 0 || some.includes(entry));
+      return {
+        ref,
+        key: formatObjectKey(ref),
+        name,
+        reads,
+        required: same.flatMap(({ holder }) => (holder.optional === true ? [] : entriesOf(holder))),
+        isOptional: same.every(({ holder }) => holder.optional === true),
+      };
+    },
+  );
+}
+
+/** The entries that a reference names. One that names none takes all. */
+function entriesOf(reference: JsonObject): readonly string[] {
+  return [reference, ...objectsAt(reference, "items")].map((each) => textAt(each, "key")).filter(Boolean);
+}
+
+/** A Secret's uid goes into its checksum, so that a reader of the status cannot test guesses of a password. */
+export function checksumOf(object: KubernetesObject | undefined, counts: (entry: string) => boolean): string {
+  const all = { ...objectAt(object, "data"), ...objectAt(object, "binaryData") };
+  const entries = Object.entries(all).filter(([entry]) => counts(entry));
+  const salt = object?.kind === "Secret" && entries.length > 0 ? (object.metadata.uid ?? "") : "";
+  return sha256(formatJson([salt, sortMembers(Object.fromEntries(entries))])).slice(0, 8);
+}
+
+/** Bounds the memory of `secretUids`. */
+const remembered = { secrets: 20_000, uidsOfEach: 4 } as const;
+
+/**
+ * Notes a Secret's uid, and returns the checksums that its content would have had under its earlier uids. They
+ * show that a Secret which was created anew has the content of its predecessor.
+ */
+export function equivalentChecksums(
+  key: ObjectKey,
+  object: KubernetesObject | undefined,
+  counts: (entry: string) => boolean,
+  secretUids: Map<string, readonly string[]> | undefined,
+): readonly string[] {
+  if (object?.kind !== "Secret" || secretUids === undefined) return [];
+  const { uid: present = "" } = object.metadata;
+  const earlier = (secretUids.get(key) ?? []).filter((uid) => uid !== present);
+  secretUids.delete(key);
+  secretUids.set(key, [...earlier, present].slice(-remembered.uidsOfEach));
+  if (secretUids.size > remembered.secrets) secretUids.delete(secretUids.keys().next().value ?? "");
+  return earlier.map((uid) => checksumOf({ ...object, metadata: { uid } }, counts));
+}
+
+/** The sources that both know, and that differ. */
+export function changedSources(before: Checksums, now: Checksums): readonly string[] {
+  return Object.keys(now).filter((name) => (before[name] ?? now[name]) !== now[name]);
+}

@@ -1,0 +1,82 @@
+/** Under `OrderedReady`, Kubernetes never replaces a pod that is not ready, even after its template has been corrected. */
+
+import {
+  deployHost,
+  hasStatusCode,
+  holdsUpRollout,
+  isReady,
+  positionOf,
+  templateOf,
+  updatesInOrder,
+} from "@slipway/deploy/engine";
+import { conditionOf, type KubeClient, type KubernetesObject, numberAt, objectsAt, textAt } from "@slipway/objects";
+import { refOf } from "@slipway/objects/cluster";
+import type { ReconcileOptions } from "../apply/options.ts";
+import { activePodsOf, isInitializing, isStuck, startingMs } from "./pods.ts";
+
+/** Deletes the pod that holds up a StatefulSet, if one does. Returns advice if the parent may not delete it. */
+export async function healStatefulSet(
+  set: KubernetesObject,
+  client: KubeClient,
+  options: ReconcileOptions,
+): Promise<string | undefined> {
+  if (!mayNeedHealing(set)) return undefined;
+  const { host = deployHost, signal } = options;
+  const pod = findFailedPod(set, await activePodsOf(set, options), host.now().getTime());
+  if (pod === undefined) return undefined;
+  const { name, uid, resourceVersion } = pod.metadata;
+  try {
+    await client.delete(refOf(pod), { preconditions: { uid, resourceVersion }, signal });
+  } catch (error) {
+    const rule = '{ apiGroups: [""], resources: ["pods"], verbs: ["delete"] }';
+    if (hasStatusCode(error, 403)) return `The kind would replace the pod ${name} by itself with ${rule} in its rules`;
+    if (!hasStatusCode(error, 404, 409)) throw error;
+  }
+  return undefined;
+}
+
+function mayNeedHealing(set: KubernetesObject): boolean {
+  const count = (name: string): number => numberAt(set, "status", name) ?? 0;
+  return (
+    set.apiVersion === "apps/v1" &&
+    set.kind === "StatefulSet" &&
+    updatesInOrder(set) &&
+    textAt(set, "spec", "updateStrategy", "type") !== "OnDelete" &&
+    count("updatedReplicas") < count("replicas")
+  );
+}
+
+/** The unready pod with the lowest ordinal that runs a failed template, which another has replaced since. */
+export function findFailedPod(
+  set: KubernetesObject,
+  own: readonly KubernetesObject[],
+  nowMs: number,
+): KubernetesObject | undefined {
+  if (!mayNeedHealing(set) || own.some(({ metadata }) => metadata.deletionTimestamp !== undefined)) return undefined;
+  const [current, update] = ["currentRevision", "updateRevision"].map((name) => textAt(set, "status", name));
+  const pods = own.toSorted((a, b) => positionOf(a, set) - positionOf(b, set));
+  return pods.find((pod, index) => {
+    if (!holdsUpRollout(pod, set)) return false;
+    const [lower, rest] = [pods.slice(0, index), pods.slice(index)];
+    // The successor of the previous pod must show first that the new template works.
+    if (positionOf(pod, set) !== index || lower.some((each) => templateOf(each) === update && !isReady(each)))
+      return false;
+    // A template that was replaced before all pods were ready with it has failed.
+    if (templateOf(pod) !== current) return true;
+    // The current one may be the last good template. It has failed only if all its pods were down before the update reached any.
+    const unreadyMs = nowMs - Date.parse(textAt(conditionOf(pod, "Ready"), "lastTransitionTime"));
+    return (
+      lower.every((each) => templateOf(each) === update) &&
+      rest.every((each) => templateOf(each) === current && !isReady(each)) &&
+      (isStuck(pod) || (unreadyMs >= startingMs && !isInitializing(pod))) &&
+      isOlderThanSpec(pod, set)
+    );
+  });
+}
+
+/** Kubernetes may create a deleted pod from the current template again. Such a pod must not be deleted over and over. */
+function isOlderThanSpec(pod: KubernetesObject, set: KubernetesObject): boolean {
+  return objectsAt(set, "metadata", "managedFields").some(
+    (entry) => entry.operation === "Apply" && textAt(entry, "time") >= textAt(pod, "metadata", "creationTimestamp"),
+  );
+}

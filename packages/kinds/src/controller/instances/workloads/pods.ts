@@ -1,0 +1,63 @@
+import type { Reader } from "@slipway/deploy/engine";
+import {
+  conditionOf,
+  type KubernetesObject,
+  objectAt,
+  objectsAt,
+  type RequestOptions,
+  selectorMatches,
+  textAt,
+} from "@slipway/objects";
+
+export interface PodReader extends RequestOptions {
+  readonly reader: Reader;
+}
+
+/** The pods of a namespace that have neither succeeded nor failed. */
+export async function activePodsIn(
+  namespace: string | undefined,
+  { reader, signal }: PodReader,
+): Promise<readonly KubernetesObject[]> {
+  const { items } = await reader.list({ group: "", version: "v1", kind: "Pod" }, { namespace, signal });
+  return items.filter((pod) => !["Succeeded", "Failed"].includes(textAt(pod, "status", "phase")));
+}
+
+export async function activePodsOf(
+  workload: KubernetesObject,
+  options: PodReader,
+): Promise<readonly KubernetesObject[]> {
+  return (await activePodsIn(workload.metadata.namespace, options)).filter((pod) => isPodOf(workload, pod));
+}
+
+/** A Deployment owns its pods through ReplicaSets, which the controller may not read, so its selector decides. */
+export function isPodOf(workload: KubernetesObject, { metadata }: KubernetesObject): boolean {
+  const { ownerReferences = [], labels = {} } = metadata;
+  if (workload.kind !== "Deployment") return ownerReferences.some(({ uid }) => uid === workload.metadata.uid);
+  return (
+    ownerReferences.some(({ kind }) => kind === "ReplicaSet") &&
+    selectorMatches(objectAt(workload, "spec", "selector"), labels)
+  );
+}
+
+/** Whether a pod cannot be scheduled, or has a container that cannot start or keeps ending. */
+export function isStuck(pod: KubernetesObject): boolean {
+  const containers = ["initContainerStatuses", "containerStatuses"].flatMap((list) => objectsAt(pod, "status", list));
+  return (
+    conditionOf(pod, "PodScheduled")?.reason === "Unschedulable" ||
+    containers.some((each) => /BackOff$|^Err|Error$|^Invalid/.test(textAt(each, "state", "waiting", "reason")))
+  );
+}
+
+/** A pod that shows no error counts as failed once it has made no progress for so long. */
+export const startingMs = 30_000;
+
+/** Whether an init container is in its first run, which may be a long restore. Sidecars do not count. */
+export function isInitializing(pod: KubernetesObject): boolean {
+  const sidecars = objectsAt(pod, "spec", "initContainers").filter(({ restartPolicy }) => restartPolicy === "Always");
+  return objectsAt(pod, "status", "initContainerStatuses").some(
+    (each) =>
+      !each.restartCount &&
+      textAt(each, "state", "running", "startedAt") !== "" &&
+      !sidecars.some(({ name }) => name === each.name),
+  );
+}

@@ -1,0 +1,86 @@
+/** Lets a running Job finish before its successor starts, because a migration that is killed halfway may lose data. */
+
+import { type Change, readinessOf } from "@slipway/deploy";
+import { deployHost, isJob, runsToEnd } from "@slipway/deploy/engine";
+import { formatReference, type KubernetesObject, numberAt, type ObjectKey, objectsAt, textAt } from "@slipway/objects";
+import { refOf } from "@slipway/objects/cluster";
+import type { Wait } from "../apply/child-readiness.ts";
+import type { ReconcileOptions } from "../apply/options.ts";
+import type { PassPlan } from "../apply/plan-pass.ts";
+import { activePodsOf, isStuck, type PodReader, startingMs } from "./pods.ts";
+
+/** For each Job that may not start yet, the waits for its predecessors. */
+export async function findRunningPredecessors(
+  plan: PassPlan,
+  options: ReconcileOptions,
+): Promise<ReadonlyMap<ObjectKey, readonly Wait[]>> {
+  const waits = new Map<ObjectKey, readonly Wait[]>();
+  for (const change of plan.changes.filter(({ target }) => isJob(target.ref))) {
+    for (const live of predecessorsOf(change, plan)) {
+      const [wait, { key }] = [await waitForPredecessor(live, options), change.target];
+      if (wait !== undefined) waits.set(key, [...(waits.get(key) ?? []), wait]);
+    }
+  }
+  return waits;
+}
+
+/** Returns `undefined` unless the object is a Job or Pod that is at work, and within its deadline. */
+export async function waitForPredecessor(live: KubernetesObject, options: ReconcileOptions): Promise<Wait | undefined> {
+  const { deadlineMs = 0, host = deployHost } = options;
+  if (deadlineMs === 0 || !runsToEnd(refOf(live))) return undefined;
+  const recheckMs = Date.parse(textAt(live, "status", "startTime")) + deadlineMs - host.now().getTime();
+  if (!(recheckMs > 0)) return undefined;
+  const isRunning =
+    live.kind === "Pod" ? hasRunningContainer(live) : await isAtWork(live, host.now().getTime(), options);
+  if (!isRunning) return undefined;
+  const fact = "it is still running, and its successor starts when it has finished";
+  const message = `${formatReference(refOf(live))}: ${fact}. To end it now: ${deleteCommand(live)}`;
+  return { message, hasFailed: false, live, recheckMs };
+}
+
+/** A Job with a new name succeeds the dropped ones whose containers have the same names. */
+function predecessorsOf(change: Change, { dropped }: PassPlan): readonly KubernetesObject[] {
+  if (change.action !== "create") return change.action === "recreate" ? [change.live] : [];
+  const shapeOf = (job: KubernetesObject): string =>
+    [
+      job.metadata.namespace,
+      ...objectsAt(job, "spec", "template", "spec", "containers").map(({ name }) => name),
+    ].join();
+  return dropped.flatMap(({ ref, live }) => (isJob(ref) && shapeOf(live) === shapeOf(change.target.body) ? live : []));
+}
+
+/** A Job whose pods cannot start, or that waits to retry, has nothing to finish. */
+async function isAtWork(job: KubernetesObject, nowMs: number, options: PodReader): Promise<boolean> {
+  const count = (name: string): number => numberAt(job, "status", name) ?? 0;
+  if (readinessOf(job).state !== "waiting") return false;
+  if (count("active") === 0) return count("succeeded") > 0 && count("failed") === 0;
+  const pods = await activePodsOf(job, options);
+  return (
+    pods.length < count("active") ||
+    pods.some((pod) => (!isStuck(pod) && !hasNotStarted(pod, nowMs)) || hasRunningContainer(pod))
+  );
+}
+
+/** A pod whose volume cannot be mounted shows no error. No container of it has begun any work. */
+function hasNotStarted(pod: KubernetesObject, nowMs: number): boolean {
+  const containers = ["initContainerStatuses", "containerStatuses"].flatMap((list) => objectsAt(pod, "status", list));
+  return (
+    nowMs - Date.parse(pod.metadata.creationTimestamp ?? "") >= startingMs &&
+    containers.every((each) => textAt(each, "state", "waiting", "reason") !== "")
+  );
+}
+
+function hasRunningContainer(pod: KubernetesObject): boolean {
+  return objectsAt(pod, "status", "containerStatuses").some(
+    (each) => textAt(each, "state", "running", "startedAt") !== "",
+  );
+}
+
+/** Says how to retry a child that is a failed Job. A deleted child comes back. */
+export function retryAdvice({ live, hasFailed }: Wait): string | undefined {
+  return hasFailed && live && isJob(refOf(live)) ? `To run it again: ${deleteCommand(live)}` : undefined;
+}
+
+function deleteCommand({ kind, metadata }: KubernetesObject): string {
+  return `kubectl delete ${kind.toLowerCase()} ${metadata.name} -n ${metadata.namespace}`;
+}

@@ -1,0 +1,121 @@
+/** Objects that exist before their parent does, and become its children with the consent of somebody who may change them. */
+
+import {
+  adoptionManager,
+  appliedBy,
+  fieldsOf,
+  formerEntries,
+  isParentManager,
+  keepManager,
+  type ManagedFieldsEntry,
+  managedFieldsOf,
+  ownerOf,
+  setOfManager,
+  toolManagers,
+  treeAt,
+  treeOf,
+  uniteFields,
+  withoutField,
+} from "@slipway/deploy/engine";
+import { groupOf, type JsonPatchOperation, type KubernetesObject } from "@slipway/objects";
+import { pathOfMark, sortKeepMarks, withMarks } from "./keep-marks.ts";
+import { isBeyondNamespace, isControlledByOther, type Parent } from "./owners.ts";
+
+/** On an object: the parent that may take it over, such as `WebApp.acme.example/shop`. */
+export const adoptionAnnotation = "slipway/adopt-into";
+
+/** The value of {@link adoptionAnnotation} that names a parent. On a cluster-scoped `object` it has the parent's namespace too. */
+export function adoptionMarkOf(parent: KubernetesObject, object?: KubernetesObject): string {
+  const { apiVersion, kind, metadata } = parent;
+  const namespace = object && isBeyondNamespace(object, parent) ? `${metadata.namespace}/` : "";
+  return `${kind}.${groupOf(apiVersion)}/${namespace}${metadata.name}`;
+}
+
+/** Whether an object could become the parent's child at all. */
+export function isAdoptable(live: KubernetesObject, parent: Parent): boolean {
+  return live.metadata.deletionTimestamp === undefined && !isControlledByOther(live, parent);
+}
+
+/** Whether the parent may take the object over. The case does not count, because kubectl prints kinds in lower case. */
+export function isMarkedFor(live: KubernetesObject, parent: Parent): boolean {
+  const mark = live.metadata.annotations?.[adoptionAnnotation];
+  return mark?.toLowerCase() === adoptionMarkOf(parent.object, live).toLowerCase() && isAdoptable(live, parent);
+}
+
+/** The commands of kubectl that write a whole object. Those that edit one, such as `rollout restart`, keep their fields. */
+const creators = ["kubectl-create", "kubectl-expose", "kubectl-replace", "kubectl-run"];
+
+/** The field managers whose fields become the parent's, besides those of `kubectl apply`. */
+function formerManagersOf(live: KubernetesObject, { fieldManager }: Parent): ReadonlySet<string> {
+  const ours = managedFieldsOf(live)
+    .map(({ manager }) => manager)
+    .filter((manager) => manager !== fieldManager && (setOfManager(manager) !== undefined || isParentManager(manager)));
+  return new Set([...creators, ...toolManagers, ...ours, ...(ownerOf(live, fieldManager)?.managers ?? [])]);
+}
+
+/** The entries of `managedFields` that an adoption gives to the parent. */
+export function formerEntriesOf(live: KubernetesObject, parent: Parent): readonly ManagedFieldsEntry[] {
+  return formerEntries(live, { manager: parent.fieldManager, from: formerManagersOf(live, parent) });
+}
+
+/** The managers that have set {@link adoptionAnnotation} in Git or by hand, which leaves out that of `slipway kinds adopt`. */
+function consentingEntriesOf(live: KubernetesObject): readonly ManagedFieldsEntry[] {
+  const path = ["f:metadata", "f:annotations", `f:${adoptionAnnotation}`];
+  return managedFieldsOf(live).filter(({ manager, fieldsV1 }) => manager !== adoptionManager && treeAt(fieldsV1, path));
+}
+
+/** A rendered child with the keep marks that {@link asAdopted} leaves on the live object, for a dry run of the adoption. */
+export function withKeepMarkOf(live: KubernetesObject, body: KubernetesObject): KubernetesObject {
+  const { staying } = sortKeepMarks(live, consentingEntriesOf(live));
+  return withMarks(
+    body,
+    staying.filter(({ member, name }) => body.metadata[member]?.[name] === undefined),
+  );
+}
+
+/**
+ * The object as the parent's child: with its labels, and without the mark, which is used up. The parent holds all fields of
+ * the former managers, except the keep marks that stay, so that its next apply removes those that it does not set.
+ */
+export function asAdopted(live: KubernetesObject, parent: Parent): KubernetesObject {
+  const { fieldManager: manager, labels } = parent;
+  const former = formerEntriesOf(live, parent);
+  const taken = [appliedBy(live, manager) ?? [], former].flat();
+  const { staying, going } = sortKeepMarks(live, consentingEntriesOf(live));
+  const kept = staying.map(pathOfMark).filter((path) => treeAt(fieldsOf(former), path) !== undefined);
+  const { metadata } = withMarks(live, staying, going);
+  const labelFields = Object.keys(labels).map((name) => treeOf(["f:metadata", "f:labels", `f:${name}`]));
+  const own: ManagedFieldsEntry = {
+    apiVersion: live.apiVersion,
+    ...taken[0],
+    manager,
+    operation: "Apply",
+    fieldsType: "FieldsV1",
+    fieldsV1: labelFields.reduce(uniteFields, kept.reduce(withoutField, fieldsOf(taken))),
+  };
+  const earlier = appliedBy(live, keepManager);
+  const others = managedFieldsOf(live).filter((entry) => !taken.includes(entry) && entry !== earlier);
+  const needsKeeper = kept.length > 0 || earlier !== undefined;
+  const keeper = {
+    ...own,
+    manager: keepManager,
+    fieldsV1: kept.map(treeOf).reduce(uniteFields, earlier?.fieldsV1 ?? {}),
+  };
+  const { [adoptionAnnotation]: _, ...annotations } = metadata.annotations ?? {};
+  const managedFields = [own, ...others, ...(needsKeeper ? [keeper] : [])];
+  return {
+    ...live,
+    metadata: { ...metadata, annotations, labels: { ...metadata.labels, ...labels }, managedFields },
+  };
+}
+
+/** The patch that leads to {@link asAdopted}. It fails with a conflict if the object has changed, as by losing its mark. */
+export function adoptionPatch(live: KubernetesObject, parent: Parent): readonly JsonPatchOperation[] {
+  const { resourceVersion = "", labels = {}, annotations = {}, managedFields = [] } = asAdopted(live, parent).metadata;
+  return [
+    { op: "replace", path: "/metadata/resourceVersion", value: resourceVersion },
+    { op: "add", path: "/metadata/labels", value: labels },
+    { op: "add", path: "/metadata/annotations", value: annotations },
+    { op: "add", path: "/metadata/managedFields", value: managedFields },
+  ];
+}

@@ -1,0 +1,47 @@
+import { type ChildRecord, type RecordEntry, refOfChild, type StatusNotes } from "@slipway/deploy/engine";
+import { formatApiVersion, formatObjectKey, type ObjectKey } from "@slipway/objects";
+
+/** Why a child must not be deleted. */
+export interface HeldData {
+  /** For people: `it owns the claim shop-1`. */
+  readonly fact: string;
+  /** `false` if something that would tell cannot be read. */
+  readonly isCertain: boolean;
+}
+
+export function indexChildren(children: readonly ChildRecord[]): ReadonlyMap<ObjectKey, ChildRecord> {
+  return new Map(children.map((child) => [formatObjectKey(refOfChild(child)), child]));
+}
+
+export function toEntry(child: ChildRecord): RecordEntry {
+  const {
+    apiVersion: _a,
+    kind: _k,
+    namespace: _s,
+    name: _n,
+    order: _o,
+    isAwaited: _i,
+    prune: _p,
+    sparesData: _d,
+    holdsData: _h,
+    waits: _w,
+    mayHoldData: _m,
+    awaitsEmpty: _e,
+    ...entry
+  } = child;
+  return { uid: "", ...entry, ref: refOfChild(child) };
+}
+
+export function toChild(
+  { ref, dependsOn: _, ...entry }: RecordEntry,
+  more: Pick<
+    ChildRecord,
+    "order" | "isAwaited" | "prune" | "sparesData" | "holdsData" | "mayHoldData" | "awaitsEmpty"
+  > &
+    StatusNotes,
+): ChildRecord {
+  const { group, version, kind, namespace, name } = ref;
+  const all = { apiVersion: formatApiVersion(group, version), kind, namespace, name, ...entry, ...more };
+  // Empty values are left out, as the server would do.
+  return Object.fromEntries(Object.entries(all).filter(([, value]) => Boolean(value))) as ChildRecord;
+}

@@ -1,0 +1,55 @@
+/** What an instance's status says about its last change of revision. Each instance has its own, so no list of them is stored. */
+import {
+  conditionOf,
+  formatJson,
+  type JsonObject,
+  type KubernetesObject,
+  memberAt,
+  objectAt,
+  objectsAt,
+  sortMembers,
+  withValueAt,
+} from "@slipway/objects";
+import { hashOf } from "../definition/hash.ts";
+
+export interface RevisionChange extends JsonObject {
+  /**
+   * - `Changed`: the instance was ready, and the revision has changed its children.
+   * - `Unchanged`: it was ready, and its children have stayed as they were.
+   * - `WasNotReady`: it was not ready, for a reason of its own.
+   * - `Recovering`: an abandoned revision has broken it, and it has not been ready since.
+   * - `Edited`: it was ready with the revision, and then its spec was edited, other than through `scale`.
+   */
+  readonly state: "Changed" | "Unchanged" | "WasNotReady" | "Recovering" | "Edited";
+  /** With `Recovering`, the stable revision at that time. The state lapses once another one is stable. */
+  readonly stable?: string | undefined;
+  /** The `restartedAt` of the rollout that has moved the instance. */
+  readonly rollout?: string | undefined;
+  /** The field that the `scale` subresource writes, if the kind has one. */
+  readonly replicasPath?: string | undefined;
+  /** A hash of the rest of the spec, which tells scaling from an edit. */
+  readonly specHash?: string | undefined;
+}
+
+/** Takes an edit into account before the controller has reported on it. An edit clears no instance that is down already. */
+export function revisionChangeOf(instance: KubernetesObject): RevisionChange | undefined {
+  const ready = conditionOf(instance, "Ready");
+  const isEdited = ready !== undefined && ready.observedGeneration !== instance.metadata.generation;
+  const stored = objectAt(instance, "status", "revisionChange");
+  const change = stored.state === undefined ? undefined : (stored as RevisionChange); // only the controller writes it
+  return isEdited && ready.status !== "False" && !isOnlyScaled(instance, change) ? { state: "Edited" } : change;
+}
+
+export function specHashOf(instance: KubernetesObject, replicasPath: string): string {
+  const rest = withValueAt(objectAt(instance, "spec"), replicasPath.split(".").slice(2), 0);
+  return hashOf(formatJson(sortMembers(rest)));
+}
+
+/** Scaling does not always leave an entry in `managedFields`, but it takes the field from those who have edited it. */
+function isOnlyScaled(instance: KubernetesObject, change: RevisionChange | undefined): boolean {
+  if (change?.replicasPath === undefined || change.specHash !== specHashOf(instance, change.replicasPath)) return false;
+  const [, ...field] = change.replicasPath.split(".").map((name) => `f:${name}`);
+  return objectsAt(instance, "metadata", "managedFields").every(
+    ({ subresource, fieldsV1 }) => subresource === "scale" || memberAt(fieldsV1, ...field) === undefined,
+  );
+}

@@ -1,0 +1,96 @@
+/**
+ * The stored form of an instance's hook record. It is an annotation, so that it is written before what follows from it, and
+ * survives a restore. The status has a copy, because `kubectl replace` drops the annotation or brings back an old one.
+ */
+
+import { isHookEvent } from "@slipway/deploy/engine";
+import {
+  isJsonObject,
+  type JsonObject,
+  type KubernetesObject,
+  memberAt,
+  numberAt,
+  SlipwayError,
+  textAt,
+  textsAt,
+} from "@slipway/objects";
+import type { HookRecord } from "./hook-record.ts";
+import { restoredRecordOf } from "./instance-record.ts";
+
+export const hookRecordAnnotation = "slipway/hook-record";
+
+const format = 1;
+
+export interface StoredHooks {
+  /** Grows with each write. It is 0 if nothing was written for this instance. */
+  readonly serial: number;
+  /** `undefined` for a new instance. */
+  readonly record: HookRecord | undefined;
+}
+
+/** @throws {SlipwayError} `DATA_FORMAT_TOO_NEW` */
+export function storedHooksOf(instance: KubernetesObject): StoredHooks {
+  const { uid, name, annotations } = instance.metadata;
+  const serialOf = (stored: JsonObject): number => numberAt(stored, "serial") ?? 0;
+  const found = [annotations?.[hookRecordAnnotation], textAt(instance, "status", "reconciled", "hooks")].flatMap(parse);
+  const [own] = found.filter((each) => each.uid === uid).sort((a, b) => serialOf(b) - serialOf(a));
+  if (own !== undefined) return { serial: serialOf(own), record: recordIn(own) };
+
+  const former = found.find((each) => each.name === name);
+  if (former !== undefined || restoredRecordOf(instance) !== undefined) {
+    const { run, owed, done, onDelete, revision } = recordIn(former ?? {});
+    const record = {
+      run,
+      owed,
+      done: owed.length > 0 ? done : [],
+      onDelete,
+      revision,
+      inherits: true,
+      isSettling: true,
+    };
+    return { serial: 0, record };
+  }
+  // An instance that has run without hooks is installed, and any input with hooks differs from what it had.
+  const hasRun = memberAt(instance, "status", "reconciled", "generation") !== undefined;
+  return { serial: 0, record: hasRun ? { run: 0, owed: [], done: [], input: "none" } : undefined };
+}
+
+export function formatHooks({ serial, record }: StoredHooks, { metadata: { uid, name } }: KubernetesObject): string {
+  return JSON.stringify({ format, uid, name, serial, ...recordIn({ ...record }) });
+}
+
+function parse(text: string | undefined): readonly JsonObject[] {
+  let stored: unknown;
+  try {
+    stored = text && JSON.parse(text);
+  } catch {
+    return [];
+  }
+  if (!isJsonObject(stored)) return [];
+  if ((numberAt(stored, "format") ?? 0) > format) {
+    const fact = `has format ${stored.format}, and this controller knows only ${format}. Upgrade the controller.`;
+    throw new SlipwayError(`the annotation ${hookRecordAnnotation} ${fact}`, { code: "DATA_FORMAT_TOO_NEW" });
+  }
+  return stored.format === format ? [stored] : [];
+}
+
+/** A tenant can write the annotation, so each member is checked. */
+function recordIn(stored: JsonObject): HookRecord {
+  const some = <Item>(items: readonly Item[]): readonly Item[] | undefined => (items.length > 0 ? items : undefined);
+  const failure = { attempt: textAt(stored, "failure", "attempt"), message: textAt(stored, "failure", "message") };
+  return {
+    run: numberAt(stored, "run") ?? 0,
+    owed: textsAt(stored, "owed").filter(isHookEvent),
+    done: textsAt(stored, "done"),
+    input: textAt(stored, "input") || undefined,
+    revision: textAt(stored, "revision") || undefined,
+    released: some(textsAt(stored, "released")),
+    taken: some(textsAt(stored, "taken")),
+    inherits: stored.inherits === true || undefined,
+    isSettling: stored.isSettling === true || undefined,
+    failure: failure.attempt === "" ? undefined : failure,
+    onDelete: some(textsAt(stored, "onDelete").filter(isHookEvent)),
+    checked: textAt(stored, "checked") || undefined,
+    deletion: (["children", "foreground", "done"] as const).find((each) => each === stored.deletion),
+  };
+}
