@@ -1,0 +1,50 @@
+/** Decides what an instance's conditions say. Nothing here reads the cluster. */
+import { type ReconcileOutcome, reconciling, stalled } from "../../../definition/outcome.ts";
+import type { Finding } from "../../../record/findings.ts";
+import { informs, rows, sentencesOf } from "./wording.ts";
+
+export interface Ranking extends Pick<Finding, "fault" | "recheckMs"> {
+  readonly outcome: ReconcileOutcome;
+  /** The causes of the outcome, and then all that inform. @default none */
+  readonly findings?: readonly Finding[] | undefined;
+  /** Whether to look again although nothing changes, because what it waits for is not watched. */
+  readonly polls: boolean;
+}
+
+const order: readonly string[] = Object.keys(rows);
+
+/** @param isLate whether the instance has waited past its kind's deadline */
+export function rankFindings(found: readonly Finding[], isLate = false): Ranking {
+  const sorted = found.toSorted((a, b) => order.indexOf(a.reason) - order.indexOf(b.reason));
+  const lead = sorted.find((each) => !informs(each));
+  const notes = sorted.filter((each) => informs(each) && !(lead && rows[each.reason].onlyIfReady));
+  if (lead === undefined) {
+    const message = ["All children are ready", ...sentencesOf(notes)].join(". ");
+    const recheckMs = earliestOf(notes);
+    return {
+      outcome: { state: "ready", reason: "Ready", message },
+      findings: notes,
+      polls: recheckMs !== undefined,
+      recheckMs,
+    };
+  }
+  const { stalls, waits = "Waiting", expires, hasNotes, isWatched } = rows[lead.reason];
+  // A child that is not ready is the likely reason why a value is missing.
+  const related = lead.reason === "ValueNeeded" ? ["ChildFailed", "ChildNotReady"] : [];
+  const causes = sorted.filter(({ reason }) => reason === lead.reason || related.includes(reason));
+  const message = sentencesOf(hasNotes ? notes : []).reduce(
+    (text, note) => `${text.endsWith(".") ? text : `${text}.`} ${note}`,
+    sentencesOf(causes).join("; "),
+  );
+  const hasFailedChild = hasNotes && sorted.some(({ reason }) => reason === "ChildFailed");
+  const stall = stalls ?? (expires && (isLate || hasFailedChild) ? "Waiting" : undefined);
+  const wait: ReconcileOutcome =
+    waits === "Paused" ? { state: "paused", reason: waits, message } : reconciling(waits, message);
+  const findings = [...causes, ...notes];
+  const outcome = stall ? stalled(stall, message) : wait;
+  return { outcome, findings, polls: !isWatched, fault: lead.fault, recheckMs: earliestOf(findings) };
+}
+
+function earliestOf(findings: readonly Finding[]): number | undefined {
+  return findings.flatMap(({ recheckMs }) => recheckMs ?? []).sort((a, b) => a - b)[0];
+}

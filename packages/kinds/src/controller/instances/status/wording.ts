@@ -1,0 +1,167 @@
+/** What each finding means for the conditions of an instance, and the words for it. */
+import { RESTART_ON_CONFIG_CHANGE } from "@slipway/deploy/engine";
+import { formatGroupKind, formatReference, type ObjectRef } from "@slipway/objects";
+import { kindsNamespace } from "../../../definition/kind-definition.ts";
+import { listSome } from "../../../definition/names.ts";
+import type { ReconcileOutcome, StallReason } from "../../../definition/outcome.ts";
+import type { Finding } from "../../../record/findings.ts";
+import { pausedAnnotation } from "../../../rollout-model/instance.ts";
+
+interface Row<Found> {
+  readonly says: (finding: Found) => string;
+  /** Makes one sentence of all findings of the row. @default each has its own */
+  readonly lists?: (items: Items) => string;
+  /** A row with neither of these reasons only informs. */
+  readonly stalls?: StallReason;
+  readonly waits?: "Waiting" | "Deleting" | "Paused";
+  /** Whether the wait becomes a stall at the kind's deadline. */
+  readonly expires?: true;
+  /** Whether a watch tells when the stall or wait ends, so that nothing is polled. */
+  readonly isWatched?: true;
+  /** Whether the findings that inform follow it in the message, as they do in that of a ready instance. */
+  readonly hasNotes?: true;
+  readonly onlyIfReady?: true;
+  /** Whether the instances above report it too, because a tenant looks only at the outermost one. */
+  readonly rises?: true;
+}
+
+type Items = readonly string[];
+type About = { readonly child: ObjectRef };
+
+const quote = ({ message }: { readonly message: string }): string => message;
+const nameOf = ({ child }: About): string => formatReference(child);
+const shortNameOf = ({ child }: About): string => formatReference({ ...child, namespace: "" });
+const after = (lead: string) => (items: Items) => `${lead} ${listSome(items)}`;
+const forChildren = { waits: "Waiting", expires: true, hasNotes: true } as const;
+
+/** The first row that stalls or waits decides the conditions. The rows that inform follow it in their order. */
+export const rows: { readonly [Reason in Finding["reason"]]: Row<Finding & { readonly reason: Reason }> } = {
+  Paused: { waits: "Paused", isWatched: true, says: () => `Remove the annotation ${pausedAnnotation} to resume.` },
+  WatchForbidden: { stalls: "NotAllowed", isWatched: true, says: (it) => `the kind ${it.message}` },
+  RevisionMissing: {
+    waits: "Waiting",
+    isWatched: true,
+    says: () =>
+      `its revision is not stored, so its children stay as they are. Restore the kind's ControllerRevisions in ${kindsNamespace}.`,
+  },
+  Contested: {
+    stalls: "Contested",
+    says: (it) =>
+      `${nameOf(it)}: ${it.field} was changed by "${it.holder}" ${it.times} times in a minute. Stop that, or leave the field to it.`,
+  },
+  HookRefused: {
+    stalls: "ApplyFailed",
+    says: (it) => `the ${it.event} hook cannot start: ${it.message}`,
+  },
+  HookFailed: {
+    stalls: "ApplyFailed",
+    says: (it) => `the ${it.event} hook has failed: ${it.message}. To run it again: ${it.retry}`,
+  },
+  RenderFailed: { stalls: "RenderFailed", says: quote },
+  SecretLost: { stalls: "SecretLost", says: quote },
+  NotAllowed: { stalls: "NotAllowed", says: quote },
+  NotOwned: { stalls: "NotOwned", says: quote },
+  ApplyFailed: { stalls: "ApplyFailed", says: quote },
+  WouldDeleteData: {
+    stalls: "NotAllowed",
+    says: (it) => `${shortNameOf(it)}, which holds data (${it.data})`,
+    lists: (items) =>
+      `the new code would delete ${listSome(items, " and ", 3)}. Keep rendering it under that name, or first annotate it with slipway/prune: "true" if that data may be lost.`,
+  },
+  WouldCutOff: {
+    stalls: "NotAllowed",
+    says: quote,
+    lists: (items) => `the new code would cut off ${listSome(items, "; ", 3)}. Make the Service and its pods agree.`,
+  },
+  Deleting: { waits: "Deleting", says: quote },
+  Waiting: { waits: "Waiting", says: quote },
+  Adopting: { waits: "Waiting", says: nameOf, lists: after("taking over") },
+  HookRunning: {
+    waits: "Waiting",
+    expires: true,
+    says: (it) => `waiting for the ${it.event} hook ${it.message}`,
+  },
+  KindNotServed: { ...forChildren, says: quote },
+  ValueNeeded: { ...forChildren, says: quote },
+  ChildFailed: { stalls: "Waiting", hasNotes: true, says: quote },
+  ChildNotReady: { ...forChildren, says: quote },
+  GrowthForbidden: {
+    stalls: "ApplyFailed",
+    hasNotes: true,
+    says: () => "All changes are applied, except for the size of a volume",
+  },
+
+  JobFailed: { says: ({ child }) => `To run it again: kubectl delete job ${child.name} -n ${child.namespace}` },
+  PodNotReplaced: {
+    says: ({ pod }) =>
+      `The kind would replace the pod ${pod} by itself with { apiGroups: [""], resources: ["pods"], verbs: ["delete"] } in its rules`,
+  },
+  Simulated: { says: shortNameOf, lists: after("A stand-in has simulated") },
+  NoOperator: {
+    says: ({ child }) =>
+      `No operator runs here for ${formatGroupKind(child)}: add a stand-in (defineStandIn of slipway/testing) to the folder of definitions`,
+  },
+  HookAwaitsChildren: {
+    says: (it) =>
+      `The ${it.event} hook ${nameOf(it)} starts once all children are ready. Only if they need it first, ` +
+      `the kind's author can annotate it with slipway/hook-wait: "false", or give its chart waitBeforeHooks: false`,
+  },
+  ChildDiffers: { rises: true, says: (it) => `${nameOf(it)}: ${it.message}` },
+  ChartPostponed: {
+    says: () => "Helm now renders the chart differently, which waits for the next revision or an edit of the spec",
+  },
+  Unwanted: {
+    rises: true,
+    says: (it) => {
+      if (it.holdsData) return `${nameOf(it)} (it holds data and stays until you delete it: ${it.holdsData})`;
+      return it.mayHoldData ? `${nameOf(it)} (it may hold data and stays: ${it.mayHoldData})` : nameOf(it);
+    },
+    lists: after("No longer wanted:"),
+  },
+  ClaimLeftBehind: {
+    rises: true,
+    says: nameOf,
+    lists: after("Left behind with their data, until you delete them:"),
+  },
+  Unreachable: {
+    rises: true,
+    says: nameOf,
+    lists: after("Left behind, because their resource is no longer in `creates`:"),
+  },
+  NamespaceOutlives: {
+    says: (it) => `If this instance is deleted, ${nameOf(it)} stays without ${it.guards}`,
+  },
+  NamespaceLeftBehind: {
+    rises: true,
+    says: (it) => `${nameOf(it)} is left behind, without any quota or policy of this instance`,
+  },
+  Kept: { onlyIfReady: true, says: nameOf, lists: after("Marked to be kept:") },
+  StalePods: {
+    onlyIfReady: true,
+    rises: true,
+    says: ({ child, sources, strategy }) =>
+      `The pods of ${nameOf({ child })} keep the old values of ${sources}, unless they reload mounted files. ` +
+      (strategy === "OnDelete"
+        ? "Delete them, since its update strategy is OnDelete"
+        : `Run kubectl rollout restart ${child.kind.toLowerCase()}/${child.name} -n ${child.namespace}, or have the kind annotate it with ${RESTART_ON_CONFIG_CHANGE}: "true"`),
+  },
+};
+
+export function informs({ reason }: Finding): boolean {
+  return (rows[reason].stalls ?? rows[reason].waits) === undefined;
+}
+
+/** Words findings in the order of the table. */
+export function sentencesOf(findings: readonly Finding[]): readonly string[] {
+  return Object.entries<Row<never>>(rows).flatMap(([reason, { says, lists }]) => {
+    const items = findings.flatMap((each) => (each.reason === reason ? says(each as never) : [])); // it has this row's facts
+    return lists && items.length > 0 ? lists(items) : items.slice(0, 5);
+  });
+}
+
+/** The finding for a render that has not given children. */
+export function findingOf({ state, reason, message }: ReconcileOutcome): Finding {
+  if (reason === "Waiting") return { reason: state === "stalled" ? "ChildFailed" : reason, message };
+  const quoting = ["RenderFailed", "SecretLost", "NotAllowed", "NotOwned", "Deleting"] as const;
+  return { reason: quoting.find((each) => each === reason) ?? "ApplyFailed", message };
+}

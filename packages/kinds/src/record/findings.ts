@@ -1,0 +1,39 @@
+/** What the steps of a pass can find. `controller/instances/status/wording.ts` has a row for each reason. */
+import type { ObjectRef } from "@slipway/objects";
+
+/** Facts are texts. Only `message` may quote the values of objects, and is always masked. */
+type Found<Reason, Fact extends string = never> = { readonly reason: Reason } & Readonly<Record<Fact, string>>;
+type About<Reason, Fact extends string = never> = Found<Reason, Fact> & { readonly child: ObjectRef };
+
+export type Finding = Circumstances &
+  (
+    | Found<"Paused" | "RevisionMissing" | "GrowthForbidden" | "ChartPostponed">
+    | Found<"WatchForbidden" | "RenderFailed" | "SecretLost" | "NotAllowed" | "NotOwned" | "ApplyFailed", "message">
+    | Found<"Deleting" | "Waiting" | "KindNotServed" | "ValueNeeded" | "ChildFailed" | "ChildNotReady", "message">
+    | Found<"HookRefused" | "HookRunning", "event" | "message">
+    | Found<"HookFailed", "event" | "message" | "retry">
+    | Found<"WouldCutOff", "message">
+    | About<"WouldDeleteData", "data">
+    | About<"Contested", "field" | "holder" | "times">
+    | About<"Adopting" | "JobFailed" | "Simulated" | "NoOperator" | "Kept">
+    | About<"ClaimLeftBehind" | "NamespaceLeftBehind" | "Unreachable">
+    | About<"PodNotReplaced", "pod">
+    | About<"HookAwaitsChildren", "event">
+    | About<"ChildDiffers", "message">
+    | About<"Unwanted", "holdsData" | "mayHoldData">
+    | About<"NamespaceOutlives", "guards">
+    | About<"StalePods", "sources" | "strategy">
+  );
+
+interface Circumstances {
+  readonly child?: ObjectRef | undefined;
+  /** The nested instance that has found it. */
+  readonly from?: ObjectRef | undefined;
+  /**
+   * Present if the cause of a stall may pass by itself. `swap`: a quota is full, and a child was just deleted. `handover`: an
+   * instance above this one still holds a child's name.
+   */
+  readonly fault?: "outage" | "authorization" | "quota" | "swap" | "handover" | undefined;
+  /** When to look again at the latest, in milliseconds from now. */
+  readonly recheckMs?: number | undefined;
+}
