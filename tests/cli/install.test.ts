@@ -345,6 +345,32 @@ test.for([
   expect(created).toEqual([]);
 });
 
+test.for(["", " --kinds"])("install%s ignores unknown values, as its first chart did, and warns", async (part) => {
+  const file = folder.write("v.yaml", "nodeSelectr: {}\nresources: { burst: hidden }\nreplicas: 7");
+  const { code, text } = await slipway(`${install}${part} --export --values ${file}`);
+  expect(code, text).toBe(0);
+  expect(text).toMatch(/warning: .*nodeSelectr is ignored.*nodeSelector\?\nwarning: .*resources.burst is ignored/);
+  expect(text).toContain("replicas: 7");
+  expect(text).not.toContain("hidden");
+});
+
+test("pods that ran as the user 1000 keep it through upgrades, until the values name the user", async () => {
+  const released = join(import.meta.dirname, "golden/a745aaa0-controller.yaml");
+  await slipway(`apply ${released} --set slipway-controller -n slipway-kinds --yes --no-wait`);
+  for (const [values, user] of [
+    [undefined, 1000],
+    ["nodeSelector: { pool: a }", 1000],
+    ["podSecurityContext: { runAsUser: null }", undefined],
+    ["podSecurityContext: { runAsUser: 1000 }", 1000],
+    ["{}", undefined],
+  ] as const) {
+    const flag = values === undefined ? "" : ` --values ${folder.write("v.yaml", values)}`;
+    expect(await slipway(`${install} --kinds --no-wait${flag}`)).toMatchObject({ code: 0 });
+    const context = objectAt(await cluster.client.get(controller), "spec", "template", "spec", "securityContext");
+    expect([context.runAsUser, context.runAsNonRoot], values).toEqual([user, true]);
+  }
+});
+
 test("an upgrade keeps the values and the login's secrets, and another issuer does not get the client's", async () => {
   const run = async (flags: string) => {
     const { code, text } = await slipway(`${install} --dashboard --no-wait ${flags}`);

@@ -42,20 +42,32 @@ describe.for([3, 4])("with Helm %i", (major) => {
         await objectsOf(`slipway ${flags} --export ${files}`),
       );
     }
-    expect(await place.run(`helm template ${chart} --set replicaCount=1`)).toMatchObject({
-      code: 1,
-      text: expect.stringContaining("replicaCount"),
-    });
+    const unknown = `${chart} --set replicaCount=1,resources.burst=1`;
+    if (flags.endsWith("dashboard")) {
+      expect(await place.run(`helm template ${unknown}`)).toMatchObject({
+        code: 1,
+        text: expect.stringContaining("replicaCount"),
+      });
+    } else expect(await objectsOf(`helm template ${unknown}`)).toEqual(defaults);
     // This is all that --reuse-values knows of the first release's chart.
     await place.write({ [`${namespace}/values.yaml`]: "image: a:1\nreplicas: 2\n" });
     expect(await objectsOf(`helm template ${chart}`)).toEqual(defaults);
   });
 
-  test("the chart takes over from a local controller, and has no policy for Kubernetes 1.29", async () => {
+  test("the chart takes over from a local controller, keeps the user 1000, and has no policy for Kubernetes 1.29", async () => {
     await using client = await connect({ kubeconfig: cluster.kubeconfig, env: {} });
     await setUpController(client, () => {}, new AbortController().signal);
     await live("slipway install --kinds --image a:1 --chart local --hand-over");
-    await live("helm install slipway-controller local -n slipway-kinds");
+    const release = "slipway-controller local -n slipway-kinds";
+    const user = () =>
+      live("kubectl get deployments -n slipway-kinds -o jsonpath={.items[0].spec.template.spec.securityContext}");
+    await live(`helm install ${release} --set podSecurityContext.runAsUser=1000`);
+    expect(await live(`helm upgrade ${release} --set replicaCount=1,resources.burst=1`)).toMatch(
+      /\nWarning: replicaCount is ignored.*\nWarning: resources.burst is ignored/,
+    );
+    expect(await user()).toContain('"runAsUser":1000');
+    await live(`helm upgrade ${release} --set podSecurityContext.runAsUser=null`);
+    expect(await user()).not.toContain("runAsUser");
     expect(await live("helm uninstall slipway-controller -n slipway-kinds")).toMatch(
       /(?=.*kinddefinitions).*slipway-protection/s,
     );

@@ -9,9 +9,11 @@ import type { PartChart } from "./manifests/part-chart.ts";
 import { formatForHelm } from "./manifests/template.ts";
 import { readOwnCrds } from "./prepare-server.ts";
 import { completeValues, givenValues, type PartSettings } from "./settings.ts";
+import { formatFormerUser } from "./values/former-user.ts";
 import { defaultsOf, type Schema } from "./values/schema.ts";
+import { formatRemoval, formatWarnings, openSchema } from "./values/unknown-values.ts";
 
-function formatTemplate({ needs = [], prelude = "", objects }: PartChart): string {
+function formatTemplate({ schema, ignoresUnknown, workload, needs = [], prelude = "", objects }: PartChart): string {
   return [
     "{{- $values := deepCopy .Values }}",
     "{{- /* helm upgrade --reuse-values does not know the values that a newer chart has added. */}}",
@@ -20,6 +22,8 @@ function formatTemplate({ needs = [], prelude = "", objects }: PartChart): strin
     "{{- end }}",
     '{{- $_ := required "image: the image with slipway in it" $values.image }}',
     ...needs.map(([a, b]) => `{{- if and $values.${a} (not $values.${b}) }}{{ fail "${a} needs ${b}." }}{{ end }}`),
+    ...(ignoresUnknown ? formatRemoval(schema) : []),
+    formatFormerUser(workload),
     prelude,
     formatForHelm(objects()),
   ].join("\n");
@@ -43,17 +47,21 @@ export async function writeHelmChart(
   version: string,
 ): Promise<void> {
   const chart = charts[part];
-  const { name, schema, notes } = chart;
+  const { name, schema, ignoresUnknown } = chart;
+  const notes = [chart.notes ?? "", ...(ignoresUnknown ? formatWarnings(schema) : [])].join("\n");
   const json = (content: unknown): string => `${JSON.stringify(content, undefined, 2)}\n`;
   // Helm creates those in `crds` that the cluster lacks, and never deletes them.
   const crds = part === "server" ? await readOwnCrds() : [];
   const files: Readonly<Record<string, string>> = {
     ...Object.fromEntries(crds.map((crd) => [`crds/${crd.metadata.name}.yaml`, Yaml.stringify(crd)])),
     "values.yaml": formatValues(withoutSecrets(completeValues(part, givenValues(part, values))), schema),
-    "values.schema.json": json({ $schema: "http://json-schema.org/draft-07/schema#", ...schema }),
+    "values.schema.json": json({
+      $schema: "http://json-schema.org/draft-07/schema#",
+      ...(ignoresUnknown ? openSchema(schema) : schema),
+    }),
     "defaults.json": json(defaultsOf(schema)),
     [`templates/${part}.yaml`]: formatTemplate(chart),
-    ...(notes !== undefined && { "templates/NOTES.txt": `${notes}\n` }),
+    ...(notes !== "" && { "templates/NOTES.txt": `${notes}\n` }),
     "Chart.yaml": Yaml.stringify({
       apiVersion: "v2",
       name,

@@ -12,6 +12,7 @@ import {
   textAt,
 } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
+import { mergeValues } from "@slipway/objects/internal";
 import { charts, type Part } from "./manifests/charts.ts";
 import { protectionStays } from "./manifests/controller-chart.ts";
 import { dashboardName, hasOwnSecret, withSecrets } from "./manifests/login-secret.ts";
@@ -25,8 +26,10 @@ import {
   formatStoredValues,
   givenValues,
   type PartSettings,
+  storedValues,
   valuesAnnotation,
 } from "./settings.ts";
+import { formerUserOf } from "./values/former-user.ts";
 
 /** The set that tracks each part's objects by default. Other parts of Cozystack look for the server in `cozy-system`. */
 export const defaultSets: Readonly<Record<Part, { readonly name: string; readonly namespace: string }>> = {
@@ -72,7 +75,8 @@ export async function preparePart(
   if (part === "dashboard") checkLoginStays(asked, installed);
   const server = part === "server" ? await readServerSettings({ client, namespace }, asked, warn) : undefined;
   const given = { ...asked, ...server?.values };
-  let values = completeValues(part, given);
+  const withUser = mergeValues(formerUserOf(installed, [given, storedValues(installed)]), given);
+  let values = completeValues(part, withUser);
   const kinds = await client.kinds();
   for (const name of ["serviceMonitor", "prometheusRule"]) {
     if (!memberAt(values, name, "enabled") || kinds.some(({ group }) => group === "monitoring.coreos.com")) continue;
@@ -92,7 +96,7 @@ export async function preparePart(
     values = withSecrets(values, await client.get({ group: "", version: "v1", kind: "Secret", ...place }));
   return {
     compiled: appOf(part, namespace, values, server?.crds, formatStoredValues(given)).compile(),
-    values: given,
+    values: withUser,
     cleanUp: part === "server" ? await prepareCleanUp(client, warn) : async () => {},
   };
 }

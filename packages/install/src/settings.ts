@@ -33,13 +33,27 @@ export interface PartSettings {
   readonly overrides?: JsonObject | undefined;
 }
 
-/** @throws {SlipwayError} if a file cannot be read, or does not fit the part's schema */
-export function readValues(part: Part, files: readonly string[], cwd: string): Promise<JsonObject> {
-  return readValuesFiles(files, cwd, charts[part].schema);
+/**
+ * @param warn is told of the unknown values that the part's chart ignores. Without it, they are refused.
+ * @throws {SlipwayError} if a file cannot be read, or does not fit the part's schema
+ */
+export function readValues(
+  part: Part,
+  files: readonly string[],
+  cwd: string,
+  warn?: (text: string) => void,
+): Promise<JsonObject> {
+  const { schema, ignoresUnknown } = charts[part];
+  return readValuesFiles(files, cwd, schema, ignoresUnknown ? warn : undefined);
 }
 
 /** On a part's Deployment: the values that `slipway install` was given, as JSON. */
 export const valuesAnnotation = "slipway/values.v1";
+
+export function storedValues(installed: KubernetesObject | undefined): JsonObject {
+  const stored = installed?.metadata.annotations?.[valuesAnnotation] ?? "{}";
+  return objectAt(readYaml(stored, { source: `the annotation ${valuesAnnotation}` }));
+}
 
 /** The values without their defaults. */
 export function givenValues(
@@ -48,10 +62,9 @@ export function givenValues(
   installed?: KubernetesObject,
 ): JsonObject {
   const { image, replicas, port, certManager, values, overrides = {} } = settings;
-  const stored = installed?.metadata.annotations?.[valuesAnnotation] ?? "{}";
   return mergeValues(
     { replicas: numberAt(installed, "spec", "replicas") || undefined },
-    values ?? objectAt(readYaml(stored, { source: `the annotation ${valuesAnnotation}` })),
+    values ?? storedValues(installed),
     { image, replicas, ...(part === "server" && { port, certManager }) },
     overrides,
   );

@@ -1,6 +1,7 @@
 import { type Part, type PartSettings, readValues } from "@slipway/install";
 import { type JsonObject, SlipwayError, textAt } from "@slipway/objects";
 import type { CliHost } from "../host.ts";
+import { warnOn } from "../output/warn.ts";
 import { hasLoginFlags, type LoginFlags, readLoginFlags } from "./login-flags.ts";
 
 /** The flags of `slipway install` that set values of a chart. */
@@ -20,7 +21,7 @@ export async function readSettings(
   host: CliHost,
 ): Promise<PartSettings> {
   const { namespace, replicas, port, certManager } = flags;
-  const values = flags.values && (await readValues(part, flags.values, host.cwd));
+  const values = flags.values && (await readValues(part, flags.values, host.cwd, warnOn(host)));
   const image = flags.image ?? textAt(values, "image");
   if (image === "")
     throw new SlipwayError("no image is named. Pass --image NAME, or set image in a values file.", { code: "USAGE" });

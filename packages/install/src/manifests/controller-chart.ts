@@ -49,6 +49,7 @@ export const controllerChart: PartChart = {
       enabled: flag("It is left out before Kubernetes 1.30. Turning it off deletes no installed policy.", true),
     }),
   }),
+  ignoresUnknown: true,
   objects: () => [
     ...(controllerObjects as readonly Manifest[])
       .filter(({ kind }) => kind !== "Namespace")

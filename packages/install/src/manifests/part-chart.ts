@@ -9,6 +9,8 @@ export interface PartChart {
   readonly workload: string;
   /** Its description is that of the chart. */
   readonly schema: Schema;
+  /** Whether an unknown value gets a warning instead of an error. */
+  readonly ignoresUnknown?: boolean;
   /** Without the Namespace, which Helm creates itself. */
   readonly objects: () => readonly Template[];
   /** Pairs of values, of which the first needs the second. */

@@ -54,6 +54,7 @@ export const serverChart: PartChart = {
     certManager: flag("Whether cert-manager issues the serving certificate, instead of the server itself."),
     serviceMonitor: monitoringValues("A ServiceMonitor that scrapes the metrics, with the token of Prometheus."),
   }),
+  ignoresUnknown: true,
   objects: () => [
     ...[...serverAccess(), ...userRoles].map(own),
     ...certificates().map((object) => when(certManager, own(object))),

@@ -1,16 +1,28 @@
 import { resolve } from "node:path";
-import { type JsonObject, type JsonValue, objectAt, SlipwayError } from "@slipway/objects";
+import { isJsonObject, type JsonObject, type JsonValue, objectAt, SlipwayError } from "@slipway/objects";
 import { mergeValues } from "@slipway/objects/internal";
 import { readTextFile } from "@slipway/objects/node";
 import { readYamlDocuments } from "@slipway/objects/yaml";
 import { findProblems, type Schema } from "./schema.ts";
+import { withoutUnknown } from "./unknown-values.ts";
 
-/** Reads and merges values files. The last one wins. */
-export async function readValuesFiles(files: readonly string[], cwd: string, schema: Schema): Promise<JsonObject> {
+/**
+ * Reads and merges values files. The last one wins.
+ *
+ * @param warn is told of unknown values, which are then left out. Without it, they are refused.
+ */
+export async function readValuesFiles(
+  files: readonly string[],
+  cwd: string,
+  schema: Schema,
+  warn?: (text: string) => void,
+): Promise<JsonObject> {
   const layers: JsonObject[] = [];
   for (const source of files) {
     for (const { value } of readYamlDocuments(await readGivenFile(source, cwd), { source })) {
-      layers.push(checkValues(value ?? {}, schema, `${source}: `));
+      const known =
+        warn && isJsonObject(value) ? withoutUnknown(value, schema, (text) => warn(`${source}: ${text}`)) : value;
+      layers.push(checkValues(known ?? {}, schema, `${source}: `));
     }
   }
   return mergeValues(...layers);

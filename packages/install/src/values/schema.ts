@@ -66,8 +66,12 @@ export function findProblems(value: JsonValue, schema: Schema, path = ""): strin
     const place = path === "" ? name : `${path}.${name}`;
     const own = Object.hasOwn(properties, name) ? properties[name] : additionalProperties;
     if (own !== false) return own && field !== null && field !== undefined ? findProblems(field, own, place) : [];
-    const names = Object.keys(properties);
-    const meant = suggest(name, names);
-    return `${place}: there is no such value. ${meant ? `Did you mean ${meant}?` : `Choose from: ${names.join(", ")}.`}`;
+    return `${place}: ${describeUnknown(name, schema)}`;
   });
+}
+
+export function describeUnknown(name: string, { properties = {} }: Schema): string {
+  const names = Object.keys(properties);
+  const meant = suggest(name, names);
+  return `there is no such value. ${meant ? `Did you mean ${meant}?` : `Choose from: ${names.join(", ")}.`}`;
 }
