@@ -62,6 +62,25 @@ test("init adds this Slipway by its source, and the tools at the versions that i
   expect(await run("init")).toContain("package.json exists and is kept\n");
 });
 
+test.for([
+  [[], true],
+  [["--kind"], false],
+  [["--platform"], false],
+] as const)("init %j keeps dist out of Git: %s", async ([flags, ignores]) => {
+  await run("init", ...flags);
+  expect((await readFile(join(folder, ".gitignore"), "utf8")).includes("dist/")).toBe(ignores);
+});
+
+test("kinds argocd-health prints a check for definitions and for each kind", async () => {
+  const modules = ["app.ts", "team.ts"].map((name) => join(repository, "tests/kinds/modules", name));
+  expect(
+    (await run("kinds", "argocd-health", ...modules)).match(/(?<=^ {2}resource.customizations.health.)[^:]+/gm),
+  ).toEqual(["kinds.slipway_KindDefinition", "test.example_App", "test.example_Team"]);
+  const { host, stderr } = streams(folder);
+  expect(await main(["kinds", "argocd-health", "."], host)).toBe(2);
+  expect(stderr()).toContain("no kind is found there");
+});
+
 test("init keeps to the separate packages in a project that has them", async () => {
   const dependencies = { "@slipway/cli": "file:cli.tgz", "@slipway/core": "file:core.tgz", constructs: "10.3.0" };
   await writeFile(join(folder, "package.json"), JSON.stringify({ dependencies }));

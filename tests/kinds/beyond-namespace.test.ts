@@ -61,13 +61,16 @@ test.for(["an orphan deletion", "a keep mark", "lost rights"])(
       kind: "ClusterRoleBinding",
       name: "slipway:kind:things.acme.example",
     };
-    if (cause === "lost rights") await client.delete(binding);
-    await client.delete(refs.thing, { propagationPolicy: cause === "an orphan deletion" ? "Orphan" : "Background" });
-    const later = () => {
+    const later = (ref: typeof binding) => () => {
       cluster.clock.advance(10_000);
-      return client.get(refs.thing);
+      return client.get(ref);
     };
-    await expect.poll(later, patience).toBeUndefined();
+    if (cause === "lost rights") {
+      await client.delete(binding);
+      await expect.poll(later(binding), patience).toBeUndefined();
+    }
+    await client.delete(refs.thing, { propagationPolicy: cause === "an orphan deletion" ? "Orphan" : "Background" });
+    await expect.poll(later(refs.thing), patience).toBeUndefined();
     expect(isReady(await cluster.reach(child, () => true))).toBe(true);
     const events = async () => JSON.stringify(await client.list({ group: "", version: "v1", kind: "Event" }));
     if (cause === "lost rights") await expect.poll(events, patience).toContain("has lost its rights: Inner/shop");

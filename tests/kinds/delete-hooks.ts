@@ -165,7 +165,7 @@ export function deleteHookCases(platform: () => Platform) {
     const { admin, kind, ref, warnings } = await hookScene(platform());
     await kind.ready({ hooks: { dump: { ...dump, waits: true } } });
     const name = `slipway:kind:${kind.ref.name}`;
-    await admin.delete({
+    await kind.revoke({
       group: "rbac.authorization.k8s.io",
       version: "v1",
       kind: "ClusterRoleBinding",

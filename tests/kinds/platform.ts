@@ -187,6 +187,16 @@ export class PublishedKind {
     await expect.poll(async () => (await this.get(ref))?.status ?? (await this.get(ref)), patience).toBeUndefined();
   }
 
+  /** Deletes one of the kind's rights, and lets the time pass for which the controller keeps it. */
+  async revoke(right: ObjectRef): Promise<void> {
+    await this.#admin.delete(right);
+    const later = () => {
+      this.#platform.clock.advance(10_000);
+      return this.get(right);
+    };
+    await expect.poll(later, patience).toBeUndefined();
+  }
+
   async remove(): Promise<void> {
     const ignore = () => undefined; // the test has deleted it, or it was never served
     for (const instance of (await this.#admin.list(this.kind).catch(ignore))?.items ?? []) {

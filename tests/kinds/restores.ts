@@ -3,6 +3,7 @@ import type { GroupVersionKind, KubernetesObject } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { describe, expect, test } from "vitest";
 import { backUp, type RestoreOptions, restore } from "../support/restore.ts";
+import { gitOpsCases } from "./gitops.ts";
 import { kinds, type Live, messageOf, type Platform, PublishedKind, patience } from "./platform.ts";
 
 const { configMap, deployment, job, secret, service } = kinds;
@@ -186,6 +187,8 @@ export function restoreCases(open: () => Platform): void {
     });
   });
 
+  gitOpsCases(open);
+
   describe("with GitOps", () => {
     test.for(["Background", "Foreground", "Orphan"] as const)(
       "a kind whose objects are all deleted at once (%s) waits for its instances, and then goes",
@@ -207,7 +210,6 @@ export function restoreCases(open: () => Platform): void {
         await lose(app);
         await app.gone(app.ref);
         expect(await revisionsOf(app)).toEqual([]);
-        await admin.delete({ ...kinds.crd, namespace: "", name: app.ref.name });
         await expect
           .poll(() => named({ ...rbac, kind: "ClusterRole" }, `slipway:instances:${app.ref.name}`), patience)
           .toEqual([]);
@@ -258,6 +260,7 @@ export function restoreCases(open: () => Platform): void {
       JSON.parse(granular),
     );
     try {
+      await open().restart();
       const logged = open().logged.length;
       const app = await replacePublisher(open());
       expect(await named({ ...rbac, kind: "ClusterRole" }, `slipway:instances:${app.ref.name}`)).toEqual([]);
@@ -267,6 +270,7 @@ export function restoreCases(open: () => Platform): void {
       expect(open().logged.slice(logged)).toEqual([]);
     } finally {
       await install(role.rules, crd.spec);
+      await open().restart();
     }
   });
 

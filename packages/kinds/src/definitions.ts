@@ -1,5 +1,6 @@
 /** What the controller keeps in a cluster, for code that must not pay for loading the controller itself. */
 
+export { healthChecksFor, withSyncOptions } from "./definition/argo-cd.ts";
 export { readCatalogNote } from "./definition/catalog-note.ts";
 export { controllerLease, controllerName, controllerObjects, controllerSet } from "./definition/controller-objects.ts";
 export { crdsFor } from "./definition/crds-for.ts";

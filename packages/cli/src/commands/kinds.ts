@@ -84,6 +84,19 @@ export const kindsCommand: CliCommand = {
       .action((kind: string, flags: RolloutFlags) =>
         run(async () => (await import("../kinds/rollout-commands.ts")).runResume(kind, flags, host)),
       );
+    kinds
+      .command("argocd-health")
+      .description(
+        "Print Argo CD's health checks for kinds and their definitions, as a patch of its ConfigMap argocd-cm.",
+      )
+      .argument("<path...>", "kind modules, or folders of them")
+      .addHelpText(
+        "after",
+        '\nExample:\n  kubectl patch configmap argocd-cm -n argocd \\\n    --patch "$(slipway kinds argocd-health kinds)"',
+      )
+      .action((paths: readonly string[]) =>
+        run(async () => (await import("../kinds/argocd-health-command.ts")).printHealthChecks(paths, host)),
+      );
   },
 };
 

@@ -69,8 +69,10 @@ const compilerOptions = {
   skipLibCheck: true,
 };
 
-/** `.slipway/` holds the keys and the kubeconfig of `slipway dev`. */
-const ignored = "node_modules/\ndist/\n.slipway/\n";
+/** `.slipway/` holds the keys of `slipway dev`, and a program's `dist/` may hold Secrets. That of kinds is committed for GitOps. */
+function ignoredBy({ hasKinds }: Template): string {
+  return `node_modules/\n${hasKinds ? "" : "dist/\n"}.slipway/\n`;
+}
 
 /** The files of a new project, by name, except package.json and the types of the built-in kinds. */
 export function projectFiles(core: string, command: string, template: Template): ReadonlyMap<string, string> {
@@ -78,6 +80,6 @@ export function projectFiles(core: string, command: string, template: Template):
   return new Map([
     ...template.files(core, command),
     ["tsconfig.json", `${JSON.stringify({ compilerOptions, include }, undefined, 2)}\n`],
-    [".gitignore", ignored],
+    [".gitignore", ignoredBy(template)],
   ]);
 }

@@ -103,9 +103,10 @@ async function runKind(file: string, options: SynthOptions): Promise<SynthResult
     options.config,
     options,
   );
+  const { withSyncOptions } = await import("@slipway/kinds/definitions");
   const files = Array.from(kinds.values(), ({ definition, objects }) => ({
     name: `${definition.metadata.name}.k8s.yaml`,
-    text: formatYamlStream(objects),
+    text: formatYamlStream(objects.map(withSyncOptions)),
   }));
   const defaultOutdir = resolve(options.cwd, options.env.CDK8S_OUTDIR ?? DEFAULT_OUTDIR);
   return { syntheses: [synthesisOfFiles(files)], defaultOutdir, definitions: { named: [] } };

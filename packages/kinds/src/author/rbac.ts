@@ -53,6 +53,11 @@ export function rbacObjects(
   ];
 }
 
+/** The name of the definition for which {@link rbacObjects} would make this role, binding, or account in the kinds' namespace. */
+export function definitionOfRight({ kind, metadata: { name = "" } }: KubernetesObject): string | undefined {
+  return kind === "ServiceAccount" ? name : /^slipway:kind:([^:]+)(?::controller|:edit|:view)?$/.exec(name)?.[1];
+}
+
 /** The right to read in a fixed namespace is granted in that namespace alone. */
 function fixedReadRights(name: string, account: string, { fixedReads = [] }: KindSpec): KubernetesObject[] {
   return [...new Set(fixedReads.map(({ namespace }) => namespace))].flatMap((namespace) => {

@@ -49,6 +49,8 @@ export const controllerObjects: readonly KubernetesObject[] = [
     rule("", ["pods", "persistentvolumeclaims"], ["list"]),
     // Without `escalate` and `bind`, it can grant only what it has.
     rule(rbac, ["clusterroles", "clusterrolebindings"], ["get", "create"]),
+    // It keeps the roles of a deleted kind with a finalizer.
+    rule(rbac, ["clusterroles", "clusterrolebindings", "roles", "rolebindings"], ["list", "watch", "patch"]),
     rule("autoscaling", ["horizontalpodautoscalers"], ["list"]),
     // A protected instance says whether its Namespace is protected, and whether the policy is installed.
     rule("", ["namespaces"], ["get", "list", "watch"]),
@@ -57,6 +59,6 @@ export const controllerObjects: readonly KubernetesObject[] = [
   ...roleAndBinding("Role", [
     rule("apps", ["controllerrevisions"], ["list", "watch", "create", "patch", "delete"]),
     rule("coordination.k8s.io", ["leases"], ["get", "create", "update"]),
-    rule("", ["serviceaccounts"], ["impersonate"]),
+    rule("", ["serviceaccounts"], ["impersonate", "list", "watch", "patch"]),
   ]),
 ];

@@ -30,7 +30,7 @@ export async function prepareKindDeletion(
     if (names?.length === 0) continue;
     const fact =
       names === undefined
-        ? "may have instances that you are not allowed to list. If so, it takes no new code from its deletion until they are gone"
+        ? "may have instances that you are not allowed to list. If so, its deletion waits until they are gone"
         : `has ${countInstances(names.length)}, and is deleted only once you have deleted them: ${listSome(names)}`;
     onProgress(`${definition.spec.kind} ${fact}`);
   }

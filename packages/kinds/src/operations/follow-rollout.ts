@@ -39,7 +39,7 @@ export async function followRollout(
     const next = `${reason} ${milestoneOf(rollout?.waves ?? 0, status)} ${rollout?.down !== undefined}`;
     if (next !== step && reason !== "Waiting") onProgress(`${spec.kind}: ${message}`);
     step = next;
-    return state === "ready" ? {} : undefined;
+    return state === "ready" || reason === "Deleting" ? {} : undefined;
   };
   try {
     const ended = await whileControllerRuns(options, (signal) => {

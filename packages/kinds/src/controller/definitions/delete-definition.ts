@@ -1,4 +1,7 @@
-/** A deleted definition stays until its instances are gone, because nothing else could finalize them. */
+/**
+ * A deleted definition stays until its instances are gone, because nothing else could finalize them. It works as before meanwhile,
+ * because Kubernetes cannot take back a deletion that was a mistake.
+ */
 import { type CachedClient, hasReason } from "@slipway/controller";
 import { customResourceDefinitions } from "@slipway/controller/kinds";
 import type { KubernetesObject } from "@slipway/objects";
@@ -24,18 +27,20 @@ export async function protectDefinition(found: KubernetesObject, cluster: Cached
 /**
  * Lets a deleted definition go once it has no instances. Its revisions go with it, and its CRD stays.
  *
+ * @param cached the keys of the instances that a working watch shows. Only the server can say that there are none.
  * @returns what keeps it, if anything does
  */
 export async function releaseDefinition(
   definition: KindDefinition,
+  cached: readonly string[],
   cluster: CachedClient,
 ): Promise<ReconcileOutcome | undefined> {
   const { client, signal } = cluster;
+  if (cached.length > 0) return waitingFor(cached);
   const crd = cluster.objects(customResourceDefinitions).get("", definition.metadata.name ?? "");
   try {
     const instances = crd === undefined ? [] : (await client.listMetadata(servedBy(crd).kind, { signal })).items;
-    const names = listSome(instances.map(({ metadata }) => formatKey(metadata)));
-    if (instances.length > 0) return reconciling("Deleting", `delete its instances first: ${names}`);
+    if (instances.length > 0) return waitingFor(instances.map(({ metadata }) => formatKey(metadata)));
   } catch (error) {
     if (hasReason(error, "Forbidden")) {
       const remedy = "Apply the kind's roles again, and delete them after the definition.";
@@ -49,4 +54,17 @@ export async function releaseDefinition(
   }
   await setFinalizer(definition, instancesFinalizer, false, client, { signal });
   return undefined;
+}
+
+function waitingFor(instances: readonly string[]): ReconcileOutcome {
+  return reconciling(
+    "Deleting",
+    `it is deleted, and works as before until its instances are gone: ${listSome(instances.toSorted())}`,
+  );
+}
+
+/** What a definition reports. A deletion can last for months, so it must not hide a rollout or refused code. */
+export function withDeletion(outcome: ReconcileOutcome, deletion: ReconcileOutcome | undefined): ReconcileOutcome {
+  const isIdle = outcome.state === "ready" || outcome.reason === "NotAllowed";
+  return deletion !== undefined && isIdle ? deletion : outcome;
 }

@@ -6,7 +6,7 @@ import {
   subtractFields,
   treeAt,
 } from "@slipway/deploy/engine";
-import { type JsonValue, type KubernetesObject, objectAt } from "@slipway/objects";
+import { type JsonValue, type KubernetesObject, objectAt, textAt } from "@slipway/objects";
 
 /** Two fields of a spec that tell its publishers apart from each other, and from those who only edit it. */
 interface PublisherFields {
@@ -23,7 +23,12 @@ export function withoutFormerPublishers(
     treeAt(fieldsV1, ["f:spec", `f:${name}`]) !== undefined;
   const entries = managedFieldsOf(object);
   const publishers = entries.filter((entry) => holds(entry, setByAll));
-  const former = publishers.filter((entry) => !holds(entry, heldByPresent));
+  const holders = publishers.filter((entry) => holds(entry, heldByPresent));
+  // Publishers of the same value share that field. An entry whose apply has changed nothing may have no time.
+  const timeOf = (entry: ManagedFieldsEntry): number => Date.parse(textAt(entry, "time"));
+  const former = publishers.filter(
+    (entry) => !holders.includes(entry) || holders.some((other) => timeOf(other) > timeOf(entry)),
+  );
   const spec = objectAt(object, "spec");
   if (former.length === publishers.length) return spec; // the object was only edited
   const others = entries.filter((entry) => !former.includes(entry));

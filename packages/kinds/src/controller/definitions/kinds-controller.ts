@@ -12,7 +12,8 @@ import { forgetRevisions, loadRevisions, revisionOf, storedRevisions } from "../
 import { findTransition } from "../transition.ts";
 import { acceptDefinition } from "./accept-definition.ts";
 import { dropFormerFields } from "./change-of-publisher.ts";
-import { protectDefinition, releaseDefinition } from "./delete-definition.ts";
+import { protectDefinition, releaseDefinition, withDeletion } from "./delete-definition.ts";
+import { HeldRights } from "./hold-rights.ts";
 import {
   type KindRunner,
   KindRunners,
@@ -37,8 +38,10 @@ interface Admission {
   readonly accepted: KindDefinition;
   /** The latest accepted revision; `""` if there is none. */
   readonly latest: string;
-  /** What keeps the definition from being accepted, or from being deleted. Its instances run on meanwhile. */
+  /** What keeps the definition from being accepted. Its instances run on meanwhile. */
   readonly blocker: ReconcileOutcome | undefined;
+  /** What keeps a deleted definition in the cluster. */
+  readonly deletion: ReconcileOutcome | undefined;
 }
 
 /** In milliseconds. */
@@ -51,6 +54,7 @@ export class KindsController implements AsyncDisposable {
   readonly #queue: WorkQueue;
   readonly #runners: KindRunners;
   readonly #rights: RetainedRights;
+  readonly #heldRights: HeldRights;
   readonly #onTransition: KindsControllerOptions["onTransition"];
   /** By definition, what cancels the pass that will renew its counts. Other delays of the queue must not replace it. */
   readonly #counting = new Map<string, () => void>();
@@ -65,6 +69,7 @@ export class KindsController implements AsyncDisposable {
     this.#cluster = new CachedClient({ client, host, signal, fieldManager: controllerManager, selectionOf });
     this.#onTransition = options.onTransition;
     this.#rights = new RetainedRights(this.#cluster);
+    this.#heldRights = new HeldRights(this.#cluster);
     this.#runners = new KindRunners(options, this.#cluster, (name, key) => this.#noteChange(name, key));
     const onError = (name: string, error: unknown): void => {
       if (isLostRace(error) || signal.aborted) return;
@@ -79,7 +84,9 @@ export class KindsController implements AsyncDisposable {
     });
     stores[0]?.onChange(({ metadata }) => this.#noteDefinition(metadata.name ?? ""));
     this.synced = Promise.all(stores.map(({ whenComplete }) => whenComplete)).then(() => {
-      if (!signal.aborted) this.#queue.start();
+      if (signal.aborted) return;
+      this.#queue.start();
+      this.#heldRights.start();
     });
   }
 
@@ -92,6 +99,7 @@ export class KindsController implements AsyncDisposable {
     for (const cancel of this.#counting.values()) cancel();
     await this.#queue.stop();
     await this.#runners[Symbol.asyncDispose]();
+    await this.#heldRights[Symbol.asyncDispose]();
     await this.#cluster.ended();
   }
 
@@ -107,10 +115,11 @@ export class KindsController implements AsyncDisposable {
 
     const admission = await this.#admit(await this.#prepare(found));
     if (admission === undefined) return undefined;
-    const { stored, accepted, latest, blocker } = admission;
+    const { stored, accepted, latest, blocker, deletion } = admission;
     const runner = latest === "" ? undefined : await this.#runners.run(accepted, stored);
     if (runner?.controller.kind.instances.isComplete) await this.#rights.ensure(stored);
-    const report = await this.#rollOut(admission, runner);
+    const { outcome, status } = await this.#rollOut(admission, runner);
+    const report = { outcome: withDeletion(outcome, deletion), status };
     const waits = this.#isJustReported(name) && changesOnlyCounts(stored, report);
     if (waits) this.#countLater(name);
     const written = waits ? stored : await this.#report(admission, report, runner);
@@ -119,7 +128,7 @@ export class KindsController implements AsyncDisposable {
       if (!waits) await this.#recordRevisions(written, runner);
       if (needsDiscovery(runner.controller.kind.state, runner.controller.kind)) return intervals.unserved;
     }
-    return blocker && intervals.refused;
+    return (blocker ?? deletion) && intervals.refused;
   }
 
   /** Makes up for what a second publisher has left in a definition, and for what a restore has taken from it. */
@@ -131,15 +140,24 @@ export class KindsController implements AsyncDisposable {
   /** Returns `undefined` if the definition was deleted, and is now let go. */
   async #admit(stored: KindDefinition): Promise<Admission | undefined> {
     const isDeleted = stored.metadata.deletionTimestamp !== undefined;
+    const deletion = isDeleted ? await this.#release(stored) : undefined;
+    if (isDeleted && deletion === undefined) return undefined;
     const revision = await revisionOf(stored, stored, storedRevisions(stored.metadata.name ?? "", this.#cluster));
-    const blocker = isDeleted
-      ? await releaseDefinition(stored, this.#cluster)
-      : await acceptDefinition(stored, revision, this.#cluster);
-    if (isDeleted && blocker === undefined) return undefined;
+    const blocker = deletion?.state === "stalled" ? deletion : await acceptDefinition(stored, revision, this.#cluster);
     const status = statusOf(stored);
     const latest = blocker === undefined ? revision.name : (status.revision ?? "");
     const accepted = { ...stored, status: { ...status, ...(latest !== "" && { revision: latest }) } };
-    return { stored, accepted, latest, blocker };
+    return { stored, accepted, latest, blocker, deletion };
+  }
+
+  /** Lets a deleted definition go, or returns what keeps it. */
+  async #release(definition: KindDefinition): Promise<ReconcileOutcome | undefined> {
+    const kind = this.#runners.get(definition.metadata.name ?? "")?.controller.kind;
+    const cached =
+      kind === undefined || kind.failure !== undefined ? [] : kind.instances.summaries().map(({ key }) => key);
+    const deletion = await releaseDefinition(definition, cached, this.#cluster);
+    if (deletion === undefined) await this.#rights.release(definition);
+    return deletion;
   }
 
   /** Counts the instances and takes the next step of the rollout, as far as the watches and the blocker allow. */
@@ -217,6 +235,8 @@ export class KindsController implements AsyncDisposable {
     const definition = this.#cluster.objects(kindDefinitionKind).get("", name) as KindDefinition | undefined; // by its CRD
     const waiting = conditionOf(definition, "Reconciling");
     if (definition === undefined || waiting?.status !== "True") return false;
+    if (waiting.reason === "Deleting")
+      return this.#runners.get(name)?.controller.kind.instances.summaries([key]).length !== 1;
     return waiting.reason !== "RollingOut" || this.#runners.get(name)?.rollouts.mayAdvance(definition, key) === true;
   }
 

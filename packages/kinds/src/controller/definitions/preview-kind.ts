@@ -181,7 +181,7 @@ async function checkDefinition(
     taken,
     present?.metadata.deletionTimestamp === undefined
       ? undefined
-      : "it is being deleted, and takes no new code. Apply it again once its instances are gone. With --cascade=orphan, kubectl deletes an instance and keeps its children and their data.",
+      : `it is being deleted, and slipway apply would wait for that. To publish it anew and keep its instances, first run: kubectl patch kinddefinition ${name} --type merge -p '{"metadata":{"finalizers":null}}'`,
     findCycle(definition, [
       ...released,
       ...definitions.filter((each) => !released.some(({ metadata }) => metadata.name === each.metadata.name)),

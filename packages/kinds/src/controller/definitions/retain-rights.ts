@@ -1,6 +1,6 @@
 /**
- * A GitOps tool deletes a kind's roles along with its definition. The controller keeps a copy of its rights on the
- * instances, so that it can still let them and the definition go. Kubernetes lets it grant only what it already has.
+ * A kind's roles may be deleted before its definition. The controller keeps a copy of its rights on the instances, so that
+ * it can still let them and the definition go. Kubernetes lets it grant only what it already has.
  */
 import { type CachedClient, hasReason } from "@slipway/controller";
 import { customResourceDefinitions } from "@slipway/controller/kinds";
@@ -32,12 +32,29 @@ export class RetainedRights {
         const present =
           (await client.get(refOf(wanted), { signal })) ??
           (await client.create(body, { fieldManager: controllerManager, signal }));
-        // The copy for an earlier CRD of this name is about to be collected.
+        // The copy for an earlier CRD or definition of this name is about to be collected.
         if (present.metadata.ownerReferences?.some((owner) => owner.uid !== uid)) return;
       }
       this.#retained.set(name, uid);
     } catch (error) {
       if (!hasReason(error, "Forbidden")) throw error;
+    }
+  }
+
+  /** Has Kubernetes collect the copy, by giving it to the definition that has just been let go. */
+  async release(definition: KindDefinition): Promise<void> {
+    const { client, signal } = this.#cluster;
+    const {
+      apiVersion,
+      kind,
+      metadata: { name = "", uid },
+    } = definition;
+    const patch = [{ op: "add", path: "/metadata/ownerReferences", value: [{ apiVersion, kind, name, uid }] }] as const;
+    this.#retained.delete(name);
+    for (const copy of retainedRights(definition)) {
+      await client.patch(refOf(copy), patch, { fieldManager: controllerManager, signal }).catch((error: unknown) => {
+        if (!hasReason(error, "NotFound") && !hasReason(error, "Forbidden")) throw error;
+      });
     }
   }
 }

@@ -1,0 +1,124 @@
+/**
+ * A GitOps tool deletes a kind's account and roles along with its definition, although the remaining instances need them for
+ * their children and their delete hooks. A finalizer keeps them for as long as the definition stays.
+ */
+import { CachedClient, hasReason, isLostRace, WorkQueue } from "@slipway/controller";
+import { type GroupVersionKind, type KubernetesObject, textsAt } from "@slipway/objects";
+import { definitionOfRight } from "../../author/rbac.ts";
+import { kindDefinitionKind, kindsNamespace } from "../../definition/kind-definition.ts";
+import { controllerManager } from "../../definition/names.ts";
+
+const rightsFinalizer = "slipway/rights";
+
+/** How long a deleted right waits for the deletion of its definition, which a tool may send later. After that, it is revoked. */
+const graceMs = 10_000;
+
+const accounts = { group: "", version: "v1", kind: "ServiceAccount" };
+const rightKinds: readonly GroupVersionKind[] = [
+  accounts,
+  ...["ClusterRole", "ClusterRoleBinding", "Role", "RoleBinding"].map((kind) => ({
+    group: "rbac.authorization.k8s.io",
+    version: "v1",
+    kind,
+  })),
+];
+
+/** Under the controller's role of an earlier release, it sees no rights and holds none. `slipway doctor` reports that role. */
+export class HeldRights implements AsyncDisposable {
+  readonly #cluster: CachedClient;
+  readonly #rights: CachedClient;
+  readonly #queue: WorkQueue;
+  /** When each cached right was first seen to be deleted without its definition. */
+  readonly #revokedMs = new WeakMap<KubernetesObject, number>();
+
+  constructor(cluster: CachedClient) {
+    const { client, host, signal } = cluster;
+    const report = (subject: string, error: unknown): void => {
+      if (!isLostRace(error) && !signal.aborted) host.logError(subject, error);
+    };
+    this.#cluster = cluster;
+    this.#rights = new CachedClient({
+      client,
+      host: { ...host, logError: (subject, error) => hasReason(error, "Forbidden") || report(subject, error) },
+      signal,
+      fieldManager: controllerManager,
+      selectionOf: (kind) => (kind === accounts ? { namespace: kindsNamespace } : undefined),
+      transform: withoutContent,
+    });
+    this.#queue = new WorkQueue({
+      host,
+      workers: 4,
+      work: (name) => this.#reconcile(name),
+      onError: (name, error) => report(`the account and roles of KindDefinition ${name}`, error),
+    });
+    cluster.objects(kindDefinitionKind).onChange(({ metadata }) => this.#queue.add(metadata.name ?? ""));
+    for (const kind of rightKinds) {
+      this.#rights.objects(kind).onChange((right) => {
+        const name = definitionOfRight(right);
+        if (name !== undefined) this.#queue.add(name);
+      });
+    }
+  }
+
+  /** Call it once the definitions have been read. */
+  start(): void {
+    this.#queue.start();
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.#queue.stop();
+    await this.#rights.ended();
+  }
+
+  async #reconcile(name: string): Promise<number | undefined> {
+    const definition = this.#cluster.objects(kindDefinitionKind).get("", name);
+    const rights = rightKinds.flatMap((kind) =>
+      this.#rights
+        .objects(kind)
+        .all()
+        .filter((right) => definitionOfRight(right) === name),
+    );
+    const delays: (number | undefined)[] = [];
+    for (const right of rights) {
+      if (definition === undefined) await this.#hold(right, false);
+      else if (!isDeleted(right)) await this.#hold(right, true);
+      else if (!isDeleted(definition) && isHeld(right)) delays.push(await this.#revoke(right, name));
+    }
+    return delays.find((each) => each !== undefined);
+  }
+
+  /** Lets go of a right that was deleted alone. Returns the time that it still has to wait. */
+  async #revoke(right: KubernetesObject, name: string): Promise<number | undefined> {
+    const { client, host, signal } = this.#cluster;
+    const nowMs = host.now().getTime();
+    const sinceMs = this.#revokedMs.get(right) ?? nowMs;
+    this.#revokedMs.set(right, sinceMs);
+    if (nowMs < sinceMs + graceMs) return sinceMs + graceMs - nowMs;
+    // The watch of definitions may be behind.
+    const definition = await client.get({ ...kindDefinitionKind, namespace: "", name }, { signal });
+    if (definition === undefined || !isDeleted(definition)) await this.#hold(right, false);
+    return undefined;
+  }
+
+  /** Kubernetes lets the controller change the finalizers of a role whose rights it lacks, but not its labels or annotations. */
+  async #hold(right: KubernetesObject, holds: boolean): Promise<void> {
+    if (isHeld(right) === holds) return;
+    const others = textsAt(right, "metadata", "finalizers").filter((each) => each !== rightsFinalizer);
+    const value = holds ? [...others, rightsFinalizer] : others;
+    await this.#rights.patch(right, [{ op: "add", path: "/metadata/finalizers", value }]);
+  }
+}
+
+function isHeld(right: KubernetesObject): boolean {
+  return textsAt(right, "metadata", "finalizers").includes(rightsFinalizer);
+}
+
+function isDeleted({ metadata }: KubernetesObject): boolean {
+  return metadata.deletionTimestamp !== undefined;
+}
+
+/** No label selects the rights of kinds, so the cache has all roles of the cluster. */
+function withoutContent({ apiVersion, kind, metadata }: KubernetesObject): KubernetesObject {
+  const { managedFields: _fields, annotations: _annotations, labels: _labels, ...rest } = metadata;
+  return { apiVersion, kind, metadata: rest };
+}
