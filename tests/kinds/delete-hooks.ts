@@ -1,14 +1,18 @@
 import { explainObject } from "@slipway/applications/explain";
+import type { JsonObject } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { expect, test } from "vitest";
 import { hookScene } from "./hook-scene.ts";
 import { kinds, type Platform, patience } from "./platform.ts";
+import { secondOwnerCases } from "./second-owner.ts";
 
 const dump = { on: "pre-delete" };
 const clean = { on: "post-delete" };
 
 /** The hooks that run when an instance is deleted. */
 export function deleteHookCases(platform: () => Platform) {
+  secondOwnerCases(platform);
+
   test("nothing goes before pre-delete, and post-delete has what it names and what it has observed", async () => {
     const { admin, kind, ref, ran, resume } = await hookScene(platform());
     await kind.ready({
@@ -49,8 +53,9 @@ export function deleteHookCases(platform: () => Platform) {
     { propagationPolicy: "Orphan", isStopped: false, runs: [] },
     { propagationPolicy: "Orphan", isStopped: true, isEmpty: true, runs: [] },
     { propagationPolicy: "Background", isStopped: true, isEmpty: true, runs: ["dump", "clean"] },
-    { propagationPolicy: "Foreground", isStopped: true, runs: ["clean"] },
-    { propagationPolicy: "Foreground", isStopped: false, runs: ["clean"] },
+    { propagationPolicy: "Foreground", isStopped: true, runs: ["dump", "clean"] },
+    { propagationPolicy: "Foreground", isStopped: false, runs: ["dump", "clean"] },
+    { propagationPolicy: "Foreground", isStopped: true, isEmpty: true, runs: ["dump", "clean"] },
   ] as const)("the hooks of a deletion: %j", async ({ propagationPolicy, isStopped, runs, ...spec }) => {
     const { admin, kind, ref, ran, warnings, note } = await hookScene(platform());
     await kind.ready({ ...spec, hooks: { dump, clean } });
@@ -62,7 +67,9 @@ export function deleteHookCases(platform: () => Platform) {
     }
     await kind.gone(ref);
     await ran(...runs);
-    expect((await warnings()).includes("Skipped pre-delete")).toBe(propagationPolicy === "Foreground");
+    expect(await warnings()).toBe("");
+    expect((await kind.list(kinds.configMap)).flatMap(({ metadata }) => metadata.ownerReferences ?? [])).toEqual([]);
+    expect(await kind.names(kinds.revision)).toEqual([]);
     expect((await note()) !== undefined).toBe(propagationPolicy === "Orphan" && !("isEmpty" in spec));
   });
 
@@ -72,6 +79,26 @@ export function deleteHookCases(platform: () => Platform) {
     await kind.reach(ref, "False Deleting", "pre-delete hook");
     await admin.delete(kind.at(kinds.configMap, "shop-main"));
     await kind.reach(ref, "False Deleting", `during a deletion: ConfigMap/${kind.namespace}/shop-main`);
+  });
+
+  test("a failed backup takes a fix from the stable revision, but neither its children nor its lack of a backup", async () => {
+    const { admin, kind, ref, ran, resume, note } = await hookScene(platform());
+    const publish = async (config: JsonObject) => kind.reach(await kind.republish({ config }), "True Ready");
+    await publish({ hooks: { dump: { ...dump, fails: true } } });
+    await admin.delete(refOf(await kind.ready()));
+    await kind.reach(ref, "False ApplyFailed, stalled");
+    await publish({ hooks: {} });
+    await admin.delete(kind.at(kinds.job, "shop-dump"), { propagationPolicy: "Background" });
+    await ran("dump", "dump");
+    const { status } = await publish({ hooks: { dump: { ...dump, waits: true } }, release: "2" });
+    await ran("dump");
+    await platform().restart();
+    expect((await kind.reach(ref, "False Deleting", "pre-delete hook")).status.revision).toBe(status.revision);
+    expect((await kind.child(kinds.configMap, "shop-main"))?.data.release).toBe("1");
+    await resume("dump");
+    await kind.gone(ref);
+    await ran();
+    expect(await note()).toBeUndefined();
   });
 
   test("an invalid backup is reported while the instance lives", async () => {
@@ -96,7 +123,7 @@ export function deleteHookCases(platform: () => Platform) {
     await kind.ready({ hooks: { dump } });
     await set(ref, "/metadata/annotations/slipway~1paused", "true");
     await ask("skip");
-    await admin.delete(ref);
+    await admin.delete(ref, { propagationPolicy: "Foreground" });
     await kind.gone(ref);
     await ran("dump");
   });
@@ -126,18 +153,21 @@ export function deleteHookCases(platform: () => Platform) {
     expect(await note()).toBe("1");
   });
 
-  test("the backup of a nested instance runs before anything above it is deleted", async () => {
-    const inner = await hookScene(platform());
-    const middle = await hookScene(platform(), inner.kind.kind.group);
-    const { admin, kind, ref, ran, resume, warnings } = await hookScene(platform(), middle.kind.kind.group);
-    await kind.ready({ depth: 2, hooks: { dump: { ...dump, waits: true } } });
-    await admin.delete(ref);
-    await ran("inner-inner-dump");
-    expect(await kind.names(kinds.configMap)).toHaveLength(6);
-    await resume("inner-inner-dump");
-    await kind.gone(ref);
-    expect([await kind.names(kinds.configMap), await warnings()]).toEqual([[], ""]);
-  });
+  test.for(["Background", "Foreground"] as const)(
+    "a nested backup runs before anything above it goes: %s",
+    async (propagationPolicy) => {
+      const inner = await hookScene(platform());
+      const middle = await hookScene(platform(), inner.kind.kind.group);
+      const { admin, kind, ref, ran, resume, warnings } = await hookScene(platform(), middle.kind.kind.group);
+      await kind.ready({ depth: 2, hooks: { dump: { ...dump, waits: true } } });
+      await admin.delete(ref, { propagationPolicy });
+      await ran("inner-inner-dump");
+      expect(await kind.names(kinds.configMap)).toHaveLength(6);
+      await resume("inner-inner-dump");
+      await kind.gone(ref);
+      expect([await kind.names(kinds.configMap), await warnings()]).toEqual([[], ""]);
+    },
+  );
 
   test("the outer instance and its explanation say how to skip the failed backup of a nested one", async () => {
     const inner = await hookScene(platform());

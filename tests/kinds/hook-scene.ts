@@ -5,9 +5,9 @@ import { kinds, type Live, type Platform, patience } from "./platform.ts";
 export const policy = (value: string) => ({ "helm.sh/hook-delete-policy": value });
 
 /** The kind of `modules/hooked.ts`, with the Jobs that were ever created in its namespace. */
-export async function hookScene(platform: Platform, innerGroup = "inner.example") {
+export async function hookScene(platform: Platform, innerGroup = "inner.example", edit = (text: string) => text) {
   const { admin } = platform;
-  const kind = await platform.publish("hooked", { edit: (text) => text.replaceAll("inner.example", innerGroup) });
+  const kind = await platform.publish("hooked", { edit: (text) => edit(text).replaceAll("inner.example", innerGroup) });
   const { namespace } = kind;
   const jobs: Live[] = [];
   const stop = new AbortController();

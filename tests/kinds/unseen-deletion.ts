@@ -80,8 +80,11 @@ export function unseenDeletionCases(platform: () => Platform) {
     const { writes } = platform().tap;
     await expect.poll(() => writes.join(), patience).toContain("delete ControllerRevision");
     writes.length = 0;
+    const { tap } = platform();
+    const requests = tap.requests;
     await admin.patch(classOf("outdated"), [{ op: "add", path: "/description", value: "causes a pass" }]);
-    await expect.poll(() => writes.join(), patience).toContain("/outdated");
+    await expect.poll(() => tap.requests, patience).toBeGreaterThanOrEqual(requests + 3); // two lists, and the instance
+    await order("outdated-later", false); // takes longer than the rest of that pass
     expect(writes).not.toContain("delete PriorityClass/outdated");
     await platform().restart();
   });

@@ -31,6 +31,8 @@ export default defineKind({
     backup: z.record(z.string(), z.string()).optional(),
     /** The annotations of a Secret, which the Deployment uses. */
     login: z.record(z.string(), z.string()).optional(),
+    /** Where the children go, if a test makes the kind cluster-scoped. */
+    namespace: z.string().optional(),
     throws: z.boolean().optional(),
     /** The number of instances between this one and the one that has the hooks. */
     depth: z.int().default(0),
@@ -40,7 +42,12 @@ export default defineKind({
   render(chart, { name, spec, config, observed, secret }) {
     if (spec.throws) throw new Error("as asked");
     const add = (apiVersion: string, kind: string, id: string, rest: object, annotations = {}) =>
-      new ApiObject(chart, id, { apiVersion, kind, metadata: { name: `${name}-${id}`, annotations }, ...rest });
+      new ApiObject(chart, id, {
+        apiVersion,
+        kind,
+        metadata: { name: `${name}-${id}`, namespace: spec.namespace, annotations },
+        ...rest,
+      });
     const data = { note: spec.note, release: config.release };
     const main = spec.isEmpty ? undefined : add("v1", "ConfigMap", "main", { data });
     if (main) add("v1", "ConfigMap", "settings", { data: { color: "blue" } });

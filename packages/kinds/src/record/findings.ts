@@ -12,6 +12,12 @@ export type Finding = Circumstances &
     | Found<"Deleting" | "Waiting" | "KindNotServed" | "ValueNeeded" | "ChildFailed" | "ChildNotReady", "message">
     | Found<"HookRefused" | "HookRunning", "event" | "message">
     | Found<"HookFailed", "event" | "message" | "retry">
+    | Found<"Collecting">
+    | Found<"DeleteHookFailed" | "DeleteHookRunning" | "ChildrenNotHeld", "message">
+    | Found<"DeleteHooksNotRendered", "events" | "message" | "skip">
+    | Found<"HookSkippable", "skip">
+    | About<"ChildDeleting" | "ChildGone">
+    | About<"ChildDeletionStalled", "message">
     | Found<"WouldCutOff", "message">
     | About<"WouldDeleteData", "data">
     | About<"Contested", "field" | "holder" | "times">

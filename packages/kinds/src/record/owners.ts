@@ -1,5 +1,6 @@
 import { fieldsOf, hasKeepMark, isKept, managedFieldsOf, treeAt } from "@slipway/deploy/engine";
 import { groupOf, type KubernetesObject } from "@slipway/objects";
+import { ordinaryOwnersOf } from "./second-owner.ts";
 
 /** The object that a reconciled set belongs to, and how its children are marked. */
 export interface Parent {
@@ -18,12 +19,16 @@ export function isManagedBy({ fieldManager }: Parent, live: KubernetesObject): b
   return managedFieldsOf(live).some(({ manager }) => manager === fieldManager);
 }
 
-/** The owner references to anything but the parent, whose uid a restore changes. */
+export function isOwnedBy(owner: KubernetesObject, { metadata }: KubernetesObject): boolean {
+  return metadata.ownerReferences?.some(({ uid }) => uid === owner.metadata.uid) === true;
+}
+
+/** The owner references to anything but the parent and its second owner, whose uids a restore changes. */
 export function otherOwnersOf(
   live: KubernetesObject,
   { object }: Parent,
 ): readonly { readonly controller?: boolean | undefined }[] {
-  return (live.metadata.ownerReferences ?? []).filter(
+  return ordinaryOwnersOf(live).filter(
     ({ apiVersion, kind, name }) =>
       groupOf(apiVersion) !== groupOf(object.apiVersion) || kind !== object.kind || name !== object.metadata.name,
   );

@@ -1,7 +1,9 @@
 import { isLostRace, WorkQueue } from "@slipway/controller";
 import { type Reader, readingOnce } from "@slipway/deploy/engine";
 import { conditionOf, formatJson, jsonEquals, type KubernetesObject, memberAt, textAt } from "@slipway/objects";
+import { parseKey } from "../../definition/names.ts";
 import type { Reason } from "../../definition/outcome.ts";
+import { instanceIdOf } from "../../record/parent.ts";
 import { type KindRevisions, nextRevisionOf, revisionFor } from "../../rollout-model/assignment.ts";
 import { hasUnseenEdit } from "../../rollout-model/instance.ts";
 import { findTransition, type Transition } from "../transition.ts";
@@ -14,6 +16,7 @@ import { announceCollected } from "./deletion/deleted-data.ts";
 import { SeenDeletions } from "./deletion/seen-deletions.ts";
 import { InstanceMemories } from "./instance-memory.ts";
 import type { InstancePass } from "./instance-pass.ts";
+import { sweep } from "./ownership/sweep.ts";
 import { reconcileInstance } from "./pass.ts";
 import { type KindOptions, type KindState, RunningKind } from "./running-kind.ts";
 import { type Report, reportInstance } from "./status/instance-status.ts";
@@ -41,6 +44,9 @@ interface LoadedPass extends Omit<InstancePass, "objects"> {
 
 /** What the passes of one kind share. Each request needs a connection, and more of them make a busy server no faster. */
 const requestsInFlight = 32;
+
+/** Begins the key of objects without an instance, and is followed by their label. No namespace has such a name. */
+const sweepPrefix = "leftovers of/";
 
 /** Keeps the instances of one kind as their code says. Each kind has its own queue, so that none can hold up another. */
 export class InstanceController implements AsyncDisposable {
@@ -81,6 +87,7 @@ export class InstanceController implements AsyncDisposable {
       changed: (id, deleted) => {
         const key = this.#memories.noteChild(id, deleted);
         if (key !== undefined) this.#add(key);
+        else if (deleted === undefined) this.#queue.add(sweepPrefix + id);
       },
       lookupChanged: (key) => {
         this.#memories.noteLookup(key);
@@ -165,6 +172,7 @@ export class InstanceController implements AsyncDisposable {
 
   /** Returns the delay until the next pass over the instance, if one is needed although nothing changes. */
   async #reconcile(key: string): Promise<number | undefined> {
+    if (key.startsWith(sweepPrefix)) return void (await sweep(key.slice(sweepPrefix.length), this.kind));
     for (const collection of this.#deletions.takeCollections(key)) await announceCollected(collection, this.kind);
     if (!this.kind.isListing) return this.#takePass(key);
     using objects = this.#early.has(key) ? await readAhead(key, this.kind) : undefined;
@@ -173,7 +181,7 @@ export class InstanceController implements AsyncDisposable {
 
   async #takePass(key: string): Promise<number | undefined> {
     const loaded = this.#load(key);
-    if (loaded === undefined) return undefined;
+    if (loaded === undefined) return void (await sweep(instanceIdOf(parseKey(key), this.kind.name), this.kind));
     if (loaded.memory.passCache.canSkip(inputsOf(loaded, loaded.packed), loaded.startMs)) return this.#skip(loaded);
 
     const pass = { ...loaded, objects: new Map(loaded.packed.map((each) => [each.metadata.uid, unpack(each)])) };
@@ -199,7 +207,8 @@ export class InstanceController implements AsyncDisposable {
     if (memory === undefined || instance === undefined) return undefined;
     const { revisions, latest } = this.#assigned;
     const revision = revisions.get(revisionFor(instance, this.#assigned, [...revisions.keys()]));
-    const { generation } = instance.metadata;
+    const { generation, deletionTimestamp } = instance.metadata;
+    const stable = deletionTimestamp === undefined ? undefined : revisions.get(this.#assigned.stable);
     const isNew =
       textAt(instance, "status", "revision") !== revision?.name ||
       conditionOf(instance, "Ready")?.observedGeneration !== generation;
@@ -207,6 +216,7 @@ export class InstanceController implements AsyncDisposable {
     return {
       instance,
       revision,
+      stable,
       latest,
       kind,
       memory,
@@ -219,7 +229,7 @@ export class InstanceController implements AsyncDisposable {
       inputs: {
         generation,
         spec: formatJson(instance.spec ?? {}),
-        revision: revision?.name,
+        revision: stable ? `${revision?.name} ${stable.name}` : revision?.name,
         definitionGeneration: kind.state.definition.metadata.generation,
         lookupChanges: memory.lookupChanges,
       },

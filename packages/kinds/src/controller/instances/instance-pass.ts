@@ -12,6 +12,8 @@ export interface InstancePass {
   readonly instance: KubernetesObject;
   /** The revision that the instance should run, if that is stored. */
   readonly revision: Revision | undefined;
+  /** Present on a deleted instance, whose hooks come from it once one has failed. */
+  readonly stable?: Revision | undefined;
   readonly kind: RunningKind;
   readonly memory: InstanceMemory;
   readonly deletion: SeenDeletion | undefined;

@@ -12,21 +12,26 @@ import { applyRendered } from "./apply/apply-children.ts";
 import { faultOf, isRetriedSilently } from "./apply/refusal.ts";
 import { finalizeInstance } from "./deletion/delete-instance.ts";
 import type { InstancePass } from "./instance-pass.ts";
+import { holdChildren } from "./ownership/hold-children.ts";
 import { ownRestoredChildren, reclaimChildren } from "./ownership/restore-instance.ts";
+import { sweepEarlier } from "./ownership/sweep.ts";
 import { matchingStatus } from "./prune/applied-reads.ts";
 import { isComplete } from "./prune/pass-cause.ts";
 import { knownStateOf, type Rendered, type RenderRequest, renderInstance } from "./render/render-instance.ts";
 import type { RunningKind } from "./running-kind.ts";
 import { inheritSecret, isSecretOf } from "./secrets/generated-secret.ts";
 import type { Report } from "./status/instance-status.ts";
+import { rankFindings } from "./status/rank-findings.ts";
 
 /** Returns `undefined` if there is nothing to report, for example because the instance is gone. */
 export async function reconcileInstance(pass: InstancePass): Promise<Report | undefined> {
   const { instance, memory, kind } = pass;
+  if (await sweepEarlier(pass)) return undefined;
   if (instance.metadata.deletionTimestamp !== undefined) return finalize(pass);
   const report = await advance(pass);
   const retries = await ownRestoredChildren({ ...memory.marks, object: instance }, kind);
-  return report && retries ? { ...report, polls: true } : report;
+  const unheld = await holdChildren(pass);
+  return report && (retries || unheld.length > 0) ? { ...report, polls: true } : report;
 }
 
 async function advance(pass: InstancePass): Promise<Report | undefined> {
@@ -47,8 +52,8 @@ async function finalize(pass: InstancePass): Promise<Report | undefined> {
   const secrets = new SecretValues();
   secrets.addObjects(objects.values());
   try {
-    const report = await finalizeInstance(pass, secrets);
-    return report && masked(report, secrets);
+    const findings = await finalizeInstance(pass, secrets);
+    return findings && masked(rankFindings(findings), secrets);
   } catch (error) {
     return masked(
       { outcome: reconciling("Deleting", reportError(error, kind).outcome.message), polls: true, recheckMs: 10_000 },

@@ -4,21 +4,23 @@ import { isNamespaceTerminating } from "@slipway/deploy/engine";
 import {
   conditionOf,
   formatObjectKey,
-  formatReference,
   isSecret,
   type KubernetesObject,
   type ObjectRef,
+  objectAt,
   SlipwayError,
+  textAt,
 } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import type { SecretValues } from "@slipway/objects/secrets";
-import { controllerManager, formatKey, listSome } from "../../../definition/names.ts";
-import { reconciling, stalled } from "../../../definition/outcome.ts";
+import { formatKey } from "../../../definition/names.ts";
+import type { Revision } from "../../../definition/revision.ts";
+import type { Finding } from "../../../record/findings.ts";
 import type { HookRecord } from "../../../record/hook-record.ts";
 import type { Parent } from "../../../record/owners.ts";
+import { writeStatus } from "../../conditions.ts";
 import { passOptions } from "../apply/pass-options.ts";
 import { faultOf } from "../apply/refusal.ts";
-import { listObjectsOf } from "../cache/list-objects.ts";
 import { describeHook, requestCommand } from "../hooks/describe-hooks.ts";
 import type { DueHook } from "../hooks/due-hooks.ts";
 import { HookRunner } from "../hooks/hook-runner.ts";
@@ -26,24 +28,15 @@ import { InstanceHooks } from "../hooks/instance-hooks.ts";
 import type { InstancePass } from "../instance-pass.ts";
 import type { InstanceWriter } from "../instance-writer.ts";
 import { type Rendered, type RenderRequest, renderInstance } from "../render/render-instance.ts";
-import { servedAmong } from "../running-kind.ts";
 import { mayHoldData, saveSecret } from "../secrets/generated-secret.ts";
-import type { Report } from "../status/instance-status.ts";
-import {
-  hasLostChildren,
-  isCollecting,
-  isInTerminatingNamespace,
-  isOrphanDeletion,
-  missingChildren,
-} from "./deletion-mode.ts";
+import { deleteChildren } from "./delete-children.ts";
+import { type DeletionMode, missingChildren } from "./deletion-mode.ts";
 import { observedAmong, saveLastSeen, withLastSeen } from "./last-seen.ts";
 import { type DeleteHooks, planDeleteHooks } from "./plan-delete-hooks.ts";
+import { warn } from "./warn.ts";
 
 /** `done`: no hook is owed any more. `again`: a write causes another pass. */
-type Step = "done" | "again" | Report;
-
-/** Takes a step in deleting all children but those with these keys. Resolves to a report while some are left. */
-type DeleteChildren = (spared: ReadonlySet<string>) => Promise<Report | undefined>;
+export type Step = "done" | "again" | readonly Finding[];
 
 interface RenderedHooks extends DeleteHooks {
   readonly runner: HookRunner;
@@ -54,7 +47,9 @@ interface RenderedHooks extends DeleteHooks {
 /** What `pre-install` hooks usually consist of. */
 const preparingKinds = new Set(["ConfigMap", "Job", "Pod", "Role", "RoleBinding", "Secret", "ServiceAccount"]);
 
-const inForeground = "its children have not waited for them, as in a foreground deletion";
+const childrenGone = "its children are gone already";
+
+const failures = new Set<Finding["reason"]>(["DeleteHookFailed", "DeleteHooksNotRendered"]);
 
 export class DeletionHooks {
   readonly #pass: InstancePass;
@@ -78,47 +73,65 @@ export class DeletionHooks {
     return onDelete.filter((event) => deletion === undefined || (deletion !== "done" && event === "post-delete"));
   }
 
-  /** @throws if the kind lacks a right. The caller decides when that is for good. */
-  async advance(deleteChildren: DeleteChildren): Promise<Step> {
-    if (this.#owed.length === 0) return "done";
-    const { instance, kind } = this.#pass;
-    const { definition, kinds } = kind.state;
-    // A request from before the deletion was reported is meant for another hook, and must not cost the backup.
-    if (this.#store.request && conditionOf(instance, "Ready")?.observedGeneration !== instance.metadata.generation) {
-      await this.#store.save(this.#record);
-      return "again";
-    }
-    // The cache may not show yet that the garbage collector has orphaned or deleted the children.
-    const resources = servedAmong(definition.spec.creates, kinds);
-    const objects = await listObjectsOf([this.#parent], resources, kind.options.childClient, kind.options.signal);
-    if (await isOrphanDeletion(this.#parent, objects, kind)) return this.#reach("done");
-    const isTerminating = await isInTerminatingNamespace(instance, kind);
-    if (isTerminating) return this.skip("its namespace is being deleted", definition);
-    const hasLost = this.#record.deletion === undefined && hasLostChildren(this.#parent, objects);
-    if (hasLost || isCollecting(instance)) {
-      await this.#warn(
-        this.#owed.filter((event) => event === "pre-delete"),
-        inForeground,
-      );
-      await this.#reach("foreground");
-      if (this.#owed.length === 0) return "done";
-    }
-    // Until the garbage collector has finished, it would also delete a new Job.
-    if (isCollecting(instance)) {
-      return { outcome: reconciling("Deleting", "waiting for the deletion of its children"), polls: true };
-    }
+  get areOwed(): boolean {
+    return this.#owed.length > 0;
+  }
 
-    const hooks = await this.#render(objects);
-    if (typeof hooks === "string") {
-      if (this.#record.deletion === "foreground") return this.skip(inForeground);
-      if (this.#store.request === "skip") return this.skip("a user has asked for that");
-      const fact = `its ${this.#owed.join(" and ")} hooks cannot be rendered: ${hooks.replace(/\.$/, "")}`;
-      const remedy = `The controller keeps retrying. To skip them: ${requestCommand("skip", instance)}`;
-      return { outcome: stalled("RenderFailed", `${fact}. ${remedy}`), polls: true };
+  /** A request from before the deletion was reported is meant for another hook, and must not cost the backup. */
+  async dropsOldRequest(): Promise<boolean> {
+    const { instance } = this.#pass;
+    const isReported = conditionOf(instance, "Ready")?.observedGeneration === instance.metadata.generation;
+    if (isReported || this.#store.request === undefined) return false;
+    await this.#store.save(this.#record);
+    return true;
+  }
+
+  /** @throws if the kind lacks a right. The caller decides when that is for good. */
+  async advance(mode: DeletionMode, objects: readonly KubernetesObject[]): Promise<Step> {
+    if (!this.areOwed) return "done";
+    const { instance, revision, stable, kind } = this.#pass;
+    if (await isInTerminatingNamespace(this.#pass))
+      return this.skip("its namespace is being deleted", kind.state.definition);
+    if (mode === "collected" && this.#record.deletion === undefined) {
+      if (this.#owed.includes("pre-delete")) await this.#warn(["pre-delete"], childrenGone);
+      await this.#reach("foreground");
+      if (!this.areOwed) return "done";
     }
-    return this.#record.deletion === undefined
-      ? this.#before(hooks, objects)
-      : this.#after(hooks, objects, deleteChildren);
+    const isOnStable = stable?.name === textAt(instance, "status", "revision");
+    const step = await this.#try(await this.#render(objects, isOnStable ? stable : revision), objects);
+    const hasFailed = typeof step !== "string" && step.some(({ reason }) => failures.has(reason));
+    return hasFailed && !isOnStable && (await this.#takeStable(objects)) ? "again" : step;
+  }
+
+  async #try(hooks: RenderedHooks | string, objects: readonly KubernetesObject[]): Promise<Step> {
+    const { instance, kind } = this.#pass;
+    if (typeof hooks === "string") {
+      if (this.#record.deletion === "foreground") return this.skip(childrenGone);
+      if (this.#store.request === "skip") return this.skip("a user has asked for that");
+      const facts = { events: this.#owed.join(" and "), message: hooks.replace(/\.$/, "") };
+      return [{ reason: "DeleteHooksNotRendered", ...facts, skip: requestCommand("skip", instance) }];
+    }
+    const [{ secret, generated }, { childClient, signal }] = [hooks.rendered, kind.options];
+    const outlives = mayHoldData(kind.state.definition.spec.creates, kind.state.kinds);
+    await saveSecret(this.#parent, secret, generated, childClient, { outlives, signal });
+    return this.#record.deletion === undefined ? this.#before(hooks, objects) : this.#after(hooks, objects);
+  }
+
+  /** No rollout reaches a deleted instance, so it fetches a fix itself. A revision without the hooks would cost the backup. */
+  async #takeStable(objects: readonly KubernetesObject[]): Promise<boolean> {
+    const { instance, stable, kind } = this.#pass;
+    const hooks = await this.#render(objects, stable);
+    if (typeof hooks === "string" || hooks[this.#owed[0] === "pre-delete" ? "pre" : "post"].length === 0) return false;
+    const { client, signal } = kind.options;
+    const status = { ...objectAt(instance, "status"), revision: hooks.request.revision.name };
+    const written = await writeStatus(instance, status, client, { signal, guard: "uid" });
+    if (written !== undefined) kind.instances.wrote(written);
+    return true;
+  }
+
+  /** Records that no hook is owed any more. */
+  end(): Promise<"done"> {
+    return this.#reach("done");
   }
 
   /** Gives up the hooks that are still owed. @param about takes the Event if the instance's namespace cannot */
@@ -132,7 +145,9 @@ export class DeletionHooks {
     // An install that was stuck in its preparation has nothing to back up, and a hook would hang for the same reason.
     const isEmpty = owed.includes("pre-install") && !released && objects.every(({ kind }) => preparingKinds.has(kind));
     if (isEmpty && hooks.pre.length > 0) await this.#warn(["pre-delete"], "it was never installed");
-    const step = isEmpty ? "done" : await this.#run(hooks.pre, hooks.runner, missingChildren(this.#parent, objects));
+    const step = isEmpty
+      ? "done"
+      : await this.#run(hooks.pre, hooks.runner, missingChildren(this.#pass.instance, objects));
     if (step !== "done") return step;
     if (hooks.post.length === 0) return this.#reach("done");
     if (await saveLastSeen(hooks.request, hooks.rendered.reads, this.#pass.kind)) return "again";
@@ -140,20 +155,18 @@ export class DeletionHooks {
     return "again";
   }
 
-  async #after(
-    { post, named, runner, rendered }: RenderedHooks,
-    objects: readonly KubernetesObject[],
-    deleteChildren: DeleteChildren,
-  ): Promise<Step> {
+  async #after({ post, named, runner, rendered }: RenderedHooks, objects: readonly KubernetesObject[]): Promise<Step> {
     const keysOf = (some: readonly KubernetesObject[]): string[] => some.map(refOf).map(formatObjectKey);
     const present = new Set(keysOf(objects));
     if (this.#record.deletion === "foreground" && [...named].some((key) => !present.has(key))) {
-      return this.skip(inForeground);
+      return this.skip(childrenGone);
     }
     if (post.length === 0) return this.skip("render no longer makes them");
     const observed = keysOf(observedAmong(objects, rendered.reads).filter(isSecret));
-    const waiting = await deleteChildren(new Set([...named, ...observed, ...post.map(({ target }) => target.key)]));
-    const step = waiting ?? (await this.#run(post, runner));
+    const spared = new Set([...named, ...observed, ...post.map(({ target }) => target.key)]);
+    const unneeded = objects.filter((each) => !spared.has(formatObjectKey(refOf(each))));
+    const going = await deleteChildren(unneeded, this.#pass);
+    const step = going.length > 0 ? going : await this.#run(post, runner);
     return step === "done" ? this.#reach("done") : step;
   }
 
@@ -168,27 +181,24 @@ export class DeletionHooks {
     const { error } = wait.refusal ?? {};
     if (faultOf(error) === "authorization") throw error;
     if (isNamespaceTerminating(error)) return this.skip("their namespace is being deleted");
-    const lost =
-      missing.length === 0
-        ? ""
-        : `. Gone, and not repaired during a deletion: ${listSome(missing.map(formatReference))}`;
-    const message = `${describeHook(wait, instance)}${lost}. To skip it: ${requestCommand("skip", instance)}`;
-    const outcome = wait.hasFailed ? stalled("ApplyFailed", message) : reconciling("Deleting", message);
-    return { outcome, polls: true, recheckMs: wait.recheckMs };
+    const facts = { message: describeHook(wait, instance), recheckMs: wait.recheckMs };
+    return [
+      { reason: wait.hasFailed ? "DeleteHookFailed" : "DeleteHookRunning", ...facts },
+      ...missing.map((child): Finding => ({ reason: "ChildGone", child })),
+      { reason: "HookSkippable", skip: requestCommand("skip", instance) },
+    ];
   }
 
   /** Returns why the hooks cannot be rendered, if so. */
-  async #render(objects: readonly KubernetesObject[]): Promise<RenderedHooks | string> {
-    const { revision, memory, kind } = this.#pass;
+  async #render(objects: readonly KubernetesObject[], revision: Revision | undefined): Promise<RenderedHooks | string> {
+    const { memory, kind } = this.#pass;
     if (revision === undefined) return "its revision is not stored";
-    const [parent, { childClient, signal }] = [this.#parent, kind.options];
+    const [parent, { childClient }] = [this.#parent, kind.options];
     const request = { parent, revision, secrets: this.#secrets, cached: withLastSeen(objects, parent) };
     const rendered = await renderInstance(request, kind);
     if ("state" in rendered) return rendered.message;
     const lacking = rendered.needs ?? rendered.unserved;
     if (lacking !== undefined) return lacking;
-    const outlives = mayHoldData(kind.state.definition.spec.creates, kind.state.kinds);
-    await saveSecret(parent, rendered.secret, rendered.generated, childClient, { outlives, signal });
     const options = {
       ...passOptions(request, rendered, kind, this.#pass.reader()),
       deleted: memory.deletedJobs,
@@ -211,15 +221,17 @@ export class DeletionHooks {
   async #warn(events: readonly string[], why: string, about = this.#pass.instance): Promise<void> {
     if (events.length === 0) return;
     await this.#store.confirm();
-    const { instance, kind } = this.#pass;
-    const name = `${instance.kind} ${formatKey(instance.metadata)}`;
-    const message = `Skipped ${events.join(" and ")} hooks of ${name}, because ${why}`;
-    kind.options.host.logError(name, message);
-    await kind.cluster.recordEvent(about, {
-      type: "Warning",
-      reason: "HookSkipped",
-      message,
-      component: controllerManager,
-    });
+    const { kind, metadata } = this.#pass.instance;
+    const message = `Skipped ${events.join(" and ")} hooks of ${kind} ${formatKey(metadata)}, because ${why}`;
+    await warn("HookSkipped", message, this.#pass, about);
   }
+}
+
+/** Asks with the dry run of an Event, for which the controller has the right in every namespace. */
+async function isInTerminatingNamespace({ instance, kind }: InstancePass): Promise<boolean> {
+  const [{ namespace }, { client, signal }] = [instance.metadata, kind.options];
+  if (namespace === undefined) return false;
+  const metadata = { namespace, generateName: "slipway-" };
+  const event = { apiVersion: "v1", kind: "Event", metadata, involvedObject: { namespace } };
+  return client.create(event, { dryRun: true, signal }).then(() => false, isNamespaceTerminating);
 }

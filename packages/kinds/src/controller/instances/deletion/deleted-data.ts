@@ -1,29 +1,34 @@
 /** Announces the data that goes with a deleted instance. */
-import { type ChildRecord, hasPruneConsent, refOfChild } from "@slipway/deploy/engine";
+import { type ChildRecord, hasDeleteHooks, hasPruneConsent, refOfChild } from "@slipway/deploy/engine";
 import { formatObjectKey, type KubernetesObject } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import type { HeldData } from "../../../record/children.ts";
 import { recordedChildren } from "../apply/pass-options.ts";
 import { unpack } from "../cache/packed-object.ts";
+import type { InstancePass } from "../instance-pass.ts";
 import { announceDeletion, recordDataEvent } from "../prune/data-events.ts";
-import { findAnyData, resourceNameOf } from "../prune/held-data.ts";
+import { findLostData, resourceNameOf } from "../prune/held-data.ts";
 import type { RunningKind } from "../running-kind.ts";
 import { mayHoldData } from "../secrets/generated-secret.ts";
-import type { Collection, SeenDeletion } from "./seen-deletions.ts";
+import type { Collection } from "./seen-deletions.ts";
 
 const why = "the instance is deleted";
 
 /** Announces a child that the instance's finalizer is about to delete. */
 export async function announceFinalized(
   child: KubernetesObject,
-  instance: KubernetesObject,
-  { examined }: SeenDeletion,
-  kind: RunningKind,
+  { instance, deletion, kind }: InstancePass,
 ): Promise<void> {
   const recorded = recordOf(child, instance);
-  if (examined.has(child.metadata.uid) || !isWorthSearching(child, recorded, kind)) return;
+  if (deletion?.examined.has(child.metadata.uid) || !isWorthSearching(child, recorded, kind)) return;
   await announceDeletion({ child, recorded, why }, instance, kind, findDataToAnnounce);
-  examined.add(child.metadata.uid);
+  deletion?.examined.add(child.metadata.uid);
+}
+
+/** The instance is gone, and not even its name is known, so the Event is about the child. */
+export async function announceSwept(child: KubernetesObject, kind: RunningKind): Promise<void> {
+  if (!isWorthSearching(child, undefined, kind)) return;
+  await announceDeletion({ child, recorded: undefined, why: "its instance is gone" }, child, kind, findDataToAnnounce);
 }
 
 /** Announces the children that Kubernetes collects. No finalizer waits for this, so that deletions work without a controller. */
@@ -47,7 +52,7 @@ function findDataToAnnounce(
   recorded: ChildRecord | undefined,
   kind: RunningKind,
 ): Promise<HeldData | undefined> {
-  return findAnyData(child, recorded, kind).catch(() => {
+  return findLostData(child, recorded, kind).catch(() => {
     kind.options.signal.throwIfAborted();
     return { fact: "the search for its claims has failed", isCertain: false };
   });
@@ -60,12 +65,14 @@ async function isOrphaned(child: KubernetesObject, instance: KubernetesObject, k
   return live !== undefined && live.metadata.uid === child.metadata.uid && !isOwnedOnlyBy(instance, live);
 }
 
+/** Kubernetes does not collect a child with the second owner, so whoever deletes that one announces it. */
 function isOwnedOnlyBy(instance: KubernetesObject, { metadata: { ownerReferences } }: KubernetesObject): boolean {
   return ownerReferences?.length === 1 && ownerReferences[0]?.uid === instance.metadata.uid;
 }
 
 /** A search lists the namespace's claims, which would make the deletion of many stateless instances slow. */
 function isWorthSearching(child: KubernetesObject, recorded: ChildRecord | undefined, { state }: RunningKind): boolean {
+  if (hasDeleteHooks(child)) return false; // it announces its data itself, once its hooks have let that go
   const resource = resourceNameOf(refOf(child), state.kinds);
   const isListed = recorded?.holdsData !== undefined || state.definition.spec.holdsData?.includes(resource);
   return isListed || hasPruneConsent(child) || mayHoldData([resource], state.kinds);

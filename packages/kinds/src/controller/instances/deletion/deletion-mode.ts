@@ -1,59 +1,53 @@
-/** Tells how an instance was deleted. Kubernetes' own finalizers are gone within seconds, so the children have to show it. */
-import { isHook, isKept, isNamespaceTerminating, refOfChild } from "@slipway/deploy/engine";
-import { formatObjectKey, type KubernetesObject, type ObjectRef, textsAt } from "@slipway/objects";
+/** Decides how an instance is being deleted. Kubernetes' own finalizers last only seconds, so its dependents have to show it. */
+import { isHook, isKept, refOfChild } from "@slipway/deploy/engine";
+import { formatObjectKey, type KubernetesObject, type ObjectRef } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
-import { isManagedBy, type Parent } from "../../../record/owners.ts";
+import { isBeyondNamespace, isManagedBy, isOwnedBy, type Parent } from "../../../record/owners.ts";
+import { heldFor } from "../../../record/second-owner.ts";
 import { recordedChildren } from "../apply/pass-options.ts";
-import { isAnchorOrphaned } from "../ownership/anchor.ts";
-import type { RunningKind } from "../running-kind.ts";
+import type { AnchorState } from "../ownership/anchor.ts";
 
-/** The objects that have the instance as their owner, unless they were orphaned. */
-export function dependentsAmong(objects: readonly KubernetesObject[], parent: Parent): readonly KubernetesObject[] {
-  const mayBeOwned = ({ metadata }: KubernetesObject): boolean =>
-    !!metadata.namespace || !parent.object.metadata.namespace;
-  return objects.filter((each) => mayBeOwned(each) && isManagedBy(parent, each) && !isKept(each));
+export interface DeletionFacts {
+  readonly parent: Parent;
+  /** Those with the instance's labels. */
+  readonly objects: readonly KubernetesObject[];
+  readonly anchor: AnchorState | "unreadable";
+  /** Whether the watch has shown the finalizer `orphan`. @default false */
+  readonly sawOrphaning?: boolean;
 }
 
-export function isOwnedBy({ object }: Parent, { metadata }: KubernetesObject): boolean {
-  return metadata.ownerReferences?.some(({ uid }) => uid === object.metadata.uid) === true;
+/**
+ * - `orphan`: everything stays, and no hook runs.
+ * - `collecting`: Kubernetes is deleting the dependents that have no second owner, and would take a new Job too.
+ * - `collected`: the instance has had dependents, and none is left.
+ * - `cascade`: the children wait for the controller.
+ * - `unknown`: only the anchor could tell.
+ */
+export type DeletionMode = "orphan" | "collecting" | "collected" | "cascade" | "unknown";
+
+export function deletionModeOf({ parent, objects, anchor, sawOrphaning }: DeletionFacts): DeletionMode {
+  const { object: instance } = parent;
+  const { uid, finalizers = [] } = instance.metadata;
+  if (finalizers.includes("orphan") || sawOrphaning || anchor === "orphaned") return "orphan";
+  if (finalizers.includes("foregroundDeletion")) return "collecting";
+  const dependents = objects.filter(
+    (each) => isManagedBy(parent, each) && !isKept(each) && !isBeyondNamespace(each, instance),
+  );
+  const witnesses = dependents.every(isHook) ? dependents : dependents.filter((each) => !isHook(each));
+  // One child without an owner proves nothing, and the others would go without their backup.
+  if (witnesses.some((each) => isOwnedBy(instance, each))) return "cascade";
+  if (witnesses.length > 0 && !witnesses.some((each) => heldFor(each) === uid)) return "orphan";
+  if (anchor === "unreadable") return "unknown";
+  return dependents.length === 0 && missingChildren(instance, objects).length > 0 ? "collected" : "cascade";
 }
 
-/** One child without an owner is not enough, because the others would then be deleted without their backup. */
-export async function isOrphanDeletion(
-  parent: Parent,
+export function missingChildren(
+  instance: KubernetesObject,
   objects: readonly KubernetesObject[],
-  kind: RunningKind,
-): Promise<boolean> {
-  const dependents = dependentsAmong(objects, parent);
-  if (dependents.length === 0) return isAnchorOrphaned(parent.object, kind);
-  const children = dependents.filter((each) => !isHook(each));
-  return !(children.length > 0 ? children : dependents).some((each) => isOwnedBy(parent, each));
-}
-
-export function isCollecting(instance: KubernetesObject): boolean {
-  return textsAt(instance, "metadata", "finalizers").includes("foregroundDeletion");
-}
-
-/** Whether the instance has had dependents and has none left, as after a foreground deletion. */
-export function hasLostChildren(parent: Parent, objects: readonly KubernetesObject[]): boolean {
-  return missingChildren(parent, objects).length > 0 && dependentsAmong(objects, parent).length === 0;
-}
-
-export function missingChildren(parent: Parent, objects: readonly KubernetesObject[]): readonly ObjectRef[] {
+): readonly ObjectRef[] {
   const present = new Set(objects.map(refOf).map(formatObjectKey));
-  return recordedChildren(parent.object)
+  return recordedChildren(instance)
     .filter((child) => !child.isComplete && !child.isLeftBehind)
     .map(refOfChild)
     .filter((ref) => !present.has(formatObjectKey(ref)));
-}
-
-/** Asks with the dry run of an Event, for which the controller has the right in every namespace. */
-export async function isInTerminatingNamespace(
-  { metadata: { namespace } }: KubernetesObject,
-  { options: { client, signal } }: RunningKind,
-): Promise<boolean> {
-  if (namespace === undefined) return false;
-  const metadata = { namespace, generateName: "slipway-" };
-  const event = { apiVersion: "v1", kind: "Event", metadata, involvedObject: { namespace } };
-  return client.create(event, { dryRun: true, signal }).then(() => false, isNamespaceTerminating);
 }

@@ -1,11 +1,10 @@
 import { eventsOf, hasDeleteHooks, hooksFinalizer, isHook, isKept } from "@slipway/deploy/engine";
-import type { KubernetesObject } from "@slipway/objects";
+import { groupOf, type KubernetesObject } from "@slipway/objects";
 import type { InstanceWriter } from "../instance-writer.ts";
 import { ensureAnchor } from "../ownership/anchor.ts";
 import { isComplete } from "../prune/pass-cause.ts";
 import type { Rendered, RenderRequest } from "../render/render-instance.ts";
-import type { RunningKind } from "../running-kind.ts";
-import { rendersClusterChildren } from "./cluster-children.ts";
+import { type RunningKind, servedAmong } from "../running-kind.ts";
 import { childrenFinalizer } from "./delete-instance.ts";
 
 /** Gives an instance the anchor and the finalizers that its deletion will need. Call it before the children are written. */
@@ -18,7 +17,10 @@ export async function prepareDeletion(
   const bodies = rendered.children.map(({ value }) => value.toJSON() as KubernetesObject); // the render has checked them
   const hasOwnHooks = bodies.some((body) => eventsOf(body).some((event) => event.endsWith("-delete")));
   const hasHooks = hasOwnHooks || cached.some(hasDeleteHooks);
-  const isWide = rendersClusterChildren(rendered.children, kind.state);
+  const isWide = servedAmong(kind.state.definition.spec.clusterCreates, kind.state.kinds).some((resource) =>
+    bodies.some((body) => body.kind === resource.kind && groupOf(body.apiVersion) === resource.group),
+  );
+  // Any other instance with hooks gets its anchor with the second owner, and works without both if that is refused.
   const hasDependent = (): boolean => bodies.some((body) => !isHook(body) && !isKept(body) && body.kind !== "Job");
   if (isWide || (hasOwnHooks && !hasDependent())) await ensureAnchor(writer.instance, kind);
   await writer.setFinalizers({

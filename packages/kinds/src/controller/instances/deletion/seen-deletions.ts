@@ -5,8 +5,8 @@ import { unpack } from "../cache/packed-object.ts";
 import type { RunningKind } from "../running-kind.ts";
 
 export interface SeenDeletion {
-  /** Whether the finalizer `orphan` or an orphaned anchor was seen. A pass over an outdated state may find neither. */
-  orphans: boolean;
+  /** Whether the finalizer `orphan` was seen. */
+  readonly orphans: boolean;
   /** The uids of the children that have been searched for data, so that each is announced once. */
   readonly examined: Set<unknown>;
 }
@@ -35,7 +35,7 @@ export class SeenDeletions {
     const isForeground = finalizers.includes("foregroundDeletion");
     const orphans = finalizers.includes("orphan") || (earlier?.orphans === true && !isForeground);
     const examined = earlier?.examined ?? new Set();
-    // A pass that is under way writes to the earlier object.
+    // A pass that is under way reads the earlier object.
     if (!isGone) this.#deletions.set(key, Object.assign(earlier ?? {}, { uid, orphans, examined }));
     if (orphans || !(isGone || isForeground)) return;
     const objects = kind.children.packedOf(parentOf(instance, kind.name));

@@ -1,22 +1,32 @@
 /**
- * An orphan deletion leaves no trace on the instance, only on its dependents, which lose their owner. An instance with
- * cluster-scoped children or delete hooks may have no dependent, so it gets an empty ControllerRevision as one: its anchor.
+ * An orphan deletion leaves no trace on the instance, and children with a second owner look the same after a foreground one.
+ * An instance with delete hooks or cluster-scoped children therefore owns an empty ControllerRevision: its anchor.
  */
 import { hasReason } from "@slipway/controller";
 import { controllerRevisions } from "@slipway/controller/kinds";
 import type { KubernetesObject, ObjectRef } from "@slipway/objects";
 import { kindsNamespace } from "../../../definition/kind-definition.ts";
 import { controllerManager } from "../../../definition/names.ts";
+import { isOwnedBy } from "../../../record/owners.ts";
 import type { RunningKind } from "../running-kind.ts";
+
+/** A foreground deletion and a terminating namespace delete the anchor before the instance. */
+export type AnchorState = "owned" | "orphaned" | "missing";
 
 function anchorOf({ metadata: { namespace = kindsNamespace, uid } }: KubernetesObject): ObjectRef {
   return { ...controllerRevisions, namespace, name: `slipway-anchor-${uid}` };
 }
 
-export async function ensureAnchor(instance: KubernetesObject, { options }: RunningKind): Promise<void> {
-  const { client, signal } = options;
+export async function readAnchor(instance: KubernetesObject, { options }: RunningKind): Promise<AnchorState> {
+  const anchor = await options.client.get(anchorOf(instance), { signal: options.signal });
+  if (anchor === undefined) return "missing";
+  return isOwnedBy(instance, anchor) ? "owned" : "orphaned";
+}
+
+export async function ensureAnchor(instance: KubernetesObject, kind: RunningKind): Promise<void> {
+  if ((await readAnchor(instance, kind)) !== "missing") return;
+  const { client, signal } = kind.options;
   const ref = anchorOf(instance);
-  if ((await client.get(ref, { signal })) !== undefined) return;
   const { name = "", uid = "" } = instance.metadata;
   const metadata = {
     namespace: ref.namespace,
@@ -29,15 +39,12 @@ export async function ensureAnchor(instance: KubernetesObject, { options }: Runn
   await client.create(anchor, { fieldManager: controllerManager, signal });
 }
 
-/** A missing anchor is no orphan: a foreground deletion and a terminating namespace delete it before the instance. */
-export async function isAnchorOrphaned(instance: KubernetesObject, { options }: RunningKind): Promise<boolean> {
-  const anchor = await options.client.get(anchorOf(instance), { signal: options.signal });
-  return anchor !== undefined && !anchor.metadata.ownerReferences?.some(({ uid }) => uid === instance.metadata.uid);
-}
-
-/** Deletes the anchor, which Kubernetes does not collect after an orphan deletion. Call it once the finalizer is gone. */
-export async function deleteAnchor(instance: KubernetesObject, { options }: RunningKind): Promise<void> {
-  await options.client.delete(anchorOf(instance), { signal: options.signal }).catch((error: unknown) => {
+/** Kubernetes does not collect an orphaned anchor. Call this once no orphan could be mistaken for a child any more. */
+export async function deleteAnchor(instance: KubernetesObject, kind: RunningKind): Promise<void> {
+  const { client, signal } = kind.options;
+  try {
+    if ((await readAnchor(instance, kind)) !== "missing") await client.delete(anchorOf(instance), { signal });
+  } catch (error) {
     if (!hasReason(error, "NotFound") && !hasReason(error, "Forbidden")) throw error;
-  });
+  }
 }

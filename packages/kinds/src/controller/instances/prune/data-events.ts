@@ -5,7 +5,7 @@ import { refOf } from "@slipway/objects/cluster";
 import { controllerManager, formatKey } from "../../../definition/names.ts";
 import type { HeldData } from "../../../record/children.ts";
 import type { RunningKind } from "../running-kind.ts";
-import { findAnyData } from "./held-data.ts";
+import { findLostData } from "./held-data.ts";
 
 interface Deletion {
   readonly child: KubernetesObject;
@@ -22,7 +22,7 @@ export async function announceDeletion(
   { child, recorded, why }: Deletion,
   instance: KubernetesObject,
   kind: RunningKind,
-  findData: typeof findAnyData = findAnyData,
+  findData: typeof findLostData = findLostData,
 ): Promise<void> {
   const { childClient, signal } = kind.options;
   const data = await findData(child, recorded, kind);

@@ -19,8 +19,10 @@ import {
 import { isKindAbsent, refOf } from "@slipway/objects/cluster";
 import { kindDefinitionKind, kindUser } from "../../../definition/kind-definition.ts";
 import type { HeldData } from "../../../record/children.ts";
+import { ordinaryOwnersOf } from "../../../record/second-owner.ts";
 import { resourceName } from "../cache/child-cache.ts";
 import type { RunningKind } from "../running-kind.ts";
+import { retainsData } from "./retains-data.ts";
 
 const claims = { group: "", version: "v1", kind: "PersistentVolumeClaim" } as const;
 const LISTED = "its resource is in holdsData";
@@ -38,12 +40,21 @@ export async function findHeldData(
   return hasPruneConsent(child) ? undefined : findAnyData(child, recorded, kind, hasPruneConsent);
 }
 
-/** Finds the data that the deletion of a child would take, except in the objects that are exempt. */
-export async function findAnyData(
+/** Finds the data that goes with a child, and not that which its deletion only leaves behind. */
+export function findLostData(
   child: KubernetesObject,
   recorded: ChildRecord | undefined,
   kind: RunningKind,
-  isExempt: Access["isExempt"] = () => false,
+): Promise<HeldData | undefined> {
+  return findAnyData(child, recorded, kind, (each) => retainsData(each) || (each !== child && isKept(each)));
+}
+
+/** @param isExempt whether what an object shows does not count. The claims that the child owns always do. */
+async function findAnyData(
+  child: KubernetesObject,
+  recorded: ChildRecord | undefined,
+  kind: RunningKind,
+  isExempt: Access["isExempt"],
 ): Promise<HeldData | undefined> {
   const { client, childClient, signal } = kind.options;
   const { definition, kinds } = kind.state;
@@ -172,7 +183,7 @@ class DataSearch {
   ): Promise<HeldData | undefined> {
     const { name: claimName } = claim.metadata;
     const found: (HeldData | undefined)[] = [];
-    for (const { apiVersion, kind, name, uid } of from.metadata.ownerReferences ?? []) {
+    for (const { apiVersion, kind, name, uid } of ordinaryOwnersOf(from)) {
       if (uid === sought.metadata.uid) return { fact: `it owns the claim ${claimName}`, isCertain: true };
       if (this.#seen.owners.has(uid)) continue;
       const ref = { ...parseApiVersion(apiVersion), kind, name, namespace: from.metadata.namespace ?? "" };

@@ -4,19 +4,14 @@ import {
   CONCURRENCY,
   createRecord,
   deleteObject,
-  dependentsFirst,
-  hasDeleteHooks,
   hasPruneConsent,
   hasStatusCode,
   isKept,
   judgeRemoval,
-  keyOf,
   mapBounded,
   mayLoseData,
   protectContents,
   recordedUid,
-  refOfChild,
-  runsToEnd,
 } from "@slipway/deploy/engine";
 import {
   formatObjectKey,
@@ -25,12 +20,10 @@ import {
   type ObjectKey,
   type RequestOptions,
 } from "@slipway/objects";
-import { refOf } from "@slipway/objects/cluster";
 import { type HeldData, indexChildren, toChild } from "../../../record/children.ts";
 import type { ReconcileOptions } from "../apply/options.ts";
 import { type Dropped, factsOf } from "../apply/plan-pass.ts";
 import { setOf } from "../apply/prepare-pass.ts";
-import { runOf } from "../hooks/due-hooks.ts";
 import { type DropDecision, type DropFacts, decideDropped, hadDependents } from "./dropped-child.ts";
 import { findUsedByPods } from "./used-by-pods.ts";
 
@@ -174,51 +167,4 @@ async function readAgain(child: Dropped, client: KubeClient, { signal }: Request
   const live = await client.get(child.ref, { signal });
   if (live === undefined || live.metadata.uid !== child.live.metadata.uid) return [child]; // its delete finds it gone
   return isKept(live) || (hasPruneConsent(child.live) && !hasPruneConsent(live)) ? [] : [{ ...child, live }];
-}
-
-/**
- * Takes one step in deleting the children of a parent that is being deleted: those that wait for others go first, each
- * with its own dependents. Only what the parent controls is deleted, so kept and orphaned children stay.
- *
- * @param ownerless the children that go too, although they cannot have the parent as their owner
- * @param onDeleting is awaited before each deletion
- * @returns the children that it is waiting for; none once the garbage collector can do the rest
- */
-export async function deleteChildren(
-  parent: KubernetesObject,
-  recorded: readonly ChildRecord[],
-  cached: readonly KubernetesObject[],
-  client: KubeClient,
-  { signal }: RequestOptions = {},
-  ownerless: readonly KubernetesObject[] = [],
-  onDeleting?: (child: KubernetesObject) => Promise<void>,
-): Promise<readonly ChildRecord[]> {
-  const isOwned = ({ metadata }: KubernetesObject): boolean =>
-    metadata.ownerReferences?.some(({ uid }) => uid === parent.metadata.uid) ||
-    ownerless.some((each) => each.metadata.uid === metadata.uid);
-  const live = new Map([...cached.filter(isOwned), ...ownerless].map((object) => [keyOf(object), object]));
-  // The finished pod of a hook would keep a claim from being deleted.
-  const hooks = [...live.values()].filter((each) => runOf(each, parent) !== undefined && runsToEnd(refOf(each)));
-  const all = indexChildren([
-    ...ownerless.map((each) => toChild({ ref: refOf(each), uid: "" }, {})),
-    ...recorded,
-    ...hooks.map((each) => toChild({ ref: refOf(each), uid: "" }, { order: Number.MAX_SAFE_INTEGER })),
-  ]);
-  const present = [...all].flatMap(([key, child]) => {
-    const object = live.get(key);
-    // A nested parent's delete hooks may need its siblings.
-    return object === undefined ? [] : { child, rank: (child.order ?? 0) + (hasDeleteHooks(object) ? 0.5 : 0) };
-  });
-  const last = Math.max(0, ...present.map(({ rank }) => rank));
-  const going = present.filter(({ rank }) => rank === last).map(({ child }) => child);
-  for (const ref of going.map(refOfChild)) {
-    // The cache may not show yet that the garbage collector has orphaned it.
-    const isDeleted = live.get(formatObjectKey(ref))?.metadata.deletionTimestamp !== undefined;
-    const current = isDeleted ? undefined : await client.get(ref, { signal });
-    if (current !== undefined && isOwned(current)) {
-      await onDeleting?.(current);
-      await deleteObject(client, ref, current.metadata.uid, dependentsFirst(current), signal);
-    }
-  }
-  return going;
 }

@@ -18,6 +18,7 @@ import { controllerManager, instanceLabel, kindLabel, secretLabel } from "../../
 import { type ReconcileOutcome, stalled } from "../../../definition/outcome.ts";
 import type { Parent } from "../../../record/owners.ts";
 import { withInstanceId } from "../../../record/parent.ts";
+import { isSecondOwner } from "../../../record/second-owner.ts";
 import { resourceName } from "../cache/child-cache.ts";
 import type { RunningKind } from "../running-kind.ts";
 
@@ -150,7 +151,8 @@ export async function saveSecret(
   client: KubeClient,
   { outlives, signal }: RequestOptions & { readonly outlives: boolean },
 ): Promise<KubernetesObject | undefined> {
-  const owners = outlives ? [] : [controllerRef(parent.object)];
+  const second = present?.metadata.ownerReferences?.filter((owner) => isSecondOwner(owner, present)) ?? [];
+  const owners = outlives ? [] : [controllerRef(parent.object), ...second];
   const added = Object.entries(generated).map(([key, value]) => [key, encodeBase64(value)]);
   if (added.length === 0 && (present === undefined || jsonEquals(present.metadata.ownerReferences ?? [], owners))) {
     return present;

@@ -73,6 +73,16 @@ export const rows: { readonly [Reason in Finding["reason"]]: Row<Finding & { rea
     says: quote,
     lists: (items) => `the new code would cut off ${listSome(items, "; ", 3)}. Make the Service and its pods agree.`,
   },
+  DeleteHooksNotRendered: {
+    stalls: "RenderFailed",
+    says: (it) =>
+      `its ${it.events} hooks cannot be rendered: ${it.message}. The controller keeps retrying. To skip them: ${it.skip}`,
+  },
+  DeleteHookFailed: { stalls: "ApplyFailed", hasNotes: true, says: quote },
+  DeleteHookRunning: { waits: "Deleting", hasNotes: true, says: quote },
+  ChildDeletionStalled: { stalls: "Waiting", says: (it) => `${nameOf(it)}: ${it.message}` },
+  ChildDeleting: { waits: "Deleting", says: nameOf, lists: after("waiting for the deletion of") },
+  Collecting: { waits: "Deleting", says: () => "waiting for Kubernetes to remove the finalizer foregroundDeletion" },
   Deleting: { waits: "Deleting", says: quote },
   Waiting: { waits: "Waiting", says: quote },
   Adopting: { waits: "Waiting", says: nameOf, lists: after("taking over") },
@@ -91,6 +101,13 @@ export const rows: { readonly [Reason in Finding["reason"]]: Row<Finding & { rea
     says: () => "All changes are applied, except for the size of a volume",
   },
 
+  ChildGone: { says: nameOf, lists: after("Gone, and not repaired during a deletion:") },
+  HookSkippable: { says: ({ skip }) => `To skip it: ${skip}` },
+  ChildrenNotHeld: {
+    rises: true,
+    says: (it) =>
+      `A deletion in the foreground would not wait for the delete hooks until this is allowed: ${it.message}`,
+  },
   JobFailed: { says: ({ child }) => `To run it again: kubectl delete job ${child.name} -n ${child.namespace}` },
   PodNotReplaced: {
     says: ({ pod }) =>

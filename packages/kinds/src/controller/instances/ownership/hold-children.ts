@@ -1,0 +1,108 @@
+/** Writes the second owner. It is no part of an applied body, so it causes no upgrade, and needs no render. */
+import { hasReason, isLostRace } from "@slipway/controller";
+import { hasDeleteHooks } from "@slipway/deploy/engine";
+import { ApiStatusError, jsonEquals, type KubernetesObject, type OwnerReference } from "@slipway/objects";
+import { refOf } from "@slipway/objects/cluster";
+import { formatKey } from "../../../definition/names.ts";
+import type { Finding } from "../../../record/findings.ts";
+import { isOwnedBy, type Parent } from "../../../record/owners.ts";
+import { hasSecondOwner, holdingManagerOf } from "../../../record/second-owner.ts";
+import type { InstancePass } from "../instance-pass.ts";
+import type { RunningKind } from "../running-kind.ts";
+import { ensureAnchor } from "./anchor.ts";
+import { nextOwners, type OwnerAim } from "./next-owners.ts";
+
+interface Settled {
+  /** In their present state. */
+  readonly objects: readonly KubernetesObject[];
+  /** Why the server has refused the anchor, or a write that a deletion can do without. */
+  readonly refusal: string | undefined;
+}
+
+/** The last step of a pass: the objects have the second owner while their instance has delete hooks. */
+export async function holdChildren({ instance, objects, memory, kind }: InstancePass): Promise<readonly Finding[]> {
+  const { client, signal } = kind.options;
+  const latest = kind.instances.get(formatKey(instance.metadata));
+  const lives = (found: KubernetesObject | undefined): found is KubernetesObject =>
+    found !== undefined && found.metadata.uid === instance.metadata.uid && !found.metadata.deletionTimestamp;
+  if (!lives(latest) || kind.failure !== undefined) return [];
+  const aim = hasDeleteHooks(latest) ? "hold" : "release";
+  if (aim === "release" && ![...objects.values()].some(hasSecondOwner)) return [];
+  const parent = { ...memory.marks, object: latest };
+  const present = kind.children.of(parent);
+  try {
+    // An anchor that is created after an orphan deletion would not show it.
+    const writes = present.some((live) => nextOwners(live, aim, parent, kind.state.crd));
+    if (writes && !lives(await client.get(refOf(instance), { signal }))) return [];
+    return notHeld((await settleOwners(present, aim, parent, kind)).refusal);
+  } catch (error) {
+    if (isLostRace(error) || !ApiStatusError.isApiStatusError(error)) throw error;
+    return notHeld(error.message);
+  }
+}
+
+function notHeld(message: string | undefined): readonly Finding[] {
+  return message === undefined ? [] : [{ reason: "ChildrenNotHeld", message, recheckMs: 60_000 }];
+}
+
+/** Without the anchor, nothing is held, because orphans could not be told from children. */
+export async function settleOwners(
+  objects: readonly KubernetesObject[],
+  wanted: OwnerAim,
+  parent: Parent,
+  kind: RunningKind,
+): Promise<Settled> {
+  let refusal =
+    wanted === "hold" ? await ensureAnchor(parent.object, kind).then(() => undefined, refusalIn) : undefined;
+  const aim = refusal === undefined ? wanted : "release";
+  const settle = async (live: KubernetesObject | undefined): Promise<KubernetesObject | undefined> => {
+    const owners = live && nextOwners(live, aim, parent, kind.state.crd);
+    return live && owners ? writeOwners(live, owners, parent.object, kind) : live;
+  };
+  const settled: KubernetesObject[] = [];
+  for (const live of objects) {
+    try {
+      const written = await settle(await settle(live));
+      if (written !== undefined) settled.push(written);
+    } catch (error) {
+      if (aim === "orphan" || !isOwnedBy(parent.object, live)) throw error;
+      refusal = refusalIn(error);
+      settled.push(live);
+    }
+  }
+  return { objects: settled, refusal };
+}
+
+/** @throws any other error */
+function refusalIn(error: unknown): string {
+  if (ApiStatusError.isApiStatusError(error) && [400, 403, 422].includes(error.status.code)) return error.message;
+  throw error;
+}
+
+/** Returns `undefined` if the object is gone. Rejects with a conflict if somebody else has changed its owners. */
+export async function writeOwners(
+  live: KubernetesObject,
+  owners: readonly OwnerReference[],
+  instance: KubernetesObject,
+  kind: RunningKind,
+  tries = 5,
+): Promise<KubernetesObject | undefined> {
+  const { childClient, signal } = kind.options;
+  const { uid, resourceVersion = "", ownerReferences } = live.metadata;
+  const operations = [
+    { op: "replace", path: "/metadata/resourceVersion", value: resourceVersion },
+    { op: "add", path: "/metadata/ownerReferences", value: owners },
+  ] as const;
+  try {
+    const fieldManager = holdingManagerOf(instance, live);
+    const written = await childClient.patch(refOf(live), operations, { fieldManager, signal });
+    kind.children.wrote(written);
+    return written;
+  } catch (error) {
+    if (hasReason(error, "NotFound")) return undefined;
+    // The status of a new workload changes many times in its first second.
+    const now = hasReason(error, "Conflict") && tries > 1 && (await childClient.get(refOf(live), { signal }));
+    if (!now || now.metadata.uid !== uid || !jsonEquals(now.metadata.ownerReferences, ownerReferences)) throw error;
+    return writeOwners(now, owners, instance, kind, tries - 1);
+  }
+}

@@ -1,0 +1,38 @@
+/** Decides which objects have the second owner. Nothing here reads the cluster. */
+import { controllerRef } from "@slipway/controller";
+import { isKept } from "@slipway/deploy/engine";
+import type { KubernetesObject, OwnerReference } from "@slipway/objects";
+import { isManagedBy, isOwnedBy, type Parent } from "../../../record/owners.ts";
+import { hasSecondOwner, heldFor, ordinaryOwnersOf } from "../../../record/second-owner.ts";
+import { isSecretOf } from "../secrets/generated-secret.ts";
+
+/** What the objects of an instance are to have as owners: the instance and the CRD, the instance alone, or neither. */
+export type OwnerAim = "hold" | "release" | "orphan";
+
+/** The owners that the next write gives an object, or `undefined` if it needs none. It takes at most two. */
+export function nextOwners(
+  live: KubernetesObject,
+  aim: OwnerAim,
+  parent: Parent,
+  crd: KubernetesObject,
+): readonly OwnerReference[] | undefined {
+  const { object: instance } = parent;
+  if (live.metadata.deletionTimestamp !== undefined) return undefined;
+  const [owners, isOwned] = [ordinaryOwnersOf(live), isOwnedBy(instance, live)];
+  // Kubernetes would keep removing the references to a CRD that is deleted in the foreground.
+  const holds = aim === "hold" && crd.metadata.deletionTimestamp === undefined && !isKept(live);
+  if (!hasSecondOwner(live)) {
+    if (!holds || !isOwned || !(isManagedBy(parent, live) || isSecretOf(parent, live))) return undefined;
+    const { name = "", uid = "" } = crd.metadata;
+    return [...owners, { apiVersion: crd.apiVersion, kind: crd.kind, name, uid }];
+  }
+  const holder = heldFor(live);
+  const isHeld = holder === instance.metadata.uid;
+  if (!isOwned && holder !== undefined && !isHeld) return undefined; // an earlier instance has left it to the sweep
+  if (aim === "orphan") return owners.filter(({ uid }) => uid !== instance.metadata.uid);
+  if (isOwned) return holds && isHeld ? undefined : owners;
+  if (!isHeld || isKept(live) || owners.some(({ controller }) => controller)) return owners;
+  // Only a pass that has seen the deletion knows whether the object was orphaned.
+  if (instance.metadata.deletionTimestamp === undefined) return undefined;
+  return [controllerRef(instance), ...(holds ? (live.metadata.ownerReferences ?? []) : owners)];
+}

@@ -1,0 +1,110 @@
+/** Finishes what Kubernetes would have done with the held objects of an instance that has gone without its finalizers. */
+import { hasReason } from "@slipway/controller";
+import { hasStatusCode, isKept } from "@slipway/deploy/engine";
+import { formatApiVersion, type KubernetesObject } from "@slipway/objects";
+import { refOf } from "@slipway/objects/cluster";
+import { instanceLabel, kindLabel } from "../../../definition/names.ts";
+import { isOwnedBy, type Parent } from "../../../record/owners.ts";
+import { withInstanceId } from "../../../record/parent.ts";
+import { heldFor, ordinaryOwnersOf } from "../../../record/second-owner.ts";
+import { listObjectsOf } from "../cache/list-objects.ts";
+import { announceSwept } from "../deletion/deleted-data.ts";
+import { deletionModeOf } from "../deletion/deletion-mode.ts";
+import type { InstancePass } from "../instance-pass.ts";
+import { type RunningKind, servedAmong } from "../running-kind.ts";
+import { deleteAnchor, readAnchor } from "./anchor.ts";
+import { writeOwners } from "./hold-children.ts";
+
+/**
+ * Looks only at objects that this controller has held in this cluster, so it never takes what a restore has brought back.
+ *
+ * @param id the label of the instance's objects
+ * @param objects those to look at. @default all with that label
+ * @returns whether it has changed any
+ */
+export async function sweep(
+  id: string,
+  kind: RunningKind,
+  objects: readonly KubernetesObject[] = kind.children.of(formerParent(id, {}, kind)),
+): Promise<boolean> {
+  const groups = new Map<string, { readonly parent: Parent; readonly held: KubernetesObject[] }>();
+  for (const live of objects) {
+    const uid = heldFor(live);
+    if (uid === undefined || live.metadata.deletionTimestamp !== undefined) continue;
+    const namespace = kind.state.definition.spec.scope === "Cluster" ? undefined : live.metadata.namespace;
+    const group = groups.get(`${namespace}/${uid}`) ?? { parent: formerParent(id, { namespace, uid }, kind), held: [] };
+    groups.set(`${namespace}/${uid}`, group);
+    group.held.push(live);
+  }
+  let hasSwept = false;
+  for (const { parent, held } of groups.values()) {
+    if (await exists(parent.object, kind)) continue;
+    const mode = deletionModeOf({ parent, objects: held, anchor: await readAnchor(parent.object, kind) });
+    await (mode === "orphan" ? releaseOrphans(parent, kind) : collect(held, parent.object, kind));
+    hasSwept = true;
+  }
+  return hasSwept;
+}
+
+/** Sweeps what an earlier instance of the same name has left. What it may not delete, the new instance inherits. */
+export async function sweepEarlier({ instance, objects, memory, kind }: InstancePass): Promise<boolean> {
+  const left = [...objects.values()].filter(
+    (live) => !isOwnedBy(instance, live) && heldFor(live) !== instance.metadata.uid,
+  );
+  return sweep(memory.marks.labels[instanceLabel] ?? "", kind, left).catch((error: unknown) =>
+    hasStatusCode(error, 400, 403, 422) ? false : Promise.reject(error),
+  );
+}
+
+/** What is known about an instance that is gone. */
+function formerParent(id: string, metadata: KubernetesObject["metadata"], { served, options }: RunningKind): Parent {
+  const { group, version, kind } = served.kind;
+  const object = { apiVersion: formatApiVersion(group, version), kind, metadata };
+  return withInstanceId({ object, labels: { [kindLabel]: options.kindId } }, id);
+}
+
+async function exists({ metadata: { namespace, uid } }: KubernetesObject, kind: RunningKind): Promise<boolean> {
+  const { client, signal } = kind.options;
+  const { items } = await client.listMetadata(kind.served.kind, { namespace, signal });
+  return items.some(({ metadata }) => metadata.uid === uid);
+}
+
+/** Reads them from the cluster, because one that the cache lacks would be deleted once the anchor is gone. */
+async function releaseOrphans(parent: Parent, kind: RunningKind): Promise<void> {
+  const resources = servedAmong(kind.state.definition.spec.creates, kind.state.kinds);
+  const { object: instance } = parent;
+  for (const live of await listObjectsOf([parent], resources, kind.options.childClient, kind.options.signal)) {
+    if (heldFor(live) === instance.metadata.uid) await writeOwners(live, survivingOwners(live), instance, kind);
+  }
+  await deleteAnchor(instance, kind);
+}
+
+/** An object that cannot be deleted does not hold up the others. */
+async function collect(
+  held: readonly KubernetesObject[],
+  instance: KubernetesObject,
+  kind: RunningKind,
+): Promise<void> {
+  const { childClient, signal } = kind.options;
+  const errors: unknown[] = [];
+  for (const ref of held.map(refOf)) {
+    try {
+      const live = await childClient.get(ref, { signal });
+      if (live === undefined || heldFor(live) !== instance.metadata.uid || live.metadata.deletionTimestamp) continue;
+      if (isKept(live) || survivingOwners(live).length > 0) {
+        await writeOwners(live, survivingOwners(live), instance, kind);
+        continue;
+      }
+      await announceSwept(live, kind);
+      const preconditions = { uid: live.metadata.uid, resourceVersion: live.metadata.resourceVersion };
+      await childClient.delete(ref, { preconditions, propagationPolicy: "Background", signal });
+    } catch (error) {
+      if (!hasReason(error, "NotFound")) errors.push(error);
+    }
+  }
+  if (errors.length > 0) throw errors[0];
+}
+
+function survivingOwners(live: KubernetesObject): ReturnType<typeof ordinaryOwnersOf> {
+  return ordinaryOwnersOf(live).filter(({ uid }) => uid !== heldFor(live));
+}
