@@ -1,9 +1,33 @@
 import { startTestCluster } from "@slipway/apiserver/testing";
 import type { ChildRecord } from "@slipway/deploy/engine";
+import type { ApiResource, Compiled } from "@slipway/objects";
 import { createValue, formatTime, type KubeClient, type KubernetesObject } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { describe, expect, test } from "vitest";
-import { reconcileSet } from "../../packages/kinds/src/controller/instances/apply/reconcile-set.ts";
+import { createContext, type PassContext } from "../../packages/kinds/src/controller/instances/context.ts";
+import { runSteps } from "../../packages/kinds/src/controller/instances/pass.ts";
+import { indexChildren } from "../../packages/kinds/src/record/children.ts";
+
+interface Given extends Pick<PassContext, "parent" | "cached" | "reader" | "cause" | "concurrency"> {
+  readonly recorded: readonly ChildRecord[];
+  readonly kinds: readonly ApiResource[];
+  readonly host?: PassContext["host"];
+  readonly onWritten?: (child: KubernetesObject) => void;
+}
+
+/** Runs the steps of one pass, with the cache and the record that the test gives in place of a running kind's. */
+async function runPass(children: readonly Compiled[], client: KubeClient, { kinds, onWritten, ...given }: Given) {
+  const kind = {
+    options: { client, childClient: client, host: { now: () => new Date() }, signal: new AbortController().signal },
+    state: { kinds, definition: { spec: { creates: [], rollout: { pruneLimit: 1 } } } },
+    children: { of: () => given.cached, wrote: onWritten ?? (() => {}) },
+  };
+  const request = { ...given, revision: { name: "first", code: {} } };
+  const context = createContext(request as never, { children, reads: [] } as never, kind as never, given);
+  const writer = { instance: given.parent.object };
+  const { done } = await runSteps({ ...context, ...given, recorded: indexChildren(given.recorded) }, writer as never);
+  return { ...done, children: done && [...done.children.values()] };
+}
 
 test("a deadline that was missed before the last write does not fail that write", async () => {
   await using cluster = await startTestCluster({ namespaces: ["default"] });
@@ -18,7 +42,7 @@ test("a deadline that was missed before the last write does not fail that write"
   const pass = async (nowMs: number) => {
     const host = { now: () => new Date(nowMs), random: () => 0, sleep: async () => {} };
     const compiled = [{ value, instance: "", component: "", transformer: "" }];
-    const { waitingFor } = await reconcileSet(compiled, client, {
+    const { waitingFor } = await runPass(compiled, client, {
       ...options,
       kinds: await client.kinds(),
       cause: "other",
@@ -60,7 +84,7 @@ test("a Job that has completed and is gone gets no new run while another child's
   }));
   const recorded = [{ apiVersion: "batch/v1", kind: "Job", ...metadata, jobSpec: "of migrate:1", isComplete: true }];
   const options = { parent, recorded, cached: [], reader: client, kinds: await client.kinds() };
-  expect((await reconcileSet(compiled, client, { ...options, cause: "revision" })).refusal?.reason).toBe("NotOwned");
+  expect((await runPass(compiled, client, { ...options, cause: "revision" })).refusal?.reason).toBe("NotOwned");
   expect((await client.list({ group: "batch", version: "v1", kind: "Job" })).items).toEqual([]);
 });
 
@@ -87,7 +111,7 @@ test("refused children are named in the same order, whichever answer comes first
       if (object.metadata.name !== name) await first;
       return client.apply(object, how).finally(answered);
     };
-    return (await reconcileSet(compiled, { ...client, apply }, { ...options, cause: "other" })).refusal?.message;
+    return (await runPass(compiled, { ...client, apply }, { ...options, cause: "other" })).refusal?.message;
   };
   expect(await messageIfFirst("a")).toMatch(/default\/a.*default\/b/s);
   expect(await messageIfFirst("b")).toBe(await messageIfFirst("a"));
@@ -111,7 +135,7 @@ test.for([
         : { metadata: { ...metadata, annotations: { release } }, spec: { podSelector: {} } };
     const compiled = [{ value: createValue({ ...type, ...rest }), instance: "", component: "", transformer: "" }];
     const onWritten = (written: KubernetesObject) => (cached = [written]);
-    return (await reconcileSet(compiled, client, { ...options, recorded, cached, onWritten })).children;
+    return (await runPass(compiled, client, { ...options, recorded, cached, onWritten })).children;
   };
   const recorded = await pass("one");
   await pass("two", recorded);
@@ -133,9 +157,9 @@ describe("with a cache that lags", () => {
     const written: KubernetesObject[] = [];
     const onWritten = (child: KubernetesObject) => void written.push(child);
     const initial = { ...options, cause: "edit", recorded: [], cached: [], onWritten } as const;
-    const { children: recorded = [] } = await reconcileSet(compile([first]), client, initial);
+    const { children: recorded = [] } = await runPass(compile([first]), client, initial);
     const pass = (bodies: object[], cached = written) =>
-      reconcileSet(compile(bodies), client, { ...options, cause: "edit", recorded, cached });
+      runPass(compile(bodies), client, { ...options, cause: "edit", recorded, cached });
     return { pass, ref: refOf(written[0] as KubernetesObject) };
   }
 
@@ -187,13 +211,13 @@ describe("with a cache that lags", () => {
     }));
     const cached: KubernetesObject[] = [];
     const onWritten = (child: KubernetesObject) => void cached.push(child);
-    const first = await reconcileSet(compiled, client, { ...options, recorded: [], cached: [], onWritten });
+    const first = await runPass(compiled, client, { ...options, recorded: [], cached: [], onWritten });
     let [open, most] = [0, 0];
     const get: KubeClient["get"] = (ref, how) => {
       most = Math.max(most, ++open);
       return client.get(ref, how).finally(() => open--);
     };
-    const last = await reconcileSet([], { ...client, get }, { ...options, recorded: first.children ?? [], cached });
+    const last = await runPass([], { ...client, get }, { ...options, recorded: first.children ?? [], cached });
     expect([last.children, most]).toEqual([[], 2]);
   });
 
@@ -237,7 +261,7 @@ test("a Job that admission has rewritten takes a label in place, and is replaced
     const template = { spec: { restartPolicy: "Never", containers: [{ name: "a", image }] } };
     const job = { apiVersion: "batch/v1", kind: "Job", metadata, spec: { template } };
     const compiled = [{ value: createValue(job), instance: "", component: "", transformer: "" }];
-    const { waitingFor } = await reconcileSet(compiled, client, { ...options, cause: "edit" });
+    const { waitingFor } = await runPass(compiled, client, { ...options, cause: "edit" });
     return { ...(await client.get(refOf(job)))?.metadata, message: waitingFor?.message };
   };
   const { uid } = await pass("a", "job:1");

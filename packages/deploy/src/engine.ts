@@ -6,7 +6,7 @@ export { entryOf, jobSpecOf } from "./inventory/entry.ts";
 export { isParentManager, otherParentOf, ownerOf, toolManagers, trackerOf } from "./inventory/owners.ts";
 export { createRecord, type RecordEntry, recordedUid } from "./inventory/record.ts";
 export { growClaims } from "./live/grow-claims.ts";
-export { CONCURRENCY, deployHost, mapBounded, workAlong } from "./live/timing.ts";
+export { CONCURRENCY, mapBounded, workAlong } from "./live/timing.ts";
 export { exceedsQuota, explain, hasStatusCode, isDenial, isNamespaceTerminating, judge } from "./live/verdict.ts";
 export { notesOn } from "./model/change.ts";
 export { configUsesOf, isPullSecretOf } from "./model/config-uses.ts";
@@ -92,4 +92,5 @@ export {
   untilCurrentMs,
   withNotes,
 } from "./readiness/status-notes.ts";
+export { findingsFormat, type StoredFinding, storedFindingsOf } from "./readiness/stored-findings.ts";
 export { ready, waiting, withRemedy } from "./readiness/verdict.ts";

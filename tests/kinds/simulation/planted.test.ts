@@ -84,8 +84,8 @@ const faults: readonly Fault[] = [
   },
   {
     name: "children do not wait for their pre-install hook",
-    file: "kinds/src/controller/instances/apply/reconcile-set.ts",
-    text: "if (this.#hooks?.holds(key)) return true;",
+    file: "kinds/src/controller/instances/apply/write-children.ts",
+    text: "hooks?.holds(key) ||",
     becomes: "",
     breaks: "no hook is skipped",
     from: 26,

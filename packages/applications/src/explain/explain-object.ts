@@ -1,4 +1,5 @@
 import { findReason, type ReadinessState, readinessOf, type Termination } from "@slipway/deploy";
+import { type StoredFinding, storedFindingsOf } from "@slipway/deploy/engine";
 import { readTerminations } from "@slipway/deploy/internal";
 import {
   byCodeUnit,
@@ -38,6 +39,8 @@ export interface Explanation {
   readonly causes: readonly (ObjectRef & Verdict)[];
   /** Why containers have ended, with the last lines of their logs. @default none has */
   readonly terminations?: readonly Termination[] | undefined;
+  /** What the controller has found, if the object is an instance of a kind. @default nothing */
+  readonly findings?: readonly StoredFinding[] | undefined;
   readonly derivedNames: readonly DerivedName[];
   /** Resources that could not be searched for children. */
   readonly unlisted: readonly string[];
@@ -116,9 +119,11 @@ export async function explainObject(
       (each.kind === "Pod" && textAt(each, "status", "phase") === "Running"),
   );
   const terminations = await readTerminations(suspects, client, { signal });
+  const findings = storedFindingsOf(root);
   return {
     tree,
     causes,
+    ...(findings.length > 0 && { findings }),
     ...(terminations.length > 0 && { terminations }),
     derivedNames: namesOf(tree),
     unlisted: [...relatives.unlisted].sort(byCodeUnit),

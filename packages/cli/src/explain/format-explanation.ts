@@ -28,6 +28,11 @@ export function formatExplanation(explanation: Explanation): string {
   // A hook is not in the tree, and holds up its release even while other children are not ready either.
   const hooks = rows.filter((row) => waitingForHooks.includes(formatObjectKey(row)));
   const reasons = [...hooks, ...causes].map((cause) => `${title(cause)}: ${oneLine(cause.message)}`);
+  // The tree marks what is simulated.
+  const notes = (explanation.findings ?? [])
+    .filter(({ effect, reason }) => effect === "informs" && reason !== "Simulated")
+    .map(({ from, message }) => oneLine(from ? `${title(from)}: ${message}` : message))
+    .filter((note) => !reasons.some((reason) => reason.includes(note)));
   const sections = [
     rows.map(
       ({ label, state, message, ...ref }) =>
@@ -35,6 +40,7 @@ export function formatExplanation(explanation: Explanation): string {
     ),
     section("Derived names:", derivedNames.map(formatDerivedName)),
     section("Not ready because:", [...new Set(reasons)]),
+    section("Notes:", notes),
     formatTerminations(explanation.terminations, ""),
     unlisted.length === 0 ? [] : [`The tree may be incomplete: you cannot list ${summarize(unlisted)}.`],
   ];

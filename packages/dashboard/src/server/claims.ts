@@ -1,5 +1,7 @@
 /** The claims that an instance uses without owning them, which no owner reference leads to. */
+
 import { type ObjectTree, verdictOf } from "@slipway/applications/explain";
+import { storedFindingsOf } from "@slipway/deploy/engine";
 import {
   formatObjectKey,
   type KubeClient,
@@ -34,7 +36,7 @@ export function mountedClaims({ spec }: KubernetesObject): string[] {
     .filter(Boolean);
 }
 
-/** Adds each claim that the tree lacks below the topmost object that uses it. */
+/** Adds each claim that the tree lacks below the topmost object that uses it, or the instance that has left it behind. */
 export async function withClaims(
   tree: ObjectTree,
   objectOf: ObjectOf,
@@ -68,6 +70,13 @@ export async function withClaims(
       if (seen.has(formatObjectKey(ref))) continue;
       seen.add(formatObjectKey(ref));
       added.push(await nodeOf(ref));
+    }
+    for (const { reason, child, from } of object === undefined ? [] : storedFindingsOf(object)) {
+      if (reason !== "ClaimLeftBehind" || child === undefined || from !== undefined || seen.has(formatObjectKey(child)))
+        continue;
+      seen.add(formatObjectKey(child));
+      const claim = await nodeOf(child);
+      if (claim.state !== "missing") added.push({ ...claim, message: "left behind with its data" });
     }
     const children: ObjectTree[] = [];
     for (const child of node.children) children.push(await visit(child));

@@ -33,6 +33,7 @@ export async function growClaims(wanted: WantedClaims, context: GrowthContext, t
   const { client, signal, dryRun = false } = context;
   const decision = await readAndDecide(wanted, context);
   const growths: ClaimGrowth[] = [];
+  let isForbidden = false;
   const refusals: { readonly name: string; readonly fact: string }[] = [];
   for (const growth of decision.growths) {
     const { claim, to } = growth;
@@ -47,6 +48,7 @@ export async function growClaims(wanted: WantedClaims, context: GrowthContext, t
     } catch (error) {
       if (!ApiStatusError.isApiStatusError(error)) throw error;
       if (hasStatusCode(error, 404, 409) && triesLeft > 0) return growClaims(wanted, context, triesLeft - 1);
+      isForbidden ||= lacksRight(error);
       refusals.push({
         name: refOf(claim).name,
         fact: `cannot grow to ${to}: ${describeRefusal(error, claim, context)}`,
@@ -57,7 +59,12 @@ export async function growClaims(wanted: WantedClaims, context: GrowthContext, t
     const names = some.map(({ name }) => name);
     return `the claim${names.length > 1 ? "s" : ""} ${listFirst(names, 3)} ${fact}`;
   });
-  return { growths, notes: [...notes, ...decision.notes], isPending: decision.isPending || refusals.length > 0 };
+  return {
+    growths,
+    isForbidden,
+    notes: [...notes, ...decision.notes],
+    isPending: decision.isPending || refusals.length > 0,
+  };
 }
 
 /** Lists the whole namespace only if a claim is missing, because one that was made by hand may lack the labels. */
@@ -83,10 +90,14 @@ async function readAndDecide(wanted: WantedClaims, { client, signal }: GrowthCon
 /** The server answers 403 for each of these causes, so only its message tells them apart. */
 function describeRefusal(error: ApiStatusError, claim: KubernetesObject, context: GrowthContext): string {
   const { claimRightsAdvice = "you need the right to patch persistentvolumeclaims" } = context;
-  if (/User ".*" cannot patch/.test(error.message)) return claimRightsAdvice;
+  if (lacksRight(error)) return claimRightsAdvice;
   if (!error.message.includes("must support resize")) return explain(error);
   const name = textAt(claim, "spec", "storageClassName");
   return name === ""
     ? "a volume without a StorageClass cannot expand. Set the size back"
     : `the StorageClass ${name} cannot expand volumes. Set its allowVolumeExpansion if its driver supports that, or set the size back`;
+}
+
+function lacksRight({ message }: ApiStatusError): boolean {
+  return /User ".*" cannot patch/.test(message);
 }

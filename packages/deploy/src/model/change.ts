@@ -8,7 +8,14 @@ import type { WantedClaims } from "./volume-growth.ts";
 /** What applying an object does beyond its own fields, and what it cannot do. */
 export interface Effects {
   /** Present if the live templates or the claims of a StatefulSet have other sizes than the input. */
-  readonly claims?: { readonly wanted: WantedClaims; readonly grows: boolean; readonly isPending: boolean } | undefined;
+  readonly claims?:
+    | {
+        readonly wanted: WantedClaims;
+        readonly grows: boolean;
+        readonly isPending: boolean;
+        readonly isForbidden?: true;
+      }
+    | undefined;
   /** Sentences about the volumes that do not get the wanted size. @default none */
   readonly sizeNotes?: readonly string[] | undefined;
   /** The fields that have left the input, and that stay for another manager. @default none */

@@ -50,6 +50,8 @@ export interface GrowthDecision {
   readonly notes: readonly string[];
   /** Whether a replica's claim can grow only later, because it is absent or not bound. */
   readonly isPending: boolean;
+  /** Whether the right to patch a claim is missing. @default false */
+  readonly isForbidden?: boolean | undefined;
 }
 
 /** The size that a claim or a template requests. `undefined` if it is no quantity, which is left to the server to refuse. */

@@ -24,6 +24,8 @@ export interface ChildRecord extends StatusNotes {
   readonly mayHoldData?: string | undefined;
   /** Present on a dropped Namespace that goes once nothing can be seen in it. */
   readonly awaitsEmpty?: boolean | undefined;
+  /** On a dropped StatefulSet: the names of the claims that will outlive it, without their ordinals. */
+  readonly claimStems?: readonly string[] | undefined;
   /** Checksums of the values that a workload's pods have started with; see `workloads/stale-pods.ts`. */
   readonly startedConfig?: JsonObject | undefined;
   /** Checksums of the values whose change restarts a workload; see `workloads/follow-config.ts`. */

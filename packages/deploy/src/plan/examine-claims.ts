@@ -20,7 +20,7 @@ export async function examineClaims(
   const start = formatObjectKey({ group: "", kind: "PersistentVolumeClaim", namespace: all.namespace, name: "" });
   const declared = [...context.desired].filter((key) => key.startsWith(start)).map((key) => key.slice(start.length));
   const wanted = { ...all, declared };
-  const { growths, notes, isPending } = await growClaims(wanted, { ...context, dryRun: true });
+  const { growths, notes, isPending, isForbidden } = await growClaims(wanted, { ...context, dryRun: true });
   const differences = growths.map(
     ({ claim, from, to }): Difference => ({
       change: "changed",
@@ -30,5 +30,11 @@ export async function examineClaims(
     }),
   );
   if (!isResized(wanted) && growths.length + notes.length === 0) return { differences };
-  return { differences, effects: { claims: { wanted, grows: growths.length > 0, isPending }, sizeNotes: notes } };
+  return {
+    differences,
+    effects: {
+      claims: { wanted, grows: growths.length > 0, isPending, ...(isForbidden && { isForbidden }) },
+      sizeNotes: notes,
+    },
+  };
 }

@@ -127,11 +127,19 @@ export function servedBy(crd: KubernetesObject): ServedInstances {
   };
 }
 
+function statusFieldsOf(crd: KubernetesObject): JsonObject {
+  const version = objectsAt(crd, "spec", "versions").find(({ storage }) => storage === true);
+  return objectAt(version, "schema", "openAPIV3Schema", "properties", "status", "properties");
+}
+
+/** The CRD of an earlier release has no place for findings. It stays in use while its definition is refused. */
+export function holdsFindings(crd: KubernetesObject): boolean {
+  return "findings" in objectAt(statusFieldsOf(crd), "reconciled", "properties");
+}
+
 /** The schema of the status fields that a kind's own code writes. */
 export function authorStatusSchema(crd: KubernetesObject): JsonObject {
-  const version = objectsAt(crd, "spec", "versions").find(({ storage }) => storage === true);
-  const all = objectAt(version, "schema", "openAPIV3Schema", "properties", "status", "properties");
-  const own = Object.entries(all).filter(
+  const own = Object.entries(statusFieldsOf(crd)).filter(
     ([name, schema]) =>
       !Object.hasOwn(controllerStatusFields, name) &&
       textAt(schema, "description") !== revisionChangeSchema.description,

@@ -1,6 +1,7 @@
 import type { JsonObject } from "@slipway/objects";
 
 const text = { type: "string" } as const;
+const open = { type: "object", "x-kubernetes-preserve-unknown-fields": true } as const;
 const integer = { type: "integer", format: "int64" } as const;
 
 export const conditionsSchema: JsonObject = {
@@ -29,12 +30,12 @@ export const controllerStatusFields: Readonly<Record<string, JsonObject>> = {
   children: {
     type: "array",
     description: "The objects that were made for this instance, in the order of applying.",
-    items: { type: "object", "x-kubernetes-preserve-unknown-fields": true },
+    items: open,
   },
   reconciled: {
     type: "object",
     description: "The generation and revision from which the children were last made.",
-    properties: { generation: integer, revision: text, otherInput: text, hooks: text, charts: text },
+    properties: { generation: integer, revision: text, otherInput: text, hooks: text, charts: text, findings: open },
   },
 };
 

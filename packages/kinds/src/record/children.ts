@@ -1,5 +1,5 @@
-import { type ChildRecord, type RecordEntry, refOfChild, type StatusNotes } from "@slipway/deploy/engine";
-import { formatApiVersion, formatObjectKey, type ObjectKey } from "@slipway/objects";
+import { type ChildRecord, type RecordEntry, refOfChild } from "@slipway/deploy/engine";
+import { formatApiVersion, formatObjectKey, type KubernetesObject, type ObjectKey, objectsAt } from "@slipway/objects";
 
 /** Why a child must not be deleted. */
 export interface HeldData {
@@ -27,21 +27,19 @@ export function toEntry(child: ChildRecord): RecordEntry {
     waits: _w,
     mayHoldData: _m,
     awaitsEmpty: _e,
+    claimStems: _c,
     ...entry
   } = child;
   return { uid: "", ...entry, ref: refOfChild(child) };
 }
 
-export function toChild(
-  { ref, dependsOn: _, ...entry }: RecordEntry,
-  more: Pick<
-    ChildRecord,
-    "order" | "isAwaited" | "prune" | "sparesData" | "holdsData" | "mayHoldData" | "awaitsEmpty"
-  > &
-    StatusNotes,
-): ChildRecord {
+export function toChild({ ref, dependsOn: _, ...entry }: RecordEntry, more: Partial<ChildRecord>): ChildRecord {
   const { group, version, kind, namespace, name } = ref;
   const all = { apiVersion: formatApiVersion(group, version), kind, namespace, name, ...entry, ...more };
   // Empty values are left out, as the server would do.
   return Object.fromEntries(Object.entries(all).filter(([, value]) => Boolean(value))) as ChildRecord;
+}
+
+export function recordedChildren(instance: KubernetesObject): readonly ChildRecord[] {
+  return objectsAt(instance, "status", "children") as readonly ChildRecord[]; // only this controller writes them
 }

@@ -7,7 +7,7 @@ type About<Reason, Fact extends string = never> = Found<Reason, Fact> & { readon
 
 export type Finding = Circumstances &
   (
-    | Found<"Paused" | "RevisionMissing" | "GrowthForbidden" | "ChartPostponed">
+    | Found<"Paused" | "RevisionMissing" | "GrowthForbidden" | "ChartPostponed" | "Unwatched">
     | Found<"WatchForbidden" | "RenderFailed" | "SecretLost" | "NotAllowed" | "NotOwned" | "ApplyFailed", "message">
     | Found<"Deleting" | "Waiting" | "KindNotServed" | "ValueNeeded" | "ChildFailed" | "ChildNotReady", "message">
     | Found<"HookRefused" | "HookRunning", "event" | "message">

@@ -31,18 +31,6 @@ export interface HookRecord {
   readonly deletion?: "children" | "foreground" | "done" | undefined;
 }
 
-/** Where a parent keeps its record. */
-export interface HookStore {
-  /** `undefined` before the first pass over a new parent. */
-  readonly record: HookRecord | undefined;
-  /** What a user has asked for the hook that holds up the parent. `save` clears it. */
-  readonly request: "retry" | "skip" | undefined;
-  /** Stores the record if it differs. Rejects with a conflict if the parent has changed since it was read. */
-  save(record: HookRecord): Promise<void>;
-  /** Rejects with a conflict if the record or the input may be outdated. */
-  confirm(): Promise<void>;
-}
-
 export interface HookFacts {
   /** `undefined` if the input is only a part of the children. */
   readonly input: string | undefined;

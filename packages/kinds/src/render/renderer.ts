@@ -78,6 +78,8 @@ export type RenderResult =
       readonly observes: boolean;
       /** Which children the render has observed, and whether it has read labels or annotations. @default unknown */
       readonly asked?: readonly Question[] | undefined;
+      /** @internal Whether the bundle is from c7191abe or an earlier release, which do not say what they have used. */
+      readonly isEarlyBundle?: boolean | undefined;
       /** `waiting for …`, if `need` lacks a value. `children` is then incomplete, and `status` empty. */
       readonly needs?: string | undefined;
       /** What the rules of `readyWhen` say. @default there are none */

@@ -10,8 +10,8 @@ import { controllerManager } from "../../definition/names.ts";
 import { type ReconcileOutcome, reconciling, stalled } from "../../definition/outcome.ts";
 import type { Revision } from "../../definition/revision.ts";
 import { stateOf } from "../../rollout-model/reported-state.ts";
-import { readinessRulesOf } from "../instances/apply/pass-options.ts";
 import { faultOf } from "../instances/apply/refusal.ts";
+import { readinessRulesOf } from "../instances/render/ready-when.ts";
 import { saveRevision } from "../rollouts/revisions.ts";
 import { changesSchema, findCycle, findIncompatibility, findTakenCrd } from "./compatibility.ts";
 

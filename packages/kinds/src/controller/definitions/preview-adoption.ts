@@ -32,7 +32,7 @@ import { parentOf } from "../../record/parent.ts";
 import type { Renderer } from "../../render/renderer.ts";
 import { assignmentOf, revisionFor } from "../../rollout-model/assignment.ts";
 import { isPaused, pausedAnnotation } from "../../rollout-model/instance.ts";
-import type { HookPreview } from "../instances/hooks/preview-hooks.ts";
+import type { HookPreview } from "../instances/hooks/plan-hooks.ts";
 import { type AdoptionPlan, planAdoption, valuesOf } from "../instances/ownership/adopt-children.ts";
 import { describeHolder } from "../instances/ownership/find-holder.ts";
 import { RunningKind } from "../instances/running-kind.ts";

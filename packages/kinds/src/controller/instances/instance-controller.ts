@@ -1,6 +1,7 @@
 import { isLostRace, WorkQueue } from "@slipway/controller";
-import { type Reader, readingOnce } from "@slipway/deploy/engine";
+import { type Reader, readingOnce, storedFindingsOf } from "@slipway/deploy/engine";
 import { conditionOf, formatJson, jsonEquals, type KubernetesObject, memberAt, textAt } from "@slipway/objects";
+import { holdsFindings } from "../../definition/instance-crd.ts";
 import { parseKey } from "../../definition/names.ts";
 import type { Reason } from "../../definition/outcome.ts";
 import { instanceIdOf } from "../../record/parent.ts";
@@ -20,6 +21,7 @@ import { sweep } from "./ownership/sweep.ts";
 import { reconcileInstance } from "./pass.ts";
 import { type KindOptions, type KindState, RunningKind } from "./running-kind.ts";
 import { type Report, reportInstance } from "./status/instance-status.ts";
+import { formatFindings } from "./status/store-findings.ts";
 import { deadlineOf, delayAfterFailure, delayWhileWaiting, waitedBy } from "./timing.ts";
 
 export interface InstanceControllerOptions extends KindOptions {
@@ -250,7 +252,10 @@ export class InstanceController implements AsyncDisposable {
   #schedule(pass: LoadedPass & InstancePass, report: Report, written: KubernetesObject): number | undefined {
     const { memory, startMs } = pass;
     const nowMs = this.#options.host.now().getTime();
-    const delayMs = delayAfter(report, pass);
+    // For a moment after an upgrade, the API server may still prune by the CRD's earlier schema.
+    const isPruned =
+      holdsFindings(this.kind.state.crd) && storedFindingsOf(written).length === 0 && formatFindings(report);
+    const delayMs = delayAfter(isPruned ? { ...report, polls: true } : report, pass);
     if (report.outcome.state !== "reconciling") memory.renderCache.clear();
     const isStored = report.applied && jsonEquals(report.record?.children, memberAt(written, "status", "children"));
     if (isStored) memory.applied = report.applied;

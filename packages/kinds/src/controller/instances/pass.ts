@@ -1,96 +1,138 @@
 /** The steps of one pass over an instance. */
 
 import type { KubernetesObject } from "@slipway/objects";
+import { formatObjectKey } from "@slipway/objects";
 import { SecretValues } from "@slipway/objects/secrets";
-import { kindsNamespace } from "../../definition/kind-definition.ts";
 import { formatKey } from "../../definition/names.ts";
-import { type ReconcileOutcome, reconciling, stalled } from "../../definition/outcome.ts";
+import type { ReconcileOutcome } from "../../definition/outcome.ts";
 import type { Revision } from "../../definition/revision.ts";
+import { isMarkedFor } from "../../record/adoption-marks.ts";
+import type { Finding } from "../../record/findings.ts";
 import { bytesRead, isCurrent } from "../../render/read-record.ts";
-import { isPaused, pausedAnnotation } from "../../rollout-model/instance.ts";
-import { applyRendered } from "./apply/apply-children.ts";
+import { isPaused } from "../../rollout-model/instance.ts";
+import { awaitChildren, findRefusal, findStandIns } from "./apply/await-children.ts";
+import { planPass } from "./apply/plan-pass.ts";
+import { recordChildren, recordOf } from "./apply/record-children.ts";
 import { faultOf, isRetriedSilently } from "./apply/refusal.ts";
-import { finalizeInstance } from "./deletion/delete-instance.ts";
+import { writeChildren } from "./apply/write-children.ts";
+import { beginChildPass, type ChildPass } from "./child-pass.ts";
+import { createContext, noteWritten, type PassContext } from "./context.ts";
+import { childrenFinalizer, finalizeInstance } from "./deletion/delete-instance.ts";
+import { prepareDeletion } from "./deletion/prepare-deletion.ts";
+import { beginHooks, runHooks } from "./hooks/run-hooks.ts";
 import type { InstancePass } from "./instance-pass.ts";
+import { InstanceWriter } from "./instance-writer.ts";
+import { adoptChildren } from "./ownership/adopt-children.ts";
+import { takeFromAbove } from "./ownership/hand-down.ts";
 import { holdChildren } from "./ownership/hold-children.ts";
 import { ownRestoredChildren, reclaimChildren } from "./ownership/restore-instance.ts";
 import { sweepEarlier } from "./ownership/sweep.ts";
 import { matchingStatus } from "./prune/applied-reads.ts";
+import { findLeftBehind, leavesNamespaceOpen } from "./prune/left-behind.ts";
+import { findLeftClaims } from "./prune/left-claims.ts";
 import { isComplete } from "./prune/pass-cause.ts";
-import { knownStateOf, type Rendered, type RenderRequest, renderInstance } from "./render/render-instance.ts";
+import { pruneChildren } from "./prune/prune-children.ts";
+import {
+  findUnrendered,
+  knownStateOf,
+  type Rendered,
+  type RenderRequest,
+  renderInstance,
+} from "./render/render-instance.ts";
 import type { RunningKind } from "./running-kind.ts";
-import { inheritSecret, isSecretOf } from "./secrets/generated-secret.ts";
+import { inheritSecret, isSecretOf, mayHoldData, noteSecret, saveSecret } from "./secrets/generated-secret.ts";
 import type { Report } from "./status/instance-status.ts";
-import { rankFindings } from "./status/rank-findings.ts";
+import { rankFindings, showsOwnStatus } from "./status/rank-findings.ts";
+import { findNested, lastingFindingsOf, maskFinding } from "./status/store-findings.ts";
+import { findingOf, informs } from "./status/wording.ts";
+import { deadlineOf, unwatched } from "./timing.ts";
+import { growVolumes } from "./workloads/grow-volumes.ts";
+import { awaitRunningJobs, tendWorkloads } from "./workloads/tend-workloads.ts";
+
+type Step = (pass: ChildPass) => Promise<readonly Finding[] | undefined> | readonly Finding[] | undefined;
+
+/** What follows the render and the plan. No step waits: a change of the instance or of a child causes another pass. */
+const steps: readonly Step[] = [
+  keepDeletionOrder,
+  beginHooks,
+  awaitRunningJobs,
+  writeChildren,
+  tendWorkloads,
+  awaitChildren,
+  recordChildren,
+  pruneChildren,
+  growVolumes,
+  runHooks,
+  findRefusal,
+  findUnrendered,
+  findStandIns,
+  findLeftBehind,
+  findLeftClaims,
+  findNested,
+];
+
+interface PassResult extends Pick<Report, "own" | "record" | "applied"> {
+  readonly findings: readonly Finding[];
+  /** What must be masked in the findings. @default nothing */
+  readonly secrets?: SecretValues;
+}
 
 /** Returns `undefined` if there is nothing to report, for example because the instance is gone. */
 export async function reconcileInstance(pass: InstancePass): Promise<Report | undefined> {
-  const { instance, memory, kind } = pass;
+  const { instance, waitedMs, kind } = pass;
   if (await sweepEarlier(pass)) return undefined;
-  if (instance.metadata.deletionTimestamp !== undefined) return finalize(pass);
-  const report = await advance(pass);
-  const retries = await ownRestoredChildren({ ...memory.marks, object: instance }, kind);
-  const unheld = await holdChildren(pass);
-  return report && (retries || unheld.length > 0) ? { ...report, polls: true } : report;
+  const result = await (instance.metadata.deletionTimestamp === undefined ? advanceAndOwn(pass) : finalize(pass));
+  if (result === undefined) return undefined;
+  const { findings, secrets = new SecretValues(), ...status } = result;
+  const masked = findings.map((each) => maskFinding(each, secrets));
+  const { outcome, ...ranking } = rankFindings(masked, waitedMs >= deadlineOf(kind.state.definition));
+  const message = outcome.state === "ready" ? outcome.message : secrets.mask(outcome.message);
+  return { ...status, ...ranking, outcome: { ...outcome, message } };
 }
 
-async function advance(pass: InstancePass): Promise<Report | undefined> {
-  const { instance, revision, kind } = pass;
-  if (isPaused(instance)) return paused;
-  if (kind.failure !== undefined) return reportWatchFailure(kind);
-  if (revision === undefined) return withoutRevision;
-  return backOff(pass) ?? renderAndApply(pass, revision);
+/** The children get their owners even while the instance is paused or stalled. */
+async function advanceAndOwn(pass: InstancePass): Promise<PassResult | undefined> {
+  const { instance, memory, kind } = pass;
+  const result = await advance(pass);
+  const unowned = (await ownRestoredChildren({ ...memory.marks, object: instance }, kind)) ? [unwatched] : [];
+  const unheld = await holdChildren(pass);
+  const lasting = result?.record ? [] : lastingFindingsOf(instance);
+  return result && { ...result, findings: [...result.findings, ...unowned, ...unheld, ...lasting] };
+}
+
+async function advance(pass: InstancePass): Promise<PassResult | undefined> {
+  const { instance, revision, memory, kind } = pass;
+  if (isPaused(instance)) return { findings: [{ reason: "Paused" }] };
+  if (kind.isForbidden) return { findings: [{ reason: "WatchForbidden", message: kind.failure ?? "" }] };
+  if (kind.failure !== undefined) return undefined; // all instances are queued when the connection is back
+  if (revision === undefined) return { findings: [{ reason: "RevisionMissing" }] };
+  const contested = memory.contest.verdict(kind.options.host.now().getTime());
+  return contested ? { findings: [contested] } : renderAndApply(pass, revision);
 }
 
 /**
  * Deletes an instance's children in order. Waits until the cache has synced, because an unsynced cache would report them as
  * deleted. Kubernetes collects the children that the kind has no right to see.
  */
-async function finalize(pass: InstancePass): Promise<Report | undefined> {
+async function finalize(pass: InstancePass): Promise<PassResult | undefined> {
   const { objects, kind } = pass;
   if (!kind.children.hasAllVisible) return undefined;
   const secrets = new SecretValues();
   secrets.addObjects(objects.values());
   try {
     const findings = await finalizeInstance(pass, secrets);
-    return findings && masked(rankFindings(findings), secrets);
+    return findings && { findings, secrets };
   } catch (error) {
-    return masked(
-      { outcome: reconciling("Deleting", reportError(error, kind).outcome.message), polls: true, recheckMs: 10_000 },
-      secrets,
-    );
+    const message = messageOf(error, kind);
+    return { findings: [{ reason: "Deleting", message, recheckMs: 10_000 }], secrets };
   }
-}
-
-const paused: Report = {
-  outcome: { state: "paused", reason: "Paused", message: `Remove the annotation ${pausedAnnotation} to resume.` },
-  polls: false,
-};
-
-const withoutRevision: Report = {
-  outcome: reconciling(
-    "Waiting",
-    `its revision is not stored, so its children stay as they are. Restore the kind's ControllerRevisions in ${kindsNamespace}.`,
-  ),
-  polls: false,
-};
-
-/** Reports a missing right to watch. A lost connection is not reported, because all instances are queued when it is back. */
-function reportWatchFailure(kind: RunningKind): Report | undefined {
-  return kind.isForbidden ? { outcome: stalled("NotAllowed", `the kind ${kind.failure}`), polls: false } : undefined;
-}
-
-/** The report while another controller fights over a field of a child. */
-function backOff({ memory, kind }: InstancePass): Report | undefined {
-  const outcome = memory.contest.verdict(kind.options.host.now().getTime());
-  return outcome && { outcome, polls: true };
 }
 
 /** A cached render holds the Secrets that it has read, so one that has read more than this is not cached. */
 const maxCachedBytes = 32 * 2 ** 10;
 
 /** @param reclaims whether to look for objects that a restore has brought back. If there are any, it begins again. */
-async function renderAndApply(pass: InstancePass, revision: Revision, reclaims = true): Promise<Report> {
+async function renderAndApply(pass: InstancePass, revision: Revision, reclaims = true): Promise<PassResult> {
   const { instance, memory, inputs, kind } = pass;
   const parent = { ...memory.marks, object: instance };
   const cached = [...pass.objects.values()];
@@ -105,7 +147,7 @@ async function renderAndApply(pass: InstancePass, revision: Revision, reclaims =
     applied: matchingStatus(memory.applied, instance),
     onRead: (ref, selector) => kind.lookups.add(formatKey(instance.metadata), ref, selector),
   };
-  const beginAgain = (written: readonly KubernetesObject[]): Promise<Report> => {
+  const beginAgain = (written: readonly KubernetesObject[]): Promise<PassResult> => {
     for (const object of written) pass.objects.set(object.metadata.uid, object);
     return renderAndApply(pass, revision, reclaims && written.some((object) => isSecretOf(parent, object)));
   };
@@ -113,23 +155,22 @@ async function renderAndApply(pass: InstancePass, revision: Revision, reclaims =
     const inherited = generated.length === 0 ? await inheritSecret(parent, kind) : undefined;
     if (inherited !== undefined) return await beginAgain([inherited]);
     const rendered = kept?.rendered ?? (await render(request, pass));
-    if ("state" in rendered) return masked({ outcome: rendered, polls: true }, secrets);
+    if ("state" in rendered) return { findings: [findingOf(rendered)], secrets };
     const reclaimed = reclaims ? await reclaimChildren(parent, rendered.children, kind) : [];
     if (reclaimed.length > 0) return await beginAgain(reclaimed);
     if (Object.keys(rendered.generated).length === 0 && bytesRead(rendered.reads) <= maxCachedBytes) {
       memory.renderCache.save(inputs, generated, rendered.reads, { rendered, secrets });
     }
-    return masked(await apply(pass, request, rendered), secrets);
+    return { ...(await apply(pass, request, rendered)), secrets };
   } catch (error) {
-    return masked(reportError(error, kind), secrets);
+    return { findings: [{ reason: "ApplyFailed", message: messageOf(error, kind), fault: faultOf(error) }], secrets };
   }
 }
 
-/** Turns an error into the instance's status. Write conflicts are rethrown, so that the queue retries them. */
-function reportError(error: unknown, { options }: RunningKind): Report {
+/** Write conflicts are rethrown, so that the queue retries them. */
+function messageOf(error: unknown, { options }: RunningKind): string {
   if (isRetriedSilently(error) || options.signal.aborted) throw error;
-  const message = error instanceof Error ? error.message : String(error);
-  return { outcome: stalled("ApplyFailed", message), fault: faultOf(error), polls: true };
+  return error instanceof Error ? error.message : String(error);
 }
 
 /** Renders anew, and watches what this render fetches in place of what the previous one has. */
@@ -142,32 +183,81 @@ function render(
   return renderInstance(request, kind);
 }
 
-async function apply(pass: InstancePass, request: RenderRequest, rendered: Rendered): Promise<Report> {
+async function apply(pass: InstancePass, request: RenderRequest, rendered: Rendered): Promise<PassResult> {
   const { kind, memory, objects, waitedMs, wasFree } = pass;
-  const deleted = [...memory.deletedJobs];
   const { reads, changed, unlisted } = rendered;
-  const written = new Map(objects);
-  const onWritten = (object: KubernetesObject): void => {
-    kind.children.wrote(object);
-    written.set(object.metadata.uid, object);
-  };
+  const deleted = [...memory.deletedJobs];
   // A partial render leaves children of two renders, which no record describes.
   memory.applied = isComplete(rendered) ? request.applied && { ...request.applied, changed } : undefined;
-  const context = { reader: pass.reader(), concurrency: pass.concurrency(), deleted, waitedMs, wasFree, onWritten };
-  const report = await applyRendered(request, rendered, kind, context);
-  if (report.record !== undefined) memory.deletedJobs.splice(0, deleted.length);
+  const occasion = { reader: pass.reader(), concurrency: pass.concurrency(), deleted, waitedMs, wasFree };
+  const context = createContext(request, rendered, kind, occasion);
+  const writer = new InstanceWriter(await saveGenerated(context), kind);
+  await prepareDeletion(writer, request, rendered, kind);
+  const { findings, done } = await claimNames(await runSteps(context, writer), context, writer);
+  if (leavesNamespaceOpen(kind.children.of(request.parent))) await writer.setFinalizers({ [childrenFinalizer]: true });
+
   // The pass's own writes need another pass only if they change something that the render has read.
+  const written = new Map([...objects, ...context.written.map((each) => [each.metadata.uid, each] as const)]);
   if (isCurrent(reads, knownStateOf({ ...request, cached: [...written.values()] }))) {
     for (const [uid, object] of written) objects.set(uid, object);
   }
-  memory.contest.note(report.drift ?? [], kind.options.host.now().getTime());
-  const applied = isComplete(rendered)
-    ? report.record && { reconciled: report.record.reconciled, reads, unlisted }
-    : undefined;
-  return { ...report, applied, ...backOff(pass) };
+  if (done === undefined) return { findings };
+  memory.deletedJobs.splice(0, deleted.length);
+  const nowMs = context.host.now().getTime();
+  const reverted = done.plan.drift.filter(({ ref }) => done.readiness.has(formatObjectKey(ref)));
+  memory.contest.note(reverted, nowMs);
+  const record = recordOf(done);
+  return {
+    findings: findings.concat(memory.contest.verdict(nowMs) ?? []),
+    own: showsOwnStatus(findings) ? rendered.status : undefined,
+    record,
+    applied: isComplete(rendered) ? { reconciled: record.reconciled, reads, unlisted } : undefined,
+  };
 }
 
-function masked(report: Report, secrets: SecretValues): Report {
-  if (report.outcome.state === "ready") return report; // it names only children, which the status lists anyway
-  return { ...report, outcome: { ...report.outcome, message: secrets.mask(report.outcome.message) } };
+/** Saves the values of `secret()` before any child uses them. Returns the instance. */
+async function saveGenerated(context: PassContext): Promise<KubernetesObject> {
+  const { parent, rendered, kind, client, signal } = context;
+  const outlives = mayHoldData(kind.state.definition.spec.creates, kind.state.kinds);
+  const secret = await saveSecret(parent, rendered.secret, rendered.generated, client, { outlives, signal });
+  if (secret === undefined) return parent.object;
+  if (secret !== rendered.secret) noteWritten(secret, context);
+  const instance = await noteSecret(parent, kind.options.client, { signal });
+  if (instance !== parent.object) kind.instances.wrote(instance);
+  return instance;
+}
+
+interface StepResults {
+  readonly findings: readonly Finding[];
+  /** Absent if the whole render was refused, so that the previous record still holds. */
+  readonly done?: ChildPass | undefined;
+}
+
+export async function runSteps(context: PassContext, writer: InstanceWriter): Promise<StepResults> {
+  const plan = await planPass(context);
+  if (plan.refusal !== undefined && plan.problems === undefined) return { findings: [plan.refusal] };
+  const done = beginChildPass(plan, writer, context);
+  const findings: Finding[] = [];
+  for (const step of steps) findings.push(...((await step(done)) ?? []));
+  return { findings, done };
+}
+
+/** Children that wait for each other have to be deleted in order. */
+async function keepDeletionOrder({ plan, targets, writer }: ChildPass): Promise<undefined> {
+  if (targets.some(({ key }) => plan.order.awaits(key).length > 0))
+    await writer.setFinalizers({ [childrenFinalizer]: true });
+}
+
+/** Takes over the objects that have the names of children: from an instance above, or with the consent that they carry. */
+async function claimNames(first: StepResults, context: PassContext, writer: InstanceWriter): Promise<StepResults> {
+  const { parent, kind, reader } = context;
+  const foreign = first.done?.refusal?.foreign;
+  const handover = foreign && (await takeFromAbove(foreign, parent, kind));
+  const { findings, done } = handover === "taken" ? await runSteps(context, writer) : first;
+  if (done?.refusal?.foreign?.every((live) => isMarkedFor(live, parent))) {
+    const adoption = await adoptChildren({ ...context, parent: { ...parent, object: writer.instance } }, kind, reader);
+    return { done, findings: [...adoption, ...findings.filter(informs)] };
+  }
+  const isHeld = ({ reason }: Finding): boolean => reason === "NotOwned" && handover === "held";
+  return { done, findings: findings.map((each) => (isHeld(each) ? { ...each, fault: "handover" } : each)) };
 }

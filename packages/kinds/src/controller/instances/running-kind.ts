@@ -75,6 +75,8 @@ export class RunningKind implements AsyncDisposable {
   readonly specs: RevisionSpecs;
   readonly readBudget: ReadBudget;
   readonly recentLists: RecentLists;
+  /** The uids of the Secrets that pods read. They salt the recorded checksums, so they must not be stored. */
+  readonly secretUids: Map<string, readonly string[]> = new Map();
   /** Caches the instances and records their Events, with the controller's own rights. */
   readonly cluster: CachedClient;
   readonly #childCluster: CachedClient;

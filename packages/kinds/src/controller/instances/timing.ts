@@ -1,14 +1,16 @@
 /** When an instance that waits is diagnosed, stalls, and is looked at again. */
 import { conditionOf, type KubernetesObject, textAt } from "@slipway/objects";
 import { type KindDefinition, progressDeadlineSecondsOf } from "../../definition/kind-definition.ts";
+import type { Finding } from "../../record/findings.ts";
 
-/** How long an instance may wait for its children, in milliseconds. */
-export const waiting = {
-  /** After this, pods and events are read to say why. Most children are ready sooner. */
-  diagnosis: 3_000,
-  /** After this, the message says that the children may be waiting for a hook that waits for them. */
-  deadlock: 15_000,
-} as const;
+/** After this wait, pods and events are read to say why. Most children are ready sooner. */
+export const diagnosisMs = 3_000;
+
+/** After this wait, the message says that the children may be waiting for a hook that waits for them. */
+export const deadlockMs = 15_000;
+
+/** For a step that waits for something that no watch reports. */
+export const unwatched: Finding = { reason: "Unwatched", recheckMs: 60_000 };
 
 /** How long an instance may wait before it is stalled, in milliseconds. */
 export function deadlineOf({ spec }: KindDefinition): number {
@@ -33,5 +35,5 @@ export function delayAfterFailure(earlierFailures: number): number {
 /** An instance that waits is looked at to find the cause, and when the wait turns into a stall. */
 export function delayWhileWaiting(waitedMs: number, deadlineMs: number): number {
   const untilStallMs = waitedMs < deadlineMs ? deadlineMs - waitedMs : retryMs.last;
-  return Math.min(Math.max(waitedMs / 2, waiting.diagnosis), retryMs.last, untilStallMs);
+  return Math.min(Math.max(waitedMs / 2, diagnosisMs), retryMs.last, untilStallMs);
 }

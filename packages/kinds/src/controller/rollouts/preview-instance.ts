@@ -5,26 +5,29 @@ import {
   conditionOf,
   type Difference,
   formatObjectKey,
-  formatReference,
   type KubernetesObject,
   MASK,
   type ObjectRef,
 } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { SecretValues } from "@slipway/objects/secrets";
-import { formatKey, listSome } from "../../definition/names.ts";
+import { formatKey } from "../../definition/names.ts";
 import type { Revision } from "../../definition/revision.ts";
 import { isMarkedFor } from "../../record/adoption-marks.ts";
+import { recordedChildren } from "../../record/children.ts";
+import type { Finding } from "../../record/findings.ts";
 import { parentOf } from "../../record/parent.ts";
-import type { ReconcileOptions } from "../instances/apply/options.ts";
-import { passOptions, recordedChildren } from "../instances/apply/pass-options.ts";
-import { type PassPlan, planPass } from "../instances/apply/plan-pass.ts";
+import { factsOf, type PassPlan, planPass } from "../instances/apply/plan-pass.ts";
 import { type Fault, faultOf } from "../instances/apply/refusal.ts";
+import { createContext, type PassContext } from "../instances/context.ts";
 import { findInvalidHooks } from "../instances/hooks/invalid-hooks.ts";
-import { type HookPreview, previewHooks } from "../instances/hooks/preview-hooks.ts";
-import { forecastDropped } from "../instances/prune/prune-children.ts";
+import { type HookPreview, previewHooks } from "../instances/hooks/plan-hooks.ts";
+import { leftClaimsAmong } from "../instances/prune/left-claims.ts";
+import { examineDropped } from "../instances/prune/prune-children.ts";
 import { type RenderRequest, renderInstance } from "../instances/render/render-instance.ts";
 import type { RunningKind } from "../instances/running-kind.ts";
+import { rankFindings } from "../instances/status/rank-findings.ts";
+import { sentencesOf } from "../instances/status/wording.ts";
 import { findCutOffServices } from "../instances/workloads/cut-off-services.ts";
 import type { AddRunningSecrets } from "./running-secrets.ts";
 
@@ -104,47 +107,35 @@ async function preview(
   const key = formatKey(instance.metadata);
   const rendered = await renderInstance(request, kind);
   if ("state" in rendered) return rendered.state === "stalled" ? rendered : { instance: key, changes: [] };
-  const options = passOptions(request, rendered, kind, reader);
-  const plan = await planPass(rendered.children, kind.options.childClient, {
-    ...options,
-    checksCreations: true,
-    mayAdopt: (live) => isMarkedFor(live, request.parent),
-  });
+  const mayAdopt = (live: KubernetesObject): boolean => isMarkedFor(live, request.parent);
+  const context = createContext(request, rendered, kind, { reader });
+  const plan = await planPass({ ...context, checksCreations: true, mayAdopt });
   const knowsSecrets = plan.changes.every(({ action }) => action === "unchanged") || (await addRunningSecrets(request));
-  const refusal = plan.refusal ?? (await findInvalidHooks(plan, kind.options.childClient, options));
+  const refusal = plan.refusal ?? (await findInvalidHooks(plan, context));
   if (refusal !== undefined) return refusal;
-  const hooks = previewHooks(rendered, plan, options);
-  const { deletions, losses } = await previewDropped(plan, options);
-  if (losses.length > 0) {
-    const remedy =
-      'Keep rendering it under that name, or first annotate it with slipway/prune: "true" if that data may be lost.';
-    const message = `the new code would delete ${listSome(losses, " and ", 3)}. ${remedy}`;
-    return { instance: key, failure: { reason: "NotAllowed", message, isNew: true }, changes: [] };
-  }
-  const cutOff = options.isPartial ? [] : await findCutOffServices(plan, options);
-  const certain = cutOff.filter(({ isCertain }) => isCertain).map(({ message }) => secrets.mask(message));
-  if (certain.length > 0) {
-    const message = `the new code would cut off ${listSome(certain, "; ", 3)}. Make the Service and its pods agree.`;
-    return { instance: key, failure: { reason: "NotAllowed", message, isNew: true }, changes: [] };
-  }
+  const hooks = previewHooks(plan, context);
+  const { deletions, losses } = await previewDropped(plan, context);
+  const cutOff = context.isPartial || losses.length > 0 ? [] : await findCutOffServices(plan, context);
+  const certain = cutOff.filter(({ isCertain }) => isCertain);
+  const harms = certain.map(({ message }): Finding => ({ reason: "WouldCutOff", message: secrets.mask(message) }));
+  const { state, reason, message } = rankFindings([...losses, ...harms]).outcome;
+  if (state === "stalled") return { instance: key, failure: { reason, message, isNew: true }, changes: [] };
+  const left = context.isPartial ? [] : leftBehind(instance, plan);
+  const leftObjects = left.flatMap(({ ref }) => plan.live.get(formatObjectKey(ref)) ?? []);
   const byKey = new Map(plan.changes.map((change) => [change.target.key, change]));
   const stale = noteStalePods(
     plan.changes.map(({ target }) => target),
     byKey,
   );
   const warnings = [
+    ...sentencesOf(leftClaimsAmong(leftObjects, plan)),
     ...cutOff.map(({ message }) => message),
     ...[...stale, ...noteEffects(plan.changes)].map(({ object, text }) => `${object}: ${text}`),
   ];
   const changes = plan.changes.flatMap((change) => describe(change, secrets, knowsSecrets));
   return {
     instance: key,
-    changes: [
-      ...newValues(instance, rendered.generated),
-      ...changes,
-      ...deletions,
-      ...(options.isPartial ? [] : leftBehind(instance, plan)),
-    ],
+    changes: [...newValues(instance, rendered.generated), ...changes, ...deletions, ...left],
     ...(hooks.length > 0 && { hooks }),
     ...(warnings.length > 0 && { warnings: warnings.map((each) => secrets.mask(each)) }),
     ...(rendered.needs !== undefined && { waits: secrets.mask(rendered.needs) }),
@@ -154,17 +145,15 @@ async function preview(
 /** Sorts the dropped children into what is deleted, what stays, and the data that this revision is the first to drop. */
 async function previewDropped(
   { dropped }: PassPlan,
-  options: ReconcileOptions,
-): Promise<{ readonly deletions: readonly ChildChange[]; readonly losses: readonly string[] }> {
-  const records = new Map(options.recorded.map((each) => [formatObjectKey(refOfChild(each)), each]));
-  const [deletions, losses]: [ChildChange[], string[]] = [[], []];
+  context: PassContext,
+): Promise<{ readonly deletions: readonly ChildChange[]; readonly losses: readonly Finding[] }> {
+  const [deletions, losses]: [ChildChange[], Finding[]] = [[], []];
   for (const child of dropped.filter(({ prune }) => prune !== "AfterNextChange")) {
-    const { ref } = child;
-    const recorded = records.get(formatObjectKey(ref));
-    const { goes, data } = await forecastDropped(child, recorded, options);
-    if (data?.isCertain && recorded?.prune === undefined) {
-      losses.push(`${formatReference({ ...ref, namespace: "" })}, which holds data (${data.fact})`);
-    }
+    const { ref, live } = child;
+    const facts = factsOf(live, context);
+    const { goes, data } = await examineDropped({ ...facts, others: "ready" }, context);
+    if (data?.isCertain && facts.recorded?.prune === undefined)
+      losses.push({ reason: "WouldDeleteData", child: ref, data: data.fact });
     deletions.push({ action: goes ? "delete" : "keep", ref, differences: [], restarts: false });
   }
   return { deletions, losses };

@@ -100,6 +100,7 @@ function resultOf(
     generated,
     observes: effects.observed.size > 0,
     asked: [...metadata.map((sort) => ({ sort })), ...effects.observed.values()],
+    ...(used === undefined && { isEarlyBundle: true }),
     ...(needs !== undefined && { needs: mask(`waiting for ${needs}`) }),
     ...(verdicts.length > 0 && {
       verdicts: verdicts.map(({ key: [...key], version, waits }) => ({ key, version, waits: waits && mask(waits) })),

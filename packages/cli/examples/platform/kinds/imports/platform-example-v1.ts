@@ -35,6 +35,7 @@ export class Cache extends ApiObject {
       readonly otherInput?: string;
       readonly hooks?: string;
       readonly charts?: string;
+      readonly findings?: { readonly [key: string]: unknown };
     };
   } };
 
@@ -91,6 +92,7 @@ export class Database extends ApiObject {
       readonly otherInput?: string;
       readonly hooks?: string;
       readonly charts?: string;
+      readonly findings?: { readonly [key: string]: unknown };
     };
   } };
 
@@ -175,6 +177,7 @@ export class WebApp extends ApiObject {
       readonly otherInput?: string;
       readonly hooks?: string;
       readonly charts?: string;
+      readonly findings?: { readonly [key: string]: unknown };
     };
   } };
 
@@ -304,6 +307,7 @@ export class Site extends ApiObject {
       readonly otherInput?: string;
       readonly hooks?: string;
       readonly charts?: string;
+      readonly findings?: { readonly [key: string]: unknown };
     };
   } };
 

@@ -3,7 +3,14 @@
  * before it could record that. A digest of the values does.
  */
 
-import { appliedBy, type FieldTree, type RecordEntry, type SharedField, sha256 } from "@slipway/deploy/engine";
+import {
+  appliedBy,
+  type ChildRecord,
+  type FieldTree,
+  type RecordEntry,
+  type SharedField,
+  sha256,
+} from "@slipway/deploy/engine";
 import {
   byCodeUnit,
   formatJson,
@@ -13,7 +20,7 @@ import {
   memberAt,
 } from "@slipway/objects";
 
-export interface ChildEntry extends RecordEntry {
+export interface ChildEntry extends RecordEntry, Pick<ChildRecord, "startedConfig" | "followedConfig"> {
   /** From {@link digestOfValues}. */
   readonly values?: string | undefined;
   /** The fields that are no longer rendered, and that stay for another manager. */

@@ -1,7 +1,6 @@
-import { type Change, type Readiness, readinessOf, type Target } from "@slipway/deploy";
+import { type Change, type Readiness, type ReadinessRules, readinessOf, type Target } from "@slipway/deploy";
 import {
   type ChildRecord,
-  deployHost,
   diagnose,
   exitsOf,
   hasLostReport,
@@ -29,13 +28,8 @@ import {
   type ObjectKey,
   textAt,
 } from "@slipway/objects";
-import { indexChildren } from "../../../record/children.ts";
-import type { ReconcileOptions } from "./options.ts";
-
-export interface JudgingOptions extends ReconcileOptions {
-  /** Whether to read pods and events to say why a child is not ready. @default false */
-  readonly diagnoses?: boolean | undefined;
-}
+import type { PassContext } from "../context.ts";
+import { diagnosisMs } from "../timing.ts";
 
 /** The child that keeps a set from being ready. A failed one will not recover by itself. */
 export interface Wait {
@@ -69,14 +63,14 @@ interface Hold {
 
 /** The readiness of the children that one pass has found in their wanted state. */
 export class ChildReadiness {
-  readonly #options: JudgingOptions;
+  readonly #context: PassContext;
   readonly #judged = new Map<ObjectKey, Judged>();
-  readonly #recorded: ReadonlyMap<ObjectKey, ChildRecord>;
+  readonly #rules: ReadinessRules | undefined;
   readonly #holds = new Map<ObjectKey, Hold>();
 
-  constructor(options: JudgingOptions) {
-    this.#options = options;
-    this.#recorded = indexChildren(options.recorded);
+  constructor(context: PassContext, rules: ReadinessRules | undefined) {
+    this.#context = context;
+    this.#rules = rules;
   }
 
   /** Whether the child is in its wanted state. The others have to wait for another child, or were rejected. */
@@ -105,7 +99,7 @@ export class ChildReadiness {
 
   /** Reads the pods of the workloads that are back after a crash. Call it before `judge`. Healthy children cost no request. */
   async findCrashLoops(children: ReadonlyMap<ObjectKey, KubernetesObject>): Promise<void> {
-    for (const [key, { mayCrash }] of this.#recorded) {
+    for (const [key, { mayCrash }] of this.#context.recorded) {
       const live = mayCrash ? children.get(key) : undefined;
       if (live === undefined || readinessOf(live).state !== "ready") continue;
       try {
@@ -119,7 +113,7 @@ export class ChildReadiness {
   }
 
   async #untilSteadyMs(workload: KubernetesObject): Promise<number> {
-    const { reader, host = deployHost, signal } = this.#options;
+    const { reader, host, signal } = this.#context;
     const exits = (await podsOf(workload, reader, { signal })).flatMap(exitsOf);
     return Math.max(0, ...exits.map((exit) => untilSteadyMs(exit, host.now())));
   }
@@ -137,15 +131,15 @@ export class ChildReadiness {
   /** @param entry what the pass records about the child */
   judge(change: Change, live: KubernetesObject, entry: RecordEntry): void {
     const { key, ref } = change.target;
-    const { parent, readinessRules, host = deployHost } = this.#options;
+    const { parent, host } = this.#context;
     const now = host.now();
-    const ownRule = this.#options.ruleOf?.(live);
-    const rule = ownRule ?? readinessRules?.get(formatGroupKind(ref));
+    const ownRule = this.#context.rendered.ruleOf?.(live);
+    const rule = ownRule ?? this.#rules?.get(formatGroupKind(ref));
     const ageMs = now.getTime() - Date.parse(live.metadata.creationTimestamp ?? "");
     const reportsConditions = isCustom(live) && Math.abs(ageMs) < firstConditionMs; // the server's clock may be ahead
     const present = readinessOf(live, { rule, reportsConditions });
     const isBuiltIn = present.state === readinessOf(live).state;
-    const before = this.#recorded.get(key);
+    const before = this.#context.recorded.get(key);
     const mustRun = rule === undefined && isWorkload(ref) && !isJob(ref);
     const hold = mustRun && present.state === "ready" ? this.#holds.get(key) : undefined;
     const wasUp = change.action === "unchanged" && conditionOf(parent.object, "Ready")?.status === "True";
@@ -171,7 +165,8 @@ export class ChildReadiness {
 
   /** @param leaving children whose predecessors are still being deleted */
   async findWait(targets: readonly Target[], [leaving]: readonly Target[]): Promise<Wait | undefined> {
-    const { reader, diagnoses = false, host = deployHost, signal } = this.#options;
+    const { reader, waitedMs = 0, host, signal } = this.#context;
+    const diagnoses = waitedMs >= diagnosisMs;
     const unready = targets.filter(({ key }) => this.has(key) && !this.isReady(key));
     const failed = unready.filter(({ key }) => this.#judged.get(key)?.readiness.state === "failed");
     if (diagnoses) await this.#noteCrashes(unready);

@@ -4,7 +4,6 @@ import type { Change, Conflict, Target } from "@slipway/deploy";
 import {
   defaultPolicy,
   deferClaimGrowth,
-  deployHost,
   describeOwnData,
   describeProblem,
   type ExamineContext,
@@ -28,12 +27,12 @@ import {
 } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { formerEntriesOf, withKeepMarkOf } from "../../../record/adoption-marks.ts";
-import { indexChildren } from "../../../record/children.ts";
 import { withLiveTemplateGuards } from "../../../record/keep-marks.ts";
 import { hasLabelsOf, isControlledByOther, isManagedBy } from "../../../record/owners.ts";
+import type { PassContext } from "../context.ts";
 import { isTenantsChange } from "../prune/dropped-child.ts";
+import { findHeldData } from "../prune/held-data.ts";
 import { canCreateOnly } from "./create-only.ts";
-import type { ReconcileOptions } from "./options.ts";
 import { type ChildProblem, faultOf, isRetriedSilently, problemOf } from "./refusal.ts";
 
 /** A field that somebody else has changed, and that the pass sets back. */
@@ -63,21 +62,16 @@ export const claimRightsAdvice =
 class Interruption extends Error {}
 
 /** @throws if a request has lost a race */
-export async function examineChild(
-  target: Target,
-  state: PassState,
-  client: KubeClient,
-  options: ReconcileOptions,
-): Promise<ExaminedChild> {
+export async function examineChild(target: Target, state: PassState, context: PassContext): Promise<ExaminedChild> {
   const { key, ref } = target;
-  const { parent, signal } = options;
+  const { parent, client, signal } = context;
   try {
-    const isUnread = !state.live.has(key) && canCreateOnly(ref) && (await options.wasFree?.(ref));
-    if (isUnread) return { ...(await examineOwn(target, state, client, options)), isUnread };
+    const isUnread = !state.live.has(key) && canCreateOnly(ref) && (await context.wasFree?.(ref));
+    if (isUnread) return { ...(await examineOwn(target, state, context)), isUnread };
     const live = state.live.get(key) ?? (await client.get(ref, { signal }));
     if (
       live !== undefined &&
-      options.mayAdopt?.(live) !== true &&
+      context.mayAdopt?.(live) !== true &&
       !isManagedBy(parent, live) &&
       (!hasLabelsOf(parent, live) || isControlledByOther(live, parent))
     ) {
@@ -87,7 +81,7 @@ export async function examineChild(
       return refused({ target, message, foreign: live });
     }
     if (live !== undefined) state.live.set(key, live);
-    return await examineOwn(target, state, client, options);
+    return await examineOwn(target, state, context);
   } catch (thrown) {
     const error = thrown instanceof Interruption ? thrown.cause : thrown;
     // The client refuses by itself what fits into no request, such as a name with a slash.
@@ -105,17 +99,16 @@ function refused(problem: ChildProblem): ExaminedChild {
 async function examineOwn(
   target: Target,
   { live, entries, ...state }: PassState,
-  client: KubeClient,
-  options: ReconcileOptions,
+  context: PassContext,
 ): Promise<ExaminedChild> {
-  const { parent, kinds, host = deployHost, signal, checksCreations = false } = options;
+  const { parent, kind, host, signal, checksCreations = false } = context;
   const drift = new Map<string, Drift>();
   let lastError: unknown;
-  const planning = planningClient(target.key, live, client, options, (error) => {
+  const planning = planningClient(target.key, live, context, (error) => {
     lastError = error;
   });
   const present = live.get(target.key);
-  const isAdopted = present !== undefined && options.mayAdopt?.(present) === true;
+  const isAdopted = present !== undefined && context.mayAdopt?.(present) === true;
   const resized = keepClaimSize(target.body, present) ?? deferClaimGrowth(target.body, present);
   const { body, note } = resized ?? { body: withLiveTemplateGuards(target.body, present) };
   const wanted = { ...target, body: isAdopted ? withKeepMarkOf(present, body) : body };
@@ -124,7 +117,7 @@ async function examineOwn(
     client: planning,
     host,
     signal,
-    kinds,
+    kinds: kind.state.kinds,
     manager: parent.fieldManager,
     checksCreations,
     ignoresLiveMarks: true,
@@ -139,7 +132,7 @@ async function examineOwn(
     },
     defined: [],
   });
-  const fact = await findObstacle(change, isAdopted, options);
+  const fact = await findObstacle(change, isAdopted, context);
   if (fact !== undefined) {
     const error = change.action === "blocked" && !hasStatusCode(lastError, 409) ? lastError : undefined;
     return refused({ target, message: describeProblem(target, target.ref, fact), error });
@@ -152,21 +145,17 @@ async function examineOwn(
   };
 }
 
-async function findObstacle(
-  change: Change,
-  isAdopted: boolean,
-  { cause, recorded, findData }: ReconcileOptions,
-): Promise<string | undefined> {
+async function findObstacle(change: Change, isAdopted: boolean, context: PassContext): Promise<string | undefined> {
   if (change.action === "blocked") return change.reason;
   if (change.action !== "recreate") return undefined;
   if (!change.consented) {
-    const data = describeOwnData(change.live) ?? (await findData?.(change.live))?.fact;
+    const data = describeOwnData(change.live) ?? (await findHeldData(change.live, context))?.fact;
     if (data !== undefined) return `${change.fields.join("; ")}. ${keepDataAdvice(data)}`;
     const remedy = isAdopted ? "Render it as it is, or delete it" : "Delete the child";
     return `${change.fields.join("; ")}. ${remedy} to have it made anew.`;
   }
-  const isTenants = isTenantsChange(cause, indexChildren(recorded).get(change.target.key));
-  const data = isTenants ? undefined : await findData?.(change.live);
+  const isTenants = isTenantsChange(context.cause, context.recorded.get(change.target.key));
+  const data = isTenants ? undefined : await findHeldData(change.live, context);
   const remedy = 'Render it as it is. Only if that data may be lost, annotate it with slipway/prune: "true".';
   return data && `replacing it would delete data: ${data.fact}. ${remedy}`;
 }
@@ -175,8 +164,7 @@ async function findObstacle(
 function planningClient(
   key: ObjectKey,
   live: PassState["live"],
-  client: KubeClient,
-  { reader }: ReconcileOptions,
+  { client, reader }: PassContext,
   onRefusal: (error: unknown) => void,
 ): KubeClient {
   const cached = live.get(key);
@@ -218,7 +206,7 @@ function planningClient(
 }
 
 /** Lists Events, autoscalers or claims. Either client may be the one with the right. */
-export function listingWith(reader: ReconcileOptions["reader"], client: KubeClient): KubeClient["list"] {
+export function listingWith(reader: PassContext["reader"], client: KubeClient): KubeClient["list"] {
   return (kind, options) =>
     reader
       .list(kind, options)

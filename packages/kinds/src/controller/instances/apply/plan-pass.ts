@@ -1,7 +1,6 @@
 import type { Change, Target } from "@slipway/deploy";
 import {
   type ApplyOrder,
-  type ChildRecord,
   CONCURRENCY,
   checkRevisionLimit,
   createRecord,
@@ -14,24 +13,17 @@ import {
   type PruneTime,
   type RecordEntry,
 } from "@slipway/deploy/engine";
-import {
-  type Compiled,
-  formatObjectKey,
-  type KubeClient,
-  type KubernetesObject,
-  type ObjectKey,
-  type ObjectRef,
-  SlipwayError,
-} from "@slipway/objects";
+import { formatObjectKey, type KubernetesObject, type ObjectKey, type ObjectRef, SlipwayError } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
-import { indexChildren, toEntry } from "../../../record/children.ts";
+import { toEntry } from "../../../record/children.ts";
 import { hasLabelsOf, isManagedBy } from "../../../record/owners.ts";
+import { mayVary } from "../../../render/read-record.ts";
+import type { PassContext } from "../context.ts";
 import { type DropFacts, decideDropped } from "../prune/dropped-child.ts";
 import { findUsedByPods } from "../prune/used-by-pods.ts";
 import { followConfig } from "../workloads/follow-config.ts";
 import { withValidProof } from "./applied-values.ts";
 import { type Drift, type ExaminedChild, examineChild, type PassState } from "./examine-child.ts";
-import type { ReconcileOptions } from "./options.ts";
 import { unlessPostponed } from "./postponed-chart.ts";
 import { type PreparedPass, preparePass, setOf } from "./prepare-pass.ts";
 import { findRoom } from "./quota-room.ts";
@@ -69,28 +61,24 @@ export interface PassPlan {
  * Finds out what one pass would do, by reads and dry runs. Children that are cached and unchanged need no request.
  * The plan holds the values of Secrets.
  */
-export async function planPass(
-  compiled: readonly Compiled[],
-  client: KubeClient,
-  options: ReconcileOptions,
-): Promise<PassPlan> {
-  const { parent, cached, concurrency = CONCURRENCY } = options;
+export async function planPass(context: PassContext): Promise<PassPlan> {
+  const { parent, cached, concurrency = CONCURRENCY } = context;
   const live = new Map(cached.map((object) => [keyOf(object), object]));
-  const entries = entriesOf(options, live);
+  const entries = entriesOf(context, live);
   const refuse = (reason: Refusal["reason"], message: string): PassPlan => {
     const order = orderTargets([], new Map(), undefined);
     return { refusal: { reason, message }, changes: [], dropped: [], drift: [], order, live, entries };
   };
   let prepared: PreparedPass;
   try {
-    prepared = preparePass(compiled, options);
+    prepared = preparePass(context);
   } catch (error) {
     if (!SlipwayError.isSlipwayError(error)) throw error;
     return refuse("ApplyFailed", error.message);
   }
 
   const { targets, hooks, order } = prepared;
-  const { dropped, tooMany } = options.isPartial ? { dropped: [], tooMany: undefined } : findDropped(prepared, options);
+  const { dropped, tooMany } = context.isPartial ? { dropped: [], tooMany: undefined } : findDropped(prepared, context);
   if (tooMany !== undefined) return refuse("NotAllowed", tooMany);
 
   const absentNamespaces = targets.filter(({ key, ref }) => isNamespace(ref) && !live.has(key));
@@ -98,14 +86,14 @@ export async function planPass(
     live,
     entries,
     desired: new Set(targets.map(({ key }) => key)),
-    homeNamespace: setOf(options).namespace,
+    homeNamespace: setOf(context).namespace,
     newNamespaces: new Set(absentNamespaces.map(({ ref }) => ref.name)),
   };
-  const { followed, ...restarting } = await followConfig(targets, live, options);
+  const { followed, ...restarting } = await followConfig(targets, live, context);
   const examined = await mapBounded(restarting.targets, concurrency, (target) =>
-    examineChild(target, state, client, options).then((child) => unlessPostponed(child, state, options)),
+    examineChild(target, state, context).then((child) => unlessPostponed(child, state, context)),
   );
-  const children = options.checksCreations ? await excuseSwaps(examined, live, dropped, options) : examined;
+  const children = context.checksCreations ? await excuseSwaps(examined, live, dropped, context) : examined;
   const problems = children.flatMap(({ problem }) => problem ?? []);
   const [changes, drift] = [children.map(({ change }) => change), children.flatMap((child) => child.drift)];
   const unread = new Set(examined.flatMap(({ isUnread, change }) => (isUnread ? [change.target.key] : [])));
@@ -129,14 +117,14 @@ async function excuseSwaps(
   children: readonly ExaminedChild[],
   live: PassPlan["live"],
   dropped: readonly Dropped[],
-  { kinds, reader, signal }: ReconcileOptions,
+  { kind, reader, signal }: PassContext,
 ): Promise<readonly ExaminedChild[]> {
   if (children.every(({ problem }) => faultOf(problem?.error) !== "quota")) return children;
   const used = await findUsedByPods(dropped, reader, { signal });
   const free = dropped.filter((child) => child.prune !== "AfterNextChange" && !used.has(child.live));
   const missing = children.flatMap(({ change: { target } }) => (live.has(target.key) ? [] : [target.ref]));
   return children.map(({ problem, ...child }) =>
-    problem !== undefined && findRoom(problem, missing, free, kinds).length > 0
+    problem !== undefined && findRoom(problem, missing, free, kind.state.kinds).length > 0
       ? { change: { action: "create", target: problem.target }, drift: [] }
       : { ...child, ...(problem && { problem }) },
   );
@@ -144,12 +132,12 @@ async function excuseSwaps(
 
 /** A Job with a short time to live may complete and disappear between two passes. */
 function entriesOf(
-  { parent, recorded, deleted = [] }: ReconcileOptions,
+  { parent, recorded, deleted = [] }: PassContext,
   live: ReadonlyMap<ObjectKey, KubernetesObject>,
 ): ReadonlyMap<ObjectKey, RecordEntry> {
   const completed = new Set(deleted.filter(isCompleteJob).map(({ metadata }) => metadata.uid));
   return createRecord(
-    recorded
+    [...recorded.values()]
       .map(toEntry)
       .map((entry) => withValidProof(entry, live.get(formatObjectKey(entry.ref)), parent.fieldManager))
       .map((entry) => (entry.jobSpec && completed.has(entry.uid) ? { ...entry, isComplete: true } : entry)),
@@ -159,11 +147,10 @@ function entriesOf(
 /** Only what has both the labels and the manager is a child: controllers and people copy labels to other objects. */
 function findDropped(
   { targets, hooks }: PreparedPass,
-  options: ReconcileOptions,
+  context: PassContext,
 ): { readonly dropped: readonly Dropped[]; readonly tooMany: string | undefined } {
-  const { parent, cached, recorded, cause, pruneLimit } = options;
+  const { parent, cached, recorded, cause, kind } = context;
   const wanted = new Set(targets.map(({ key }) => key));
-  const known = indexChildren(recorded);
   const hookKeys = new Set(hooks.map(({ key }) => key));
   const children = cached
     .filter(
@@ -174,21 +161,18 @@ function findDropped(
   const dropped = children
     .filter((live) => !wanted.has(keyOf(live)) && !isKept(live))
     .map((live): Dropped => {
-      const child = known.get(keyOf(live));
-      const { prune, sparesData } = decideDropped({ ...factsOf(live, child, options), others: "ready" });
+      const child = recorded.get(keyOf(live));
+      const { prune, sparesData } = decideDropped({ ...factsOf(live, context), others: "ready" });
       if (cause === "revision" && prune === "WhenReady" && child !== undefined && child.prune === undefined)
         byRevision += 1;
       return { ref: refOf(live), live, prune, ...(sparesData && { sparesData }) };
     });
   const counts = { deletions: byRevision, children: children.length, wanted: targets.length };
-  return { dropped, tooMany: checkRevisionLimit(counts, pruneLimit) };
+  return { dropped, tooMany: checkRevisionLimit(counts, kind.state.definition.spec.rollout?.pruneLimit) };
 }
 
 /** What is known about a dropped child before the pass has written anything. */
-export function factsOf(
-  live: KubernetesObject,
-  recorded: ChildRecord | undefined,
-  { cause, unlisted, readsCluster = false }: ReconcileOptions,
-): Omit<DropFacts, "others"> {
-  return { live, recorded, cause, readsCluster, isUnlisted: unlisted?.has(live.metadata.uid) === true };
+export function factsOf(live: KubernetesObject, { cause, recorded, rendered }: PassContext): Omit<DropFacts, "others"> {
+  const isUnlisted = rendered.unlisted?.has(live.metadata.uid) === true;
+  return { live, recorded: recorded.get(keyOf(live)), cause, readsCluster: mayVary(rendered.reads), isUnlisted };
 }

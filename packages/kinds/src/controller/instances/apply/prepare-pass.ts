@@ -9,9 +9,9 @@ import {
   whyUnusable,
   withGeneratedName,
 } from "@slipway/deploy/engine";
-import { type Compiled, SlipwayError } from "@slipway/objects";
+import { SlipwayError } from "@slipway/objects";
 import { withOwner } from "../../../record/owners.ts";
-import type { ReconcileOptions } from "./options.ts";
+import type { PassContext } from "../context.ts";
 
 export interface PreparedPass {
   readonly targets: readonly Target[];
@@ -24,10 +24,10 @@ export interface PreparedPass {
  *
  * @throws {SlipwayError} if the input is invalid.
  */
-export function preparePass(compiled: readonly Compiled[], options: ReconcileOptions): PreparedPass {
-  const { parent, cached, kinds } = options;
+export function preparePass(context: PassContext): PreparedPass {
+  const { parent, cached, rendered, kind } = context;
   const live = new Map(cached.map((object) => [keyOf(object), object]));
-  const prepared = prepare(compiled, { set: setOf(options), kinds, labels: parent.labels });
+  const prepared = prepare(rendered.children, { set: setOf(context), kinds: kind.state.kinds, labels: parent.labels });
   const given = prepared.givenHooks.filter(({ events }) => whyUnusable(events) === undefined);
   const problems = given.flatMap(({ problem }) => problem ?? []);
   if (problems.length > 0) throw new SlipwayError(problems.join("\n"), { code: "INVALID_OBJECT" });
@@ -42,7 +42,7 @@ export function preparePass(compiled: readonly Compiled[], options: ReconcileOpt
   return { targets, hooks, order: orderTargets(targets, new Map(), undefined) };
 }
 
-export function setOf({ parent }: ReconcileOptions): DeploySet {
+export function setOf({ parent }: PassContext): DeploySet {
   const { name = "", namespace = "default" } = parent.object.metadata;
   return { name, namespace };
 }

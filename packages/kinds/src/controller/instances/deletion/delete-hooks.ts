@@ -19,16 +19,18 @@ import type { Finding } from "../../../record/findings.ts";
 import type { HookRecord } from "../../../record/hook-record.ts";
 import type { Parent } from "../../../record/owners.ts";
 import { writeStatus } from "../../conditions.ts";
-import { passOptions } from "../apply/pass-options.ts";
 import { faultOf } from "../apply/refusal.ts";
-import { describeHook, requestCommand } from "../hooks/describe-hooks.ts";
+import { createContext } from "../context.ts";
 import type { DueHook } from "../hooks/due-hooks.ts";
 import { HookRunner } from "../hooks/hook-runner.ts";
 import { InstanceHooks } from "../hooks/instance-hooks.ts";
+import { findingOfHook, requestCommand } from "../hooks/run-hooks.ts";
 import type { InstancePass } from "../instance-pass.ts";
 import type { InstanceWriter } from "../instance-writer.ts";
 import { type Rendered, type RenderRequest, renderInstance } from "../render/render-instance.ts";
 import { mayHoldData, saveSecret } from "../secrets/generated-secret.ts";
+import { sentencesOf } from "../status/wording.ts";
+import { diagnosisMs } from "../timing.ts";
 import { deleteChildren } from "./delete-children.ts";
 import { type DeletionMode, missingChildren } from "./deletion-mode.ts";
 import { observedAmong, saveLastSeen, withLastSeen } from "./last-seen.ts";
@@ -181,7 +183,7 @@ export class DeletionHooks {
     const { error } = wait.refusal ?? {};
     if (faultOf(error) === "authorization") throw error;
     if (isNamespaceTerminating(error)) return this.skip("their namespace is being deleted");
-    const facts = { message: describeHook(wait, instance), recheckMs: wait.recheckMs };
+    const facts = { message: sentencesOf([findingOfHook(wait, instance)]).join(), recheckMs: wait.recheckMs };
     return [
       { reason: wait.hasFailed ? "DeleteHookFailed" : "DeleteHookRunning", ...facts },
       ...missing.map((child): Finding => ({ reason: "ChildGone", child })),
@@ -193,20 +195,17 @@ export class DeletionHooks {
   async #render(objects: readonly KubernetesObject[], revision: Revision | undefined): Promise<RenderedHooks | string> {
     const { memory, kind } = this.#pass;
     if (revision === undefined) return "its revision is not stored";
-    const [parent, { childClient }] = [this.#parent, kind.options];
+    const parent = this.#parent;
     const request = { parent, revision, secrets: this.#secrets, cached: withLastSeen(objects, parent) };
     const rendered = await renderInstance(request, kind);
     if ("state" in rendered) return rendered.message;
     const lacking = rendered.needs ?? rendered.unserved;
     if (lacking !== undefined) return lacking;
-    const options = {
-      ...passOptions(request, rendered, kind, this.#pass.reader()),
-      deleted: memory.deletedJobs,
-      diagnoses: true,
-    };
+    const occasion = { reader: this.#pass.reader(), deleted: memory.deletedJobs, waitedMs: diagnosisMs };
+    const context = createContext(request, rendered, kind, occasion);
     try {
-      const runner = new HookRunner(this.#record, this.#store, childClient, options);
-      return { ...planDeleteHooks(rendered.children, options), runner, request, rendered };
+      const runner = new HookRunner(this.#record, this.#store, context);
+      return { ...planDeleteHooks(context), runner, request, rendered };
     } catch (error) {
       if (!SlipwayError.isSlipwayError(error)) throw error;
       return error.message;

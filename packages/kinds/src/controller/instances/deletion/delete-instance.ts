@@ -5,9 +5,9 @@ import { formatReference, type KubernetesObject, type ObjectRef } from "@slipway
 import { refOf } from "@slipway/objects/cluster";
 import type { SecretValues } from "@slipway/objects/secrets";
 import { listSome } from "../../../definition/names.ts";
+import { recordedChildren } from "../../../record/children.ts";
 import type { Finding } from "../../../record/findings.ts";
 import { hasSecondOwner } from "../../../record/second-owner.ts";
-import { recordedChildren } from "../apply/pass-options.ts";
 import { faultOf } from "../apply/refusal.ts";
 import { listObjectsOf } from "../cache/list-objects.ts";
 import type { InstancePass } from "../instance-pass.ts";

@@ -3,7 +3,7 @@ import { type ChildRecord, hasDeleteHooks, hasPruneConsent, refOfChild } from "@
 import { formatObjectKey, type KubernetesObject } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import type { HeldData } from "../../../record/children.ts";
-import { recordedChildren } from "../apply/pass-options.ts";
+import { recordedChildren } from "../../../record/children.ts";
 import { unpack } from "../cache/packed-object.ts";
 import type { InstancePass } from "../instance-pass.ts";
 import { announceDeletion, recordDataEvent } from "../prune/data-events.ts";

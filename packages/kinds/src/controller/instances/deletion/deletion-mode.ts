@@ -2,9 +2,9 @@
 import { isHook, isKept, refOfChild } from "@slipway/deploy/engine";
 import { formatObjectKey, type KubernetesObject, type ObjectRef } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
+import { recordedChildren } from "../../../record/children.ts";
 import { isBeyondNamespace, isManagedBy, isOwnedBy, type Parent } from "../../../record/owners.ts";
 import { heldFor } from "../../../record/second-owner.ts";
-import { recordedChildren } from "../apply/pass-options.ts";
 import type { AnchorState } from "../ownership/anchor.ts";
 
 export interface DeletionFacts {

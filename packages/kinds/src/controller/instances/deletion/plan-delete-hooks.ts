@@ -1,7 +1,7 @@
 import { stepsOf } from "@slipway/deploy/engine";
-import type { Compiled, ObjectKey } from "@slipway/objects";
-import type { ReconcileOptions } from "../apply/options.ts";
+import type { ObjectKey } from "@slipway/objects";
 import { preparePass } from "../apply/prepare-pass.ts";
+import type { PassContext } from "../context.ts";
 import { type DueHook, dueHooks } from "../hooks/due-hooks.ts";
 import { childrenNamedBy } from "../hooks/hook-needs.ts";
 
@@ -13,10 +13,10 @@ export interface DeleteHooks {
 }
 
 /** @throws {SlipwayError} if the input is invalid. */
-export function planDeleteHooks(compiled: readonly Compiled[], options: ReconcileOptions): DeleteHooks {
-  const { targets, hooks, order } = preparePass(compiled, options);
+export function planDeleteHooks(context: PassContext): DeleteHooks {
+  const { targets, hooks, order } = preparePass(context);
   const [pre = [], post = []] = (["pre-delete", "post-delete"] as const).map((event) =>
-    dueHooks(stepsOf(event, hooks, order), 0, options.parent),
+    dueHooks(stepsOf(event, hooks, order), 0, context.parent),
   );
   // A hook with the name of a child stands for that child.
   const isChild = ({ target }: DueHook): boolean => targets.some(({ key }) => key === target.key);

@@ -17,7 +17,6 @@ import {
   formatGroupKind,
   formatReference,
   type JsonPatchOperation,
-  type KubeClient,
   type KubernetesObject,
   type ObjectKey,
   objectsAt,
@@ -25,31 +24,28 @@ import {
 import { refOf } from "@slipway/objects/cluster";
 import { adoptionPatch } from "../../../record/adoption-marks.ts";
 import { hasLabelsOf, isControlledByOther, isManagedBy } from "../../../record/owners.ts";
-import { ChildReadiness, type JudgingOptions, type Wait } from "../apply/child-readiness.ts";
+import { ChildReadiness, type Wait } from "../apply/child-readiness.ts";
 import { creatingOnly } from "../apply/create-only.ts";
+import { noteWritten, type PassContext } from "../context.ts";
+import { findHeldData } from "../prune/held-data.ts";
+import { readinessRulesOf } from "../render/ready-when.ts";
 import { waitForPredecessor } from "../workloads/running-jobs.ts";
 import { type DueHook, formatRun, isAwaited, runAnnotation, runOf } from "./due-hooks.ts";
 import { withHeldTimeToLive } from "./time-to-live.ts";
 
-export interface HookOptions extends JudgingOptions {
-  readonly onWritten?: ((object: KubernetesObject) => void) | undefined;
-}
-
 export class HookObjects {
-  readonly #client: KubeClient;
-  readonly #options: HookOptions;
+  readonly #context: PassContext;
   readonly #live: Map<ObjectKey, KubernetesObject>;
 
-  constructor(client: KubeClient, options: HookOptions) {
-    const { cached, parent } = options;
-    this.#client = client;
-    this.#options = options;
+  constructor(context: PassContext) {
+    const { cached, parent } = context;
+    this.#context = context;
     this.#live = new Map(cached.filter((each) => isManagedBy(parent, each)).map((each) => [keyOf(each), each]));
   }
 
   /** The objects that were created as hooks of this parent, and are not being deleted. */
   get started(): readonly KubernetesObject[] {
-    const { object } = this.#options.parent;
+    const { object } = this.#context.parent;
     return [...this.#live.values()].filter((each) => runOf(each, object) && !each.metadata.deletionTimestamp);
   }
 
@@ -59,7 +55,7 @@ export class HookObjects {
 
   /** Reads what has a hook's name from the cluster, because the cache may lag behind and lacks others' objects. */
   async refresh({ key, ref }: Pick<Target, "key" | "ref">): Promise<void> {
-    const live = await this.#client.get(ref, { signal: this.#options.signal });
+    const live = await this.#context.client.get(ref, { signal: this.#context.signal });
     if (live === undefined) this.#live.delete(key);
     else this.#live.set(key, live);
   }
@@ -67,14 +63,15 @@ export class HookObjects {
   /** Returns `undefined` if the hook has succeeded. */
   async judge({ target, event }: DueHook, live: KubernetesObject): Promise<Wait | undefined> {
     if (!isAwaited(target)) return undefined;
-    const readinessRules = new Map([...(this.#options.readinessRules ?? []), ...hookRules]);
-    const hasRule = this.#options.ruleOf?.(live) !== undefined || readinessRules.has(formatGroupKind(target.ref));
+    const readinessRules = new Map([...(readinessRulesOf(this.#context.revision.code) ?? []), ...hookRules]);
+    const hasRule =
+      this.#context.rendered.ruleOf?.(live) !== undefined || readinessRules.has(formatGroupKind(target.ref));
     // A silent child counts as ready after a while. Here that guess would delete data without its backup.
     if (event === "pre-delete" && !runsToEnd(target.ref) && !hasRule && live.status === undefined) {
       const fact = "no operator has reported on it. If none will, the kind's author can say so with readyWhen";
       return { message: `${formatReference(target.ref)}: ${fact}`, hasFailed: false, live };
     }
-    const readiness = new ChildReadiness({ ...this.#options, readinessRules, recorded: [] });
+    const readiness = new ChildReadiness({ ...this.#context, recorded: new Map() }, readinessRules);
     readiness.judge({ action: "create", target }, live, { ref: target.ref, uid: "" });
     const wait = await readiness.findWait([target], []);
     // A suspended Job counts as a ready child, but it has not run.
@@ -85,7 +82,7 @@ export class HookObjects {
   /** The wait for a Job or Pod that is still at work. Killing a migration halfway may lose data, and so may a second one beside it. */
   async findRunning({ key }: Target): Promise<Wait | undefined> {
     for (const live of new Set([...this.started, this.#live.get(key)])) {
-      const wait = live && (await waitForPredecessor(live, this.#options));
+      const wait = live && (await waitForPredecessor(live, this.#context));
       if (wait !== undefined) return wait;
     }
     return undefined;
@@ -93,7 +90,7 @@ export class HookObjects {
 
   /** @param inherits whether a hook that Helm or a set has left counts as the parent's */
   isForeign({ key }: Target, inherits: boolean): boolean {
-    const [live, { parent }] = [this.#live.get(key), this.#options];
+    const [live, { parent }] = [this.#live.get(key), this.#context];
     if (live === undefined || isManagedBy(parent, live)) return false;
     if (isControlledByOther(live, parent)) return true;
     if (hasLabelsOf(parent, live)) return false;
@@ -104,9 +101,9 @@ export class HookObjects {
   async inherit(target: Target): Promise<void> {
     if (this.#live.has(target.key)) return;
     await this.refresh(target);
-    const [live, { parent, findData }] = [this.#live.get(target.key), this.#options];
+    const [live, { parent }] = [this.#live.get(target.key), this.#context];
     if (live === undefined || isManagedBy(parent, live) || this.isForeign(target, true)) return;
-    if ((await findData?.(live)) !== undefined) return;
+    if ((await findHeldData(live, this.#context)) !== undefined) return;
     const owners = isKept(live) ? [] : (target.body.metadata.ownerReferences ?? []);
     const value = [
       ...objectsAt(live, "metadata", "ownerReferences").filter(({ controller }) => !controller),
@@ -118,7 +115,7 @@ export class HookObjects {
   /** Creates a hook's object, in place of an earlier one. Returns a wait while that is in the way. */
   async start(hook: DueHook): Promise<Wait | undefined> {
     const { key, ref, body } = hook.target;
-    const { parent, signal } = this.#options;
+    const { parent, signal } = this.#context;
     const old = this.#live.get(key);
     // Only a new Job or Pod runs again, whatever its policies say.
     if (old && (runsToEnd(ref) || hook.deletePolicies.includes("before-hook-creation"))) await this.delete(old);
@@ -133,7 +130,7 @@ export class HookObjects {
     }
     const annotations = { ...body.metadata.annotations, [runAnnotation]: formatRun(hook, parent) };
     const metadata = { ...body.metadata, annotations, ...(left && { uid: left.metadata.uid }) };
-    const client = left === undefined ? creatingOnly(this.#client, true) : this.#client;
+    const client = left === undefined ? creatingOnly(this.#context.client, true) : this.#context.client;
     const how = { fieldManager: parent.fieldManager, force: true, signal };
     this.#wrote(await client.apply(withHeldTimeToLive({ ...body, metadata }), how));
     return undefined;
@@ -141,18 +138,20 @@ export class HookObjects {
 
   /** Deletes a hook's object, unless it holds data or is marked to be kept. A Job or Pod always goes. */
   async delete(live: KubernetesObject): Promise<void> {
-    const [ref, { findData, signal }] = [refOf(live), this.#options];
+    const [ref, { signal }] = [refOf(live), this.#context];
     if (live.metadata.deletionTimestamp !== undefined) return;
-    if (!runsToEnd(ref) && (isKept(live) || (await findData?.(live)) !== undefined)) return;
-    await deleteObject(this.#client, ref, live.metadata.uid, "Background", signal);
+    if (!runsToEnd(ref) && (isKept(live) || (await findHeldData(live, this.#context)) !== undefined)) return;
+    await deleteObject(this.#context.client, ref, live.metadata.uid, "Background", signal);
     await this.refresh({ key: keyOf(live), ref });
   }
 
   async patch(live: KubernetesObject, operations: readonly JsonPatchOperation[] | undefined): Promise<void> {
     if (operations === undefined) return;
-    const { parent, signal } = this.#options;
+    const { parent, signal } = this.#context;
     try {
-      this.#wrote(await this.#client.patch(refOf(live), operations, { fieldManager: parent.fieldManager, signal }));
+      this.#wrote(
+        await this.#context.client.patch(refOf(live), operations, { fieldManager: parent.fieldManager, signal }),
+      );
     } catch (error) {
       // A hook does not fail because admission insists on another time to live or owner.
       if (!hasStatusCode(error, 400, 403, 404, 422)) throw error;
@@ -161,6 +160,6 @@ export class HookObjects {
 
   #wrote(live: KubernetesObject): void {
     this.#live.set(keyOf(live), live);
-    this.#options.onWritten?.(live);
+    noteWritten(live, this.#context);
   }
 }

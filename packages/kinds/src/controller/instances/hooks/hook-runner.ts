@@ -1,11 +1,13 @@
 import type { HookStep, Target } from "@slipway/deploy";
 import { createStep, createTarget, type HookEvent, isCompleteJob } from "@slipway/deploy/engine";
-import { ApiStatusError, formatReference, type KubeClient, type KubernetesObject } from "@slipway/objects";
-import type { HookRecord, HookStore } from "../../../record/hook-record.ts";
+import { ApiStatusError, formatReference, type KubernetesObject } from "@slipway/objects";
+import type { HookRecord } from "../../../record/hook-record.ts";
 import type { Wait } from "../apply/child-readiness.ts";
 import { isRetriedSilently, problemOf } from "../apply/refusal.ts";
+import type { PassContext } from "../context.ts";
 import { type DueHook, digestOfAll, dueHooks, isOnceId, runAnnotation, runOf } from "./due-hooks.ts";
-import { HookObjects, type HookOptions } from "./hook-objects.ts";
+import { HookObjects } from "./hook-objects.ts";
+import type { InstanceHooks } from "./instance-hooks.ts";
 import { findInvalidHooks } from "./invalid-hooks.ts";
 import { holdPatch, releasePatch } from "./time-to-live.ts";
 
@@ -24,20 +26,18 @@ type Progress = "done" | "blocked" | HookWait;
  * the record, so the process may die at any write.
  */
 export class HookRunner {
-  readonly #store: HookStore;
-  readonly #client: KubeClient;
-  readonly #options: HookOptions;
+  readonly #store: InstanceHooks;
+  readonly #context: PassContext;
   readonly #objects: HookObjects;
   #record: HookRecord;
-  #request: HookStore["request"];
+  #request: InstanceHooks["request"];
 
-  constructor(record: HookRecord, store: HookStore, client: KubeClient, options: HookOptions) {
+  constructor(record: HookRecord, store: InstanceHooks, context: PassContext) {
     this.#record = record;
     this.#store = store;
-    this.#client = client;
     this.#request = store.request;
-    this.#options = options;
-    this.#objects = new HookObjects(client, options);
+    this.#context = context;
+    this.#objects = new HookObjects(context);
   }
 
   get record(): HookRecord {
@@ -69,7 +69,7 @@ export class HookRunner {
   /** Creates the objects of those hooks again that are gone and still needed. That is no run, so nothing is recorded. */
   async repair(steps: readonly HookStep[], isNeeded: (step: HookStep) => boolean): Promise<HookWait | undefined> {
     const isGone = ({ target }: HookStep): boolean => this.#objects.at(target.key) === undefined;
-    for (const hook of dueHooks(steps.filter(isGone).filter(isNeeded), this.#record.run, this.#options.parent)) {
+    for (const hook of dueHooks(steps.filter(isGone).filter(isNeeded), this.#record.run, this.#context.parent)) {
       await this.#objects.refresh(hook.target);
       const progress = isGone(hook) ? await this.#start(hook) : "done";
       if (typeof progress === "object") return progress;
@@ -82,7 +82,7 @@ export class HookRunner {
     const checked = steps.length === 0 ? undefined : digestOfAll(steps.map(({ target }) => target.body));
     if (checked === this.#record.checked) return undefined;
     for (const { event, target } of steps) {
-      const refusal = await findInvalidHooks({ hooks: [target] }, this.#client, this.#options);
+      const refusal = await findInvalidHooks({ hooks: [target] }, this.#context);
       if (refusal !== undefined) return { event, hasFailed: true, refusal: {}, message: refusal.message };
     }
     await this.save({ checked });
@@ -107,7 +107,7 @@ export class HookRunner {
   /** What the record and the known objects say about a hook; `undefined` if it has to be started. */
   async #look(hook: DueHook): Promise<Exclude<Progress, "blocked"> | undefined> {
     const { id, attempt, event, target } = hook;
-    const { parent, deleted = [] } = this.#options;
+    const { parent, deleted = [] } = this.#context;
     const { failure } = this.#record;
     if (deleted.some((job) => runOf(job, parent.object)?.id === id && isCompleteJob(job))) return "done";
     const live = this.#objects.at(target.key);
@@ -164,7 +164,7 @@ export class HookRunner {
     const open = new Set(this.pending(due).map(({ event }) => event));
     const needed = new Set(due.map(({ id }) => id));
     for (const live of this.#objects.started) {
-      const run = runOf(live, this.#options.parent.object);
+      const run = runOf(live, this.#context.parent.object);
       if (run === undefined) continue;
       needed.add(run.id);
       if (!done.includes(run.id)) await this.#objects.patch(live, holdPatch(live));

@@ -3,7 +3,7 @@ import { ApiStatusError, failure, type JsonObject, type KubernetesObject, shorte
 import { refOf } from "@slipway/objects/cluster";
 import type { SecretValues } from "@slipway/objects/secrets";
 import { hooksFormat } from "../../../definition/format.ts";
-import type { HookRecord, HookStore } from "../../../record/hook-record.ts";
+import type { HookRecord } from "../../../record/hook-record.ts";
 import { formatHooks, hookRecordAnnotation, type StoredHooks, storedHooksOf } from "../../../record/stored-hooks.ts";
 import { mayVary } from "../../../render/read-record.ts";
 import type { InstanceWriter } from "../instance-writer.ts";
@@ -23,8 +23,9 @@ export function tracksHooks(instance: KubernetesObject, rendered: Rendered, { st
 }
 
 /** Keeps the hook record on the instance during one pass. */
-export class InstanceHooks implements HookStore {
-  readonly request: HookStore["request"];
+export class InstanceHooks {
+  /** What a user has asked for the hook that holds up the instance. `save` clears it. */
+  readonly request: "retry" | "skip" | undefined;
   readonly #writer: InstanceWriter;
   readonly #secrets: SecretValues;
   readonly #kind: RunningKind;
@@ -62,6 +63,7 @@ export class InstanceHooks implements HookStore {
     this.#stored = stored;
   }
 
+  /** Rejects with a conflict if the record or the render may be outdated. */
   async confirm(): Promise<void> {
     const { instance } = this.#writer;
     const { client, signal } = this.#kind.options;

@@ -1,13 +1,13 @@
 import type { HookStep, Target } from "@slipway/deploy";
 import { type HookEvent, isBefore, membersBefore, stepsOf } from "@slipway/deploy/engine";
-import { type Compiled, isSecret, type KubeClient, type ObjectKey } from "@slipway/objects";
-import type { HookStore } from "../../../record/hook-record.ts";
+import { isSecret, type ObjectKey } from "@slipway/objects";
 import type { ChildReadiness } from "../apply/child-readiness.ts";
 import type { PassPlan } from "../apply/plan-pass.ts";
+import type { PassContext } from "../context.ts";
 import { type DueHook, digestOf, isAwaited } from "./due-hooks.ts";
 import { childrenNamedBy, isNamedByChild } from "./hook-needs.ts";
-import type { HookOptions } from "./hook-objects.ts";
 import { HookRunner, type HookWait } from "./hook-runner.ts";
+import type { InstanceHooks } from "./instance-hooks.ts";
 import { planHooks } from "./plan-hooks.ts";
 
 /** With "false", a `post-` hook starts before the children are ready. */
@@ -16,7 +16,7 @@ const waitAnnotation = "slipway/hook-wait";
 /** How far a pass has got with the children. `taken`: somebody else has the name of one. */
 type ChildrenState = "ready" | "waiting" | "refused" | "taken";
 
-export interface HookProgress {
+interface HookProgress {
   readonly wait?: HookWait | undefined;
   /** The `post-` hook that starts once the children are ready. */
   readonly next?: DueHook | undefined;
@@ -44,16 +44,10 @@ export class PassHooks {
   }
 
   /** Stores what the pass owes, before it writes a child. Returns `undefined` if no hook can run in this pass. */
-  static async begin(
-    compiled: readonly Compiled[],
-    plan: PassPlan,
-    store: HookStore,
-    client: KubeClient,
-    options: HookOptions,
-  ): Promise<PassHooks | undefined> {
-    const { record, due } = planHooks(store.record, compiled, plan, options);
-    if (options.isPartial) return void (await store.save(record));
-    const runner = new HookRunner(record, store, client, options);
+  static async begin(plan: PassPlan, store: InstanceHooks, context: PassContext): Promise<PassHooks | undefined> {
+    const { record, due } = planHooks(store.record, plan, context);
+    if (context.isPartial) return void (await store.save(record));
+    const runner = new HookRunner(record, store, context);
     const hooks = new PassHooks(runner, due, plan);
     // A Secret is left out, because its hash would help to guess a weak password.
     const released = [...hooks.#children.values()].flatMap(({ body }) => (isSecret(body) ? [] : digestOf(body)));

@@ -2,10 +2,12 @@
 
 import type { Change } from "@slipway/deploy";
 import { eventsOf, isForUpgrade, isHook, isKept, stepsOfRun } from "@slipway/deploy/engine";
-import { type Compiled, isJsonObject, type KubernetesObject } from "@slipway/objects";
+import type { ObjectRef } from "@slipway/objects";
+import { isJsonObject, type KubernetesObject } from "@slipway/objects";
 import { type HookRecord, recordFor } from "../../../record/hook-record.ts";
-import type { ReconcileOptions } from "../apply/options.ts";
+import { storedHooksOf } from "../../../record/stored-hooks.ts";
 import type { PassPlan } from "../apply/plan-pass.ts";
+import type { PassContext } from "../context.ts";
 import { type DueHook, digestOfAll, dueHooks } from "./due-hooks.ts";
 
 export interface PlannedHooks {
@@ -17,9 +19,8 @@ export interface PlannedHooks {
 
 export function planHooks(
   stored: HookRecord | undefined,
-  compiled: readonly Compiled[],
   plan: PassPlan,
-  { parent, cause, revision, isPartial, mayAdopt }: ReconcileOptions,
+  { parent, cause, revision, rendered, isPartial, mayAdopt }: PassContext,
 ): PlannedHooks {
   const { hooks = [], changes, refusal } = plan;
   const children = changes.flatMap(({ target }) => plan.live.get(target.key) ?? []);
@@ -28,10 +29,10 @@ export function planHooks(
   );
   const uidOf = ({ metadata }: KubernetesObject): string => metadata.uid?.slice(-12) ?? "";
   // The hash covers the input as it was rendered, so that an upgrade of the controller is no upgrade of its instances.
-  const rendered = compiled.map(({ value }) => value.toJSON()).filter(isJsonObject);
+  const bodies = rendered.children.map(({ value }) => value.toJSON()).filter(isJsonObject);
   const record = recordFor(stored, {
-    input: isPartial ? undefined : digestOfAll(rendered.filter((each) => !isHook(each) || isForUpgrade(each))),
-    revision,
+    input: isPartial ? undefined : digestOfAll(bodies.filter((each) => !isHook(each) || isForUpgrade(each))),
+    revision: revision.name,
     isEdited: cause !== "other",
     hasInherited: unrecorded.some((live) => mayAdopt?.(live) || (!isKept(live) && !isCollected(live, parent.object))),
     changesChildren: changes.some(changesContent),
@@ -58,4 +59,17 @@ function isCollected({ metadata }: KubernetesObject, parent: KubernetesObject): 
 function changesContent(change: Change): boolean {
   if (change.action !== "change" && change.action !== "adopt") return change.action !== "unchanged";
   return change.differences.some(({ path }) => !path.startsWith("metadata"));
+}
+
+export interface HookPreview {
+  /** For example `pre-upgrade`. */
+  readonly event: string;
+  readonly ref: ObjectRef;
+}
+
+/** The hooks that a pass would run, in their order. */
+export function previewHooks(plan: PassPlan, context: PassContext): readonly HookPreview[] {
+  if (plan.hooks === undefined || plan.hooks.length === 0) return [];
+  const { record, due } = planHooks(storedHooksOf(context.parent.object).record, plan, context);
+  return due.filter(({ id }) => !record.done.includes(id)).map(({ event, target }) => ({ event, ref: target.ref }));
 }

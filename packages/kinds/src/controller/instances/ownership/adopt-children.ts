@@ -1,21 +1,22 @@
 /** Takes over the existing objects that an instance renders: all of them, or none. */
 
-import { isHook, type Reader } from "@slipway/deploy/engine";
-import { formatObjectKey, formatReference, type KubernetesObject, type ObjectRef, textAt } from "@slipway/objects";
+import { isHook, keyOf, type Reader } from "@slipway/deploy/engine";
+import { type KubernetesObject, type ObjectRef, textAt } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { decodedDataOf } from "@slipway/objects/secrets";
-import { instanceLabel, listSome, seededAnnotation } from "../../../definition/names.ts";
-import { type ReconcileOutcome, reconciling, stalled } from "../../../definition/outcome.ts";
+import { instanceLabel, seededAnnotation } from "../../../definition/names.ts";
+import { type ReconcileOutcome, stalled } from "../../../definition/outcome.ts";
 import { adoptionPatch, asAdopted, isMarkedFor } from "../../../record/adoption-marks.ts";
+import type { Finding } from "../../../record/findings.ts";
 import { isManagedBy } from "../../../record/owners.ts";
-import { passOptions } from "../apply/pass-options.ts";
 import { type PassPlan, planPass } from "../apply/plan-pass.ts";
-import { type HookPreview, previewHooks } from "../hooks/preview-hooks.ts";
+import { createContext } from "../context.ts";
+import { type HookPreview, previewHooks } from "../hooks/plan-hooks.ts";
 import { type Rendered, type RenderRequest, renderInstance } from "../render/render-instance.ts";
 import type { RunningKind } from "../running-kind.ts";
 import { isSecretOf, mayHoldData, readSecret, saveSecret, secretWith } from "../secrets/generated-secret.ts";
 import { findSeeds, isUsedBy, type Seed } from "../secrets/seed-secret.ts";
-import type { Report } from "../status/instance-status.ts";
+import { findingOf } from "../status/wording.ts";
 import { describeHolder } from "./find-holder.ts";
 
 export interface AdoptionPlan {
@@ -94,35 +95,34 @@ export async function planAdoption(
     seeds.push(...found);
     if (found.length > 0) continue;
 
-    const options = passOptions(request, rendered, kind, reader);
-    const pass = await planPass(rendered.children, kind.options.childClient, {
-      ...options,
-      mayAdopt,
-      checksCreations,
-    });
+    const context = createContext(request, rendered, kind, { reader, mayAdopt, checksCreations });
+    const pass = await planPass(context);
     const existing = bodies.filter((body) => !isHook(body)).flatMap((body) => objects.get(keyOf(body)) ?? []);
     const [keys, newKeys] = [Object.keys(values), free.map(([key]) => key)];
-    const hooks = previewHooks(rendered, pass, { ...options, mayAdopt });
+    const hooks = previewHooks(pass, context);
     return { rendered, pass, hooks, existing, secret: stored.secret, seeds, keys, newKeys };
   }
   return stalled("RenderFailed", `render still shows new children after ${maxRenders} runs with the existing objects.`);
 }
 
 /** Makes the objects that are marked for the instance its children. The pass that this causes applies them. */
-export async function adoptChildren(request: RenderRequest, kind: RunningKind, reader: Reader): Promise<Report> {
+export async function adoptChildren(
+  request: RenderRequest,
+  kind: RunningKind,
+  reader: Reader,
+): Promise<readonly Finding[]> {
   const { parent } = request;
   const { childClient, signal } = kind.options;
   const mayAdopt = (live: KubernetesObject): boolean => isMarkedFor(live, parent);
   const plan = await planAdoption(request, kind, { reader, mayAdopt });
-  if ("state" in plan) return { outcome: plan, polls: true };
+  if ("state" in plan) return [findingOf(plan)];
   const { refusal } = plan.pass;
-  if (refusal !== undefined) {
-    return { outcome: stalled(refusal.reason, refusal.message), fault: refusal.fault, polls: true };
-  }
+  if (refusal !== undefined) return [{ reason: refusal.reason, message: refusal.message, fault: refusal.fault }];
   const marked = plan.existing.filter(mayAdopt);
   for (const live of marked.filter(({ metadata }) => metadata.namespace === undefined)) {
     const held = await describeHolder(live, parent, kind.options.client, signal);
-    if (held !== undefined) return { outcome: stalled("NotOwned", `${held} Choose another name.`), polls: true };
+    if (held !== undefined)
+      return [{ reason: "NotOwned", child: refOf(live), message: `${held} Choose another name.` }];
   }
   const outlives = mayHoldData(kind.state.definition.spec.creates, kind.state.kinds);
   const secret = await saveSecret(parent, plan.secret, valuesOf(plan.seeds), childClient, { outlives, signal });
@@ -132,16 +132,13 @@ export async function adoptChildren(request: RenderRequest, kind: RunningKind, r
     const options = { fieldManager: parent.fieldManager, signal };
     kind.children.wrote(await childClient.patch(refOf(live), adoptionPatch(live, parent), options));
   }
-  const names = listSome(marked.map(refOf).map(formatReference));
-  return { outcome: reconciling("Waiting", `taking over ${names}`), polls: true };
+  return marked.length === 0
+    ? [{ reason: "Waiting", message: "the objects to take over have changed" }]
+    : marked.map((live) => ({ reason: "Adopting", child: refOf(live) }));
 }
 
 export function valuesOf(seeds: readonly Seed[]): Readonly<Record<string, string>> {
   return Object.fromEntries(seeds.map(({ key, value }) => [key, value]));
-}
-
-function keyOf(object: KubernetesObject): string {
-  return formatObjectKey(refOf(object));
 }
 
 /** A name that fits into no request is left to the plan, which says why. */

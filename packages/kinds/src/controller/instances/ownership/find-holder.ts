@@ -4,9 +4,9 @@ import { refOf } from "@slipway/objects/cluster";
 import { hashOf } from "../../../definition/hash.ts";
 import { type KindDefinition, kindDefinitionKind } from "../../../definition/kind-definition.ts";
 import { formatKey, instanceLabel, kindLabel } from "../../../definition/names.ts";
+import { recordedChildren } from "../../../record/children.ts";
 import type { Parent } from "../../../record/owners.ts";
 import { instanceIdOf, parentOf } from "../../../record/parent.ts";
-import { recordedChildren } from "../apply/pass-options.ts";
 
 /** Names the other instance that has an object as its child. */
 export async function describeHolder(

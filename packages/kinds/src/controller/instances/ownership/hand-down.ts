@@ -1,5 +1,6 @@
 /** Moves a child, without deleting it, from an instance to one that it nests. */
 
+import type { Target } from "@slipway/deploy";
 import {
   builtInScope,
   groupOf,
@@ -14,7 +15,7 @@ import { kindDefinitionKind } from "../../../definition/kind-definition.ts";
 import { controllerManager } from "../../../definition/names.ts";
 import { isManagedBy, type Parent } from "../../../record/owners.ts";
 import { parentOf } from "../../../record/parent.ts";
-import type { WantedChild } from "../apply/reconcile-set.ts";
+import type { ChildPass } from "../child-pass.ts";
 import { definitionOf, resourceNameOf } from "../prune/held-data.ts";
 import type { RunningKind } from "../running-kind.ts";
 import { findHolder, isWantedBy } from "./find-holder.ts";
@@ -53,16 +54,13 @@ export async function takeFromAbove(
 /** Whether an instance below `parent` may still take over a child that `parent` has dropped, or has just done so. */
 export async function mayMoveDown(
   child: KubernetesObject,
-  wanted: readonly WantedChild[],
-  parent: Parent,
-  kind: RunningKind,
+  { targets, readiness, parent, kind }: ChildPass,
 ): Promise<boolean> {
   const { childClient, signal } = kind.options;
   const resource = resourceNameOf(refOf(child), kind.state.kinds);
-  const mayCreate = async (some: readonly WantedChild[]): Promise<boolean> =>
-    (await createdBelow(some, kind)).has(resource);
-  if (!(await mayCreate(wanted))) return false;
-  if (await mayCreate(wanted.filter(({ isReady }) => !isReady))) return true;
+  const mayCreate = async (some: readonly Target[]): Promise<boolean> => (await createdBelow(some, kind)).has(resource);
+  if (!(await mayCreate(targets))) return false;
+  if (await mayCreate(targets.filter(({ key }) => !readiness.isReady(key)))) return true;
   // The cache may show the ready instance before it shows the child's new owner.
   const live = await childClient.get(refOf(child), { signal });
   return live !== undefined && !isManagedBy(parent, live);
@@ -70,11 +68,11 @@ export async function mayMoveDown(
 
 /** The resources that the instances among `children` may create, at any depth. */
 async function createdBelow(
-  children: readonly WantedChild[],
+  children: readonly Target[],
   { options, state }: RunningKind,
 ): Promise<ReadonlySet<string>> {
   const { client, signal } = options;
-  const custom = children.map(({ body }) => refOf(body)).filter((ref) => builtInScope(ref) === undefined);
+  const custom = children.map(({ ref }) => ref).filter((ref) => builtInScope(ref) === undefined);
   const names = new Set(custom.map((ref) => resourceNameOf(ref, state.kinds)));
   const created = new Set<string>();
   for (const name of names) {

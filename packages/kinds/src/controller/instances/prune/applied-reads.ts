@@ -1,5 +1,5 @@
 /** What the render that made an instance's present children has read. The next render is compared with it. */
-import { type JsonValue, jsonEquals, type KubernetesObject, memberAt } from "@slipway/objects";
+import { type JsonValue, jsonEquals, type KubernetesObject, objectAt } from "@slipway/objects";
 import type { Question } from "../../../guest/protocol.ts";
 import type { ReadRecord } from "../../../render/read-record.ts";
 
@@ -21,5 +21,6 @@ export function matchingStatus(
   applied: AppliedReads | undefined,
   instance: KubernetesObject,
 ): AppliedReads | undefined {
-  return jsonEquals(applied?.reconciled, memberAt(instance, "status", "reconciled")) ? applied : undefined;
+  const { findings: _, ...reconciled } = objectAt(instance, "status", "reconciled");
+  return jsonEquals(applied?.reconciled, reconciled) ? applied : undefined;
 }

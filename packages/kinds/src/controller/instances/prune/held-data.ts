@@ -1,6 +1,6 @@
 /** Finds out whether deleting a child would delete data. It reads the cluster anew each time, and never a cache. */
 import { hasReason } from "@slipway/controller";
-import { type ChildRecord, describeOwnData, hasPruneConsent, isKept, refOfChild } from "@slipway/deploy/engine";
+import { type ChildRecord, describeOwnData, hasPruneConsent, isKept, keyOf, refOfChild } from "@slipway/deploy/engine";
 import {
   type ApiResource,
   builtInScope,
@@ -21,23 +21,19 @@ import { kindDefinitionKind, kindUser } from "../../../definition/kind-definitio
 import type { HeldData } from "../../../record/children.ts";
 import { ordinaryOwnersOf } from "../../../record/second-owner.ts";
 import { resourceName } from "../cache/child-cache.ts";
+import type { PassContext } from "../context.ts";
 import type { RunningKind } from "../running-kind.ts";
 import { retainsData } from "./retains-data.ts";
 
 const claims = { group: "", version: "v1", kind: "PersistentVolumeClaim" } as const;
 const LISTED = "its resource is in holdsData";
 
-/**
- * Finds the data that keeps a child from being deleted. What is marked `slipway/prune` does not count.
- *
- * @param recorded what the instance's status says about the child
- */
+/** Finds the data that keeps a child from being deleted. What is marked `slipway/prune` does not count. */
 export async function findHeldData(
   child: KubernetesObject,
-  recorded: ChildRecord | undefined,
-  kind: RunningKind,
+  { recorded, kind }: PassContext,
 ): Promise<HeldData | undefined> {
-  return hasPruneConsent(child) ? undefined : findAnyData(child, recorded, kind, hasPruneConsent);
+  return hasPruneConsent(child) ? undefined : findAnyData(child, recorded.get(keyOf(child)), kind, hasPruneConsent);
 }
 
 /** Finds the data that goes with a child, and not that which its deletion only leaves behind. */
@@ -66,9 +62,10 @@ async function findAnyData(
 /** Notes in the records which children the author has listed, so that code which drops both a child and its entry deletes nothing. */
 export function withListedData(
   children: readonly ChildRecord[],
-  listed: readonly string[],
-  kinds: readonly ApiResource[],
+  { revision, kind }: PassContext,
 ): readonly ChildRecord[] {
+  const { definition, kinds } = kind.state;
+  const listed = [...(revision.code.holdsData ?? []), ...(definition.spec.holdsData ?? [])];
   if (listed.length === 0) return children;
   const isListed = (child: ChildRecord): boolean =>
     child.prune === undefined && listed.includes(resourceNameOf(refOfChild(child), kinds));

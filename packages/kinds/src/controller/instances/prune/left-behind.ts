@@ -1,11 +1,15 @@
 /** Names what an instance leaves in the cluster, where nothing else would show it. */
 import { type ChildRecord, isKept, refOfChild } from "@slipway/deploy/engine";
-import { formatReference, type KubernetesObject, numberAt } from "@slipway/objects";
+import { byCodeUnit, formatObjectKey, formatReference, type KubernetesObject, numberAt } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { listSome } from "../../../definition/names.ts";
-import { recordedChildren } from "../apply/pass-options.ts";
+import { recordedChildren } from "../../../record/children.ts";
+import type { Finding } from "../../../record/findings.ts";
+import { isKeptByOthers, isManagedBy } from "../../../record/owners.ts";
 import { resourceName } from "../cache/child-cache.ts";
+import type { ChildPass } from "../child-pass.ts";
 import type { KindState } from "../running-kind.ts";
+import { unwatched } from "../timing.ts";
 
 /**
  * The recorded children whose resource has left `creates`. The kind can neither see nor delete them, so they stay in the
@@ -40,23 +44,24 @@ export function leavesNamespaceOpen(objects: readonly KubernetesObject[]): boole
   return objects.some((each) => isKeptNamespace(each) && guardsOf(each.metadata.name, objects).length > 0);
 }
 
-/**
- * Sentences to append to the instance's message, each after a full stop.
- *
- * @param children the record after this pass
- * @param objects the instance's objects in the cluster
- */
-export function describeLeftBehind(children: readonly ChildRecord[], objects: readonly KubernetesObject[]): string {
-  const unreachable = children.filter(({ isLeftBehind }) => isLeftBehind).map(refOfChild);
-  const namespaces = objects.filter(isKeptNamespace).flatMap(({ metadata: { name } }) => {
-    if (!children.some((child) => child.kind === "Namespace" && child.name === name)) {
-      return [`. Namespace/${name} is left behind, without any quota or policy of this instance`];
-    }
-    const going = guardsOf(name, objects);
-    const names = listSome(going.map(refOf).map(formatReference).sort());
-    return going.length === 0 ? [] : [`. If this instance is deleted, Namespace/${name} stays without ${names}`];
-  });
-  const names = listSome(unreachable.map(formatReference));
-  const first = names === "" ? "" : `. Left behind, because their resource is no longer in \`creates\`: ${names}`;
-  return first + namespaces.sort().slice(0, 10).join("");
+/** Finds the children that stay although they are not wanted, and those that would outlive the instance. */
+export function findLeftBehind({ children, parent, rendered, cached, kind }: ChildPass): readonly Finding[] {
+  const findings: Finding[] = [];
+  for (const record of [...children.values(), ...findUnreachable(parent.object, kind.state)]) {
+    const [child, { prune, isLeftBehind, holdsData = "", mayHoldData = "" }] = [refOfChild(record), record];
+    if (isLeftBehind) findings.push({ reason: "Unreachable", child });
+    // While a kind is not served, the children that depend on it look dropped.
+    if (prune === undefined || rendered.unserved !== undefined) continue;
+    findings.push({ reason: "Unwanted", child, holdsData, mayHoldData });
+    if (prune !== "AfterNextChange" && holdsData === "") findings.push(unwatched);
+  }
+  const objects = kind.children.of(parent);
+  const namespaces = objects.filter(isKeptNamespace).map(refOf);
+  for (const child of namespaces.sort((a, b) => byCodeUnit(a.name, b.name))) {
+    const going = guardsOf(child.name, objects).map(refOf).map(formatReference).sort();
+    if (!children.has(formatObjectKey(child))) findings.push({ reason: "NamespaceLeftBehind", child });
+    else if (going.length > 0) findings.push({ reason: "NamespaceOutlives", child, guards: listSome(going) });
+  }
+  const kept = cached.filter((each) => isManagedBy(parent, each) && isKept(each) && isKeptByOthers(each, parent));
+  return [...findings, ...kept.map((each): Finding => ({ reason: "Kept", child: refOf(each) }))];
 }

@@ -1,17 +1,13 @@
 /** Tells a tenant's own edit, which alone may delete data, from the other causes of a pass. */
 import type { PassCause } from "@slipway/deploy/engine";
 import { type JsonObject, type KubernetesObject, numberAt, objectAt, textAt } from "@slipway/objects";
-import { refOf } from "@slipway/objects/cluster";
-import { controllerManager } from "../../../definition/names.ts";
 import type { Revision } from "../../../definition/revision.ts";
 import { mayVary } from "../../../render/read-record.ts";
 import type { Rendered } from "../render/render-instance.ts";
-import type { RunningKind } from "../running-kind.ts";
-import { definitionOf } from "./held-data.ts";
 import { otherInputOf } from "./unlisted-children.ts";
 
 /** On a nested instance: the last generation that its parent has written without a tenant's edit. */
-const indirectAnnotation = "slipway/indirect-edit";
+export const indirectAnnotation = "slipway/indirect-edit";
 
 export function isComplete({ unserved, needs }: Pick<Rendered, "unserved" | "needs">): boolean {
   return unserved === undefined && needs === undefined;
@@ -50,20 +46,4 @@ export function reconciledAfter(instance: KubernetesObject, revision: Revision, 
   }
   const { otherInput: _, ...before } = objectAt(instance, "status", "reconciled");
   return before.revision === revision.name ? before : { ...before, revision: "" };
-}
-
-/** Call this before a child's spec is changed. If the child is an instance, it will not take the change for a tenant's edit. */
-export async function markIndirectEdit(child: KubernetesObject, { options, state }: RunningKind): Promise<void> {
-  const { childClient, signal } = options;
-  if ((await definitionOf(child, { ...options, kinds: state.kinds })) === undefined) return;
-  const { generation = 0, resourceVersion = "", annotations } = child.metadata;
-  const value = { ...annotations, [indirectAnnotation]: String(generation + 1) };
-  await childClient.patch(
-    refOf(child),
-    [
-      { op: "replace", path: "/metadata/resourceVersion", value: resourceVersion },
-      { op: "add", path: "/metadata/annotations", value },
-    ],
-    { fieldManager: controllerManager, signal },
-  );
 }

@@ -1,6 +1,5 @@
-import type { Removal, Target } from "@slipway/deploy";
+import type { Removal } from "@slipway/deploy";
 import {
-  type ChildRecord,
   CONCURRENCY,
   createRecord,
   deleteObject,
@@ -13,123 +12,99 @@ import {
   protectContents,
   recordedUid,
 } from "@slipway/deploy/engine";
-import {
-  formatObjectKey,
-  type KubeClient,
-  type KubernetesObject,
-  type ObjectKey,
-  type RequestOptions,
-} from "@slipway/objects";
-import { type HeldData, indexChildren, toChild } from "../../../record/children.ts";
-import type { ReconcileOptions } from "../apply/options.ts";
+import { formatObjectKey, type KubeClient, type KubernetesObject, type ObjectKey } from "@slipway/objects";
+import { toChild } from "../../../record/children.ts";
 import { type Dropped, factsOf } from "../apply/plan-pass.ts";
 import { setOf } from "../apply/prepare-pass.ts";
+import { findRoom } from "../apply/quota-room.ts";
+import type { ChildPass } from "../child-pass.ts";
+import type { PassContext } from "../context.ts";
+import { runOf } from "../hooks/due-hooks.ts";
+import { mayMoveDown } from "../ownership/hand-down.ts";
+import { waitForPredecessor } from "../workloads/running-jobs.ts";
+import { announceDeletion } from "./data-events.ts";
 import { type DropDecision, type DropFacts, decideDropped, hadDependents } from "./dropped-child.ts";
+import { findHeldData } from "./held-data.ts";
+import { claimStemsOf } from "./left-claims.ts";
 import { findUsedByPods } from "./used-by-pods.ts";
 
-/** How far the pass has got with the wanted children. */
-interface Progress extends Pick<DropFacts, "others" | "hadDependents"> {
-  readonly targets: readonly Target[];
-  /** The dropped children whose deletion lets a wanted one fit into its quota. */
-  readonly room: readonly Dropped[];
-  /** Whether a wanted child may still take the dropped one over, or waits for it to finish. */
-  readonly isNeeded: (child: KubernetesObject) => Promise<boolean>;
-}
-
-interface DropForecast {
-  readonly goes: boolean;
-  /** The data for which the child stays. */
-  readonly data?: HeldData | undefined;
-}
-
-/** Tells what a pass does with a dropped child once the wanted ones are ready. */
-export function forecastDropped(
-  child: Dropped,
-  recorded: ChildRecord | undefined,
-  options: ReconcileOptions,
-): Promise<DropForecast> {
-  return examineDropped(child, recorded, options, {
-    others: "ready",
-    targets: [],
-    room: [],
-    isNeeded: async () => false,
-  });
-}
-
-/** Gathers the facts about a dropped child, and asks `decideDropped`. */
-async function examineDropped(
-  child: Dropped,
-  recorded: ChildRecord | undefined,
-  options: ReconcileOptions,
-  { others, room, isNeeded, hadDependents }: Progress,
-): Promise<DropDecision & DropForecast> {
-  const { live } = child;
-  const facts = { ...factsOf(live, recorded, options), others, hadDependents, makesRoom: room.includes(child) };
+/** Asks `decideDropped`. The search for data takes requests, so it is made only where its result decides. */
+export async function examineDropped(
+  facts: DropFacts,
+  context: PassContext,
+): Promise<DropDecision & Pick<DropFacts, "data">> {
   const decision = decideDropped(facts);
-  if (!decision.goes) return decision;
-  if (await isNeeded(live)) return decideDropped({ ...facts, isNeeded: true });
-  // The search for data takes requests, so it is made only where its result decides.
-  if (decideDropped({ ...facts, data: { fact: "", isCertain: true } }).goes) return decision;
-  const data = await options.findData?.(live);
+  if (!decision.goes || decideDropped({ ...facts, data: { fact: "", isCertain: true } }).goes) return decision;
+  const data = await findHeldData(facts.live, context);
   return { ...decideDropped({ ...facts, data }), data };
 }
 
-/** Deletes the dropped children that `decideDropped` lets go. Returns the records of those that stay. */
-export async function pruneChildren(
-  dropped: readonly Dropped[],
-  progress: Progress,
-  client: KubeClient,
-  options: ReconcileOptions,
-): Promise<readonly ChildRecord[]> {
-  const known = indexChildren(options.recorded);
-  const records = new Map<ObjectKey, ChildRecord>();
+/** Deletes the dropped children that `decideDropped` lets go, and records those that stay. */
+export async function pruneChildren(pass: ChildPass): Promise<undefined> {
+  const { plan, targets, recorded, children, parent, kind, client, signal } = pass;
+  if (pass.isPartial) {
+    for (const [key, child] of recorded) if (!children.has(key)) children.set(key, child);
+    return;
+  }
   const reasons = new Map<ObjectKey, string>();
-  const wanted = progress.targets.map(({ key }) => known.get(key));
-  for (const child of dropped) {
+  const [wanted, others, room] = [targets.map(({ key }) => recorded.get(key)), stateOfWanted(pass), roomFor(pass)];
+  for (const child of plan.dropped) {
     const { ref, live, prune, sparesData } = child;
     const key = formatObjectKey(ref);
-    const isAwaited = hadDependents(known.get(key), wanted);
-    const { goes, why, awaitsEmpty, data } = await examineDropped(child, known.get(key), options, {
-      ...progress,
-      hadDependents: isAwaited,
-    });
+    const isAwaited = hadDependents(recorded.get(key), wanted);
+    const facts = { ...factsOf(live, pass), others, hadDependents: isAwaited, makesRoom: room.includes(child) };
+    const isNeeded = decideDropped(facts).goes && (await isStillNeeded(live, pass));
+    const { goes, why, awaitsEmpty, data } = await examineDropped({ ...facts, isNeeded }, pass);
     if (goes) reasons.set(key, why);
     const isConsented = mayLoseData(child) || hasPruneConsent(live);
-    const holdsData = isConsented ? undefined : data?.isCertain ? data.fact : known.get(key)?.holdsData;
+    const holdsData = isConsented ? undefined : data?.isCertain ? data.fact : recorded.get(key)?.holdsData;
     const mayHoldData = data?.isCertain === false ? data.fact : undefined;
-    records.set(
-      key,
-      toChild({ ref, uid: recordedUid(live) }, { prune, isAwaited, sparesData, holdsData, mayHoldData, awaitsEmpty }),
-    );
+    const more = { prune, isAwaited, sparesData, holdsData, mayHoldData, awaitsEmpty, claimStems: claimStemsOf(live) };
+    children.set(key, toChild({ ref, uid: recordedUid(live) }, more));
   }
-  const due = dropped.filter(({ ref }) => reasons.has(formatObjectKey(ref)));
-  for (const removal of await confirmUnused(due, progress.targets, client, options)) {
+  const due = plan.dropped.filter(({ ref }) => reasons.has(formatObjectKey(ref)));
+  for (const removal of await confirmUnused(due, pass)) {
     const key = formatObjectKey(removal.ref);
-    const record = records.get(key);
-    if (removal.action === "blocked" && record) records.set(key, { ...record, mayHoldData: removal.reason });
+    const [record, why = ""] = [children.get(key), reasons.get(key)];
+    if (removal.action === "blocked" && record) children.set(key, { ...record, mayHoldData: removal.reason });
     if (removal.action !== "delete") continue;
-    await options.onDeleting?.(removal.live, reasons.get(key) ?? "");
-    await deleteObject(client, removal.ref, removal.live.metadata.uid, "Background", options.signal);
-    records.delete(key);
+    await announceDeletion({ child: removal.live, recorded: recorded.get(key), why }, parent.object, kind);
+    await deleteObject(client, removal.ref, removal.live.metadata.uid, "Background", signal);
+    children.delete(key);
   }
-  return [...records.values()];
+}
+
+function stateOfWanted({ readiness, refusal, waitingFor }: ChildPass): DropFacts["others"] {
+  if (readiness.hasLostReport) return "unreported";
+  if (refusal !== undefined) return refusal.fault === "quota" ? "over quota" : "refused";
+  return waitingFor === undefined ? "ready" : "waiting";
+}
+
+/** The dropped children whose deletion lets the refused ones fit into their quota. */
+function roomFor({ plan, problems, refusal, kind }: ChildPass): readonly Dropped[] {
+  if (refusal?.fault !== "quota") return [];
+  const due = plan.dropped.filter(({ prune }) => prune !== "AfterNextChange");
+  const missing = problems.map(({ target }) => target.ref);
+  return problems.flatMap((problem) => findRoom(problem, missing, due, kind.state.kinds));
+}
+
+/** Whether a wanted child may still take the dropped one over, or waits for it to finish. */
+async function isStillNeeded(child: KubernetesObject, pass: ChildPass): Promise<boolean> {
+  if (pass.hooks?.isHolding || [...pass.predecessors.values()].flat().some(({ live }) => live === child)) return true;
+  if (runOf(child, pass.parent.object) && (await waitForPredecessor(child, pass))) return true;
+  return mayMoveDown(child, pass);
 }
 
 /** Checks in the cluster that no running pod uses the children, and that none has been protected or contains others' objects. */
-async function confirmUnused(
-  due: readonly Dropped[],
-  targets: readonly Target[],
-  client: KubeClient,
-  options: ReconcileOptions,
-): Promise<readonly Removal[]> {
+async function confirmUnused(due: readonly Dropped[], pass: ChildPass): Promise<readonly Removal[]> {
   if (due.length === 0) return [];
-  const { parent, kinds, reader, signal, concurrency = CONCURRENCY } = options;
+  const { targets, parent, rendered, kind, client, reader, signal, concurrency = CONCURRENCY } = pass;
   const used = await findUsedByPods(due, reader, { signal });
   const unused = due.filter(({ live }) => !used.has(live));
-  const free = (await mapBounded(unused, concurrency, (child) => readAgain(child, client, options))).flat();
+  const free = (await mapBounded(unused, concurrency, (child) => readAgain(child, pass))).flat();
   const context = {
-    kinds,
-    set: setOf(options),
+    kinds: kind.state.kinds,
+    set: setOf(pass),
     manager: parent.fieldManager,
     desired: new Map(targets.map(({ key, ref }) => [key, ref])),
     isDeletion: false,
@@ -138,7 +113,7 @@ async function confirmUnused(
   const candidates = free.map(({ ref, live }) => judgeRemoval({ ref, uid: recordedUid(live) }, live, context));
   return protectContents(candidates, createRecord(entries), {
     ...context,
-    client: listingVisible(client, options),
+    client: rendered.isEarlyBundle ? client : listingVisible(pass),
     signal,
   });
 }
@@ -147,7 +122,7 @@ async function confirmUnused(
  * A client that lists, in a Namespace, what the parent or the reader may see. No parent may list all that it can contain,
  * and it is pruned only if its author has marked it. An owner may be out of sight, so each object counts by itself.
  */
-function listingVisible(client: KubeClient, { reader }: ReconcileOptions): KubeClient {
+function listingVisible({ client, reader }: PassContext): KubeClient {
   return {
     ...client,
     async listMetadata(kind, options) {
@@ -163,7 +138,7 @@ function listingVisible(client: KubeClient, { reader }: ReconcileOptions): KubeC
 }
 
 /** Returns the child as it is now, or nothing if somebody has protected it since the cache saw it. */
-async function readAgain(child: Dropped, client: KubeClient, { signal }: RequestOptions): Promise<readonly Dropped[]> {
+async function readAgain(child: Dropped, { client, signal }: PassContext): Promise<readonly Dropped[]> {
   const live = await client.get(child.ref, { signal });
   if (live === undefined || live.metadata.uid !== child.live.metadata.uid) return [child]; // its delete finds it gone
   return isKept(live) || (hasPruneConsent(child.live) && !hasPruneConsent(live)) ? [] : [{ ...child, live }];

@@ -15,13 +15,6 @@ export interface ChartOutputs {
   readonly isPostponed: boolean;
 }
 
-/** A sentence to append to the instance's message, or nothing. */
-export function describePostponed(charts: ChartOutputs | undefined): string {
-  return charts?.isPostponed
-    ? ". Helm now renders the chart differently, which waits for the next revision or an edit of the spec"
-    : "";
-}
-
 /** The digests of the outputs from which the present children were made, by input. Empty after an edit or with a new revision. */
 export function appliedOutputs(instance: KubernetesObject, revision: Revision): ReadonlyMap<string, string> {
   const reconciled = objectAt(instance, "status", "reconciled");

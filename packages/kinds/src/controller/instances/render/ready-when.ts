@@ -1,6 +1,9 @@
-import type { ReadinessRule } from "@slipway/deploy";
+import { compilePredicate } from "@slipway/cel";
+import type { ReadinessRule, ReadinessRules } from "@slipway/deploy";
+import { compileReadinessRules } from "@slipway/deploy/internal";
 import { groupOf, type KubernetesObject } from "@slipway/objects";
 import type { SecretValues } from "@slipway/objects/secrets";
+import type { KindCode } from "../../../definition/kind-definition.ts";
 import type { Verdict } from "../../../guest/protocol.ts";
 
 /** Turns what `readyWhen` has said into rules for the children. */
@@ -30,4 +33,14 @@ function ruleFrom(
     const waits = isCurrent ? own.find((each) => each.waits !== undefined)?.waits : "it has just been written";
     return waits === undefined ? { state: "ready", message: "" } : { state: "waiting", message: secrets.mask(waits) };
   };
+}
+
+const compiledRules = new WeakMap<object, ReadinessRules>();
+
+/** @throws {Error} if a rule is invalid. */
+export function readinessRulesOf({ readiness }: KindCode): ReadinessRules | undefined {
+  if (readiness === undefined) return undefined;
+  const rules = compiledRules.get(readiness) ?? compileReadinessRules(readiness, compilePredicate);
+  compiledRules.set(readiness, rules);
+  return rules;
 }

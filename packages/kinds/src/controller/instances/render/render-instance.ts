@@ -1,3 +1,4 @@
+import type { ReadinessRule } from "@slipway/deploy";
 import {
   type Compiled,
   formatFieldError,
@@ -14,6 +15,7 @@ import { decodedDataOf } from "@slipway/objects/secrets";
 import { listSome } from "../../../definition/names.ts";
 import { type ReconcileOutcome, reconciling, stalled } from "../../../definition/outcome.ts";
 import type { Revision } from "../../../definition/revision.ts";
+import type { Finding } from "../../../record/findings.ts";
 import { isManagedBy, type Parent } from "../../../record/owners.ts";
 import { publicNamesOf } from "../../../render/chart-read.ts";
 import { metadataForRender } from "../../../render/instance-metadata.ts";
@@ -23,7 +25,6 @@ import type { KnownState } from "../../../render/read-sorts.ts";
 import { RenderFailure } from "../../../render/render-failure.ts";
 import { findChanged, type ResolverOptions, resolveRender, withoutManagedFields } from "../../../render/resolver.ts";
 import { findLeak } from "../../../render/status-leak.ts";
-import type { ReconcileOptions } from "../apply/options.ts";
 import type { AppliedReads, ChangedReads } from "../prune/applied-reads.ts";
 import { findUnlisted } from "../prune/unlisted-children.ts";
 import type { RunningKind } from "../running-kind.ts";
@@ -52,7 +53,9 @@ export interface Rendered {
   /** `waiting for …`, if `need` lacks a value. `children` is then incomplete, and `status` empty. */
   readonly needs: string | undefined;
   /** The rules of `readyWhen`, if the render has any. */
-  readonly ruleOf: ReconcileOptions["ruleOf"];
+  readonly ruleOf: ((child: KubernetesObject) => ReadinessRule | undefined) | undefined;
+  /** Whether the bundle is from a release whose controller pruned a Namespace only if the kind could list all in it. */
+  readonly isEarlyBundle?: boolean | undefined;
   /** Present if the render has Helm charts. */
   readonly charts?: ChartOutputs | undefined;
 }
@@ -182,6 +185,7 @@ async function render(
     unlisted: isPartial ? undefined : await findUnlisted({ ...request, changed }, result, options, kind.recentLists),
     needs: needs && secrets.mask(needs),
     charts: compareOutputs(result.fetched, parent.object, request.revision),
+    isEarlyBundle: result.isEarlyBundle,
     ruleOf: verdicts && rulesFrom(verdicts, secrets),
   };
 }
@@ -203,4 +207,12 @@ function checkStatus(status: JsonObject, { revision }: RenderRequest, kind: Runn
 function withoutDependents(children: readonly Compiled[], absent: Set<Compiled>): readonly Compiled[] {
   for (const each of absent) for (const child of children) if (child.dependsOn?.includes(each)) absent.add(child);
   return children.filter((child) => !absent.has(child));
+}
+
+/** Finds the reasons why a render stands for only a part of the children. */
+export function findUnrendered({ rendered }: { readonly rendered: Rendered }): readonly Finding[] {
+  const findings: Finding[] = rendered.charts?.isPostponed ? [{ reason: "ChartPostponed" }] : [];
+  if (rendered.unserved !== undefined) findings.push({ reason: "KindNotServed", message: rendered.unserved });
+  if (rendered.needs !== undefined) findings.push({ reason: "ValueNeeded", message: rendered.needs });
+  return findings;
 }

@@ -1,6 +1,8 @@
 import type { KubernetesObject } from "@slipway/objects";
 import { expect, test } from "vitest";
+import { instanceCrd } from "../../../definition/instance-crd.ts";
 import { reportInstance } from "./instance-status.ts";
+import { rankFindings } from "./rank-findings.ts";
 
 test("the status of a paused instance stays as it is while another revision awaits it", async () => {
   let nowMs = 0;
@@ -19,4 +21,30 @@ test("the status of a paused instance stays as it is while another revision awai
   nowMs += 60_000;
   expect(stored.status).toMatchObject({ revision: "old", conditions: expect.any(Array) });
   expect(await reportInstance(stored, report, assigned, kind as never)).toEqual(stored);
+});
+
+test.for([true, false])("findings are sent once, and only if the CRD holds them: %s", async (holds) => {
+  const spec = { schema: { spec: { type: "object" } } };
+  const text = JSON.stringify(instanceCrd(spec as never));
+  const sent: unknown[] = [];
+  let stored: KubernetesObject = { apiVersion: "a/v1", kind: "App", metadata: {} };
+  const patch = async (_ref: unknown, [, change]: { path: string; value: never }[]) => {
+    if (change?.path !== "/status") return stored;
+    sent.push(change.value);
+    return { ...stored, status: change.value };
+  };
+  const kind = {
+    options: { client: { patch }, host: { now: () => new Date(0) } },
+    instances: { wrote() {} },
+    protectors: { forget() {} },
+    state: { definition: { metadata: {}, spec }, crd: JSON.parse(holds ? text : text.replace("findings", "other")) },
+  };
+  for (const _ of [1, 2])
+    stored = await reportInstance(
+      stored,
+      rankFindings([{ reason: "Paused" }]),
+      { revision: undefined, latest: "" },
+      kind as never,
+    );
+  expect(sent.map((status) => JSON.stringify(status).includes("findings"))).toEqual([holds]);
 });

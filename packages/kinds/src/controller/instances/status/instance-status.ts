@@ -10,40 +10,30 @@ import {
   setCondition,
   textAt,
 } from "@slipway/objects";
+import { holdsFindings } from "../../../definition/instance-crd.ts";
 import { controllerManager } from "../../../definition/names.ts";
-import type { ReconcileOutcome } from "../../../definition/outcome.ts";
 import { stalled } from "../../../definition/outcome.ts";
 import type { Revision } from "../../../definition/revision.ts";
 import { controllerStatusFields } from "../../../definition/status-schema.ts";
 import { restoredRecordOf } from "../../../record/instance-record.ts";
 import { revisionChangeAfter } from "../../../rollout-model/blame.ts";
 import { conditionsFor, isTooLarge, writeStatus } from "../../conditions.ts";
-import type { PassResult } from "../apply/reconcile-set.ts";
-import type { Fault } from "../apply/refusal.ts";
 import { withProtection } from "../deletion/protection.ts";
 import { saveRecord } from "../ownership/restore-instance.ts";
 import type { AppliedReads } from "../prune/applied-reads.ts";
 import type { RunningKind } from "../running-kind.ts";
+import type { Ranking } from "./rank-findings.ts";
+import { formatFindings } from "./store-findings.ts";
+import { findingOf, informs } from "./wording.ts";
 
 /** What one pass over an instance has found. */
-export interface Report {
-  readonly outcome: ReconcileOutcome;
+export interface Report extends Ranking {
   /** The author's fields. @default those of the previous pass stay */
   readonly own?: JsonObject | undefined;
   /** `children` and `reconciled`, where they change. */
   readonly record?: JsonObject | undefined;
   /** What was read for `record`, if the render was complete. */
   readonly applied?: AppliedReads | undefined;
-  readonly drift?: PassResult["drift"] | undefined;
-  /** Whether to look again although nothing changes, because what it waits for is not watched. */
-  readonly polls: boolean;
-  /**
-   * Present if the cause of a stall may pass by itself. `swap`: a quota is full, and a child was just deleted. `handover`: an
-   * instance above this one still holds a child's name.
-   */
-  readonly fault?: Fault | "swap" | "handover" | undefined;
-  /** The latest time for that, in milliseconds from now. @default none */
-  readonly recheckMs?: number | undefined;
 }
 
 /** The revision that an instance should run, and the latest one of its kind. */
@@ -68,7 +58,13 @@ export async function reportInstance(
 ): Promise<KubernetesObject> {
   const { client, host, signal } = kind.options;
   const now = formatTime(host.now());
-  const found = await withProtection(instance, statusOf(instance, report, assigned, now), now, kind);
+  const plain = statusOf(instance, report, assigned, now);
+  const found = await withProtection(
+    instance,
+    report && holdsFindings(kind.state.crd) ? withFindings(plain, report) : plain,
+    now,
+    kind,
+  );
   const { definition } = kind.state;
   const isAuthors = "revisionChange" in objectAt(definition.spec.schema.status, "properties");
   const revisionChange = isAuthors ? undefined : revisionChangeAfter(instance, found, definition);
@@ -102,19 +98,31 @@ export async function reportInstance(
   return written;
 }
 
+function withFindings({ reconciled: before, ...status }: JsonObject, report: Report): JsonObject {
+  const [{ findings: _, ...rest }, findings] = [objectAt(before), formatFindings(report)];
+  const reconciled = { ...rest, ...(findings && { findings }) };
+  return Object.keys(reconciled).length === 0 ? status : { ...status, reconciled };
+}
+
 const noRoom =
   "the status does not fit beside the spec in one object. Shorten the spec, or the status that render returns.";
 
 /** The report to write in place of one that the server has refused, if leaving out a part can help. */
 function reportOfRefusal(report: Report, error: unknown): Report | undefined {
   if (isTooLarge(error)) {
-    if (report.outcome.message !== noRoom) return { ...report, outcome: stalled("RenderFailed", noRoom), own: {} };
+    if (report.outcome.message !== noRoom)
+      return { ...report, outcome: stalled("RenderFailed", noRoom), own: {}, findings: [] };
     return report.record && { ...report, record: undefined };
   }
   // Only the server evaluates the CEL rules of a status.
   if (!hasReason(error, "Invalid") || report.own === undefined || report.outcome.message === noRoom) return undefined;
   const outcome = stalled("RenderFailed", `render returned an invalid status: ${(error as Error).message}`); // checked
-  return { ...report, outcome, own: undefined };
+  return {
+    ...report,
+    outcome,
+    own: undefined,
+    findings: [findingOf(outcome), ...(report.findings ?? []).filter(informs)],
+  };
 }
 
 function statusOf(

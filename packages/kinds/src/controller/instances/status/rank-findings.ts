@@ -42,9 +42,19 @@ export function rankFindings(found: readonly Finding[], isLate = false): Ranking
     waits === "Paused" ? { state: "paused", reason: waits, message } : reconciling(waits, message);
   const findings = [...causes, ...notes];
   const outcome = stall ? stalled(stall, message) : wait;
-  return { outcome, findings, polls: !isWatched, fault: lead.fault, recheckMs: earliestOf(findings) };
+  const recheckMs = earliestOf(findings);
+  return { outcome, findings, polls: !isWatched || recheckMs !== undefined, fault: lead.fault, recheckMs };
 }
 
 function earliestOf(findings: readonly Finding[]): number | undefined {
   return findings.flatMap(({ recheckMs }) => recheckMs ?? []).sort((a, b) => a - b)[0];
+}
+
+/** Whether the status that `render` has returned is written. It must not announce children that are refused or held back. */
+export function showsOwnStatus(findings: readonly Finding[]): boolean {
+  const causes = findings.filter((each) => !informs(each)).map(({ reason }) => reason);
+  const others = causes.filter((reason) => !["HookRunning", "HookFailed", "HookRefused"].includes(reason));
+  if (others.length < causes.length && (others.includes("ChildNotReady") || others.includes("ChildFailed")))
+    return false;
+  return others.every((reason) => rows[reason].hasNotes && reason !== "ValueNeeded");
 }

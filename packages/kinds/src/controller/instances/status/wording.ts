@@ -152,6 +152,7 @@ export const rows: { readonly [Reason in Finding["reason"]]: Row<Finding & { rea
     rises: true,
     says: (it) => `${nameOf(it)} is left behind, without any quota or policy of this instance`,
   },
+  Unwatched: { says: () => "" },
   Kept: { onlyIfReady: true, says: nameOf, lists: after("Marked to be kept:") },
   StalePods: {
     onlyIfReady: true,
@@ -172,11 +173,11 @@ export function informs({ reason }: Finding): boolean {
 export function sentencesOf(findings: readonly Finding[]): readonly string[] {
   return Object.entries<Row<never>>(rows).flatMap(([reason, { says, lists }]) => {
     const items = findings.flatMap((each) => (each.reason === reason ? says(each as never) : [])); // it has this row's facts
-    return lists && items.length > 0 ? lists(items) : items.slice(0, 5);
+    return lists && items.length > 0 ? lists(items) : [...new Set(items)].filter(Boolean).slice(0, 5);
   });
 }
 
-/** The finding for a render that has not given children. */
+/** The finding for an outcome that is worded already, such as that of a failed render. */
 export function findingOf({ state, reason, message }: ReconcileOutcome): Finding {
   if (reason === "Waiting") return { reason: state === "stalled" ? "ChildFailed" : reason, message };
   const quoting = ["RenderFailed", "SecretLost", "NotAllowed", "NotOwned", "Deleting"] as const;

@@ -3,6 +3,7 @@ import { noteStalePods, withConfigChecksums } from "@slipway/deploy/engine";
 import { formatObjectKey, type JsonObject, type KubernetesObject, textAt } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { expect, test } from "vitest";
+import { sentencesOf } from "../status/wording.ts";
 import { checksumOf } from "./config-sources.ts";
 import { followConfig } from "./follow-config.ts";
 import { findStalePods } from "./stale-pods.ts";
@@ -34,22 +35,32 @@ const logsIn = { volumes: [{ csi: { nodePublishSecretRef: { name: "s" } } }] };
 /** Runs a pass for each state of the Secret. `-` is a deleted one, and `1a>b` is a child that is rendered with the value b. */
 async function play(workload: Target, history: string, cause = "edit") {
   const pod = { metadata: { ownerReferences: [{ uid: "w" }] } };
-  const shared = { cause, parent: {}, secretUids: new Map(), reader: { list: async () => ({ items: [pod] }) } };
+  const shared = {
+    cause,
+    parent: {},
+    host: { now: () => new Date() },
+    reader: { list: async () => ({ items: [pod] }) },
+  };
   const [restarts, notes]: [number[], string[]] = [[], []];
   let record = {};
+  const kind = { secretUids: new Map(), state: { definition: { spec: { reads: ["secrets"] } } } };
   for (const [index, step] of history.split(" ").entries()) {
     const [state = "", value] = step.split(">");
     const secret = state === "-" ? undefined : secretOf(state);
     const rendered = value ? [targetOf(secretOf(`0${value}`))] : [];
     const live = new Map([[workload.key, workload.body]]);
     if (secret && value) live.set(targetOf(secret).key, secret);
-    const recorded = [{ apiVersion: "apps/v1", kind: "StatefulSet", ...place, ...record }];
-    const options = { ...shared, recorded, readConfig: async () => secret ?? "absent" } as never;
+    const recorded = new Map([[workload.key, record]]);
+    const options = {
+      ...shared,
+      recorded,
+      kind: { ...kind, options: { childClient: { get: async () => secret } } },
+    } as never;
     const { targets, followed } = await followConfig([workload, ...rendered], live, options);
     const stale = await findStalePods(workload, live, options);
     record = { followedConfig: followed.get(workload.key), startedConfig: stale?.started };
     if (targets[0] !== workload) restarts.push(index);
-    notes.push(stale?.note ?? "");
+    notes.push(sentencesOf(stale?.finding ? [stale.finding] : []).join());
   }
   return { restarts, note: notes.at(-1) };
 }

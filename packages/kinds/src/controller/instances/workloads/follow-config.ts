@@ -24,9 +24,9 @@ import {
   textAt,
   textMapAt,
 } from "@slipway/objects";
-import { indexChildren } from "../../../record/children.ts";
-import type { ReconcileOptions } from "../apply/options.ts";
+import type { PassContext } from "../context.ts";
 import { type Checksums, changedSources, checksumOf, configSourcesOf, equivalentChecksums } from "./config-sources.ts";
+import { readConfig } from "./read-config.ts";
 
 /** In a pod template, once such content has changed. */
 const liveChecksum = "slipway/live-config-checksum";
@@ -35,19 +35,19 @@ const liveChecksum = "slipway/live-config-checksum";
 export async function followConfig(
   given: readonly Target[],
   live: ReadonlyMap<ObjectKey, KubernetesObject>,
-  options: ReconcileOptions,
+  context: PassContext,
 ): Promise<{ readonly targets: readonly Target[]; readonly followed: ReadonlyMap<ObjectKey, Checksums> }> {
   const [targets, followed] = [[...given], new Map<ObjectKey, Checksums>()];
   for (const [index, target] of given.entries()) {
     if (!rollsOut(target.ref) || !hasMark(target, RESTART_ON_CONFIG_CHANGE)) continue;
-    const before = { ...textMapAt(indexChildren(options.recorded).get(target.key), "followedConfig") };
+    const before = { ...textMapAt(context.recorded.get(target.key), "followedConfig") };
     const now: Record<string, string> = {};
     for (const source of configSourcesOf(target.body)) {
       const rendered = given.find(({ key }) => key === source.key)?.body;
-      const found = live.get(source.key) ?? (rendered ? "absent" : await options.readConfig?.(source.ref, true));
+      const found = live.get(source.key) ?? (rendered ? "absent" : await readConfig(source.ref, true, context));
       const object = found === "absent" ? undefined : found;
       const counts = (entry: string): boolean =>
-        source.reads(entry) && !isRendered(entry, rendered, object, options.parent.fieldManager);
+        source.reads(entry) && !isRendered(entry, rendered, object, context.parent.fieldManager);
       const present = checksumOf(object, counts);
       // A source or a required entry that has gone restarts nothing, because new pods might not start without it.
       const startsWithout = found === "absent" && (rendered !== undefined || source.isOptional);
@@ -56,7 +56,7 @@ export async function followConfig(
       const sum = isWhole ? present : (before[source.name] ?? (startsWithout ? present : undefined));
       if (sum !== undefined) now[source.name] = sum;
       const forgetIfSame = (name: string, content: KubernetesObject | undefined, isRead: typeof counts): void => {
-        if (equivalentChecksums(source.key, content, isRead, options.secretUids).includes(before[name] ?? ""))
+        if (equivalentChecksums(source.key, content, isRead, context.kind.secretUids).includes(before[name] ?? ""))
           delete before[name];
       };
       forgetIfSame(source.name, object, counts);
@@ -67,7 +67,7 @@ export async function followConfig(
       if (object !== undefined) {
         const wanted = { ...object, data: objectAt(rendered, "data") };
         // A live value that merely differs, as one does that others rotate, must not restart pods when the controller is upgraded.
-        if (live.has(target.key) && options.cause !== "other")
+        if (live.has(target.key) && context.cause !== "other")
           before[name] ??= checksumOf(object, (entry) => source.reads(entry) && !counts(entry));
         now[name] = checksumOf(wanted, source.reads);
         forgetIfSame(name, wanted, source.reads);

@@ -1,35 +1,23 @@
 /** Under `OrderedReady`, Kubernetes never replaces a pod that is not ready, even after its template has been corrected. */
 
-import {
-  deployHost,
-  hasStatusCode,
-  holdsUpRollout,
-  isReady,
-  positionOf,
-  templateOf,
-  updatesInOrder,
-} from "@slipway/deploy/engine";
-import { conditionOf, type KubeClient, type KubernetesObject, numberAt, objectsAt, textAt } from "@slipway/objects";
+import { hasStatusCode, holdsUpRollout, isReady, positionOf, templateOf, updatesInOrder } from "@slipway/deploy/engine";
+import { conditionOf, type KubernetesObject, numberAt, objectsAt, textAt } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
-import type { ReconcileOptions } from "../apply/options.ts";
+import type { Finding } from "../../../record/findings.ts";
+import type { PassContext } from "../context.ts";
 import { activePodsOf, isInitializing, isStuck, startingMs } from "./pods.ts";
 
-/** Deletes the pod that holds up a StatefulSet, if one does. Returns advice if the parent may not delete it. */
-export async function healStatefulSet(
-  set: KubernetesObject,
-  client: KubeClient,
-  options: ReconcileOptions,
-): Promise<string | undefined> {
+/** Deletes the pod that holds up a StatefulSet, if one does.  */
+export async function healStatefulSet(set: KubernetesObject, context: PassContext): Promise<Finding | undefined> {
   if (!mayNeedHealing(set)) return undefined;
-  const { host = deployHost, signal } = options;
-  const pod = findFailedPod(set, await activePodsOf(set, options), host.now().getTime());
+  const { client, host, signal } = context;
+  const pod = findFailedPod(set, await activePodsOf(set, context), host.now().getTime());
   if (pod === undefined) return undefined;
-  const { name, uid, resourceVersion } = pod.metadata;
+  const { name = "", uid, resourceVersion } = pod.metadata;
   try {
     await client.delete(refOf(pod), { preconditions: { uid, resourceVersion }, signal });
   } catch (error) {
-    const rule = '{ apiGroups: [""], resources: ["pods"], verbs: ["delete"] }';
-    if (hasStatusCode(error, 403)) return `The kind would replace the pod ${name} by itself with ${rule} in its rules`;
+    if (hasStatusCode(error, 403)) return { reason: "PodNotReplaced", child: refOf(set), pod: name };
     if (!hasStatusCode(error, 404, 409)) throw error;
   }
   return undefined;

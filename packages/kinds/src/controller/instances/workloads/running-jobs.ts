@@ -1,37 +1,24 @@
 /** Lets a running Job finish before its successor starts, because a migration that is killed halfway may lose data. */
 
 import { type Change, readinessOf } from "@slipway/deploy";
-import { deployHost, isJob, runsToEnd } from "@slipway/deploy/engine";
-import { formatReference, type KubernetesObject, numberAt, type ObjectKey, objectsAt, textAt } from "@slipway/objects";
+import { isJob, runsToEnd } from "@slipway/deploy/engine";
+import { formatReference, type KubernetesObject, numberAt, objectsAt, textAt } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import type { Wait } from "../apply/child-readiness.ts";
-import type { ReconcileOptions } from "../apply/options.ts";
 import type { PassPlan } from "../apply/plan-pass.ts";
+import type { PassContext } from "../context.ts";
+import { deadlineOf } from "../timing.ts";
 import { activePodsOf, isStuck, type PodReader, startingMs } from "./pods.ts";
 
-/** For each Job that may not start yet, the waits for its predecessors. */
-export async function findRunningPredecessors(
-  plan: PassPlan,
-  options: ReconcileOptions,
-): Promise<ReadonlyMap<ObjectKey, readonly Wait[]>> {
-  const waits = new Map<ObjectKey, readonly Wait[]>();
-  for (const change of plan.changes.filter(({ target }) => isJob(target.ref))) {
-    for (const live of predecessorsOf(change, plan)) {
-      const [wait, { key }] = [await waitForPredecessor(live, options), change.target];
-      if (wait !== undefined) waits.set(key, [...(waits.get(key) ?? []), wait]);
-    }
-  }
-  return waits;
-}
-
 /** Returns `undefined` unless the object is a Job or Pod that is at work, and within its deadline. */
-export async function waitForPredecessor(live: KubernetesObject, options: ReconcileOptions): Promise<Wait | undefined> {
-  const { deadlineMs = 0, host = deployHost } = options;
+export async function waitForPredecessor(live: KubernetesObject, context: PassContext): Promise<Wait | undefined> {
+  const { kind, host } = context;
+  const deadlineMs = deadlineOf(kind.state.definition);
   if (deadlineMs === 0 || !runsToEnd(refOf(live))) return undefined;
   const recheckMs = Date.parse(textAt(live, "status", "startTime")) + deadlineMs - host.now().getTime();
   if (!(recheckMs > 0)) return undefined;
   const isRunning =
-    live.kind === "Pod" ? hasRunningContainer(live) : await isAtWork(live, host.now().getTime(), options);
+    live.kind === "Pod" ? hasRunningContainer(live) : await isAtWork(live, host.now().getTime(), context);
   if (!isRunning) return undefined;
   const fact = "it is still running, and its successor starts when it has finished";
   const message = `${formatReference(refOf(live))}: ${fact}. To end it now: ${deleteCommand(live)}`;
@@ -39,7 +26,7 @@ export async function waitForPredecessor(live: KubernetesObject, options: Reconc
 }
 
 /** A Job with a new name succeeds the dropped ones whose containers have the same names. */
-function predecessorsOf(change: Change, { dropped }: PassPlan): readonly KubernetesObject[] {
+export function predecessorsOf(change: Change, { dropped }: PassPlan): readonly KubernetesObject[] {
   if (change.action !== "create") return change.action === "recreate" ? [change.live] : [];
   const shapeOf = (job: KubernetesObject): string =>
     [
@@ -50,11 +37,11 @@ function predecessorsOf(change: Change, { dropped }: PassPlan): readonly Kuberne
 }
 
 /** A Job whose pods cannot start, or that waits to retry, has nothing to finish. */
-async function isAtWork(job: KubernetesObject, nowMs: number, options: PodReader): Promise<boolean> {
+async function isAtWork(job: KubernetesObject, nowMs: number, context: PodReader): Promise<boolean> {
   const count = (name: string): number => numberAt(job, "status", name) ?? 0;
   if (readinessOf(job).state !== "waiting") return false;
   if (count("active") === 0) return count("succeeded") > 0 && count("failed") === 0;
-  const pods = await activePodsOf(job, options);
+  const pods = await activePodsOf(job, context);
   return (
     pods.length < count("active") ||
     pods.some((pod) => (!isStuck(pod) && !hasNotStarted(pod, nowMs)) || hasRunningContainer(pod))
@@ -74,11 +61,6 @@ function hasRunningContainer(pod: KubernetesObject): boolean {
   return objectsAt(pod, "status", "containerStatuses").some(
     (each) => textAt(each, "state", "running", "startedAt") !== "",
   );
-}
-
-/** Says how to retry a child that is a failed Job. A deleted child comes back. */
-export function retryAdvice({ live, hasFailed }: Wait): string | undefined {
-  return hasFailed && live && isJob(refOf(live)) ? `To run it again: ${deleteCommand(live)}` : undefined;
 }
 
 function deleteCommand({ kind, metadata }: KubernetesObject): string {

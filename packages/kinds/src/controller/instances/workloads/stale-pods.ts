@@ -1,17 +1,9 @@
 /** Notices that the pods of a workload without `slipway/restart-on-config-change` run with values that have changed. */
 
 import type { Target } from "@slipway/deploy";
-import {
-  checksum,
-  deployHost,
-  hasMark,
-  mayKeepOldValues,
-  RESTART_ON_CONFIG_CHANGE,
-  recordedUid,
-} from "@slipway/deploy/engine";
+import { checksum, hasMark, mayKeepOldValues, RESTART_ON_CONFIG_CHANGE, recordedUid } from "@slipway/deploy/engine";
 import {
   formatJson,
-  formatReference,
   formatTime,
   type JsonObject,
   type KubernetesObject,
@@ -21,10 +13,11 @@ import {
   textAt,
   textMapAt,
 } from "@slipway/objects";
-import { indexChildren } from "../../../record/children.ts";
-import type { ReconcileOptions } from "../apply/options.ts";
+import type { Finding } from "../../../record/findings.ts";
+import type { PassContext } from "../context.ts";
 import { type Checksums, changedSources, checksumOf, configSourcesOf, equivalentChecksums } from "./config-sources.ts";
 import { activePodsOf } from "./pods.ts";
+import { readConfig } from "./read-config.ts";
 
 /** What a workload's record keeps about the values that its pods have started with. */
 interface StartedConfig extends JsonObject {
@@ -39,22 +32,23 @@ interface StartedConfig extends JsonObject {
 export async function findStalePods(
   target: Target,
   live: ReadonlyMap<ObjectKey, KubernetesObject>,
-  options: ReconcileOptions,
-): Promise<{ readonly started: StartedConfig; readonly note?: string } | undefined> {
+  context: PassContext,
+): Promise<{ readonly started: StartedConfig; readonly finding?: Finding } | undefined> {
   const workload = live.get(target.key);
   // Under OnDelete, neither the annotation nor another template replaces a pod.
   const isManual = textAt(workload, "spec", "updateStrategy", "type") === "OnDelete";
   const isMarked = hasMark(target, RESTART_ON_CONFIG_CHANGE);
   if (workload === undefined || !(mayKeepOldValues(target) || (isManual && isMarked))) return undefined;
-  const recorded = indexChildren(options.recorded);
+  const { recorded } = context;
   const before = recorded.get(target.key)?.startedConfig;
   const sources = { ...textMapAt(before, "sources") };
   const now: Record<string, string> = {};
   for (const { key, ref, name, reads } of configSourcesOf(target.body)) {
-    const found = live.get(key) ?? (await options.readConfig?.(ref, isMarked));
+    const found = live.get(key) ?? (await readConfig(ref, isMarked, context));
     if (typeof found !== "object") continue;
     now[name] = checksumOf(found, reads);
-    if (equivalentChecksums(key, found, reads, options.secretUids).includes(sources[name] ?? "")) delete sources[name];
+    if (equivalentChecksums(key, found, reads, context.kind.secretUids).includes(sources[name] ?? ""))
+      delete sources[name];
     // A repaired child has the same values, even if its earlier uid is no longer known.
     if (ref.kind === "Secret" && live.has(key) && recorded.get(key)?.uid !== recordedUid(found)) delete sources[name];
   }
@@ -67,15 +61,11 @@ export async function findStalePods(
 
   const to = checksum(formatJson(now));
   const isKnown = textAt(before, "changed", "to") === to;
-  const at = isKnown ? textAt(before, "changed", "at") : formatTime((options.host ?? deployHost).now());
+  const at = isKnown ? textAt(before, "changed", "at") : formatTime(context.host.now());
   const isOld = ({ metadata }: KubernetesObject): boolean =>
     !metadata.deletionTimestamp && (metadata.creationTimestamp ?? "") <= at;
-  if (isKnown && !(await activePodsOf(workload, options)).some(isOld)) return current;
-  const { kind, name, namespace } = target.ref;
-  const note =
-    `The pods of ${formatReference(target.ref)} keep the old values of ${stale.join(" and ")}, unless they reload mounted files. ` +
-    (isManual
-      ? "Delete them, since its update strategy is OnDelete"
-      : `Run kubectl rollout restart ${kind.toLowerCase()}/${name} -n ${namespace}, or have the kind annotate it with ${RESTART_ON_CONFIG_CHANGE}: "true"`);
-  return { started: { template, sources: { ...now, ...sources }, changed: { to, at } }, note };
+  if (isKnown && !(await activePodsOf(workload, context)).some(isOld)) return current;
+  const strategy = isManual ? "OnDelete" : "";
+  const finding: Finding = { reason: "StalePods", child: target.ref, sources: stale.join(" and "), strategy };
+  return { started: { template, sources: { ...now, ...sources }, changed: { to, at } }, finding };
 }

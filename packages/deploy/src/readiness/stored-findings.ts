@@ -1,0 +1,41 @@
+/** The findings in the status of a kind's instance. They are here so that `explain` can read them without the controller. */
+import {
+  type JsonValue,
+  type KubernetesObject,
+  type ObjectRef,
+  objectAt,
+  objectsAt,
+  textAt,
+  textMapAt,
+} from "@slipway/objects";
+
+export const findingsFormat = 1;
+
+export interface StoredFinding {
+  /** For example `ClaimLeftBehind`. Later releases add others. */
+  readonly reason: string;
+  readonly effect: "stalls" | "waits" | "informs";
+  readonly child?: ObjectRef | undefined;
+  /** The nested instance that has found it. */
+  readonly from?: ObjectRef | undefined;
+  readonly facts: Readonly<Record<string, string>>;
+  readonly message: string;
+}
+
+/** Returns none for any other object, and for another format. */
+export function storedFindingsOf(instance: KubernetesObject): readonly StoredFinding[] {
+  const stored = objectAt(instance, "status", "reconciled", "findings");
+  return (stored.format === findingsFormat ? objectsAt(stored, "items") : []).map((item) => ({
+    reason: textAt(item, "reason"),
+    effect: item.effect === "stalls" || item.effect === "waits" ? item.effect : "informs",
+    child: refIn(item.child),
+    from: refIn(item.from),
+    facts: textMapAt(item, "facts"),
+    message: textAt(item, "message"),
+  }));
+}
+
+function refIn(value: JsonValue | undefined): ObjectRef | undefined {
+  const { group = "", version = "", kind, namespace = "", name } = textMapAt(value);
+  return kind && name ? { group, version, kind, namespace, name } : undefined;
+}

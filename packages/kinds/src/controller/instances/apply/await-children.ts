@@ -1,0 +1,60 @@
+import type { Change } from "@slipway/deploy";
+import { isJob, keyOf, managedFieldsOf } from "@slipway/deploy/engine";
+import { builtInScope, type KubernetesObject } from "@slipway/objects";
+import { refOf } from "@slipway/objects/cluster";
+import { simulatedAnnotation } from "../../../definition/names.ts";
+import type { Finding } from "../../../record/findings.ts";
+import type { ChildPass } from "../child-pass.ts";
+import { isComplete } from "../prune/pass-cause.ts";
+import { diagnosisMs, unwatched } from "../timing.ts";
+import type { Wait } from "./child-readiness.ts";
+
+/** Finds the child that keeps the instance from being ready. */
+export async function awaitChildren(pass: ChildPass): Promise<readonly Finding[]> {
+  pass.waitingFor = await findWait(pass);
+  if (pass.waitingFor === undefined) return pass.plan.changes.some(isLeftToForeignAutoscaler) ? [unwatched] : [];
+  const { message, hasFailed, live, recheckMs } = pass.waitingFor;
+  const child = live && refOf(live);
+  const finding: Finding = { reason: hasFailed ? "ChildFailed" : "ChildNotReady", child, message, recheckMs };
+  return hasFailed && child && isJob(child) ? [finding, { reason: "JobFailed", child }] : [finding];
+}
+
+async function findWait({ predecessors, readiness, targets, leaving, hooks }: ChildPass): Promise<Wait | undefined> {
+  const [running] = [...predecessors.values()].flat();
+  const wait = await readiness.findWait(targets, leaving);
+  if (wait === undefined && hooks?.isHolding) return { message: "its hooks have to run first", hasFailed: false };
+  return wait?.hasFailed ? wait : (running ?? wait);
+}
+
+function isLeftToForeignAutoscaler(change: Change): boolean {
+  const left = "left" in change ? (change.left ?? []) : [];
+  return change.target.isAutoscaled !== true && left.some(({ subresource }) => subresource === "scale");
+}
+
+/** Finds the reason why children were refused. Call it after pruning, because a quota counts a deleted child for a moment. */
+export function findRefusal({ refusal, problems, plan, children, deleted = [] }: ChildPass): readonly Finding[] {
+  if (refusal === undefined) return [];
+  const { reason, message, fault } = refusal;
+  const hasPruned = plan.dropped.some(({ live }) => !children.has(keyOf(live)));
+  const isSwap = fault === "quota" && (hasPruned || deleted.length > 0);
+  const child = (problems.find(({ foreign }) => foreign) ?? problems[0])?.target.ref;
+  return [{ reason, message, child, fault: isSwap ? "swap" : fault }];
+}
+
+/** Finds the children whose status is not real, and one that needs a stand-in because no operator runs for it. */
+export function findStandIns({ waitingFor, rendered, cached, kind, waitedMs = 0 }: ChildPass): readonly Finding[] {
+  const awaited = waitingFor?.live ? [waitingFor.live] : rendered.needs === undefined ? [] : cached;
+  const shown = waitingFor === undefined && isComplete(rendered) ? cached : awaited;
+  const findings = shown.filter(hasStandIn).map((each): Finding => ({ reason: "Simulated", child: refOf(each) }));
+  const silent = kind.options.lacksOperators && waitedMs >= diagnosisMs && awaited.find(isSilent);
+  return silent ? [...findings, { reason: "NoOperator", child: refOf(silent) }] : findings;
+}
+
+function hasStandIn({ metadata }: KubernetesObject): boolean {
+  return metadata.annotations?.[simulatedAnnotation] !== undefined;
+}
+
+function isSilent(child: KubernetesObject): boolean {
+  const isReported = hasStandIn(child) || managedFieldsOf(child).some(({ subresource }) => subresource === "status");
+  return builtInScope(refOf(child)) === undefined && !isReported;
+}

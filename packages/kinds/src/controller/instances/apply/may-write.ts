@@ -1,0 +1,25 @@
+/** Decides whether a child's change is made in this pass. Nothing here reads the cluster. */
+
+import type { Change } from "@slipway/deploy";
+import type { RecordEntry } from "@slipway/deploy/engine";
+
+export interface WriteFacts {
+  readonly action: Change["action"];
+  readonly recorded: Pick<RecordEntry, "isComplete"> | undefined;
+  /** Whether a hook, a running Job or a child that it depends on has to finish first. */
+  readonly waits: boolean;
+  /** `taken`: somebody else has the name of a child. */
+  readonly others: "accepted" | "refused" | "taken";
+  /** The children that it uses and whose own changes are put off. */
+  readonly deferredUses: readonly { readonly exists: boolean; readonly isRefused: boolean }[];
+}
+
+export function mayWrite({ action, recorded, waits, others, deferredUses }: WriteFacts): boolean {
+  if (waits) return false;
+  // A Job that has completed is created again only for a new run.
+  const isRepair = action === "create" && recorded !== undefined && recorded.isComplete !== true;
+  // While a name is taken, the instance may be a duplicate, so it gets nothing new.
+  if (action === "create" && !isRepair && others === "taken") return false;
+  if (action === "recreate" && others !== "accepted") return false;
+  return deferredUses.every(({ exists, isRefused }) => isRepair && exists && isRefused);
+}

@@ -1,0 +1,74 @@
+import type { Change } from "@slipway/deploy";
+import { entryOf, isCompleteJob, jobSpecOf, type SharedField, valueAtPath } from "@slipway/deploy/engine";
+import type { JsonObject, KubernetesObject, ObjectKey } from "@slipway/objects";
+import { toChild } from "../../../record/children.ts";
+import type { ChildPass } from "../child-pass.ts";
+import { isTenantsChange } from "../prune/dropped-child.ts";
+import { withListedData } from "../prune/held-data.ts";
+import { findUnreachable } from "../prune/left-behind.ts";
+import { reconciledAfter } from "../prune/pass-cause.ts";
+import { type ChildEntry, digestOfValues } from "./applied-values.ts";
+
+/** Notes a child that is in its wanted state. It is absent if it is a Job that was cleaned up, or is marked not to be created. */
+export function settle(change: Change, live: KubernetesObject | undefined, pass: ChildPass): void {
+  const { key } = change.target;
+  const { plan, parent, readiness, entries } = pass;
+  const previous = plan.entries.get(key);
+  if (live === undefined) {
+    readiness.excuse(key);
+    // The Events that have shown a Job's end expire.
+    if (previous && change.action === "unchanged" && change.isComplete)
+      entries.set(key, { ...previous, isComplete: true });
+    return;
+  }
+  const applied = entryOf(change, live, previous, parent.fieldManager);
+  const entry: ChildEntry = {
+    ...applied,
+    values: applied.fingerprint && digestOfValues(live, parent.fieldManager),
+    sharedFields: sharedFieldsAfter(change, live, previous),
+  };
+  readiness.judge(change, live, entry);
+  if (!isCompleteJob(live)) entries.set(key, entry);
+  else if (entry.jobSpec !== undefined) entries.set(key, { ...entry, isComplete: true });
+  else entries.set(key, { ...entry, completedSpec: jobSpecOf(change.target) });
+}
+
+/** Records the wanted children in apply order. A child that was never created has no record. */
+export function recordChildren(pass: ChildPass): undefined {
+  const { order, live, entries } = pass.plan;
+  const awaited = new Set([...new Set(pass.targets.map(({ key }) => order.awaits(key)))].flat());
+  const depths = new Map<ObjectKey, number>();
+  const depthOf = (key: ObjectKey): number => depths.get(key) ?? 0;
+  for (const { key, ref } of pass.targets) {
+    const awaits = order.awaits(key).map((other) => depthOf(other) + 1);
+    depths.set(key, Math.max(0, ...awaits, ...order.uses(key).map(depthOf)));
+    const entry = pass.entries.get(key) ?? entries.get(key) ?? (live.has(key) ? { ref, uid: "" } : undefined);
+    const sparesData = pass.deferred.has(key) && live.has(key) && !isTenantsChange(pass.cause, pass.recorded.get(key));
+    const more = { order: depthOf(key), isAwaited: awaited.has(key), sparesData, ...pass.readiness.notesOn(key) };
+    if (entry !== undefined) pass.children.set(key, toChild(entry, more));
+  }
+}
+
+/** Keeps the status of a parent small. */
+const maxSharedFields = 5;
+
+/** The shared fields to record. After the apply only the record shows that they were the parent's, so it keeps them while they stay. */
+function sharedFieldsAfter(
+  { target, sharedFields = [] }: Change,
+  live: KubernetesObject,
+  previous: ChildEntry | undefined,
+): readonly SharedField[] | undefined {
+  const fields = [...sharedFields, ...(previous?.sharedFields ?? [])].filter(
+    ({ path }) => valueAtPath(live, path) !== undefined && valueAtPath(target.body, path) === undefined,
+  );
+  return fields.length === 0 ? undefined : fields.slice(0, maxSharedFields);
+}
+
+/** `children` and `reconciled`. Even if a child is refused, they say what this spec and revision have dropped. */
+export function recordOf(pass: ChildPass): JsonObject {
+  const { children, parent, revision, rendered, hookStore, kind } = pass;
+  return {
+    children: [...withListedData([...children.values()], pass), ...findUnreachable(parent.object, kind.state)],
+    reconciled: { ...reconciledAfter(parent.object, revision, rendered), ...(hookStore && { hooks: hookStore.text }) },
+  };
+}

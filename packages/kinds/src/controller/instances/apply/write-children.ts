@@ -1,0 +1,109 @@
+import type { Change, Target } from "@slipway/deploy";
+import { CONCURRENCY, deleteObject, dependentsFirst, updateObject, workAlong } from "@slipway/deploy/engine";
+import { ApiStatusError, byCodeUnit, type KubernetesObject, type ObjectKey } from "@slipway/objects";
+import { refOf } from "@slipway/objects/cluster";
+import { controllerManager } from "../../../definition/names.ts";
+import type { ChildPass } from "../child-pass.ts";
+import { noteWritten } from "../context.ts";
+import { announceDeletion } from "../prune/data-events.ts";
+import { isTenantsChange } from "../prune/dropped-child.ts";
+import { definitionOf } from "../prune/held-data.ts";
+import { indirectAnnotation } from "../prune/pass-cause.ts";
+import type { RunningKind } from "../running-kind.ts";
+import { creatingOnly } from "./create-only.ts";
+import { mayWrite, type WriteFacts } from "./may-write.ts";
+import { settle } from "./record-children.ts";
+import { faultOf, isRetriedSilently, problemOf, refusalOf } from "./refusal.ts";
+
+/**
+ * Moves the children a step toward the render, without waiting. A refused child holds up only those that need it.
+ *
+ * @throws if a write has lost a race
+ */
+export async function writeChildren(pass: ChildPass): Promise<undefined> {
+  const { plan, problems, concurrency = CONCURRENCY } = pass;
+  const byKey = new Map(plan.changes.map((change) => [change.target.key, change]));
+  const errors: unknown[] = [];
+  await pass.readiness.findCrashLoops(plan.live);
+  for (const { items } of plan.order.stages) {
+    const stage = new Map(items.map((target) => [target.key, target]));
+    const needsOf = ({ key }: Target): Target[] => plan.order.uses(key).flatMap((used) => stage.get(used) ?? []);
+    await workAlong(items, needsOf, concurrency, async ({ key }) => {
+      const change = byKey.get(key);
+      if (change === undefined) return;
+      await writeChild(change, pass).catch((error: unknown) => {
+        const isAnswer = ApiStatusError.isApiStatusError(error) || faultOf(error) !== undefined;
+        if (!isAnswer || isRetriedSilently(error)) errors.push(error);
+        else problems.push(problemOf(change.target, error));
+      });
+    });
+    if (errors.length > 0) throw errors[0];
+  }
+  // In the order of the server's answers, the message would change from one pass to the next.
+  problems.sort((a, b) => byCodeUnit(a.target.key, b.target.key));
+  pass.refusal = refusalOf(problems, pass.parent);
+}
+
+function factsOf({ action, target: { key } }: Change, pass: ChildPass): WriteFacts {
+  const { plan, hooks, predecessors, readiness, problems, deferred } = pass;
+  const uses = plan.order.uses(key).filter((other) => deferred.has(other));
+  const isRefused = (other: ObjectKey): boolean => problems.some(({ target }) => target.key === other);
+  return {
+    action,
+    recorded: plan.entries.get(key),
+    waits:
+      hooks?.holds(key) || predecessors.has(key) || plan.order.awaits(key).some((other) => !readiness.isReady(other)),
+    others: plan.refusal?.reason === "NotOwned" ? "taken" : problems.length > 0 ? "refused" : "accepted",
+    deferredUses: uses.map((other) => ({ exists: plan.live.has(other), isRefused: isRefused(other) })),
+  };
+}
+
+async function writeChild(change: Change, pass: ChildPass): Promise<void> {
+  const { key, ref, body } = change.target;
+  const { plan, parent, kind, client, host, signal } = pass;
+  if (change.action === "unchanged") return settle(change, change.isComplete ? undefined : plan.live.get(key), pass);
+  pass.deferred.add(key);
+  if (change.action === "blocked" || !mayWrite(factsOf(change, pass))) return;
+  const recorded = pass.recorded.get(key);
+  // A successor is created by a later pass, which the deletion of its predecessor triggers.
+  if (change.action === "recreate") {
+    const why = "it has to be replaced in order to change";
+    await announceDeletion({ child: change.live, recorded, why }, parent.object, kind);
+    await deleteObject(client, ref, change.live.metadata.uid, dependentsFirst(change.live), signal);
+  }
+  if (change.action === "recreate" || (change.action === "create" && change.after !== undefined)) {
+    pass.leaving.push(change.target);
+    return;
+  }
+  const changesSpec = change.action === "change" && change.differences.some(({ path }) => /^spec\b/.test(path));
+  if (changesSpec && !isTenantsChange(pass.cause, recorded)) await markIndirectEdit(change.live, kind);
+  const { fieldManager } = parent;
+  const written = await (change.action === "create"
+    ? creatingOnly(client, !plan.unread?.has(key)).apply(body, { fieldManager, signal })
+    : updateObject(withPrecondition(change), { client, host, signal, manager: fieldManager }));
+  pass.deferred.delete(key);
+  pass.live.set(key, written);
+  noteWritten(written, pass);
+  settle(change, written, pass);
+}
+
+/** With its uid, an apply fails instead of changing or creating another object of the same name. */
+function withPrecondition(change: Extract<Change, { action: "change" | "adopt" }>): typeof change {
+  return { ...change, body: { ...change.body, metadata: { ...change.body.metadata, uid: change.live.metadata.uid } } };
+}
+
+/** Call this before a child's spec is changed. If the child is an instance, it will not take the change for a tenant's edit. */
+async function markIndirectEdit(child: KubernetesObject, { options, state }: RunningKind): Promise<void> {
+  const { childClient, signal } = options;
+  if ((await definitionOf(child, { ...options, kinds: state.kinds })) === undefined) return;
+  const { generation = 0, resourceVersion = "", annotations } = child.metadata;
+  const value = { ...annotations, [indirectAnnotation]: String(generation + 1) };
+  await childClient.patch(
+    refOf(child),
+    [
+      { op: "replace", path: "/metadata/resourceVersion", value: resourceVersion },
+      { op: "add", path: "/metadata/annotations", value },
+    ],
+    { fieldManager: controllerManager, signal },
+  );
+}

@@ -1,0 +1,81 @@
+import type { DeployHost } from "@slipway/deploy";
+import type { ChildRecord, PassCause, Reader } from "@slipway/deploy/engine";
+import type { KubeClient, KubernetesObject, ObjectKey } from "@slipway/objects";
+import { pause } from "@slipway/objects/cluster";
+import { indexChildren, recordedChildren } from "../../record/children.ts";
+import type { WasFree } from "./cache/free-names.ts";
+import { restoredChildren } from "./ownership/restore-instance.ts";
+import { causeOf } from "./prune/pass-cause.ts";
+import type { Rendered, RenderRequest } from "./render/render-instance.ts";
+import type { RunningKind } from "./running-kind.ts";
+import { isSecretOf } from "./secrets/generated-secret.ts";
+
+/** What differs between a pass, a preview and a deletion. */
+interface Occasion {
+  /** Reads pods and events, to which the kind may have no rights. */
+  readonly reader: Reader;
+  /** How long the instance has waited for its children with this spec and this revision, in milliseconds. @default 0 */
+  readonly waitedMs?: number | undefined;
+  /** The last states of Jobs that were deleted since the previous pass. @default none */
+  readonly deleted?: readonly KubernetesObject[] | undefined;
+  /** A child whose name was free is not read. Its creation fails if the name has been taken since. @default all are read */
+  readonly wasFree?: WasFree | undefined;
+  /** How many children are worked on at once. @default 16 */
+  readonly concurrency?: number | undefined;
+  /** For a plan: whether to examine another's object as if it had been adopted. @default never */
+  readonly mayAdopt?: ((live: KubernetesObject) => boolean) | undefined;
+  /** Whether to dry-run new children too. A pass finds out by creating them. @default false */
+  readonly checksCreations?: boolean | undefined;
+}
+
+/** What every step has at hand once an instance is rendered. `cached` leaves out the generated Secret. */
+export interface PassContext extends RenderRequest, Occasion {
+  readonly rendered: Rendered;
+  readonly kind: RunningKind;
+  /** It has the kind's own rights. */
+  readonly client: KubeClient;
+  /** What the previous pass, or a backup, has recorded about the children. */
+  readonly recorded: ReadonlyMap<ObjectKey, ChildRecord>;
+  /** Why the render may differ from the previous one, which decides when a dropped child is pruned. */
+  readonly cause: PassCause;
+  /** Whether the render stands for only a part of the children. The others stay as they are. */
+  readonly isPartial: boolean;
+  /** The server's answers to the writes so far. */
+  readonly written: KubernetesObject[];
+  readonly host: DeployHost;
+  readonly signal: AbortSignal;
+}
+
+export function createContext(
+  request: RenderRequest,
+  rendered: Rendered,
+  kind: RunningKind,
+  occasion: Occasion,
+): PassContext {
+  const { parent, revision, cached, secrets, applied, onRead } = request;
+  const { object: instance } = parent;
+  const { childClient, host, signal } = kind.options;
+  return {
+    ...occasion,
+    parent,
+    revision,
+    secrets,
+    applied,
+    onRead,
+    rendered,
+    kind,
+    client: childClient,
+    cached: cached.filter((object) => !isSecretOf(parent, object)),
+    recorded: indexChildren([...recordedChildren(instance), ...restoredChildren(instance, rendered, kind.state.kinds)]),
+    cause: causeOf(instance, revision.name, rendered),
+    isPartial: rendered.needs !== undefined || rendered.charts?.isPostponed === true,
+    written: [],
+    host: { now: host.now, random: Math.random, sleep: (ms) => pause(ms, signal) },
+    signal,
+  };
+}
+
+export function noteWritten(object: KubernetesObject, { kind, written }: PassContext): void {
+  kind.children.wrote(object);
+  written.push(object);
+}

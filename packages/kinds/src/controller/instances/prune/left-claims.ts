@@ -1,0 +1,81 @@
+/** Finds the claims that an instance has stopped using. They are never pruned, so they still hold data and fill a quota. */
+
+import { groupBy, hasStatusCode, keyOf } from "@slipway/deploy/engine";
+import {
+  byCodeUnit,
+  findUses,
+  formatObjectKey,
+  type KubernetesObject,
+  type ObjectRef,
+  objectsAt,
+  textAt,
+} from "@slipway/objects";
+import { refOf } from "@slipway/objects/cluster";
+import { instanceLabel } from "../../../definition/names.ts";
+import type { Finding } from "../../../record/findings.ts";
+import { isManagedBy } from "../../../record/owners.ts";
+import type { PassPlan } from "../apply/plan-pass.ts";
+import type { ChildPass } from "../child-pass.ts";
+import { lastingFindingsOf } from "../status/store-findings.ts";
+import { unwatched } from "../timing.ts";
+import { isComplete } from "./pass-cause.ts";
+
+const claimKind = { group: "", version: "v1", kind: "PersistentVolumeClaim" } as const;
+
+/** The names of a StatefulSet's claims without their ordinals, if it has any. */
+export function claimStemsOf(set: KubernetesObject): readonly string[] | undefined {
+  const templates = set.kind === "StatefulSet" ? objectsAt(set, "spec", "volumeClaimTemplates") : [];
+  const stems = templates.map((each) => `${textAt(each, "metadata", "name")}-${set.metadata.name}`);
+  return stems.length > 0 ? stems : undefined;
+}
+
+function stemOf(claimName = ""): string {
+  return /^(.*)-\d+$/.exec(claimName)?.[1] ?? "";
+}
+
+/** Finds the claims among `objects` that nothing will delete, and that nothing in the plan is, makes or mounts. */
+export function leftClaimsAmong(objects: readonly KubernetesObject[], plan: PassPlan): readonly Finding[] {
+  const claims = objects.filter(
+    ({ kind, metadata }) => kind === claimKind.kind && !metadata.deletionTimestamp && !metadata.ownerReferences?.length,
+  );
+  if (claims.length === 0) return [];
+  const wanted = [...plan.changes.map(({ target }) => target), ...(plan.hooks ?? [])].map(({ body }) => body);
+  const mounted = findUses([...claims, ...wanted]).map(({ before }) => before);
+  const used = new Set([...wanted, ...mounted, ...plan.dropped.map(({ live }) => live)].map(keyOf));
+  const isMade = ({ name, namespace }: ObjectRef): boolean =>
+    wanted.some((each) => each.metadata.namespace === namespace && claimStemsOf(each)?.includes(stemOf(name)));
+  return [...new Map(claims.map((each) => [keyOf(each), refOf(each)]))]
+    .sort(([a], [b]) => byCodeUnit(a, b))
+    .flatMap(([key, child]) => (used.has(key) || isMade(child) ? [] : { reason: "ClaimLeftBehind", child }));
+}
+
+/** The claims of a StatefulSet are in no cache, so they are listed once it has gone, and then for as long as one is left. */
+export async function findLeftClaims(pass: ChildPass): Promise<readonly Finding[]> {
+  const { plan, parent, cached, recorded, children, rendered, reader, signal } = pass;
+  const known = lastingFindingsOf(parent.object);
+  if (pass.isPartial || !isComplete(rendered)) return known;
+  const gone = [...recorded.keys()].filter((key) => !children.has(key));
+  const sought = [
+    ...gone.flatMap((key) => {
+      const [live, record] = [plan.live.get(key), recorded.get(key)];
+      return ((live ? claimStemsOf(live) : record?.claimStems) ?? []).map((stem) => ({
+        namespace: record?.namespace,
+        stem,
+      }));
+    }),
+    ...known.flatMap(({ child }) =>
+      child && !plan.live.has(formatObjectKey(child)) ? { ...child, stem: stemOf(child.name) } : [],
+    ),
+  ].filter(({ stem }) => stem !== "");
+  const listed: KubernetesObject[] = [];
+  for (const [namespace, some] of groupBy(sought, (each) => each.namespace ?? "")) {
+    // The role of an earlier installation may not list claims.
+    const { items } = await reader
+      .list(claimKind, { namespace, signal })
+      .catch((error) => (hasStatusCode(error, 403) ? { items: [] } : Promise.reject(error)));
+    const unlabelled = items.filter(({ metadata }) => metadata.labels?.[instanceLabel] === undefined);
+    listed.push(...unlabelled.filter(({ metadata }) => some.some(({ stem }) => stem === stemOf(metadata.name))));
+  }
+  const findings = leftClaimsAmong([...cached.filter((each) => isManagedBy(parent, each)), ...listed], plan);
+  return listed.length > 0 ? [...findings, unwatched] : findings;
+}

@@ -1,0 +1,62 @@
+/** Findings on their way into `status.reconciled.findings`, and back. */
+
+import { findingsFormat, groupBy, keyOf, storedFindingsOf } from "@slipway/deploy/engine";
+import { byCodeUnit, conditionOf, type JsonObject, type KubernetesObject, shorten } from "@slipway/objects";
+import { refOf } from "@slipway/objects/cluster";
+import type { SecretValues } from "@slipway/objects/secrets";
+import type { Finding } from "../../../record/findings.ts";
+import { isManagedBy } from "../../../record/owners.ts";
+import type { PassContext } from "../context.ts";
+import type { Ranking } from "./rank-findings.ts";
+import { informs, rows, sentencesOf } from "./wording.ts";
+
+const most = { findings: 30, ofOneReason: 10, characters: 500 } as const;
+
+function mapFacts(finding: Finding, change: (text: string) => string): Readonly<Record<string, string>> {
+  const { reason: _r, child: _c, from: _n, fault: _f, recheckMs: _m, ...facts } = finding;
+  return Object.fromEntries(Object.entries<string>(facts).map(([name, text]) => [name, change(text)]));
+}
+
+/** A finding that informs names objects that exist. Any other may name one that a render has made up from a secret. */
+export function maskFinding(finding: Finding, secrets: SecretValues): Finding {
+  const mask = (text: string): string => secrets.mask(text);
+  if (informs(finding)) return "message" in finding ? { ...finding, message: mask(finding.message) } : finding;
+  const child = finding.child && { ...finding.child, name: mask(finding.child.name) };
+  return { ...finding, ...mapFacts(finding, mask), ...(child && { child }) };
+}
+
+/** Returns `undefined` if there is nothing to store. */
+export function formatFindings({ findings = [], outcome }: Ranking): JsonObject | undefined {
+  const brief = (text: string): string => shorten(text, most.characters).toWellFormed();
+  const some = [...groupBy(findings, ({ reason }) => reason).values()].flatMap((all) => all.slice(0, most.ofOneReason));
+  const items = some.slice(0, most.findings).flatMap((finding) =>
+    sentencesOf([finding]).map((message) => ({
+      reason: finding.reason,
+      effect: informs(finding) ? "informs" : outcome.state === "stalled" ? "stalls" : "waits",
+      ...(finding.child && { child: { ...finding.child, name: brief(finding.child.name) } }),
+      ...(finding.from && { from: { ...finding.from } }),
+      facts: mapFacts(finding, brief),
+      message: brief(message),
+    })),
+  );
+  return items.length === 0 ? undefined : { format: findingsFormat, items };
+}
+
+function risingFindingsOf(instance: KubernetesObject): readonly Finding[] {
+  return storedFindingsOf(instance)
+    .map(({ reason, child = refOf(instance), from, facts }) => ({ ...facts, reason, child, from }) as Finding) // the filter checks it
+    .filter(({ reason }) => Object.hasOwn(rows, reason) && rows[reason].rises);
+}
+
+/** What an instance goes on reporting while its passes do not get as far as its children. */
+export function lastingFindingsOf(instance: KubernetesObject): readonly Finding[] {
+  return risingFindingsOf(instance).filter(({ reason, from }) => reason === "ClaimLeftBehind" && from === undefined);
+}
+
+/** Repeats what ready nested instances have found. One that is not ready is quoted while it is awaited. */
+export function findNested({ parent, cached }: Pick<PassContext, "parent" | "cached">): readonly Finding[] {
+  return cached
+    .filter((each) => conditionOf(each, "Ready")?.status === "True" && isManagedBy(parent, each))
+    .sort((a, b) => byCodeUnit(keyOf(a), keyOf(b)))
+    .flatMap((each) => risingFindingsOf(each).map((finding) => ({ ...finding, from: finding.from ?? refOf(each) })));
+}

@@ -1,0 +1,33 @@
+import { isJob, rollsOut } from "@slipway/deploy/engine";
+import type { Finding } from "../../../record/findings.ts";
+import type { ChildPass } from "../child-pass.ts";
+import { healStatefulSet } from "./heal-stateful-set.ts";
+import { predecessorsOf, waitForPredecessor } from "./running-jobs.ts";
+import { findStalePods } from "./stale-pods.ts";
+
+/** Notes the running Jobs that their successors have to wait for. */
+export async function awaitRunningJobs(pass: ChildPass): Promise<undefined> {
+  const { plan, predecessors } = pass;
+  for (const change of plan.changes.filter(({ target }) => isJob(target.ref))) {
+    for (const live of predecessorsOf(change, plan)) {
+      const [wait, { key }] = [await waitForPredecessor(live, pass), change.target];
+      if (wait !== undefined) predecessors.set(key, [...(predecessors.get(key) ?? []), wait]);
+    }
+  }
+}
+
+/** Records the configuration that the pods of the applied workloads run with, and replaces a pod that holds up its StatefulSet. */
+export async function tendWorkloads(pass: ChildPass): Promise<readonly Finding[]> {
+  const { plan, targets, live, entries, readiness } = pass;
+  const findings: Finding[] = [];
+  let unhealed: Finding | undefined;
+  for (const target of targets.filter(({ ref }) => rollsOut(ref))) {
+    const [workload, entry] = [live.get(target.key), entries.get(target.key)];
+    if (workload === undefined || entry === undefined) continue;
+    const { started, finding } = (await findStalePods(target, live, pass)) ?? {};
+    entries.set(target.key, { ...entry, startedConfig: started, followedConfig: plan.followed?.get(target.key) });
+    if (finding !== undefined) findings.push(finding);
+    if (!readiness.isReady(target.key)) unhealed ??= await healStatefulSet(workload, pass);
+  }
+  return findings.concat(unhealed ?? []);
+}
