@@ -5,6 +5,7 @@ import { describe, expect, test } from "vitest";
 import { backUp, type RestoreOptions, restore } from "../support/restore.ts";
 import { gitOpsCases } from "./gitops.ts";
 import { kinds, type Live, messageOf, type Platform, PublishedKind, patience } from "./platform.ts";
+import { restoreOrderCases } from "./restore-order.ts";
 
 const { configMap, deployment, job, secret, service } = kinds;
 const rbac = { group: "rbac.authorization.k8s.io", version: "v1" };
@@ -187,6 +188,7 @@ export function restoreCases(open: () => Platform): void {
     });
   });
 
+  restoreOrderCases(open);
   gitOpsCases(open);
 
   describe("with GitOps", () => {

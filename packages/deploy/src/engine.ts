@@ -50,6 +50,7 @@ export { createTarget, describeProblem, isNamespace, keyOf } from "./model/targe
 export { deferClaimGrowth, isResized, keepClaimSize } from "./model/volume-growth.ts";
 export { isJob, isService, isWorkload, podTemplatePath, rollsOut } from "./model/workloads.ts";
 export {
+  CONFIG_CHECKSUM,
   checksum,
   hasMark,
   mayKeepOldValues,

@@ -1,6 +1,7 @@
 import {
   byCodeUnit,
   formatJson,
+  formatObjectKey,
   formatReference,
   isJsonObject,
   type KubernetesObject,
@@ -23,7 +24,7 @@ export const REPLACE_ON_CHANGE = "slipway/replace-on-change";
 /** On a workload: replace its pods when a ConfigMap or Secret of the set that they use changes. */
 export const RESTART_ON_CONFIG_CHANGE = "slipway/restart-on-config-change";
 /** In the pod template of such a workload. */
-const CONFIG_CHECKSUM = "slipway/config-checksum";
+export const CONFIG_CHECKSUM = "slipway/config-checksum";
 
 export function hasMark({ body }: Target, mark: string): boolean {
   return body.metadata.annotations?.[mark] === "true";
@@ -57,14 +58,25 @@ function configEdges(targets: readonly Target[]): Edges {
   );
 }
 
-/** Writes a checksum of their configuration into the pod templates of marked workloads, so that both change together. */
-export function withConfigChecksums(targets: readonly Target[], set: DeploySet): readonly Target[] {
+/**
+ * Writes a checksum of their configuration into the pod templates of marked workloads, so that both change together.
+ *
+ * @param namespace gives the checksums that the objects would have there. @default their own
+ */
+export function withConfigChecksums(targets: readonly Target[], set: DeploySet, namespace?: string): readonly Target[] {
   if (!targets.some((target) => hasMark(target, RESTART_ON_CONFIG_CHANGE))) return targets;
   // Released checksums leave out a Secret that also pulls images, so adding it would restart pods with an upgrade.
   const covered = configEdges(targets).filter(({ before, after }) => !isPullSecretOf(after.body, before.ref));
   const byWorkload = groupBy(covered, ({ after }) => after);
-  const sumOf = once(({ key, body: { data = {}, binaryData = {} } }: Target) =>
-    checksum(formatJson([set.name, key, sortMembers(data), sortMembers(binaryData)])),
+  const sumOf = once(({ key, ref, body: { data = {}, binaryData = {} } }: Target) =>
+    checksum(
+      formatJson([
+        set.name,
+        namespace ? formatObjectKey({ ...ref, namespace }) : key,
+        sortMembers(data),
+        sortMembers(binaryData),
+      ]),
+    ),
   );
   return targets.map((target) => {
     const edges = byWorkload.get(target);

@@ -18,6 +18,7 @@ export type Finding = Circumstances &
     | Found<"HookSkippable", "skip">
     | About<"ChildDeleting" | "ChildGone">
     | About<"ChildDeletionStalled", "message">
+    | Found<"InstallSkipped", "hooks" | "command">
     | Found<"WouldCutOff", "message">
     | About<"WouldDeleteData", "data">
     | About<"Contested", "field" | "holder" | "times">

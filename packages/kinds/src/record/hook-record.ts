@@ -21,6 +21,8 @@ export interface HookRecord {
   readonly inherits?: boolean | undefined;
   /** Whether inherited children have yet to become ready for the first time. */
   readonly isSettling?: boolean | undefined;
+  /** The `run` in which a copy without any child or claim has skipped its install hooks, until a user decides about them. */
+  readonly skippedInRun?: number | undefined;
   /** The failure of a hook whose object its delete policy removes. */
   readonly failure?: { readonly attempt: string; readonly message: string } | undefined;
   /** The delete events for which the last input had hooks. */

@@ -2,7 +2,7 @@
  * What a backup must keep of an instance's status. A tenant can write it, so it only ever concerns objects that carry the
  * instance's own labels, and selects neither a revision nor a Secret.
  */
-import { type JsonObject, type KubernetesObject, objectsAt, textAt } from "@slipway/objects";
+import { isJsonObject, type JsonObject, type KubernetesObject, objectsAt, textAt } from "@slipway/objects";
 import { jsonAnnotationOf } from "../definition/rollout-record.ts";
 
 export const recordAnnotation = "slipway/record";
@@ -29,26 +29,56 @@ export interface RecordedChild extends JsonObject {
   readonly holdsData?: true | undefined;
   /** The most that its operator had said about it. */
   readonly reported?: "readiness" | "status" | undefined;
+  readonly nested?: NestedRecord | undefined;
 }
+
+/** What an outer instance keeps of a nested one, in case that is created anew before its backup arrives. */
+export interface NestedRecord extends JsonObject {
+  readonly children: readonly RecordedChild[];
+  /** The values of its annotations for the hook record and for the generated Secret. */
+  readonly hooks?: string | undefined;
+  readonly secret?: string | undefined;
+}
+
+/** Bounds the work for a forged record. */
+const maxDepth = 8;
 
 /** The record that an instance has brought from a backup: it was written for another object of the same name. */
 export function restoredRecordOf(instance: KubernetesObject): InstanceRecord | undefined {
   const stored = jsonAnnotationOf(instance, recordAnnotation);
   const { uid, name } = instance.metadata;
-  if (stored?.format !== instanceRecordFormat || stored.uid === uid || stored.name !== name) return undefined;
+  return stored?.uid === uid || stored?.name !== name ? undefined : recordIn(stored);
+}
+
+export function instanceRecordOf(instance: KubernetesObject): InstanceRecord | undefined {
+  return recordIn(jsonAnnotationOf(instance, recordAnnotation));
+}
+
+function recordIn(stored: JsonObject | undefined): InstanceRecord | undefined {
+  if (stored?.format !== instanceRecordFormat) return undefined;
   return {
     uid: textAt(stored, "uid"),
     namespace: textAt(stored, "namespace"),
     name: textAt(stored, "name"),
-    children: objectsAt(stored, "children").map((child) => ({
-      apiVersion: textAt(child, "apiVersion"),
-      kind: textAt(child, "kind"),
-      namespace: textAt(child, "namespace") || undefined,
-      name: textAt(child, "name"),
-      completedSpec: textAt(child, "completedSpec") || undefined,
-      ...safeguardsOf(child),
-    })),
+    children: childrenIn(stored, 0),
   };
+}
+
+function childrenIn(stored: JsonObject, depth: number): readonly RecordedChild[] {
+  const nestedIn = (nested: JsonObject): NestedRecord => ({
+    children: childrenIn(nested, depth + 1),
+    hooks: textAt(nested, "hooks") || undefined,
+    secret: textAt(nested, "secret") || undefined,
+  });
+  return objectsAt(stored, "children").map((child) => ({
+    apiVersion: textAt(child, "apiVersion"),
+    kind: textAt(child, "kind"),
+    namespace: textAt(child, "namespace") || undefined,
+    name: textAt(child, "name"),
+    completedSpec: textAt(child, "completedSpec") || undefined,
+    ...safeguardsOf(child),
+    nested: isJsonObject(child.nested) && depth < maxDepth ? nestedIn(child.nested) : undefined,
+  }));
 }
 
 /** What keeps a child from being deleted or called ready, from its entry in a status or in a record. */

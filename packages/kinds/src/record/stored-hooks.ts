@@ -14,6 +14,7 @@ import {
   textAt,
   textsAt,
 } from "@slipway/objects";
+import { jsonAnnotationOf } from "../definition/rollout-record.ts";
 import type { HookRecord } from "./hook-record.ts";
 import { restoredRecordOf } from "./instance-record.ts";
 
@@ -38,21 +39,25 @@ export function storedHooksOf(instance: KubernetesObject): StoredHooks {
 
   const former = found.find((each) => each.name === name);
   if (former !== undefined || restoredRecordOf(instance) !== undefined) {
-    const { run, owed, done, onDelete, revision } = recordIn(former ?? {});
-    const record = {
-      run,
-      owed,
-      done: owed.length > 0 ? done : [],
-      onDelete,
-      revision,
-      inherits: true,
-      isSettling: true,
-    };
-    return { serial: 0, record };
+    return { serial: 0, record: { ...lastingPartOf(former ?? {}), inherits: true, isSettling: true } };
   }
   // An instance that has run without hooks is installed, and any input with hooks differs from what it had.
   const hasRun = memberAt(instance, "status", "reconciled", "generation") !== undefined;
   return { serial: 0, record: hasRun ? { run: 0, owed: [], done: [], input: "none" } : undefined };
+}
+
+/** What still holds after a restore. */
+function lastingPartOf(stored: JsonObject): HookRecord {
+  const { run, owed, done, onDelete, revision, skippedInRun } = recordIn(stored);
+  return { run, owed, done: owed.length > 0 ? done : [], onDelete, revision, skippedInRun };
+}
+
+/** An instance's annotation, without what a restore would not use. */
+export function hooksForBackup(instance: KubernetesObject): string | undefined {
+  const stored = jsonAnnotationOf(instance, hookRecordAnnotation);
+  return stored?.format === format
+    ? JSON.stringify({ format, name: textAt(stored, "name"), ...lastingPartOf(stored) })
+    : undefined;
 }
 
 export function formatHooks({ serial, record }: StoredHooks, { metadata: { uid, name } }: KubernetesObject): string {
@@ -88,6 +93,7 @@ function recordIn(stored: JsonObject): HookRecord {
     taken: some(textsAt(stored, "taken")),
     inherits: stored.inherits === true || undefined,
     isSettling: stored.isSettling === true || undefined,
+    skippedInRun: numberAt(stored, "skippedInRun"),
     failure: failure.attempt === "" ? undefined : failure,
     onDelete: some(textsAt(stored, "onDelete").filter(isHookEvent)),
     checked: textAt(stored, "checked") || undefined,

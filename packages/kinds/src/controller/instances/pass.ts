@@ -26,6 +26,8 @@ import { adoptChildren } from "./ownership/adopt-children.ts";
 import { takeFromAbove } from "./ownership/hand-down.ts";
 import { holdChildren } from "./ownership/hold-children.ts";
 import { ownRestoredChildren, reclaimChildren } from "./ownership/restore-instance.ts";
+import { inheritRecord } from "./ownership/restore-nested.ts";
+import { findSkippedInstall } from "./ownership/skipped-install.ts";
 import { sweepEarlier } from "./ownership/sweep.ts";
 import { matchingStatus } from "./prune/applied-reads.ts";
 import { findLeftBehind, leavesNamespaceOpen } from "./prune/left-behind.ts";
@@ -54,6 +56,7 @@ type Step = (pass: ChildPass) => Promise<readonly Finding[] | undefined> | reado
 /** What follows the render and the plan. No step waits: a change of the instance or of a child causes another pass. */
 const steps: readonly Step[] = [
   keepDeletionOrder,
+  findSkippedInstall,
   beginHooks,
   awaitRunningJobs,
   writeChildren,
@@ -156,6 +159,7 @@ async function renderAndApply(pass: InstancePass, revision: Revision, reclaims =
     if (inherited !== undefined) return await beginAgain([inherited]);
     const rendered = kept?.rendered ?? (await render(request, pass));
     if ("state" in rendered) return { findings: [findingOf(rendered)], secrets };
+    await inheritRecord(instance, rendered.children, kind);
     const reclaimed = reclaims ? await reclaimChildren(parent, rendered.children, kind) : [];
     if (reclaimed.length > 0) return await beginAgain(reclaimed);
     if (Object.keys(rendered.generated).length === 0 && bytesRead(rendered.reads) <= maxCachedBytes) {

@@ -12,6 +12,7 @@ import {
 import { SlipwayError } from "@slipway/objects";
 import { withOwner } from "../../../record/owners.ts";
 import type { PassContext } from "../context.ts";
+import { withRestoredChecksums } from "../ownership/restored-checksums.ts";
 
 export interface PreparedPass {
   readonly targets: readonly Target[];
@@ -37,7 +38,7 @@ export function preparePass(context: PassContext): PreparedPass {
     const { key, ref, body } = createTarget(withGeneratedName(hook.body, checksum(parent.fieldManager).slice(0, 5)));
     return { ...hook, key, ref, body };
   };
-  const targets = prepared.targets.map(owned);
+  const targets = withRestoredChecksums(prepared.targets, live, parent.object).map(owned);
   const hooks = given.flatMap(({ target }) => (target === undefined ? [] : owned(named(target))));
   return { targets, hooks, order: orderTargets(targets, new Map(), undefined) };
 }

@@ -11,7 +11,7 @@ import { isComplete } from "../prune/pass-cause.ts";
 import type { Rendered } from "../render/render-instance.ts";
 import type { RunningKind } from "../running-kind.ts";
 
-/** On an instance, `retry` or `skip`: what to do with the hook that holds it up. The controller removes it. */
+/** On an instance, `retry` or `skip`: what to do with the hook that holds it up. `install` runs skipped install hooks. The controller removes it. */
 export const requestAnnotation = "slipway/hook";
 
 /** Whether an instance needs a record. A new one does if a later render may show hooks, which then belong to its install. */
@@ -25,7 +25,7 @@ export function tracksHooks(instance: KubernetesObject, rendered: Rendered, { st
 /** Keeps the hook record on the instance during one pass. */
 export class InstanceHooks {
   /** What a user has asked for the hook that holds up the instance. `save` clears it. */
-  readonly request: "retry" | "skip" | undefined;
+  readonly request: "retry" | "skip" | "install" | undefined;
   readonly #writer: InstanceWriter;
   readonly #secrets: SecretValues;
   readonly #kind: RunningKind;
@@ -33,7 +33,7 @@ export class InstanceHooks {
 
   constructor(writer: InstanceWriter, secrets: SecretValues, kind: RunningKind) {
     const asked = writer.instance.metadata.annotations?.[requestAnnotation];
-    this.request = asked === "retry" || asked === "skip" ? asked : undefined;
+    this.request = asked === "retry" || asked === "skip" || asked === "install" ? asked : undefined;
     this.#writer = writer;
     this.#secrets = secrets;
     this.#kind = kind;

@@ -35,7 +35,7 @@ export function findingOfHook(wait: HookWait, instance: KubernetesObject): Findi
   return { reason: "HookFailed", ...facts, retry };
 }
 
-export function requestCommand(request: "retry" | "skip", instance: KubernetesObject): string {
+export function requestCommand(request: "retry" | "skip" | "install", instance: KubernetesObject): string {
   return `kubectl annotate ${argumentsFor(instance)} ${requestAnnotation}=${request}`;
 }
 

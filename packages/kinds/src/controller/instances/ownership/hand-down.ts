@@ -91,7 +91,8 @@ interface Ancestor extends Parent {
   readonly isConfirmed: boolean;
 }
 
-async function ancestorsOf(instance: KubernetesObject, { options }: RunningKind): Promise<readonly Ancestor[]> {
+/** The instances above one, the nearest first. */
+export async function ancestorsOf(instance: KubernetesObject, { options }: RunningKind): Promise<readonly Ancestor[]> {
   const ancestors: Ancestor[] = [];
   for (let [below, isConfirmed] = [instance, true]; ancestors.length < maxDepth; ) {
     const above = (await findOwner(below, options)) ?? (await findHolder(below, options.client, options.signal));

@@ -8,6 +8,7 @@ import {
   type Compiled,
   groupOf,
   isJsonObject,
+  type JsonObject,
   type JsonValue,
   type KubernetesObject,
   objectsAt,
@@ -30,6 +31,8 @@ import { isTooLarge } from "../../conditions.ts";
 import type { Rendered } from "../render/render-instance.ts";
 import type { RunningKind } from "../running-kind.ts";
 import { dropFormerSecret, findFormerSecret } from "../secrets/generated-secret.ts";
+import { withNested } from "./restore-nested.ts";
+import { withChecksumIn } from "./restored-checksums.ts";
 import { completionOf, giveOwner, isRestoredWith, lacksOwner, reclaimPatch } from "./restored-children.ts";
 
 /**
@@ -41,9 +44,10 @@ import { completionOf, giveOwner, isRestoredWith, lacksOwner, reclaimPatch } fro
 export async function saveRecord(
   instance: KubernetesObject,
   status: JsonValue | undefined,
-  { instances, options: { client, signal } }: RunningKind,
+  kind: RunningKind,
   restored?: InstanceRecord,
 ): Promise<KubernetesObject> {
+  const { client, signal } = kind.options;
   const { uid = "", namespace = "", name = "", annotations, resourceVersion = "" } = instance.metadata;
   if (instance.metadata.deletionTimestamp !== undefined || objectsAt(status, "conditions").length === 0)
     return instance;
@@ -57,7 +61,9 @@ export async function saveRecord(
       ...safeguardsOf(child),
     }),
   );
-  const record = restored ? withCompleted(restored, children, instance) : { uid, namespace, name, children };
+  const record = restored
+    ? withCompleted(restored, children, instance)
+    : { uid, namespace, name, children: withNested(children, instance, kind) };
   if (record === restored) return instance;
   const text = formatInstanceRecord(record);
   if (annotations?.[recordAnnotation] === text) return instance;
@@ -67,7 +73,7 @@ export async function saveRecord(
   ] as const;
   try {
     const written = await client.patch(refOf(instance), operations, { fieldManager: controllerManager, signal });
-    instances.wrote(written);
+    kind.instances.wrote(written);
     return written;
   } catch (error) {
     // The instance still gets its status if it has changed meanwhile, which causes another pass, or if the record is refused.
@@ -109,7 +115,7 @@ export function restoredChildren(
   const bodies = rendered.children.map(({ value }) => value.toJSON());
   const wanted = new Map(bodies.map((each) => [placeOf(instance, each), each]));
   const namespaces = { former: record.namespace, present: instance.metadata.namespace ?? "" };
-  return record.children.flatMap(({ completedSpec, holdsData, reported, ...recorded }): ChildRecord[] => {
+  return record.children.flatMap(({ completedSpec, holdsData, reported, nested: _, ...recorded }): ChildRecord[] => {
     if (known.has(placeOf(instance, recorded))) return [];
     const resource = kinds.find(({ group, kind }) => group === groupOf(recorded.apiVersion) && kind === recorded.kind);
     const namespace = resource?.namespaced === false ? undefined : (instance.metadata.namespace ?? recorded.namespace);
@@ -120,7 +126,10 @@ export function restoredChildren(
       const prune = mayVary(rendered.reads) || rendered.unserved !== undefined ? "AfterNextChange" : "WhenReady";
       return data && rendered.needs === undefined ? [{ ...child, ...data, prune }] : [];
     }
-    if (completedSpec !== undefined) return [{ ...child, ...completionOf(body, completedSpec, namespaces) }];
+    if (completedSpec !== undefined) {
+      const jobIn = (place: string): JsonObject => withChecksumIn(place, body, rendered.children, instance, kinds);
+      return [{ ...child, ...completionOf(jobIn, completedSpec, namespaces) }];
+    }
     return data || reported ? [{ ...child, ...data, reported }] : [];
   });
 }

@@ -121,18 +121,21 @@ export async function giveOwner(
 /**
  * The members of a child's record which say that a Job has run, although a backup has left it out.
  *
+ * @param jobIn gives the Job with the checksum that its configuration has in a namespace
  * @param completedSpec from its record before the backup
  * @param namespaces the Job's input counts as unchanged if only the name of the namespace in it differs
  */
 export function completionOf(
-  job: JsonObject,
+  jobIn: (namespace: string) => JsonObject,
   completedSpec: string,
   namespaces: { readonly former: string; readonly present: string },
 ): JsonObject {
   const { former, present } = namespaces;
+  const { spec } = jobIn(former);
   const isRenamed =
-    present !== "" && jobSpecOf({ body: { spec: replaceText(job.spec, present, former) } }) === completedSpec;
-  return { jobSpec: isRenamed ? jobSpecOf({ body: job }) : completedSpec, isComplete: true };
+    present !== "" &&
+    [spec, replaceText(spec, present, former)].some((each) => jobSpecOf({ body: { spec: each } }) === completedSpec);
+  return { jobSpec: isRenamed ? jobSpecOf({ body: jobIn(present) }) : completedSpec, isComplete: true };
 }
 
 function replaceText(value: JsonValue | undefined, from: string, to: string): JsonValue {

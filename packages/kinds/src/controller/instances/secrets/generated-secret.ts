@@ -23,7 +23,7 @@ import { resourceName } from "../cache/child-cache.ts";
 import type { RunningKind } from "../running-kind.ts";
 
 /** On an instance: the name of its generated Secret. It outlasts a restore, so that a lost Secret is noticed. */
-const generatedAnnotation = "slipway/generated-secret";
+export const generatedAnnotation = "slipway/generated-secret";
 
 /** Where the values of `secret(key)` are saved: `webapp-shop-3f9c0a17`. */
 function secretRefOf({ object, labels }: Parent): ObjectRef {

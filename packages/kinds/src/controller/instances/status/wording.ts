@@ -123,6 +123,12 @@ export const rows: { readonly [Reason in Finding["reason"]]: Row<Finding & { rea
       `The ${it.event} hook ${nameOf(it)} starts once all children are ready. Only if they need it first, ` +
       `the kind's author can annotate it with slipway/hook-wait: "false", or give its chart waitBeforeHooks: false`,
   },
+  InstallSkipped: {
+    rises: true,
+    says: (it) =>
+      `Install hooks were skipped as in a restore, although no child or claim was restored: ${it.hooks}. ` +
+      `If the instance is an empty copy, run them: ${it.command}`,
+  },
   ChildDiffers: { rises: true, says: (it) => `${nameOf(it)}: ${it.message}` },
   ChartPostponed: {
     says: () => "Helm now renders the chart differently, which waits for the next revision or an edit of the spec",

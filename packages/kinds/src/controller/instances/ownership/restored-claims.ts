@@ -1,0 +1,33 @@
+/** A claim may be all that a restore has brought back before its instance, and it need not have the instance's labels. */
+import { hasReason } from "@slipway/controller";
+import { type Compiled, type KubernetesObject, objectsAt, textAt } from "@slipway/objects";
+import type { RunningKind } from "../running-kind.ts";
+
+const claims = { group: "", version: "v1", kind: "PersistentVolumeClaim" };
+
+/** Whether a claim exists that a rendered workload would mount. If claims may not be listed, it assumes so. */
+export async function hasClaims(
+  instance: KubernetesObject,
+  rendered: readonly Compiled[],
+  { options: { client, signal } }: RunningKind,
+): Promise<boolean> {
+  for (const body of rendered.map(({ value }) => value.toJSON())) {
+    const named = objectsAt(body, "spec", "template", "spec", "volumes").flatMap(
+      (volume) => textAt(volume, "persistentVolumeClaim", "claimName") || [],
+    );
+    const stems = objectsAt(body, "spec", "volumeClaimTemplates").map(
+      (template) => `${textAt(template, "metadata", "name")}-${textAt(body, "metadata", "name")}`,
+    );
+    if (named.length + stems.length === 0) continue;
+    const namespace = instance.metadata.namespace ?? textAt(body, "metadata", "namespace");
+    try {
+      const { items } = await client.listMetadata(claims, { namespace, signal });
+      const names = items.flatMap(({ metadata }) => (metadata.deletionTimestamp ? [] : (metadata.name ?? [])));
+      if (names.some((name) => named.includes(name) || stems.includes(name.replace(/-\d+$/, "")))) return true;
+    } catch (error) {
+      if (hasReason(error, "Forbidden")) return true;
+      throw error;
+    }
+  }
+  return false;
+}
