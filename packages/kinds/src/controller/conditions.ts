@@ -16,6 +16,7 @@ import {
 import { refOf } from "@slipway/objects/cluster";
 import { controllerManager } from "../definition/names.ts";
 import type { ReconcileOutcome } from "../definition/outcome.ts";
+import { metadataPatch } from "../record/metadata-patch.ts";
 
 const maxMessageLength = 4_000;
 
@@ -85,9 +86,6 @@ export async function setFinalizer(
   const present = textsAt(object, "metadata", "finalizers");
   if (present.includes(finalizer) === isWanted) return object;
   const value = isWanted ? [...present, finalizer] : present.filter((each) => each !== finalizer);
-  const operations = [
-    { op: "replace", path: "/metadata/resourceVersion", value: object.metadata.resourceVersion ?? "" },
-    { op: "add", path: "/metadata/finalizers", value },
-  ] as const;
+  const operations = metadataPatch(object, { finalizers: value });
   return client.patch(refOf(object), operations, { fieldManager: controllerManager, signal });
 }

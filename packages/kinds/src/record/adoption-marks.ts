@@ -19,6 +19,7 @@ import {
 } from "@slipway/deploy/engine";
 import { groupOf, type JsonPatchOperation, type KubernetesObject } from "@slipway/objects";
 import { pathOfMark, sortKeepMarks, withMarks } from "./keep-marks.ts";
+import { metadataPatch } from "./metadata-patch.ts";
 import { isBeyondNamespace, isControlledByOther, type Parent } from "./owners.ts";
 
 /** On an object: the parent that may take it over, such as `WebApp.acme.example/shop`. */
@@ -111,11 +112,6 @@ export function asAdopted(live: KubernetesObject, parent: Parent): KubernetesObj
 
 /** The patch that leads to {@link asAdopted}. It fails with a conflict if the object has changed, as by losing its mark. */
 export function adoptionPatch(live: KubernetesObject, parent: Parent): readonly JsonPatchOperation[] {
-  const { resourceVersion = "", labels = {}, annotations = {}, managedFields = [] } = asAdopted(live, parent).metadata;
-  return [
-    { op: "replace", path: "/metadata/resourceVersion", value: resourceVersion },
-    { op: "add", path: "/metadata/labels", value: labels },
-    { op: "add", path: "/metadata/annotations", value: annotations },
-    { op: "add", path: "/metadata/managedFields", value: managedFields },
-  ];
+  const { labels = {}, annotations = {}, managedFields = [] } = asAdopted(live, parent).metadata;
+  return metadataPatch(live, { labels, annotations, managedFields });
 }

@@ -1,6 +1,7 @@
 import { type JsonValue, jsonEquals, type KubernetesObject, textsAt } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { controllerManager } from "../../definition/names.ts";
+import { metadataPatch } from "../../record/metadata-patch.ts";
 import type { RunningKind } from "./running-kind.ts";
 
 /** Writes an instance's metadata during one pass. A write rejects with a conflict if somebody else has changed the instance. */
@@ -39,10 +40,7 @@ export class InstanceWriter {
 
   async #write(member: string, value: JsonValue): Promise<KubernetesObject> {
     const { client, signal } = this.#kind.options;
-    const operations = [
-      { op: "replace", path: "/metadata/resourceVersion", value: this.#instance.metadata.resourceVersion ?? "" },
-      { op: "add", path: `/metadata/${member}`, value },
-    ] as const;
+    const operations = metadataPatch(this.#instance, { [member]: value });
     this.#instance = await client.patch(refOf(this.#instance), operations, { fieldManager: controllerManager, signal });
     return this.#instance;
   }

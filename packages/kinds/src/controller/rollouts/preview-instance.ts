@@ -166,10 +166,7 @@ function newValues(instance: KubernetesObject, generated: Readonly<Record<string
 }
 
 /** The children that exist and are neither wanted nor pruned. Renaming a claim leaves its data in one of these. */
-function leftBehind(
-  instance: KubernetesObject,
-  { changes, dropped, hooks = [], live }: PassPlan,
-): readonly ChildChange[] {
+function leftBehind(instance: KubernetesObject, { changes, dropped, hooks, live }: PassPlan): readonly ChildChange[] {
   const handled = new Set(
     [...changes.map(({ target }) => target), ...dropped, ...hooks].map(({ ref }) => formatObjectKey(ref)),
   );

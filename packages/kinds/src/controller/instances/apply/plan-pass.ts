@@ -44,8 +44,8 @@ export interface PassPlan {
   /** @default none */
   readonly problems?: readonly ChildProblem[] | undefined;
   readonly changes: readonly Change[];
-  /** The Helm hooks of the input, which are no children. @default none */
-  readonly hooks?: readonly Target[] | undefined;
+  /** The Helm hooks of the input, which are no children. */
+  readonly hooks: readonly Target[];
   /** The new children whose names were free a while ago, and have not been read since. @default none */
   readonly unread?: ReadonlySet<ObjectKey> | undefined;
   /** For each workload that follows live configuration, the checksums to record once it is applied. @default none */
@@ -67,7 +67,7 @@ export async function planPass(context: PassContext): Promise<PassPlan> {
   const entries = entriesOf(context, live);
   const refuse = (reason: Refusal["reason"], message: string): PassPlan => {
     const order = orderTargets([], new Map(), undefined);
-    return { refusal: { reason, message }, changes: [], dropped: [], drift: [], order, live, entries };
+    return { refusal: { reason, message }, changes: [], hooks: [], dropped: [], drift: [], order, live, entries };
   };
   let prepared: PreparedPass;
   try {
@@ -97,19 +97,8 @@ export async function planPass(context: PassContext): Promise<PassPlan> {
   const problems = children.flatMap(({ problem }) => problem ?? []);
   const [changes, drift] = [children.map(({ change }) => change), children.flatMap((child) => child.drift)];
   const unread = new Set(examined.flatMap(({ isUnread, change }) => (isUnread ? [change.target.key] : [])));
-  return {
-    refusal: refusalOf(problems, parent),
-    problems,
-    changes,
-    hooks,
-    unread,
-    followed,
-    dropped,
-    drift,
-    order,
-    live,
-    entries,
-  };
+  const refusal = refusalOf(problems, parent);
+  return { refusal, problems, changes, hooks, unread, followed, dropped, drift, order, live, entries };
 }
 
 /** A dry run cannot know that the pass will delete dropped children to make room in a quota. */

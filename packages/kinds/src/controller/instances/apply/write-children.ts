@@ -3,6 +3,7 @@ import { CONCURRENCY, deleteObject, dependentsFirst, updateObject, workAlong } f
 import { ApiStatusError, byCodeUnit, type KubernetesObject, type ObjectKey } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { controllerManager } from "../../../definition/names.ts";
+import { metadataPatch } from "../../../record/metadata-patch.ts";
 import type { ChildPass } from "../child-pass.ts";
 import { noteWritten } from "../context.ts";
 import { announceDeletion } from "../prune/data-events.ts";
@@ -96,14 +97,10 @@ function withPrecondition(change: Extract<Change, { action: "change" | "adopt" }
 async function markIndirectEdit(child: KubernetesObject, { options, state }: RunningKind): Promise<void> {
   const { childClient, signal } = options;
   if ((await definitionOf(child, { ...options, kinds: state.kinds })) === undefined) return;
-  const { generation = 0, resourceVersion = "", annotations } = child.metadata;
+  const { generation = 0, annotations } = child.metadata;
   const value = { ...annotations, [indirectAnnotation]: String(generation + 1) };
-  await childClient.patch(
-    refOf(child),
-    [
-      { op: "replace", path: "/metadata/resourceVersion", value: resourceVersion },
-      { op: "add", path: "/metadata/annotations", value },
-    ],
-    { fieldManager: controllerManager, signal },
-  );
+  await childClient.patch(refOf(child), metadataPatch(child, { annotations: value }), {
+    fieldManager: controllerManager,
+    signal,
+  });
 }

@@ -5,7 +5,7 @@ import type { PassContext } from "../context.ts";
 
 /** Dry-runs hooks, so that an invalid backup is found before the day of a deletion. */
 export async function findInvalidHooks(
-  { hooks = [] }: Pick<PassPlan, "hooks">,
+  { hooks }: Pick<PassPlan, "hooks">,
   { client, parent, signal }: PassContext,
 ): Promise<Refusal | undefined> {
   const how = { dryRun: true, fieldManager: parent.fieldManager, signal };

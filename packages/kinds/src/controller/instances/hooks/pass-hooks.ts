@@ -70,7 +70,7 @@ export class PassHooks {
 
   async advance(readiness: ChildReadiness, children: ChildrenState): Promise<HookProgress> {
     if (children !== "taken")
-      await this.#runner.inherit((this.#plan.hooks ?? []).filter(({ key }) => !this.#children.has(key)));
+      await this.#runner.inherit(this.#plan.hooks.filter(({ key }) => !this.#children.has(key)));
     const unrepaired = this.isHolding || children === "taken" ? undefined : await this.#repair();
     const progress = unrepaired ? { wait: unrepaired } : await this.#advance(readiness, children);
     await this.#runner.tidy(this.#due);
@@ -85,7 +85,7 @@ export class PassHooks {
   }
 
   #stepsOf(...events: readonly HookEvent[]): readonly HookStep[] {
-    const { hooks = [], order } = this.#plan;
+    const { hooks, order } = this.#plan;
     return events
       .flatMap((event) => stepsOf(event, hooks, order))
       .filter(({ target }) => !this.#children.has(target.key));

@@ -22,7 +22,7 @@ export function planHooks(
   plan: PassPlan,
   { parent, cause, revision, rendered, isPartial, mayAdopt }: PassContext,
 ): PlannedHooks {
-  const { hooks = [], changes, refusal } = plan;
+  const { hooks, changes, refusal } = plan;
   const children = changes.flatMap(({ target }) => plan.live.get(target.key) ?? []);
   const unrecorded = changes.flatMap(({ target: { key } }) =>
     plan.entries.has(key) ? [] : (plan.live.get(key) ?? []),
@@ -69,7 +69,7 @@ export interface HookPreview {
 
 /** The hooks that a pass would run, in their order. */
 export function previewHooks(plan: PassPlan, context: PassContext): readonly HookPreview[] {
-  if (plan.hooks === undefined || plan.hooks.length === 0) return [];
+  if (plan.hooks.length === 0) return [];
   const { record, due } = planHooks(storedHooksOf(context.parent.object).record, plan, context);
   return due.filter(({ id }) => !record.done.includes(id)).map(({ event, target }) => ({ event, ref: target.ref }));
 }

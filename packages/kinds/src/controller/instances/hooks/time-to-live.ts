@@ -3,6 +3,7 @@
 import { isJob } from "@slipway/deploy/engine";
 import { type JsonPatchOperation, type KubernetesObject, numberAt, objectAt } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
+import { metadataPatch } from "../../../record/metadata-patch.ts";
 
 /** The seconds that the Job gets once its success is recorded. */
 const heldAnnotation = "slipway/hook-ttl";
@@ -35,13 +36,12 @@ export function releasePatch(live: KubernetesObject): readonly JsonPatchOperatio
 }
 
 function patchOf(
-  { metadata }: KubernetesObject,
+  live: KubernetesObject,
   seconds: number,
   annotations: Readonly<Record<string, string>>,
 ): readonly JsonPatchOperation[] {
   return [
-    { op: "replace", path: "/metadata/resourceVersion", value: metadata.resourceVersion ?? "" },
-    { op: "add", path: "/metadata/annotations", value: annotations },
+    ...metadataPatch(live, { annotations }),
     { op: "add", path: "/spec/ttlSecondsAfterFinished", value: seconds },
   ];
 }

@@ -13,6 +13,7 @@ import {
 import { refOf } from "@slipway/objects/cluster";
 import { kindDefinitionKind } from "../../../definition/kind-definition.ts";
 import { controllerManager } from "../../../definition/names.ts";
+import { metadataPatch } from "../../../record/metadata-patch.ts";
 import { isManagedBy, type Parent } from "../../../record/owners.ts";
 import { parentOf } from "../../../record/parent.ts";
 import type { ChildPass } from "../child-pass.ts";
@@ -41,10 +42,7 @@ export async function takeFromAbove(
     const value = objectsAt(object, "metadata", "managedFields").map((entry) =>
       entry.manager === holder.fieldManager ? { ...entry, manager: parent.fieldManager } : entry,
     );
-    const operations = [
-      { op: "replace", path: "/metadata/resourceVersion", value: object.metadata.resourceVersion ?? "" },
-      { op: "replace", path: "/metadata/managedFields", value },
-    ] as const;
+    const operations = metadataPatch(object, { managedFields: value });
     const { childClient, signal } = kind.options;
     await childClient.patch(refOf(object), operations, { fieldManager: controllerManager, signal });
   }

@@ -5,6 +5,7 @@ import { ApiStatusError, jsonEquals, type KubernetesObject, type OwnerReference 
 import { refOf } from "@slipway/objects/cluster";
 import { formatKey } from "../../../definition/names.ts";
 import type { Finding } from "../../../record/findings.ts";
+import { metadataPatch } from "../../../record/metadata-patch.ts";
 import { isOwnedBy, type Parent } from "../../../record/owners.ts";
 import { hasSecondOwner, holdingManagerOf } from "../../../record/second-owner.ts";
 import type { InstancePass } from "../instance-pass.ts";
@@ -88,11 +89,8 @@ export async function writeOwners(
   tries = 5,
 ): Promise<KubernetesObject | undefined> {
   const { childClient, signal } = kind.options;
-  const { uid, resourceVersion = "", ownerReferences } = live.metadata;
-  const operations = [
-    { op: "replace", path: "/metadata/resourceVersion", value: resourceVersion },
-    { op: "add", path: "/metadata/ownerReferences", value: owners },
-  ] as const;
+  const { uid, ownerReferences } = live.metadata;
+  const operations = metadataPatch(live, { ownerReferences: owners });
   try {
     const fieldManager = holdingManagerOf(instance, live);
     const written = await childClient.patch(refOf(live), operations, { fieldManager, signal });

@@ -24,6 +24,7 @@ import {
   restoredRecordOf,
   safeguardsOf,
 } from "../../../record/instance-record.ts";
+import { metadataPatch } from "../../../record/metadata-patch.ts";
 import { isControlledByOther, isManagedBy, type Parent } from "../../../record/owners.ts";
 import { parentOf, withInstanceId } from "../../../record/parent.ts";
 import { mayVary } from "../../../render/read-record.ts";
@@ -48,7 +49,7 @@ export async function saveRecord(
   restored?: InstanceRecord,
 ): Promise<KubernetesObject> {
   const { client, signal } = kind.options;
-  const { uid = "", namespace = "", name = "", annotations, resourceVersion = "" } = instance.metadata;
+  const { uid = "", namespace = "", name = "", annotations } = instance.metadata;
   if (instance.metadata.deletionTimestamp !== undefined || objectsAt(status, "conditions").length === 0)
     return instance;
   const children = objectsAt(status, "children").map(
@@ -67,10 +68,7 @@ export async function saveRecord(
   if (record === restored) return instance;
   const text = formatInstanceRecord(record);
   if (annotations?.[recordAnnotation] === text) return instance;
-  const operations = [
-    { op: "replace", path: "/metadata/resourceVersion", value: resourceVersion },
-    { op: "add", path: "/metadata/annotations", value: { ...annotations, [recordAnnotation]: text } },
-  ] as const;
+  const operations = metadataPatch(instance, { annotations: { ...annotations, [recordAnnotation]: text } });
   try {
     const written = await client.patch(refOf(instance), operations, { fieldManager: controllerManager, signal });
     kind.instances.wrote(written);

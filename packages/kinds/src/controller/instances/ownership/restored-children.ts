@@ -21,6 +21,7 @@ import {
   type RequestOptions,
 } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
+import { metadataPatch } from "../../../record/metadata-patch.ts";
 import { hasLabelsOf, isControlledByOther, otherOwnersOf, type Parent, withOwner } from "../../../record/owners.ts";
 
 function labelPathsOf({ labels }: Parent): readonly string[][] {
@@ -71,11 +72,7 @@ export function reclaimPatch(
     fieldsV1: [...paths.map(treeOf), ...applied.map(({ fieldsV1 = {} }) => fieldsV1)].reduce(uniteFields),
   };
   const others = entries.filter((entry) => !holders.includes(entry) && !applied.includes(entry));
-  return [
-    { op: "replace", path: "/metadata/resourceVersion", value: live.metadata.resourceVersion ?? "" },
-    { op: "add", path: "/metadata/labels", value: { ...live.metadata.labels, ...labels } },
-    { op: "add", path: "/metadata/managedFields", value: [own, ...others] },
-  ];
+  return metadataPatch(live, { labels: { ...live.metadata.labels, ...labels }, managedFields: [own, ...others] });
 }
 
 /** Holds a new owner reference between the two writes of {@link giveOwner}. */
@@ -108,12 +105,7 @@ export async function giveOwner(
     withOwner(live, live, parent).metadata.ownerReferences?.filter(
       (owner) => others.includes(owner) || owner.uid === parent.object.metadata.uid,
     ) ?? [];
-  const owned = hasOwner(live, parent)
-    ? live
-    : await write([
-        { op: "replace", path: "/metadata/resourceVersion", value: live.metadata.resourceVersion ?? "" },
-        { op: "add", path: "/metadata/ownerReferences", value },
-      ]);
+  const owned = hasOwner(live, parent) ? live : await write(metadataPatch(live, { ownerReferences: value }));
   const patch = takeOverPatch(owned, { manager: parent.fieldManager, from: new Set([ownerManager]), isMember: true });
   return patch === undefined ? owned : write(patch);
 }

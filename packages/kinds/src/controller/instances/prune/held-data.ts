@@ -19,6 +19,7 @@ import {
 import { isKindAbsent, refOf } from "@slipway/objects/cluster";
 import { kindDefinitionKind, kindUser } from "../../../definition/kind-definition.ts";
 import type { HeldData } from "../../../record/children.ts";
+import { recordedChildren } from "../../../record/children.ts";
 import { ordinaryOwnersOf } from "../../../record/second-owner.ts";
 import { resourceName } from "../cache/child-cache.ts";
 import type { PassContext } from "../context.ts";
@@ -145,7 +146,7 @@ class DataSearch {
         client.as({ name: kindUser(definition.metadata.name ?? ""), groups: ["system:authenticated"] }),
       );
     const found: (HeldData | undefined)[] = [];
-    for (const child of objectsAt(object, "status", "children") as readonly ChildRecord[]) {
+    for (const child of recordedChildren(object)) {
       found.push(await this.#withinChild(child, textsAt(definition, "spec", "holdsData")));
     }
     return mostCertain(found);

@@ -39,7 +39,7 @@ export function leftClaimsAmong(objects: readonly KubernetesObject[], plan: Pass
     ({ kind, metadata }) => kind === claimKind.kind && !metadata.deletionTimestamp && !metadata.ownerReferences?.length,
   );
   if (claims.length === 0) return [];
-  const wanted = [...plan.changes.map(({ target }) => target), ...(plan.hooks ?? [])].map(({ body }) => body);
+  const wanted = [...plan.changes.map(({ target }) => target), ...plan.hooks].map(({ body }) => body);
   const mounted = findUses([...claims, ...wanted]).map(({ before }) => before);
   const used = new Set([...wanted, ...mounted, ...plan.dropped.map(({ live }) => live)].map(keyOf));
   const isMade = ({ name, namespace }: ObjectRef): boolean =>

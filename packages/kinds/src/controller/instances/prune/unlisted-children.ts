@@ -1,18 +1,11 @@
 /** Finds the children that a render has dropped only because `list` returns something else. They are pruned at once. */
 
-import { type ChildRecord, refOfChild } from "@slipway/deploy/engine";
-import {
-  type Compiled,
-  formatObjectKey,
-  groupOf,
-  type KubernetesObject,
-  objectAt,
-  objectsAt,
-  textAt,
-} from "@slipway/objects";
+import { refOfChild } from "@slipway/deploy/engine";
+import { type Compiled, formatObjectKey, groupOf, type KubernetesObject, objectAt, textAt } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { hashOf } from "../../../definition/hash.ts";
 import type { Revision } from "../../../definition/revision.ts";
+import { recordedChildren } from "../../../record/children.ts";
 import type { Parent } from "../../../record/owners.ts";
 import { metadataForRender } from "../../../render/instance-metadata.ts";
 import type { ReadRecord } from "../../../render/read-record.ts";
@@ -97,7 +90,7 @@ function isAmong(children: readonly Compiled[], instance: KubernetesObject): (li
 
 /** Whether the last pass still wanted a child. */
 function isRecordedIn(instance: KubernetesObject): (live: KubernetesObject) => boolean {
-  const records = objectsAt(instance, "status", "children") as readonly ChildRecord[]; // only this controller writes them
+  const records = recordedChildren(instance);
   const keys = new Set(records.flatMap((each) => (each.prune === undefined ? formatObjectKey(refOfChild(each)) : [])));
   return (live) => keys.has(formatObjectKey(refOf(live)));
 }

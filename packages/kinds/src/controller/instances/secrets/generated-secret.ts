@@ -16,6 +16,7 @@ import { encodeBase64 } from "@slipway/objects/secrets";
 import { kindsNamespace } from "../../../definition/kind-definition.ts";
 import { controllerManager, instanceLabel, kindLabel, secretLabel } from "../../../definition/names.ts";
 import { type ReconcileOutcome, stalled } from "../../../definition/outcome.ts";
+import { metadataPatch } from "../../../record/metadata-patch.ts";
 import type { Parent } from "../../../record/owners.ts";
 import { withInstanceId } from "../../../record/parent.ts";
 import { isSecondOwner } from "../../../record/second-owner.ts";
@@ -175,12 +176,9 @@ export async function noteSecret(
   { signal }: RequestOptions,
 ): Promise<KubernetesObject> {
   const { object: instance } = parent;
-  const { annotations, resourceVersion = "" } = instance.metadata;
+  const { annotations } = instance.metadata;
   const { name } = secretRefOf(parent);
   if (annotations?.[generatedAnnotation] === name) return instance;
-  const operations = [
-    { op: "replace", path: "/metadata/resourceVersion", value: resourceVersion },
-    { op: "add", path: "/metadata/annotations", value: { ...annotations, [generatedAnnotation]: name } },
-  ] as const;
+  const operations = metadataPatch(instance, { annotations: { ...annotations, [generatedAnnotation]: name } });
   return client.patch(refOf(instance), operations, { fieldManager: controllerManager, signal });
 }

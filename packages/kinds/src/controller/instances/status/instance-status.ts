@@ -110,8 +110,8 @@ const noRoom =
 /** The report to write in place of one that the server has refused, if leaving out a part can help. */
 function reportOfRefusal(report: Report, error: unknown): Report | undefined {
   if (isTooLarge(error)) {
-    if (report.outcome.message !== noRoom)
-      return { ...report, outcome: stalled("RenderFailed", noRoom), own: {}, findings: [] };
+    if (report.findings?.length) return { ...report, findings: [] };
+    if (report.outcome.message !== noRoom) return { ...report, outcome: stalled("RenderFailed", noRoom), own: {} };
     return report.record && { ...report, record: undefined };
   }
   // Only the server evaluates the CEL rules of a status.
