@@ -12,6 +12,7 @@ import {
 import { helmReleaseFile, sourceDefinitions } from "./definitions.ts";
 import { egressProxy } from "./egress.ts";
 import { TestbedError } from "./errors.ts";
+import { ensureTraefik } from "./node/ingress.ts";
 import { network } from "./node/network.ts";
 import { ensureNodePrograms, type RealNode, startNode } from "./node/node.ts";
 import { type OidcOptions, oidcFlags } from "./oidc.ts";
@@ -25,6 +26,8 @@ import { type ProgramExit, ProgramExitError, type RunningProgram, Supervisor } f
 export interface RealClusterOptions extends StartOptions {
   /** Also runs a node with real pods, which needs root. It excludes `flux` and `data`. @default false */
   readonly pods?: boolean | undefined;
+  /** Also runs Traefik on the node, as the default IngressClass. It needs `pods`. @default false */
+  readonly ingress?: boolean | undefined;
   /** Also runs Flux's source-controller and helm-controller, with their CustomResourceDefinitions. @default false */
   readonly flux?: boolean | undefined;
   /** An OpenID provider whose ID tokens kube-apiserver accepts. @default none */
@@ -102,10 +105,15 @@ export async function startRealCluster(options: RealClusterOptions = {}): Promis
 
 async function ensureClusterPrograms({
   pods,
+  ingress,
   flux,
   data,
   signal,
 }: RealClusterOptions): Promise<ProgramPaths<ProgramName>> {
+  if (ingress === true) {
+    if (pods !== true) throw new TestbedError("An ingress controller needs a node. Add pods, or leave out ingress.");
+    await ensureTraefik(signal);
+  }
   if (pods !== true)
     return ensurePrograms<ProgramName>([...baseNames, ...(flux === true ? fluxNames : [])], { signal });
   if (flux === true || data !== undefined) {
@@ -154,7 +162,7 @@ async function startPrograms(start: Start, options: RealClusterOptions): Promise
   const run = kubectlRunner(paths.kubectl, files);
 
   const startedAtMs = performance.now();
-  const node = options.pods === true ? await startNode(start, files, url, client, options.oidc) : undefined;
+  const node = options.pods === true ? await startNode(start, files, url, client, options) : undefined;
   if (node === undefined) {
     await supervisor.start({
       name: "egress-proxy",

@@ -8,11 +8,11 @@ export class ModuleRefusedError extends TestbedError {
   override readonly name = "ModuleRefusedError";
 }
 
-/** This machine cannot run a node with pods, and the testbed cannot install what is missing. */
+/** This machine lacks something that the testbed cannot install. */
 export class MachineLacksError extends TestbedError {
   override readonly name = "MachineLacksError";
 
   constructor(missing: readonly string[]) {
-    super(`A node with pods needs what this machine lacks: ${missing.join("; ")}.`);
+    super(`This machine lacks ${missing.join("; ")}.`);
   }
 }

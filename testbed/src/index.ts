@@ -2,12 +2,14 @@ export type { CertificateAuthority, CertificateRequest, KeyPair } from "./certif
 export { createAuthority } from "./certificates.ts";
 export type { RealCluster, RealClusterOptions } from "./cluster.ts";
 export { kubectlRunner, startRealCluster } from "./cluster.ts";
+export { ensureCondaPackages, isOnPath } from "./downloads.ts";
 export { hasOnlyLoopback } from "./egress.ts";
 export { MachineLacksError, ModuleRefusedError, TestbedError } from "./errors.ts";
 export { ensureRelease, ensureSlipwayImage, ensureWorkloadImages, images } from "./images/images.ts";
 export { network } from "./node/network.ts";
 export type { RealNode } from "./node/node.ts";
 export { ensureNodePrograms } from "./node/node.ts";
+export { ensureKubernetes } from "./node/tools.ts";
 export type { ProgramCacheOptions, ProgramPaths } from "./program-cache.ts";
 export { ensurePrograms } from "./program-cache.ts";
 export type { ProgramName } from "./programs.ts";
@@ -23,3 +25,4 @@ export {
 } from "./standalone.ts";
 export type { ProgramExit, RunningProgram } from "./supervisor.ts";
 export { ProgramExitError } from "./supervisor.ts";
+export { copyWorkingTree, ensureTarball } from "./tarball.ts";

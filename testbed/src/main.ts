@@ -13,6 +13,7 @@ const usage = `A real Kubernetes cluster on this machine, without Docker.
       --data DIR                     keeps the objects there, for the next start (nothing is kept)
       --flux                         with Flux's source-controller and helm-controller
       --pods                         with a node that runs real pods, and the images below; needs root
+      --ingress                      with Traefik on that node, for host names in .test, .example and .example.com
   npm run testbed -- images          makes images of Slipway, a web server and PostgreSQL, and prints their archives
 
 Programs: ${programNames.join(", ")}
@@ -108,15 +109,16 @@ interface StartOptions {
   readonly data: string | undefined;
   readonly flux: boolean;
   readonly pods: boolean;
+  readonly ingress: boolean;
 }
 
 function readStartOptions(args: readonly string[]): StartOptions {
-  const { port, data, flux = false, pods = false } = parseStart(args);
+  const { port, data, flux = false, pods = false, ingress = false } = parseStart(args);
   if (data === "") throw new UsageError("--data takes a folder.");
   if (port !== undefined && !/^\d{1,5}$/.test(port)) {
     throw new UsageError("--port takes a number; 0 is any free port.");
   }
-  return { port: Number(port ?? 0) || undefined, data, flux, pods };
+  return { port: Number(port ?? 0) || undefined, data, flux, pods, ingress };
 }
 
 function parseStart(args: readonly string[]): {
@@ -124,6 +126,7 @@ function parseStart(args: readonly string[]): {
   readonly data?: string;
   readonly flux?: boolean;
   readonly pods?: boolean;
+  readonly ingress?: boolean;
 } {
   try {
     const options = {
@@ -131,6 +134,7 @@ function parseStart(args: readonly string[]): {
       data: { type: "string" },
       flux: { type: "boolean" },
       pods: { type: "boolean" },
+      ingress: { type: "boolean" },
     } as const;
     return parseArgs({ args: [...args], options }).values;
   } catch (cause) {

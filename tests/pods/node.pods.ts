@@ -35,7 +35,7 @@ describe.runIf(namedContext === undefined)("the testbed's node", () => {
   const inPod = (...command: string[]) => cluster.run(["exec", "web", "--", ...command]);
   beforeAll(async () => {
     settingsBefore = kernelSettings();
-    cluster = await startRealCluster({ pods: true });
+    cluster = await startRealCluster({ pods: true, ingress: true });
     await startWebServer(cluster);
   });
   afterAll(async () => {
@@ -45,6 +45,23 @@ describe.runIf(namedContext === undefined)("the testbed's node", () => {
 
   test("lets a pod reach itself by the name of its Service", async () => {
     await expect.poll(() => inPod("timeout", "5", "wget", "-qO-", "http://web:8080")).toBe("v1\n");
+  });
+
+  test("routes requests from pods and from the node by host name", async () => {
+    await cluster.run(["create", "ingress", "web", "--rule=shop.example.com/*=web:8080"]);
+    await expect.poll(() => inPod("timeout", "5", "wget", "-qO-", "http://shop.example.com")).toBe("v1\n");
+    const ask = (host: string) => cluster.node.run(["busybox", "wget", "-Y", "off", "-qO-", `http://${host}`]);
+    expect(await ask("shop.example.com")).toBe("v1\n");
+    await expect(ask("blog.test")).rejects.toThrow("404");
+    await expect.poll(() => cluster.run(["get", "ingress", "web", "-ojsonpath={..ip}"])).toBe("198.18.0.1");
+  });
+
+  test("binds no claim that has no pod", async () => {
+    const spec = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
+    const input = JSON.stringify({ apiVersion: "v1", kind: "PersistentVolumeClaim", metadata: { name: "idle" }, spec });
+    await cluster.run(["create", "-f", "-"], { input });
+    await expect.poll(() => cluster.run(["events", "--for=pvc/idle"])).toContain("WaitForFirstConsumer");
+    expect(await cluster.run(["get", "pvc/idle", "-ojsonpath={.status.phase}"])).toBe("Pending");
   });
 
   test("keeps PostgreSQL's rows on a volume when its pod is replaced", async () => {

@@ -1,10 +1,9 @@
 import { createHash } from "node:crypto";
-import { createReadStream, existsSync } from "node:fs";
-import { mkdir, mkdtemp, readdir, readFile, rename, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { createReadStream } from "node:fs";
+import { mkdir, readdir, readFile, rename, writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import { ensureArtifact, repository } from "../artifacts.ts";
 import { runProgram } from "../run-program.ts";
-import { Supervisor } from "../supervisor.ts";
 
 export interface Image {
   readonly name: string;
@@ -14,8 +13,6 @@ export interface Image {
   readonly config: Readonly<Record<string, string | readonly string[]>>;
 }
 
-export const repository: string = join(import.meta.dirname, "..", "..", "..");
-export const archives: string = join(repository, "node_modules", ".cache", "slipway-images");
 const recipes = join(repository, "testbed", "src", "images");
 
 /**
@@ -29,25 +26,10 @@ export async function ensureArchive(
   inputs: readonly (string | Buffer)[],
   make: (folder: string) => Promise<readonly Image[]>,
 ): Promise<string> {
-  const hash = createHash("sha256");
   const sources = await Promise.all((await readdir(recipes)).map((file) => readFile(join(recipes, file))));
-  for (const input of [...sources, ...inputs]) hash.update(input).update("\0");
-  const archive = join(archives, `${name}-${hash.digest("hex").slice(0, 12)}.tar`);
-  if (existsSync(archive)) return archive;
-
-  process.stderr.write(`  Making the images of ${name} …\n`);
-  const folder = await mkdtemp(join(tmpdir(), "slipway-images-"));
-  await using supervisor = await Supervisor.start(folder);
-  const unfinished = join(archives, `.unfinished-${supervisor.pid}`);
-  supervisor.removeAtEnd([folder, unfinished]);
-  await mkdir(archives, { recursive: true });
-  await writeArchive(await make(folder), join(folder, "archive"), unfinished);
-  await rename(unfinished, archive);
-  for (const file of await readdir(archives)) {
-    const path = join(archives, file);
-    if (file.startsWith(`${name}-`) && path !== archive) await rm(path, { force: true });
-  }
-  return archive;
+  return ensureArtifact(`${name}.tar`, [...sources, ...inputs], async (file, folder) =>
+    writeArchive(await make(folder), join(folder, "archive"), file),
+  );
 }
 
 async function writeArchive(images: readonly Image[], folder: string, archive: string): Promise<void> {

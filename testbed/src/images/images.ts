@@ -1,9 +1,10 @@
-import { lstatSync, readFileSync } from "node:fs";
 import { cp, mkdir, rm } from "node:fs/promises";
 import { join } from "node:path";
+import { artifacts, repository } from "../artifacts.ts";
 import { ensureDebianTools, ensureKubernetes } from "../node/tools.ts";
 import { runProgram } from "../run-program.ts";
-import { archives, ensureArchive, repository } from "./archive.ts";
+import { ensureTarball, pack } from "../tarball.ts";
+import { ensureArchive } from "./archive.ts";
 import { busyboxLayer, helmLayer, ledgerLayer, memcachedLayer, postgresLayer, slipwayLayer } from "./layers.ts";
 
 /** The images that the testbed makes from local files. */
@@ -60,20 +61,16 @@ export async function ensureWorkloadImages(signal?: AbortSignal): Promise<string
   });
 }
 
-/** Resolves to an archive of Slipway's image. It packs a copy of the working tree, because packing rewrites the build. */
+/** Resolves to an archive of Slipway's image. */
 export async function ensureSlipwayImage(signal?: AbortSignal): Promise<string> {
   const debian = await ensureDebianTools(signal);
   const helm = join(await ensureKubernetes(signal), "helm");
-  const files = await listWorkingTree();
-  const packed = files.filter((file) => /^(?:package|scripts\/|tsconfig)/.test(file) && !file.endsWith(".test.ts"));
-  const contents = packed.flatMap((file) => [file, readFileSync(join(repository, file))]);
-  return ensureArchive("slipway", [debian.root, helm, process.version, ...contents], async (folder) => {
-    const sources = join(folder, "sources");
-    for (const file of files) await cp(join(repository, file), join(sources, file), { verbatimSymlinks: true });
+  const tarball = await ensureTarball(signal);
+  return ensureArchive("slipway", [debian.root, helm, process.version, tarball], async (folder) => {
     const layers = [
       await busyboxLayer(join(folder, "busybox"), debian),
       await helmLayer(join(folder, "helm"), helm),
-      await slipwayLayer(join(folder, "slipway"), sources, debian, signal),
+      await slipwayLayer(join(folder, "slipway"), tarball, debian, signal),
     ];
     return [{ name: images.slipway, layers, config: slipwayConfig }];
   });
@@ -84,13 +81,13 @@ export async function ensureRelease(
   commit: string,
 ): Promise<Readonly<Record<"image" | "archive" | "installed", string>>> {
   const debian = await ensureDebianTools();
-  const [image, project] = [`images.test/slipway:${commit}`, join(archives, commit)];
+  const [image, project] = [`images.test/slipway:${commit}`, join(artifacts, commit)];
   const archive = await ensureArchive(commit, [debian.root, process.version], async (folder) => {
     const sources = join(folder, "sources");
     await mkdir(sources);
     await runProgram("git", ["archive", `--output=${sources}.tar`, commit], { cwd: repository });
     await runProgram("tar", ["-xf", `${sources}.tar`], { cwd: sources });
-    const slipway = await slipwayLayer(join(folder, "slipway"), sources, debian, undefined);
+    const slipway = await slipwayLayer(join(folder, "slipway"), await pack(sources), debian, undefined);
     await rm(project, { recursive: true, force: true });
     await cp(join(slipway, "slipway"), project, { recursive: true, verbatimSymlinks: true });
     return [
@@ -98,10 +95,4 @@ export async function ensureRelease(
     ];
   });
   return { image, archive, installed: join(project, "node_modules/slipway") };
-}
-
-async function listWorkingTree(): Promise<string[]> {
-  const args = ["ls-files", "-z", "--cached", "--others", "--exclude-standard"];
-  const listed = (await runProgram("git", args, { cwd: repository })).split("\0").sort();
-  return listed.filter((file) => lstatSync(join(repository, file), { throwIfNoEntry: false })?.isDirectory() === false);
 }

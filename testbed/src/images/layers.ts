@@ -3,6 +3,7 @@ import { chmod, cp, mkdir, readdir, rename, symlink, writeFile } from "node:fs/p
 import { basename, join } from "node:path";
 import type { DebianTools } from "../node/tools.ts";
 import { runProgram } from "../run-program.ts";
+import { quietNpm } from "../tarball.ts";
 
 /** Each function here fills the folder `layer` with files of an image, and resolves to that folder. */
 
@@ -101,17 +102,15 @@ export async function helmLayer(layer: string, helm: string): Promise<string> {
 /** The Node that runs this process, and the package of `sources`, installed by the steps of the Dockerfile. */
 export async function slipwayLayer(
   layer: string,
-  sources: string,
+  tarball: string,
   debian: DebianTools,
   signal: AbortSignal | undefined,
 ): Promise<string> {
   const cwd = join(layer, "slipway");
-  const env = { npm_config_prefer_offline: "true", npm_config_loglevel: "error" };
   await mkdir(cwd, { recursive: true });
-  const printed = await runProgram("npm", ["pack"], { cwd: sources, env, signal });
-  await runProgram("tar", ["-xzf", join(sources, printed.trim().split("\n").at(-1) ?? "")], { cwd, signal });
+  await runProgram("tar", ["-xzf", tarball], { cwd, signal });
   await cp(join(cwd, "package/packages/cli/dist/image"), cwd, { recursive: true });
-  await runProgram("npm", ["ci", "--ignore-scripts", "--no-audit"], { cwd, env, signal });
+  await runProgram("npm", ["ci", "--ignore-scripts", "--no-audit"], { cwd, env: quietNpm, signal });
   await rename(join(cwd, "package"), join(cwd, "node_modules/slipway"));
   await cp(process.execPath, join(layer, "usr/local/bin/node"));
   const addons = (await readdir(cwd, { recursive: true })).filter((file) => /-gnu\b.*\.node$/.test(file));

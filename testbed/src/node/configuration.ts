@@ -29,6 +29,7 @@ export async function configureNode(
   files: ClusterFiles,
   url: string,
   cniPlugins: string,
+  ownDomains: readonly string[],
 ): Promise<Record<NodeProgram, string[]>> {
   const write = async (name: string, content: string | object): Promise<string> => {
     const path = join(files.data, name);
@@ -47,7 +48,7 @@ export async function configureNode(
   const { kubeconfig } = files;
   return {
     containerd: flags({ config: await write("containerd.toml", containerd(cniPlugins, join(files.data, "cni"))) }),
-    coredns: flags({ conf: await write("Corefile", corefile(kubeconfig)) }),
+    coredns: flags({ conf: await write("Corefile", corefile(kubeconfig, ownDomains)) }),
     "kube-scheduler": flags({ kubeconfig, "leader-elect": "false", "secure-port": "0" }),
     "kube-proxy": flags({
       kubeconfig,
@@ -81,9 +82,20 @@ conf_dir = ${JSON.stringify(cniConfiguration)}
 `;
 }
 
-/** CoreDNS knows the cluster's names and forwards no question. */
-function corefile(kubeconfig: string): string {
-  return `cluster.local {
+/** CoreDNS knows the cluster's names, gives the node's address for every name in `ownDomains`, and forwards no question. */
+function corefile(kubeconfig: string, ownDomains: readonly string[]): string {
+  const own = ownDomains.map(
+    (domain) => `${domain} {
+  template IN A {
+    answer "{{ .Name }} 60 IN A ${network.node}"
+  }
+  template ANY ANY {
+    rcode NOERROR
+  }
+}
+`,
+  );
+  return `${own.join("")}cluster.local {
   kubernetes {
     kubeconfig "${kubeconfig}" testbed
   }

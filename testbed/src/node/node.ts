@@ -8,6 +8,7 @@ import { ensurePrograms, type ProgramPaths } from "../program-cache.ts";
 import { type RunOptions, runProgram } from "../run-program.ts";
 import { isSocketHealthy, type Start } from "../start.ts";
 import { apiServerFlags, configureNode } from "./configuration.ts";
+import { ensureTraefik, ingressClass, ingressDomains, traefikArguments } from "./ingress.ts";
 import { network } from "./network.ts";
 import { startSandbox } from "./sandbox.ts";
 import { assertMachineRunsPods, ensureDebianTools, ensureKubernetes } from "./tools.ts";
@@ -42,7 +43,7 @@ export async function startNode(
   files: ClusterFiles,
   url: string,
   client: ApiClient,
-  oidc: OidcOptions | undefined,
+  { oidc, ingress = false }: { readonly oidc?: OidcOptions | undefined; readonly ingress?: boolean | undefined },
 ): Promise<RealNode> {
   const debian = await ensureDebianTools();
   const sandbox = await startSandbox(start, {
@@ -52,7 +53,7 @@ export async function startNode(
     KUBECACHEDIR: join(files.runtime, "kubectl-cache"),
   });
   const node = nodeAt(sandbox.enter);
-  const programs = await configureNode(files, url, join(debian.root, "usr/lib/cni"));
+  const programs = await configureNode(files, url, join(debian.root, "usr/lib/cni"), ingress ? ingressDomains : []);
   const succeeds = (name: string, ...command: string[]): Promise<void> =>
     start.ready(name, (signal) => poll(() => node.run(command, { signal }).then(() => true), signal, 250));
 
@@ -89,7 +90,11 @@ export async function startNode(
     await sandbox.start(name, programs[name]);
   }
   await start.ready("kube-controller-manager", async (signal) => {
-    const input = JSON.stringify({ apiVersion: "v1", kind: "List", items: volumeObjects });
+    const input = JSON.stringify({
+      apiVersion: "v1",
+      kind: "List",
+      items: [...volumeObjects, ...(ingress ? [ingressClass] : [])],
+    });
     await node.run(["mkdir", "-p", "-m", "777", ...volumeFolders], { signal });
     await node.run(["kubectl", "create", "--validate=false", "-f", "-"], { input, signal });
     await client.waitFor("/api/v1/namespaces/default/serviceaccounts/default", signal);
@@ -97,6 +102,10 @@ export async function startNode(
   await succeeds("kubelet", "kubectl", "wait", "--for=condition=Ready", `node/${network.nodeName}`);
   await succeeds("kube-proxy", "socat", "/dev/null", `TCP4:${network.apiService}:443,connect-timeout=1`);
   await succeeds("coredns", "busybox", "nslookup", "-type=a", "kubernetes.default.svc.cluster.local");
+  if (ingress) {
+    await sandbox.start("traefik", traefikArguments, await ensureTraefik());
+    await succeeds("traefik", "socat", "/dev/null", `TCP4:${network.node}:80,connect-timeout=1`);
+  }
   return node;
 }
 

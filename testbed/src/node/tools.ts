@@ -1,10 +1,9 @@
-import { createHash } from "node:crypto";
-import { accessSync, constants, existsSync } from "node:fs";
-import { mkdir, mkdtemp, readdir, rename, rm, symlink } from "node:fs/promises";
+import { accessSync, constants } from "node:fs";
+import { mkdir, readdir, symlink } from "node:fs/promises";
 import { machine } from "node:os";
 import { delimiter, join } from "node:path";
+import { ensureCondaPackages, isOnPath, unpackOnce } from "../downloads.ts";
 import { MachineLacksError } from "../errors.ts";
-import { cacheFolder } from "../program-cache.ts";
 import { runProgram } from "../run-program.ts";
 import { readHierarchies } from "./cgroups.ts";
 
@@ -48,7 +47,6 @@ export async function assertMachineRunsPods(): Promise<void> {
     "cgroup v1": hierarchies.length > 0,
     "the right to create cgroups": !isRoot || hierarchies.every(({ folder }) => isWritable(folder)),
     "unshare, nsenter and setpriv from util-linux": ["unshare", "nsenter", "setpriv"].every(isOnPath),
-    "micromamba, to download Kubernetes": isOnPath("micromamba") || existsSync(folderOf(condaPackages)),
     "apt-get, to download containerd": isOnPath("apt-get"),
     "Go, or etcd in KUBEBUILDER_ASSETS": isOnPath("go") || Boolean(process.env.KUBEBUILDER_ASSETS),
   };
@@ -57,12 +55,8 @@ export async function assertMachineRunsPods(): Promise<void> {
 }
 
 /** Resolves to the folder with Kubernetes' programs, Helm and CoreDNS. */
-export async function ensureKubernetes(signal?: AbortSignal): Promise<string> {
-  const root = await unpackOnce(condaPackages, async (target) => {
-    const source = ["--override-channels", "--channel", "conda-forge"];
-    await runProgram("micromamba", ["create", "--yes", "--prefix", target, ...source, ...condaPackages], { signal });
-  });
-  return join(root, "bin");
+export function ensureKubernetes(signal?: AbortSignal): Promise<string> {
+  return ensureCondaPackages(condaPackages, signal);
 }
 
 export async function ensureDebianTools(signal?: AbortSignal): Promise<DebianTools> {
@@ -96,33 +90,6 @@ async function unpackDebian(target: string, signal: AbortSignal | undefined): Pr
   for (const name of ["iptables", "iptables-save", "iptables-restore"]) {
     await symlink("xtables-nft-multi", join(target, "usr/sbin", name));
   }
-}
-
-/** Fills a folder of the cache unless it is there. The folder appears whole, so several runs may try at once. */
-async function unpackOnce(packages: readonly string[], unpack: (target: string) => Promise<void>): Promise<string> {
-  const folder = folderOf(packages);
-  if (existsSync(folder)) return folder;
-  process.stderr.write(`  Downloading ${packages.join(", ")} …\n`);
-  await mkdir(cacheFolder(process.env), { recursive: true });
-  const unfinished = await mkdtemp(`${folder}-`);
-  try {
-    await unpack(join(unfinished, "root"));
-    await rename(join(unfinished, "root"), folder);
-  } catch (error) {
-    if (!existsSync(folder)) throw error;
-  } finally {
-    await rm(unfinished, { recursive: true, force: true });
-  }
-  return folder;
-}
-
-function folderOf(packages: readonly string[]): string {
-  const hash = createHash("sha256").update(packages.join()).digest("hex").slice(0, 12);
-  return join(cacheFolder(process.env), `${process.platform}-${process.arch}-packages-${hash}`);
-}
-
-function isOnPath(program: string): boolean {
-  return (process.env.PATH ?? "").split(delimiter).some((folder) => existsSync(join(folder, program)));
 }
 
 function isWritable(folder: string): boolean {

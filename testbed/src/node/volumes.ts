@@ -11,6 +11,7 @@ export const volumeObjects: readonly object[] = [
     kind: "StorageClass",
     metadata: { name: "local", annotations: { "storageclass.kubernetes.io/is-default-class": "true" } },
     provisioner: "kubernetes.io/no-provisioner",
+    volumeBindingMode: "WaitForFirstConsumer",
     allowVolumeExpansion: true,
   },
   ...names.map((name) => ({
