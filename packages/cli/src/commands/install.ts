@@ -52,7 +52,10 @@ export const installCommand: CliCommand = {
           `install the dashboard instead, in the namespace ${defaultSets.dashboard.namespace}`,
         ).conflicts(["kinds", "certManager", "port"]),
       )
-      .option("--image <name>", "the container image; to build it: docker build -t NAME node_modules/slipway")
+      .option(
+        "--image <name>",
+        "the container image (default: that of a released package); to build one: docker build --platform linux/amd64 -t NAME node_modules/slipway",
+      )
       .option(
         "--values <file>",
         "a values file of the part's chart; may be repeated (default: the installed values)",

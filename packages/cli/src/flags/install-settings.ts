@@ -1,6 +1,7 @@
 import { type Part, type PartSettings, readValues } from "@slipway/install";
 import { type JsonObject, SlipwayError, textAt } from "@slipway/objects";
 import type { CliHost } from "../host.ts";
+import { releasedImage } from "../init/installation.ts";
 import { warnOn } from "../output/warn.ts";
 import { hasLoginFlags, type LoginFlags, readLoginFlags } from "./login-flags.ts";
 
@@ -22,8 +23,8 @@ export async function readSettings(
 ): Promise<PartSettings> {
   const { namespace, replicas, port, certManager } = flags;
   const values = flags.values && (await readValues(part, flags.values, host.cwd, warnOn(host)));
-  const image = flags.image ?? textAt(values, "image");
-  if (image === "")
+  const image = flags.image ?? (textAt(values, "image") || releasedImage());
+  if (!image)
     throw new SlipwayError("no image is named. Pass --image NAME, or set image in a values file.", { code: "USAGE" });
   return { namespace, image, replicas, port, certManager, values, overrides: await readLogin(part, flags, host) };
 }

@@ -9,6 +9,7 @@ type Dependencies = Readonly<Record<string, string>>;
 
 interface Manifest {
   readonly version?: string;
+  readonly config?: { readonly image?: string };
   readonly dependencies?: Dependencies;
   readonly devDependencies?: Dependencies;
 }
@@ -28,6 +29,12 @@ export function ownPackages(): ReadonlyMap<string, string> {
     }
   }
   return packages;
+}
+
+/** The image that was released with the running package. A package that was packed from a clone has none. */
+export function releasedImage(): string | undefined {
+  const folder = ownPackages().get("slipway");
+  return folder === undefined ? undefined : readManifest(folder).config?.image;
 }
 
 /** The version of `constructs` that the running Slipway uses. A project that links to it needs the same for its types. */

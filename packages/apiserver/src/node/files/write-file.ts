@@ -38,8 +38,9 @@ export function createPrivateFile(path: string): void {
   }
 }
 
-/** A rename is durable only after its folder is synced. */
+/** A rename is durable only after its folder is synced. Windows refuses to sync a folder. */
 async function syncFolder(path: string): Promise<void> {
+  if (process.platform === "win32") return;
   const folder = await open(path, "r");
   try {
     await folder.sync();
