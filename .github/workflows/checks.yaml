@@ -1,0 +1,43 @@
+name: checks
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+  workflow_call:
+
+permissions:
+  contents: read
+
+jobs:
+  linux:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-node@v4
+        with: { node-version: 20, cache: npm }
+      - uses: actions/setup-go@v5
+        with: { go-version: "1.26", cache-dependency-path: testbed/programs/etcd/go.sum }
+      - uses: mamba-org/setup-micromamba@v2
+      # The testbed's own node needs root and cgroup v1, which these machines do not offer.
+      - uses: helm/kind-action@v1
+        with: { cluster_name: kind, version: v0.30.0, node_image: "kindest/node:v1.34.0" }
+      - name: Let claims grow, as on the testbed's node
+        run: kubectl patch storageclass standard --patch '{"allowVolumeExpansion":true}'
+      - run: npm run check -- --context kind-kind
+        env: { SLIPWAY_CHROMIUM: /usr/bin/google-chrome }
+
+  first-minutes:
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [macos-15, windows-2025]
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-node@v4
+        with: { node-version: 24, cache: npm }
+      - run: npm run check -- first-minutes
+        shell: bash
