@@ -1,6 +1,7 @@
 import { defineConfig } from "vitest/config";
 
-const all = ["packages/*/src/**/*.test.ts", "testbed/src/**/*.test.ts", "tests/**/*.test.ts"];
+/** The ending of a test file says how it runs. scripts/suites/table.ts says when it runs, and what it needs. */
+const all = ["{packages/*/src,scripts,testbed/src,tests}/**/*.test.ts"];
 
 /**
  * Tests that observe or change their process: its memory, CPU time, handles, timers or loaded modules. Each gets its own.
@@ -20,40 +21,38 @@ const isolated = [
   "tests/kube-client/connection.test.ts",
 ];
 
-/**
- * Tests that start many processes or work on huge inputs. `npm test` without arguments leaves them to `npm run test:slow`;
- * given by name, they run here too.
- */
-export const heavy: readonly string[] = [
-  "packages/apiserver/src/hostile-{costs,requests}.test.ts",
-  "packages/apiserver/src/node/http/{listener,many-watchers,operation}.test.ts",
-  "packages/apiserver/src/node/storage/{data-folder,sqlite-storage}.test.ts",
-  "tests/cdk8s/large.test.ts",
-  "tests/charts/{hooks,imported,in-kinds}.test.ts",
-  "tests/cli/{data-folder,dev,history,serve}.test.ts",
-  "tests/cli/synth-{failures,output,problems,programs}.test.ts",
-  "tests/cluster/applies.test.ts",
-  "tests/deploy/rules.test.ts",
-  "tests/house/published.test.ts",
-];
-const leftOut = ["**/node_modules", ...(process.env.SLIPWAY_QUICK === "1" ? heavy : [])];
+/** These limits only end what hangs: on a busy machine, a test may wait long for the CPU. */
+const limits = { testTimeout: 300_000, hookTimeout: 300_000 };
 
 export default defineConfig({
   ssr: { resolve: { conditions: ["slipway-source", "module", "node", "default"] } },
   test: {
     experimental: { fsModuleCache: true },
-    maxWorkers: "100%", // the default leaves one core free, which is half of a small machine
-    // These limits only end what hangs: on a busy machine, a test may wait long for the CPU.
-    testTimeout: 300_000,
-    hookTimeout: 300_000,
+    ...limits,
     setupFiles: ["tests/support/seed-properties.ts"],
     expect: { poll: { timeout: 30_000 } },
     projects: [
       {
         extends: true,
-        test: { name: "shared", include: all, exclude: [...isolated, ...leftOut], isolate: false },
+        test: { name: "shared", include: all, exclude: [...isolated, "**/node_modules"], isolate: false },
       },
-      { extends: true, test: { name: "isolated", include: isolated, exclude: leftOut } },
+      { extends: true, test: { name: "isolated", include: isolated } },
+      {
+        extends: true,
+        test: { name: "slow", include: ["tests/**/*.{slow,cluster}.ts"], expect: { poll: { timeout: 60_000 } } },
+      },
+      {
+        extends: true,
+        test: {
+          name: "pods",
+          include: ["tests/**/*.pods.ts"],
+          testTimeout: 900_000,
+          hookTimeout: 900_000,
+          expect: { poll: { timeout: 120_000, interval: 500 } },
+        },
+      },
+      // These tests import the build, as users do, and not the sources.
+      { test: { name: "e2e", include: ["tests/**/*.e2e.ts"], ...limits, expect: { poll: { timeout: 60_000 } } } },
     ],
   },
 });

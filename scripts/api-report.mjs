@@ -1,5 +1,5 @@
 // @ts-check
-/** `npm run check:api` and `npm run api`: builds the packages, then compares them with the API report or updates it. */
+/** `npm run check -- api` and `npm run api`: builds the packages, then compares them with the API report or updates it. */
 import { join } from "node:path";
 import { run } from "./run.mjs";
 import { checkNode, ensureInstalled, root, runScript } from "./setup.mjs";

@@ -1,5 +1,5 @@
 /**
- * `npm run picture`: runs the program that `slipway init` writes, first with two mistakes in it and then against
+ * `node scripts/picture.mjs`: runs the program that `slipway init` writes, first with two mistakes in it and then against
  * `slipway dev`, and draws what the terminal shows as docs/first-minutes.svg. Needs a build.
  */
 import { spawn } from "node:child_process";

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { startKubeCluster } from "../replay/clusters.ts";
 import { digestsOf, recordedDigests, recordedSeeds } from "./applied-answers.ts";
 
-// applies.long.cluster.ts shows what differs: SLIPWAY_SEED=s7 npm run test:cluster -- applies.
+// applies.cluster.ts shows what differs: SLIPWAY_SEED=s7 npm test -- tests/cluster/applies.cluster.ts.
 
 /** `SLIPWAY_RUNS=5000` replays all that are recorded. */
 const runs = Number(process.env.SLIPWAY_RUNS ?? 1_000);

@@ -10,7 +10,7 @@ import { serveWebhooks } from "./loopback-webhooks.ts";
 import { readSpecList } from "./spec-lists.ts";
 import { type SpecResult, specProgram } from "./spec-program.ts";
 
-const usage = `Usage: npm run test:conformance -- [OPTIONS] [TEXT…]
+const usage = `Usage: npm run tool -- conformance/conformance [OPTIONS] [TEXT…]
 
 Runs Kubernetes' own conformance specs against \`npm start\`: those that tests/conformance/specs.txt lists, and of these
 the ones whose name has one of the texts in it.

@@ -13,7 +13,7 @@ import {
 } from "../../testbed/src/index.ts";
 import { startServing } from "../support/dev-run.ts";
 
-/** The context that `npm run test:pods -- --context` has named. The current context is never used. */
+/** The context that `npm run check -- --context` has named. The current context is never used. */
 export const namedContext = process.env.SLIPWAY_PODS_CONTEXT || undefined;
 
 export type PodCluster = Pick<RealCluster, "kubeconfig" | "run"> & AsyncDisposable;

@@ -111,7 +111,7 @@ export function judge(file: FileResult, expected: ExpectedDifferences, pins: Pin
 export function describeVerdict({ unexpected, changed, nowPassing, unknown, stale }: Verdict): string {
   const described = ({ id, about, request, differences }: StepResult): string =>
     [`${id} (${about}) ${request}`, ...differences.slice(0, 10).map(formatDifference)].join("\n");
-  const pin = "npm run replay -- --pin";
+  const pin = "npm run tool -- replay/replay --pin";
   return [
     ...unexpected.map((result) => `differs, and is not listed: ${described(result)}`),
     ...changed.map((result) => `${described(result)}\n    This is not the pinned answer. If it is right, run ${pin}`),

@@ -27,7 +27,7 @@ test.for([
   ["differs in one more place", answering(own, at("header warning", "299")), listed, pins],
   ["is pinned and no longer listed", answering(), { unstable: [], expected: [] }, pins],
 ] as const)("a case that %s fails", ([, file, expected, pinned]) => {
-  expect(describeVerdict(judge(file, expected, pinned))).toContain("npm run replay -- --pin");
+  expect(describeVerdict(judge(file, expected, pinned))).toContain("npm run tool -- replay/replay --pin");
 });
 
 test("a case that is not fixed may differ only where the list says", () => {

@@ -41,7 +41,7 @@ export function writePins(name: string, pins: Pins): void {
   writeFileSync(file, `{\n${cases.join(",\n")}\n}\n`);
 }
 
-/** Larger pins, such as those of OpenAPI documents, are kept as a digest. `npm run replay -- --differences` shows them. */
+/** Larger pins, such as those of OpenAPI documents, are kept as a digest. `npm run tool -- replay/replay --differences` shows them. */
 const MAX_LENGTH = 30_000;
 const MAX_DIFFERENCES = 60;
 

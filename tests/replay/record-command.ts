@@ -3,7 +3,7 @@ import { parseArgs } from "node:util";
 import { httpsSender, readKubeconfig } from "./https-sender.ts";
 import { recordSequence } from "./record-sequence.ts";
 
-const usage = `Usage: npm run record -- --kubeconfig FILE --sequence FILE [--out FILE]
+const usage = `Usage: npm run tool -- replay/record --kubeconfig FILE --sequence FILE [--out FILE]
 
 Sends the steps of a sequence to a live server and writes what came back, in the format of tests/recordings/kube. Of the
 lines only what is sent is read; a recording can be recorded again. Without --out the lines go to standard output.

@@ -24,7 +24,7 @@ import { formatScoreboard, scoreboard } from "./scoreboard.ts";
 
 const recordingsFolder = fileURLToPath(new URL("../recordings", import.meta.url));
 
-const usage = `Usage: npm run replay -- [OPTIONS] [DIR…]
+const usage = `Usage: npm run tool -- replay/replay [OPTIONS] [DIR…]
 
 Replays recordings, those of the project by default, and prints how many cases of each file are answered as recorded.
 A folder may hold recordings of kube-apiserver, of kubectl and of cozystack-api.

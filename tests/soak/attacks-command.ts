@@ -12,7 +12,7 @@ import { type Order, orders, preparations, repairs } from "./orders.ts";
 import { type Experience, OrdinaryClients } from "./ordinary-clients.ts";
 import { readTarget, type Target } from "./target.ts";
 
-const usage = `Usage: npm run soak:attacks -- [OPTIONS]
+const usage = `Usage: npm run tool -- soak/attacks [OPTIONS]
 
 A server, ordinary clients, and beside them all of these attacks at the same time. In the end the ordinary clients must
 have seen no failure but 429, and the server must need no more memory than before.
@@ -55,6 +55,7 @@ export async function main(args: readonly string[]): Promise<number> {
     return 0;
   }
   const data = await mkdtemp(join(tmpdir(), "slipway-attacks-"));
+  process.env.MALLOC_MMAP_THRESHOLD_ ??= "32768"; // for the server's process, as in the image
   const server = await startServerProcess({ data, history: 100, users: ["ordinary", "attacker"], workloads: true });
   try {
     const ordinary = await readTarget(join(data, "ordinary.kubeconfig"));

@@ -16,7 +16,7 @@ export interface Attack {
 const holdMs = 10_000;
 const megabyte = 1_000_000;
 
-/** What `npm run soak:attacks` sends. A new attack is a new row. */
+/** What `npm run tool -- soak/attacks` sends. A new attack is a new row. */
 export const attacks: readonly Attack[] = [
   {
     name: "a path of 80,000 slashes",

@@ -2,7 +2,7 @@ import { parseArgs } from "node:util";
 import { soakControllerManager } from "./controller-manager.ts";
 import { soak } from "./soak.ts";
 
-const usage = `Usage: npm run soak -- [OPTIONS]
+const usage = `Usage: npm run tool -- soak/soak [OPTIONS]
 
 Hundreds of watchers in one process, a server in another that is ended, killed and loses its history, and writers. Every
 watcher has to see each change once and in order, and to come to the stored state in the end.

@@ -1,10 +1,10 @@
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";
-import { cp, mkdir, mkdtemp, readdir, rm, symlink } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { mkdir, readdir, rm, symlink } from "node:fs/promises";
 import { delimiter, join, resolve } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { findProgram } from "../support/find-program.ts";
 import { type Block, blocksInClone, blocksOf, isPrinted, readGuide } from "../support/guide-blocks.ts";
+import { installedCopy } from "./installed-copy.ts";
 
 const repository = resolve(import.meta.dirname, "../..");
 
@@ -24,40 +24,6 @@ const servers: Readonly<Record<string, { readonly command: string; readonly read
     ready: "Books on",
   },
 };
-
-/** The repository with its packages installed and built, in a folder of its own: links to what is installed here. */
-async function installedCopy(): Promise<string> {
-  const copy = await mkdtemp(join(tmpdir(), "slipway-guide-"));
-  const entries = await readdir(repository, { withFileTypes: true });
-  const files = entries.filter((entry) => entry.isFile()).map(({ name }) => name);
-  for (const path of [...files, "scripts", "examples", "packages"]) await copyOver(path, copy);
-  await linkInstalled(copy);
-  return copy;
-}
-
-/** With its times: they say whether a build is up to date. */
-async function copyOver(path: string, copy: string): Promise<void> {
-  await cp(join(repository, path), join(copy, path), {
-    recursive: true,
-    preserveTimestamps: true,
-    filter: (source) => !/\/examples\/[^/]+\/dist$|\/node_modules\/\.vite$/.test(source),
-  });
-}
-
-/** Our own packages are those of the copy; all others are links. */
-async function linkInstalled(copy: string): Promise<void> {
-  const modules = join(copy, "node_modules");
-  await mkdir(join(modules, "@slipway"), { recursive: true });
-  for (const name of await readdir(join(repository, "node_modules"))) {
-    if (name === "@slipway" || name === "slipway" || name === ".cache") continue;
-    if (name === ".package-lock.json" || name === ".slipway") await copyOver(join("node_modules", name), copy);
-    else await symlink(join(repository, "node_modules", name), join(modules, name));
-  }
-  await symlink(copy, join(modules, "slipway"));
-  for (const name of await readdir(join(repository, "packages"))) {
-    await symlink(join(copy, "packages", name), join(modules, "@slipway", name));
-  }
-}
 
 test("what is printed is compared, but for widths and ages", () => {
   const printed = "NAME   AGE\na      5s\n...\nz      5s\n";
@@ -87,7 +53,7 @@ const guides = (await readdir(join(repository, "docs/guide")))
   .filter((name) => name.endsWith(".md") && blocksOf(readGuide(name)).length > 0)
   .filter((name) => name !== "set-up.md") // the guides that refer to it run its blocks
   .filter((name) => name !== "write-a-kind.md") // it starts from the tarball: see install.e2e.ts
-  .filter((name) => name !== "offer-a-chart.md") // every step needs helm: see tests/cluster/flux.long.cluster.ts
+  .filter((name) => name !== "offer-a-chart.md") // every step needs helm: see tests/cluster/flux.cluster.ts
   .filter((name) => !["deploy-a-chart.md", "take-over-an-application.md"].includes(name)) // likewise: see inputs.e2e.ts
   .filter((name) => name !== "put-a-chart-in-a-kind.md") // see tests/pods/chart-guide.pods.ts
   .filter((name) => !["back-up-and-restore.md", "publish-with-gitops.md"].includes(name)) // they start from a kind: see kind-operations.e2e.ts

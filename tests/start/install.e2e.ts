@@ -1,4 +1,4 @@
-import { existsSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { cp, readdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
@@ -21,14 +21,9 @@ let tarball: string;
 beforeAll(async () => {
   user = await User.create();
   gitUrl = `git+file://${user.clone}`;
-  tarball = join(user.home, `slipway-${root.version}.tgz`);
+  tarball = await user.receiveTarball();
 });
 afterAll(() => user.remove());
-
-/** The guide's commands leave the tarball there, unless a test runs alone. */
-async function ensurePacked(): Promise<void> {
-  if (!existsSync(tarball)) await user.run("npm pack --silent --pack-destination ~", user.clone);
-}
 
 const sourceIn = (project: string): string => JSON.parse(read(project, "package.json")).dependencies.slipway;
 
@@ -54,7 +49,8 @@ test("the commands of Start a project lead from an empty folder to a program tha
   let cwd = user.clone;
   let exported = "";
   for (const [, text = "", printed = ""] of blocks) {
-    const { code, output } = await user.attempt(`${exported}\n${text.replace(stays, "")}\npwd > ~/cwd`, cwd);
+    const commands = isLong ? text : text.replace("npm pack --pack-destination ~\n", ""); // the tarball is there
+    const { code, output } = await user.attempt(`${exported}\n${commands.replace(stays, "")}\npwd > ~/cwd`, cwd);
     expect(code !== 0, output).toBe(printed.startsWith("error:"));
     expect(output).toContain(printed);
     cwd = read(user.home, "cwd").trim();
@@ -69,12 +65,10 @@ test("the commands of Start a project lead from an empty folder to a program tha
 });
 
 test("Write a kind, from an empty folder to its test", async () => {
-  await ensurePacked();
   await followKindGuide(user, findProgram("kubectl"));
 });
 
 test("the project of init --platform passes its checks, has current imports, and serves its own kinds", async () => {
-  await ensurePacked();
   const project = await user.folder("platform");
   await user.run(`npm init -y && npm install ${tarball} && npx slipway init --platform && npm install`, project);
   expect(await user.run("npm run typecheck && npm test", project)).toContain(
@@ -93,7 +87,6 @@ test("the project of init --platform passes its checks, has current imports, and
 describe("the tarball", () => {
   let project: string;
   beforeAll(async () => {
-    await ensurePacked();
     await user.run("npm run --silent pack -- ~/separate", repository);
     project = await user.folder("mixed");
     await writeFile(join(project, "package.json"), '{ "type": "module" }');
@@ -119,6 +112,16 @@ describe("the tarball", () => {
     const bundle = join(project, "node_modules/slipway/packages/cli/dist/bundle");
     expect((await readdir(bundle)).filter((name) => /\.version\..*\.cache$/.test(name))).toHaveLength(1);
     expect(read(bundle, "LICENSES.txt")).toContain(`undici ${root.dependencies.undici}`);
+  });
+
+  test("needs no --image once a release has named its image", async () => {
+    const install = "npx slipway install --kinds --export";
+    expect((await user.attempt(install, project)).output).toContain("no image is named");
+    await user.run("npm pkg set config.image=images.test/released:1", join(project, "node_modules/slipway"));
+    expect(await user.run(install, project)).toContain("image: images.test/released:1");
+    await writeFile(join(project, "values.yaml"), "image: images.test/own:1");
+    for (const flag of ["--image images.test/own:1", "--values values.yaml"])
+      expect(await user.run(`${install} ${flag}`, project)).toContain("image: images.test/own:1");
   });
 
   test("serves the dashboard and its script", async () => {
@@ -172,39 +175,42 @@ async function buildImage(name: string, copy: string, dockerfile: string) {
   return { image, inImage };
 }
 
-test("the Dockerfile builds an image whose server and controller start, from a clone and from the package", async () => {
-  const fromClone = await buildImage(
-    "first",
-    `git -C ${user.clone} archive HEAD | tar -x`,
-    read(repository, "Dockerfile"),
-  );
-  const installedPackage = join(fromClone.image, "slipway/node_modules/slipway");
-  const dockerfile = read(installedPackage, "Dockerfile");
-  const { image, inImage } = await buildImage("image", `cp -R ${installedPackage}/. .`, dockerfile);
-  await user.run(`diff -r ${fromClone.image} ${image}`, image);
-  const locked = JSON.parse(read(repository, "package-lock.json")).packages;
-  const { packages } = JSON.parse(read(image, "slipway/node_modules/.package-lock.json"));
-  expect(packages).toHaveProperty(["node_modules/constructs"]);
-  expect(packages).not.toHaveProperty(["node_modules/vitest"]);
-  for (const path of Object.keys(packages)) expect(packages[path].version, path).toBe(locked[path].version);
+test.runIf(isLong)(
+  "the Dockerfile builds an image whose server and controller start, from a clone and from the package",
+  async () => {
+    const fromClone = await buildImage(
+      "first",
+      `git -C ${user.clone} archive HEAD | tar -x`,
+      read(repository, "Dockerfile"),
+    );
+    const installedPackage = join(fromClone.image, "slipway/node_modules/slipway");
+    const dockerfile = read(installedPackage, "Dockerfile");
+    const { image, inImage } = await buildImage("image", `cp -R ${installedPackage}/. .`, dockerfile);
+    await user.run(`diff -r ${fromClone.image} ${image}`, image);
+    const locked = JSON.parse(read(repository, "package-lock.json")).packages;
+    const { packages } = JSON.parse(read(image, "slipway/node_modules/.package-lock.json"));
+    expect(packages).toHaveProperty(["node_modules/constructs"]);
+    expect(packages).not.toHaveProperty(["node_modules/vitest"]);
+    for (const path of Object.keys(packages)) expect(packages[path].version, path).toBe(locked[path].version);
 
-  const [node, bin, ...args] = JSON.parse(inImage(/^ENTRYPOINT (.*)$/m.exec(dockerfile)?.[1] ?? ""));
-  await user.start(`${node} ${bin} dev --port 0`, image, devIsReady);
-  const flags = "--kubeconfig .slipway/kubeconfig --bind-address 127.0.0.1 --secure-port 0 --cert-dir certificates";
-  const command = `${node} ${bin} ${args.join(" ")} ${flags} --authentication-skip-lookup`;
-  const [url] = await user.start(command, image, /https:\/\/127\.0\.0\.1:\d+(?=\D)/);
-  const client = await HttpsClient.fromKubeconfig(join(image, ".slipway/kubeconfig"), url);
-  await expect.poll(async () => (await client.send("GET", "/readyz")).status, { timeout: 60_000 }).toBe(200);
-  client.close();
+    const [node, bin, ...args] = JSON.parse(inImage(/^ENTRYPOINT (.*)$/m.exec(dockerfile)?.[1] ?? ""));
+    await user.start(`${node} ${bin} dev --port 0`, image, devIsReady);
+    const flags = "--kubeconfig .slipway/kubeconfig --bind-address 127.0.0.1 --secure-port 0 --cert-dir certificates";
+    const command = `${node} ${bin} ${args.join(" ")} ${flags} --authentication-skip-lookup`;
+    const [url] = await user.start(command, image, /https:\/\/127\.0\.0\.1:\d+(?=\D)/);
+    const client = await HttpsClient.fromKubeconfig(join(image, ".slipway/kubeconfig"), url);
+    await expect.poll(async () => (await client.send("GET", "/readyz")).status, { timeout: 60_000 }).toBe(200);
+    client.close();
 
-  const manifests = await user.run(`${node} ${bin} install --kinds --image slipway --export`, image);
-  const installed = [...(/command:\n((?: +- .*\n)+)/.exec(manifests)?.[1] ?? "").matchAll(/- (.*)/g)].map(
-    ([, word]) => word,
-  );
-  const controller = `${inImage(installed.join(" "))} --kubeconfig .slipway/kubeconfig --port 0`;
-  const [probes] = await user.start(controller, image, /http:\/\/127\.0\.0\.1:\d+(?=\D)/);
-  await expect.poll(async () => (await fetch(`${probes}/readyz`)).status).toBe(200);
-});
+    const manifests = await user.run(`${node} ${bin} install --kinds --image slipway --export`, image);
+    const installed = [...(/command:\n((?: +- .*\n)+)/.exec(manifests)?.[1] ?? "").matchAll(/- (.*)/g)].map(
+      ([, word]) => word,
+    );
+    const controller = `${inImage(installed.join(" "))} --kubeconfig .slipway/kubeconfig --port 0`;
+    const [probes] = await user.start(controller, image, /http:\/\/127\.0\.0\.1:\d+(?=\D)/);
+    await expect.poll(async () => (await fetch(`${probes}/readyz`)).status).toBe(200);
+  },
+);
 
 describe.runIf(isLong)("the other routes", () => {
   test("npm installs it from git", async () => {
@@ -223,7 +229,6 @@ describe.runIf(isLong)("the other routes", () => {
 
   async function argumentsFor(manager: string, source: string): Promise<string> {
     if (source === "git") return manager === "pnpm" ? `--allow-build=slipway@${gitUrl} ${gitUrl}` : gitUrl;
-    await ensurePacked();
     return tarball;
   }
 

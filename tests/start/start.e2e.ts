@@ -1,15 +1,17 @@
 import { execFile, execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
-import { cp, mkdtemp, readFile, rm, stat } from "node:fs/promises";
+import { mkdtemp, readFile, rm, stat } from "node:fs/promises";
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { parse } from "yaml";
+import { copyWorkingTree } from "../../testbed/src/index.ts";
 import { type ControlPlaneProcess, startProcess } from "../support/control-plane-process.ts";
 import { findProgram } from "../support/find-program.ts";
 import { smallSpecs } from "../support/small-specs.ts";
+import { installedCopy } from "./installed-copy.ts";
 
 const repository = resolve(import.meta.dirname, "../..");
 const run = promisify(execFile);
@@ -20,27 +22,20 @@ let controlPlane: ControlPlaneProcess;
 /** What git knows of, and nothing that was installed or built: the state of a fresh clone. */
 async function copyOfSources(): Promise<string> {
   const target = await mkdtemp(join(tmpdir(), "slipway-start-"));
-  const list = execFileSync("git", ["ls-files", "-z", "--cached", "--others", "--exclude-standard"], {
-    cwd: repository,
-  });
-  for (const file of list.toString("utf8").split("\0")) {
-    if (file !== "") await cp(join(repository, file), join(target, file)).catch(ignoreMissing);
-  }
+  await copyWorkingTree(target);
   return target;
-}
-
-/** A file that is deleted in the work tree and still in the index. */
-function ignoreMissing(error: NodeJS.ErrnoException): void {
-  if (error.code !== "ENOENT") throw error;
 }
 
 /** Without controllers, so that there is nothing but what the tests write. */
 function npmStart(...args: readonly string[]): Promise<ControlPlaneProcess> {
-  return startProcess("npm", ["start", "--", "--port", "0", "--workloads", "none", ...args], { cwd: copy });
+  return startProcess("npm", ["start", "--", "--port", "0", "--workloads", "none", ...args], {
+    cwd: copy,
+    env: process.env,
+  });
 }
 
 beforeAll(async () => {
-  copy = await copyOfSources();
+  copy = process.env.SLIPWAY_LONG === undefined ? await installedCopy() : await copyOfSources();
   controlPlane = await npmStart();
 }, 600_000);
 

@@ -1,10 +1,11 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { existsSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { cp, mkdir, mkdtemp, realpath, rm } from "node:fs/promises";
 import { homedir, tmpdir } from "node:os";
 import { delimiter, join, resolve } from "node:path";
 import { expect, onTestFinished } from "vitest";
+import { copyWorkingTree, ensureTarball } from "../../testbed/src/index.ts";
 
 export const repository = resolve(import.meta.dirname, "../..");
 /** Less than a test's own limit, which names neither the command nor what it has printed. */
@@ -22,17 +23,18 @@ export class User {
 
   static async create(): Promise<User> {
     const user = new User(await realpath(await mkdtemp(join(tmpdir(), "slipway-install-"))));
-    // The empty home folder has no git configuration that trusts a checkout of another owner.
-    const listed = await user.run(
-      "git -c 'safe.directory=*' ls-files -z --cached --others --exclude-standard",
-      repository,
-    );
-    const files = listed.split("\0").filter((file) => file !== "" && existsSync(join(repository, file)));
-    for (const file of files)
-      await cp(join(repository, file), join(user.clone, file), { recursive: true, verbatimSymlinks: true });
+    await copyWorkingTree(user.clone);
     const commit = "git -c user.name=test -c user.email=test@example.com commit -qm test";
     await user.run(`git init -q && git add -A && ${commit}`, user.clone);
     return user;
+  }
+
+  /** Puts the tarball where the guides' `npm pack` leaves it, and resolves to that path. */
+  async receiveTarball(): Promise<string> {
+    const { version } = JSON.parse(readFileSync(join(repository, "package.json"), "utf8"));
+    const tarball = join(this.home, `slipway-${version}.tgz`);
+    await cp(await ensureTarball(), tarball);
+    return tarball;
   }
 
   /** Creates a folder in the home folder. */

@@ -115,9 +115,10 @@ export async function startProcess(
 ): Promise<ControlPlaneProcess> {
   const child = spawn(command, args, {
     cwd: options.cwd,
-    // As `npm start` does. Otherwise the server may run in a child, and SIGKILL would not hit it in the middle of a write.
+    // Without this variable the server may run in a child, and SIGKILL would not hit it in the middle of a write.
     env: options.env ?? { MALLOC_MMAP_THRESHOLD_: "32768", ...process.env },
     stdio: ["ignore", "pipe", "pipe"],
+    shell: command === "npm" && process.platform === "win32", // there, npm is a batch file
   });
   let output = "";
   const ended = new Promise<number | string>((resolve) => {

@@ -7,7 +7,7 @@ import { followKindGuide } from "../support/kind-guide.ts";
 test("Write a kind, from an empty folder to a rollout on a real cluster", { timeout: 1_200_000 }, async () => {
   const user = await User.create();
   onTestFinished(() => user.remove());
-  await user.run("npm pack --silent --pack-destination ~", user.clone);
+  await user.receiveTarball();
   const cluster = await startRealCluster();
   onTestFinished(() => cluster[Symbol.asyncDispose]());
   const node = await startServing(user.home, ["node", "--kubeconfig", cluster.kubeconfig], "takes pods");

@@ -1,0 +1,143 @@
+import { delimiter, dirname, join } from "node:path";
+import {
+  ensureCondaPackages,
+  ensureKubernetes,
+  ensureNodePrograms,
+  ensurePrograms,
+  ensureSlipwayImage,
+  ensureTarball,
+  isOnPath,
+  MachineLacksError,
+  type ProgramName,
+  runProgram,
+} from "../../testbed/src/index.ts";
+import { chromiumPath } from "../chromium.mjs";
+import { compileTestbed } from "../compile-testbed.mjs";
+import { ensureBuilt, ensureInstalled, root } from "../setup.mjs";
+
+/** What a need gives to the processes of a suite. */
+interface Provision {
+  readonly env?: Readonly<Record<string, string>>;
+  /** Folders that go before the PATH. */
+  readonly path?: readonly string[];
+  /** A command that runs its further arguments. */
+  readonly wrapper?: readonly string[];
+}
+
+/** How the processes of a suite are started. */
+export interface Surroundings {
+  readonly env: NodeJS.ProcessEnv;
+  readonly wrapper: readonly string[];
+}
+
+type SetUp = (signal: AbortSignal) => Promise<Provision>;
+
+/** Everything that a suite can need. A set-up that throws a `MachineLacksError` skips its suites, and any other error fails them. */
+const setUps = {
+  build: providingNothing(() => ensureBuilt().then(compileTestbed)),
+  tarball: providingNothing(ensureTarball),
+  "typescript-6": providingNothing(() => ensureInstalled(join(root, "tools"))),
+  "cdk8s-peers": providingNothing(() => ensureInstalled(join(root, "tests/drop-in/peers"))),
+  chromium: installing("chromium", "fonts-liberation"),
+  buildah: installing("buildah"),
+
+  /** Without micromamba, the tests look for helm, kubectl, kustomize, cue, promtool and actionlint on the PATH. */
+  async clients(signal) {
+    if (!isOnPath("micromamba") || process.platform !== "linux") return {};
+    const others = ["actionlint==1.7.12", "cue==0.16.1", "kustomize==5.8.1", "prometheus==2.34.0"];
+    return { path: [await ensureKubernetes(signal), await ensureCondaPackages(others, signal)] };
+  },
+
+  /** Only etcd is built, because conda-forge's is older than Kubernetes supports. */
+  async "kubernetes-1.34"(signal) {
+    if (!process.env.KUBEBUILDER_ASSETS && process.platform !== "linux")
+      throw new MachineLacksError(["Linux, or Kubernetes' programs in KUBEBUILDER_ASSETS"]);
+    const folder = process.env.KUBEBUILDER_ASSETS || (await ensureKubernetes(signal));
+    await building("etcd")(signal);
+    return { env: { KUBEBUILDER_ASSETS: folder }, path: [folder] };
+  },
+
+  async pods(signal) {
+    if (!process.env.SLIPWAY_PODS_CONTEXT) await ensureNodePrograms(signal);
+    await ensureSlipwayImage(signal);
+    return {};
+  },
+
+  async "only-loopback"() {
+    const args = ["--map-root-user", "--net", "sh", "-c", 'ip link set lo up && exec "$@"', "sh"];
+    if (!(await succeeds("unshare", ...args, "true")))
+      throw new MachineLacksError(["ip, or the right to run unshare --net"]);
+    return { wrapper: ["unshare", ...args] };
+  },
+
+  "kubernetes-1.36": building("etcd", "kubectl", "kube-apiserver", "kube-controller-manager", "helm"),
+  "go-clients": building("cel", "client-go", "go-operator", "ssa-order"),
+  flux: building("source-controller", "helm-controller"),
+  conformance: building("conformance", "conformance-webhook", "kubectl"),
+  "cert-manager": buildingOperator("cert-manager", "github.com/cert-manager/cert-manager"),
+  "kustomize-controller": buildingOperator("kustomize-controller", "github.com/fluxcd/kustomize-controller"),
+} satisfies Record<string, SetUp>;
+
+export type Need = keyof typeof setUps;
+
+/** Returns a function that provides for a suite. It sets up each need once, however many suites have it. */
+export function createProvider(signal: AbortSignal): (needs: readonly Need[]) => Promise<Surroundings> {
+  const started = new Map<Need, Promise<Provision>>();
+  return async (needs) => {
+    const all: Provision[] = [];
+    for (const need of needs) {
+      const provision = started.get(need) ?? setUps[need](signal);
+      started.set(need, provision);
+      all.push(await provision);
+    }
+    const folders = all.flatMap(({ path = [] }) => path);
+    const env = Object.assign({}, process.env, ...all.map((provision) => provision.env));
+    if (folders.length > 0) env.PATH = [...folders, process.env.PATH].join(delimiter);
+    return { env, wrapper: all.flatMap(({ wrapper = [] }) => wrapper) };
+  };
+}
+
+function providingNothing(work: (signal: AbortSignal) => Promise<unknown>): SetUp {
+  return (signal) => work(signal).then(() => ({}));
+}
+
+let lastBuild: Promise<unknown> = Promise.resolve();
+
+/** Builds take turns, because each uses every core and they share most of their packages. */
+function building(...names: readonly ProgramName[]): SetUp {
+  return async (signal) => {
+    if (!isOnPath("go") && !process.env.KUBEBUILDER_ASSETS)
+      throw new MachineLacksError([`Go, to build ${names.join(", ")}`]);
+    const build = lastBuild.then(() => ensurePrograms(names, { signal }));
+    lastBuild = build.catch(() => {});
+    return { path: Object.values(await build).map(dirname) };
+  };
+}
+
+/** The test reads the operator's CRDs from its module, where it can download nothing. */
+function buildingOperator(name: ProgramName, module: string): SetUp {
+  return providingNothing(async (signal) => {
+    await building(name)(signal);
+    await runProgram("go", ["-C", join(root, "testbed/programs", name), "mod", "download", module], { signal });
+  });
+}
+
+/** Only a machine that sets `CI` gets Debian's packages installed without being asked. */
+function installing(program: string, ...others: readonly string[]): SetUp {
+  return providingNothing(async (signal) => {
+    if (program === "chromium" ? chromiumPath !== undefined : isOnPath(program)) return;
+    const asRoot = process.getuid?.() === 0 ? [] : ["sudo", "-n"];
+    if (!process.env.CI || !isOnPath("apt-get") || !(await succeeds("env", ...asRoot, "true")))
+      throw new MachineLacksError([`${program}, which is installed only with CI=true, apt-get and root`]);
+    const apt = [...asRoot, "env", "DEBIAN_FRONTEND=noninteractive", "apt-get", "-qq", "-o", "DPkg::Lock::Timeout=600"];
+    await runProgram("env", [...apt, "update"], { signal });
+    await runProgram("env", [...apt, "install", "--no-install-recommends", program, ...others], { signal });
+  });
+}
+
+function succeeds(program: string, ...args: readonly string[]): Promise<boolean> {
+  return runProgram(program, args).then(
+    () => true,
+    () => false,
+  );
+}

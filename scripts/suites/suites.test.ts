@@ -1,0 +1,105 @@
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, afterEach, expect, test, vi } from "vitest";
+import { chooseFiles, chooseSuites } from "./choose.ts";
+import { byOldestPass, describeOwed, recordPass } from "./passes.ts";
+import { type Result, runSuites, type Schedule } from "./run-suites.ts";
+import { findGaps, type Suite } from "./suite.ts";
+import { table } from "./table.ts";
+
+const folder = mkdtempSync(join(tmpdir(), "slipway-suites-"));
+afterAll(() => rmSync(folder, { recursive: true }));
+afterEach(() => vi.unstubAllEnvs());
+
+const running = (name: string, code = ""): Suite => ({
+  name: `fake-${name}`,
+  tier: "long",
+  minutes: 0,
+  commands: [["-e", code]],
+});
+const forever = "setInterval(() => {}, 1000)";
+
+async function run(suites: Suite[], schedule: Partial<Schedule> = {}) {
+  const results: Result[] = [];
+  await runSuites(suites, {
+    signal: new AbortController().signal,
+    onResult: (each) => results.push(each),
+    ...schedule,
+  });
+  return results;
+}
+
+test("every suite has a name of its own, and needs at most 15 minutes", () => {
+  expect(new Set(table.map(({ name }) => name)).size).toBe(table.length);
+  expect(table.filter(({ minutes }) => minutes > 15)).toEqual([]);
+});
+
+test("a file without a suite, and a pattern without a file, are errors", () => {
+  const changed = table.map((suite) => (suite.name === "year" ? { ...suite, files: ["tests/none.pods.ts"] } : suite));
+  expect(findGaps(changed)).toEqual([
+    "tests/pods/year.pods.ts is in no suite.",
+    "The suite year names tests/none.pods.ts, which matches no file.",
+  ]);
+});
+
+test("a name chooses a suite, its parts or a tier, and a wrong one is refused", () => {
+  const some: Suite[] = [running("a-1"), running("a-2"), { ...running("b"), tier: "ci" }];
+  expect(chooseSuites(some, ["fake-a"])).toEqual(some.slice(0, 2));
+  expect(chooseSuites(some, ["fake-a-2", "ci"])).toEqual(some.slice(1));
+  expect(() => chooseSuites(some, ["ci", "fake"])).toThrow('There is no suite "fake"');
+});
+
+test("a file gets the needs of its suite, unless it is a unit test", () => {
+  expect(chooseFiles(table, ["./tests/pods/year.pods.ts", "-t", "row"]).needs).toContain("pods");
+  expect(chooseFiles(table, ["tests/docs.test.ts"]).needs).toBeUndefined();
+});
+
+test.for([
+  ["", "passed", 1, 0],
+  ["process.exit(3)", "failed", 0, 1],
+  ["process.kill(process.pid, 'SIGKILL')", "failed", 0, 1],
+  ["console.log('7 passed, 0 failed')", "passed", 7, 0],
+  ["console.log('7 passed, 2 failed')", "failed", 7, 2],
+  ["console.log('7 passed, 0 failed'); process.exitCode = 1", "failed", 7, 1],
+  ["console.log('0 passed, 0 failed')", "failed", 0, 1],
+] as const)("the command %j has %s", async ([code, verdict, passed, failed]) => {
+  expect(await run([running("one", code)])).toMatchObject([{ verdict, counts: { passed, failed } }]);
+});
+
+test("a suite that the machine cannot have is skipped with the cause", async () => {
+  vi.stubEnv("PATH", "").stubEnv("KUBEBUILDER_ASSETS", "");
+  const [result] = await run([{ ...running("go"), needs: ["flux"] }]);
+  expect(result).toMatchObject({ verdict: "skipped", skips: [expect.stringContaining("lacks Go")] });
+});
+
+test("a suite that does not fit is not started, and one that overruns is stopped", async () => {
+  const results = await run([{ ...running("large"), minutes: 1 }, running("endless", forever)], { minutes: 0.01 });
+  expect(results).toMatchObject([{ suite: { name: "fake-endless" }, verdict: "stopped", counts: { passed: 0 } }]);
+});
+
+test("an interrupt reaches the processes that a suite has started", async () => {
+  const file = join(folder, "state");
+  const note = (text: string) => `fs.writeFileSync(${JSON.stringify(file)}, "${text}")`;
+  const inner = `process.on("SIGTERM", () => { ${note("ended")}; process.exit() }); ${note("runs")}; ${forever}`;
+  const stop = new AbortController();
+  const outer = running("parent", `child_process.spawn(process.execPath, ["-e", ${JSON.stringify(inner)}])`);
+  const results = run([outer], { signal: stop.signal });
+  await expect.poll(() => existsSync(file)).toBe(true);
+  stop.abort();
+  expect(await results).toMatchObject([{ verdict: "stopped" }]);
+  await expect.poll(() => readFileSync(file, "utf8")).toBe("ended");
+});
+
+test("the oldest pass comes first, and a suite is owed until it passes at this commit", () => {
+  vi.stubEnv("XDG_STATE_HOME", folder);
+  const [recent, old, damaged] = [running("recent"), running("old"), running("damaged")];
+  recordPass(recent, "bbb", new Date("2026-02-01"));
+  recordPass(old, "aaa", new Date("2026-01-01"));
+  writeFileSync(join(folder, "slipway/passes/fake-damaged.json"), "{");
+  expect(byOldestPass([recent, old, damaged])).toEqual([damaged, old, recent]);
+  expect(describeOwed([recent, old, damaged], "bbb")).toEqual([
+    "fake-damaged (0 min) has never passed here",
+    "fake-old (0 min) last passed on 2026-01-01 at aaa",
+  ]);
+});

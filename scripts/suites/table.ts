@@ -1,0 +1,213 @@
+/** Every check of the repository. A file may be in two suites, to run as a sample in CI and in full in the long tier. */
+import type { Suite } from "./suite.ts";
+
+type Row = Omit<Suite, "tier">;
+
+const tsc = (project: string): string[] => ["node_modules/typescript/bin/tsc", "-p", project];
+const without = (patterns: readonly string[]): string[] => patterns.map((pattern) => `!${pattern}`);
+const cluster = (...names: string[]): string[] => names.map((name) => `tests/cluster/${name}.cluster.ts`);
+const pods = (...names: string[]): string[] => names.map((name) => `tests/pods/${name}.pods.ts`);
+const start = (...names: string[]): string[] => names.map((name) => `tests/start/${name}.e2e.ts`);
+
+/** Makes a test do all of its work, and not a sample. */
+const inFull = { SLIPWAY_LONG: "1" };
+const built = { needs: ["build", "clients"] } as const;
+const packed = { needs: ["build", "clients", "tarball"] } as const;
+const onCluster = { needs: ["build", "kubernetes-1.34"], waits: true } as const;
+const onNewest = { needs: ["build", "kubernetes-1.36"], waits: true } as const;
+const onPods = { needs: [...onCluster.needs, "tarball", "pods"], waits: true } as const;
+
+/** The slower tests of code that rarely changes: the imitation of Kubernetes, and the drop-in. */
+const slowServer = [
+  "packages/apiserver/src/hostile-{costs,requests}.test.ts",
+  "packages/apiserver/src/node/http/{hostile-clients,listener,many-watchers,operation}.test.ts",
+  "packages/apiserver/src/node/storage/{data-folder,sqlite-storage,storage-failures}.test.ts",
+  "packages/objects/src/schema/laws.test.ts",
+  "tests/cli/{data-folder,serve}.test.ts",
+  "tests/cluster/applies.test.ts",
+  "tests/{public-data,simulator}/*.test.ts",
+];
+const slowDropIn = ["packages/core/src/{order,node/load}.test.ts", "tests/cdk8s/{include,large}.test.ts"];
+const recordings = ["tests/replay/recordings.test.ts"];
+const synth = ["tests/cli/synth-*.test.ts"];
+const commands = ["tests/cli/*.test.ts", "tests/deploy/rules.test.ts"];
+const kinds = ["tests/kinds/**/*.test.ts"];
+const charts = ["tests/charts/*.test.ts"];
+const storedData = ["tests/compat/data*.test.ts"];
+const linters = ["tests/house/{lint,published,unused}.test.ts"];
+/** CI runs these cases on a real server, and the long tier repeats them on the embedded one. */
+const embeddedAcceptance = [
+  "tests/kinds/{hooks,protection,unseen-deletion}.test.ts",
+  "tests/kinds/{acceptance,restores}.slow.ts",
+];
+const acceptance = [
+  cluster("kinds", "kind-rollouts", "protection"),
+  cluster("kind-hooks", "unseen-deletion"),
+  cluster("kind-mishaps"),
+];
+const launch = [...cluster("deploy", "history", "hooks", "sets"), "tests/compat/data-etcd.cluster.ts"];
+const plantedFaults = ["tests/kinds/simulation/planted.test.ts"];
+
+const quick: readonly Row[] = [
+  {
+    name: "types",
+    minutes: 1,
+    commands: ["tsconfig.test.json", "packages/dashboard/src", "tsconfig.examples.json"].map(tsc),
+  },
+  {
+    name: "unit",
+    minutes: 5,
+    files: [
+      "{packages/*/src,scripts,testbed/src,tests}/**/*.test.ts",
+      ...[slowServer, slowDropIn, recordings, commands, kinds, charts, storedData, linters].flatMap(without),
+    ],
+  },
+];
+
+const ci: readonly Row[] = [
+  { name: "lint", minutes: 1, commands: [["node_modules/@biomejs/biome/bin/biome", "check", "."]] },
+  { name: "unused", minutes: 1, commands: [["node_modules/knip/bin/knip.js"]], needs: ["build"] },
+  { name: "promises", minutes: 2, commands: [["tools/check-promises.mjs"]], needs: ["typescript-6"] },
+  { name: "api", minutes: 1, commands: [["scripts/api-report.mjs"]], needs: ["build", "typescript-6"] },
+  { name: "workflows", minutes: 1, files: ["tests/house/workflows.slow.ts"], needs: ["clients"] },
+  { name: "commands", minutes: 8, files: [...commands, ...without([...slowServer, ...synth])], needs: ["build"] },
+  { name: "kinds", minutes: 14, files: [...kinds, ...without([...embeddedAcceptance, ...plantedFaults])] },
+  { name: "charts", minutes: 3, files: charts, ...built },
+  { name: "stored-data", minutes: 2, files: storedData },
+  { name: "first-minutes", minutes: 1, files: start("first-minutes"), needs: ["build"] },
+  { name: "install", minutes: 3, files: start("install"), args: ["-t", "Write a kind|init --platform"], ...packed },
+  { name: "drop-in-sample", minutes: 1, files: ["tests/drop-in/mixed.e2e.ts"], needs: ["build", "cdk8s-peers"] },
+  { name: "dashboard", minutes: 3, files: ["tests/dashboard/*.e2e.ts"], needs: ["build", "chromium"] },
+  { name: "launch", minutes: 4, files: launch, ...onCluster },
+  ...acceptance.map((files, index) => ({ name: `acceptance-${index + 1}`, minutes: 6, files, ...onCluster })),
+  { name: "pods", minutes: 10, files: pods("chart-guide", "hooks", "rollout", "site"), ...onPods },
+];
+
+const long: readonly Row[] = [
+  { name: "packages", minutes: 2, commands: [["scripts/check-packages.mjs"]], needs: ["build"] },
+  { name: "linters", minutes: 1, files: linters },
+  { name: "server", minutes: 6, files: slowServer, needs: ["build"] },
+  { name: "fuzz", minutes: 3, files: ["tests/{fuzz,simulator,soak}/*.slow.ts"] },
+  { name: "kill", minutes: 4, files: start("dev-process", "kill", "killed-runs"), env: inFull, ...built },
+  { name: "synth", minutes: 6, files: [...synth, ...slowDropIn, "tests/{cdk8s,cli}/*.slow.ts"], needs: ["build"] },
+  { name: "drop-in", minutes: 6, files: ["tests/drop-in/*.e2e.ts"], env: inFull, needs: ["build", "cdk8s-peers"] },
+  { name: "start", minutes: 5, files: start("start", "loaded-modules", "runners"), env: inFull, ...built },
+  { name: "guides", minutes: 6, files: start("guide", "kind-operations"), ...built },
+  { name: "inputs", minutes: 6, files: start("inputs", "public-sets"), env: inFull, ...built },
+  ...["^(?!the other routes)", "^the other routes \\W?npm", "^the other routes (?!\\W?npm)"].map((pattern, index) => ({
+    name: `install-routes-${index + 1}`,
+    minutes: 12,
+    files: start("install"),
+    args: ["-t", pattern],
+    env: inFull,
+    ...packed,
+  })),
+  { name: "image", minutes: 15, files: start("image"), needs: ["buildah"] },
+
+  { name: "kinds-embedded", minutes: 8, files: embeddedAcceptance },
+  { name: "kinds-commands", minutes: 6, files: ["tests/kinds/*.slow.ts", ...without(embeddedAcceptance)], ...built },
+  {
+    name: "kinds-killed",
+    minutes: 6,
+    files: ["tests/kinds/acceptance.slow.ts"],
+    args: ["-t", "next leader"],
+    env: inFull,
+    waits: true,
+  },
+  { name: "sandbox", minutes: 15, files: ["tests/kinds/soak.test.ts"], env: inFull },
+  { name: "planted-faults", minutes: 10, files: plantedFaults, env: inFull },
+  ...Array.from({ length: 10 }, (_, index) => ({
+    name: `simulation-${index + 1}`,
+    minutes: 12,
+    files: ["tests/kinds/simulation/histories.test.ts"],
+    env: { SLIPWAY_SEED: String(1 + 200 * index), SLIPWAY_RUNS: "200" },
+  })),
+
+  {
+    name: "kind-guide",
+    minutes: 5,
+    files: cluster("kind-guide", "starved-controller"),
+    ...onCluster,
+    needs: [...onCluster.needs, "tarball"],
+  },
+  {
+    name: "installation",
+    minutes: 5,
+    files: cluster("dashboard", "install-charts", "login"),
+    ...onCluster,
+    needs: [...onCluster.needs, "chromium"],
+  },
+  {
+    name: "launch-guide",
+    minutes: 5,
+    files: cluster("chart-inputs", "killed-runs", "kube-client", "launch-guide", "node"),
+    ...onCluster,
+  },
+  { name: "etcd", minutes: 4, files: cluster("etcd-storage", "two-servers"), ...onCluster },
+  { name: "egress", minutes: 1, files: cluster("egress"), ...onCluster, needs: [...onCluster.needs, "only-loopback"] },
+  { name: "node", minutes: 4, files: pods("node"), ...onPods },
+  { name: "broken-revisions", minutes: 10, files: pods("broken-revisions"), ...onPods },
+  {
+    name: "starter",
+    minutes: 12,
+    files: pods("platform-guide", "starter"),
+    ...onPods,
+    needs: [...onPods.needs, "chromium"],
+  },
+  { name: "year", minutes: 15, files: pods("year"), ...onPods },
+
+  { name: "newest-kinds", minutes: 15, files: acceptance.flat(), ...onNewest },
+  {
+    name: "newest-launch",
+    minutes: 8,
+    files: [...launch, ...charts, ...cluster("chart-inputs", "kubeconfigs", "manifests")],
+    ...onNewest,
+  },
+  { name: "recordings", minutes: 10, files: [...recordings, ...start("kubectl")], needs: onNewest.needs },
+  {
+    name: "differential",
+    minutes: 8,
+    files: cluster("access", "applies", "built-in-kinds", "conversion", "definitions", "differential", "strings"),
+    ...onNewest,
+  },
+  {
+    name: "real-clients",
+    minutes: 8,
+    files: cluster("controller-manager", "helm", "kubectl", "kubectl-commands", "simulator"),
+    ...onNewest,
+  },
+  { name: "aggregation", minutes: 10, files: cluster("aggregation", "serve/faults", "serve/guides"), ...onNewest },
+  {
+    name: "go-clients",
+    minutes: 4,
+    files: cluster("cel", "client-go", "go-clients", "order"),
+    needs: [...onNewest.needs, "go-clients"],
+  },
+  {
+    name: "flux",
+    minutes: 10,
+    files: cluster("flux", "lifecycle", "serve/clients"),
+    ...onNewest,
+    needs: [...onNewest.needs, "go-clients", "flux"],
+  },
+  {
+    name: "conformance",
+    minutes: 5,
+    commands: [["scripts/test-process.mjs", "conformance/conformance", "--quick", "--jobs=4"]],
+    needs: ["build", "conformance"],
+    waits: true,
+  },
+  ...(["cert-manager", "kustomize-controller"] as const).map(
+    (name): Row => ({
+      name,
+      minutes: 3,
+      files: [`tests/kinds/${name}.cluster.ts`],
+      ...onCluster,
+      needs: ["only-loopback", ...onCluster.needs, name],
+    }),
+  ),
+];
+
+const inTier = (tier: Suite["tier"], rows: readonly Row[]): Suite[] => rows.map((row) => ({ ...row, tier }));
+
+export const table: readonly Suite[] = [...inTier("quick", quick), ...inTier("ci", ci), ...inTier("long", long)];
