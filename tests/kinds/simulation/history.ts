@@ -1,6 +1,7 @@
 /** Draws a history from a seed, and plays it. */
 
 import { playsHooks } from "./hooks.ts";
+import { deletionSteps } from "./deletions.ts";
 import { watchInvariants } from "./invariants.ts";
 import { releaseSteps } from "./one-release.ts";
 import { Random } from "./random.ts";
@@ -9,7 +10,7 @@ import { comeToRest, restartAtRest } from "./rest.ts";
 import { type StepType, steps } from "./steps.ts";
 import { type Violation, World } from "./world.ts";
 
-const allSteps = { ...steps, ...readSteps, ...releaseSteps, ...growthSteps };
+const allSteps = { ...steps, ...readSteps, ...releaseSteps, ...growthSteps, ...deletionSteps };
 type StepName = keyof typeof allSteps;
 
 /** What happens, and how many milliseconds pass before the next step. */
@@ -46,11 +47,17 @@ export function drawHistory(seed: number): Step[] {
     random.chance(40)
       ? [draw("resize"), draw(random.pick(names)), draw("die"), draw("resize"), draw(random.pick(names))]
       : [];
-  if (random.chance(25)) return [...orders, ...others, ...drawLateCrash(), ...drawRelease()];
+  const drawDeletion = (): Step[] => [
+    draw("delete and die"),
+    draw(random.pick<StepName>(["strip finalizers", "strip finalizers", "delete again", "die", "lag"])),
+    draw(random.pick<StepName>(["order", "restore children first", random.pick(names), random.pick(names)])),
+  ];
+  const drawDeletions = (): Step[] => (playsHooks(seed) ? [draw("rest"), ...drawDeletion(), ...drawDeletion()] : []);
+  if (random.chance(25)) return [...orders, ...others, ...drawLateCrash(), ...drawRelease(), ...drawDeletions()];
   const readNames = someOf(readSteps, "toggle");
   for (let count = 2 + random.below(4); count > 0; count--)
     others.splice(random.below(others.length + 1), 0, draw(random.pick(readNames)));
-  return [...orders, draw("order a store"), ...others, ...drawLateCrash(), ...drawRelease(), ...drawGrowth()];
+  return [...orders, draw("order a store"), ...others, ...drawLateCrash(), ...drawRelease(), ...drawGrowth(), ...drawDeletions()];
 }
 
 /** @param seed decides how long each request takes */

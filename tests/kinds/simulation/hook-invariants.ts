@@ -1,5 +1,6 @@
 /** No hook is skipped, and none that has succeeded is repeated. */
 import { type Live, stateOf } from "../live.ts";
+import { isHeld } from "./deletion-invariants.ts";
 import { containerOf, events } from "./hooks.ts";
 import { set } from "./tenant.ts";
 import { keyOf, type World } from "./world.ts";
@@ -10,6 +11,7 @@ interface Life {
   /** Whether it has begun without any object of an earlier life. */
   isNew: boolean;
   wasReady?: boolean;
+  isDeleted?: boolean;
   /** Whether it was deleted in a way that lets its delete hooks be left out. */
   isExcused?: boolean;
   /** By hook, the versions for which it has succeeded. */
@@ -25,8 +27,13 @@ export function runsHooks(world: World): void {
     const hasObjects = ["ConfigMap", "Secret", "Deployment"].some((kind) => world.find(kind, app.metadata));
     const life = lives.get(uid) ?? { isNew: annotations === undefined && !hasObjects, runs: {} };
     lives.set(uid, life);
-    life.isExcused ||= finalizers.includes("orphan") || finalizers.includes("foregroundDeletion");
-    if (isGone) life.isExcused = true; // a disaster removes the finalizers
+    const web = world.find("Deployment", app.metadata);
+    // A child that has just been created or restored has no second owner yet.
+    const isExposed = finalizers.includes("foregroundDeletion") && !life.isDeleted && !(web && isHeld(web));
+    life.isExcused ||= finalizers.includes("orphan") || world.stripped.has(uid) || isExposed;
+    life.isDeleted = deletionTimestamp !== undefined;
+    if (isGone && life.wasReady && !life.isExcused && !(life.runs.dump && life.runs.clean))
+      skipped(app, "is gone without its delete hooks");
     if (deletionTimestamp && !isGone && stateOf(app).includes("RenderFailed")) {
       life.isExcused = true;
       setTimeout(() => set(world, app, "/metadata/annotations/slipway~1hook", "skip")?.catch(() => {}));
@@ -52,10 +59,10 @@ export function runsHooks(world: World): void {
   world.onChange((before, after) => {
     if (!world.published.hasHooks) return;
     const object = (after ?? before) as Live;
-    const { ownerReferences, labels, deletionTimestamp } = object.metadata;
+    const { uid, labels, deletionTimestamp } = object.metadata;
     if (object.kind === "App") return onApp(object, after === undefined);
     const life = lives.get(
-      labels?.legacy ? world.find("App", object.metadata)?.metadata.uid : ownerReferences?.[0]?.uid,
+      labels?.legacy ? world.find("App", object.metadata)?.metadata.uid : world.lastOwners.get(uid),
     );
     if (life === undefined) return;
     if (labels?.legacy) life.isNew = false;

@@ -1,6 +1,7 @@
 /** What must hold after every write. */
 
 import { conditionOf, objectsAt } from "@slipway/objects";
+import { sparesOrphans, controllerOf, isHeld } from "./deletion-invariants.ts";
 import { type Live, messageOf, stateOf } from "../live.ts";
 import { vaultStoreOf } from "./children.ts";
 import { countsEarlierWaves } from "./earlier-waves.ts";
@@ -25,6 +26,7 @@ export const dataRule = "data goes only by its tenant's edit";
 export function watchInvariants(world: World): void {
   const watches = [
     traceStatuses,
+    sparesOrphans,
     keepsData,
     keepsStores,
     growsOwnClaims,
@@ -73,7 +75,7 @@ function keepsStores(world: World): void {
   const isRemoved = (uid: string | undefined): boolean =>
     uid !== undefined && (world.removed.has(uid) || isRemoved(owners.get(uid)));
   world.onChange((before, after) => {
-    if (after !== undefined) owners.set(after.metadata.uid, after.metadata.ownerReferences?.[0]?.uid);
+    if (after !== undefined) owners.set(after.metadata.uid, isHeld(after) ? world.lastOwners.get(after.metadata.uid) : controllerOf(after));
     if (after?.kind === "Event" && after.reason === "DataDeleted") {
       const { kind, namespace, name } = after.involvedObject;
       const isNested = kind === "Vault" || after.message.includes("Vault");

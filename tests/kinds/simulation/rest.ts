@@ -1,6 +1,7 @@
 /** What must hold once nothing happens any more. */
 
 import { kindsNamespace, withdrawnOf } from "@slipway/kinds/controller";
+import { checkOwnersAtRest, controllerOf } from "./deletion-invariants.ts";
 import { type Live, messageOf, stateOf } from "../live.ts";
 import { brokenImage, childrenOf, childrenOfVault, defaultPort, flawOf } from "./children.ts";
 import { isOpen } from "./gates.ts";
@@ -29,6 +30,7 @@ export async function comeToRest(world: World): Promise<void> {
   checkRollout(world);
   world.wanted.clear();
   for (const instance of world.all("App")) checkInstance(world, instance);
+  checkOwnersAtRest(world);
 }
 
 /** A controller that remembers nothing must agree with the one before. */
@@ -115,7 +117,7 @@ function findDifference(world: World, instance: Live, children: readonly Live[])
   for (const child of children) {
     const live = liveOf(child);
     if (live === undefined && child.kind === "Job") continue; // a backup leaves out those that have run
-    const isOwned = live?.metadata.ownerReferences?.[0]?.uid === uid;
+    const isOwned = live !== undefined && controllerOf(live) === uid;
     if (!contains(live, child) || isOwned === (child.kind === "PersistentVolumeClaim"))
       return `has ${JSON.stringify(live)} for ${JSON.stringify(child)}`;
     if (contains(child.data, live?.data)) world.unattributed.delete(live?.metadata.uid);

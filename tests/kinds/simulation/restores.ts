@@ -26,10 +26,7 @@ export async function loseAndRestore(world: World, { namespace, keepsManagers, f
       const ofKind = namespace === undefined ? await backUpKind(world) : [];
       const ofTenants = await backUpTenants(world, namespace ? [namespace] : [...tenants, drillNamespace]);
       world.controller.kill();
-      const lost = tenantKinds
-        .flatMap(({ kind }) => world.all(kind))
-        .filter(({ metadata }) => (namespace ?? metadata.namespace) === metadata.namespace);
-      await lose(world, [...lost, ...ofKind]);
+      await lose(world, [...objectsIn(world, namespace), ...ofKind]);
       const backup = [...ofKind.filter(({ kind }) => !fromGit || kind !== "KindDefinition"), ...ofTenants];
       await bringBack(world, backup, { keepsManagers });
       await world.publish({});
@@ -40,6 +37,25 @@ export async function loseAndRestore(world: World, { namespace, keepsManagers, f
   await comeToRest(world);
   const changed = summarize(world).find((line) => !before.includes(line));
   if (changed !== undefined) world.fail("a restore brings back what ran", `${changed}, but before: ${before}`);
+}
+
+/** Loses a namespace, and lets the controller see the restored children for a minute before their instances follow. */
+export async function restoreChildrenFirst(world: World, { namespace, keepsManagers }: { namespace: string; keepsManagers: boolean }) {
+  const { time, controller } = world;
+  const backup = await time.during(backUpTenants(world, [namespace]));
+  controller.kill();
+  await time.during(lose(world, objectsIn(world, namespace)));
+  const children = backup.filter(({ kind }) => kind !== "App");
+  await time.during(bringBack(world, children, { keepsManagers }));
+  controller.start();
+  await time.pass(60_000);
+  await time.during(bringBack(world, backup.filter(({ kind }) => kind === "App"), { keepsManagers }));
+}
+
+function objectsIn(world: World, namespace: string | undefined): Live[] {
+  return tenantKinds
+    .flatMap(({ kind }) => world.all(kind))
+    .filter(({ metadata }) => (namespace ?? metadata.namespace) === metadata.namespace);
 }
 
 /** Restores a namespace under another name, while the controller runs. */
@@ -87,6 +103,7 @@ async function lose(world: World, objects: readonly Live[]): Promise<void> {
   for (const object of objects) {
     await world.remove(object).catch(ignore);
     if (world.find(object.kind, object.metadata)?.metadata.uid !== object.metadata.uid) continue;
+    world.stripped.add(object.metadata.uid);
     await world.admin.patch(refOf(object), [{ op: "add", path: "/metadata/finalizers", value: [] }]).catch(ignore);
   }
 }

@@ -56,6 +56,12 @@ export class World implements AsyncDisposable {
   readonly passwords = new Map<string, string>();
   /** The uids of the objects that steps have deleted. */
   readonly removed = new Set<string | undefined>();
+  /** The uids of the objects whose finalizers steps have stripped. */
+  readonly stripped = new Set<string | undefined>();
+  /** The uids of the instances that have had the finalizer `orphan`. */
+  readonly orphaning = new Set<string | undefined>();
+  /** By an object's uid, that of its last controller. A foreground deletion and orphaning remove the reference. */
+  readonly lastOwners = new Map<string | undefined, string | undefined>();
   /** The uids of restored objects that do not show which fields the kind had set, and have not been found in order since. */
   readonly unattributed = new Set<string | undefined>();
   /** By instance, as its tenant has written it. */

@@ -1,0 +1,52 @@
+/** A deletion takes all that the instance owns and nothing else, and orphaning takes nothing. */
+import type { Live } from "../live.ts";
+import { keyOf, tenantKinds, type World } from "./world.ts";
+
+export const controllerOf = ({ metadata }: Live) => metadata.ownerReferences?.find(({ controller }) => controller)?.uid;
+export const isHeld = ({ metadata }: Live) =>
+  metadata.ownerReferences?.some(({ kind }) => kind === "CustomResourceDefinition") === true;
+const nameOf = ({ kind, metadata }: Live) => `${kind} ${keyOf(metadata)}`;
+
+/** Every revision renders these under the instance's name, so none is ever pruned. */
+const isLasting = ({ kind, metadata }: Live) =>
+  ["ConfigMap", "Secret", "Deployment"].includes(kind) && !metadata.name?.includes("-");
+
+/** Also keeps `world.lastOwners` and `world.orphaning`. */
+export function sparesOrphans(world: World): void {
+  /** The instances that were deleted in more than one way, so that their children may stay or go. */
+  const undecided = new Set<string | undefined>();
+  world.onChange((before, after) => {
+    const object = (after ?? before) as Live;
+    const { uid, finalizers = [], deletionTimestamp } = object.metadata;
+    if (controllerOf(object)) world.lastOwners.set(uid, controllerOf(object));
+    if (object.kind === "App" && finalizers.includes("orphan") && !world.orphaning.has(uid)) {
+      world.orphaning.add(uid);
+      if (before?.metadata.deletionTimestamp) undecided.add(uid);
+    }
+    if (!isLasting(object) || (after && !deletionTimestamp) || world.removed.has(uid)) return;
+    const owner = world.lastOwners.get(uid);
+    if (owner === undefined) world.fail("a restored child waits for its instance", `${nameOf(object)} was deleted`);
+    else if (world.orphaning.has(owner) && !undecided.has(owner))
+      world.fail("orphaning leaves everything", `${nameOf(object)} was deleted`);
+  });
+}
+
+export function checkOwnersAtRest(world: World): void {
+  const instances = new Map([...world.all("App"), ...world.all("Vault")].map((each) => [each.metadata.uid, each]));
+  for (const object of tenantKinds.flatMap(({ kind }) => world.all(kind))) {
+    const owner = world.lastOwners.get(object.metadata.uid);
+    if (owner !== undefined && !instances.has(owner) && !world.orphaning.has(owner))
+      world.fail("a deletion leaks nothing", `${nameOf(object)} has outlived its instance`);
+    const instance = instances.get(controllerOf(object));
+    if (isHeld(object) !== (instance?.metadata.finalizers?.includes("slipway/hooks") === true)) {
+      const fact = `${nameOf(object)} has the owners ${JSON.stringify(object.metadata.ownerReferences)}`;
+      world.fail("children are held exactly for delete hooks", fact);
+    }
+  }
+  for (const anchor of world.all("ControllerRevision")) {
+    const [, uid] = anchor.metadata.name?.split("slipway-anchor-") ?? [];
+    // Only a held child leads the sweep to an orphaned anchor.
+    if (uid !== undefined && !instances.has(uid) && !(world.stripped.has(uid) && world.orphaning.has(uid)))
+      world.fail("a deletion leaks nothing", `${nameOf(anchor)} has outlived its instance`);
+  }
+}
