@@ -101,6 +101,20 @@ export function deleteHookCases(platform: () => Platform) {
     expect(await note()).toBeUndefined();
   });
 
+  test("a backup whose pod cannot start takes a fix too", async () => {
+    const { admin, kind, ref, ran, warnings } = await hookScene(platform());
+    await kind.reach(
+      await kind.republish({ config: { hooks: { dump: { ...dump, cannotStart: true } } } }),
+      "True Ready",
+    );
+    await admin.delete(refOf(await kind.ready()));
+    await ran("dump");
+    await kind.republish({ config: { hooks: { dump } } });
+    await kind.gone(ref);
+    await ran("dump");
+    expect(await warnings()).toBe("");
+  });
+
   test("an invalid backup is reported while the instance lives", async () => {
     const { kind } = await hookScene(platform());
     const ref = await kind.order({ hooks: { dump: { ...dump, ttl: -1 } } });

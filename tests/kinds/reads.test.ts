@@ -149,6 +149,24 @@ test.for([
   },
 );
 
+test("a deleted instance announces only the StatefulSet whose claims go", async () => {
+  const body = `for (const whenDeleted of ["Retain", "Delete"]) {
+    const labels = { whenDeleted };
+    const claim = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
+    settings(whenDeleted.toLowerCase()).addDependency(add("apps/v1", "StatefulSet")(whenDeleted.toLowerCase(), { spec: {
+      selector: { matchLabels: labels },
+      template: { metadata: { labels }, spec: { containers: [{ name, image: "db" }] } },
+      volumeClaimTemplates: [{ metadata: { name: "data" }, spec: claim }],
+      persistentVolumeClaimRetentionPolicy: { whenDeleted },
+    } }));
+  }`;
+  await using cluster = await startWith([moduleOf(body, 'creates: ["configmaps", "statefulsets.apps"],')]);
+  await cluster.reach(refs.thing, isReady);
+  await cluster.client.delete(refs.thing);
+  await expect.poll(() => cluster.client.get(refs.thing), patience).toBeUndefined();
+  expect(await deletions(cluster.client)).toEqual([expect.stringContaining("StatefulSet/default/delete")]);
+});
+
 test("a deleted instance announces the claim of an operator's object", async () => {
   await using cluster = await startWith([moduleOf('store("db");')]);
   await cluster.reach(refs.thing, isReady);

@@ -125,7 +125,7 @@ export function secondOwnerCases(platform: () => Platform) {
     const spec = { hard: { "count/controllerrevisions.apps": "0" } };
     const quota = refOf(await admin.create({ apiVersion: "v1", kind: "ResourceQuota", metadata, spec }));
     await expect.poll(async () => (await kind.get(quota))?.status?.used, patience).toBeDefined();
-    await kind.reach(await kind.order({ hooks }), "True Ready");
+    await kind.reach(await kind.order({ hooks }), "True Ready", /would not wait for the delete hooks.*quota/);
     await mainHas(["App"]);
     await admin.delete(ref, foreground);
     await kind.gone(ref);

@@ -10,6 +10,7 @@ const hooks = z
       fails: z.boolean().optional(),
       /** The Job stays suspended until a test resumes it. */
       waits: z.boolean().optional(),
+      cannotStart: z.boolean().optional(),
       ttl: z.int().optional(),
       usesSettings: z.boolean().optional(),
       observes: z.boolean().optional(),
@@ -45,7 +46,7 @@ export default defineKind({
       new ApiObject(chart, id, {
         apiVersion,
         kind,
-        metadata: { name: `${name}-${id}`, namespace: spec.namespace, annotations },
+        metadata: { name: `${name}-${id}`, annotations, ...(spec.namespace && { namespace: spec.namespace }) },
         ...rest,
       });
     const data = { note: spec.note, release: config.release };
@@ -76,7 +77,8 @@ export default defineKind({
         env:
           each.observes && main ? [{ name: "UID", value: need(observed(main)?.metadata.uid, "its uid") }] : undefined,
       };
-      const template = { spec: { restartPolicy: "Never", containers: [container] } };
+      const metadata = each.cannotStart ? { annotations: { "slipway/failure": "ImagePullBackOff" } } : undefined;
+      const template = { metadata, spec: { restartPolicy: "Never", containers: [container] } };
       const job = { suspend: each.waits, backoffLimit: 0, ttlSecondsAfterFinished: each.ttl, template };
       hook(add("batch/v1", "Job", id, { spec: job }, each.annotations), ...(each.on.split(",") as ["pre-install"]));
     }

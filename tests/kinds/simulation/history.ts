@@ -1,7 +1,7 @@
 /** Draws a history from a seed, and plays it. */
 
-import { playsHooks } from "./hooks.ts";
 import { deletionSteps } from "./deletions.ts";
+import { playsHooks } from "./hooks.ts";
 import { watchInvariants } from "./invariants.ts";
 import { releaseSteps } from "./one-release.ts";
 import { Random } from "./random.ts";
@@ -57,7 +57,15 @@ export function drawHistory(seed: number): Step[] {
   const readNames = someOf(readSteps, "toggle");
   for (let count = 2 + random.below(4); count > 0; count--)
     others.splice(random.below(others.length + 1), 0, draw(random.pick(readNames)));
-  return [...orders, draw("order a store"), ...others, ...drawLateCrash(), ...drawRelease(), ...drawGrowth(), ...drawDeletions()];
+  return [
+    ...orders,
+    draw("order a store"),
+    ...others,
+    ...drawLateCrash(),
+    ...drawRelease(),
+    ...drawGrowth(),
+    ...drawDeletions(),
+  ];
 }
 
 /** @param seed decides how long each request takes */

@@ -1,9 +1,9 @@
 /** What must hold after every write. */
 
 import { conditionOf, objectsAt } from "@slipway/objects";
-import { sparesOrphans, controllerOf, isHeld } from "./deletion-invariants.ts";
 import { type Live, messageOf, stateOf } from "../live.ts";
 import { vaultStoreOf } from "./children.ts";
+import { controllerOf, isHeld, sparesOrphans } from "./deletion-invariants.ts";
 import { countsEarlierWaves } from "./earlier-waves.ts";
 import { growsOwnClaims } from "./growth.ts";
 import { runsHooks } from "./hook-invariants.ts";
@@ -75,7 +75,8 @@ function keepsStores(world: World): void {
   const isRemoved = (uid: string | undefined): boolean =>
     uid !== undefined && (world.removed.has(uid) || isRemoved(owners.get(uid)));
   world.onChange((before, after) => {
-    if (after !== undefined) owners.set(after.metadata.uid, isHeld(after) ? world.lastOwners.get(after.metadata.uid) : controllerOf(after));
+    if (after !== undefined)
+      owners.set(after.metadata.uid, isHeld(after) ? world.lastOwners.get(after.metadata.uid) : controllerOf(after));
     if (after?.kind === "Event" && after.reason === "DataDeleted") {
       const { kind, namespace, name } = after.involvedObject;
       const isNested = kind === "Vault" || after.message.includes("Vault");

@@ -1,9 +1,9 @@
 /** What must hold once nothing happens any more. */
 
 import { kindsNamespace, withdrawnOf } from "@slipway/kinds/controller";
-import { checkOwnersAtRest, controllerOf } from "./deletion-invariants.ts";
 import { type Live, messageOf, stateOf } from "../live.ts";
 import { brokenImage, childrenOf, childrenOfVault, defaultPort, flawOf } from "./children.ts";
+import { checkOwnersAtRest, controllerOf } from "./deletion-invariants.ts";
 import { isOpen } from "./gates.ts";
 import { checkGrowth } from "./growth.ts";
 import { isForeign, isPaused, nameOf } from "./invariants.ts";

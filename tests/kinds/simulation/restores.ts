@@ -40,7 +40,10 @@ export async function loseAndRestore(world: World, { namespace, keepsManagers, f
 }
 
 /** Loses a namespace, and lets the controller see the restored children for a minute before their instances follow. */
-export async function restoreChildrenFirst(world: World, { namespace, keepsManagers }: { namespace: string; keepsManagers: boolean }) {
+export async function restoreChildrenFirst(
+  world: World,
+  { namespace, keepsManagers }: { namespace: string; keepsManagers: boolean },
+) {
   const { time, controller } = world;
   const backup = await time.during(backUpTenants(world, [namespace]));
   controller.kill();
@@ -49,7 +52,13 @@ export async function restoreChildrenFirst(world: World, { namespace, keepsManag
   await time.during(bringBack(world, children, { keepsManagers }));
   controller.start();
   await time.pass(60_000);
-  await time.during(bringBack(world, backup.filter(({ kind }) => kind === "App"), { keepsManagers }));
+  await time.during(
+    bringBack(
+      world,
+      backup.filter(({ kind }) => kind === "App"),
+      { keepsManagers },
+    ),
+  );
 }
 
 function objectsIn(world: World, namespace: string | undefined): Live[] {

@@ -10,10 +10,10 @@ export type Finding = Circumstances &
     | Found<"Paused" | "RevisionMissing" | "GrowthForbidden" | "ChartPostponed" | "Unwatched">
     | Found<"WatchForbidden" | "RenderFailed" | "SecretLost" | "NotAllowed" | "NotOwned" | "ApplyFailed", "message">
     | Found<"Deleting" | "Waiting" | "KindNotServed" | "ValueNeeded" | "ChildFailed" | "ChildNotReady", "message">
-    | Found<"HookRefused" | "HookRunning", "event" | "message">
+    | Found<"HookRefused" | "HookRunning" | "DeleteHookRunning", "event" | "message">
     | Found<"HookFailed", "event" | "message" | "retry">
     | Found<"Collecting">
-    | Found<"DeleteHookFailed" | "DeleteHookRunning" | "ChildrenNotHeld", "message">
+    | Found<"ChildrenNotHeld", "message">
     | Found<"DeleteHooksNotRendered", "events" | "message" | "skip">
     | Found<"HookSkippable", "skip">
     | About<"ChildDeleting" | "ChildGone">

@@ -6,7 +6,6 @@ import {
   formatObjectKey,
   isSecret,
   type KubernetesObject,
-  type ObjectRef,
   objectAt,
   SlipwayError,
   textAt,
@@ -20,7 +19,7 @@ import type { HookRecord } from "../../../record/hook-record.ts";
 import type { Parent } from "../../../record/owners.ts";
 import { writeStatus } from "../../conditions.ts";
 import { faultOf } from "../apply/refusal.ts";
-import { createContext } from "../context.ts";
+import { createContext, type PassContext } from "../context.ts";
 import type { DueHook } from "../hooks/due-hooks.ts";
 import { HookRunner } from "../hooks/hook-runner.ts";
 import { InstanceHooks } from "../hooks/instance-hooks.ts";
@@ -29,8 +28,8 @@ import type { InstancePass } from "../instance-pass.ts";
 import type { InstanceWriter } from "../instance-writer.ts";
 import { type Rendered, type RenderRequest, renderInstance } from "../render/render-instance.ts";
 import { mayHoldData, saveSecret } from "../secrets/generated-secret.ts";
-import { sentencesOf } from "../status/wording.ts";
 import { diagnosisMs } from "../timing.ts";
+import { isStuckJob } from "../workloads/running-jobs.ts";
 import { deleteChildren } from "./delete-children.ts";
 import { type DeletionMode, missingChildren } from "./deletion-mode.ts";
 import { observedAmong, saveLastSeen, withLastSeen } from "./last-seen.ts";
@@ -42,6 +41,7 @@ export type Step = "done" | "again" | readonly Finding[];
 
 interface RenderedHooks extends DeleteHooks {
   readonly runner: HookRunner;
+  readonly context: PassContext;
   readonly request: RenderRequest;
   readonly rendered: Rendered;
 }
@@ -50,8 +50,6 @@ interface RenderedHooks extends DeleteHooks {
 const preparingKinds = new Set(["ConfigMap", "Job", "Pod", "Role", "RoleBinding", "Secret", "ServiceAccount"]);
 
 const childrenGone = "its children are gone already";
-
-const failures = new Set<Finding["reason"]>(["DeleteHookFailed", "DeleteHooksNotRendered"]);
 
 export class DeletionHooks {
   readonly #pass: InstancePass;
@@ -73,6 +71,10 @@ export class DeletionHooks {
   get #owed(): readonly string[] {
     const { onDelete = [], deletion } = this.#record;
     return onDelete.filter((event) => deletion === undefined || (deletion !== "done" && event === "post-delete"));
+  }
+
+  get #isOnStable(): boolean {
+    return this.#pass.stable?.name === textAt(this.#pass.instance, "status", "revision");
   }
 
   get areOwed(): boolean {
@@ -99,17 +101,11 @@ export class DeletionHooks {
       await this.#reach("foreground");
       if (!this.areOwed) return "done";
     }
-    const isOnStable = stable?.name === textAt(instance, "status", "revision");
-    const step = await this.#try(await this.#render(objects, isOnStable ? stable : revision), objects);
-    const hasFailed = typeof step !== "string" && step.some(({ reason }) => failures.has(reason));
-    return hasFailed && !isOnStable && (await this.#takeStable(objects)) ? "again" : step;
-  }
-
-  async #try(hooks: RenderedHooks | string, objects: readonly KubernetesObject[]): Promise<Step> {
-    const { instance, kind } = this.#pass;
+    const hooks = await this.#render(objects, this.#isOnStable ? stable : revision);
     if (typeof hooks === "string") {
       if (this.#record.deletion === "foreground") return this.skip(childrenGone);
       if (this.#store.request === "skip") return this.skip("a user has asked for that");
+      if (await this.#takeStable(objects)) return "again";
       const facts = { events: this.#owed.join(" and "), message: hooks.replace(/\.$/, "") };
       return [{ reason: "DeleteHooksNotRendered", ...facts, skip: requestCommand("skip", instance) }];
     }
@@ -122,6 +118,7 @@ export class DeletionHooks {
   /** No rollout reaches a deleted instance, so it fetches a fix itself. A revision without the hooks would cost the backup. */
   async #takeStable(objects: readonly KubernetesObject[]): Promise<boolean> {
     const { instance, stable, kind } = this.#pass;
+    if (this.#isOnStable) return false;
     const hooks = await this.#render(objects, stable);
     if (typeof hooks === "string" || hooks[this.#owed[0] === "pre-delete" ? "pre" : "post"].length === 0) return false;
     const { client, signal } = kind.options;
@@ -147,9 +144,7 @@ export class DeletionHooks {
     // An install that was stuck in its preparation has nothing to back up, and a hook would hang for the same reason.
     const isEmpty = owed.includes("pre-install") && !released && objects.every(({ kind }) => preparingKinds.has(kind));
     if (isEmpty && hooks.pre.length > 0) await this.#warn(["pre-delete"], "it was never installed");
-    const step = isEmpty
-      ? "done"
-      : await this.#run(hooks.pre, hooks.runner, missingChildren(this.#pass.instance, objects));
+    const step = isEmpty ? "done" : await this.#run(hooks.pre, hooks, objects);
     if (step !== "done") return step;
     if (hooks.post.length === 0) return this.#reach("done");
     if (await saveLastSeen(hooks.request, hooks.rendered.reads, this.#pass.kind)) return "again";
@@ -157,7 +152,8 @@ export class DeletionHooks {
     return "again";
   }
 
-  async #after({ post, named, runner, rendered }: RenderedHooks, objects: readonly KubernetesObject[]): Promise<Step> {
+  async #after(hooks: RenderedHooks, objects: readonly KubernetesObject[]): Promise<Step> {
+    const { post, named, rendered } = hooks;
     const keysOf = (some: readonly KubernetesObject[]): string[] => some.map(refOf).map(formatObjectKey);
     const present = new Set(keysOf(objects));
     if (this.#record.deletion === "foreground" && [...named].some((key) => !present.has(key))) {
@@ -168,11 +164,15 @@ export class DeletionHooks {
     const spared = new Set([...named, ...observed, ...post.map(({ target }) => target.key)]);
     const unneeded = objects.filter((each) => !spared.has(formatObjectKey(refOf(each))));
     const going = await deleteChildren(unneeded, this.#pass);
-    const step = going.length > 0 ? going : await this.#run(post, runner);
+    const step = going.length > 0 ? going : await this.#run(post, hooks, objects);
     return step === "done" ? this.#reach("done") : step;
   }
 
-  async #run(hooks: readonly DueHook[], runner: HookRunner, missing: readonly ObjectRef[] = []): Promise<Step> {
+  async #run(
+    hooks: readonly DueHook[],
+    { runner, context }: RenderedHooks,
+    objects: readonly KubernetesObject[],
+  ): Promise<Step> {
     const { instance } = this.#pass;
     const [next] = runner.pending(hooks);
     const wait = await runner.advance(hooks, () => true);
@@ -183,9 +183,12 @@ export class DeletionHooks {
     const { error } = wait.refusal ?? {};
     if (faultOf(error) === "authorization") throw error;
     if (isNamespaceTerminating(error)) return this.skip("their namespace is being deleted");
-    const facts = { message: sentencesOf([findingOfHook(wait, instance)]).join(), recheckMs: wait.recheckMs };
+    const { event, live, hasFailed } = wait;
+    if ((hasFailed || (await isStuckJob(live, context))) && (await this.#takeStable(objects))) return "again";
+    const finding = findingOfHook(wait, instance);
+    const missing = event === "pre-delete" ? missingChildren(instance, objects) : [];
     return [
-      { reason: wait.hasFailed ? "DeleteHookFailed" : "DeleteHookRunning", ...facts },
+      finding.reason === "HookRunning" ? { ...finding, reason: "DeleteHookRunning" } : finding,
       ...missing.map((child): Finding => ({ reason: "ChildGone", child })),
       { reason: "HookSkippable", skip: requestCommand("skip", instance) },
     ];
@@ -205,7 +208,7 @@ export class DeletionHooks {
     const context = createContext(request, rendered, kind, occasion);
     try {
       const runner = new HookRunner(this.#record, this.#store, context);
-      return { ...planDeleteHooks(context), runner, request, rendered };
+      return { ...planDeleteHooks(context), runner, context, request, rendered };
     } catch (error) {
       if (!SlipwayError.isSlipwayError(error)) throw error;
       return error.message;

@@ -32,7 +32,7 @@ export function rankFindings(found: readonly Finding[], isLate = false): Ranking
   // A child that is not ready is the likely reason why a value is missing.
   const related = lead.reason === "ValueNeeded" ? ["ChildFailed", "ChildNotReady"] : [];
   const causes = sorted.filter(({ reason }) => reason === lead.reason || related.includes(reason));
-  const message = sentencesOf(hasNotes ? notes : []).reduce(
+  const message = sentencesOf(notes.filter(({ reason }) => hasNotes || rows[reason].followsAny)).reduce(
     (text, note) => `${text.endsWith(".") ? text : `${text}.`} ${note}`,
     sentencesOf(causes).join("; "),
   );

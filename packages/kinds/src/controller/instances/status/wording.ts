@@ -20,6 +20,8 @@ interface Row<Found> {
   readonly isWatched?: true;
   /** Whether the findings that inform follow it in the message, as they do in that of a ready instance. */
   readonly hasNotes?: true;
+  /** Whether it informs even after a finding that has no notes. */
+  readonly followsAny?: true;
   readonly onlyIfReady?: true;
   /** Whether the instances above report it too, because a tenant looks only at the outermost one. */
   readonly rises?: true;
@@ -78,8 +80,7 @@ export const rows: { readonly [Reason in Finding["reason"]]: Row<Finding & { rea
     says: (it) =>
       `its ${it.events} hooks cannot be rendered: ${it.message}. The controller keeps retrying. To skip them: ${it.skip}`,
   },
-  DeleteHookFailed: { stalls: "ApplyFailed", hasNotes: true, says: quote },
-  DeleteHookRunning: { waits: "Deleting", hasNotes: true, says: quote },
+  DeleteHookRunning: { waits: "Deleting", says: (it) => `waiting for the ${it.event} hook ${it.message}` },
   ChildDeletionStalled: { stalls: "Waiting", says: (it) => `${nameOf(it)}: ${it.message}` },
   ChildDeleting: { waits: "Deleting", says: nameOf, lists: after("waiting for the deletion of") },
   Collecting: { waits: "Deleting", says: () => "waiting for Kubernetes to remove the finalizer foregroundDeletion" },
@@ -101,8 +102,8 @@ export const rows: { readonly [Reason in Finding["reason"]]: Row<Finding & { rea
     says: () => "All changes are applied, except for the size of a volume",
   },
 
-  ChildGone: { says: nameOf, lists: after("Gone, and not repaired during a deletion:") },
-  HookSkippable: { says: ({ skip }) => `To skip it: ${skip}` },
+  ChildGone: { followsAny: true, says: nameOf, lists: after("Gone, and not repaired during a deletion:") },
+  HookSkippable: { followsAny: true, says: ({ skip }) => `To skip it: ${skip}` },
   ChildrenNotHeld: {
     rises: true,
     says: (it) =>

@@ -2,7 +2,7 @@
 
 import { type Change, readinessOf } from "@slipway/deploy";
 import { isJob, runsToEnd } from "@slipway/deploy/engine";
-import { formatReference, type KubernetesObject, numberAt, objectsAt, textAt } from "@slipway/objects";
+import { formatReference, type KubernetesObject, numberAt, objectsAt, textAt, textsAt } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import type { Wait } from "../apply/child-readiness.ts";
 import type { PassPlan } from "../apply/plan-pass.ts";
@@ -34,6 +34,13 @@ export function predecessorsOf(change: Change, { dropped }: PassPlan): readonly 
       ...objectsAt(job, "spec", "template", "spec", "containers").map(({ name }) => name),
     ].join();
   return dropped.flatMap(({ ref, live }) => (isJob(ref) && shapeOf(live) === shapeOf(change.target.body) ? live : []));
+}
+
+/** Whether a Job has begun and gets nowhere. One whose pods cannot start never fails. */
+export async function isStuckJob(live: KubernetesObject | undefined, context: PassContext): Promise<boolean> {
+  if (live === undefined || !isJob(refOf(live)) || textAt(live, "status", "startTime") === "") return false;
+  const isFinishing = textsAt(live, "status", "uncountedTerminatedPods", "succeeded").length > 0;
+  return !isFinishing && !(await isAtWork(live, context.host.now().getTime(), context));
 }
 
 /** A Job whose pods cannot start, or that waits to retry, has nothing to finish. */
