@@ -8,7 +8,8 @@ import { createContext, type PassContext } from "../../packages/kinds/src/contro
 import { runSteps } from "../../packages/kinds/src/controller/instances/pass.ts";
 import { indexChildren } from "../../packages/kinds/src/record/children.ts";
 
-interface Given extends Pick<PassContext, "parent" | "cached" | "reader" | "cause" | "concurrency"> {
+interface Given extends Pick<PassContext, "parent" | "cached" | "reader" | "cause"> {
+  readonly concurrency?: number;
   readonly recorded: readonly ChildRecord[];
   readonly kinds: readonly ApiResource[];
   readonly host?: PassContext["host"];

@@ -3,11 +3,11 @@
 export { deleteObject, updateObject } from "./apply/apply-change.ts";
 export { sha256 } from "./inventory/digest.ts";
 export { entryOf, jobSpecOf } from "./inventory/entry.ts";
-export { isParentManager, otherParentOf, ownerOf, toolManagers, trackerOf } from "./inventory/owners.ts";
+export { isOwnersManager, otherParentOf, ownerOf, trackerOf } from "./inventory/owners.ts";
 export { createRecord, type RecordEntry, recordedUid } from "./inventory/record.ts";
 export { growClaims } from "./live/grow-claims.ts";
-export { CONCURRENCY, mapBounded, workAlong } from "./live/timing.ts";
-export { exceedsQuota, explain, hasStatusCode, isDenial, isNamespaceTerminating, judge } from "./live/verdict.ts";
+export { mapBounded, workAlong } from "./live/timing.ts";
+export { exceedsQuota, explain, hasStatusCode, isDenial, judge } from "./live/verdict.ts";
 export { notesOn } from "./model/change.ts";
 export { configUsesOf, isPullSecretOf } from "./model/config-uses.ts";
 export { defaultPolicy } from "./model/conflicts.ts";
@@ -43,7 +43,6 @@ export {
   valueAtPath,
   withoutField,
 } from "./model/managed-fields.ts";
-export { setOfManager } from "./model/set.ts";
 export type { SharedField } from "./model/shared-fields.ts";
 export { adoptionManager, formerEntries, keepManager, takeOverPatch } from "./model/take-over.ts";
 export { createTarget, describeProblem, isNamespace, keyOf } from "./model/target.ts";
@@ -59,7 +58,7 @@ export {
   withConfigChecksums,
   withPodAnnotation,
 } from "./plan/change-annotations.ts";
-export { type ChildRecord, refOfChild } from "./plan/child-record.ts";
+export { type ChildRecord, type PruneTime, refOfChild } from "./plan/child-record.ts";
 export { useEdges } from "./plan/edges.ts";
 export { type ExamineContext, examine } from "./plan/examine.ts";
 export { keepDataAdvice } from "./plan/examine-recreation.ts";
@@ -75,9 +74,6 @@ export {
   holdsData,
   isKept,
   judgeRemoval,
-  mayLoseData,
-  type PassCause,
-  type PruneTime,
 } from "./plan/prune-rules.ts";
 export { exitsOf, untilSteadyMs } from "./readiness/container-exits.ts";
 export { hookRules } from "./readiness/hook-rules.ts";

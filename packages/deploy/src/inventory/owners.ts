@@ -17,7 +17,7 @@ export function isMember(live: KubernetesObject, entry: RecordEntry | undefined,
 }
 
 /** Whether a field manager is that of an instance of a kind: `slipway:webapp:3f9c0a17…`. */
-export function isParentManager(manager: string): boolean {
+function isParentManager(manager: string): boolean {
   return /^slipway:[^:]+:[0-9a-f]+$/.test(manager);
 }
 
@@ -128,8 +128,11 @@ const marks: readonly Mark[] = [
   },
 ];
 
-/** The field managers of all tools that mark their objects. */
-export const toolManagers: readonly string[] = marks.flatMap(({ managers }) => managers);
+/** Whether a field manager is that of a set, of an instance, or of a tool that marks its objects. */
+export function isOwnersManager(manager: string): boolean {
+  const isTool = marks.some(({ managers }) => managers.includes(manager));
+  return isTool || setOfManager(manager) !== undefined || isParentManager(manager);
+}
 
 /** Returns the owner that would reclaim the object from the set whose field manager is `manager`. */
 export function ownerOf(live: KubernetesObject, manager: string): Owner | undefined {

@@ -62,11 +62,6 @@ export function hasStatusCode(error: unknown, ...codes: readonly number[]): bool
   return ApiStatusError.isApiStatusError(error) && codes.includes(error.status.code ?? 0);
 }
 
-export function isNamespaceTerminating(error: unknown): boolean {
-  const causes = ApiStatusError.isApiStatusError(error) ? error.status.details?.causes : undefined;
-  return causes?.some(({ reason }) => reason === "NamespaceTerminating") === true;
-}
-
 /** Whether a webhook or an admission policy has refused the request. They choose the status code themselves. */
 export function isDenial({ status: { message = "" } }: ApiStatusError): boolean {
   return /admission webhook ".*" denied the request|AdmissionPolicy '.*' .*denied request/.test(message);

@@ -1,6 +1,5 @@
 import { type JsonObject, type ObjectRef, parseApiVersion } from "@slipway/objects";
 import type { StatusNotes } from "../readiness/status-notes.ts";
-import type { PruneTime } from "./prune-rules.ts";
 
 /** What a parent remembers about a child, in its status. If that is lost, the next pass rebuilds it. */
 export interface ChildRecord extends StatusNotes {
@@ -37,3 +36,6 @@ export interface ChildRecord extends StatusNotes {
 export function refOfChild({ apiVersion, kind, namespace = "", name }: ChildRecord): ObjectRef {
   return { ...parseApiVersion(apiVersion), kind, namespace, name };
 }
+
+/** When a child that is no longer wanted is deleted. */
+export type PruneTime = "Now" | "WhenReady" | "AfterNextChange";

@@ -253,20 +253,6 @@ export function hasKeepMark(object: KubernetesObject): boolean {
   return keepMark(object, false) !== undefined || keepMark(object, true) !== undefined;
 }
 
-/** When a child that is no longer wanted is deleted. */
-export type PruneTime = "Now" | "WhenReady" | "AfterNextChange";
-
-/**
- * Why a parent's children differ from those of the previous pass. An `indirect edit` of the parent was made by its own
- * parent's code, or comes with other changes, so that a tenant may not have asked for its effects.
- */
-export type PassCause = "edit" | "indirect edit" | "revision" | "other";
-
-/** Whether a dropped child is deleted even if it holds data, which only a tenant's own edit can ask for. */
-export function mayLoseData({ prune, sparesData }: { prune: PruneTime; sparesData?: boolean | undefined }): boolean {
-  return prune === "Now" && sparesData !== true;
-}
-
 /** Says why a new revision must not prune this many of the present `children`, leaving `wanted` ones. */
 export function checkRevisionLimit(
   { deletions, children, wanted }: Readonly<Record<"deletions" | "children" | "wanted", number>>,

@@ -5,13 +5,11 @@ import {
   appliedBy,
   fieldsOf,
   formerEntries,
-  isParentManager,
+  isOwnersManager,
   keepManager,
   type ManagedFieldsEntry,
   managedFieldsOf,
   ownerOf,
-  setOfManager,
-  toolManagers,
   treeAt,
   treeOf,
   uniteFields,
@@ -48,10 +46,10 @@ const creators = ["kubectl-create", "kubectl-expose", "kubectl-replace", "kubect
 
 /** The field managers whose fields become the parent's, besides those of `kubectl apply`. */
 function formerManagersOf(live: KubernetesObject, { fieldManager }: Parent): ReadonlySet<string> {
-  const ours = managedFieldsOf(live)
+  const owners = managedFieldsOf(live)
     .map(({ manager }) => manager)
-    .filter((manager) => manager !== fieldManager && (setOfManager(manager) !== undefined || isParentManager(manager)));
-  return new Set([...creators, ...toolManagers, ...ours, ...(ownerOf(live, fieldManager)?.managers ?? [])]);
+    .filter((manager) => manager !== fieldManager && isOwnersManager(manager));
+  return new Set([...creators, ...owners, ...(ownerOf(live, fieldManager)?.managers ?? [])]);
 }
 
 /** The entries of `managedFields` that an adoption gives to the parent. */

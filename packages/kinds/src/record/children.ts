@@ -1,4 +1,4 @@
-import { type ChildRecord, type RecordEntry, refOfChild } from "@slipway/deploy/engine";
+import { type ChildRecord, keyOf, type RecordEntry, refOfChild } from "@slipway/deploy/engine";
 import { formatApiVersion, formatObjectKey, type KubernetesObject, type ObjectKey, objectsAt } from "@slipway/objects";
 
 /** Why a child must not be deleted. */
@@ -42,4 +42,15 @@ export function toChild({ ref, dependsOn: _, ...entry }: RecordEntry, more: Part
 
 export function recordedChildren(instance: KubernetesObject): readonly ChildRecord[] {
   return objectsAt(instance, "status", "children") as readonly ChildRecord[]; // only this controller writes them
+}
+
+/** What an instance's status says about an object. */
+export function findRecord(instance: KubernetesObject, object: KubernetesObject): ChildRecord | undefined {
+  const namesakes = recordedChildren(instance).filter(({ name }) => name === object.metadata.name);
+  return namesakes.find((child) => formatObjectKey(refOfChild(child)) === keyOf(object));
+}
+
+export function isWantedBy(instance: KubernetesObject, object: KubernetesObject): boolean {
+  const record = findRecord(instance, object);
+  return record !== undefined && record.prune === undefined;
 }

@@ -2,14 +2,14 @@
 import type { CachedClient, ControllerHost } from "@slipway/controller";
 import { customResourceDefinitions } from "@slipway/controller/kinds";
 import type { KubeClient } from "@slipway/objects";
-import { hashOf } from "../../definition/hash.ts";
 import { type KindDefinition, kindDefinitionKind, kindUser } from "../../definition/kind-definition.ts";
 import type { Renderer } from "../../render/renderer.ts";
 import { type KindPhase, kindPhaseOf } from "../../rollout-model/kind-status.ts";
 import { RecentLists } from "../instances/cache/recent-lists.ts";
 import { InstanceController } from "../instances/instance-controller.ts";
 import { ReadBudget } from "../instances/render/read-budget.ts";
-import { type KindState, type RunningKind, servedAmong, watchedBy } from "../instances/running-kind.ts";
+import { servedAmong } from "../instances/resources.ts";
+import { type KindState, type RunningKind, watchedBy } from "../instances/running-kind.ts";
 import { RecordCache } from "../rollouts/record-cache.ts";
 import { loadRevisions } from "../rollouts/revisions.ts";
 import { RolloutRunner } from "../rollouts/rollout-runner.ts";
@@ -137,7 +137,6 @@ export class KindRunners implements AsyncDisposable {
       signal: this.#cluster.signal,
       workers,
       lacksOperators: this.#options.lacksOperators,
-      kindId: hashOf(name),
       onPass: onPass && ((reason, seconds) => onPass(name, reason, seconds)),
       shared: this.#shared,
       onDataDeleted: this.#options.onDataDeleted,

@@ -19,7 +19,6 @@ import {
 import { refOf } from "@slipway/objects/cluster";
 import { SecretValues } from "@slipway/objects/secrets";
 import { statusOf } from "../../definition/definition-status.ts";
-import { hashOf } from "../../definition/hash.ts";
 import { type KindDefinition, kindsNamespace } from "../../definition/kind-definition.ts";
 import { formatKey } from "../../definition/names.ts";
 import type { Revision } from "../../definition/revision.ts";
@@ -151,7 +150,7 @@ async function previewInstance(given: KubernetesObject, options: PreviewOptions)
     },
     children: describeAdoption(plan.pass, adopted, parent, secrets),
     hooks: plan.hooks,
-    hookKeys: plan.pass.hooks?.map(({ key }) => key),
+    hookKeys: plan.pass.hooks.map(({ key }) => key),
     seeds: plan.seeds.map(({ value: _, ...source }) => source),
     newKeys: adopted.length === 0 ? [] : plan.newKeys,
     waits,
@@ -204,7 +203,7 @@ async function openKind(
   if (crd === undefined) throw new SlipwayError(`${name}: its CRD is gone.`, { code: "READ_FAILED" });
   const state = { definition, crd, kinds: await client.kinds({ signal }) };
   const host = hostWithTimers({ now: () => new Date(), logError: () => {} });
-  const options = { client, childClient: client, host, renderer, signal, kindId: hashOf(name) };
+  const options = { client, childClient: client, host, renderer, signal };
   let onState = (): void => {};
   const kind = new RunningKind(state, options, { changed() {}, lookupChanged() {}, stateChanged: () => onState() });
   await new Promise<void>((resolve) => {

@@ -1,6 +1,6 @@
 import { hostWithTimers } from "@slipway/controller";
 import { customResourceDefinitions } from "@slipway/controller/kinds";
-import { readingOnce, refOfChild } from "@slipway/deploy/engine";
+import { groupBy, readingOnce, refOfChild } from "@slipway/deploy/engine";
 import {
   type ApiResource,
   ApiStatusError,
@@ -18,7 +18,6 @@ import {
 } from "@slipway/objects";
 import { isKindAbsent } from "@slipway/objects/cluster";
 import { statusOf, withdrawnOf } from "../../definition/definition-status.ts";
-import { hashOf } from "../../definition/hash.ts";
 import { instanceCrd, servedBy } from "../../definition/instance-crd.ts";
 import { type KindDefinition, kindDefinitionKind } from "../../definition/kind-definition.ts";
 import { listSome } from "../../definition/names.ts";
@@ -30,7 +29,7 @@ import { withdrawnMessage } from "../../rollout-model/describe.ts";
 import { rolloutInstanceOf } from "../../rollout-model/instance.ts";
 import { removesUsedField } from "../../rollout-model/nested-kinds.ts";
 import { findLagging } from "../../rollout-model/phase.ts";
-import { resourceName } from "../instances/cache/child-cache.ts";
+import { resourceNameOf } from "../instances/resources.ts";
 import { RunningKind } from "../instances/running-kind.ts";
 import type { InstancePreview } from "../rollouts/preview-instance.ts";
 import { previewInstances } from "../rollouts/preview-instances.ts";
@@ -97,15 +96,7 @@ export async function previewKind(
     ),
   );
   const childClient = unpublished.length === 0 ? client : withUnpublishedSchemas(client, unpublished);
-  const options = {
-    client: childClient,
-    childClient,
-    watchesOnlyInstances: true,
-    host,
-    renderer,
-    signal,
-    kindId: hashOf(name),
-  };
+  const options = { client: childClient, childClient, watchesOnlyInstances: true, host, renderer, signal };
   await using kind = new RunningKind(state, options, listener);
   kind.instances.onChange(listener.changed);
   await new Promise<void>((resolve, reject) => {
@@ -244,18 +235,12 @@ function findStranded(
   instances: readonly KubernetesObject[],
   kinds: readonly ApiResource[],
 ): readonly string[] {
-  const stranded = new Map<string, string[]>();
   const children = instances.flatMap(recordedChildren).filter(({ isLeftBehind }) => !isLeftBehind);
-  for (const child of children.map(refOfChild)) {
-    const resource = kinds.find(({ group, kind }) => group === child.group && kind === child.kind);
-    if (resource === undefined || spec.creates.includes(resourceName(resource))) continue;
-    const names = stranded.get(resourceName(resource)) ?? [];
-    stranded.set(resourceName(resource), names);
-    names.push(formatReference(child));
-  }
-  return [...stranded].map(
-    ([resource, names]) =>
-      `"${resource}" must stay in \`creates\` while such children exist: ${listSome(names)}. ` +
+  const byResource = groupBy(children.map(refOfChild), (child) => resourceNameOf(child, kinds));
+  const stranded = [...byResource].filter(([resource]) => resource !== "" && !spec.creates.includes(resource));
+  return stranded.map(
+    ([resource, refs]) =>
+      `"${resource}" must stay in \`creates\` while such children exist: ${listSome(refs.map(formatReference))}. ` +
       "First publish code that no longer makes them.",
   );
 }

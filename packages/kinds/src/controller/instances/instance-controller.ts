@@ -13,10 +13,10 @@ import { FreeNames } from "./cache/free-names.ts";
 import { unpack } from "./cache/packed-object.ts";
 import type { PassInputs } from "./cache/pass-cache.ts";
 import { readAhead } from "./cache/read-ahead.ts";
+import type { InstancePass } from "./context.ts";
 import { announceCollected } from "./deletion/deleted-data.ts";
 import { SeenDeletions } from "./deletion/seen-deletions.ts";
 import { InstanceMemories } from "./instance-memory.ts";
-import type { InstancePass } from "./instance-pass.ts";
 import { sweep } from "./ownership/sweep.ts";
 import { reconcileInstance } from "./pass.ts";
 import { type KindOptions, type KindState, RunningKind } from "./running-kind.ts";
@@ -215,8 +215,10 @@ export class InstanceController implements AsyncDisposable {
       textAt(instance, "status", "revision") !== revision?.name ||
       conditionOf(instance, "Ready")?.observedGeneration !== generation;
     const startMs = this.#options.host.now().getTime();
+    const parent = { ...memory.marks, object: instance };
     return {
       instance,
+      parent,
       revision,
       stable,
       latest,
@@ -227,7 +229,7 @@ export class InstanceController implements AsyncDisposable {
       startMs,
       watchFailure: kind.failure,
       waitedMs: isNew ? 0 : waitedBy(instance, startMs, deadlineOf(kind.state.definition)),
-      packed: kind.children.packedOf({ ...memory.marks, object: instance }),
+      packed: kind.children.packedOf(parent),
       inputs: {
         generation,
         spec: formatJson(instance.spec ?? {}),

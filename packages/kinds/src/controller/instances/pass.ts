@@ -1,7 +1,6 @@
 /** The steps of one pass over an instance. */
 
-import type { KubernetesObject } from "@slipway/objects";
-import { formatObjectKey } from "@slipway/objects";
+import { formatObjectKey, type KubernetesObject } from "@slipway/objects";
 import { SecretValues } from "@slipway/objects/secrets";
 import { formatKey } from "../../definition/names.ts";
 import type { ReconcileOutcome } from "../../definition/outcome.ts";
@@ -11,16 +10,16 @@ import type { Finding } from "../../record/findings.ts";
 import { bytesRead, isCurrent } from "../../render/read-record.ts";
 import { isPaused } from "../../rollout-model/instance.ts";
 import { awaitChildren, findRefusal, findStandIns } from "./apply/await-children.ts";
-import { planPass } from "./apply/plan-pass.ts";
+import { ChildReadiness } from "./apply/child-readiness.ts";
+import { type PassPlan, planPass } from "./apply/plan-pass.ts";
 import { recordChildren, recordOf } from "./apply/record-children.ts";
 import { faultOf, isRetriedSilently } from "./apply/refusal.ts";
 import { writeChildren } from "./apply/write-children.ts";
-import { beginChildPass, type ChildPass } from "./child-pass.ts";
-import { createContext, noteWritten, type PassContext } from "./context.ts";
+import { type ChildPass, createContext, type InstancePass, noteWritten, type PassContext } from "./context.ts";
 import { childrenFinalizer, finalizeInstance } from "./deletion/delete-instance.ts";
 import { prepareDeletion } from "./deletion/prepare-deletion.ts";
-import { beginHooks, runHooks } from "./hooks/run-hooks.ts";
-import type { InstancePass } from "./instance-pass.ts";
+import { InstanceHooks, tracksHooks } from "./hooks/instance-hooks.ts";
+import { beginHooks, runHooks } from "./hooks/pass-hooks.ts";
 import { InstanceWriter } from "./instance-writer.ts";
 import { adoptChildren } from "./ownership/adopt-children.ts";
 import { takeFromAbove } from "./ownership/hand-down.ts";
@@ -34,6 +33,7 @@ import { findLeftBehind, leavesNamespaceOpen } from "./prune/left-behind.ts";
 import { findLeftClaims } from "./prune/left-claims.ts";
 import { isComplete } from "./prune/pass-cause.ts";
 import { pruneChildren } from "./prune/prune-children.ts";
+import { readinessRulesOf } from "./render/ready-when.ts";
 import {
   findUnrendered,
   knownStateOf,
@@ -42,14 +42,15 @@ import {
   renderInstance,
 } from "./render/render-instance.ts";
 import type { RunningKind } from "./running-kind.ts";
-import { inheritSecret, isSecretOf, mayHoldData, noteSecret, saveSecret } from "./secrets/generated-secret.ts";
+import { generatedAnnotation, inheritSecret, isSecretOf, saveSecret } from "./secrets/generated-secret.ts";
 import type { Report } from "./status/instance-status.ts";
 import { rankFindings, showsOwnStatus } from "./status/rank-findings.ts";
 import { findNested, lastingFindingsOf, maskFinding } from "./status/store-findings.ts";
 import { findingOf, informs } from "./status/wording.ts";
 import { deadlineOf, unwatched } from "./timing.ts";
 import { growVolumes } from "./workloads/grow-volumes.ts";
-import { awaitRunningJobs, tendWorkloads } from "./workloads/tend-workloads.ts";
+import { awaitRunningJobs } from "./workloads/running-jobs.ts";
+import { tendWorkloads } from "./workloads/tend-workloads.ts";
 
 type Step = (pass: ChildPass) => Promise<readonly Finding[] | undefined> | readonly Finding[] | undefined;
 
@@ -95,9 +96,9 @@ export async function reconcileInstance(pass: InstancePass): Promise<Report | un
 
 /** The children get their owners even while the instance is paused or stalled. */
 async function advanceAndOwn(pass: InstancePass): Promise<PassResult | undefined> {
-  const { instance, memory, kind } = pass;
+  const { instance, parent, kind } = pass;
   const result = await advance(pass);
-  const unowned = (await ownRestoredChildren({ ...memory.marks, object: instance }, kind)) ? [unwatched] : [];
+  const unowned = (await ownRestoredChildren(parent, kind)) ? [unwatched] : [];
   const unheld = await holdChildren(pass);
   const lasting = result?.record ? [] : lastingFindingsOf(instance);
   return result && { ...result, findings: [...result.findings, ...unowned, ...unheld, ...lasting] };
@@ -136,8 +137,7 @@ const maxCachedBytes = 32 * 2 ** 10;
 
 /** @param reclaims whether to look for objects that a restore has brought back. If there are any, it begins again. */
 async function renderAndApply(pass: InstancePass, revision: Revision, reclaims = true): Promise<PassResult> {
-  const { instance, memory, inputs, kind } = pass;
-  const parent = { ...memory.marks, object: instance };
+  const { instance, parent, memory, inputs, kind } = pass;
   const cached = [...pass.objects.values()];
   const generated = cached.filter((object) => isSecretOf(parent, object));
   const kept = memory.renderCache.get(inputs, generated, () => knownStateOf({ parent, cached }));
@@ -195,9 +195,10 @@ async function apply(pass: InstancePass, request: RenderRequest, rendered: Rende
   memory.applied = isComplete(rendered) ? request.applied && { ...request.applied, changed } : undefined;
   const occasion = { reader: pass.reader(), concurrency: pass.concurrency(), deleted, waitedMs, wasFree };
   const context = createContext(request, rendered, kind, occasion);
-  const writer = new InstanceWriter(await saveGenerated(context), kind);
+  const writer = new InstanceWriter(pass.instance, kind);
+  await saveGenerated(context, writer);
   await prepareDeletion(writer, request, rendered, kind);
-  const { findings, done } = await claimNames(await runSteps(context, writer), context, writer);
+  const { findings, done } = await runClaimingNames(request, context, writer);
   if (leavesNamespaceOpen(kind.children.of(request.parent))) await writer.setFinalizers({ [childrenFinalizer]: true });
 
   // The pass's own writes need another pass only if they change something that the render has read.
@@ -219,16 +220,13 @@ async function apply(pass: InstancePass, request: RenderRequest, rendered: Rende
   };
 }
 
-/** Saves the values of `secret()` before any child uses them. Returns the instance. */
-async function saveGenerated(context: PassContext): Promise<KubernetesObject> {
-  const { parent, rendered, kind, client, signal } = context;
-  const outlives = mayHoldData(kind.state.definition.spec.creates, kind.state.kinds);
-  const secret = await saveSecret(parent, rendered.secret, rendered.generated, client, { outlives, signal });
-  if (secret === undefined) return parent.object;
+/** Saves the values of `secret()` before any child uses them. */
+async function saveGenerated(context: PassContext, writer: InstanceWriter): Promise<void> {
+  const { parent, rendered, kind } = context;
+  const secret = await saveSecret(parent, rendered.secret, rendered.generated, kind);
+  if (secret === undefined) return;
   if (secret !== rendered.secret) noteWritten(secret, context);
-  const instance = await noteSecret(parent, kind.options.client, { signal });
-  if (instance !== parent.object) kind.instances.wrote(instance);
-  return instance;
+  await writer.annotate({ [generatedAnnotation]: secret.metadata.name });
 }
 
 interface StepResults {
@@ -252,16 +250,40 @@ async function keepDeletionOrder({ plan, targets, writer }: ChildPass): Promise<
     await writer.setFinalizers({ [childrenFinalizer]: true });
 }
 
-/** Takes over the objects that have the names of children: from an instance above, or with the consent that they carry. */
-async function claimNames(first: StepResults, context: PassContext, writer: InstanceWriter): Promise<StepResults> {
+/** Runs the steps, and takes over the objects that have the names of children: from an instance above, or with the consent that they carry. */
+async function runClaimingNames(
+  request: RenderRequest,
+  context: PassContext,
+  writer: InstanceWriter,
+): Promise<StepResults> {
   const { parent, kind, reader } = context;
+  const first = await runSteps(context, writer);
   const foreign = first.done?.refusal?.foreign;
   const handover = foreign && (await takeFromAbove(foreign, parent, kind));
   const { findings, done } = handover === "taken" ? await runSteps(context, writer) : first;
   if (done?.refusal?.foreign?.every((live) => isMarkedFor(live, parent))) {
-    const adoption = await adoptChildren({ ...context, parent: { ...parent, object: writer.instance } }, kind, reader);
+    const adoption = await adoptChildren({ ...request, parent: { ...parent, object: writer.instance } }, kind, reader);
     return { done, findings: [...adoption, ...findings.filter(informs)] };
   }
   const isHeld = ({ reason }: Finding): boolean => reason === "NotOwned" && handover === "held";
   return { done, findings: findings.map((each) => (isHeld(each) ? { ...each, fault: "handover" } : each)) };
+}
+
+function beginChildPass(plan: PassPlan, writer: InstanceWriter, context: PassContext): ChildPass {
+  const { rendered, revision, secrets, kind } = context;
+  return {
+    ...context,
+    plan,
+    targets: plan.order.stages.flatMap(({ items }) => items),
+    writer,
+    hookStore: tracksHooks(writer.instance, rendered, kind) ? new InstanceHooks(writer, secrets, kind) : undefined,
+    readiness: new ChildReadiness(context, readinessRulesOf(revision.code)),
+    live: new Map(plan.live),
+    entries: new Map(),
+    deferred: new Set(),
+    leaving: [],
+    problems: [...(plan.problems ?? [])],
+    predecessors: new Map(),
+    children: new Map(),
+  };
 }

@@ -2,17 +2,21 @@ import { CachedClient, type ControllerHost, type InformerStore } from "@slipway/
 import type { ApiResource, KubeClient, KubernetesObject } from "@slipway/objects";
 import { abortScope } from "@slipway/objects/cluster";
 import { parseStructuralSchema, type StructuralSchema } from "@slipway/objects/schema";
+import { hashOf } from "../../definition/hash.ts";
 import { authorStatusSchema, type ServedInstances, servedBy } from "../../definition/instance-crd.ts";
 import type { KindDefinition } from "../../definition/kind-definition.ts";
 import { controllerManager, kindLabel } from "../../definition/names.ts";
+import type { Parent } from "../../record/owners.ts";
 import type { Renderer } from "../../render/renderer.ts";
-import { ChildCache, type ChildListener, packChild, resourceName } from "./cache/child-cache.ts";
+import { ChildCache, type ChildListener, packChild } from "./cache/child-cache.ts";
 import { InstanceCache, packInstance } from "./cache/instance-cache.ts";
+import { listObjectsOf } from "./cache/list-objects.ts";
 import { LookupWatches, type WatchedResource } from "./cache/lookup-watches.ts";
 import { RecentLists } from "./cache/recent-lists.ts";
 import { type WatchFailure, watchFailureOf } from "./cache/watch-failure.ts";
 import { ReadBudget } from "./render/read-budget.ts";
 import { RevisionSpecs } from "./render/revision-spec.ts";
+import { resourceName, servedAmong } from "./resources.ts";
 
 export interface KindOptions {
   /** Reads and writes instances, and reads pods and events. */
@@ -24,8 +28,6 @@ export interface KindOptions {
   readonly signal: AbortSignal;
   /** Whether the cluster is simulated, so that a silent child needs a stand-in. @default false */
   readonly lacksOperators?: boolean | undefined;
-  /** The value of the kind's label. */
-  readonly kindId: string;
   /** Whether only the instances are watched. Their objects must then be given to `children.assume`. @default false */
   readonly watchesOnlyInstances?: boolean | undefined;
   /** What all kinds of a controller share, so that their memory has one limit. @default the kind has its own */
@@ -42,14 +44,6 @@ export interface KindState {
 
 export interface KindListener extends ChildListener {
   lookupChanged(instanceKey: string): void;
-}
-
-/** The served resources among `names`, each in its preferred version. */
-export function servedAmong(
-  names: readonly string[] | undefined,
-  kinds: readonly ApiResource[],
-): readonly ApiResource[] {
-  return (names ?? []).flatMap((name) => kinds.find((each) => resourceName(each) === name) ?? []);
 }
 
 /** The served resources that the kind reads. A fixed namespace needs a watch only if no other covers it. */
@@ -86,13 +80,14 @@ export class RunningKind implements AsyncDisposable {
   state: KindState;
 
   constructor(state: KindState, options: KindOptions, listener: KindListener) {
-    const { client, childClient, host, kindId } = options;
+    const { client, childClient, host } = options;
     const { signal, end } = abortScope(options.signal);
     const [created, read] = options.watchesOnlyInstances
       ? [[], []]
       : [servedAmong(state.definition.spec.creates, state.kinds), readResources(state)];
     const shared = { host, signal, fieldManager: controllerManager };
-    const selectionOf = (): { labelSelector: string } => ({ labelSelector: `${kindLabel}=${kindId}` });
+    const labelSelector = `${kindLabel}=${hashOf(state.definition.metadata.name ?? "")}`;
+    const selectionOf = (): { labelSelector: string } => ({ labelSelector });
     this.state = state;
     this.options = { ...options, signal };
     this.served = servedBy(state.crd);
@@ -154,6 +149,12 @@ export class RunningKind implements AsyncDisposable {
       this.#statusSchema = { crd, schema: parseStructuralSchema(authorStatusSchema(crd), { rules: "lenient" }).schema };
     }
     return this.#statusSchema.schema;
+  }
+
+  /** Reads the objects of these instances from the cluster instead of the cache. */
+  listObjectsOf(parents: readonly Parent[]): Promise<readonly KubernetesObject[]> {
+    const resources = servedAmong(this.state.definition.spec.creates, this.state.kinds);
+    return listObjectsOf(parents, resources, this.options.childClient, this.options.signal);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -1,5 +1,5 @@
 import type { Change } from "@slipway/deploy";
-import { noteStalePods, type Reader, refOfChild } from "@slipway/deploy/engine";
+import { noteStalePods, type Reader, refOfChild, rollsOut } from "@slipway/deploy/engine";
 import { noteEffects } from "@slipway/deploy/internal";
 import {
   conditionOf,
@@ -20,8 +20,7 @@ import { parentOf } from "../../record/parent.ts";
 import { factsOf, type PassPlan, planPass } from "../instances/apply/plan-pass.ts";
 import { type Fault, faultOf } from "../instances/apply/refusal.ts";
 import { createContext, type PassContext } from "../instances/context.ts";
-import { findInvalidHooks } from "../instances/hooks/invalid-hooks.ts";
-import { type HookPreview, previewHooks } from "../instances/hooks/plan-hooks.ts";
+import { findInvalidHooks, type HookPreview, previewHooks } from "../instances/hooks/plan-hooks.ts";
 import { leftClaimsAmong } from "../instances/prune/left-claims.ts";
 import { examineDropped } from "../instances/prune/prune-children.ts";
 import { type RenderRequest, renderInstance } from "../instances/render/render-instance.ts";
@@ -111,7 +110,7 @@ async function preview(
   const context = createContext(request, rendered, kind, { reader });
   const plan = await planPass({ ...context, checksCreations: true, mayAdopt });
   const knowsSecrets = plan.changes.every(({ action }) => action === "unchanged") || (await addRunningSecrets(request));
-  const refusal = plan.refusal ?? (await findInvalidHooks(plan, context));
+  const refusal = plan.refusal ?? (await findInvalidHooks(plan.hooks, context));
   if (refusal !== undefined) return refusal;
   const hooks = previewHooks(plan, context);
   const { deletions, losses } = await previewDropped(plan, context);
@@ -179,10 +178,8 @@ function leftBehind(instance: KubernetesObject, { changes, dropped, hooks, live 
     .map((ref) => ({ action: "keep", ref, differences: [], restarts: false }));
 }
 
-const workloads: ReadonlySet<string> = new Set(["DaemonSet", "Deployment", "StatefulSet"]);
-
-export function restartsPods({ group, kind }: ObjectRef, differences: readonly Difference[]): boolean {
-  return group === "apps" && workloads.has(kind) && differences.some(({ path }) => path.startsWith("spec.template"));
+export function restartsPods(ref: ObjectRef, differences: readonly Difference[]): boolean {
+  return rollsOut(ref) && differences.some(({ path }) => path.startsWith("spec.template"));
 }
 
 /** @param knowsSecrets whether `secrets` has all that the live child may hold. If not, no live value is shown. */

@@ -4,8 +4,7 @@ import { instanceLabel, secretLabel } from "../../definition/names.ts";
 import type { Revision } from "../../definition/revision.ts";
 import { parentOf } from "../../record/parent.ts";
 import { hasUnseenEdit, rolloutInstanceOf } from "../../rollout-model/instance.ts";
-import { listObjectsOf } from "../instances/cache/list-objects.ts";
-import { type RunningKind, servedAmong } from "../instances/running-kind.ts";
+import type { RunningKind } from "../instances/running-kind.ts";
 import { type InstancePreview, type PreviewAttempt, previewInstance } from "./preview-instance.ts";
 import type { AddRunningSecrets } from "./running-secrets.ts";
 
@@ -80,13 +79,11 @@ async function inPages(
   kind: RunningKind,
   work: (key: string) => Promise<void>,
 ): Promise<void> {
-  const { watchesOnlyInstances, childClient, signal } = kind.options;
-  if (!watchesOnlyInstances) return void (await mapBounded(keys, concurrency, work));
-  const resources = servedAmong(kind.state.definition.spec.creates, kind.state.kinds);
+  if (!kind.options.watchesOnlyInstances) return void (await mapBounded(keys, concurrency, work));
   for (let start = 0; start < keys.length; start += pageSize) {
     const page = keys.slice(start, start + pageSize);
     const parents = page.flatMap((key) => kind.instances.get(key) ?? []).map((each) => parentOf(each, kind.name));
-    const objects = parents.length === 0 ? [] : await listObjectsOf(parents, resources, childClient, signal);
+    const objects = parents.length === 0 ? [] : await kind.listObjectsOf(parents);
     const idOf = ({ metadata: { labels = {} } }: KubernetesObject): string | undefined =>
       labels[instanceLabel] ?? labels[secretLabel];
     const assumed = parents.map((parent) =>

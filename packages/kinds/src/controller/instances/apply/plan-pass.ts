@@ -1,7 +1,6 @@
 import type { Change, Target } from "@slipway/deploy";
 import {
   type ApplyOrder,
-  CONCURRENCY,
   checkRevisionLimit,
   createRecord,
   isCompleteJob,
@@ -20,11 +19,10 @@ import { hasLabelsOf, isManagedBy } from "../../../record/owners.ts";
 import { mayVary } from "../../../render/read-record.ts";
 import type { PassContext } from "../context.ts";
 import { type DropFacts, decideDropped } from "../prune/dropped-child.ts";
-import { findUsedByPods } from "../prune/used-by-pods.ts";
 import { followConfig } from "../workloads/follow-config.ts";
+import { findUsedByPods } from "../workloads/pods.ts";
 import { withValidProof } from "./applied-values.ts";
-import { type Drift, type ExaminedChild, examineChild, type PassState } from "./examine-child.ts";
-import { unlessPostponed } from "./postponed-chart.ts";
+import { type Drift, type ExaminedChild, examineChild, type PassState, unlessPostponed } from "./examine-child.ts";
 import { type PreparedPass, preparePass, setOf } from "./prepare-pass.ts";
 import { findRoom } from "./quota-room.ts";
 import { type ChildProblem, faultOf, type Refusal, refusalOf } from "./refusal.ts";
@@ -62,7 +60,7 @@ export interface PassPlan {
  * The plan holds the values of Secrets.
  */
 export async function planPass(context: PassContext): Promise<PassPlan> {
-  const { parent, cached, concurrency = CONCURRENCY } = context;
+  const { parent, cached, concurrency } = context;
   const live = new Map(cached.map((object) => [keyOf(object), object]));
   const entries = entriesOf(context, live);
   const refuse = (reason: Refusal["reason"], message: string): PassPlan => {
@@ -106,14 +104,14 @@ async function excuseSwaps(
   children: readonly ExaminedChild[],
   live: PassPlan["live"],
   dropped: readonly Dropped[],
-  { kind, reader, signal }: PassContext,
+  context: PassContext,
 ): Promise<readonly ExaminedChild[]> {
   if (children.every(({ problem }) => faultOf(problem?.error) !== "quota")) return children;
-  const used = await findUsedByPods(dropped, reader, { signal });
+  const used = await findUsedByPods(dropped, context);
   const free = dropped.filter((child) => child.prune !== "AfterNextChange" && !used.has(child.live));
   const missing = children.flatMap(({ change: { target } }) => (live.has(target.key) ? [] : [target.ref]));
   return children.map(({ problem, ...child }) =>
-    problem !== undefined && findRoom(problem, missing, free, kind.state.kinds).length > 0
+    problem !== undefined && findRoom(problem, missing, free, context.kind.state.kinds).length > 0
       ? { change: { action: "create", target: problem.target }, drift: [] }
       : { ...child, ...(problem && { problem }) },
   );

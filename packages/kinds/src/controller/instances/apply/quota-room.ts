@@ -1,4 +1,5 @@
 import { type ApiResource, ApiStatusError, type ObjectRef } from "@slipway/objects";
+import { resourceOf } from "../resources.ts";
 import type { ChildProblem } from "./refusal.ts";
 
 /**
@@ -14,7 +15,7 @@ export function findRoom<Dropped extends { readonly ref: ObjectRef }>(
   const { group, kind, namespace } = target.ref;
   const message = ApiStatusError.isApiStatusError(error) ? error.message : "";
   const [, used = "", limited = ""] = /exceeded quota: .*, used: (\S+), limited: (\S+)$/.exec(message) ?? [];
-  const resource = kinds.find((each) => each.group === group && each.kind === kind)?.resource;
+  const resource = resourceOf(target.ref, kinds)?.resource;
   const counters = [resource, `count/${resource}${group === "" ? "" : `.${group}`}`];
   const isAlike = (ref: ObjectRef): boolean => ref.group === group && ref.kind === kind && ref.namespace === namespace;
   const room = dropped.filter(({ ref }) => isAlike(ref));

@@ -68,3 +68,8 @@ export function refusalOf(problems: readonly ChildProblem[], parent: Parent): Re
   const fault = faults.includes(undefined) ? undefined : (faults.find((each) => each !== "outage") ?? "outage");
   return { reason: "ApplyFailed", message: join(problems), ...(fault !== undefined && { fault }) };
 }
+
+/** Whether admission, validation or a missing right has refused a write. */
+export function isRefusal(error: unknown): error is ApiStatusError {
+  return hasStatusCode(error, 400, 403, 422);
+}

@@ -1,11 +1,10 @@
 import type { Change, Target } from "@slipway/deploy";
-import { CONCURRENCY, deleteObject, dependentsFirst, updateObject, workAlong } from "@slipway/deploy/engine";
+import { deleteObject, dependentsFirst, updateObject, workAlong } from "@slipway/deploy/engine";
 import { ApiStatusError, byCodeUnit, type KubernetesObject, type ObjectKey } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { controllerManager } from "../../../definition/names.ts";
 import { metadataPatch } from "../../../record/metadata-patch.ts";
-import type { ChildPass } from "../child-pass.ts";
-import { noteWritten } from "../context.ts";
+import { type ChildPass, noteWritten } from "../context.ts";
 import { announceDeletion } from "../prune/data-events.ts";
 import { isTenantsChange } from "../prune/dropped-child.ts";
 import { definitionOf } from "../prune/held-data.ts";
@@ -22,7 +21,7 @@ import { faultOf, isRetriedSilently, problemOf, refusalOf } from "./refusal.ts";
  * @throws if a write has lost a race
  */
 export async function writeChildren(pass: ChildPass): Promise<undefined> {
-  const { plan, problems, concurrency = CONCURRENCY } = pass;
+  const { plan, problems, concurrency } = pass;
   const byKey = new Map(plan.changes.map((change) => [change.target.key, change]));
   const errors: unknown[] = [];
   await pass.readiness.findCrashLoops(plan.live);
@@ -96,7 +95,7 @@ function withPrecondition(change: Extract<Change, { action: "change" | "adopt" }
 /** Call this before a child's spec is changed. If the child is an instance, it will not take the change for a tenant's edit. */
 async function markIndirectEdit(child: KubernetesObject, { options, state }: RunningKind): Promise<void> {
   const { childClient, signal } = options;
-  if ((await definitionOf(child, { ...options, kinds: state.kinds })) === undefined) return;
+  if ((await definitionOf(child, state.kinds, options)) === undefined) return;
   const { generation = 0, annotations } = child.metadata;
   const value = { ...annotations, [indirectAnnotation]: String(generation + 1) };
   await childClient.patch(refOf(child), metadataPatch(child, { annotations: value }), {

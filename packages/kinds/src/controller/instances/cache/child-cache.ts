@@ -2,13 +2,9 @@ import type { CachedClient, InformerStore } from "@slipway/controller";
 import { type ApiResource, formatApiVersion, type KubernetesObject, type ObjectRef } from "@slipway/objects";
 import { instanceLabel, secretLabel } from "../../../definition/names.ts";
 import type { Parent } from "../../../record/owners.ts";
+import { resourceName } from "../resources.ts";
 import { pack, unpack } from "./packed-object.ts";
 import { type WatchFailure, watchFailureOf } from "./watch-failure.ts";
-
-/** `deployments.apps`, as `creates` and `reads` name a resource. */
-export function resourceName({ resource, group }: Pick<ApiResource, "resource" | "group">): string {
-  return group === "" ? resource : `${resource}.${group}`;
-}
 
 /** A child as the cache holds it, with the id of its instance. */
 export function packChild(object: KubernetesObject): KubernetesObject {

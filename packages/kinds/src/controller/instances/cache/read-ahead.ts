@@ -2,8 +2,7 @@
 import { ApiStatusError, type KubernetesObject, memberAt } from "@slipway/objects";
 import { restoredRecordOf } from "../../../record/instance-record.ts";
 import { parentOf } from "../../../record/parent.ts";
-import { type RunningKind, servedAmong } from "../running-kind.ts";
-import { listObjectsOf } from "./list-objects.ts";
+import type { RunningKind } from "../running-kind.ts";
 
 /**
  * Gives the cache the objects of one instance, until the result is disposed.
@@ -13,11 +12,9 @@ import { listObjectsOf } from "./list-objects.ts";
 export async function readAhead(key: string, kind: RunningKind): Promise<Disposable | undefined> {
   const instance = kind.instances.get(key);
   if (instance === undefined || !needsOnlyOwnObjects(instance)) return undefined;
-  const { definition, kinds } = kind.state;
-  const { childClient, signal } = kind.options;
   const parent = parentOf(instance, kind.name);
   try {
-    const objects = await listObjectsOf([parent], servedAmong(definition.spec.creates, kinds), childClient, signal);
+    const objects = await kind.listObjectsOf([parent]);
     const isSame = kind.instances.get(key)?.metadata.uid === instance.metadata.uid;
     return isSame ? kind.children.assume(parent, objects) : undefined;
   } catch (error) {

@@ -4,8 +4,8 @@ import { refOf } from "@slipway/objects/cluster";
 import { indexChildren, recordedChildren } from "../../../record/children.ts";
 import type { Finding } from "../../../record/findings.ts";
 import { isBeyondNamespace, isManagedBy, isOwnedBy, type Parent } from "../../../record/owners.ts";
+import type { InstancePass } from "../context.ts";
 import { runOf } from "../hooks/due-hooks.ts";
-import type { InstancePass } from "../instance-pass.ts";
 import { announceFinalized } from "./deleted-data.ts";
 
 /** Whether an object goes with a namespaced instance that cannot be its owner, so that Kubernetes does not collect it. */
@@ -34,12 +34,11 @@ export async function deleteChildren(
   pass: InstancePass,
 ): Promise<readonly Finding[]> {
   const { childClient, signal } = pass.kind.options;
-  const parent = { ...pass.memory.marks, object: pass.instance };
-  const going = nextToDelete(objects, parent);
+  const going = nextToDelete(objects, pass.parent);
   for (const ref of going.filter(({ metadata }) => !metadata.deletionTimestamp).map(refOf)) {
     // The cache may not show yet that the garbage collector has orphaned it.
     const live = await childClient.get(ref, { signal });
-    if (live === undefined || !(isOwnedBy(pass.instance, live) || isClusterChild(live, parent))) continue;
+    if (live === undefined || !(isOwnedBy(pass.instance, live) || isClusterChild(live, pass.parent))) continue;
     await announceFinalized(live, pass);
     await deleteObject(childClient, ref, live.metadata.uid, dependentsFirst(live), signal);
   }

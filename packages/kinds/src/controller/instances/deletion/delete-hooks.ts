@@ -1,39 +1,35 @@
 /** Runs an instance's `pre-delete` and `post-delete` hooks around the deletion of its children. */
 
-import { isNamespaceTerminating } from "@slipway/deploy/engine";
+import { keyOf } from "@slipway/deploy/engine";
 import {
+  ApiStatusError,
   conditionOf,
-  formatObjectKey,
   isSecret,
   type KubernetesObject,
   objectAt,
   SlipwayError,
   textAt,
 } from "@slipway/objects";
-import { refOf } from "@slipway/objects/cluster";
 import type { SecretValues } from "@slipway/objects/secrets";
 import { formatKey } from "../../../definition/names.ts";
 import type { Revision } from "../../../definition/revision.ts";
 import type { Finding } from "../../../record/findings.ts";
 import type { HookRecord } from "../../../record/hook-record.ts";
-import type { Parent } from "../../../record/owners.ts";
 import { writeStatus } from "../../conditions.ts";
 import { faultOf } from "../apply/refusal.ts";
-import { createContext, type PassContext } from "../context.ts";
+import { createContext, type InstancePass, type PassContext } from "../context.ts";
 import type { DueHook } from "../hooks/due-hooks.ts";
 import { HookRunner } from "../hooks/hook-runner.ts";
-import { InstanceHooks } from "../hooks/instance-hooks.ts";
-import { findingOfHook, requestCommand } from "../hooks/run-hooks.ts";
-import type { InstancePass } from "../instance-pass.ts";
+import { findingOfHook, InstanceHooks, requestCommand } from "../hooks/instance-hooks.ts";
+import { type DeleteHooks, planDeleteHooks } from "../hooks/plan-hooks.ts";
 import type { InstanceWriter } from "../instance-writer.ts";
 import { type Rendered, type RenderRequest, renderInstance } from "../render/render-instance.ts";
-import { mayHoldData, saveSecret } from "../secrets/generated-secret.ts";
+import { saveSecret } from "../secrets/generated-secret.ts";
 import { diagnosisMs } from "../timing.ts";
 import { isStuckJob } from "../workloads/running-jobs.ts";
 import { deleteChildren } from "./delete-children.ts";
 import { type DeletionMode, missingChildren } from "./deletion-mode.ts";
 import { observedAmong, saveLastSeen, withLastSeen } from "./last-seen.ts";
-import { type DeleteHooks, planDeleteHooks } from "./plan-delete-hooks.ts";
 import { warn } from "./warn.ts";
 
 /** `done`: no hook is owed any more. `again`: a write causes another pass. */
@@ -53,13 +49,11 @@ const childrenGone = "its children are gone already";
 
 export class DeletionHooks {
   readonly #pass: InstancePass;
-  readonly #parent: Parent;
   readonly #secrets: SecretValues;
   readonly #store: InstanceHooks;
 
   constructor(pass: InstancePass, writer: InstanceWriter, secrets: SecretValues) {
     this.#pass = pass;
-    this.#parent = { ...pass.memory.marks, object: pass.instance };
     this.#secrets = secrets;
     this.#store = new InstanceHooks(writer, secrets, pass.kind);
   }
@@ -109,9 +103,7 @@ export class DeletionHooks {
       const facts = { events: this.#owed.join(" and "), message: hooks.replace(/\.$/, "") };
       return [{ reason: "DeleteHooksNotRendered", ...facts, skip: requestCommand("skip", instance) }];
     }
-    const [{ secret, generated }, { childClient, signal }] = [hooks.rendered, kind.options];
-    const outlives = mayHoldData(kind.state.definition.spec.creates, kind.state.kinds);
-    await saveSecret(this.#parent, secret, generated, childClient, { outlives, signal });
+    await saveSecret(this.#pass.parent, hooks.rendered.secret, hooks.rendered.generated, kind);
     return this.#record.deletion === undefined ? this.#before(hooks, objects) : this.#after(hooks, objects);
   }
 
@@ -154,15 +146,14 @@ export class DeletionHooks {
 
   async #after(hooks: RenderedHooks, objects: readonly KubernetesObject[]): Promise<Step> {
     const { post, named, rendered } = hooks;
-    const keysOf = (some: readonly KubernetesObject[]): string[] => some.map(refOf).map(formatObjectKey);
-    const present = new Set(keysOf(objects));
+    const present = new Set(objects.map(keyOf));
     if (this.#record.deletion === "foreground" && [...named].some((key) => !present.has(key))) {
       return this.skip(childrenGone);
     }
     if (post.length === 0) return this.skip("render no longer makes them");
-    const observed = keysOf(observedAmong(objects, rendered.reads).filter(isSecret));
+    const observed = observedAmong(objects, rendered.reads).filter(isSecret).map(keyOf);
     const spared = new Set([...named, ...observed, ...post.map(({ target }) => target.key)]);
-    const unneeded = objects.filter((each) => !spared.has(formatObjectKey(refOf(each))));
+    const unneeded = objects.filter((each) => !spared.has(keyOf(each)));
     const going = await deleteChildren(unneeded, this.#pass);
     const step = going.length > 0 ? going : await this.#run(post, hooks, objects);
     return step === "done" ? this.#reach("done") : step;
@@ -196,9 +187,8 @@ export class DeletionHooks {
 
   /** Returns why the hooks cannot be rendered, if so. */
   async #render(objects: readonly KubernetesObject[], revision: Revision | undefined): Promise<RenderedHooks | string> {
-    const { memory, kind } = this.#pass;
+    const { parent, memory, kind } = this.#pass;
     if (revision === undefined) return "its revision is not stored";
-    const parent = this.#parent;
     const request = { parent, revision, secrets: this.#secrets, cached: withLastSeen(objects, parent) };
     const rendered = await renderInstance(request, kind);
     if ("state" in rendered) return rendered.message;
@@ -236,4 +226,9 @@ async function isInTerminatingNamespace({ instance, kind }: InstancePass): Promi
   const metadata = { namespace, generateName: "slipway-" };
   const event = { apiVersion: "v1", kind: "Event", metadata, involvedObject: { namespace } };
   return client.create(event, { dryRun: true, signal }).then(() => false, isNamespaceTerminating);
+}
+
+function isNamespaceTerminating(error: unknown): boolean {
+  const causes = ApiStatusError.isApiStatusError(error) ? error.status.details?.causes : undefined;
+  return causes?.some(({ reason }) => reason === "NamespaceTerminating") === true;
 }

@@ -9,13 +9,12 @@ import { recordedChildren } from "../../../record/children.ts";
 import type { Finding } from "../../../record/findings.ts";
 import { hasSecondOwner } from "../../../record/second-owner.ts";
 import { faultOf } from "../apply/refusal.ts";
-import { listObjectsOf } from "../cache/list-objects.ts";
-import type { InstancePass } from "../instance-pass.ts";
+import type { InstancePass } from "../context.ts";
 import { InstanceWriter } from "../instance-writer.ts";
 import { deleteAnchor, readAnchor } from "../ownership/anchor.ts";
 import { settleOwners } from "../ownership/hold-children.ts";
 import { isKeptNamespace } from "../prune/left-behind.ts";
-import { servedAmong } from "../running-kind.ts";
+import { resourceOf, servedAmong } from "../resources.ts";
 import { briefFaultMs } from "../status/fault-timer.ts";
 import { deleteChildren, isClusterChild, waitFor } from "./delete-children.ts";
 import { DeletionHooks, type Step } from "./delete-hooks.ts";
@@ -53,8 +52,7 @@ export async function finalizeInstance(
 }
 
 async function advance(pass: InstancePass, writer: InstanceWriter, hooks: DeletionHooks | undefined): Promise<Step> {
-  const { instance, memory, kind } = pass;
-  const parent = { ...memory.marks, object: instance };
+  const { parent, kind } = pass;
   if (await hooks?.dropsOldRequest()) return "again";
   const found = await observe(pass);
   if (found === undefined) return "again";
@@ -85,16 +83,15 @@ interface Observed {
 
 /** Returns `undefined` if the pass has an outdated instance. */
 async function observe(pass: InstancePass): Promise<Observed | undefined> {
-  const { instance, memory, deletion, kind } = pass;
-  const { client, childClient, signal } = kind.options;
-  const facts = { parent: { ...memory.marks, object: instance }, sawOrphaning: deletion?.orphans === true };
+  const { instance, parent, deletion, kind } = pass;
+  const { client, signal } = kind.options;
+  const facts = { parent, sawOrphaning: deletion?.orphans === true };
   if (!mayHaveAnchor(pass)) {
     const objects = [...pass.objects.values()];
     return { objects, mode: deletionModeOf({ ...facts, objects, anchor: "missing" }) };
   }
   // In this order, an orphan deletion that has reached one of the objects also shows in the instance or in the anchor.
-  const resources = servedAmong(kind.state.definition.spec.creates, kind.state.kinds);
-  const objects = await listObjectsOf([facts.parent], resources, childClient, signal);
+  const objects = await kind.listObjectsOf([parent]);
   const live = await client.get(refOf(instance), { signal });
   if (live?.metadata.resourceVersion !== instance.metadata.resourceVersion) return undefined;
   try {
@@ -112,12 +109,10 @@ function mayHaveAnchor({ instance, objects, kind }: InstancePass): boolean {
 }
 
 async function letGo({ mode, objects }: Observed, pass: InstancePass, writer: InstanceWriter): Promise<"done"> {
-  const { instance, memory, kind } = pass;
+  const { instance, parent, kind } = pass;
   const served = servedAmong(kind.state.definition.spec.creates, kind.state.kinds);
-  const unreachable = uncollectedChildren(instance).filter(
-    (ref) => !served.some((each) => each.group === ref.group && each.kind === ref.kind),
-  );
-  const orphans = objects.filter((each) => isClusterChild(each, { ...memory.marks, object: instance })).map(refOf);
+  const unreachable = uncollectedChildren(instance).filter((ref) => resourceOf(ref, served) === undefined);
+  const orphans = objects.filter((each) => isClusterChild(each, parent)).map(refOf);
   // Only the anchor protects an orphan that is still held, or one without an owner while the finalizer lasts.
   const dropsAnchor = mayHaveAnchor(pass) && !(mode === "orphan" && hasDeleteHooks(instance) && unreachable.length > 0);
   if (dropsAnchor && orphans.length === 0) await deleteAnchor(instance, kind);

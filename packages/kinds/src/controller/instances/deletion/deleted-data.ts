@@ -1,13 +1,13 @@
 /** Announces the data that goes with a deleted instance. */
-import { type ChildRecord, hasDeleteHooks, hasPruneConsent, refOfChild } from "@slipway/deploy/engine";
-import { formatObjectKey, type KubernetesObject } from "@slipway/objects";
+import { type ChildRecord, hasDeleteHooks, hasPruneConsent } from "@slipway/deploy/engine";
+import type { KubernetesObject } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
-import type { HeldData } from "../../../record/children.ts";
-import { recordedChildren } from "../../../record/children.ts";
+import { findRecord, type HeldData } from "../../../record/children.ts";
 import { unpack } from "../cache/packed-object.ts";
-import type { InstancePass } from "../instance-pass.ts";
+import type { InstancePass } from "../context.ts";
 import { announceDeletion, recordDataEvent } from "../prune/data-events.ts";
-import { findLostData, resourceNameOf } from "../prune/held-data.ts";
+import { findLostData } from "../prune/held-data.ts";
+import { resourceNameOf } from "../resources.ts";
 import type { RunningKind } from "../running-kind.ts";
 import { mayHoldData } from "../secrets/generated-secret.ts";
 import type { Collection } from "./seen-deletions.ts";
@@ -19,7 +19,7 @@ export async function announceFinalized(
   child: KubernetesObject,
   { instance, deletion, kind }: InstancePass,
 ): Promise<void> {
-  const recorded = recordOf(child, instance);
+  const recorded = findRecord(instance, child);
   if (deletion?.examined.has(child.metadata.uid) || !isWorthSearching(child, recorded, kind)) return;
   await announceDeletion({ child, recorded, why }, instance, kind, findDataToAnnounce);
   deletion?.examined.add(child.metadata.uid);
@@ -36,7 +36,7 @@ export async function announceCollected({ examined, ...packed }: Collection, kin
   const instance = unpack(packed.instance);
   for (const child of packed.objects.map(unpack)) {
     const { uid } = child.metadata;
-    const recorded = recordOf(child, instance);
+    const recorded = findRecord(instance, child);
     if (examined.has(uid) || !isOwnedOnlyBy(instance, child) || !isWorthSearching(child, recorded, kind)) continue;
     const data = await findDataToAnnounce(child, recorded, kind);
     if (data !== undefined && !(await isOrphaned(child, instance, kind))) {
@@ -76,9 +76,4 @@ function isWorthSearching(child: KubernetesObject, recorded: ChildRecord | undef
   const resource = resourceNameOf(refOf(child), state.kinds);
   const isListed = recorded?.holdsData !== undefined || state.definition.spec.holdsData?.includes(resource);
   return isListed || hasPruneConsent(child) || mayHoldData([resource], state.kinds);
-}
-
-function recordOf(child: KubernetesObject, instance: KubernetesObject): ChildRecord | undefined {
-  const key = formatObjectKey(refOf(child));
-  return recordedChildren(instance).find((each) => formatObjectKey(refOfChild(each)) === key);
 }

@@ -1,7 +1,6 @@
 /** Decides how an instance is being deleted. Kubernetes' own finalizers last only seconds, so its dependents have to show it. */
-import { isHook, isKept, refOfChild } from "@slipway/deploy/engine";
+import { isHook, isKept, keyOf, refOfChild } from "@slipway/deploy/engine";
 import { formatObjectKey, type KubernetesObject, type ObjectRef } from "@slipway/objects";
-import { refOf } from "@slipway/objects/cluster";
 import { recordedChildren } from "../../../record/children.ts";
 import { isBeyondNamespace, isManagedBy, isOwnedBy, type Parent } from "../../../record/owners.ts";
 import { heldFor } from "../../../record/second-owner.ts";
@@ -45,7 +44,7 @@ export function missingChildren(
   instance: KubernetesObject,
   objects: readonly KubernetesObject[],
 ): readonly ObjectRef[] {
-  const present = new Set(objects.map(refOf).map(formatObjectKey));
+  const present = new Set(objects.map(keyOf));
   return recordedChildren(instance)
     .filter((child) => !child.isComplete && !child.isLeftBehind)
     .map(refOfChild)

@@ -3,9 +3,8 @@
  * status keeps those objects, because a tenant could forge an annotation. An observed Secret stays in the cluster instead.
  */
 
-import { type ChildRecord, refOfChild } from "@slipway/deploy/engine";
+import { type ChildRecord, keyOf, refOfChild } from "@slipway/deploy/engine";
 import { formatObjectKey, isJsonObject, isSecret, type KubernetesObject, objectAt } from "@slipway/objects";
-import { refOf } from "@slipway/objects/cluster";
 import { asAdopted } from "../../../record/adoption-marks.ts";
 import { recordedChildren } from "../../../record/children.ts";
 import type { Parent } from "../../../record/owners.ts";
@@ -15,8 +14,6 @@ import { isTooLarge, writeStatus } from "../../conditions.ts";
 import { masked } from "../render/mask-object.ts";
 import type { RenderRequest } from "../render/render-instance.ts";
 import type { RunningKind } from "../running-kind.ts";
-
-const keyOf = (object: KubernetesObject): string => formatObjectKey(refOf(object));
 
 export function observedAmong(objects: readonly KubernetesObject[], reads: ReadRecord): readonly KubernetesObject[] {
   return objects.filter(({ kind, metadata }) =>

@@ -4,7 +4,8 @@ import type { InstanceWriter } from "../instance-writer.ts";
 import { ensureAnchor } from "../ownership/anchor.ts";
 import { isComplete } from "../prune/pass-cause.ts";
 import type { Rendered, RenderRequest } from "../render/render-instance.ts";
-import { type RunningKind, servedAmong } from "../running-kind.ts";
+import { servedAmong } from "../resources.ts";
+import type { RunningKind } from "../running-kind.ts";
 import { childrenFinalizer } from "./delete-instance.ts";
 
 /** Gives an instance the anchor and the finalizers that its deletion will need. Call it before the children are written. */

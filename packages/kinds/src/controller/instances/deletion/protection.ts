@@ -17,6 +17,7 @@ import { isProtected } from "@slipway/objects/internal";
 import { formatKey, instanceLabel } from "../../../definition/names.ts";
 import { protectionBinding, servesProtection } from "../../../definition/protection-policy.ts";
 import { findHolder } from "../ownership/find-holder.ts";
+import { resourceOf } from "../resources.ts";
 import type { KindOptions, RunningKind } from "../running-kind.ts";
 
 const type = "Protected";
@@ -49,7 +50,7 @@ async function examine(instance: KubernetesObject, { options, protectors }: Runn
   const { client, signal } = options;
   const kinds = await client.kinds({ signal });
   const read = async (ref: ObjectRef): Promise<KubernetesObject | undefined> => {
-    const served = kinds.find(({ group, kind }) => group === ref.group && kind === ref.kind);
+    const served = resourceOf(ref, kinds);
     if (served === undefined) return undefined;
     const place = { ...ref, version: served.version, namespace: served.namespaced ? ref.namespace : "" };
     protectors.add(formatKey(instance.metadata), place);

@@ -8,7 +8,7 @@ import type { PassContext } from "../context.ts";
 import { type DueHook, digestOfAll, dueHooks, isOnceId, runAnnotation, runOf } from "./due-hooks.ts";
 import { HookObjects } from "./hook-objects.ts";
 import type { InstanceHooks } from "./instance-hooks.ts";
-import { findInvalidHooks } from "./invalid-hooks.ts";
+import { findInvalidHooks } from "./plan-hooks.ts";
 import { holdPatch, releasePatch } from "./time-to-live.ts";
 
 /** The hook that holds up a parent. A failed one has no `live` if its delete policy has removed it. */
@@ -82,7 +82,7 @@ export class HookRunner {
     const checked = steps.length === 0 ? undefined : digestOfAll(steps.map(({ target }) => target.body));
     if (checked === this.#record.checked) return undefined;
     for (const { event, target } of steps) {
-      const refusal = await findInvalidHooks({ hooks: [target] }, this.#context);
+      const refusal = await findInvalidHooks([target], this.#context);
       if (refusal !== undefined) return { event, hasFailed: true, refusal: {}, message: refusal.message };
     }
     await this.save({ checked });

@@ -1,18 +1,21 @@
-import { isHook } from "@slipway/deploy/engine";
-import { ApiStatusError, failure, type JsonObject, type KubernetesObject, shorten } from "@slipway/objects";
+import { isHook, runsToEnd } from "@slipway/deploy/engine";
+import { ApiStatusError, failure, groupOf, type JsonObject, type KubernetesObject, shorten } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import type { SecretValues } from "@slipway/objects/secrets";
 import { hooksFormat } from "../../../definition/format.ts";
+import type { Finding } from "../../../record/findings.ts";
 import type { HookRecord } from "../../../record/hook-record.ts";
 import { formatHooks, hookRecordAnnotation, type StoredHooks, storedHooksOf } from "../../../record/stored-hooks.ts";
 import { mayVary } from "../../../render/read-record.ts";
+import { faultOf } from "../apply/refusal.ts";
 import type { InstanceWriter } from "../instance-writer.ts";
 import { isComplete } from "../prune/pass-cause.ts";
 import type { Rendered } from "../render/render-instance.ts";
 import type { RunningKind } from "../running-kind.ts";
+import type { HookWait } from "./hook-runner.ts";
 
 /** On an instance, `retry` or `skip`: what to do with the hook that holds it up. `install` runs skipped install hooks. The controller removes it. */
-export const requestAnnotation = "slipway/hook";
+const requestAnnotation = "slipway/hook";
 
 /** Whether an instance needs a record. A new one does if a later render may show hooks, which then belong to its install. */
 export function tracksHooks(instance: KubernetesObject, rendered: Rendered, { state }: RunningKind): boolean {
@@ -71,4 +74,24 @@ export class InstanceHooks {
     if (live?.metadata.resourceVersion === instance.metadata.resourceVersion) return;
     throw new ApiStatusError(failure("Conflict", "the instance has changed since it was read"));
   }
+}
+
+export function requestCommand(request: "retry" | "skip" | "install", instance: KubernetesObject): string {
+  return `kubectl annotate ${argumentsFor(instance)} ${requestAnnotation}=${request}`;
+}
+
+function argumentsFor({ apiVersion, kind, metadata: { name, namespace } }: KubernetesObject): string {
+  const group = groupOf(apiVersion);
+  const type = kind.toLowerCase() + (group.includes(".") ? `.${group}` : "");
+  return `${type} ${name}${namespace === undefined ? "" : ` -n ${namespace}`}`;
+}
+
+export function findingOfHook(wait: HookWait, instance: KubernetesObject): Finding {
+  const { event, hasFailed, live, refusal, recheckMs } = wait;
+  const facts = { event, message: wait.message.replace(/\.$/, ""), child: live && refOf(live), recheckMs };
+  if (!hasFailed) return { reason: "HookRunning", ...facts };
+  if (refusal !== undefined) return { reason: "HookRefused", ...facts, fault: faultOf(refusal.error) };
+  const retry =
+    live && runsToEnd(refOf(live)) ? `kubectl delete ${argumentsFor(live)}` : requestCommand("retry", instance);
+  return { reason: "HookFailed", ...facts, retry };
 }

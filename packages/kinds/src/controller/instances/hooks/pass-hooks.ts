@@ -1,13 +1,15 @@
 import type { HookStep, Target } from "@slipway/deploy";
 import { type HookEvent, isBefore, membersBefore, stepsOf } from "@slipway/deploy/engine";
 import { isSecret, type ObjectKey } from "@slipway/objects";
+import type { Finding } from "../../../record/findings.ts";
 import type { ChildReadiness } from "../apply/child-readiness.ts";
 import type { PassPlan } from "../apply/plan-pass.ts";
-import type { PassContext } from "../context.ts";
+import type { ChildPass } from "../context.ts";
+import { deadlineOf, deadlockMs } from "../timing.ts";
 import { type DueHook, digestOf, isAwaited } from "./due-hooks.ts";
 import { childrenNamedBy, isNamedByChild } from "./hook-needs.ts";
 import { HookRunner, type HookWait } from "./hook-runner.ts";
-import type { InstanceHooks } from "./instance-hooks.ts";
+import { findingOfHook } from "./instance-hooks.ts";
 import { planHooks } from "./plan-hooks.ts";
 
 /** With "false", a `post-` hook starts before the children are ready. */
@@ -22,6 +24,29 @@ interface HookProgress {
   readonly next?: DueHook | undefined;
 }
 
+/** Stores what the pass owes, before it writes a child. No hook runs for a partial render. */
+export async function beginHooks(pass: ChildPass): Promise<undefined> {
+  const { hookStore: store, plan, targets } = pass;
+  if (store === undefined) return;
+  const { record, due } = planHooks(store.record, plan, pass);
+  if (pass.isPartial) return void (await store.save(record));
+  const runner = new HookRunner(record, store, pass);
+  pass.hooks = new PassHooks(runner, due, pass);
+  // A Secret is left out, because its hash would help to guess a weak password.
+  const released = targets.flatMap(({ body }) => (isSecret(body) ? [] : digestOf(body)));
+  await runner.save(pass.hooks.isHolding ? {} : { released });
+}
+
+export async function runHooks(pass: ChildPass): Promise<readonly Finding[]> {
+  const { hooks, readiness, refusal, waitingFor, rendered, parent, kind, waitedMs = 0 } = pass;
+  const applied = waitingFor !== undefined || rendered.unserved !== undefined ? "waiting" : "ready";
+  const children = refusal === undefined ? applied : refusal.reason === "NotOwned" ? "taken" : "refused";
+  const { wait, next } = (await hooks?.advance(readiness, children)) ?? {};
+  if (wait !== undefined) return [findingOfHook(wait, parent.object)];
+  const isStuck = waitingFor?.hasFailed || waitedMs >= Math.min(deadlockMs, deadlineOf(kind.state.definition));
+  return next && isStuck ? [{ reason: "HookAwaitsChildren", event: next.event, child: next.target.ref }] : [];
+}
+
 /** Places the install and upgrade hooks of one pass before and after its children. */
 export class PassHooks {
   readonly #runner: HookRunner;
@@ -33,26 +58,14 @@ export class PassHooks {
   /** The children that are also `pre-` hooks. They are applied as children, before the other hooks. */
   readonly #early: readonly ObjectKey[];
 
-  private constructor(runner: HookRunner, due: readonly DueHook[], plan: PassPlan) {
+  constructor(runner: HookRunner, due: readonly DueHook[], { plan, targets }: ChildPass) {
     this.#runner = runner;
     this.#plan = plan;
-    this.#children = new Map(plan.order.stages.flatMap(({ items }) => items).map((each) => [each.key, each]));
+    this.#children = new Map(targets.map((each) => [each.key, each]));
     this.#early = due.map(({ target }) => target.key).filter((key) => this.#children.has(key));
     this.#due = due.filter(({ target }) => !this.#children.has(target.key));
     const [next] = runner.pending(this.#due).filter(({ event }) => isBefore(event));
     this.#needed = next && this.#needsOf(next);
-  }
-
-  /** Stores what the pass owes, before it writes a child. Returns `undefined` if no hook can run in this pass. */
-  static async begin(plan: PassPlan, store: InstanceHooks, context: PassContext): Promise<PassHooks | undefined> {
-    const { record, due } = planHooks(store.record, plan, context);
-    if (context.isPartial) return void (await store.save(record));
-    const runner = new HookRunner(record, store, context);
-    const hooks = new PassHooks(runner, due, plan);
-    // A Secret is left out, because its hash would help to guess a weak password.
-    const released = [...hooks.#children.values()].flatMap(({ body }) => (isSecret(body) ? [] : digestOf(body)));
-    await runner.save(hooks.isHolding ? {} : { released });
-    return hooks;
   }
 
   /** Whether a `pre-` hook was pending when the pass began. Nothing is pruned then. */

@@ -1,14 +1,16 @@
-/** Finds the install and upgrade hooks that a pass owes. Nothing here writes. */
+/** Finds the hooks that a pass or a deletion owes. Nothing here writes. */
 
-import type { Change } from "@slipway/deploy";
-import { eventsOf, isForUpgrade, isHook, isKept, stepsOfRun } from "@slipway/deploy/engine";
-import type { ObjectRef } from "@slipway/objects";
-import { isJsonObject, type KubernetesObject } from "@slipway/objects";
+import type { Change, Target } from "@slipway/deploy";
+import { eventsOf, hasStatusCode, isForUpgrade, isHook, isKept, stepsOf, stepsOfRun } from "@slipway/deploy/engine";
+import { isJsonObject, type KubernetesObject, type ObjectKey, type ObjectRef } from "@slipway/objects";
 import { type HookRecord, recordFor } from "../../../record/hook-record.ts";
 import { storedHooksOf } from "../../../record/stored-hooks.ts";
 import type { PassPlan } from "../apply/plan-pass.ts";
+import { preparePass } from "../apply/prepare-pass.ts";
+import { problemOf, type Refusal, refusalOf } from "../apply/refusal.ts";
 import type { PassContext } from "../context.ts";
 import { type DueHook, digestOfAll, dueHooks } from "./due-hooks.ts";
+import { childrenNamedBy } from "./hook-needs.ts";
 
 export interface PlannedHooks {
   /** What must be stored before the pass writes a child. */
@@ -72,4 +74,44 @@ export function previewHooks(plan: PassPlan, context: PassContext): readonly Hoo
   if (plan.hooks.length === 0) return [];
   const { record, due } = planHooks(storedHooksOf(context.parent.object).record, plan, context);
   return due.filter(({ id }) => !record.done.includes(id)).map(({ event, target }) => ({ event, ref: target.ref }));
+}
+
+/** Dry-runs hooks, so that an invalid backup is found before the day of a deletion. */
+export async function findInvalidHooks(
+  hooks: readonly Target[],
+  { client, parent, signal }: PassContext,
+): Promise<Refusal | undefined> {
+  const how = { dryRun: true, fieldManager: parent.fieldManager, signal };
+  const problems = hooks.map((target) =>
+    client.create(target.body, how).then(
+      () => [],
+      (error: unknown) => (hasStatusCode(error, 400, 422) ? [problemOf(target, error)] : []),
+    ),
+  );
+  return refusalOf((await Promise.all(problems)).flat(), parent);
+}
+
+export interface DeleteHooks {
+  readonly pre: readonly DueHook[];
+  readonly post: readonly DueHook[];
+  /** The children that stay until the `post-delete` hooks have run. */
+  readonly named: ReadonlySet<ObjectKey>;
+}
+
+/** @throws {SlipwayError} if the input is invalid. */
+export function planDeleteHooks(context: PassContext): DeleteHooks {
+  const { targets, hooks, order } = preparePass(context);
+  const [pre = [], post = []] = (["pre-delete", "post-delete"] as const).map((event) =>
+    dueHooks(stepsOf(event, hooks, order), 0, context.parent),
+  );
+  // A hook with the name of a child stands for that child.
+  const isChild = ({ target }: DueHook): boolean => targets.some(({ key }) => key === target.key);
+  const named = post.flatMap((hook) =>
+    isChild(hook) ? hook.target.key : [...childrenNamedBy(hook.target, targets, order)],
+  );
+  return {
+    pre: pre.filter((each) => !isChild(each)),
+    post: post.filter((each) => !isChild(each)),
+    named: new Set(named),
+  };
 }

@@ -10,11 +10,12 @@ import { adoptionPatch, asAdopted, isMarkedFor } from "../../../record/adoption-
 import type { Finding } from "../../../record/findings.ts";
 import { isManagedBy } from "../../../record/owners.ts";
 import { type PassPlan, planPass } from "../apply/plan-pass.ts";
-import { createContext } from "../context.ts";
+import { createContext, type PassContext } from "../context.ts";
 import { type HookPreview, previewHooks } from "../hooks/plan-hooks.ts";
 import { type Rendered, type RenderRequest, renderInstance } from "../render/render-instance.ts";
+import { resourceOf } from "../resources.ts";
 import type { RunningKind } from "../running-kind.ts";
-import { isSecretOf, mayHoldData, readSecret, saveSecret, secretWith } from "../secrets/generated-secret.ts";
+import { isSecretOf, readSecret, saveSecret, secretWith } from "../secrets/generated-secret.ts";
 import { findSeeds, isUsedBy, type Seed } from "../secrets/seed-secret.ts";
 import { findingOf } from "../status/wording.ts";
 import { describeHolder } from "./find-holder.ts";
@@ -34,13 +35,10 @@ export interface AdoptionPlan {
   readonly newKeys: readonly string[];
 }
 
-interface AdoptionOptions {
-  readonly reader: Reader;
+interface AdoptionOptions extends Pick<PassContext, "reader" | "checksCreations"> {
   readonly mayAdopt: (live: KubernetesObject) => boolean;
   /** They go before the seeds that the render shows. @default none */
   readonly seeds?: readonly Seed[] | undefined;
-  /** Whether to dry-run new children too. @default false */
-  readonly checksCreations?: boolean | undefined;
 }
 
 /** Each render may show more children, because `observed` then finds those of the one before. */
@@ -124,8 +122,7 @@ export async function adoptChildren(
     if (held !== undefined)
       return [{ reason: "NotOwned", child: refOf(live), message: `${held} Choose another name.` }];
   }
-  const outlives = mayHoldData(kind.state.definition.spec.creates, kind.state.kinds);
-  const secret = await saveSecret(parent, plan.secret, valuesOf(plan.seeds), childClient, { outlives, signal });
+  const secret = await saveSecret(parent, plan.secret, valuesOf(plan.seeds), kind);
   // Also without seeds: a cache that lacks those of `slipway kinds adopt` would replace the passwords.
   if (secret !== undefined) kind.children.wrote(secret);
   for (const live of marked) {
@@ -152,9 +149,7 @@ function read(
 /** The child with the namespace that the pass will give it. */
 function placed(body: KubernetesObject, { parent }: RenderRequest, { state }: RunningKind): KubernetesObject {
   const ref = refOf(body);
-  const isNamespaced = state.kinds.some(
-    (each) => each.group === ref.group && each.kind === ref.kind && each.namespaced,
-  );
+  const isNamespaced = resourceOf(ref, state.kinds)?.namespaced;
   const namespace = isNamespaced ? ref.namespace || (parent.object.metadata.namespace ?? "default") : "";
   return { ...body, metadata: { ...body.metadata, namespace } };
 }

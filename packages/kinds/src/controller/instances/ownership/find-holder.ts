@@ -1,10 +1,9 @@
-import { refOfChild } from "@slipway/deploy/engine";
-import { formatObjectKey, formatReference, type KubeClient, type KubernetesObject } from "@slipway/objects";
+import { formatReference, type KubeClient, type KubernetesObject } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { hashOf } from "../../../definition/hash.ts";
 import { type KindDefinition, kindDefinitionKind } from "../../../definition/kind-definition.ts";
 import { formatKey, instanceLabel, kindLabel } from "../../../definition/names.ts";
-import { recordedChildren } from "../../../record/children.ts";
+import { isWantedBy } from "../../../record/children.ts";
 import type { Parent } from "../../../record/owners.ts";
 import { instanceIdOf, parentOf } from "../../../record/parent.ts";
 
@@ -43,11 +42,4 @@ export async function findHolder(
     return holder && parentOf(holder, name);
   }
   return undefined;
-}
-
-export function isWantedBy(instance: KubernetesObject, object: KubernetesObject): boolean {
-  const key = formatObjectKey(refOf(object));
-  return recordedChildren(instance).some(
-    (child) => child.prune === undefined && formatObjectKey(refOfChild(child)) === key,
-  );
 }

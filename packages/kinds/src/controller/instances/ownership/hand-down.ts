@@ -1,5 +1,6 @@
 /** Moves a child, without deleting it, from an instance to one that it nests. */
 
+import { controllerOf } from "@slipway/controller";
 import type { Target } from "@slipway/deploy";
 import {
   builtInScope,
@@ -13,13 +14,15 @@ import {
 import { refOf } from "@slipway/objects/cluster";
 import { kindDefinitionKind } from "../../../definition/kind-definition.ts";
 import { controllerManager } from "../../../definition/names.ts";
+import { isWantedBy } from "../../../record/children.ts";
 import { metadataPatch } from "../../../record/metadata-patch.ts";
 import { isManagedBy, type Parent } from "../../../record/owners.ts";
 import { parentOf } from "../../../record/parent.ts";
-import type { ChildPass } from "../child-pass.ts";
-import { definitionOf, resourceNameOf } from "../prune/held-data.ts";
+import type { ChildPass } from "../context.ts";
+import { definitionOf } from "../prune/held-data.ts";
+import { resourceNameOf, resourceOf } from "../resources.ts";
 import type { RunningKind } from "../running-kind.ts";
-import { findHolder, isWantedBy } from "./find-holder.ts";
+import { findHolder } from "./find-holder.ts";
 
 const maxDepth = 8;
 
@@ -104,15 +107,14 @@ export async function ancestorsOf(instance: KubernetesObject, { options }: Runni
 
 async function findOwner(below: KubernetesObject, options: RunningKind["options"]): Promise<Parent | undefined> {
   const { client, signal } = options;
-  const owner = below.metadata.ownerReferences?.find(({ controller }) => controller === true);
+  const owner = controllerOf(below);
   if (owner === undefined) return undefined;
   const { apiVersion, kind, name } = owner;
   const kinds = await client.kinds({ signal });
-  const definition = await definitionOf({ apiVersion, kind, metadata: { name } }, { ...options, kinds });
+  const definition = await definitionOf({ apiVersion, kind, metadata: { name } }, kinds, options);
   if (definition === undefined) return undefined;
   // The reference may name a version that is no longer served.
-  const { group, version } =
-    kinds.find((each) => each.group === groupOf(apiVersion) && each.kind === kind) ?? parseApiVersion(apiVersion);
+  const { group, version } = resourceOf({ group: groupOf(apiVersion), kind }, kinds) ?? parseApiVersion(apiVersion);
   const namespace = textAt(definition, "spec", "scope") === "Cluster" ? "" : (below.metadata.namespace ?? "");
   const above = await client.get({ group, version, kind, name, namespace }, { signal });
   return above?.metadata.uid === owner.uid ? parentOf(above, definition.metadata.name ?? "") : undefined;

@@ -8,7 +8,8 @@ import type { Finding } from "../../../record/findings.ts";
 import { metadataPatch } from "../../../record/metadata-patch.ts";
 import { isOwnedBy, type Parent } from "../../../record/owners.ts";
 import { hasSecondOwner, holdingManagerOf } from "../../../record/second-owner.ts";
-import type { InstancePass } from "../instance-pass.ts";
+import { isRefusal } from "../apply/refusal.ts";
+import type { InstancePass } from "../context.ts";
 import type { RunningKind } from "../running-kind.ts";
 import { ensureAnchor } from "./anchor.ts";
 import { nextOwners, type OwnerAim } from "./next-owners.ts";
@@ -76,7 +77,7 @@ export async function settleOwners(
 
 /** @throws any other error */
 function refusalIn(error: unknown): string {
-  if (ApiStatusError.isApiStatusError(error) && [400, 403, 422].includes(error.status.code)) return error.message;
+  if (isRefusal(error)) return error.message;
   throw error;
 }
 

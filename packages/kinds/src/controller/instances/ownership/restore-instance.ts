@@ -4,7 +4,6 @@ import { isLostRace } from "@slipway/controller";
 import type { ChildRecord } from "@slipway/deploy/engine";
 import {
   type ApiResource,
-  ApiStatusError,
   type Compiled,
   groupOf,
   isJsonObject,
@@ -15,7 +14,7 @@ import {
   textAt,
 } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
-import { controllerManager, instanceLabel, secretLabel } from "../../../definition/names.ts";
+import { instanceLabel, secretLabel } from "../../../definition/names.ts";
 import {
   formatInstanceRecord,
   type InstanceRecord,
@@ -24,11 +23,12 @@ import {
   restoredRecordOf,
   safeguardsOf,
 } from "../../../record/instance-record.ts";
-import { metadataPatch } from "../../../record/metadata-patch.ts";
 import { isControlledByOther, isManagedBy, type Parent } from "../../../record/owners.ts";
 import { parentOf, withInstanceId } from "../../../record/parent.ts";
 import { mayVary } from "../../../render/read-record.ts";
 import { isTooLarge } from "../../conditions.ts";
+import { isRefusal } from "../apply/refusal.ts";
+import { InstanceWriter } from "../instance-writer.ts";
 import type { Rendered } from "../render/render-instance.ts";
 import type { RunningKind } from "../running-kind.ts";
 import { dropFormerSecret, findFormerSecret } from "../secrets/generated-secret.ts";
@@ -48,8 +48,7 @@ export async function saveRecord(
   kind: RunningKind,
   restored?: InstanceRecord,
 ): Promise<KubernetesObject> {
-  const { client, signal } = kind.options;
-  const { uid = "", namespace = "", name = "", annotations } = instance.metadata;
+  const { uid = "", namespace = "", name = "" } = instance.metadata;
   if (instance.metadata.deletionTimestamp !== undefined || objectsAt(status, "conditions").length === 0)
     return instance;
   const children = objectsAt(status, "children").map(
@@ -66,13 +65,10 @@ export async function saveRecord(
     ? withCompleted(restored, children, instance)
     : { uid, namespace, name, children: withNested(children, instance, kind) };
   if (record === restored) return instance;
-  const text = formatInstanceRecord(record);
-  if (annotations?.[recordAnnotation] === text) return instance;
-  const operations = metadataPatch(instance, { annotations: { ...annotations, [recordAnnotation]: text } });
+  const writer = new InstanceWriter(instance, kind);
   try {
-    const written = await client.patch(refOf(instance), operations, { fieldManager: controllerManager, signal });
-    kind.instances.wrote(written);
-    return written;
+    await writer.annotate({ [recordAnnotation]: formatInstanceRecord(record) });
+    return writer.instance;
   } catch (error) {
     // The instance still gets its status if it has changed meanwhile, which causes another pass, or if the record is refused.
     if (isRefusal(error) || isTooLarge(error) || isLostRace(error)) return instance;
@@ -186,7 +182,7 @@ export async function reclaimChildren(
  */
 export async function ownRestoredChildren(parent: Parent, kind: RunningKind): Promise<boolean> {
   const { object: instance } = parent;
-  const { client, childClient, signal } = kind.options;
+  const { client, signal } = kind.options;
   const record = restoredRecordOf(instance);
   if (record === undefined || kind.failure !== undefined) return false;
   const formers = formerParentsOf(parent, findFormerSecret(parent, kind), kind);
@@ -200,17 +196,13 @@ export async function ownRestoredChildren(parent: Parent, kind: RunningKind): Pr
     const { uid, deletionTimestamp } = (await client.get(refOf(instance), { signal }))?.metadata ?? {};
     if (uid !== instance.metadata.uid || deletionTimestamp !== undefined) break;
     try {
-      kind.children.wrote(await giveOwner(live, parent, childClient, { signal }));
+      kind.children.wrote(await giveOwner(live, parent, kind.options));
     } catch (error) {
       if (!isRefusal(error)) throw error;
       isRefused = true;
     }
   }
   return isRefused;
-}
-
-function isRefusal(error: unknown): boolean {
-  return ApiStatusError.isApiStatusError(error) && [400, 403, 422].includes(error.status.code);
 }
 
 /** The objects with the labels that the instance has, or had before the restore. */

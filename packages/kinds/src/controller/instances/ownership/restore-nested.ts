@@ -22,6 +22,7 @@ import {
   recordAnnotation,
   restoredRecordOf,
 } from "../../../record/instance-record.ts";
+import { isOwnedBy } from "../../../record/owners.ts";
 import { parentOf } from "../../../record/parent.ts";
 import { hookRecordAnnotation, hooksForBackup } from "../../../record/stored-hooks.ts";
 import { unpack } from "../cache/packed-object.ts";
@@ -86,8 +87,7 @@ export async function inheritRecord(
   const objects = kind.children
     .of({ ...former, object: instance })
     .filter(({ metadata }) => metadata.labels?.[instanceLabel] && (metadata.namespace || namespace === ""));
-  const isOwned = ({ metadata }: KubernetesObject): boolean =>
-    metadata.ownerReferences?.some(({ uid }) => uid === instance.metadata.uid) === true;
+  const isOwned = (object: KubernetesObject): boolean => isOwnedBy(instance, object);
   // A first pass that was cut short has made the objects and claims that are there.
   if (isNew && kind.children.of(parentOf(instance, kind.name)).some(isOwned)) return;
   if (objects.every(isOwned) && !(isNew && (await hasClaims(instance, rendered, kind)))) return;

@@ -16,13 +16,19 @@ import {
   type JsonObject,
   type JsonPatchOperation,
   type JsonValue,
-  type KubeClient,
   type KubernetesObject,
-  type RequestOptions,
 } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { metadataPatch } from "../../../record/metadata-patch.ts";
-import { hasLabelsOf, isControlledByOther, otherOwnersOf, type Parent, withOwner } from "../../../record/owners.ts";
+import {
+  hasLabelsOf,
+  isControlledByOther,
+  isOwnedBy,
+  otherOwnersOf,
+  type Parent,
+  withOwner,
+} from "../../../record/owners.ts";
+import type { KindOptions } from "../running-kind.ts";
 
 function labelPathsOf({ labels }: Parent): readonly string[][] {
   return Object.keys(labels).map((name) => ["f:metadata", "f:labels", `f:${name}`]);
@@ -80,12 +86,8 @@ const ownerManager = "slipway-restore";
 
 /** Whether a restored child should have its parent as its owner, and {@link giveOwner} still has work to do. */
 export function lacksOwner(live: KubernetesObject, parent: Parent): boolean {
-  if (hasOwner(live, parent)) return managedFieldsOf(live).some(({ manager }) => manager === ownerManager);
+  if (isOwnedBy(parent.object, live)) return managedFieldsOf(live).some(({ manager }) => manager === ownerManager);
   return !isControlledByOther(live, parent) && withOwner(live, live, parent) !== live;
-}
-
-function hasOwner({ metadata }: KubernetesObject, { object }: Parent): boolean {
-  return metadata.ownerReferences?.some(({ uid }) => uid === object.metadata.uid) === true;
 }
 
 /**
@@ -95,17 +97,16 @@ function hasOwner({ metadata }: KubernetesObject, { object }: Parent): boolean {
 export async function giveOwner(
   live: KubernetesObject,
   parent: Parent,
-  client: KubeClient,
-  { signal }: RequestOptions,
+  { childClient, signal }: KindOptions,
 ): Promise<KubernetesObject> {
   const write = (patch: readonly JsonPatchOperation[]): Promise<KubernetesObject> =>
-    client.patch(refOf(live), patch, { fieldManager: ownerManager, signal });
+    childClient.patch(refOf(live), patch, { fieldManager: ownerManager, signal });
   const others = otherOwnersOf(live, parent);
   const value =
     withOwner(live, live, parent).metadata.ownerReferences?.filter(
       (owner) => others.includes(owner) || owner.uid === parent.object.metadata.uid,
     ) ?? [];
-  const owned = hasOwner(live, parent) ? live : await write(metadataPatch(live, { ownerReferences: value }));
+  const owned = isOwnedBy(parent.object, live) ? live : await write(metadataPatch(live, { ownerReferences: value }));
   const patch = takeOverPatch(owned, { manager: parent.fieldManager, from: new Set([ownerManager]), isMember: true });
   return patch === undefined ? owned : write(patch);
 }

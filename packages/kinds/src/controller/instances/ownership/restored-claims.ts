@@ -1,9 +1,8 @@
 /** A claim may be all that a restore has brought back before its instance, and it need not have the instance's labels. */
 import { hasReason } from "@slipway/controller";
 import { type Compiled, type KubernetesObject, objectsAt, textAt } from "@slipway/objects";
+import { claimKind } from "../resources.ts";
 import type { RunningKind } from "../running-kind.ts";
-
-const claims = { group: "", version: "v1", kind: "PersistentVolumeClaim" };
 
 /** Whether a claim exists that a rendered workload would mount. If claims may not be listed, it assumes so. */
 export async function hasClaims(
@@ -21,7 +20,7 @@ export async function hasClaims(
     if (named.length + stems.length === 0) continue;
     const namespace = instance.metadata.namespace ?? textAt(body, "metadata", "namespace");
     try {
-      const { items } = await client.listMetadata(claims, { namespace, signal });
+      const { items } = await client.listMetadata(claimKind, { namespace, signal });
       const names = items.flatMap(({ metadata }) => (metadata.deletionTimestamp ? [] : (metadata.name ?? [])));
       if (names.some((name) => named.includes(name) || stems.includes(name.replace(/-\d+$/, "")))) return true;
     } catch (error) {

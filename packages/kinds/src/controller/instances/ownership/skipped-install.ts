@@ -7,8 +7,8 @@ import { formatReference } from "@slipway/objects";
 import { listSome } from "../../../definition/names.ts";
 import type { Finding } from "../../../record/findings.ts";
 import { storedHooksOf } from "../../../record/stored-hooks.ts";
-import type { ChildPass } from "../child-pass.ts";
-import { requestCommand } from "../hooks/run-hooks.ts";
+import type { ChildPass } from "../context.ts";
+import { requestCommand } from "../hooks/instance-hooks.ts";
 import { hasClaims } from "./restored-claims.ts";
 
 const installEvents = ["pre-install", "post-install"] as const;
@@ -29,7 +29,7 @@ export async function findSkippedInstall(pass: ChildPass): Promise<readonly Find
     await store.save(record);
     return [];
   }
-  const skipped = (plan.hooks ?? [])
+  const skipped = plan.hooks
     .filter(({ body }) => installEvents.some((event) => eventsOf(body).includes(event) && !record.owed.includes(event)))
     .filter(({ body }) => record.run === skippedInRun || !isForUpgrade(body));
   if (skipped.length === 0) return [];

@@ -1,17 +1,18 @@
 /** Finishes what Kubernetes would have done with the held objects of an instance that has gone without its finalizers. */
 import { hasReason } from "@slipway/controller";
-import { hasStatusCode, isKept } from "@slipway/deploy/engine";
+import { isKept } from "@slipway/deploy/engine";
 import { formatApiVersion, type KubernetesObject } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
+import { hashOf } from "../../../definition/hash.ts";
 import { instanceLabel, kindLabel } from "../../../definition/names.ts";
 import { isOwnedBy, type Parent } from "../../../record/owners.ts";
 import { withInstanceId } from "../../../record/parent.ts";
 import { heldFor, ordinaryOwnersOf } from "../../../record/second-owner.ts";
-import { listObjectsOf } from "../cache/list-objects.ts";
+import { isRefusal } from "../apply/refusal.ts";
+import type { InstancePass } from "../context.ts";
 import { announceSwept } from "../deletion/deleted-data.ts";
 import { deletionModeOf } from "../deletion/deletion-mode.ts";
-import type { InstancePass } from "../instance-pass.ts";
-import { type RunningKind, servedAmong } from "../running-kind.ts";
+import type { RunningKind } from "../running-kind.ts";
 import { deleteAnchor, readAnchor } from "./anchor.ts";
 import { writeOwners } from "./hold-children.ts";
 
@@ -52,15 +53,15 @@ export async function sweepEarlier({ instance, objects, memory, kind }: Instance
     (live) => !isOwnedBy(instance, live) && heldFor(live) !== instance.metadata.uid,
   );
   return sweep(memory.marks.labels[instanceLabel] ?? "", kind, left).catch((error: unknown) =>
-    hasStatusCode(error, 400, 403, 422) ? false : Promise.reject(error),
+    isRefusal(error) ? false : Promise.reject(error),
   );
 }
 
 /** What is known about an instance that is gone. */
-function formerParent(id: string, metadata: KubernetesObject["metadata"], { served, options }: RunningKind): Parent {
+function formerParent(id: string, metadata: KubernetesObject["metadata"], { served, name }: RunningKind): Parent {
   const { group, version, kind } = served.kind;
   const object = { apiVersion: formatApiVersion(group, version), kind, metadata };
-  return withInstanceId({ object, labels: { [kindLabel]: options.kindId } }, id);
+  return withInstanceId({ object, labels: { [kindLabel]: hashOf(name) } }, id);
 }
 
 async function exists({ metadata: { namespace, uid } }: KubernetesObject, kind: RunningKind): Promise<boolean> {
@@ -71,9 +72,8 @@ async function exists({ metadata: { namespace, uid } }: KubernetesObject, kind: 
 
 /** Reads them from the cluster, because one that the cache lacks would be deleted once the anchor is gone. */
 async function releaseOrphans(parent: Parent, kind: RunningKind): Promise<void> {
-  const resources = servedAmong(kind.state.definition.spec.creates, kind.state.kinds);
   const { object: instance } = parent;
-  for (const live of await listObjectsOf([parent], resources, kind.options.childClient, kind.options.signal)) {
+  for (const live of await kind.listObjectsOf([parent])) {
     if (heldFor(live) === instance.metadata.uid) await writeOwners(live, survivingOwners(live), instance, kind);
   }
   await deleteAnchor(instance, kind);

@@ -1,15 +1,9 @@
 /** Decides whether a child that is no longer wanted is deleted, and why. Nothing here reads the cluster. */
 
-import {
-  type ChildRecord,
-  hasPruneConsent,
-  isKept,
-  mayLoseData,
-  type PassCause,
-  type PruneTime,
-} from "@slipway/deploy/engine";
+import { type ChildRecord, hasPruneConsent, isKept, type PruneTime } from "@slipway/deploy/engine";
 import type { KubernetesObject } from "@slipway/objects";
 import type { HeldData } from "../../../record/children.ts";
+import type { PassCause } from "./pass-cause.ts";
 
 export interface DropFacts {
   readonly live: KubernetesObject;
@@ -92,4 +86,9 @@ function scheduleOf({ recorded, cause, isUnlisted, readsCluster }: DropFacts): S
 /** Whether the change of a wanted child is a tenant's edit alone. A change that was pending before the edit is not. */
 export function isTenantsChange(cause: PassCause, recorded: DropFacts["recorded"]): boolean {
   return cause === "edit" && recorded?.sparesData !== true && recorded?.prune === undefined;
+}
+
+/** Whether a dropped child is deleted even if it holds data, which only a tenant's own edit can ask for. */
+export function mayLoseData({ prune, sparesData }: Pick<ChildRecord, "prune" | "sparesData">): boolean {
+  return prune === "Now" && sparesData !== true;
 }

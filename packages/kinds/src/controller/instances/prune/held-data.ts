@@ -6,7 +6,6 @@ import {
   builtInScope,
   conditionOf,
   formatReference,
-  type GroupKind,
   type GroupVersionKind,
   type KubeClient,
   type KubernetesObject,
@@ -18,15 +17,13 @@ import {
 } from "@slipway/objects";
 import { isKindAbsent, refOf } from "@slipway/objects/cluster";
 import { kindDefinitionKind, kindUser } from "../../../definition/kind-definition.ts";
-import type { HeldData } from "../../../record/children.ts";
-import { recordedChildren } from "../../../record/children.ts";
+import { type HeldData, recordedChildren } from "../../../record/children.ts";
 import { ordinaryOwnersOf } from "../../../record/second-owner.ts";
-import { resourceName } from "../cache/child-cache.ts";
 import type { PassContext } from "../context.ts";
-import type { RunningKind } from "../running-kind.ts";
+import { claimKind, resourceNameOf, resourceOf } from "../resources.ts";
+import type { KindOptions, RunningKind } from "../running-kind.ts";
 import { retainsData } from "./retains-data.ts";
 
-const claims = { group: "", version: "v1", kind: "PersistentVolumeClaim" } as const;
 const LISTED = "its resource is in holdsData";
 
 /** Finds the data that keeps a child from being deleted. What is marked `slipway/prune` does not count. */
@@ -51,12 +48,10 @@ async function findAnyData(
   child: KubernetesObject,
   recorded: ChildRecord | undefined,
   kind: RunningKind,
-  isExempt: Access["isExempt"],
+  isExempt: (object: KubernetesObject) => boolean,
 ): Promise<HeldData | undefined> {
-  const { client, childClient, signal } = kind.options;
-  const { definition, kinds } = kind.state;
-  const search = new DataSearch({ client, childClient, kinds, signal, isExempt });
-  const shown = await search.within(child, recorded, definition.spec.holdsData ?? []);
+  const search = new DataSearch(kind, isExempt);
+  const shown = await search.within(child, recorded, kind.state.definition.spec.holdsData ?? []);
   return shown?.isCertain ? shown : mostCertain([shown, await search.claimOf(child)]);
 }
 
@@ -73,19 +68,11 @@ export function withListedData(
   return children.map((child) => (isListed(child) ? { ...child, holdsData: LISTED } : child));
 }
 
-function resourceOf({ group, kind }: GroupKind, kinds: readonly ApiResource[]): ApiResource | undefined {
-  return kinds.find((each) => each.group === group && each.kind === kind);
-}
-
-export function resourceNameOf(kind: GroupKind, kinds: readonly ApiResource[]): string {
-  const resource = resourceOf(kind, kinds);
-  return resource === undefined ? "" : resourceName(resource);
-}
-
 /** The definition of the kind that `object` is an instance of, if it is one. */
 export async function definitionOf(
   object: KubernetesObject,
-  { client, kinds, signal }: Pick<Access, "client" | "kinds" | "signal">,
+  kinds: readonly ApiResource[],
+  { client, signal }: KindOptions,
 ): Promise<KubernetesObject | undefined> {
   const ref = refOf(object);
   const name = builtInScope(ref) === undefined ? resourceNameOf(ref, kinds) : "";
@@ -96,26 +83,20 @@ function mostCertain(found: readonly (HeldData | undefined)[]): HeldData | undef
   return found.find((each) => each?.isCertain) ?? found.find((each) => each !== undefined);
 }
 
-interface Access {
-  readonly client: KubeClient;
-  readonly childClient: KubeClient;
-  readonly kinds: readonly ApiResource[];
-  readonly signal: AbortSignal;
-  readonly isExempt: (object: KubernetesObject) => boolean;
-}
-
 type Read = KubernetesObject | "absent" | "forbidden";
 
 class DataSearch {
-  readonly #access: Access;
+  readonly #kind: RunningKind;
+  readonly #isExempt: (object: KubernetesObject) => boolean;
   /** Whose rights may serve to read an object. The search adds those of the nested kinds that it meets. */
   readonly #clients: KubeClient[];
   /** The uids of the objects whose children or owners have been followed. References can form circles. */
   readonly #seen = { instances: new Set<unknown>(), owners: new Set<unknown>() };
 
-  constructor(access: Access) {
-    this.#access = access;
-    this.#clients = [...new Set([access.childClient, access.client])];
+  constructor(kind: RunningKind, isExempt: (object: KubernetesObject) => boolean) {
+    this.#kind = kind;
+    this.#isExempt = isExempt;
+    this.#clients = [...new Set([kind.options.childClient, kind.options.client])];
   }
 
   /** What an object shows itself, and, if it is an instance of a nested kind, what its children do. */
@@ -124,18 +105,19 @@ class DataSearch {
     recorded: ChildRecord | undefined,
     listed: readonly string[],
   ): Promise<HeldData | undefined> {
-    const { client, childClient, kinds, isExempt } = this.#access;
-    if (isExempt(object) || this.#seen.instances.has(object.metadata.uid)) return undefined;
+    const [{ client, childClient }, { kinds }] = [this.#kind.options, this.#kind.state];
+    if (this.#isExempt(object) || this.#seen.instances.has(object.metadata.uid)) return undefined;
     this.#seen.instances.add(object.metadata.uid);
     const isListed = listed.includes(resourceNameOf(refOf(object), kinds));
-    const own = object.apiVersion === "v1" && object.kind === claims.kind ? "it is a claim" : describeOwnData(object);
+    const own =
+      object.apiVersion === "v1" && object.kind === claimKind.kind ? "it is a claim" : describeOwnData(object);
     const fact = recorded?.holdsData ?? (isListed ? LISTED : own);
     if (fact !== undefined) return { fact, isCertain: true };
     // A Namespace, a volume or a CRD is deleted only with the mark.
     if (hasPruneConsent(object) && isKept({ ...object, metadata: {} }))
       return { fact: `it is a ${object.kind}`, isCertain: false };
 
-    const definition = await definitionOf(object, this.#access);
+    const definition = await definitionOf(object, kinds, this.#kind.options);
     if (definition === undefined) return undefined;
     if (textsAt(definition, "spec", "creates").length > 0 && conditionOf(object, "Ready") === undefined) {
       return { fact: "its status does not list its children yet", isCertain: false };
@@ -165,7 +147,7 @@ class DataSearch {
   async claimOf(object: KubernetesObject): Promise<HeldData | undefined> {
     this.#seen.owners.clear();
     const { namespace } = object.metadata;
-    const all = await this.#list(claims, { namespace });
+    const all = await this.#list(claimKind, { namespace });
     const found: (HeldData | undefined)[] = [];
     if (all === undefined)
       found.push({ fact: "the controller may not list claims, so upgrade its role", isCertain: false });
@@ -200,7 +182,7 @@ class DataSearch {
 
   /** It lists, because that is the only right that the controller has on pods. */
   async #read(ref: ObjectRef): Promise<Read> {
-    const resource = resourceOf(ref, this.#access.kinds);
+    const resource = resourceOf(ref, this.#kind.state.kinds);
     const namespace = resource?.namespaced === false ? undefined : ref.namespace || undefined;
     const { group, version, kind } = resource ?? ref;
     const fieldSelector = `metadata.name=${ref.name.replace(/[\\,=]/g, "\\$&")}`;
@@ -212,7 +194,7 @@ class DataSearch {
   async #list(kind: GroupVersionKind, selection: ObjectSelection): Promise<readonly KubernetesObject[] | undefined> {
     for (const client of this.#clients) {
       try {
-        return (await client.list(kind, { ...selection, signal: this.#access.signal })).items;
+        return (await client.list(kind, { ...selection, signal: this.#kind.options.signal })).items;
       } catch (error) {
         if (!hasReason(error, "Forbidden") && !isKindAbsent(error)) throw error;
       }

@@ -6,8 +6,8 @@ import { listSome } from "../../../definition/names.ts";
 import { recordedChildren } from "../../../record/children.ts";
 import type { Finding } from "../../../record/findings.ts";
 import { isKeptByOthers, isManagedBy } from "../../../record/owners.ts";
-import { resourceName } from "../cache/child-cache.ts";
-import type { ChildPass } from "../child-pass.ts";
+import type { ChildPass } from "../context.ts";
+import { resourceName, resourceOf } from "../resources.ts";
 import type { KindState } from "../running-kind.ts";
 import { unwatched } from "../timing.ts";
 
@@ -18,10 +18,9 @@ import { unwatched } from "../timing.ts";
 export function findUnreachable(instance: KubernetesObject, { definition, kinds }: KindState): readonly ChildRecord[] {
   const isEdited = numberAt(instance, "status", "reconciled", "generation") !== instance.metadata.generation;
   return recordedChildren(instance).flatMap((child) => {
-    const { group, kind } = refOfChild(child);
-    const resource = kinds.find((each) => each.group === group && each.kind === kind);
+    const resource = resourceOf(refOfChild(child), kinds);
     if (resource === undefined || definition.spec.creates.includes(resourceName(resource))) return [];
-    const { apiVersion, namespace, name, isLeftBehind } = child;
+    const { apiVersion, kind, namespace, name, isLeftBehind } = child;
     return isLeftBehind && isEdited
       ? []
       : [{ apiVersion, kind, ...(namespace && { namespace }), name, isLeftBehind: true }];

@@ -15,12 +15,11 @@ import { instanceLabel } from "../../../definition/names.ts";
 import type { Finding } from "../../../record/findings.ts";
 import { isManagedBy } from "../../../record/owners.ts";
 import type { PassPlan } from "../apply/plan-pass.ts";
-import type { ChildPass } from "../child-pass.ts";
+import type { ChildPass } from "../context.ts";
+import { claimKind } from "../resources.ts";
 import { lastingFindingsOf } from "../status/store-findings.ts";
 import { unwatched } from "../timing.ts";
 import { isComplete } from "./pass-cause.ts";
-
-const claimKind = { group: "", version: "v1", kind: "PersistentVolumeClaim" } as const;
 
 /** The names of a StatefulSet's claims without their ordinals, if it has any. */
 export function claimStemsOf(set: KubernetesObject): readonly string[] | undefined {

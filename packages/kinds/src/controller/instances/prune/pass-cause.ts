@@ -1,5 +1,4 @@
 /** Tells a tenant's own edit, which alone may delete data, from the other causes of a pass. */
-import type { PassCause } from "@slipway/deploy/engine";
 import { type JsonObject, type KubernetesObject, numberAt, objectAt, textAt } from "@slipway/objects";
 import type { Revision } from "../../../definition/revision.ts";
 import { mayVary } from "../../../render/read-record.ts";
@@ -47,3 +46,9 @@ export function reconciledAfter(instance: KubernetesObject, revision: Revision, 
   const { otherInput: _, ...before } = objectAt(instance, "status", "reconciled");
   return before.revision === revision.name ? before : { ...before, revision: "" };
 }
+
+/**
+ * Why a parent's children differ from those of the previous pass. An `indirect edit` of the parent was made by its own
+ * parent's code, or comes with other changes, so that a tenant may not have asked for its effects.
+ */
+export type PassCause = "edit" | "indirect edit" | "revision" | "other";

@@ -1,6 +1,5 @@
 import type { Removal } from "@slipway/deploy";
 import {
-  CONCURRENCY,
   createRecord,
   deleteObject,
   hasPruneConsent,
@@ -8,7 +7,6 @@ import {
   isKept,
   judgeRemoval,
   mapBounded,
-  mayLoseData,
   protectContents,
   recordedUid,
 } from "@slipway/deploy/engine";
@@ -17,16 +15,15 @@ import { toChild } from "../../../record/children.ts";
 import { type Dropped, factsOf } from "../apply/plan-pass.ts";
 import { setOf } from "../apply/prepare-pass.ts";
 import { findRoom } from "../apply/quota-room.ts";
-import type { ChildPass } from "../child-pass.ts";
-import type { PassContext } from "../context.ts";
+import type { ChildPass, PassContext } from "../context.ts";
 import { runOf } from "../hooks/due-hooks.ts";
 import { mayMoveDown } from "../ownership/hand-down.ts";
+import { findUsedByPods } from "../workloads/pods.ts";
 import { waitForPredecessor } from "../workloads/running-jobs.ts";
 import { announceDeletion } from "./data-events.ts";
-import { type DropDecision, type DropFacts, decideDropped, hadDependents } from "./dropped-child.ts";
+import { type DropDecision, type DropFacts, decideDropped, hadDependents, mayLoseData } from "./dropped-child.ts";
 import { findHeldData } from "./held-data.ts";
 import { claimStemsOf } from "./left-claims.ts";
-import { findUsedByPods } from "./used-by-pods.ts";
 
 /** Asks `decideDropped`. The search for data takes requests, so it is made only where its result decides. */
 export async function examineDropped(
@@ -98,8 +95,8 @@ async function isStillNeeded(child: KubernetesObject, pass: ChildPass): Promise<
 /** Checks in the cluster that no running pod uses the children, and that none has been protected or contains others' objects. */
 async function confirmUnused(due: readonly Dropped[], pass: ChildPass): Promise<readonly Removal[]> {
   if (due.length === 0) return [];
-  const { targets, parent, rendered, kind, client, reader, signal, concurrency = CONCURRENCY } = pass;
-  const used = await findUsedByPods(due, reader, { signal });
+  const { targets, parent, rendered, kind, client, signal, concurrency } = pass;
+  const used = await findUsedByPods(due, pass);
   const unused = due.filter(({ live }) => !used.has(live));
   const free = (await mapBounded(unused, concurrency, (child) => readAgain(child, pass))).flat();
   const context = {

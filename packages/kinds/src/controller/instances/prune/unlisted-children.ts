@@ -1,23 +1,18 @@
 /** Finds the children that a render has dropped only because `list` returns something else. They are pruned at once. */
 
-import { refOfChild } from "@slipway/deploy/engine";
-import { type Compiled, formatObjectKey, groupOf, type KubernetesObject, objectAt, textAt } from "@slipway/objects";
-import { refOf } from "@slipway/objects/cluster";
+import { type Compiled, groupOf, type KubernetesObject, objectAt, textAt } from "@slipway/objects";
 import { hashOf } from "../../../definition/hash.ts";
 import type { Revision } from "../../../definition/revision.ts";
-import { recordedChildren } from "../../../record/children.ts";
-import type { Parent } from "../../../record/owners.ts";
+import { isWantedBy } from "../../../record/children.ts";
 import { metadataForRender } from "../../../render/instance-metadata.ts";
 import type { ReadRecord } from "../../../render/read-record.ts";
 import { RenderFailure } from "../../../render/render-failure.ts";
 import { type Resolved, type ResolverOptions, resolveRender } from "../../../render/resolver.ts";
 import type { RecentLists } from "../cache/recent-lists.ts";
+import type { RenderRequest } from "../render/render-instance.ts";
 import type { AppliedReads, ChangedReads } from "./applied-reads.ts";
 
-interface Comparison {
-  readonly parent: Parent;
-  readonly revision: Revision;
-  readonly applied?: AppliedReads | undefined;
+interface Comparison extends RenderRequest {
   readonly changed: ChangedReads;
 }
 
@@ -35,7 +30,7 @@ export async function findUnlisted(
   const dropped = known.observed.filter((live) => !isWanted(live));
   let wasRendered = (_: KubernetesObject): boolean => false;
   if (differsOnlyInLists(comparison, reads)) {
-    wasRendered = isRecordedIn(parent.object);
+    wasRendered = (live) => isWantedBy(parent.object, live);
   } else if (dropped.length > 0 && changed?.has("list")) {
     const earlier = applied?.reads.flatMap((read) => recent.get(read) ?? []) ?? [];
     try {
@@ -86,11 +81,4 @@ function isAmong(children: readonly Compiled[], instance: KubernetesObject): (li
   );
   return ({ apiVersion, kind, metadata: { namespace = "", name } }) =>
     keys.has([groupOf(apiVersion), kind, namespace, name].join("/"));
-}
-
-/** Whether the last pass still wanted a child. */
-function isRecordedIn(instance: KubernetesObject): (live: KubernetesObject) => boolean {
-  const records = recordedChildren(instance);
-  const keys = new Set(records.flatMap((each) => (each.prune === undefined ? formatObjectKey(refOfChild(each)) : [])));
-  return (live) => keys.has(formatObjectKey(refOf(live)));
 }

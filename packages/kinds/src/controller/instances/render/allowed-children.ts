@@ -1,6 +1,6 @@
 import { type ApiResource, type Compiled, groupOf, textAt } from "@slipway/objects";
 import { type ChildBounds, describeChild, findForbidden } from "../../../render/forbidden-child.ts";
-import { resourceName } from "../cache/child-cache.ts";
+import { resourceName, resourceOf } from "../resources.ts";
 
 /** What one instance may create. */
 interface Bounds extends ChildBounds {
@@ -16,7 +16,7 @@ type Permission =
 export function judgeChild(child: Compiled, { kinds, ...bounds }: Bounds): Permission {
   const object = child.value.toJSON();
   const [group, kind] = [groupOf(textAt(object, "apiVersion")), textAt(object, "kind")];
-  const resource = kinds.find((each) => each.group === group && each.kind === kind);
+  const resource = resourceOf({ group, kind }, kinds);
   if (resource === undefined) {
     const isAwaited = (name: string): boolean =>
       name.slice(name.indexOf(".") + 1) === group && !kinds.some((each) => resourceName(each) === name);

@@ -2,6 +2,7 @@
 
 import { controllerRevisions } from "@slipway/controller/kinds";
 import {
+  isSecret,
   type JsonObject,
   type JsonValue,
   type KubeClient,
@@ -24,7 +25,7 @@ import { selectionOf } from "../../../render/lookup-rules.ts";
 import { placeholderFor } from "../../../render/offline.ts";
 import type { Lookup } from "../../../render/renderer.ts";
 import { listObjectsOf } from "../cache/list-objects.ts";
-import { servedAmong } from "../running-kind.ts";
+import { servedAmong } from "../resources.ts";
 import { clusterSource } from "./cluster-source.ts";
 import { masked } from "./mask-object.ts";
 import { capabilitiesFor } from "./revision-capabilities.ts";
@@ -139,8 +140,4 @@ function withPlaceholders(object: KubernetesObject): KubernetesObject {
     metadata: { ...metadata, ...(metadata.annotations && { annotations }) },
     ...(object.data !== undefined && { data: Object.fromEntries(data) }),
   };
-}
-
-function isSecret({ apiVersion, kind }: KubernetesObject): boolean {
-  return apiVersion === "v1" && kind === "Secret";
 }

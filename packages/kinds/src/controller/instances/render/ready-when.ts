@@ -6,16 +6,8 @@ import type { SecretValues } from "@slipway/objects/secrets";
 import type { KindCode } from "../../../definition/kind-definition.ts";
 import type { Verdict } from "../../../guest/protocol.ts";
 
-/** Turns what `readyWhen` has said into rules for the children. */
-export function rulesFrom(
-  verdicts: readonly Verdict[],
-  secrets: SecretValues,
-): (child: KubernetesObject) => ReadinessRule | undefined {
-  return (child) => ruleFrom(verdicts, child, secrets);
-}
-
-/** A verdict holds only for the version of the child that it is about. */
-function ruleFrom(
+/** Turns what `readyWhen` has said into a rule. A verdict holds only for the version of the child that it is about. */
+export function ruleFrom(
   verdicts: readonly Verdict[],
   child: KubernetesObject,
   secrets: SecretValues,

@@ -10,8 +10,7 @@ import {
   textAt,
 } from "@slipway/objects";
 import { applyDefaults, dropNulls, prune, validate } from "@slipway/objects/schema";
-import type { SecretValues } from "@slipway/objects/secrets";
-import { decodedDataOf } from "@slipway/objects/secrets";
+import { decodedDataOf, type SecretValues } from "@slipway/objects/secrets";
 import { listSome } from "../../../definition/names.ts";
 import { type ReconcileOutcome, reconciling, stalled } from "../../../definition/outcome.ts";
 import type { Revision } from "../../../definition/revision.ts";
@@ -32,7 +31,7 @@ import { isSecretOf, readSecret } from "../secrets/generated-secret.ts";
 import { judgeChild } from "./allowed-children.ts";
 import { appliedOutputs, type ChartOutputs, compareOutputs } from "./chart-outputs.ts";
 import { type ClusterAccess, clusterSource } from "./cluster-source.ts";
-import { rulesFrom } from "./ready-when.ts";
+import { ruleFrom } from "./ready-when.ts";
 import { capabilitiesFor } from "./revision-capabilities.ts";
 
 export interface Rendered {
@@ -186,7 +185,7 @@ async function render(
     needs: needs && secrets.mask(needs),
     charts: compareOutputs(result.fetched, parent.object, request.revision),
     isEarlyBundle: result.isEarlyBundle,
-    ruleOf: verdicts && rulesFrom(verdicts, secrets),
+    ruleOf: verdicts && ((child) => ruleFrom(verdicts, child, secrets)),
   };
 }
 

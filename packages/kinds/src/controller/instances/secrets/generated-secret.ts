@@ -4,11 +4,9 @@ import {
   builtInScope,
   formatReference,
   jsonEquals,
-  type KubeClient,
   type KubernetesObject,
   memberAt,
   type ObjectRef,
-  type RequestOptions,
   textMapAt,
 } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
@@ -16,11 +14,10 @@ import { encodeBase64 } from "@slipway/objects/secrets";
 import { kindsNamespace } from "../../../definition/kind-definition.ts";
 import { controllerManager, instanceLabel, kindLabel, secretLabel } from "../../../definition/names.ts";
 import { type ReconcileOutcome, stalled } from "../../../definition/outcome.ts";
-import { metadataPatch } from "../../../record/metadata-patch.ts";
 import type { Parent } from "../../../record/owners.ts";
 import { withInstanceId } from "../../../record/parent.ts";
 import { isSecondOwner } from "../../../record/second-owner.ts";
-import { resourceName } from "../cache/child-cache.ts";
+import { resourceName } from "../resources.ts";
 import type { RunningKind } from "../running-kind.ts";
 
 /** On an instance: the name of its generated Secret. It outlasts a restore, so that a lost Secret is noticed. */
@@ -141,19 +138,18 @@ const holdsData: ReadonlySet<string> = new Set(["persistentvolumeclaims", "persi
 
 /**
  * Adds new values to the instance's Secret, and keeps its owner right. It never overwrites a value that it has not seen:
- * a concurrent write makes it reject with a conflict.
- *
- * @param outlives whether the Secret stays when the instance is deleted
+ * a concurrent write makes it reject with a conflict. The Secret outlives an instance that may leave data behind.
  */
 export async function saveSecret(
   parent: Parent,
   present: KubernetesObject | undefined,
   generated: Readonly<Record<string, string>>,
-  client: KubeClient,
-  { outlives, signal }: RequestOptions & { readonly outlives: boolean },
+  { state, options: { childClient: client, signal } }: RunningKind,
 ): Promise<KubernetesObject | undefined> {
   const second = present?.metadata.ownerReferences?.filter((owner) => isSecondOwner(owner, present)) ?? [];
-  const owners = outlives ? [] : [controllerRef(parent.object), ...second];
+  const owners = mayHoldData(state.definition.spec.creates, state.kinds)
+    ? []
+    : [controllerRef(parent.object), ...second];
   const added = Object.entries(generated).map(([key, value]) => [key, encodeBase64(value)]);
   if (added.length === 0 && (present === undefined || jsonEquals(present.metadata.ownerReferences ?? [], owners))) {
     return present;
@@ -167,18 +163,4 @@ export async function saveSecret(
   };
   // Not the children's manager, which would make it one of them.
   return client[present === undefined ? "create" : "update"](secret, { fieldManager: controllerManager, signal });
-}
-
-/** Records on the instance that its Secret exists. Returns the instance. */
-export async function noteSecret(
-  parent: Parent,
-  client: KubeClient,
-  { signal }: RequestOptions,
-): Promise<KubernetesObject> {
-  const { object: instance } = parent;
-  const { annotations } = instance.metadata;
-  const { name } = secretRefOf(parent);
-  if (annotations?.[generatedAnnotation] === name) return instance;
-  const operations = metadataPatch(instance, { annotations: { ...annotations, [generatedAnnotation]: name } });
-  return client.patch(refOf(instance), operations, { fieldManager: controllerManager, signal });
 }

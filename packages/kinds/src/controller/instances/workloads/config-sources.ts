@@ -1,7 +1,9 @@
 /** The ConfigMaps and Secrets that a workload's containers read, and checksums of what they read there. */
 
+import { hasReason } from "@slipway/controller";
 import { configUsesOf, groupBy, sha256 } from "@slipway/deploy/engine";
 import {
+  dns1123Subdomain,
   formatJson,
   formatObjectKey,
   type JsonObject,
@@ -13,6 +15,8 @@ import {
   sortMembers,
   textAt,
 } from "@slipway/objects";
+import type { PassContext } from "../context.ts";
+import { servedAmong } from "../resources.ts";
 
 export interface ConfigSource {
   readonly ref: ObjectRef;
@@ -74,9 +78,9 @@ export function equivalentChecksums(
   key: ObjectKey,
   object: KubernetesObject | undefined,
   counts: (entry: string) => boolean,
-  secretUids: Map<string, readonly string[]> | undefined,
+  secretUids: Map<string, readonly string[]>,
 ): readonly string[] {
-  if (object?.kind !== "Secret" || secretUids === undefined) return [];
+  if (object?.kind !== "Secret") return [];
   const { uid: present = "" } = object.metadata;
   const earlier = (secretUids.get(key) ?? []).filter((uid) => uid !== present);
   secretUids.delete(key);
@@ -88,4 +92,32 @@ export function equivalentChecksums(
 /** The sources that both know, and that differ. */
 export function changedSources(before: Checksums, now: Checksums): readonly string[] {
   return Object.keys(now).filter((name) => (before[name] ?? now[name]) !== now[name]);
+}
+
+/**
+ * Reads and watches the ConfigMaps and Secrets that an instance's pods use, and that are not its children. A resource that
+ * is only in `creates` needs another watch over the whole cluster, so it is read only for a workload that asks for restarts.
+ * These reads stay out of the render's record: `render` never sees them, so their change cannot be why a child was dropped.
+ */
+export async function readConfig(
+  ref: ObjectRef,
+  restarts: boolean,
+  { onRead, kind }: PassContext,
+): Promise<KubernetesObject | "absent" | undefined> {
+  const { childClient, signal } = kind.options;
+  const { creates, reads = [], fixedReads = [] } = kind.state.definition.spec;
+
+  const resource = `${ref.kind.toLowerCase()}s`;
+  const isRead =
+    reads.includes(resource) ||
+    fixedReads.some((each) => each.resource === resource && each.namespace === ref.namespace);
+  if (!(isRead || (restarts && creates.includes(resource))) || dns1123Subdomain(ref.name).length > 0) return undefined;
+  if (onRead !== undefined && !isRead) kind.lookups.watch(servedAmong([resource], kind.state.kinds));
+  onRead?.(ref, undefined);
+  try {
+    return (await childClient.get(ref, { signal })) ?? "absent";
+  } catch (error) {
+    if (hasReason(error, "Forbidden")) return undefined; // a preview has only the user's rights
+    throw error;
+  }
 }

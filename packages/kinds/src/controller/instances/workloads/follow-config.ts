@@ -25,8 +25,14 @@ import {
   textMapAt,
 } from "@slipway/objects";
 import type { PassContext } from "../context.ts";
-import { type Checksums, changedSources, checksumOf, configSourcesOf, equivalentChecksums } from "./config-sources.ts";
-import { readConfig } from "./read-config.ts";
+import {
+  type Checksums,
+  changedSources,
+  checksumOf,
+  configSourcesOf,
+  equivalentChecksums,
+  readConfig,
+} from "./config-sources.ts";
 
 /** In a pod template, once such content has changed. */
 const liveChecksum = "slipway/live-config-checksum";

@@ -1,6 +1,7 @@
-import type { Reader } from "@slipway/deploy/engine";
+import { groupBy, type Reader } from "@slipway/deploy/engine";
 import {
   conditionOf,
+  findUses,
   type KubernetesObject,
   objectAt,
   objectsAt,
@@ -8,6 +9,7 @@ import {
   selectorMatches,
   textAt,
 } from "@slipway/objects";
+import type { Dropped } from "../apply/plan-pass.ts";
 
 export interface PodReader extends RequestOptions {
   readonly reader: Reader;
@@ -60,4 +62,17 @@ export function isInitializing(pod: KubernetesObject): boolean {
       textAt(each, "state", "running", "startedAt") !== "" &&
       !sidecars.some(({ name }) => name === each.name),
   );
+}
+
+const usedByPods: ReadonlySet<string> = new Set(["ConfigMap", "PersistentVolumeClaim", "Secret", "ServiceAccount"]);
+
+/** The `live` objects among `dropped` that running pods use. */
+export async function findUsedByPods(dropped: readonly Dropped[], options: PodReader): Promise<ReadonlySet<unknown>> {
+  const used = new Set<unknown>();
+  const candidates = dropped.filter(({ ref }) => ref.group === "" && usedByPods.has(ref.kind));
+  for (const [namespace, some] of groupBy(candidates, ({ ref }) => ref.namespace)) {
+    const running = await activePodsIn(namespace, options);
+    for (const { before } of findUses([...some.map(({ live }) => live), ...running])) used.add(before);
+  }
+  return used;
 }

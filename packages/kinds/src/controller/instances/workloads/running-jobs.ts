@@ -6,7 +6,7 @@ import { formatReference, type KubernetesObject, numberAt, objectsAt, textAt, te
 import { refOf } from "@slipway/objects/cluster";
 import type { Wait } from "../apply/child-readiness.ts";
 import type { PassPlan } from "../apply/plan-pass.ts";
-import type { PassContext } from "../context.ts";
+import type { ChildPass, PassContext } from "../context.ts";
 import { deadlineOf } from "../timing.ts";
 import { activePodsOf, isStuck, type PodReader, startingMs } from "./pods.ts";
 
@@ -26,7 +26,7 @@ export async function waitForPredecessor(live: KubernetesObject, context: PassCo
 }
 
 /** A Job with a new name succeeds the dropped ones whose containers have the same names. */
-export function predecessorsOf(change: Change, { dropped }: PassPlan): readonly KubernetesObject[] {
+function predecessorsOf(change: Change, { dropped }: PassPlan): readonly KubernetesObject[] {
   if (change.action !== "create") return change.action === "recreate" ? [change.live] : [];
   const shapeOf = (job: KubernetesObject): string =>
     [
@@ -72,4 +72,15 @@ function hasRunningContainer(pod: KubernetesObject): boolean {
 
 function deleteCommand({ kind, metadata }: KubernetesObject): string {
   return `kubectl delete ${kind.toLowerCase()} ${metadata.name} -n ${metadata.namespace}`;
+}
+
+/** Notes the running Jobs that their successors have to wait for. */
+export async function awaitRunningJobs(pass: ChildPass): Promise<undefined> {
+  const { plan, predecessors } = pass;
+  for (const change of plan.changes.filter(({ target }) => isJob(target.ref))) {
+    for (const live of predecessorsOf(change, plan)) {
+      const [wait, { key }] = [await waitForPredecessor(live, pass), change.target];
+      if (wait !== undefined) predecessors.set(key, [...(predecessors.get(key) ?? []), wait]);
+    }
+  }
 }

@@ -15,9 +15,15 @@ import {
 } from "@slipway/objects";
 import type { Finding } from "../../../record/findings.ts";
 import type { PassContext } from "../context.ts";
-import { type Checksums, changedSources, checksumOf, configSourcesOf, equivalentChecksums } from "./config-sources.ts";
+import {
+  type Checksums,
+  changedSources,
+  checksumOf,
+  configSourcesOf,
+  equivalentChecksums,
+  readConfig,
+} from "./config-sources.ts";
 import { activePodsOf } from "./pods.ts";
-import { readConfig } from "./read-config.ts";
 
 /** What a workload's record keeps about the values that its pods have started with. */
 interface StartedConfig extends JsonObject {

@@ -1,20 +1,8 @@
-import { isJob, rollsOut } from "@slipway/deploy/engine";
+import { rollsOut } from "@slipway/deploy/engine";
 import type { Finding } from "../../../record/findings.ts";
-import type { ChildPass } from "../child-pass.ts";
+import type { ChildPass } from "../context.ts";
 import { healStatefulSet } from "./heal-stateful-set.ts";
-import { predecessorsOf, waitForPredecessor } from "./running-jobs.ts";
 import { findStalePods } from "./stale-pods.ts";
-
-/** Notes the running Jobs that their successors have to wait for. */
-export async function awaitRunningJobs(pass: ChildPass): Promise<undefined> {
-  const { plan, predecessors } = pass;
-  for (const change of plan.changes.filter(({ target }) => isJob(target.ref))) {
-    for (const live of predecessorsOf(change, plan)) {
-      const [wait, { key }] = [await waitForPredecessor(live, pass), change.target];
-      if (wait !== undefined) predecessors.set(key, [...(predecessors.get(key) ?? []), wait]);
-    }
-  }
-}
 
 /** Records the configuration that the pods of the applied workloads run with, and replaces a pod that holds up its StatefulSet. */
 export async function tendWorkloads(pass: ChildPass): Promise<readonly Finding[]> {
