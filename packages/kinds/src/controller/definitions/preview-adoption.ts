@@ -1,9 +1,8 @@
 /** Finds out what `slipway kinds adopt` would do, with the caller's rights. It writes nothing. */
 
-import { hostWithTimers } from "@slipway/controller";
 import { controllerRevisions, customResourceDefinitions } from "@slipway/controller/kinds";
-import { readingOnce } from "@slipway/deploy/engine";
-import { adoptionManager, type FormerOwners, findFormerOwners, trackerOf } from "@slipway/deploy/internal";
+import { readingOnce, trackerOf } from "@slipway/deploy/engine";
+import { adoptionManager, type FormerOwners, findFormerOwners } from "@slipway/deploy/internal";
 import {
   formatObjectKey,
   formatReference,
@@ -34,7 +33,7 @@ import { isPaused, pausedAnnotation } from "../../rollout-model/instance.ts";
 import type { HookPreview } from "../instances/hooks/plan-hooks.ts";
 import { type AdoptionPlan, planAdoption, valuesOf } from "../instances/ownership/adopt-children.ts";
 import { describeHolder } from "../instances/ownership/find-holder.ts";
-import { RunningKind } from "../instances/running-kind.ts";
+import { openKind, type RunningKind } from "../instances/running-kind.ts";
 import { secretWith } from "../instances/secrets/generated-secret.ts";
 import { type Seed, textOfEntry } from "../instances/secrets/seed-secret.ts";
 import { readRevision, revisionOf } from "../rollouts/revisions.ts";
@@ -124,7 +123,7 @@ async function previewInstance(given: KubernetesObject, options: PreviewOptions)
   const revision = await revisionToRun(instance, definition, options);
   if (revision === undefined) return refused("the controller has stored no revision of its kind for it to run.");
 
-  await using kind = await openKind(definition, options);
+  await using kind = await watchKind(definition, options);
   const secrets = new SecretValues();
   const request = { parent, revision, secrets, cached: kind.children.of(parent) };
   const mayAdopt = (object: KubernetesObject): boolean =>
@@ -194,24 +193,14 @@ async function revisionToRun(
 }
 
 /** The caller may have no right to watch every namespace. The plan reads what the watches then lack. */
-async function openKind(
+async function watchKind(
   definition: KindDefinition,
   { client, renderer, signal }: PreviewOptions,
 ): Promise<RunningKind> {
   const name = definition.metadata.name ?? "";
   const crd = await client.get({ ...customResourceDefinitions, namespace: "", name }, { signal });
   if (crd === undefined) throw new SlipwayError(`${name}: its CRD is gone.`, { code: "READ_FAILED" });
-  const state = { definition, crd, kinds: await client.kinds({ signal }) };
-  const host = hostWithTimers({ now: () => new Date(), logError: () => {} });
-  const options = { client, childClient: client, host, renderer, signal };
-  let onState = (): void => {};
-  const kind = new RunningKind(state, options, { changed() {}, lookupChanged() {}, stateChanged: () => onState() });
-  await new Promise<void>((resolve) => {
-    onState = () => void ((signal.aborted || kind.isComplete || kind.failure !== undefined) && resolve());
-    signal.addEventListener("abort", onState, { once: true });
-    onState();
-  });
-  return kind;
+  return openKind({ definition, crd, kinds: await client.kinds({ signal }) }, { client, renderer, signal });
 }
 
 /** Reads the values that the user has chosen. A source may be gone once an earlier run has handed the objects over. */

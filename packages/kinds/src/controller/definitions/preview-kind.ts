@@ -1,4 +1,3 @@
-import { hostWithTimers } from "@slipway/controller";
 import { customResourceDefinitions } from "@slipway/controller/kinds";
 import { groupBy, readingOnce, refOfChild } from "@slipway/deploy/engine";
 import {
@@ -30,7 +29,7 @@ import { rolloutInstanceOf } from "../../rollout-model/instance.ts";
 import { removesUsedField } from "../../rollout-model/nested-kinds.ts";
 import { findLagging } from "../../rollout-model/phase.ts";
 import { resourceNameOf } from "../instances/resources.ts";
-import { RunningKind } from "../instances/running-kind.ts";
+import { openKind } from "../instances/running-kind.ts";
 import type { InstancePreview } from "../rollouts/preview-instance.ts";
 import { previewInstances } from "../rollouts/preview-instances.ts";
 import { findRevision } from "../rollouts/revisions.ts";
@@ -85,10 +84,6 @@ export async function previewKind(
     crd: instanceCrd({ ...definition.spec, version: servedBy(crd).kind.version, formerVersions: [] }, crd),
     kinds,
   };
-  const host = hostWithTimers({ now: () => new Date(), logError: () => {} });
-  let onState = (): void => {};
-  let onRead = (): void => onProgress?.(0, lagging.length);
-  const listener = { changed: () => onRead(), lookupChanged: () => {}, stateChanged: () => onState() };
   const unpublished = released.filter(({ metadata, spec }) =>
     definitions.some(
       (each) =>
@@ -96,20 +91,10 @@ export async function previewKind(
     ),
   );
   const childClient = unpublished.length === 0 ? client : withUnpublishedSchemas(client, unpublished);
-  const options = { client: childClient, childClient, watchesOnlyInstances: true, host, renderer, signal };
-  await using kind = new RunningKind(state, options, listener);
-  kind.instances.onChange(listener.changed);
-  await new Promise<void>((resolve, reject) => {
-    signal.throwIfAborted();
-    // The kind's own signal ends with it, so a plan of many kinds leaves no listeners behind.
-    kind.options.signal.addEventListener("abort", () => reject(signal.reason), { once: true });
-    onState = () => {
-      if (kind.failure !== undefined) reject(new SlipwayError(`${name}: ${kind.failure}`, { code: "READ_FAILED" }));
-      else if (kind.isComplete) resolve();
-    };
-    onState();
-  });
-  onRead = () => {};
+  const options = { client: childClient, watchesOnlyInstances: true, renderer, signal };
+  await using kind = await openKind(state, options, () => onProgress?.(0, lagging.length));
+  signal.throwIfAborted();
+  if (kind.failure !== undefined) throw new SlipwayError(`${name}: ${kind.failure}`, { code: "READ_FAILED" });
   const reader = readingOnce(client);
   const running = present && (await findRevision(present as KindDefinition, present, { client, signal })); // its schema is in the CRD
   const moving = await previewInstances(lagging, revision, kind, {

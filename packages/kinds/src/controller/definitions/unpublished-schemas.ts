@@ -1,4 +1,4 @@
-import { isDenial } from "@slipway/deploy/internal";
+import { isDenial } from "@slipway/deploy/engine";
 import {
   ApiStatusError,
   failure,

@@ -197,7 +197,7 @@ async function apply(pass: InstancePass, request: RenderRequest, rendered: Rende
   const context = createContext(request, rendered, kind, occasion);
   const writer = new InstanceWriter(pass.instance, kind);
   await saveGenerated(context, writer);
-  await prepareDeletion(writer, request, rendered, kind);
+  await prepareDeletion(writer, context);
   const { findings, done } = await runClaimingNames(request, context, writer);
   if (leavesNamespaceOpen(kind.children.of(request.parent))) await writer.setFinalizers({ [childrenFinalizer]: true });
 

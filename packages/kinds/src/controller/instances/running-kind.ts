@@ -1,4 +1,4 @@
-import { CachedClient, type ControllerHost, type InformerStore } from "@slipway/controller";
+import { CachedClient, type ControllerHost, hostWithTimers, type InformerStore } from "@slipway/controller";
 import type { ApiResource, KubeClient, KubernetesObject } from "@slipway/objects";
 import { abortScope } from "@slipway/objects/cluster";
 import { parseStructuralSchema, type StructuralSchema } from "@slipway/objects/schema";
@@ -174,4 +174,24 @@ export function watchedBy({ definition: { metadata, spec }, crd, kinds }: KindSt
     servedAmong(names, kinds).map((each) => `${resourceName(each)}/${each.version}`),
   );
   return JSON.stringify([metadata.uid, crd.metadata.uid, servedBy(crd).kind, resources, spec.fixedReads]);
+}
+
+/** Watches a kind with a user's rights, for a preview. Resolves once the watches are complete, have failed or are aborted. */
+export async function openKind(
+  state: KindState,
+  options: Omit<KindOptions, "childClient" | "host">,
+  onListed?: () => void,
+): Promise<RunningKind> {
+  const host = hostWithTimers({ now: () => new Date(), logError: () => {} });
+  let onState = (): void => {};
+  const listener = { changed() {}, lookupChanged() {}, stateChanged: () => onState() };
+  const kind = new RunningKind(state, { ...options, childClient: options.client, host }, listener);
+  kind.instances.onChange(() => kind.isListing && onListed?.());
+  await new Promise<void>((resolve) => {
+    onState = () => void ((options.signal.aborted || !kind.isListing) && resolve());
+    // The kind's own signal ends with it, so a plan of many kinds leaves no listeners behind.
+    kind.options.signal.addEventListener("abort", onState, { once: true });
+    onState();
+  });
+  return kind;
 }

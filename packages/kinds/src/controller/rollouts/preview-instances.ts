@@ -1,5 +1,6 @@
 import { mapBounded, type Reader } from "@slipway/deploy/engine";
 import type { KubernetesObject } from "@slipway/objects";
+import { untilAborted } from "@slipway/objects/cluster";
 import { instanceLabel, secretLabel } from "../../definition/names.ts";
 import type { Revision } from "../../definition/revision.ts";
 import { parentOf } from "../../record/parent.ts";
@@ -130,16 +131,9 @@ function withoutFault({ fault, ...preview }: PreviewAttempt): InstancePreview {
 }
 
 function sleep(ms: number, { options: { host, signal } }: RunningKind): Promise<void> {
-  return new Promise((resolve, reject) => {
-    signal.throwIfAborted();
-    const cancel = host.after(ms, () => {
-      signal.removeEventListener("abort", abort);
-      resolve();
-    });
-    const abort = (): void => {
-      cancel();
-      reject(signal.reason);
-    };
-    signal.addEventListener("abort", abort, { once: true });
+  let cancel = (): void => {};
+  const timer = new Promise<void>((resolve) => {
+    cancel = host.after(ms, resolve);
   });
+  return untilAborted(timer, signal).finally(cancel);
 }

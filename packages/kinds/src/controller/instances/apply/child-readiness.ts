@@ -55,18 +55,13 @@ const overruleByKind = "the kind's author can say so with readyWhen or readiness
 /** How long a controller may take to write the first condition of a custom resource, in milliseconds. */
 const firstConditionMs = 10_000;
 
-/** A workload that reports to be ready, but does not count as ready yet. */
-interface Hold {
-  readonly message: string;
-  readonly recheckMs?: number;
-}
-
 /** The readiness of the children that one pass has found in their wanted state. */
 export class ChildReadiness {
   readonly #context: PassContext;
   readonly #judged = new Map<ObjectKey, Judged>();
   readonly #rules: ReadinessRules | undefined;
-  readonly #holds = new Map<ObjectKey, Hold>();
+  /** The workloads that report to be ready, but do not count as ready yet. */
+  readonly #holds = new Map<ObjectKey, Pick<Wait, "message" | "recheckMs">>();
 
   constructor(context: PassContext, rules: ReadinessRules | undefined) {
     this.#context = context;

@@ -9,7 +9,6 @@ import {
   keyOf,
   mapBounded,
   orderTargets,
-  type PruneTime,
   type RecordEntry,
 } from "@slipway/deploy/engine";
 import { formatObjectKey, type KubernetesObject, type ObjectKey, type ObjectRef, SlipwayError } from "@slipway/objects";
@@ -18,7 +17,7 @@ import { toEntry } from "../../../record/children.ts";
 import { hasLabelsOf, isManagedBy } from "../../../record/owners.ts";
 import { mayVary } from "../../../render/read-record.ts";
 import type { PassContext } from "../context.ts";
-import { type DropFacts, decideDropped } from "../prune/dropped-child.ts";
+import { type DropDecision, type DropFacts, decideDropped } from "../prune/dropped-child.ts";
 import { followConfig } from "../workloads/follow-config.ts";
 import { findUsedByPods } from "../workloads/pods.ts";
 import { withValidProof } from "./applied-values.ts";
@@ -28,12 +27,9 @@ import { findRoom } from "./quota-room.ts";
 import { type ChildProblem, faultOf, type Refusal, refusalOf } from "./refusal.ts";
 
 /** A child that is no longer wanted. */
-export interface Dropped {
+export interface Dropped extends Pick<DropDecision, "prune" | "sparesData"> {
   readonly ref: ObjectRef;
   readonly live: KubernetesObject;
-  readonly prune: PruneTime;
-  /** Whether it stays if it holds data, although `prune` is `Now`. @default false */
-  readonly sparesData?: boolean | undefined;
 }
 
 export interface PassPlan {
@@ -152,7 +148,7 @@ function findDropped(
       const { prune, sparesData } = decideDropped({ ...factsOf(live, context), others: "ready" });
       if (cause === "revision" && prune === "WhenReady" && child !== undefined && child.prune === undefined)
         byRevision += 1;
-      return { ref: refOf(live), live, prune, ...(sparesData && { sparesData }) };
+      return { ref: refOf(live), live, prune, sparesData };
     });
   const counts = { deletions: byRevision, children: children.length, wanted: targets.length };
   return { dropped, tooMany: checkRevisionLimit(counts, kind.state.definition.spec.rollout?.pruneLimit) };

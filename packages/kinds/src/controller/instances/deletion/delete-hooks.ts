@@ -23,7 +23,7 @@ import { HookRunner } from "../hooks/hook-runner.ts";
 import { findingOfHook, InstanceHooks, requestCommand } from "../hooks/instance-hooks.ts";
 import { type DeleteHooks, planDeleteHooks } from "../hooks/plan-hooks.ts";
 import type { InstanceWriter } from "../instance-writer.ts";
-import { type Rendered, type RenderRequest, renderInstance } from "../render/render-instance.ts";
+import { renderInstance } from "../render/render-instance.ts";
 import { saveSecret } from "../secrets/generated-secret.ts";
 import { diagnosisMs } from "../timing.ts";
 import { isStuckJob } from "../workloads/running-jobs.ts";
@@ -38,8 +38,6 @@ export type Step = "done" | "again" | readonly Finding[];
 interface RenderedHooks extends DeleteHooks {
   readonly runner: HookRunner;
   readonly context: PassContext;
-  readonly request: RenderRequest;
-  readonly rendered: Rendered;
 }
 
 /** What `pre-install` hooks usually consist of. */
@@ -103,7 +101,7 @@ export class DeletionHooks {
       const facts = { events: this.#owed.join(" and "), message: hooks.replace(/\.$/, "") };
       return [{ reason: "DeleteHooksNotRendered", ...facts, skip: requestCommand("skip", instance) }];
     }
-    await saveSecret(this.#pass.parent, hooks.rendered.secret, hooks.rendered.generated, kind);
+    await saveSecret(this.#pass.parent, hooks.context.rendered.secret, hooks.context.rendered.generated, kind);
     return this.#record.deletion === undefined ? this.#before(hooks, objects) : this.#after(hooks, objects);
   }
 
@@ -114,7 +112,7 @@ export class DeletionHooks {
     const hooks = await this.#render(objects, stable);
     if (typeof hooks === "string" || hooks[this.#owed[0] === "pre-delete" ? "pre" : "post"].length === 0) return false;
     const { client, signal } = kind.options;
-    const status = { ...objectAt(instance, "status"), revision: hooks.request.revision.name };
+    const status = { ...objectAt(instance, "status"), revision: hooks.context.revision.name };
     const written = await writeStatus(instance, status, client, { signal, guard: "uid" });
     if (written !== undefined) kind.instances.wrote(written);
     return true;
@@ -139,19 +137,19 @@ export class DeletionHooks {
     const step = isEmpty ? "done" : await this.#run(hooks.pre, hooks, objects);
     if (step !== "done") return step;
     if (hooks.post.length === 0) return this.#reach("done");
-    if (await saveLastSeen(hooks.request, hooks.rendered.reads, this.#pass.kind)) return "again";
+    if (await saveLastSeen(hooks.context)) return "again";
     await hooks.runner.save({ deletion: "children", onDelete: ["post-delete"] });
     return "again";
   }
 
   async #after(hooks: RenderedHooks, objects: readonly KubernetesObject[]): Promise<Step> {
-    const { post, named, rendered } = hooks;
+    const { post, named, context } = hooks;
     const present = new Set(objects.map(keyOf));
     if (this.#record.deletion === "foreground" && [...named].some((key) => !present.has(key))) {
       return this.skip(childrenGone);
     }
     if (post.length === 0) return this.skip("render no longer makes them");
-    const observed = observedAmong(objects, rendered.reads).filter(isSecret).map(keyOf);
+    const observed = observedAmong(objects, context.rendered.reads).filter(isSecret).map(keyOf);
     const spared = new Set([...named, ...observed, ...post.map(({ target }) => target.key)]);
     const unneeded = objects.filter((each) => !spared.has(keyOf(each)));
     const going = await deleteChildren(unneeded, this.#pass);
@@ -198,7 +196,7 @@ export class DeletionHooks {
     const context = createContext(request, rendered, kind, occasion);
     try {
       const runner = new HookRunner(this.#record, this.#store, context);
-      return { ...planDeleteHooks(context), runner, context, request, rendered };
+      return { ...planDeleteHooks(context), runner, context };
     } catch (error) {
       if (!SlipwayError.isSlipwayError(error)) throw error;
       return error.message;

@@ -11,9 +11,8 @@ import type { Parent } from "../../../record/owners.ts";
 import type { ReadRecord } from "../../../render/read-record.ts";
 import { withoutManagedFields } from "../../../render/resolver.ts";
 import { isTooLarge, writeStatus } from "../../conditions.ts";
+import type { PassContext } from "../context.ts";
 import { masked } from "../render/mask-object.ts";
-import type { RenderRequest } from "../render/render-instance.ts";
-import type { RunningKind } from "../running-kind.ts";
 
 export function observedAmong(objects: readonly KubernetesObject[], reads: ReadRecord): readonly KubernetesObject[] {
   return objects.filter(({ kind, metadata }) =>
@@ -24,12 +23,9 @@ export function observedAmong(objects: readonly KubernetesObject[], reads: ReadR
 }
 
 /** Adds the observed children to their records. Returns whether that took a write, which causes another pass. */
-export async function saveLastSeen(
-  { parent: { object: instance }, cached, secrets }: RenderRequest,
-  reads: ReadRecord,
-  kind: RunningKind,
-): Promise<boolean> {
-  const observed = observedAmong(cached, reads).filter((each) => !isSecret(each));
+export async function saveLastSeen({ parent, cached, secrets, rendered, kind }: PassContext): Promise<boolean> {
+  const { object: instance } = parent;
+  const observed = observedAmong(cached, rendered.reads).filter((each) => !isSecret(each));
   const children = recordedChildren(instance).map((child): ChildRecord => {
     const live = observed.find((each) => keyOf(each) === formatObjectKey(refOfChild(child)));
     return live === undefined ? child : { lastSeen: masked(withoutManagedFields(live), secrets), ...child };

@@ -1,20 +1,14 @@
 import { eventsOf, hasDeleteHooks, hooksFinalizer, isHook, isKept } from "@slipway/deploy/engine";
 import { groupOf, type KubernetesObject } from "@slipway/objects";
+import type { PassContext } from "../context.ts";
 import type { InstanceWriter } from "../instance-writer.ts";
 import { ensureAnchor } from "../ownership/anchor.ts";
 import { isComplete } from "../prune/pass-cause.ts";
-import type { Rendered, RenderRequest } from "../render/render-instance.ts";
 import { servedAmong } from "../resources.ts";
-import type { RunningKind } from "../running-kind.ts";
 import { childrenFinalizer } from "./delete-instance.ts";
 
 /** Gives an instance the anchor and the finalizers that its deletion will need. Call it before the children are written. */
-export async function prepareDeletion(
-  writer: InstanceWriter,
-  { cached }: RenderRequest,
-  rendered: Rendered,
-  kind: RunningKind,
-): Promise<void> {
+export async function prepareDeletion(writer: InstanceWriter, { cached, rendered, kind }: PassContext): Promise<void> {
   const bodies = rendered.children.map(({ value }) => value.toJSON() as KubernetesObject); // the render has checked them
   const hasOwnHooks = bodies.some((body) => eventsOf(body).some((event) => event.endsWith("-delete")));
   const hasHooks = hasOwnHooks || cached.some(hasDeleteHooks);

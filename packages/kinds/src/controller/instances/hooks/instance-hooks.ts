@@ -1,5 +1,5 @@
 import { isHook, runsToEnd } from "@slipway/deploy/engine";
-import { ApiStatusError, failure, groupOf, type JsonObject, type KubernetesObject, shorten } from "@slipway/objects";
+import { ApiStatusError, failure, type JsonObject, type KubernetesObject, shorten } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import type { SecretValues } from "@slipway/objects/secrets";
 import { hooksFormat } from "../../../definition/format.ts";
@@ -12,6 +12,7 @@ import type { InstanceWriter } from "../instance-writer.ts";
 import { isComplete } from "../prune/pass-cause.ts";
 import type { Rendered } from "../render/render-instance.ts";
 import type { RunningKind } from "../running-kind.ts";
+import { argumentsFor } from "../status/wording.ts";
 import type { HookWait } from "./hook-runner.ts";
 
 /** On an instance, `retry` or `skip`: what to do with the hook that holds it up. `install` runs skipped install hooks. The controller removes it. */
@@ -78,12 +79,6 @@ export class InstanceHooks {
 
 export function requestCommand(request: "retry" | "skip" | "install", instance: KubernetesObject): string {
   return `kubectl annotate ${argumentsFor(instance)} ${requestAnnotation}=${request}`;
-}
-
-function argumentsFor({ apiVersion, kind, metadata: { name, namespace } }: KubernetesObject): string {
-  const group = groupOf(apiVersion);
-  const type = kind.toLowerCase() + (group.includes(".") ? `.${group}` : "");
-  return `${type} ${name}${namespace === undefined ? "" : ` -n ${namespace}`}`;
 }
 
 export function findingOfHook(wait: HookWait, instance: KubernetesObject): Finding {

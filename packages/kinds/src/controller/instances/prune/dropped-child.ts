@@ -32,6 +32,7 @@ export interface DropDecision {
   readonly why: string;
   /** The child's record keeps this and `sparesData`, because later passes have other causes. */
   readonly prune: PruneTime;
+  /** Whether it stays if it holds data, although `prune` is `Now`. */
   readonly sparesData: boolean;
   readonly awaitsEmpty?: true;
 }

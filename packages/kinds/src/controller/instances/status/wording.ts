@@ -1,6 +1,6 @@
 /** What each finding means for the conditions of an instance, and the words for it. */
 import { RESTART_ON_CONFIG_CHANGE } from "@slipway/deploy/engine";
-import { formatGroupKind, formatReference, type ObjectRef } from "@slipway/objects";
+import { formatGroupKind, formatReference, groupOf, type KubernetesObject, type ObjectRef } from "@slipway/objects";
 import { kindsNamespace } from "../../../definition/kind-definition.ts";
 import { listSome } from "../../../definition/names.ts";
 import type { ReconcileOutcome, StallReason } from "../../../definition/outcome.ts";
@@ -189,4 +189,11 @@ export function findingOf({ state, reason, message }: ReconcileOutcome): Finding
   if (reason === "Waiting") return { reason: state === "stalled" ? "ChildFailed" : reason, message };
   const quoting = ["RenderFailed", "SecretLost", "NotAllowed", "NotOwned", "Deleting"] as const;
   return { reason: quoting.find((each) => each === reason) ?? "ApplyFailed", message };
+}
+
+/** Names an object in a command of kubectl. */
+export function argumentsFor({ apiVersion, kind, metadata: { name, namespace } }: KubernetesObject): string {
+  const group = groupOf(apiVersion);
+  const type = kind.toLowerCase() + (group.includes(".") ? `.${group}` : "");
+  return `${type} ${name}${namespace === undefined ? "" : ` -n ${namespace}`}`;
 }

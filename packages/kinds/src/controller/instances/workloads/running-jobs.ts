@@ -7,6 +7,7 @@ import { refOf } from "@slipway/objects/cluster";
 import type { Wait } from "../apply/child-readiness.ts";
 import type { PassPlan } from "../apply/plan-pass.ts";
 import type { ChildPass, PassContext } from "../context.ts";
+import { argumentsFor } from "../status/wording.ts";
 import { deadlineOf } from "../timing.ts";
 import { activePodsOf, isStuck, type PodReader, startingMs } from "./pods.ts";
 
@@ -21,7 +22,7 @@ export async function waitForPredecessor(live: KubernetesObject, context: PassCo
     live.kind === "Pod" ? hasRunningContainer(live) : await isAtWork(live, host.now().getTime(), context);
   if (!isRunning) return undefined;
   const fact = "it is still running, and its successor starts when it has finished";
-  const message = `${formatReference(refOf(live))}: ${fact}. To end it now: ${deleteCommand(live)}`;
+  const message = `${formatReference(refOf(live))}: ${fact}. To end it now: kubectl delete ${argumentsFor(live)}`;
   return { message, hasFailed: false, live, recheckMs };
 }
 
@@ -68,10 +69,6 @@ function hasRunningContainer(pod: KubernetesObject): boolean {
   return objectsAt(pod, "status", "containerStatuses").some(
     (each) => textAt(each, "state", "running", "startedAt") !== "",
   );
-}
-
-function deleteCommand({ kind, metadata }: KubernetesObject): string {
-  return `kubectl delete ${kind.toLowerCase()} ${metadata.name} -n ${metadata.namespace}`;
 }
 
 /** Notes the running Jobs that their successors have to wait for. */
