@@ -1,7 +1,7 @@
 /** What the steps of a pass can find. `controller/instances/status/wording.ts` has a row for each reason. */
 import type { ObjectRef } from "@slipway/objects";
 
-/** Facts are texts. Only `message` may quote the values of objects, and is always masked. */
+/** Facts are texts. Only `message` and `hooks` may quote a render or the values of objects, and they are always masked. */
 type Found<Reason, Fact extends string = never> = { readonly reason: Reason } & Readonly<Record<Fact, string>>;
 type About<Reason, Fact extends string = never> = Found<Reason, Fact> & { readonly child: ObjectRef };
 

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { type DropFacts, decideDropped, isTenantsChange } from "./dropped-child.ts";
+import { type DropFacts, decideDropped, hadDependents, isTenantsChange } from "./dropped-child.ts";
 
 const object = (kind: string, annotations = {}) => ({ apiVersion: "v1", kind, metadata: { annotations } });
 const marked = (kind: string) => object(kind, { "slipway/prune": "true" });
@@ -17,6 +17,9 @@ test.for<[Partial<DropFacts>, string]>([
   [{ cause: "edit", data, others: "waiting" }, "Now goes: an edit"],
   [{ cause: "edit", data, others: "over quota" }, "Now goes: an edit"],
   [{ cause: "edit", isNeeded: true }, "Now stays: another child still needs it"],
+  [{ cause: "edit", hadDependents: true, others: "waiting" }, "Now stays: another child still needs it"],
+  [{ cause: "edit", hadDependents: true }, "Now goes"],
+  [{ isUnlisted: true, hadDependents: true, others: "waiting" }, "Now goes"],
   [{ cause: "edit", others: "refused" }, "Now stays: another child is refused"],
   [{ cause: "edit", others: "unreported" }, "Now stays: an operator's report"],
   [{ cause: "edit", live: object("PersistentVolumeClaim") }, "Now stays: it is never pruned"],
@@ -55,4 +58,14 @@ test("a change that was pending before an edit is not the tenant's", () => {
   expect(isTenantsChange("edit", {})).toBe(true);
   expect(isTenantsChange("edit", { sparesData: true })).toBe(false);
   expect(isTenantsChange("indirect edit", {})).toBe(false);
+});
+
+test.for([
+  [{}, 1, false],
+  [{ isAwaited: true }, 1, true],
+  [{ isAwaited: true, order: 1 }, 1, false],
+  [{ isAwaited: true, prune: "Now" }, 0, true],
+] as const)("a child with the record %j has had a dependent in one of order %i: %s", ([record, order, expected]) => {
+  const child = { apiVersion: "v1", kind: "Service", name: "a" };
+  expect(hadDependents({ ...child, ...record }, [undefined, { ...child, order }])).toBe(expected);
 });

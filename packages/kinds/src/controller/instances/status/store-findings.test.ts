@@ -23,15 +23,19 @@ test("stored findings are bounded, and the cause comes first", () => {
   expect(store()).toBeUndefined();
 });
 
-test("no secret is stored, even as the name of a refused child", () => {
-  const [secrets, password] = [new SecretValues(), "k3j4h5g6f7d8s9a0"];
+const password = "k3j4h5g6f7d8s9a0";
+
+test.for<Finding>([
+  { reason: "ApplyFailed", child: { ...child, name: password }, message: `${password} is invalid` },
+  { reason: "NotAllowed", child: { ...child, namespace: password }, message: "no such namespace" },
+  { reason: "ChildDiffers", child, message: `it keeps ${password}` },
+  { reason: "HookAwaitsChildren", child: { ...child, name: password }, event: "post-install" },
+  { reason: "InstallSkipped", hooks: `Job/n/${password}`, command: "run" },
+])("$reason stores no secret, even as a rendered name", (finding) => {
+  const secrets = new SecretValues();
   secrets.addGenerated({ password });
-  const findings: Finding[] = [
-    { reason: "ApplyFailed", child: { ...child, name: password }, message: `${password} is invalid` },
-    { reason: "ChildDiffers", child, message: `it keeps ${password}` },
-  ];
-  expect(JSON.stringify(store(...findings))).toContain(password);
-  expect(JSON.stringify(store(...findings.map((each) => maskFinding(each, secrets))))).not.toContain(password);
+  expect(JSON.stringify(store(finding))).toContain(password);
+  expect(JSON.stringify(store(maskFinding(finding, secrets)))).not.toContain(password);
 });
 
 const left = store({ reason: "ClaimLeftBehind", child });

@@ -17,11 +17,14 @@ function mapFacts(finding: Finding, change: (text: string) => string): Readonly<
   return Object.fromEntries(Object.entries<string>(facts).map(([name, text]) => [name, change(text)]));
 }
 
-/** A finding that informs names objects that exist. Any other may name one that a render has made up from a secret. */
+/** A render may make up a name from a secret. Only a finding that informs about existing objects keeps their names. */
 export function maskFinding(finding: Finding, secrets: SecretValues): Finding {
   const mask = (text: string): string => secrets.mask(text);
-  if (informs(finding)) return "message" in finding ? { ...finding, message: mask(finding.message) } : finding;
-  const child = finding.child && { ...finding.child, name: mask(finding.child.name) };
+  if ("hooks" in finding) return { ...finding, hooks: mask(finding.hooks) };
+  if (informs(finding) && finding.reason !== "HookAwaitsChildren")
+    return "message" in finding ? { ...finding, message: mask(finding.message) } : finding;
+  const { child: ref } = finding;
+  const child = ref && { ...ref, namespace: mask(ref.namespace), name: mask(ref.name) };
   return { ...finding, ...mapFacts(finding, mask), ...(child && { child }) };
 }
 
