@@ -140,11 +140,9 @@ async function warnOfLeft(left: readonly ObjectRef[], how: string, pass: Instanc
 /** A server that has just started refuses everybody, so one refusal is not enough. A webhook's denial never counts. */
 function hasLostRights(error: unknown, { instance, memory, kind }: InstancePass): boolean {
   if (faultOf(error) !== "authorization") return false;
-  if (!hasDeleteHooks(instance)) {
-    // Open watches do not notice that the roles have gone with the definition.
-    if (kind.isForbidden || kind.state.definition.metadata.deletionTimestamp !== undefined) return true;
-    if (uncollectedChildren(instance).length === 0) return false;
-  }
+  // Letting go costs only the order if Kubernetes collects all children. Open watches do not notice that a role is gone.
+  if (!hasDeleteHooks(instance) && uncollectedChildren(instance).length === 0)
+    return kind.isForbidden || kind.state.definition.metadata.deletionTimestamp !== undefined;
   const nowMs = kind.options.host.now().getTime();
   memory.refusedSinceMs ??= nowMs;
   return nowMs - memory.refusedSinceMs >= briefFaultMs;

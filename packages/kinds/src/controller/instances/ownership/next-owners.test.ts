@@ -2,6 +2,7 @@ import { controllerRef } from "@slipway/controller";
 import { expect, test } from "vitest";
 import { otherOwnersOf } from "../../../record/owners.ts";
 import { parentOf } from "../../../record/parent.ts";
+import { secretWith } from "../secrets/generated-secret.ts";
 import { nextOwners, type OwnerAim } from "./next-owners.ts";
 
 const entry = { apiVersion: "v1", operation: "Update" };
@@ -69,4 +70,16 @@ test.for<[string, OwnerAim, Owners, Owners | undefined, More?]>([
 test("the CRD of another cluster is no sign that a restored child belongs to somebody else", () => {
   const { live, parent } = scene([app, abroad, other]);
   expect(otherOwnersOf(live, parent)).toEqual([other]);
+});
+
+test("a generated Secret is held only if the server tracks its field managers", () => {
+  const { parent } = scene([]);
+  const secret = secretWith(parent, {});
+  const ownersWith = (managedFields: (typeof entry & { manager: string })[]) =>
+    nextOwners({ ...secret, metadata: { ...secret.metadata, ownerReferences: [app], managedFields } }, "hold", parent, {
+      ...crd,
+      metadata: crd,
+    });
+  expect(ownersWith([{ ...entry, manager: "slipway-controller" }])).toEqual([app, crd]);
+  expect(ownersWith([])).toBeUndefined();
 });

@@ -1,6 +1,6 @@
 /** Decides which objects have the second owner. Nothing here reads the cluster. */
 import { controllerRef } from "@slipway/controller";
-import { isKept } from "@slipway/deploy/engine";
+import { isKept, managedFieldsOf } from "@slipway/deploy/engine";
 import type { KubernetesObject, OwnerReference } from "@slipway/objects";
 import { isManagedBy, isOwnedBy, type Parent } from "../../../record/owners.ts";
 import { hasSecondOwner, heldFor, ordinaryOwnersOf } from "../../../record/second-owner.ts";
@@ -22,7 +22,9 @@ export function nextOwners(
   // Kubernetes would keep removing the references to a CRD that is deleted in the foreground.
   const holds = aim === "hold" && crd.metadata.deletionTimestamp === undefined && !isKept(live);
   if (!hasSecondOwner(live)) {
-    if (!holds || !isOwned || !(isManagedBy(parent, live) || isSecretOf(parent, live))) return undefined;
+    // On an object whose field managers were cleared, the server would not record for whom it is held.
+    const isTracked = isManagedBy(parent, live) || (isSecretOf(parent, live) && managedFieldsOf(live).length > 0);
+    if (!holds || !isOwned || !isTracked) return undefined;
     const { name = "", uid = "" } = crd.metadata;
     return [...owners, { apiVersion: crd.apiVersion, kind: crd.kind, name, uid }];
   }
