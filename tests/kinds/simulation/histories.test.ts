@@ -21,6 +21,12 @@ describe.skipIf(SLIPWAY_HISTORY)("the simulation", () => {
     expect((await replay("816:0,1,5,12,14,15,20,22,25")).violation?.message).toBeUndefined();
   });
 
+  test("a foreground deletion whose finalizers are stripped leaks nothing", async () => {
+    const { trace, violation } = await replay("10:0,24,25,26");
+    expect(violation?.message).toBeUndefined();
+    expect(trace.join("\n")).toContain("STEP strip finalizers");
+  });
+
   test("a store that a label has dropped survives an edit, and a seed always takes the same course", async () => {
     const { trace, violation } = await replay("144:1,2,3");
     expect(violation?.message).toBeUndefined();

@@ -98,6 +98,14 @@ const faults: readonly Fault[] = [
     breaks: "claims have grown at rest",
     from: 88,
   },
+  {
+    name: "nothing sweeps the children of an instance whose finalizers were stripped",
+    file: "kinds/src/controller/instances/ownership/sweep.ts",
+    text: "if (await exists(parent.object, kind)) continue;",
+    becomes: "continue;",
+    breaks: "a deletion leaks nothing",
+    from: 10,
+  },
 ];
 
 describe.runIf(process.env.SLIPWAY_LONG)("the simulation finds a planted fault:", () => {
