@@ -1,3 +1,4 @@
+import { setUpController } from "@slipway/kinds/operations";
 import type { KubernetesObject } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { describe, expect, test } from "vitest";
@@ -5,9 +6,10 @@ import { withSyncOptions } from "../../packages/kinds/src/definition/argo-cd.ts"
 import { hookScene } from "./hook-scene.ts";
 import { kinds, type Live, type Platform, type PublishedKind, patience } from "./platform.ts";
 
+const rbac = { group: "rbac.authorization.k8s.io", version: "v1" };
 const rightKinds = [
   { group: "", version: "v1", kind: "ServiceAccount" },
-  ...["ClusterRole", "ClusterRoleBinding"].map((kind) => ({ group: "rbac.authorization.k8s.io", version: "v1", kind })),
+  ...["ClusterRole", "ClusterRoleBinding"].map((kind) => ({ ...rbac, kind })),
 ];
 
 /** The requests of Argo CD with its defaults: it deletes in the foreground, and all objects of a sync at once. */
@@ -26,6 +28,17 @@ export function gitOpsCases(open: () => Platform): void {
     await expect.poll(held, patience).toHaveLength(7);
     return held();
   }
+
+  test("a controller outside the cluster adds the rules that the role of release f63712cf lacks", async () => {
+    const { admin } = open();
+    const ref = { ...rbac, kind: "ClusterRole", namespace: "", name: "slipway-controller" };
+    await setUpController(admin, () => {}, new AbortController().signal);
+    const { rules } = (await admin.get(ref)) as Live;
+    const value = rules.filter((rule: Live) => !rule.resources.includes("rolebindings"));
+    await admin.patch(ref, [{ op: "replace", path: "/rules", value }]);
+    await setUpController(admin, () => {}, new AbortController().signal);
+    expect((await admin.get(ref))?.rules).toEqual(rules);
+  });
 
   describe("with Argo CD", () => {
     test("a kind that is pruned by mistake repairs children, and takes new code and new instances", async () => {

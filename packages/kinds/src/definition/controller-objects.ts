@@ -59,6 +59,7 @@ export const controllerObjects: readonly KubernetesObject[] = [
   ...roleAndBinding("Role", [
     rule("apps", ["controllerrevisions"], ["list", "watch", "create", "patch", "delete"]),
     rule("coordination.k8s.io", ["leases"], ["get", "create", "update"]),
-    rule("", ["serviceaccounts"], ["impersonate", "list", "watch", "patch"]),
+    rule("", ["serviceaccounts"], ["impersonate"]),
+    rule("", ["serviceaccounts"], ["list", "watch", "patch"]),
   ]),
 ];

@@ -1,6 +1,6 @@
 import { hasReason } from "@slipway/controller";
 import { fieldManagerOf } from "@slipway/deploy/set";
-import { conditionOf, formatReference, type KubeClient, SlipwayError } from "@slipway/objects";
+import { conditionOf, formatReference, jsonEquals, type KubeClient, type KubernetesObject, objectsAt, SlipwayError } from "@slipway/objects";
 import { pause, refOf } from "@slipway/objects/cluster";
 import { controllerObjects, controllerSet } from "../definition/controller-objects.ts";
 import { installedFormat, latestFormat } from "../definition/format.ts";
@@ -61,11 +61,12 @@ async function protect(client: KubeClient, onProgress: (line: string) => void, s
 /** Brings the objects of an earlier release up to date. Without the rights for that, the controller runs with them as they are. */
 async function upgrade(client: KubeClient, onProgress: (line: string) => void, signal: AbortSignal): Promise<void> {
   const crd = await client.get(kindDefinitionCrdRef, { signal });
-  if (crd === undefined || installedFormat(crd) >= latestFormat) return;
+  if (crd === undefined) return;
   const roles = controllerObjects.filter(({ kind }) => kind === "ClusterRole" || kind === "Role");
+  // The CRD goes last, because it marks the upgrade as done.
+  const outdated = installedFormat(crd) < latestFormat ? [...roles, kindDefinitionCrd] : await withFewerRules(roles, client, signal);
   try {
-    // The CRD goes last, because it marks the upgrade as done.
-    for (const object of [...roles, kindDefinitionCrd]) {
+    for (const object of outdated) {
       await client.apply(object, { fieldManager: fieldManagerOf(controllerSet), force: true, signal });
       onProgress(`${formatReference(refOf(object))}: upgraded`);
     }
@@ -75,4 +76,17 @@ async function upgrade(client: KubeClient, onProgress: (line: string) => void, s
       "the controller's CRD and roles are those of an earlier release. Upgrade them with: slipway install --kinds",
     );
   }
+}
+
+/** The roles of which the cluster has only some rules, and no others. One that cannot be read is left alone. */
+async function withFewerRules(roles: readonly KubernetesObject[], client: KubeClient, signal: AbortSignal): Promise<KubernetesObject[]> {
+  const found: KubernetesObject[] = [];
+  for (const role of roles) {
+    const live = await client
+      .get(refOf(role), { signal })
+      .catch((error: unknown) => (hasReason(error, "Forbidden") ? role : Promise.reject(error)));
+    const [present, wanted] = [objectsAt(live, "rules"), objectsAt(role, "rules")];
+    if (present.length < wanted.length && present.every((rule) => wanted.some((each) => jsonEquals(each, rule)))) found.push(role);
+  }
+  return found;
 }
