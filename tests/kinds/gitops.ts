@@ -12,10 +12,10 @@ const rightKinds = [
   ...["ClusterRole", "ClusterRoleBinding"].map((kind) => ({ ...rbac, kind })),
 ];
 
-/** The requests of Argo CD with its defaults: it deletes in the foreground, and all objects of a sync at once. */
+/** The requests of Argo CD 3 with its defaults: it deletes in the foreground, and all objects of a sync at once. */
 export function gitOpsCases(open: () => Platform): void {
-  const sync = (definition: KubernetesObject) =>
-    open().admin.apply(withSyncOptions(definition), { fieldManager: "argocd-controller", force: true });
+  const sync = (object: KubernetesObject) =>
+    open().admin.apply(withSyncOptions(object), { fieldManager: "argocd-controller", force: true });
   const prune = (objects: readonly KubernetesObject[]) =>
     Promise.all(objects.map((each) => open().admin.delete(refOf(each), { propagationPolicy: "Foreground" })));
   const rightsOf = async ({ ref }: PublishedKind) =>
@@ -59,6 +59,25 @@ export function gitOpsCases(open: () => Platform): void {
       await app.ready({}, "later");
       expect((await app.list(kinds.configMap)).flatMap(({ data }) => data.release ?? [])).toEqual(["3", "3"]);
       expect((await app.child(kinds.deployment))?.metadata.uid).toBe(before?.metadata.uid);
+    });
+
+    test("a pruned kind whose finalizer is removed is made anew by the next sync, with its revision and children", async () => {
+      const { admin } = open();
+      const app = await open().publish();
+      const { status } = await app.ready();
+      const [before, rights] = [await app.child(kinds.deployment), await heldRightsOf(app)];
+      await prune([...rights, app.definition]);
+      await app.reach(app.ref, "False Deleting");
+      await admin.patch(app.ref, [{ op: "remove", path: "/metadata/finalizers" }]);
+      for (const { metadata, ...right } of rights) {
+        await app.gone(refOf({ ...right, metadata }));
+        const { name = "", namespace } = metadata;
+        await sync({ ...right, metadata: { name, ...(namespace && { namespace }) } });
+      }
+      await sync(app.definition);
+      expect((await app.reach(app.ref, "True Ready")).status.revision).toBe(status.revision);
+      await app.ready({ note: "served again" });
+      expect((await app.child(kinds.deployment))?.metadata).toMatchObject({ uid: before?.metadata.uid, generation: 1 });
     });
 
     test.for(["runs", "is down"])(

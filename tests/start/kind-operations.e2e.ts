@@ -28,5 +28,9 @@ for (const guide of ["publish-with-gitops.md", "back-up-and-restore.md"]) {
     const blocks = blocksOf(readFileSync(join(repository, "docs/guide", guide), "utf8"));
     expect(blocks.length).toBeGreaterThan(1);
     for (const { text } of blocks) await run(text);
+    if (guide !== "publish-with-gitops.md") return;
+    // With a sync wave, Argo CD would wait for a pruned definition, and never sync the commit that restores it.
+    const marks = readFileSync(join(cwd, "dist/webapps.acme.example.k8s.yaml"), "utf8").match(/argocd\.argoproj.*/g);
+    expect(marks).toEqual(["argocd.argoproj.io/sync-options: ServerSideApply=true"]);
   });
 }

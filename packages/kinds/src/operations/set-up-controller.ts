@@ -1,6 +1,14 @@
 import { hasReason } from "@slipway/controller";
 import { fieldManagerOf } from "@slipway/deploy/set";
-import { conditionOf, formatReference, jsonEquals, type KubeClient, type KubernetesObject, objectsAt, SlipwayError } from "@slipway/objects";
+import {
+  conditionOf,
+  formatReference,
+  jsonEquals,
+  type KubeClient,
+  type KubernetesObject,
+  objectsAt,
+  SlipwayError,
+} from "@slipway/objects";
 import { pause, refOf } from "@slipway/objects/cluster";
 import { controllerObjects, controllerSet } from "../definition/controller-objects.ts";
 import { installedFormat, latestFormat } from "../definition/format.ts";
@@ -64,7 +72,8 @@ async function upgrade(client: KubeClient, onProgress: (line: string) => void, s
   if (crd === undefined) return;
   const roles = controllerObjects.filter(({ kind }) => kind === "ClusterRole" || kind === "Role");
   // The CRD goes last, because it marks the upgrade as done.
-  const outdated = installedFormat(crd) < latestFormat ? [...roles, kindDefinitionCrd] : await withFewerRules(roles, client, signal);
+  const outdated =
+    installedFormat(crd) < latestFormat ? [...roles, kindDefinitionCrd] : await withFewerRules(roles, client, signal);
   try {
     for (const object of outdated) {
       await client.apply(object, { fieldManager: fieldManagerOf(controllerSet), force: true, signal });
@@ -79,14 +88,19 @@ async function upgrade(client: KubeClient, onProgress: (line: string) => void, s
 }
 
 /** The roles of which the cluster has only some rules, and no others. One that cannot be read is left alone. */
-async function withFewerRules(roles: readonly KubernetesObject[], client: KubeClient, signal: AbortSignal): Promise<KubernetesObject[]> {
+async function withFewerRules(
+  roles: readonly KubernetesObject[],
+  client: KubeClient,
+  signal: AbortSignal,
+): Promise<KubernetesObject[]> {
   const found: KubernetesObject[] = [];
   for (const role of roles) {
     const live = await client
       .get(refOf(role), { signal })
       .catch((error: unknown) => (hasReason(error, "Forbidden") ? role : Promise.reject(error)));
     const [present, wanted] = [objectsAt(live, "rules"), objectsAt(role, "rules")];
-    if (present.length < wanted.length && present.every((rule) => wanted.some((each) => jsonEquals(each, rule)))) found.push(role);
+    if (present.length < wanted.length && present.every((rule) => wanted.some((each) => jsonEquals(each, rule))))
+      found.push(role);
   }
   return found;
 }
