@@ -18,7 +18,9 @@ test.skipIf(namedContext)("a Site keeps its rows, and a foreground deletion leav
   const site = new LedgerSite(cluster, "shop");
   /** Resolves to the release that has stored the row. */
   const write = async (row: string) =>
-    (await site.kubectl("exec", "deployment/shop", "--", "wget", "-qO-", `http://shop/cgi-bin/write?${row}`)).trim();
+    (
+      await site.kubectl("exec", "deployment/shop", "--", "wget", "-qO-", `http://127.0.0.1:8080/cgi-bin/write?${row}`)
+    ).trim();
 
   await site.order({ replicas: 1 });
   await expect.poll(() => write("first")).toBe("v1");
