@@ -53,6 +53,10 @@ async function runNamed(script: string, args: string[]): Promise<number> {
   if (gaps.length > 0) throw new SetupError([...gaps, "Correct scripts/suites/table.ts."].join("\n"));
   const chosen = chooseSuites(table, positionals.length > 0 ? positionals : (tiersOf[script] ?? []));
 
+  const shortest = Math.min(...chosen.map((suite) => suite.minutes));
+  if (minutes !== undefined && minutes <= shortest)
+    throw new SetupError(`No suite fits into ${minutes} min. Allow more than the ${shortest} min of the shortest.`);
+
   if (values.help) print(usage);
   else if (values.list) list(script === "check" && positionals.length === 0 ? table : chosen);
   else {
@@ -93,7 +97,8 @@ async function run(suites: readonly Suite[], minutes?: number): Promise<number> 
     (suite) => verdictOf(suite) === "stopped" && (suite.tier !== "long" || interrupt.signal.aborted),
   );
   const failed = suites.filter((suite) => verdictOf(suite) === "failed");
-  for (const [title, some] of Object.entries({ unfinished, failed }))
+  const skipped = suites.filter((suite) => verdictOf(suite) === "skipped");
+  for (const [title, some] of Object.entries({ skipped, unfinished, failed }))
     if (some.length > 0) print(`${title}: ${some.map(({ name }) => name).join(" ")}`);
   const total = sumCounts([
     ...results.map(({ counts }) => counts),

@@ -39,12 +39,17 @@ const setUps = {
   "typescript-6": providingNothing(() => ensureInstalled(join(root, "tools"))),
   "cdk8s-peers": providingNothing(() => ensureInstalled(join(root, "tests/drop-in/peers"))),
   chromium: installing("chromium", "fonts-liberation"),
-  buildah: installing("buildah"),
+  actionlint: async (signal) => ({ path: [await ensureCondaPackages(["actionlint==1.7.12"], signal)] }),
 
-  /** Without micromamba, the tests look for helm, kubectl, kustomize, cue, promtool and actionlint on the PATH. */
+  async buildah(signal) {
+    if (process.getuid?.() !== 0 || !isOnPath("go")) throw new MachineLacksError(["the user root, or Go"]);
+    return installing("buildah")(signal);
+  },
+
+  /** Without micromamba, the tests look for helm, kubectl, kustomize, cue and promtool on the PATH. */
   async clients(signal) {
     if (!isOnPath("micromamba") || process.platform !== "linux") return {};
-    const others = ["actionlint==1.7.12", "cue==0.16.1", "kustomize==5.8.1", "prometheus==2.34.0"];
+    const others = ["cue==0.16.1", "kustomize==5.8.1", "prometheus==2.34.0"];
     return { path: [await ensureKubernetes(signal), await ensureCondaPackages(others, signal)] };
   },
 
@@ -101,16 +106,24 @@ function providingNothing(work: (signal: AbortSignal) => Promise<unknown>): SetU
   return (signal) => work(signal).then(() => ({}));
 }
 
-let lastBuild: Promise<unknown> = Promise.resolve();
+/** Returns a function that starts each piece of work when the one before it has ended. */
+function createQueue(): <Value>(work: () => Promise<Value>) => Promise<Value> {
+  let last: Promise<unknown> = Promise.resolve();
+  return (work) => {
+    const next = last.then(work, work);
+    last = next;
+    return next;
+  };
+}
 
-/** Builds take turns, because each uses every core and they share most of their packages. */
+/** Go's builds share most of their packages, and apt-get holds a lock. */
+const [inGoQueue, inAptQueue] = [createQueue(), createQueue()];
+
 function building(...names: readonly ProgramName[]): SetUp {
   return async (signal) => {
     if (!isOnPath("go") && !process.env.KUBEBUILDER_ASSETS)
       throw new MachineLacksError([`Go, to build ${names.join(", ")}`]);
-    const build = lastBuild.then(() => ensurePrograms(names, { signal }));
-    lastBuild = build.catch(() => {});
-    return { path: Object.values(await build).map(dirname) };
+    return { path: Object.values(await inGoQueue(() => ensurePrograms(names, { signal }))).map(dirname) };
   };
 }
 
@@ -130,8 +143,8 @@ function installing(program: string, ...others: readonly string[]): SetUp {
     if (!process.env.CI || !isOnPath("apt-get") || !(await succeeds("env", ...asRoot, "true")))
       throw new MachineLacksError([`${program}, which is installed only with CI=true, apt-get and root`]);
     const apt = [...asRoot, "env", "DEBIAN_FRONTEND=noninteractive", "apt-get", "-qq", "-o", "DPkg::Lock::Timeout=600"];
-    await runProgram("env", [...apt, "update"], { signal });
-    await runProgram("env", [...apt, "install", "--no-install-recommends", program, ...others], { signal });
+    for (const args of [["update"], ["install", "--no-install-recommends", program, ...others]])
+      await inAptQueue(() => runProgram("env", [...apt, ...args], { signal }));
   });
 }
 

@@ -1,5 +1,6 @@
 /** When each long suite last passed. The record is outside the repository, so all clones on a machine share it. */
 import { execFileSync } from "node:child_process";
+import { createHash } from "node:crypto";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { homedir } from "node:os";
 import { dirname, join } from "node:path";
@@ -16,10 +17,12 @@ function fileOf({ name }: Suite): string {
   return join(process.env.XDG_STATE_HOME || join(homedir(), ".local/state"), "slipway/passes", `${name}.json`);
 }
 
-/** It ends in `-dirty` if files have changed since. */
+/** If files have changed since the commit, a digest of the changes follows its name. */
 export function currentCommit(): string {
-  const args = ["describe", "--always", "--dirty", "--abbrev=8", "--exclude=*"];
-  return execFileSync("git", args, { cwd: root, encoding: "utf8" }).trim();
+  const git = (...args: string[]): string =>
+    execFileSync("git", args, { cwd: root, encoding: "utf8", maxBuffer: 2 ** 30 }).trim();
+  const [commit, changes] = [git("rev-parse", "--short=8", "HEAD"), git("diff", "HEAD")];
+  return changes === "" ? commit : `${commit}+${createHash("sha256").update(changes).digest("hex").slice(0, 6)}`;
 }
 
 export function recordPass(suite: Suite, commit: string, time: Date): void {

@@ -1,6 +1,6 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { closeSync, existsSync, mkdirSync, openSync, readFileSync, rmSync } from "node:fs";
+import { closeSync, existsSync, mkdirSync, openSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Counts, countReport, nameSkipped, sumCounts } from "../counts.mjs";
 import { root } from "../setup.mjs";
@@ -39,17 +39,18 @@ export async function runSuite(suite: Suite, options: RunOptions): Promise<Outco
     all.push({ passed: Number(passed), failed: Number(failed) || Number(code !== 0), skipped: Number(skipped) });
     printed += output;
   }
+  writeFileSync(join(logs, `${suite.name}.log`), printed);
   return { counts: sumCounts(all), skips: [], output: printed };
 }
 
 async function runVitest(suite: Suite, options: RunOptions): Promise<Outcome> {
-  const file = join(logs, `${suite.name}.json`);
-  rmSync(file, { force: true });
+  const file = join(logs, `${suite.name}.${process.pid}.json`);
   const reporters = ["--reporter=default", "--reporter=json", `--outputFile.json=${file}`];
   const workers = `--maxWorkers=${suite.tier === "quick" ? "100%" : 1}`;
   const args = [...reporters, workers, ...findFiles(suite.files ?? []), ...(suite.args ?? [])];
   const { code, output } = await runNode(suite, ["node_modules/vitest/vitest.mjs", "run", ...args], options);
   const report = existsSync(file) ? JSON.parse(readFileSync(file, "utf8")) : undefined;
+  if (report !== undefined) renameSync(file, join(logs, `${suite.name}.json`));
   const counts = countReport(report, code);
   // Vitest counts the tests that `-t` leaves out as skipped.
   if (args.includes("-t")) return { counts: { ...counts, skipped: 0 }, skips: [], output };
@@ -68,7 +69,7 @@ async function runNode(
   const hasGroups = process.platform !== "win32";
   const child = spawn(program, rest, {
     cwd: root,
-    env: { ...suite.env, ...env },
+    env: { ...env, ...suite.env },
     stdio: isAlone ? ["ignore", "inherit", "inherit"] : ["ignore", log, log],
     detached: hasGroups,
   });

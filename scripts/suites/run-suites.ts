@@ -38,7 +38,7 @@ export async function runSuites(suites: readonly Suite[], schedule: Schedule): P
         setUp = now();
         return runSuite(suite, { ...surroundings, signal, isAlone: suites.length === 1 });
       })
-      .catch(outcomeOfError);
+      .then(failIfEmpty, outcomeOfError);
     setUp ??= now();
     return { suite, minutes: now() - setUp, setUpMinutes: setUp - began, ...judge(outcome, signal.aborted) };
   };
@@ -63,14 +63,15 @@ function outcomeOfError(error: Error): Outcome {
 }
 
 function judge(outcome: Outcome, isAborted: boolean): Outcome & Pick<Result, "verdict"> {
-  const { passed, failed, skipped } = outcome.counts;
-  if (isAborted) return { ...outcome, counts: { passed: 0, failed: 0, skipped: 0 }, skips: [], verdict: "stopped" };
-  if (failed > 0) return { ...outcome, verdict: "failed" };
-  if (passed + skipped > 0) return { ...outcome, verdict: passed > 0 ? "passed" : "skipped" };
-  return {
-    ...outcome,
-    counts: { passed, failed: 1, skipped },
-    output: `${outcome.output}No test has run.`,
-    verdict: "failed",
-  };
+  const { passed, failed } = outcome.counts;
+  // Vitest writes no report when it is stopped, but it has marked the tests that failed until then.
+  if (isAborted && !outcome.output.includes("×"))
+    return { ...outcome, counts: { passed: 0, failed: 0, skipped: 0 }, skips: [], verdict: "stopped" };
+  return { ...outcome, verdict: failed > 0 ? "failed" : passed > 0 ? "passed" : "skipped" };
+}
+
+/** Only a need that the machine lacks excuses a suite from running any test. */
+function failIfEmpty(outcome: Outcome): Outcome {
+  if (outcome.counts.passed + outcome.counts.failed > 0) return outcome;
+  return { ...outcome, counts: { ...outcome.counts, failed: 1 }, output: `${outcome.output}No test has run.` };
 }

@@ -69,7 +69,7 @@ const ci: readonly Row[] = [
   { name: "unused", minutes: 1, commands: [["node_modules/knip/bin/knip.js"]], needs: ["build"] },
   { name: "promises", minutes: 2, commands: [["tools/check-promises.mjs"]], needs: ["typescript-6"] },
   { name: "api", minutes: 1, commands: [["scripts/api-report.mjs"]], needs: ["build", "typescript-6"] },
-  { name: "workflows", minutes: 1, files: ["tests/house/workflows.slow.ts"], needs: ["clients"] },
+  { name: "workflows", minutes: 1, files: ["tests/house/workflows.slow.ts"], needs: ["actionlint"] },
   { name: "commands", minutes: 8, files: [...commands, ...without([...slowServer, ...synth])], needs: ["build"] },
   { name: "kinds", minutes: 14, files: [...kinds, ...without([...embeddedAcceptance, ...plantedFaults])] },
   { name: "charts", minutes: 3, files: charts, ...built },
