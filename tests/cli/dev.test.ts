@@ -238,7 +238,7 @@ test("a Deployment becomes available, and the node says that it is simulated", a
   await expect.poll(available, { timeout: 20_000 }).toBe(1);
   const { body: node } = await run.client.send("GET", "/api/v1/nodes/simulated");
   expect(node.status.nodeInfo.osImage).toBe("simulated");
-}, 30_000);
+});
 
 describe("the log", () => {
   const configMaps = "/api/v1/namespaces/default/configmaps";

@@ -70,7 +70,7 @@ beforeAll(async () => {
     { name: "jane" },
     { roleRef: { kind: "ClusterRole", name: "cozy:tenant:view:base" }, subjects: [{ kind: "User", name: "jane" }] },
   );
-}, 60_000);
+});
 
 afterAll(async () => {
   await dev[Symbol.asyncDispose]();

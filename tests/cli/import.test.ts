@@ -62,7 +62,7 @@ new Deployment(chart, "b", { spec: { replicas: "3", selector: {}, template } });
 new Postgres(chart, "d", { spec: { replica: 2 } });
 `;
 
-test("types of all kinds compile, and refuse what a cluster would refuse", { timeout: 120_000 }, async () => {
+test("types of all kinds compile, and refuse what a cluster would refuse", async () => {
   expect(await run()).toContain("apps-v1.ts\n");
   expect(await run(...definitions.map((path) => join(repository, path)), "-o", "custom")).toContain(
     "helm-toolkit-fluxcd-io-v2.ts\n",
@@ -70,7 +70,7 @@ test("types of all kinds compile, and refuse what a cluster would refuse", { tim
   expect(await compile(folder, program)).toBe("");
 });
 
-test("types of other projects' kinds compile", { timeout: 120_000 }, async (context) => {
+test("types of other projects' kinds compile", async (context) => {
   const originals = findTestData("application-definitions", context);
   findTestData("crds-public", context);
   await run(...listPublicDefinitions(), originals, "-o", "public");

@@ -47,7 +47,7 @@ test.concurrent.for([
   ["npm run slipway delete main.ts --dry-run", "--dry-run", "npm run slipway -- delete"],
   ["npm run deploy --set=other", "--set", "npm run deploy -- --set"],
   ["npm exec slipway definitions lint --strict", "--strict", "npm exec -- slipway definitions lint --strict"],
-])("%s is refused", { timeout: 60_000 }, async ([line = "", flags, remedy = ""], { expect }) => {
+])("%s is refused", async ([line = "", flags, remedy = ""], { expect }) => {
   const { code, stderr } = await throughNpm(line, "context=production");
   expect(stderr).toContain(`npm took ${flags} for itself`);
   expect(stderr).toContain(remedy);
@@ -60,6 +60,6 @@ test.concurrent.for([
   ["npm run staged --context=staging"],
   ["npm run other --dry-run"],
   ["npm pack --dry-run"],
-])("%s runs", { timeout: 60_000 }, async ([line = "", npmrc], { expect }) => {
+])("%s runs", async ([line = "", npmrc], { expect }) => {
   expect(await throughNpm(line, npmrc)).toEqual({ code: 0, stderr: "" });
 });

@@ -9,7 +9,7 @@ new ApiObject(new Chart(app, "shop"), "a", { apiVersion: "v1", kind: "ConfigMap"
 app.synth();
 `;
 
-test("--watch runs a program again when it has changed", { timeout: 120_000 }, async () => {
+test("--watch runs a program again when it has changed", async () => {
   await using folder = await createProgramFolder();
   const project = await folder.project({ "main.ts": program("EUR") });
   const child = spawn(process.execPath, [folder.command, "synth", "main.ts", "--watch"], {

@@ -82,4 +82,4 @@ test("each step of a release leaves the objects that Helm leaves", async () => {
     expect(expected).toContainEqual(expect.objectContaining({ name: "keys" }));
     expect(await contents("ours"), theirs.join(" ")).toEqual(expected);
   }
-}, 180_000);
+});

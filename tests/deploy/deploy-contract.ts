@@ -168,7 +168,7 @@ export function member(value: unknown, ...path: readonly string[]): unknown {
 
 /** What runs of the apply engine promise, on whatever cluster they work. */
 export function deployContract(name: string, open: () => Promise<DeployCluster>): void {
-  describe(`apply engine on ${name}`, { timeout: 60_000 }, () => {
+  describe(`apply engine on ${name}`, () => {
     let cluster: DeployCluster;
     beforeAll(async () => {
       cluster = await open();

@@ -18,7 +18,7 @@ const release = [{ op: "remove", path: "/metadata/finalizers" }] as const;
 
 /** Waiting, adopting and deleting, on a cluster with controllers and a simulated node. */
 export function rollouts(where: string, connect: () => Promise<KubeClient>): void {
-  describe(`rollouts on ${where}`, { timeout: 120_000 }, () => {
+  describe(`rollouts on ${where}`, () => {
     let shop: Home;
     let set: { name: string; namespace: string };
     beforeEach(async () => {

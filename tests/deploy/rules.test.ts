@@ -7,7 +7,7 @@ let ticks: NodeJS.Timeout;
 beforeAll(async () => {
   cluster = await startTestCluster({ controllers: "simulated" });
   ticks = setInterval(() => cluster.clock.advance(100), 10);
-}, 60_000);
+});
 afterAll(async () => {
   clearInterval(ticks);
   await cluster[Symbol.asyncDispose]();

@@ -253,7 +253,7 @@ const vectors: readonly Vector[] = [
 
 /** The test vectors of the engine that are about a plan, and what comes of it. */
 export function deployVectors(name: string, open: () => Promise<KubeClient>): void {
-  describe(`vectors on ${name}`, { timeout: 60_000 }, () => {
+  describe(`vectors on ${name}`, () => {
     let client: KubeClient;
     let count = 0;
     beforeAll(async () => {

@@ -122,9 +122,7 @@ describe("the controller", () => {
 
 const folder = kindFolder();
 
-test("neither apply nor undo succeeds while an instance is down that an abandoned revision broke", {
-  timeout: 120_000,
-}, async () => {
+test("neither apply nor undo succeeds while an instance is down that an abandoned revision broke", async () => {
   const write = (release: number) =>
     folder.kind(
       "thing.ts",

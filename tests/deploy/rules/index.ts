@@ -12,7 +12,7 @@ import { volumes } from "./volumes.ts";
 /** What makes `apply` safe for production, on a cluster with controllers and a simulated node. */
 export function engineRules(where: string, connect: () => Promise<KubeClient>, randomRuns: number): void {
   const test = testsOn(connect);
-  describe(`rules on ${where}`, { timeout: 120_000 }, () => {
+  describe(`rules on ${where}`, () => {
     describe("it deletes only what the user dropped", () => pruning(test));
     describe("one graph orders apply and delete", () => dependencies(test));
     describe("the exit code says what happened", () => outcomes(test));
