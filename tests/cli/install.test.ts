@@ -440,6 +440,18 @@ test("--export hands nothing over", async () => {
   });
 });
 
+test("uninstall releases the accounts of kinds, although Helm has removed the controller already", async () => {
+  const { client } = cluster;
+  const place = { namespace: "slipway-kinds", name: "notes.acme.example" };
+  const metadata = { ...place, finalizers: ["slipway/rights", "acme.example/other"] };
+  await client.create({ apiVersion: "v1", kind: "Namespace", metadata: { name: place.namespace } });
+  await client.create({ apiVersion: "v1", kind: "ServiceAccount", metadata });
+  await client.delete({ group: "", version: "v1", kind: "Namespace", namespace: "", name: place.namespace });
+  expect(await slipway("uninstall --kinds --yes")).toEqual({ code: 0, text: expect.stringContaining(place.name) });
+  const account = await client.get({ group: "", version: "v1", kind: "ServiceAccount", ...place });
+  expect(account?.metadata.finalizers).toEqual(["acme.example/other"]);
+});
+
 test("uninstall refuses what was handed over to Helm", async () => {
   await slipway(`${install} --kinds --no-wait`);
   await slipway(`${install} --kinds --chart ${folder.path}/handed --hand-over`);

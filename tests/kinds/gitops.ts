@@ -1,7 +1,7 @@
 import { setUpController } from "@slipway/kinds/operations";
 import type { KubernetesObject } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
-import { describe, expect, test } from "vitest";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { withSyncOptions } from "../../packages/kinds/src/definition/argo-cd.ts";
 import { hookScene } from "./hook-scene.ts";
 import { kinds, type Live, type Platform, type PublishedKind, patience } from "./platform.ts";
@@ -106,6 +106,19 @@ export function gitOpsCases(open: () => Platform): void {
       const binding = (await heldRightsOf(app)).at(-1) as Live;
       await app.revoke(refOf(binding));
       expect((await rightsOf(app)).map(refOf)).not.toContainEqual(refOf(binding));
+    });
+
+    test("a role that changes just before the controller holds it causes no error", async () => {
+      const { admin, tap, logged } = open();
+      const { patch } = tap.client;
+      const before = logged.length;
+      const racing = vi.spyOn(tap.client, "patch").mockImplementation(async (ref, ...rest) => {
+        if (ref.name.endsWith(":edit")) await admin.patch(ref, [{ op: "add", path: "/metadata/labels/a", value: "b" }]);
+        return patch(ref, ...rest);
+      });
+      onTestFinished(() => racing.mockRestore());
+      await heldRightsOf(await open().publish());
+      expect(logged.slice(before).filter((line) => line.includes("account and roles"))).toEqual([]);
     });
 
     test("a hold that Git lacks is lifted, although the code is the same", async () => {

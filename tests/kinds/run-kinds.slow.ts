@@ -54,6 +54,7 @@ export default defineKind({
 const place = (name: string) => ({ namespace: "default", name });
 const noteRef = (name: string) => ({ group: "acme.example", version: "v1", kind: "Note", ...place(name) });
 const definitionRef = { ...kindDefinitionKind, namespace: "", name: "notes.acme.example" };
+const accountRef = { ...definitionRef, group: "", version: "v1", kind: "ServiceAccount", namespace: "slipway-kinds" };
 const textOf = async (client: KubeClient, name: string) =>
   textAt(await client.get({ group: "", version: "v1", kind: "ConfigMap", ...place(name) }), "data", "text");
 
@@ -208,15 +209,40 @@ test("a kind is planned, rolled out, undone, resumed and deleted", async () => {
   expect(dev.stderr()).not.toContain("Error");
 });
 
-test("a plan refuses new code for a kind that is being deleted", async () => {
+test("plan, apply and undo work on a kind that was pruned with its rights, if the controller holds those", async () => {
   await using _dev = await startDev("--no-definitions");
+  const succeeds = async (line: string) => {
+    const { code, all } = await slipway(line);
+    expect(code, all).toBe(0);
+  };
   await write("note.ts", noteModule());
-  expect((await slipway("apply note.ts")).code).toBe(0);
+  await succeeds("apply note.ts --set notes");
   await using client = await open();
   await order(client, "a");
-  await client.delete(definitionRef);
-  await write("note.ts", noteModule({ text: '"two"' }));
-  expect(await slipway("plan note.ts")).toMatchObject({ code: 1, all: expect.stringContaining("it is being deleted") });
+  const role = { group: "rbac.authorization.k8s.io", version: "v1", kind: "ClusterRole", namespace: "" };
+  for (const ref of [definitionRef, accountRef, { ...role, name: "slipway:kind:notes.acme.example" }]) {
+    await expect.poll(async () => (await client.get(ref))?.metadata.finalizers).toHaveLength(1);
+    await client.delete(ref, { propagationPolicy: "Foreground" });
+  }
+  await expect.poll(async () => conditionOf(await client.get(definitionRef), "Ready")?.reason).toBe("Deleting");
+  await write("note.ts", noteModule({ text: '"two"' }).replace('["configmaps"]', '["configmaps", "services"]'));
+  await succeeds("plan note.ts --set notes");
+  await succeeds("apply note.ts --set notes --timeout 60");
+  expect(await textOf(client, "a")).toBe("two");
+  await succeeds("kinds undo Note");
+  expect(await textOf(client, "a")).toBe("one");
+
+  // With another object in the set, the engine waits for the definition too.
+  await write("note.ts", noteModule({ text: '"three"' }));
+  await write("other.yaml", "{apiVersion: v1, kind: ConfigMap, metadata: {name: other}}");
+  await succeeds("apply -f note.ts -f other.yaml --set notes --timeout 60");
+  expect(await textOf(client, "a")).toBe("three");
+
+  await client.patch(accountRef, [{ op: "remove", path: "/metadata/finalizers" }]);
+  expect(await slipway("plan note.ts --set notes")).toMatchObject({
+    code: 1,
+    all: expect.stringContaining("it is being deleted"),
+  });
 });
 
 test("a plan names the volume that a new name leaves behind, and only once", async () => {
@@ -299,7 +325,9 @@ test("slipway controller sets a cluster up, and uninstalling keeps definitions a
   expect(await slipway("uninstall --kinds")).toMatchObject({
     code: 0,
     all: expect.stringContaining("Deployment/slipway-kinds/slipway-controller: deleted"),
+    stderr: expect.stringMatching(/these kinds stay: notes.acme.example.*run: slipway controller/),
   });
+  expect((await cluster.client.get(accountRef))?.metadata).not.toHaveProperty("finalizers");
   expect(await slipway("delete note.ts")).toMatchObject({
     code: 1,
     stderr: expect.stringContaining("no controller is running to remove the instances, so nothing was deleted"),

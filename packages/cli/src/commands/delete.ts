@@ -40,12 +40,14 @@ export const deleteCommand: CliCommand = {
 /**
  * @param paths the input that names the set when no flag does
  * @param onMissing may throw if the set does not exist
+ * @param onRemoved is called once nothing of the set is left to delete
  */
 export async function removeSet(
   paths: readonly string[],
   flags: RemovalFlags,
   host: CliHost,
   onMissing?: (client: KubeClient) => Promise<void>,
+  onRemoved?: (client: KubeClient) => Promise<void>,
 ): Promise<ExitCode> {
   await using cluster = await openCluster(flags, paths, host);
   if (flags.set === undefined) await verifySet(paths, cluster, host, flags);
@@ -79,5 +81,6 @@ export async function removeSet(
     host.stderr.write(formatSummary({ ...event.summary, deleted: event.summary.deleted + deletedKinds }));
     if (!host.interrupted.aborted) exitCode = event.summary.failed > 0 ? exitCodes.failure : exitCodes.success;
   }
+  if (exitCode === exitCodes.success) await onRemoved?.(cluster.client);
   return exitCode;
 }

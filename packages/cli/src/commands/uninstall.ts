@@ -1,6 +1,9 @@
 import { refuseHelmRelease } from "@slipway/install";
+import { releaseAccounts } from "@slipway/kinds/operations";
+import type { KubeClient } from "@slipway/objects";
 import { Option } from "commander";
 import type { CliCommand } from "../command.ts";
+import type { CliHost } from "../host.ts";
 import { type RemovalFlags, removeSet } from "./delete.ts";
 import { addInstallationFlags, type InstallFlags, inUsualPlace, kindsOption, partOf } from "./install.ts";
 
@@ -16,10 +19,23 @@ export const uninstallCommand: CliCommand = {
       .action((flags: Omit<RemovalFlags, "timeout"> & Pick<InstallFlags, "kinds" | "dashboard">) =>
         run(() => {
           const place = inUsualPlace(flags);
-          return removeSet([], { ...place, timeout: 600 }, host, (client) =>
-            refuseHelmRelease(partOf(flags), place.namespace, client),
+          return removeSet(
+            [],
+            { ...place, timeout: 600 },
+            host,
+            (client) => refuseHelmRelease(partOf(flags), place.namespace, client),
+            flags.kinds ? (client) => leaveKinds(client, host) : undefined,
           );
         }),
       );
   },
 };
+
+async function leaveKinds(client: KubeClient, host: CliHost): Promise<void> {
+  const names = await releaseAccounts(client, host.interrupted);
+  if (names.length === 0) return;
+  host.stderr.write(
+    `warning: these kinds stay: ${names.join(", ")}. Deleting them or their roles waits for a controller. ` +
+      "To finish such a deletion, run: slipway controller\n",
+  );
+}

@@ -58,6 +58,10 @@ const knownFinalizers: ReadonlyMap<string, string> = new Map([
   ["resources-finalizer.argocd.argoproj.io", "Argo CD to remove what it has installed"],
   ["service.kubernetes.io/load-balancer-cleanup", "its load balancer to be removed"],
   ["slipway/instances", "the kind's instances to be deleted"],
+  [
+    "slipway/rights",
+    "Slipway's controller, which keeps a deleted kind's rights for its instances. If no controller runs, start one with slipway controller, or remove the finalizer",
+  ],
 ]);
 
 async function explainHold(ref: ObjectRef, live: KubernetesObject, context: RunContext): Promise<string> {

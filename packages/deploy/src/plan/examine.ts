@@ -16,6 +16,7 @@ import { examineClaims } from "./examine-claims.ts";
 import type { ExamineContext } from "./examine-context.ts";
 import { examineCreation } from "./examine-creation.ts";
 import { examineRecreation, refuseRecreation } from "./examine-recreation.ts";
+import { staysForInstances } from "./kinds-in-use.ts";
 
 export type { ExamineContext };
 
@@ -59,7 +60,10 @@ async function examineObject(
   const leftAlone = (reason: string): Change =>
     isRequested ? refuseRecreation(target, `it is marked ${reason}`) : { action: "unchanged", target, live, reason };
   if (target.body.metadata.annotations?.[NOOP] !== undefined) return leftAlone(NOOP);
-  if (live === undefined || live.metadata.deletionTimestamp !== undefined) {
+  if (
+    live === undefined ||
+    (live.metadata.deletionTimestamp !== undefined && !(await staysForInstances(live, context)))
+  ) {
     if (!isRequested && (await isDone(target, entry, context)))
       return { action: "unchanged", target, isComplete: true };
     return live === undefined ? examineCreation(target, context) : { action: "create", target, after: live };

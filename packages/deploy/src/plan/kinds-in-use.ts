@@ -3,6 +3,7 @@ import {
   type ApiResource,
   conditionOf,
   type KubeClient,
+  type KubernetesObject,
   type ObjectRef,
   type RequestOptions,
   textsAt,
@@ -10,6 +11,7 @@ import {
 import { listFirst } from "@slipway/objects/internal";
 import { hasStatusCode } from "../live/verdict.ts";
 import type { Removal } from "../model/change.ts";
+import { isDeletedKindInUse } from "../model/deleted-kind.ts";
 import type { Target } from "../model/target.ts";
 
 interface Access extends RequestOptions {
@@ -41,6 +43,20 @@ export async function protectKindsInUse(
     });
   }
   return result;
+}
+
+/** Whether a deleted object is the definition or a right of a kind with instances. A run changes it, since it may stay for months. */
+export async function staysForInstances(
+  { metadata: { name = "", finalizers = [] } }: KubernetesObject,
+  { client, signal }: Omit<Access, "kinds">,
+): Promise<boolean> {
+  if (!finalizers.includes("slipway/instances") && !finalizers.includes("slipway/rights")) return false;
+  const kind = { group: "kinds.slipway", version: "v1alpha1", kind: "KindDefinition" };
+  const ref = { ...kind, namespace: "", name: /^slipway:kind:([^:]+)/.exec(name)?.[1] ?? name };
+  const definition = await client
+    .get(ref, { signal })
+    .catch((error: unknown) => (hasStatusCode(error, 403) ? undefined : Promise.reject(error)));
+  return definition !== undefined && isDeletedKindInUse(definition);
 }
 
 async function describeInstances(definition: string, { client, kinds, signal }: Access): Promise<string | undefined> {

@@ -1,4 +1,5 @@
 import { builtInScope, formatGroupKind, type GroupKind, groupOf, type KubernetesObject } from "@slipway/objects";
+import { isDeletedKindInUse } from "../model/deleted-kind.ts";
 import { builtInRules } from "./built-in-rules.ts";
 import { afterOwnError, byConventions, byReadyCondition, ownError } from "./conventions.ts";
 import { byOperator } from "./operators.ts";
@@ -35,7 +36,8 @@ const generalRules: Rule = (view) => {
   const { metadata, kind } = view.object;
   // The outcome of a Job still counts while its time to live removes it.
   const hasEnded = view.groupKind === "batch/Job" && (view.is("Complete") ?? view.is("Failed")) !== undefined;
-  if (metadata.deletionTimestamp !== undefined && !hasEnded) {
+  const worksOn = isDeletedKindInUse(view.object);
+  if (metadata.deletionTimestamp !== undefined && !hasEnded && !worksOn) {
     return { state: "terminating", message: "Resource scheduled for deletion" };
   }
   const observed = view.observedGeneration;
@@ -43,7 +45,9 @@ const generalRules: Rule = (view) => {
     const remark = `${kind} generation is ${metadata.generation}, but latest observed generation is ${observed}`;
     return waiting(isCustom(view.object) ? afterOwnError(remark, view) : remark);
   }
-  return undefined;
+  return worksOn && view.is("Reconciling")?.reason === "Deleting"
+    ? ready("deleted, but stays for its instances")
+    : undefined;
 };
 
 const progressRules: Rule = (view) => {

@@ -12,6 +12,7 @@ export { findDefinition } from "./find-definition.ts";
 export { prepareReturn } from "./follow-return.ts";
 export { followRollout } from "./follow-rollout.ts";
 export { readKind, readKindStatus, readKinds } from "./read-kinds.ts";
+export { releaseAccounts } from "./release-accounts.ts";
 export { setUpController } from "./set-up-controller.ts";
 export { resumeKind, undoKind } from "./undo-and-resume.ts";
 export { watchUntil } from "./watch-until.ts";

@@ -3,17 +3,16 @@
  * their children and their delete hooks. A finalizer keeps them for as long as the definition stays.
  */
 import { CachedClient, hasReason, isLostRace, WorkQueue } from "@slipway/controller";
-import { type GroupVersionKind, type KubernetesObject, textsAt } from "@slipway/objects";
+import type { GroupVersionKind, KubernetesObject } from "@slipway/objects";
+import { refOf } from "@slipway/objects/cluster";
 import { definitionOfRight } from "../../author/rbac.ts";
+import { accounts, finalizersOf, isHeld } from "../../definition/held-rights.ts";
 import { kindDefinitionKind, kindsNamespace } from "../../definition/kind-definition.ts";
 import { controllerManager } from "../../definition/names.ts";
-
-const rightsFinalizer = "slipway/rights";
 
 /** How long a deleted right waits for the deletion of its definition, which a tool may send later. After that, it is revoked. */
 const graceMs = 10_000;
 
-const accounts = { group: "", version: "v1", kind: "ServiceAccount" };
 const rightKinds: readonly GroupVersionKind[] = [
   accounts,
   ...["ClusterRole", "ClusterRoleBinding", "Role", "RoleBinding"].map((kind) => ({
@@ -103,14 +102,21 @@ export class HeldRights implements AsyncDisposable {
   /** Kubernetes lets the controller change the finalizers of a role whose rights it lacks, but not its labels or annotations. */
   async #hold(right: KubernetesObject, holds: boolean): Promise<void> {
     if (isHeld(right) === holds) return;
-    const others = textsAt(right, "metadata", "finalizers").filter((each) => each !== rightsFinalizer);
-    const value = holds ? [...others, rightsFinalizer] : others;
-    await this.#rights.patch(right, [{ op: "add", path: "/metadata/finalizers", value }]);
+    try {
+      await this.#rights.patch(right, [{ op: "add", path: "/metadata/finalizers", value: finalizersOf(right, holds) }]);
+    } catch (error) {
+      // For an outdated resourceVersion, Kubernetes reports an escalation instead of a conflict. The watch brings the next try.
+      if (!hasReason(error, "Forbidden") || (await this.#isCurrent(right))) throw error;
+    }
   }
-}
 
-function isHeld(right: KubernetesObject): boolean {
-  return textsAt(right, "metadata", "finalizers").includes(rightsFinalizer);
+  /** The controller may list every kind of right, but not get it. */
+  async #isCurrent(right: KubernetesObject): Promise<boolean> {
+    const { client, signal } = this.#cluster;
+    const { name, namespace, ...kind } = refOf(right);
+    const { items } = await client.listMetadata(kind, { namespace, fieldSelector: `metadata.name=${name}`, signal });
+    return items[0]?.metadata.resourceVersion === right.metadata.resourceVersion;
+  }
 }
 
 function isDeleted({ metadata }: KubernetesObject): boolean {

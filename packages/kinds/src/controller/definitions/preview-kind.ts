@@ -17,8 +17,9 @@ import {
 } from "@slipway/objects";
 import { isKindAbsent } from "@slipway/objects/cluster";
 import { statusOf, withdrawnOf } from "../../definition/definition-status.ts";
+import { accounts, isHeld } from "../../definition/held-rights.ts";
 import { instanceCrd, servedBy } from "../../definition/instance-crd.ts";
-import { type KindDefinition, kindDefinitionKind } from "../../definition/kind-definition.ts";
+import { type KindDefinition, kindDefinitionKind, kindsNamespace } from "../../definition/kind-definition.ts";
 import { listSome } from "../../definition/names.ts";
 import type { Revision } from "../../definition/revision.ts";
 import { recordedChildren } from "../../record/children.ts";
@@ -155,7 +156,7 @@ async function checkDefinition(
     ) === undefined;
   const refusals = [
     taken,
-    present?.metadata.deletionTimestamp === undefined
+    present?.metadata.deletionTimestamp === undefined || (await takesNewCode(present, client, signal))
       ? undefined
       : `it is being deleted, and slipway apply would wait for that. To publish it anew and keep its instances, first run: kubectl patch kinddefinition ${name} --type merge -p '{"metadata":{"finalizers":null}}'`,
     findCycle(definition, [
@@ -178,6 +179,14 @@ async function checkDefinition(
     ...(formerUses.length > 0 && { formerUses }),
   };
   return { preview, revision, lagging, definitions, present, crd, kinds };
+}
+
+/** Whether a deleted definition works on. The controller of an earlier release ignores its code, and holds no account. */
+async function takesNewCode(deleted: KubernetesObject, client: KubeClient, signal: AbortSignal): Promise<boolean> {
+  if (!statusOf(deleted).instances) return false;
+  const { name = "" } = deleted.metadata;
+  const account = await client.get({ ...accounts, namespace: kindsNamespace, name }, { signal });
+  return account !== undefined && isHeld(account);
 }
 
 /** Leaves out the largest parts of an instance, which the checks over all instances do not need. */
