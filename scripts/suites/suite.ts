@@ -26,7 +26,7 @@ export const testFile: RegExp = /\.(?:test|slow|e2e|cluster|pods)\.tsx?$/;
 /** The paths are relative to the repository. */
 export function findFiles(patterns: readonly string[]): string[] {
   const ignore = ["**/node_modules", "**/dist"];
-  return globSync([...patterns], { cwd: root, ignore, followSymbolicLinks: false, expandDirectories: false }).sort();
+  return globSync([...patterns], { cwd: root, ignore, followSymbolicLinks: false, expandDirectories: false });
 }
 
 /** Names each test file that no suite has, and each pattern that has no file. */

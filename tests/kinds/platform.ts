@@ -184,7 +184,7 @@ export class PublishedKind {
   }
 
   async gone(ref: ObjectRef): Promise<void> {
-    await expect.poll(async () => (await this.get(ref))?.status ?? (await this.get(ref)), patience).toBeUndefined();
+    await expect.poll(() => this.get(ref).then((object) => object?.status ?? object), patience).toBeUndefined();
   }
 
   /** Deletes one of the kind's rights, and lets the time pass for which the controller keeps it. */

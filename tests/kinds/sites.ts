@@ -7,7 +7,7 @@ import { connect } from "@slipway/deploy/node";
 import { controllerName, kindsNamespace } from "@slipway/kinds/controller";
 import { afterAll, beforeAll } from "vitest";
 import { startRealCluster } from "../../testbed/src/index.ts";
-import { Platform, type Site } from "./platform.ts";
+import { Platform, patience, type Site } from "./platform.ts";
 
 type Opener = (folder: string, toClose: AsyncDisposable[]) => Promise<Site>;
 
@@ -24,6 +24,7 @@ export const embedded: Opener = async (folder, toClose) => {
 
 /** kube-apiserver and kube-controller-manager. The controller has its ServiceAccount's token. */
 export const real: Opener = async (folder, toClose) => {
+  patience.interval = 200; // at a higher rate, the tests' polls would be most of the server's work
   const cluster = await startRealCluster();
   const admin = await connect({ kubeconfig: cluster.kubeconfig, env: {} });
   const host = hostWithTimers({ now: () => new Date(), logError: () => {} });
