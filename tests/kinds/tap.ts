@@ -34,6 +34,8 @@ export function tap(inner: KubeClient): Tap {
               .join("/"),
           );
         }
+        // The last write arrives, even if the test ends the controller while a slow server is still working on it.
+        if (state.isDead) rest = rest.map((each) => (each && "signal" in each ? { ...each, signal: undefined } : each));
         const answer = await (client[verb] as (...args: unknown[]) => Promise<unknown>)(target, ...rest);
         alive();
         return received(answer);
