@@ -8,6 +8,8 @@ const without = (patterns: readonly string[]): string[] => patterns.map((pattern
 const cluster = (...names: string[]): string[] => names.map((name) => `tests/cluster/${name}.cluster.ts`);
 const pods = (...names: string[]): string[] => names.map((name) => `tests/pods/${name}.pods.ts`);
 const start = (...names: string[]): string[] => names.map((name) => `tests/start/${name}.e2e.ts`);
+const inParts = (parts: readonly string[][], row: Row): Row[] =>
+  parts.map((files, index) => ({ ...row, name: `${row.name}-${index + 1}`, files }));
 
 /** Makes a test do all of its work, and not a sample. */
 const inFull = { SLIPWAY_LONG: "1" };
@@ -31,21 +33,17 @@ const slowDropIn = ["packages/core/src/{order,node/load}.test.ts", "tests/cdk8s/
 const recordings = ["tests/replay/recordings.test.ts"];
 const synth = ["tests/cli/synth-*.test.ts"];
 const commands = ["tests/cli/*.test.ts", "tests/deploy/rules.test.ts"];
-const kinds = ["tests/kinds/**/*.test.ts"];
+const kinds = ["tests/kinds/**/*.test.ts", "tests/kinds/restores.slow.ts"];
 const charts = ["tests/charts/*.test.ts"];
 const storedData = ["tests/compat/data*.test.ts"];
 const linters = ["tests/house/{lint,published,unused}.test.ts"];
-/** CI runs these cases on a real server, and the long tier repeats them on the embedded one. */
-const embeddedAcceptance = [
-  "tests/kinds/{hooks,protection,unseen-deletion}.test.ts",
-  "tests/kinds/{acceptance,restores}.slow.ts",
-];
-const acceptance = [
-  cluster("kinds", "kind-rollouts", "protection"),
-  cluster("kind-hooks", "unseen-deletion"),
-  cluster("kind-mishaps"),
-];
-const launch = [...cluster("deploy", "history", "hooks", "sets"), "tests/compat/data-etcd.cluster.ts"];
+/** These cases of kinds run in CI on a real server, and in the long tier on the embedded one. */
+const acceptance = [cluster("kinds", "protection"), cluster("kind-hooks", "kind-rollouts", "unseen-deletion")];
+const embeddedAcceptance = ["tests/kinds/{protection,unseen-deletion}.test.ts", "tests/kinds/acceptance.slow.ts"];
+/** A real garbage collector takes up to 30 seconds to notice each test's CRD, so CI deletes and restores on the embedded server. */
+const slowAcceptance = [cluster("kind-deletion"), cluster("kind-mishaps", "kind-restores")];
+const launch = [...cluster("hooks", "sets"), "tests/compat/data-etcd.cluster.ts"];
+const slowLaunch = cluster("deploy", "history");
 const plantedFaults = ["tests/kinds/simulation/planted.test.ts"];
 
 const quick: readonly Row[] = [
@@ -67,7 +65,7 @@ const quick: readonly Row[] = [
 const ci: readonly Row[] = [
   { name: "lint", minutes: 1, commands: [["node_modules/@biomejs/biome/bin/biome", "check", "."]] },
   { name: "unused", minutes: 1, commands: [["node_modules/knip/bin/knip.js"]], needs: ["build"] },
-  { name: "promises", minutes: 2, commands: [["tools/check-promises.mjs"]], needs: ["typescript-6"] },
+  { name: "promises", minutes: 5, commands: [["tools/check-promises.mjs"]], needs: ["typescript-6"] },
   { name: "api", minutes: 1, commands: [["scripts/api-report.mjs"]], needs: ["build", "typescript-6"] },
   { name: "workflows", minutes: 1, files: ["tests/house/workflows.slow.ts"], needs: ["actionlint"] },
   { name: "commands", minutes: 8, files: [...commands, ...without([...slowServer, ...synth])], needs: ["build"] },
@@ -75,12 +73,18 @@ const ci: readonly Row[] = [
   { name: "charts", minutes: 3, files: charts, ...built },
   { name: "stored-data", minutes: 2, files: storedData },
   { name: "first-minutes", minutes: 1, files: start("first-minutes"), needs: ["build"] },
-  { name: "install", minutes: 3, files: start("install"), args: ["-t", "Write a kind|init --platform"], ...packed },
+  { name: "install-sample", minutes: 3, files: start("install"), args: ["-t", "Write a kind"], ...packed },
   { name: "drop-in-sample", minutes: 1, files: ["tests/drop-in/mixed.e2e.ts"], needs: ["build", "cdk8s-peers"] },
-  { name: "dashboard", minutes: 3, files: ["tests/dashboard/*.e2e.ts"], needs: ["build", "chromium"] },
-  { name: "launch", minutes: 4, files: launch, ...onCluster },
-  ...acceptance.map((files, index) => ({ name: `acceptance-${index + 1}`, minutes: 6, files, ...onCluster })),
-  { name: "pods", minutes: 10, files: pods("chart-guide", "hooks", "rollout", "site"), ...onPods },
+  {
+    name: "dashboard-sample",
+    minutes: 2,
+    files: ["tests/dashboard/dashboard.e2e.ts"],
+    args: ["-t", "an administrator orders"],
+    needs: ["build", "chromium"],
+  },
+  { name: "launch", minutes: 2, files: launch, ...onCluster },
+  ...inParts(acceptance, { name: "acceptance", minutes: 7, ...onCluster }),
+  { name: "pods", minutes: 10, files: pods("chart-guide", "hooks", "site"), ...onPods },
 ];
 
 const long: readonly Row[] = [
@@ -102,10 +106,16 @@ const long: readonly Row[] = [
     env: inFull,
     ...packed,
   })),
+  { name: "dashboard", minutes: 10, files: ["tests/dashboard/*.e2e.ts"], needs: ["build", "chromium"] },
   { name: "image", minutes: 15, files: start("image"), needs: ["buildah"] },
 
   { name: "kinds-embedded", minutes: 8, files: embeddedAcceptance },
-  { name: "kinds-commands", minutes: 6, files: ["tests/kinds/*.slow.ts", ...without(embeddedAcceptance)], ...built },
+  {
+    name: "kinds-commands",
+    minutes: 6,
+    files: ["tests/kinds/*.slow.ts", ...without([...kinds, ...embeddedAcceptance])],
+    ...built,
+  },
   {
     name: "kinds-killed",
     minutes: 6,
@@ -143,9 +153,11 @@ const long: readonly Row[] = [
     files: cluster("chart-inputs", "killed-runs", "kube-client", "launch-guide", "node"),
     ...onCluster,
   },
+  { name: "launch-rules", minutes: 10, files: slowLaunch, ...onCluster },
+  ...inParts(slowAcceptance, { name: "mishaps", minutes: 14, ...onCluster }),
   { name: "etcd", minutes: 4, files: cluster("etcd-storage", "two-servers"), ...onCluster },
   { name: "egress", minutes: 1, files: cluster("egress"), ...onCluster, needs: [...onCluster.needs, "only-loopback"] },
-  { name: "node", minutes: 4, files: pods("node"), ...onPods },
+  { name: "node", minutes: 7, files: pods("node", "rollout"), ...onPods },
   { name: "broken-revisions", minutes: 10, files: pods("broken-revisions"), ...onPods },
   {
     name: "starter",
@@ -156,11 +168,11 @@ const long: readonly Row[] = [
   },
   { name: "year", minutes: 15, files: pods("year"), ...onPods },
 
-  { name: "newest-kinds", minutes: 15, files: acceptance.flat(), ...onNewest },
+  ...inParts([...acceptance, ...slowAcceptance], { name: "newest-kinds", minutes: 14, ...onNewest }),
   {
     name: "newest-launch",
-    minutes: 8,
-    files: [...launch, ...charts, ...cluster("chart-inputs", "kubeconfigs", "manifests")],
+    minutes: 15,
+    files: [...launch, ...slowLaunch, ...charts, ...cluster("chart-inputs", "kubeconfigs", "manifests")],
     ...onNewest,
   },
   { name: "recordings", minutes: 10, files: [...recordings, ...start("kubectl")], needs: onNewest.needs },

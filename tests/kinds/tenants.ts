@@ -97,7 +97,9 @@ export function tenantCases(open: () => Platform): void {
       await expect.poll(async () => (await app.child(configMap))?.data.size, patience).toBe("small");
     });
 
-    test("what admission has changed is no conflict, even if another manager holds that value", async () => {
+    test("what admission has changed is no conflict, even if another manager holds that value", async ({ skip }) => {
+      const served = await open().admin.kinds();
+      skip(!served.some(({ kind }) => kind === "MutatingAdmissionPolicy"), "it needs Kubernetes 1.36");
       const { admin } = open();
       const app = await open().publish();
       const [apiVersion, metadata] = ["admissionregistration.k8s.io/v1", { name: app.namespace }];
