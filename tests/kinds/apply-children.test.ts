@@ -69,6 +69,27 @@ test("a deadline that was missed before the last write does not fail that write"
   expect(await pass(writtenMs + 10_000)).toBe(true);
 });
 
+test.for([
+  { volumeBindingMode: "WaitForFirstConsumer", waits: false },
+  { volumeBindingMode: "Immediate", waits: true },
+])("a ready instance waits for an unused claim with $volumeBindingMode: $waits", async ({ waits, ...mode }) => {
+  await using cluster = await startTestCluster({ namespaces: ["default"] });
+  const { client } = cluster;
+  const disks = { metadata: { name: "disks" }, provisioner: "acme.example/disks", ...mode };
+  await client.create({ apiVersion: "storage.k8s.io/v1", kind: "StorageClass", ...disks });
+  const metadata = { namespace: "default", name: "dumps" };
+  const status = { conditions: [{ type: "Ready", status: "True" }] };
+  const object = { ...(await client.create({ apiVersion: "v1", kind: "ConfigMap", metadata })), status };
+  const parent = { object, labels: { app: "web" }, fieldManager: "test" };
+  const resources = { requests: { storage: "1Gi" } };
+  const spec = { storageClassName: "disks", accessModes: ["ReadWriteOnce"], resources };
+  const value = createValue({ apiVersion: "v1", kind: "PersistentVolumeClaim", metadata, spec });
+  const compiled = [{ value, instance: "", component: "", transformer: "" }];
+  const options = { parent, recorded: [], cached: [], reader: client, kinds: await client.kinds() };
+  const { waitingFor } = await runPass(compiled, client, { ...options, cause: "other" });
+  expect(waitingFor?.message).toEqual(waits ? expect.stringContaining("not Bound") : undefined);
+});
+
 test("a Job that has completed and is gone gets no new run while another child's name is taken", async () => {
   await using cluster = await startTestCluster({ namespaces: ["default"] });
   const { client } = cluster;

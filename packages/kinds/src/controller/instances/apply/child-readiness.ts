@@ -160,7 +160,8 @@ export class ChildReadiness {
 
   /** @param leaving children whose predecessors are still being deleted */
   async findWait(targets: readonly Target[], [leaving]: readonly Target[]): Promise<Wait | undefined> {
-    const { reader, waitedMs = 0, host, signal } = this.#context;
+    const { parent, reader, waitedMs = 0, host, signal } = this.#context;
+    const wasReady = conditionOf(parent.object, "Ready")?.status === "True";
     const diagnoses = waitedMs >= diagnosisMs;
     const unready = targets.filter(({ key }) => this.has(key) && !this.isReady(key));
     const failed = unready.filter(({ key }) => this.#judged.get(key)?.readiness.state === "failed");
@@ -169,7 +170,9 @@ export class ChildReadiness {
       const { live, readiness: known, notes } = this.#judged.get(target.key) ?? {};
       if (live === undefined || known === undefined) continue;
       const hasFailed = known.state === "failed";
-      const readiness = diagnoses || hasFailed ? await diagnose(live, known, reader, { signal }) : known;
+      // Only the diagnosis shows that a claim waits for its first pod, so a delay would interrupt the parent's readiness.
+      const isUrgent = hasFailed || (wasReady && live.kind === "PersistentVolumeClaim");
+      const readiness = diagnoses || isUrgent ? await diagnose(live, known, reader, { signal }) : known;
       if (readiness.state === "ready") continue;
       const message = diagnoses ? withRemedy(readiness, overruleByKind) : readiness.message;
       const ownMessage = notes?.waits === undefined ? "" : notReadyMessageOf(live);
