@@ -49,12 +49,12 @@ export const controllerObjects: readonly KubernetesObject[] = [
     rule("", ["pods", "persistentvolumeclaims"], ["list"]),
     // Without `escalate` and `bind`, it can grant only what it has.
     rule(rbac, ["clusterroles", "clusterrolebindings"], ["get", "create"]),
-    // It keeps the roles of a deleted kind with a finalizer.
-    rule(rbac, ["clusterroles", "clusterrolebindings", "roles", "rolebindings"], ["list", "watch", "patch"]),
     rule("autoscaling", ["horizontalpodautoscalers"], ["list"]),
     // A protected instance says whether its Namespace is protected, and whether the policy is installed.
     rule("", ["namespaces"], ["get", "list", "watch"]),
     rule("admissionregistration.k8s.io", ["validatingadmissionpolicybindings"], ["get", "list", "watch"]),
+    // It keeps the roles of a deleted kind with a finalizer.
+    rule(rbac, ["clusterroles", "clusterrolebindings", "roles", "rolebindings"], ["list", "watch", "patch"]),
   ]),
   ...roleAndBinding("Role", [
     rule("apps", ["controllerrevisions"], ["list", "watch", "create", "patch", "delete"]),
