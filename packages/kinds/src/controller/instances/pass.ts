@@ -15,11 +15,13 @@ import { type PassPlan, planPass } from "./apply/plan-pass.ts";
 import { recordChildren, recordOf } from "./apply/record-children.ts";
 import { faultOf, isRetriedSilently } from "./apply/refusal.ts";
 import { writeChildren } from "./apply/write-children.ts";
-import { type ChildPass, createContext, type InstancePass, noteWritten, type PassContext } from "./context.ts";
+import type { ChildPass } from "./child-pass.ts";
+import { createContext, noteWritten, type PassContext } from "./context.ts";
 import { childrenFinalizer, finalizeInstance } from "./deletion/delete-instance.ts";
 import { prepareDeletion } from "./deletion/prepare-deletion.ts";
 import { InstanceHooks, tracksHooks } from "./hooks/instance-hooks.ts";
-import { beginHooks, runHooks } from "./hooks/pass-hooks.ts";
+import { beginHooks, runHooks } from "./hooks/run-hooks.ts";
+import type { InstancePass } from "./instance-pass.ts";
 import { InstanceWriter } from "./instance-writer.ts";
 import { adoptChildren } from "./ownership/adopt-children.ts";
 import { takeFromAbove } from "./ownership/hand-down.ts";
@@ -34,13 +36,8 @@ import { findLeftClaims } from "./prune/left-claims.ts";
 import { isComplete } from "./prune/pass-cause.ts";
 import { pruneChildren } from "./prune/prune-children.ts";
 import { readinessRulesOf } from "./render/ready-when.ts";
-import {
-  findUnrendered,
-  knownStateOf,
-  type Rendered,
-  type RenderRequest,
-  renderInstance,
-} from "./render/render-instance.ts";
+import { findUnrendered, knownStateOf, type Rendered, renderInstance } from "./render/render-instance.ts";
+import type { RenderRequest } from "./render/render-request.ts";
 import type { RunningKind } from "./running-kind.ts";
 import { generatedAnnotation, inheritSecret, isSecretOf, saveSecret } from "./secrets/generated-secret.ts";
 import type { Report } from "./status/instance-status.ts";
@@ -48,8 +45,8 @@ import { rankFindings, showsOwnStatus } from "./status/rank-findings.ts";
 import { findNested, lastingFindingsOf, maskFinding } from "./status/store-findings.ts";
 import { findingOf, informs } from "./status/wording.ts";
 import { deadlineOf, unwatched } from "./timing.ts";
+import { awaitRunningJobs } from "./workloads/await-running-jobs.ts";
 import { growVolumes } from "./workloads/grow-volumes.ts";
-import { awaitRunningJobs } from "./workloads/running-jobs.ts";
 import { tendWorkloads } from "./workloads/tend-workloads.ts";
 
 type Step = (pass: ChildPass) => Promise<readonly Finding[] | undefined> | readonly Finding[] | undefined;

@@ -6,7 +6,8 @@ import type { Revision } from "../../definition/revision.ts";
 import { RenderFailure } from "../../render/render-failure.ts";
 import { lastCompleted } from "../../rollout-model/assignment.ts";
 import { rolloutInstanceOf } from "../../rollout-model/instance.ts";
-import { collectSecrets, type RenderRequest } from "../instances/render/render-instance.ts";
+import { collectSecrets } from "../instances/render/render-instance.ts";
+import type { RenderRequest } from "../instances/render/render-request.ts";
 import type { RunningKind } from "../instances/running-kind.ts";
 import { readRevision } from "./revisions.ts";
 

@@ -4,7 +4,7 @@ import { builtInScope, type KubernetesObject } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { simulatedAnnotation } from "../../../definition/names.ts";
 import type { Finding } from "../../../record/findings.ts";
-import type { ChildPass } from "../context.ts";
+import type { ChildPass } from "../child-pass.ts";
 import { isComplete } from "../prune/pass-cause.ts";
 import { diagnosisMs, unwatched } from "../timing.ts";
 import type { Wait } from "./child-readiness.ts";

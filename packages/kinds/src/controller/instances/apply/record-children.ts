@@ -2,7 +2,7 @@ import type { Change } from "@slipway/deploy";
 import { entryOf, isCompleteJob, jobSpecOf, type SharedField, valueAtPath } from "@slipway/deploy/engine";
 import type { JsonObject, KubernetesObject, ObjectKey } from "@slipway/objects";
 import { toChild } from "../../../record/children.ts";
-import type { ChildPass } from "../context.ts";
+import type { ChildPass } from "../child-pass.ts";
 import { isTenantsChange } from "../prune/dropped-child.ts";
 import { withListedData } from "../prune/held-data.ts";
 import { findUnreachable } from "../prune/left-behind.ts";

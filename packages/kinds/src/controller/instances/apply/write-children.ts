@@ -4,10 +4,11 @@ import { ApiStatusError, byCodeUnit, type KubernetesObject, type ObjectKey } fro
 import { refOf } from "@slipway/objects/cluster";
 import { controllerManager } from "../../../definition/names.ts";
 import { metadataPatch } from "../../../record/metadata-patch.ts";
-import { type ChildPass, noteWritten } from "../context.ts";
+import type { ChildPass } from "../child-pass.ts";
+import { noteWritten } from "../context.ts";
+import { definitionOf } from "../definition-of.ts";
 import { announceDeletion } from "../prune/data-events.ts";
 import { isTenantsChange } from "../prune/dropped-child.ts";
-import { definitionOf } from "../prune/held-data.ts";
 import { indirectAnnotation } from "../prune/pass-cause.ts";
 import type { RunningKind } from "../running-kind.ts";
 import { creatingOnly } from "./create-only.ts";

@@ -4,8 +4,8 @@ import { refOf } from "@slipway/objects/cluster";
 import { indexChildren, recordedChildren } from "../../../record/children.ts";
 import type { Finding } from "../../../record/findings.ts";
 import { isBeyondNamespace, isManagedBy, isOwnedBy, type Parent } from "../../../record/owners.ts";
-import type { InstancePass } from "../context.ts";
 import { runOf } from "../hooks/due-hooks.ts";
+import type { InstancePass } from "../instance-pass.ts";
 import { announceFinalized } from "./deleted-data.ts";
 
 /** Whether an object goes with a namespaced instance that cannot be its owner, so that Kubernetes does not collect it. */

@@ -9,7 +9,7 @@ import { recordedChildren } from "../../../record/children.ts";
 import type { Finding } from "../../../record/findings.ts";
 import { hasSecondOwner } from "../../../record/second-owner.ts";
 import { faultOf } from "../apply/refusal.ts";
-import type { InstancePass } from "../context.ts";
+import type { InstancePass } from "../instance-pass.ts";
 import { InstanceWriter } from "../instance-writer.ts";
 import { deleteAnchor, readAnchor } from "../ownership/anchor.ts";
 import { settleOwners } from "../ownership/hold-children.ts";

@@ -4,7 +4,7 @@ import type { KubernetesObject } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { findRecord, type HeldData } from "../../../record/children.ts";
 import { unpack } from "../cache/packed-object.ts";
-import type { InstancePass } from "../context.ts";
+import type { InstancePass } from "../instance-pass.ts";
 import { announceDeletion, recordDataEvent } from "../prune/data-events.ts";
 import { findLostData } from "../prune/held-data.ts";
 import { resourceNameOf } from "../resources.ts";

@@ -1,6 +1,6 @@
 import type { KubernetesObject } from "@slipway/objects";
 import { controllerManager, formatKey } from "../../../definition/names.ts";
-import type { InstancePass } from "../context.ts";
+import type { InstancePass } from "../instance-pass.ts";
 
 /** Leaves an Event about a deletion, and a log line, because a terminating namespace takes no Event. */
 export async function warn(

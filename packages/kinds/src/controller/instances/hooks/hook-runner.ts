@@ -2,21 +2,14 @@ import type { HookStep, Target } from "@slipway/deploy";
 import { createStep, createTarget, type HookEvent, isCompleteJob } from "@slipway/deploy/engine";
 import { ApiStatusError, formatReference, type KubernetesObject } from "@slipway/objects";
 import type { HookRecord } from "../../../record/hook-record.ts";
-import type { Wait } from "../apply/child-readiness.ts";
 import { isRetriedSilently, problemOf } from "../apply/refusal.ts";
 import type { PassContext } from "../context.ts";
 import { type DueHook, digestOfAll, dueHooks, isOnceId, runAnnotation, runOf } from "./due-hooks.ts";
 import { HookObjects } from "./hook-objects.ts";
+import type { HookWait } from "./hook-wait.ts";
 import type { InstanceHooks } from "./instance-hooks.ts";
 import { findInvalidHooks } from "./plan-hooks.ts";
 import { holdPatch, releasePatch } from "./time-to-live.ts";
-
-/** The hook that holds up a parent. A failed one has no `live` if its delete policy has removed it. */
-export interface HookWait extends Wait {
-  readonly event: HookEvent;
-  /** Present if the hook's object cannot be created, which each pass tries again. */
-  readonly refusal?: { readonly error?: unknown } | undefined;
-}
 
 /** `blocked`: the next hook may not start yet. */
 type Progress = "done" | "blocked" | HookWait;

@@ -13,7 +13,7 @@ import { isComplete } from "../prune/pass-cause.ts";
 import type { Rendered } from "../render/render-instance.ts";
 import type { RunningKind } from "../running-kind.ts";
 import { argumentsFor } from "../status/wording.ts";
-import type { HookWait } from "./hook-runner.ts";
+import type { HookWait } from "./hook-wait.ts";
 
 /** On an instance, `retry` or `skip`: what to do with the hook that holds it up. `install` runs skipped install hooks. The controller removes it. */
 const requestAnnotation = "slipway/hook";

@@ -1,16 +1,12 @@
 import type { HookStep, Target } from "@slipway/deploy";
 import { type HookEvent, isBefore, membersBefore, stepsOf } from "@slipway/deploy/engine";
 import { isSecret, type ObjectKey } from "@slipway/objects";
-import type { Finding } from "../../../record/findings.ts";
 import type { ChildReadiness } from "../apply/child-readiness.ts";
 import type { PassPlan } from "../apply/plan-pass.ts";
-import type { ChildPass } from "../context.ts";
-import { deadlineOf, deadlockMs } from "../timing.ts";
 import { type DueHook, digestOf, isAwaited } from "./due-hooks.ts";
 import { childrenNamedBy, isNamedByChild } from "./hook-needs.ts";
-import { HookRunner, type HookWait } from "./hook-runner.ts";
-import { findingOfHook } from "./instance-hooks.ts";
-import { planHooks } from "./plan-hooks.ts";
+import type { HookRunner } from "./hook-runner.ts";
+import type { HookWait } from "./hook-wait.ts";
 
 /** With "false", a `post-` hook starts before the children are ready. */
 const waitAnnotation = "slipway/hook-wait";
@@ -24,29 +20,6 @@ interface HookProgress {
   readonly next?: DueHook | undefined;
 }
 
-/** Stores what the pass owes, before it writes a child. No hook runs for a partial render. */
-export async function beginHooks(pass: ChildPass): Promise<undefined> {
-  const { hookStore: store, plan, targets } = pass;
-  if (store === undefined) return;
-  const { record, due } = planHooks(store.record, plan, pass);
-  if (pass.isPartial) return void (await store.save(record));
-  const runner = new HookRunner(record, store, pass);
-  pass.hooks = new PassHooks(runner, due, pass);
-  // A Secret is left out, because its hash would help to guess a weak password.
-  const released = targets.flatMap(({ body }) => (isSecret(body) ? [] : digestOf(body)));
-  await runner.save(pass.hooks.isHolding ? {} : { released });
-}
-
-export async function runHooks(pass: ChildPass): Promise<readonly Finding[]> {
-  const { hooks, readiness, refusal, waitingFor, rendered, parent, kind, waitedMs = 0 } = pass;
-  const applied = waitingFor !== undefined || rendered.unserved !== undefined ? "waiting" : "ready";
-  const children = refusal === undefined ? applied : refusal.reason === "NotOwned" ? "taken" : "refused";
-  const { wait, next } = (await hooks?.advance(readiness, children)) ?? {};
-  if (wait !== undefined) return [findingOfHook(wait, parent.object)];
-  const isStuck = waitingFor?.hasFailed || waitedMs >= Math.min(deadlockMs, deadlineOf(kind.state.definition));
-  return next && isStuck ? [{ reason: "HookAwaitsChildren", event: next.event, child: next.target.ref }] : [];
-}
-
 /** Places the install and upgrade hooks of one pass before and after its children. */
 export class PassHooks {
   readonly #runner: HookRunner;
@@ -58,7 +31,7 @@ export class PassHooks {
   /** The children that are also `pre-` hooks. They are applied as children, before the other hooks. */
   readonly #early: readonly ObjectKey[];
 
-  constructor(runner: HookRunner, due: readonly DueHook[], { plan, targets }: ChildPass) {
+  constructor(runner: HookRunner, due: readonly DueHook[], plan: PassPlan, targets: readonly Target[]) {
     this.#runner = runner;
     this.#plan = plan;
     this.#children = new Map(targets.map((each) => [each.key, each]));

@@ -1,30 +1,17 @@
 /** Moves a child, without deleting it, from an instance to one that it nests. */
 
-import { controllerOf } from "@slipway/controller";
 import type { Target } from "@slipway/deploy";
-import {
-  builtInScope,
-  groupOf,
-  type KubernetesObject,
-  objectsAt,
-  parseApiVersion,
-  textAt,
-  textsAt,
-} from "@slipway/objects";
+import { builtInScope, type KubernetesObject, objectsAt, textsAt } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { kindDefinitionKind } from "../../../definition/kind-definition.ts";
 import { controllerManager } from "../../../definition/names.ts";
 import { isWantedBy } from "../../../record/children.ts";
 import { metadataPatch } from "../../../record/metadata-patch.ts";
 import { isManagedBy, type Parent } from "../../../record/owners.ts";
-import { parentOf } from "../../../record/parent.ts";
-import type { ChildPass } from "../context.ts";
-import { definitionOf } from "../prune/held-data.ts";
-import { resourceNameOf, resourceOf } from "../resources.ts";
+import type { ChildPass } from "../child-pass.ts";
+import { resourceNameOf } from "../resources.ts";
 import type { RunningKind } from "../running-kind.ts";
-import { findHolder } from "./find-holder.ts";
-
-const maxDepth = 8;
+import { ancestorsOf } from "./ancestors.ts";
 
 /**
  * Takes over the objects that an instance above `parent` no longer renders. Its next apply replaces their labels and owner.
@@ -85,37 +72,4 @@ async function createdBelow(
     }
   }
   return created;
-}
-
-interface Ancestor extends Parent {
-  /** Anybody can write an owner reference or a label, so it counts only if each status on the way lists the instance below. */
-  readonly isConfirmed: boolean;
-}
-
-/** The instances above one, the nearest first. */
-export async function ancestorsOf(instance: KubernetesObject, { options }: RunningKind): Promise<readonly Ancestor[]> {
-  const ancestors: Ancestor[] = [];
-  for (let [below, isConfirmed] = [instance, true]; ancestors.length < maxDepth; ) {
-    const above = (await findOwner(below, options)) ?? (await findHolder(below, options.client, options.signal));
-    if (above === undefined) break;
-    isConfirmed &&= isWantedBy(above.object, below);
-    ancestors.push({ ...above, isConfirmed });
-    below = above.object;
-  }
-  return ancestors;
-}
-
-async function findOwner(below: KubernetesObject, options: RunningKind["options"]): Promise<Parent | undefined> {
-  const { client, signal } = options;
-  const owner = controllerOf(below);
-  if (owner === undefined) return undefined;
-  const { apiVersion, kind, name } = owner;
-  const kinds = await client.kinds({ signal });
-  const definition = await definitionOf({ apiVersion, kind, metadata: { name } }, kinds, options);
-  if (definition === undefined) return undefined;
-  // The reference may name a version that is no longer served.
-  const { group, version } = resourceOf({ group: groupOf(apiVersion), kind }, kinds) ?? parseApiVersion(apiVersion);
-  const namespace = textAt(definition, "spec", "scope") === "Cluster" ? "" : (below.metadata.namespace ?? "");
-  const above = await client.get({ group, version, kind, name, namespace }, { signal });
-  return above?.metadata.uid === owner.uid ? parentOf(above, definition.metadata.name ?? "") : undefined;
 }

@@ -9,7 +9,7 @@ import { metadataPatch } from "../../../record/metadata-patch.ts";
 import { isOwnedBy, type Parent } from "../../../record/owners.ts";
 import { hasSecondOwner, holdingManagerOf } from "../../../record/second-owner.ts";
 import { isRefusal } from "../apply/refusal.ts";
-import type { InstancePass } from "../context.ts";
+import type { InstancePass } from "../instance-pass.ts";
 import type { RunningKind } from "../running-kind.ts";
 import { ensureAnchor } from "./anchor.ts";
 import { nextOwners, type OwnerAim } from "./next-owners.ts";

@@ -29,7 +29,7 @@ import { unpack } from "../cache/packed-object.ts";
 import { InstanceWriter } from "../instance-writer.ts";
 import type { RunningKind } from "../running-kind.ts";
 import { generatedAnnotation } from "../secrets/generated-secret.ts";
-import { ancestorsOf } from "./hand-down.ts";
+import { ancestorsOf } from "./ancestors.ts";
 import { hasClaims } from "./restored-claims.ts";
 
 /** Adds the copies to the entries of an instance's record. */

@@ -7,7 +7,7 @@ import { formatReference } from "@slipway/objects";
 import { listSome } from "../../../definition/names.ts";
 import type { Finding } from "../../../record/findings.ts";
 import { storedHooksOf } from "../../../record/stored-hooks.ts";
-import type { ChildPass } from "../context.ts";
+import type { ChildPass } from "../child-pass.ts";
 import { requestCommand } from "../hooks/instance-hooks.ts";
 import { hasClaims } from "./restored-claims.ts";
 

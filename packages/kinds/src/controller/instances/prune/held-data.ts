@@ -2,7 +2,6 @@
 import { hasReason } from "@slipway/controller";
 import { type ChildRecord, describeOwnData, hasPruneConsent, isKept, keyOf, refOfChild } from "@slipway/deploy/engine";
 import {
-  type ApiResource,
   builtInScope,
   conditionOf,
   formatReference,
@@ -16,12 +15,13 @@ import {
   textsAt,
 } from "@slipway/objects";
 import { isKindAbsent, refOf } from "@slipway/objects/cluster";
-import { kindDefinitionKind, kindUser } from "../../../definition/kind-definition.ts";
+import { kindUser } from "../../../definition/kind-definition.ts";
 import { type HeldData, recordedChildren } from "../../../record/children.ts";
 import { ordinaryOwnersOf } from "../../../record/second-owner.ts";
 import type { PassContext } from "../context.ts";
+import { definitionOf } from "../definition-of.ts";
 import { claimKind, resourceNameOf, resourceOf } from "../resources.ts";
-import type { KindOptions, RunningKind } from "../running-kind.ts";
+import type { RunningKind } from "../running-kind.ts";
 import { retainsData } from "./retains-data.ts";
 
 const LISTED = "its resource is in holdsData";
@@ -66,17 +66,6 @@ export function withListedData(
   const isListed = (child: ChildRecord): boolean =>
     child.prune === undefined && listed.includes(resourceNameOf(refOfChild(child), kinds));
   return children.map((child) => (isListed(child) ? { ...child, holdsData: LISTED } : child));
-}
-
-/** The definition of the kind that `object` is an instance of, if it is one. */
-export async function definitionOf(
-  object: KubernetesObject,
-  kinds: readonly ApiResource[],
-  { client, signal }: KindOptions,
-): Promise<KubernetesObject | undefined> {
-  const ref = refOf(object);
-  const name = builtInScope(ref) === undefined ? resourceNameOf(ref, kinds) : "";
-  return name === "" ? undefined : client.get({ ...kindDefinitionKind, namespace: "", name }, { signal });
 }
 
 function mostCertain(found: readonly (HeldData | undefined)[]): HeldData | undefined {

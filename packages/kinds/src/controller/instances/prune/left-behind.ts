@@ -6,7 +6,7 @@ import { listSome } from "../../../definition/names.ts";
 import { recordedChildren } from "../../../record/children.ts";
 import type { Finding } from "../../../record/findings.ts";
 import { isKeptByOthers, isManagedBy } from "../../../record/owners.ts";
-import type { ChildPass } from "../context.ts";
+import type { ChildPass } from "../child-pass.ts";
 import { resourceName, resourceOf } from "../resources.ts";
 import type { KindState } from "../running-kind.ts";
 import { unwatched } from "../timing.ts";

@@ -15,7 +15,7 @@ import { instanceLabel } from "../../../definition/names.ts";
 import type { Finding } from "../../../record/findings.ts";
 import { isManagedBy } from "../../../record/owners.ts";
 import type { PassPlan } from "../apply/plan-pass.ts";
-import type { ChildPass } from "../context.ts";
+import type { ChildPass } from "../child-pass.ts";
 import { claimKind } from "../resources.ts";
 import { lastingFindingsOf } from "../status/store-findings.ts";
 import { unwatched } from "../timing.ts";

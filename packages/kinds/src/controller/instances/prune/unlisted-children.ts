@@ -9,7 +9,7 @@ import type { ReadRecord } from "../../../render/read-record.ts";
 import { RenderFailure } from "../../../render/render-failure.ts";
 import { type Resolved, type ResolverOptions, resolveRender } from "../../../render/resolver.ts";
 import type { RecentLists } from "../cache/recent-lists.ts";
-import type { RenderRequest } from "../render/render-instance.ts";
+import type { RenderRequest } from "../render/render-request.ts";
 import type { AppliedReads, ChangedReads } from "./applied-reads.ts";
 
 interface Comparison extends RenderRequest {

@@ -10,12 +10,11 @@ import {
   textAt,
 } from "@slipway/objects";
 import { applyDefaults, dropNulls, prune, validate } from "@slipway/objects/schema";
-import { decodedDataOf, type SecretValues } from "@slipway/objects/secrets";
+import { decodedDataOf } from "@slipway/objects/secrets";
 import { listSome } from "../../../definition/names.ts";
 import { type ReconcileOutcome, reconciling, stalled } from "../../../definition/outcome.ts";
-import type { Revision } from "../../../definition/revision.ts";
 import type { Finding } from "../../../record/findings.ts";
-import { isManagedBy, type Parent } from "../../../record/owners.ts";
+import { isManagedBy } from "../../../record/owners.ts";
 import { publicNamesOf } from "../../../render/chart-read.ts";
 import { metadataForRender } from "../../../render/instance-metadata.ts";
 import type { ReadBounds } from "../../../render/lookup-rules.ts";
@@ -30,8 +29,9 @@ import type { RunningKind } from "../running-kind.ts";
 import { isSecretOf, readSecret } from "../secrets/generated-secret.ts";
 import { judgeChild } from "./allowed-children.ts";
 import { appliedOutputs, type ChartOutputs, compareOutputs } from "./chart-outputs.ts";
-import { type ClusterAccess, clusterSource } from "./cluster-source.ts";
+import { clusterSource } from "./cluster-source.ts";
 import { ruleFrom } from "./ready-when.ts";
+import type { RenderRequest } from "./render-request.ts";
 import { capabilitiesFor } from "./revision-capabilities.ts";
 
 export interface Rendered {
@@ -57,19 +57,6 @@ export interface Rendered {
   readonly isEarlyBundle?: boolean | undefined;
   /** Present if the render has Helm charts. */
   readonly charts?: ChartOutputs | undefined;
-}
-
-export interface RenderRequest {
-  readonly parent: Parent;
-  readonly revision: Revision;
-  /** The instance's objects in the cache. */
-  readonly cached: readonly KubernetesObject[];
-  /** Collects what must be masked in anything that is said about this render. */
-  readonly secrets: SecretValues;
-  /** What was read for the present children, if that is remembered. */
-  readonly applied?: AppliedReads | undefined;
-  /** @default nothing is watched */
-  readonly onRead?: ClusterAccess["onRead"];
 }
 
 /** Renders an instance with its Secret, its live children and its lookups, and checks the result. It writes nothing. */

@@ -11,7 +11,9 @@ test("the status of a paused instance stays as it is while another revision awai
     change?.path === "/status" ? { ...stored, status: change.value } : stored;
   const kind = {
     options: { client: { patch }, host: { now: () => new Date(nowMs) } },
+    name: "apps.a",
     instances: { wrote() {} },
+    children: { packedOf: () => [] },
     protectors: { forget() {} },
     state: { definition: { metadata: {}, spec: { schema: {} } } },
   };
@@ -35,7 +37,9 @@ test.for([true, false])("findings are sent once, and only if the CRD holds them:
   };
   const kind = {
     options: { client: { patch }, host: { now: () => new Date(0) } },
+    name: "apps.a",
     instances: { wrote() {} },
+    children: { packedOf: () => [] },
     protectors: { forget() {} },
     state: { definition: { metadata: {}, spec }, crd: JSON.parse(holds ? text : text.replace("findings", "other")) },
   };

@@ -1,7 +1,7 @@
 import { growClaims, isResized, notesOn } from "@slipway/deploy/engine";
 import type { Finding } from "../../../record/findings.ts";
 import { claimRightsAdvice, listingWith } from "../apply/examine-child.ts";
-import type { ChildPass } from "../context.ts";
+import type { ChildPass } from "../child-pass.ts";
 import { unwatched } from "../timing.ts";
 
 /** Grows the claims of the applied children, and finds what stays different from the render: sizes, and fields that others hold. */

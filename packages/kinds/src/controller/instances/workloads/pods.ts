@@ -3,13 +3,13 @@ import {
   conditionOf,
   findUses,
   type KubernetesObject,
+  type ObjectRef,
   objectAt,
   objectsAt,
   type RequestOptions,
   selectorMatches,
   textAt,
 } from "@slipway/objects";
-import type { Dropped } from "../apply/plan-pass.ts";
 
 export interface PodReader extends RequestOptions {
   readonly reader: Reader;
@@ -67,7 +67,10 @@ export function isInitializing(pod: KubernetesObject): boolean {
 const usedByPods: ReadonlySet<string> = new Set(["ConfigMap", "PersistentVolumeClaim", "Secret", "ServiceAccount"]);
 
 /** The `live` objects among `dropped` that running pods use. */
-export async function findUsedByPods(dropped: readonly Dropped[], options: PodReader): Promise<ReadonlySet<unknown>> {
+export async function findUsedByPods(
+  dropped: readonly { readonly ref: ObjectRef; readonly live: KubernetesObject }[],
+  options: PodReader,
+): Promise<ReadonlySet<unknown>> {
   const used = new Set<unknown>();
   const candidates = dropped.filter(({ ref }) => ref.group === "" && usedByPods.has(ref.kind));
   for (const [namespace, some] of groupBy(candidates, ({ ref }) => ref.namespace)) {

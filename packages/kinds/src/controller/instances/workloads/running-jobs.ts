@@ -1,12 +1,11 @@
 /** Lets a running Job finish before its successor starts, because a migration that is killed halfway may lose data. */
 
-import { type Change, readinessOf } from "@slipway/deploy";
+import { readinessOf } from "@slipway/deploy";
 import { isJob, runsToEnd } from "@slipway/deploy/engine";
 import { formatReference, type KubernetesObject, numberAt, objectsAt, textAt, textsAt } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import type { Wait } from "../apply/child-readiness.ts";
-import type { PassPlan } from "../apply/plan-pass.ts";
-import type { ChildPass, PassContext } from "../context.ts";
+import type { PassContext } from "../context.ts";
 import { argumentsFor } from "../status/wording.ts";
 import { deadlineOf } from "../timing.ts";
 import { activePodsOf, isStuck, type PodReader, startingMs } from "./pods.ts";
@@ -24,17 +23,6 @@ export async function waitForPredecessor(live: KubernetesObject, context: PassCo
   const fact = "it is still running, and its successor starts when it has finished";
   const message = `${formatReference(refOf(live))}: ${fact}. To end it now: kubectl delete ${argumentsFor(live)}`;
   return { message, hasFailed: false, live, recheckMs };
-}
-
-/** A Job with a new name succeeds the dropped ones whose containers have the same names. */
-function predecessorsOf(change: Change, { dropped }: PassPlan): readonly KubernetesObject[] {
-  if (change.action !== "create") return change.action === "recreate" ? [change.live] : [];
-  const shapeOf = (job: KubernetesObject): string =>
-    [
-      job.metadata.namespace,
-      ...objectsAt(job, "spec", "template", "spec", "containers").map(({ name }) => name),
-    ].join();
-  return dropped.flatMap(({ ref, live }) => (isJob(ref) && shapeOf(live) === shapeOf(change.target.body) ? live : []));
 }
 
 /** Whether a Job has begun and gets nowhere. One whose pods cannot start never fails. */
@@ -69,15 +57,4 @@ function hasRunningContainer(pod: KubernetesObject): boolean {
   return objectsAt(pod, "status", "containerStatuses").some(
     (each) => textAt(each, "state", "running", "startedAt") !== "",
   );
-}
-
-/** Notes the running Jobs that their successors have to wait for. */
-export async function awaitRunningJobs(pass: ChildPass): Promise<undefined> {
-  const { plan, predecessors } = pass;
-  for (const change of plan.changes.filter(({ target }) => isJob(target.ref))) {
-    for (const live of predecessorsOf(change, plan)) {
-      const [wait, { key }] = [await waitForPredecessor(live, pass), change.target];
-      if (wait !== undefined) predecessors.set(key, [...(predecessors.get(key) ?? []), wait]);
-    }
-  }
 }

@@ -1,6 +1,6 @@
 import { rollsOut } from "@slipway/deploy/engine";
 import type { Finding } from "../../../record/findings.ts";
-import type { ChildPass } from "../context.ts";
+import type { ChildPass } from "../child-pass.ts";
 import { healStatefulSet } from "./heal-stateful-set.ts";
 import { findStalePods } from "./stale-pods.ts";
 

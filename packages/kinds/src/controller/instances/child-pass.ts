@@ -1,0 +1,37 @@
+import type { Target } from "@slipway/deploy";
+import type { ChildRecord } from "@slipway/deploy/engine";
+import type { KubernetesObject, ObjectKey } from "@slipway/objects";
+import type { ChildEntry } from "./apply/applied-values.ts";
+import type { ChildReadiness, Wait } from "./apply/child-readiness.ts";
+import type { PassPlan } from "./apply/plan-pass.ts";
+import type { ChildProblem, Refusal } from "./apply/refusal.ts";
+import type { PassContext } from "./context.ts";
+import type { InstanceHooks } from "./hooks/instance-hooks.ts";
+import type { PassHooks } from "./hooks/pass-hooks.ts";
+import type { InstanceWriter } from "./instance-writer.ts";
+
+/** A planned pass over the children, and what its steps have done so far. */
+export interface ChildPass extends PassContext {
+  readonly plan: PassPlan;
+  /** The wanted children, in the order of applying. */
+  readonly targets: readonly Target[];
+  readonly writer: InstanceWriter;
+  readonly hookStore: InstanceHooks | undefined;
+  readonly readiness: ChildReadiness;
+  /** The children, with what this pass has written. */
+  readonly live: Map<ObjectKey, KubernetesObject>;
+  /** What to record about the children that are in their wanted state. */
+  readonly entries: Map<ObjectKey, ChildEntry>;
+  /** The children whose change is left to a later pass. */
+  readonly deferred: Set<ObjectKey>;
+  /** Those among them whose predecessors are being deleted. */
+  readonly leaving: Target[];
+  readonly problems: ChildProblem[];
+  /** The running Jobs, by the key of the successor that waits for each. */
+  readonly predecessors: Map<ObjectKey, readonly Wait[]>;
+  /** The next `status.children`. */
+  readonly children: Map<ObjectKey, ChildRecord>;
+  hooks?: PassHooks | undefined;
+  refusal?: Refusal | undefined;
+  waitingFor?: Wait | undefined;
+}

@@ -1,0 +1,31 @@
+import type { Reader } from "@slipway/deploy/engine";
+import type { KubernetesObject } from "@slipway/objects";
+import type { Revision } from "../../definition/revision.ts";
+import type { Parent } from "../../record/owners.ts";
+import type { WasFree } from "./cache/free-names.ts";
+import type { RenderInputs } from "./cache/pass-cache.ts";
+import type { SeenDeletion } from "./deletion/seen-deletions.ts";
+import type { InstanceMemory } from "./instance-memory.ts";
+import type { RunningKind } from "./running-kind.ts";
+
+/** What every step of one pass over an instance has at hand. */
+export interface InstancePass {
+  readonly instance: KubernetesObject;
+  readonly parent: Parent;
+  /** The revision that the instance should run, if that is stored. */
+  readonly revision: Revision | undefined;
+  /** Present on a deleted instance, whose hooks come from it once one has failed. */
+  readonly stable?: Revision | undefined;
+  readonly kind: RunningKind;
+  readonly memory: InstanceMemory;
+  readonly deletion: SeenDeletion | undefined;
+  readonly inputs: RenderInputs;
+  /** The instance's children and its generated Secret, by uid. The pass adds what it writes. */
+  readonly objects: Map<string | undefined, KubernetesObject>;
+  /** How long the instance has waited for its children with this spec and this revision, in milliseconds. */
+  readonly waitedMs: number;
+  readonly wasFree: WasFree | undefined;
+  readonly reader: () => Reader;
+  /** How many requests the pass may have under way at once. */
+  readonly concurrency: () => number;
+}

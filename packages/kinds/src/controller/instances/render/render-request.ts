@@ -1,0 +1,19 @@
+import type { KubernetesObject } from "@slipway/objects";
+import type { SecretValues } from "@slipway/objects/secrets";
+import type { Revision } from "../../../definition/revision.ts";
+import type { Parent } from "../../../record/owners.ts";
+import type { AppliedReads } from "../prune/applied-reads.ts";
+import type { ClusterAccess } from "./cluster-source.ts";
+
+export interface RenderRequest {
+  readonly parent: Parent;
+  readonly revision: Revision;
+  /** The instance's objects in the cache. */
+  readonly cached: readonly KubernetesObject[];
+  /** Collects what must be masked in anything that is said about this render. */
+  readonly secrets: SecretValues;
+  /** What was read for the present children, if that is remembered. */
+  readonly applied?: AppliedReads | undefined;
+  /** @default nothing is watched */
+  readonly onRead?: ClusterAccess["onRead"];
+}
