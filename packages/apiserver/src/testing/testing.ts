@@ -115,7 +115,7 @@ export interface TestCluster extends Cluster {
   /**
    * Advances the clock one second at a time until the object satisfies `isThere`.
    *
-   * @throws {Error} with the object's last status, after ten seconds of real time
+   * @throws {Error} with the object's last status, after ten seconds of real time, or more on a busy machine
    */
   reach(ref: ObjectRef, isThere: (object: KubernetesObject) => boolean): Promise<KubernetesObject>;
   /**
@@ -126,6 +126,8 @@ export interface TestCluster extends Cluster {
 }
 
 const patienceMs = 10_000;
+/** No step of the clock uses up more of that patience, so that a busy machine fails no test. */
+const longestStepMs = 50;
 const defaultStartTime = "2026-01-01T00:00:00Z";
 
 export async function startTestCluster(options: TestClusterOptions = {}): Promise<TestCluster> {
@@ -212,6 +214,7 @@ export async function startTestCluster(options: TestClusterOptions = {}): Promis
     async reach(ref, isThere) {
       let end = Date.now() + patienceMs;
       for (;;) {
+        const stepFrom = Date.now();
         const object = await cluster.client.get(ref);
         if (object !== undefined && isThere(object)) return object;
         if (Date.now() > end) {
@@ -221,9 +224,11 @@ export async function startTestCluster(options: TestClusterOptions = {}): Promis
         }
         const idleFrom = Date.now();
         await options.whenIdle?.();
-        end += Math.floor((Date.now() - idleFrom) * 0.9); // not all of it, or work that never ends would never time out
+        const idleMs = Date.now() - idleFrom;
+        end += Math.floor(idleMs * 0.9); // not all of it, or work that never ends would never time out
         clock.advance(1000);
         await new Promise((resolve) => setTimeout(resolve, 0)); // one turn of the event loop: all that is due happens
+        end += Math.max(Date.now() - stepFrom - idleMs - longestStepMs, 0);
       }
     },
     async expireHistory() {
