@@ -46,7 +46,7 @@ async function serve(command: string, args: string[], cwd: string, data: string)
 test("dev serves that project's kind, and its instance becomes ready", async () => {
   const cluster = await serve(process.execPath, [slipway, "dev", "web-app.ts"], folder.path, join(folder.path, "dev"));
   node(slipway, "apply", "shop.yaml", "--set=shop", "--yes", ...cluster);
-  expect(node(slipway, "explain", "webapp/shop", ...cluster)).toContain("Deployment/shop ready");
+  expect(node(slipway, "explain", "webapp/shop", ...cluster)).toMatch(/Deployment\/shop +ready/);
 });
 
 test("npm start serves the starter platform, and a Site becomes ready", async () => {
@@ -59,5 +59,7 @@ test("npm start serves the starter platform, and a Site becomes ready", async ()
     "--yes",
     ...cluster,
   );
-  expect(node(slipway, "explain", "site/shop", ...cluster)).toContain("Site/shop ready");
+  const explained = node(slipway, "explain", "site/shop", ...cluster);
+  expect(explained).toMatch(/Site\/shop +ready/);
+  expect(explained).not.toContain("anchor");
 });

@@ -29,6 +29,11 @@ export function isRelease({ group, kind }: GroupVersionKind): boolean {
   return group === releaseKind.group && kind === releaseKind.kind;
 }
 
+/** The controller of kinds keeps an anchor for its own use, and it tells nothing about its instance. */
+function isAnchor({ kind, name }: ObjectRef): boolean {
+  return kind === "ControllerRevision" && name.startsWith("slipway-anchor-");
+}
+
 /** Finds the children of objects. Each namespace is listed once, metadata only, so Secret values are never read. */
 export class Relatives {
   /** The resources that could not be listed, usually for lack of permission. */
@@ -64,7 +69,7 @@ export class Relatives {
       metadata.ownerReferences?.some(({ uid }) => uid === object.metadata.uid),
     );
     const recorded = isRelease(ref) ? await this.#installedBy(object) : recordedChildren(object).map(refOfChild);
-    return sorted([...recorded, ...owned.map((each) => each.ref)]);
+    return sorted([...recorded, ...owned.map((each) => each.ref).filter((each) => !isAnchor(each))]);
   }
 
   /** The metadata of a namespaced object; `undefined` if it is missing or its kind cannot be listed. */
