@@ -261,7 +261,7 @@ const layers: Readonly<Record<string, readonly string[]>> = {
     "command.ts input-host.ts npm-flags.ts",
     "host.ts terminal.ts",
     "output",
-    "example.ts exit-codes.ts habits.ts usage.ts version.ts",
+    "example.ts exit-codes.ts habits.ts installation.ts usage.ts version.ts",
   ],
   "dev/src": ["index.ts", "testing", "control-plane", "chart-definition", "charts kinds", "source-watcher.ts"],
   "inputs/src": [

@@ -37,8 +37,10 @@ export async function main([script = "check", ...args]: readonly string[]): Prom
     const hasFiles = script === "test" && args.length > 0 && !["--help", "-h", "--list"].includes(args[0] ?? "");
     return await (hasFiles ? run([chooseFiles(table, args)]) : runNamed(script, args));
   } catch (error) {
-    if (!(error instanceof SetupError)) throw error;
-    process.stderr.write(`${error.message}\n`);
+    const { code, message } = error as NodeJS.ErrnoException;
+    const isFlag = code?.startsWith("ERR_PARSE_ARGS") === true;
+    if (!isFlag && !(error instanceof SetupError)) throw error;
+    process.stderr.write(isFlag ? `${message.split(". ")[0]}.\n\n${usage}\n` : `${message}\n`);
     return 2;
   }
 }

@@ -1,7 +1,7 @@
 import { type Part, type PartSettings, readValues } from "@slipway/install";
 import { type JsonObject, SlipwayError, textAt } from "@slipway/objects";
 import type { CliHost } from "../host.ts";
-import { releasedImage } from "../init/installation.ts";
+import { releasedImage } from "../installation.ts";
 import { warnOn } from "../output/warn.ts";
 import { hasLoginFlags, type LoginFlags, readLoginFlags } from "./login-flags.ts";
 

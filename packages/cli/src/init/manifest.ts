@@ -1,5 +1,5 @@
 import { isJsonObject, type JsonObject, type JsonValue, SlipwayError } from "@slipway/objects";
-import { constructsVersion, ownPackages, sourceOf } from "./installation.ts";
+import { constructsVersion, ownPackages, sourceOf } from "../installation.ts";
 import type { Template } from "./templates.ts";
 
 /** The versions that Slipway itself is tested with. */

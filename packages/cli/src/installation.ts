@@ -21,7 +21,7 @@ interface Manifest {
 export function ownPackages(): ReadonlyMap<string, string> {
   const whole = findInstalled("slipway/package.json", import.meta.url);
   if (whole !== undefined) return new Map([["slipway", dirname(whole)]]);
-  const packages = new Map([["@slipway/cli", resolve(import.meta.dirname, "../..")]]);
+  const packages = new Map([["@slipway/cli", resolve(import.meta.dirname, "..")]]);
   for (const folder of packages.values()) {
     for (const name of Object.keys(readManifest(folder).dependencies ?? {})) {
       const file = findInstalled(`${name}/package.json`, join(folder, "package.json"));
