@@ -258,7 +258,7 @@ describe("a project that is compiled", () => {
     await older[Symbol.asyncDispose]();
   });
 
-  // CI takes the oldest and the newest compiler.
+  // Outside the long tier, only the oldest and the newest compiler run.
   const chosen = compilers.filter((_, index) => process.env.SLIPWAY_LONG || [0, compilers.length - 1].includes(index));
   describe.for(chosen)("by TypeScript $version", ({ version, name, modes: [usual, ...others], constructs }) => {
     const compile = async (settings: object, files: readonly string[]): Promise<string> => {
