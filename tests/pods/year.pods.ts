@@ -108,6 +108,12 @@ test.skipIf(namedContext)("a year loses no row, and no request during a release"
   const askCache = "printf 'version\\r\\nquit\\r\\n' | nc $(echo $CACHE_ADDRESS | tr : ' ')";
   expect(await c.kubectl("exec", "deployment/shop", "--", "sh", "-c", askCache)).toContain("VERSION");
 
+  // The claim for dumps is bound by the first dump, and can grow only then.
+  await each(async (site) => {
+    await site.kubectl("create", "job", "--from=cronjob/shop-db", "first-dump");
+    await site.kubectl("wait", "--for=condition=Complete", "--timeout=300s", "job/first-dump");
+    await site.kubectl("delete", "job/first-dump");
+  });
   await step("Each grows its disk", [], () => each((site) => site.edit({ database: { gigabytes: 2 } })));
   await each(async (site) => expect(await site.field("pvc", "..requests.storage")).toBe("2Gi 2Gi"));
 
@@ -139,8 +145,10 @@ test.skipIf(namedContext)("a year loses no row, and no request during a release"
   const beforeDump = await a.acknowledged();
   let inherited: string[] = [];
   await step("One Site is restored from a scheduled dump under another name", [], async () => {
+    const lastDump = () => a.field("database/shop-db", ".status.lastDump");
+    const first = await lastDump();
     await a.edit({ database: { dumps: { schedule: "* * * * *" } } });
-    await expect.poll(() => a.field("database/shop-db", ".status.lastDump"), { interval: 2_000 }).not.toBe("");
+    await expect.poll(lastDump, { interval: 2_000 }).not.toBe(first);
     await copy.order(restored);
     inherited = await copy.rows();
     await copy.startClient();
