@@ -119,8 +119,9 @@ function stopsWaves(world: World): void {
   const awaited = new Set<string>();
   const noteInstance = (key: string) => {
     const instance = world.all("App").find(({ metadata }) => keyOf(metadata) === key);
-    const isProven =
-      instance?.status?.revision === world.definition?.status?.rollout?.revision && stateOf(instance) === "True Ready";
+    // An edit may come between a pass and its status. The instance was ready with the revision all the same.
+    const isReady = conditionOf(instance, "Ready")?.status === "True";
+    const isProven = instance?.status?.revision === world.definition?.status?.rollout?.revision && isReady;
     if (isProven || isGoing(instance) || isPaused(instance as Live)) awaited.delete(key);
   };
   world.onChange((before, after) => {
