@@ -65,11 +65,16 @@ const quick: readonly Row[] = [
 const ci: readonly Row[] = [
   { name: "lint", minutes: 1, commands: [["node_modules/@biomejs/biome/bin/biome", "check", "."]] },
   { name: "unused", minutes: 1, commands: [["node_modules/knip/bin/knip.js"]], needs: ["build"] },
-  { name: "promises", minutes: 5, commands: [["tools/check-promises.mjs"]], needs: ["typescript-6"] },
+  { name: "promises", minutes: 6, commands: [["tools/check-promises.mjs"]], needs: ["typescript-6"] },
   { name: "api", minutes: 1, commands: [["scripts/api-report.mjs"]], needs: ["build", "typescript-6"] },
   { name: "workflows", minutes: 1, files: ["tests/house/workflows.slow.ts"], needs: ["actionlint"] },
   { name: "commands", minutes: 8, files: [...commands, ...without([...slowServer, ...synth])], needs: ["build"] },
-  { name: "kinds", minutes: 14, files: [...kinds, ...without([...embeddedAcceptance, ...plantedFaults])] },
+  ...[1, 2].map((part) => ({
+    name: `kinds-${part}`,
+    minutes: 11,
+    files: [...kinds, ...without([...embeddedAcceptance, ...plantedFaults])],
+    args: [`--shard=${part}/2`],
+  })),
   { name: "charts", minutes: 3, files: charts, ...built },
   { name: "stored-data", minutes: 2, files: storedData },
   { name: "first-minutes", minutes: 1, files: start("first-minutes"), needs: ["build"] },
@@ -83,7 +88,7 @@ const ci: readonly Row[] = [
     needs: ["build", "chromium"],
   },
   { name: "launch", minutes: 2, files: launch, ...onCluster },
-  ...inParts(acceptance, { name: "acceptance", minutes: 7, ...onCluster }),
+  ...inParts(acceptance, { name: "acceptance", minutes: 9, ...onCluster }),
   { name: "pods", minutes: 10, files: pods("chart-guide", "hooks", "site"), ...onPods },
 ];
 
@@ -112,7 +117,7 @@ const long: readonly Row[] = [
   { name: "kinds-embedded", minutes: 8, files: embeddedAcceptance },
   {
     name: "kinds-commands",
-    minutes: 6,
+    minutes: 10,
     files: ["tests/kinds/*.slow.ts", ...without([...kinds, ...embeddedAcceptance])],
     ...built,
   },
@@ -126,11 +131,11 @@ const long: readonly Row[] = [
   },
   { name: "sandbox", minutes: 15, files: ["tests/kinds/soak.test.ts"], env: inFull },
   { name: "planted-faults", minutes: 10, files: plantedFaults, env: inFull },
-  ...Array.from({ length: 10 }, (_, index) => ({
+  ...Array.from({ length: 20 }, (_, index) => ({
     name: `simulation-${index + 1}`,
-    minutes: 12,
+    minutes: 10,
     files: ["tests/kinds/simulation/histories.test.ts"],
-    env: { SLIPWAY_SEED: String(1 + 200 * index), SLIPWAY_RUNS: "200" },
+    env: { SLIPWAY_SEED: String(1 + 100 * index), SLIPWAY_RUNS: "100" },
   })),
 
   {
