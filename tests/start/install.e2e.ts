@@ -87,7 +87,8 @@ test("the project of init --platform passes its checks, has current imports, and
 describe("the tarball", () => {
   let project: string;
   beforeAll(async () => {
-    await user.run("npm run --silent pack -- ~/separate", repository);
+    // Packing rewrites the build, which other suites are using in the repository.
+    await user.run("npm run --silent pack -- ~/separate", user.clone);
     project = await user.folder("mixed");
     await writeFile(join(project, "package.json"), '{ "type": "module" }');
     const separate = "~/separate/slipway-core-* ~/separate/slipway-objects-* ~/separate/slipway-deploy-*";
