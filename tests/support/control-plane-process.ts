@@ -128,7 +128,7 @@ export async function startProcess(
     const look = (chunk: string): void => {
       output += chunk;
       const url = /Slipway control plane on (\S+)/.exec(output)?.[1];
-      const kubeconfig = /export KUBECONFIG=(\S+)\n/.exec(output)?.[1];
+      const kubeconfig = /(?:export |\$env:)KUBECONFIG=(.+)\n/.exec(output)?.[1]?.replaceAll("'", "");
       if (url !== undefined && kubeconfig !== undefined) resolve({ url, kubeconfig });
     };
     for (const stream of [child.stdout, child.stderr]) stream.setEncoding("utf8").on("data", look);

@@ -1,6 +1,6 @@
 /** What `slipway dev` prints when it has started. */
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
-import { basename, dirname, isAbsolute, join } from "node:path";
+import { basename, dirname, join } from "node:path";
 import type { ControllerChoice, ControlPlane } from "@slipway/dev";
 import { findKindModules, isSourceFile, shortPath } from "@slipway/inputs";
 import { printable } from "@slipway/kinds/operations";
@@ -8,6 +8,7 @@ import { type KubernetesObject, textAt } from "@slipway/objects";
 import { kubernetesKinds } from "@slipway/objects/kubernetes";
 import { example } from "../example.ts";
 import { counted } from "../output/diagnostics.ts";
+import { kubeconfigCommand } from "../output/shell.ts";
 import type { StorageFlags } from "./storage-flags.ts";
 
 interface Surroundings extends ControllerChoice, StorageFlags {
@@ -28,14 +29,13 @@ export function describeServer(
 ): string {
   const { storage, dataFolder, cwd } = surroundings;
   const data = storage === "sqlite" ? `${shortPath(dataFolder, cwd)}/` : `etcd at ${storage.endpoints.join(", ")}`;
-  const config = shortPath(kubeconfig, cwd);
   const platform = kinds === 0 ? "" : `, and ${kinds} kinds in apps.cozystack.io/v1alpha1`;
   const builtIn = new Set(kubernetesKinds().map(({ group, kind }) => `${group}/${kind}`)).size;
   return `  Slipway control plane on ${url}   data in ${data}
   ${builtIn} built-in kinds, ${customKinds} custom kinds${platform}
   Dashboard: ${surroundings.dashboardLink}
 
-  export KUBECONFIG=${isAbsolute(config) ? config : `$PWD/${config}`}
+  ${kubeconfigCommand(shortPath(kubeconfig, cwd), cwd)}
 `;
 }
 

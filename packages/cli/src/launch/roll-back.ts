@@ -8,6 +8,7 @@ import { checkRecreated } from "../flags/set-flags.ts";
 import { previewKinds } from "../kinds/kind-changes.ts";
 import { prepareKindRollback } from "../kinds/progress.ts";
 import { formatError } from "../output/error.ts";
+import { shellWord } from "../output/shell.ts";
 import { printPlan } from "../plan/format-plan.ts";
 import { type Launch, launch } from "./launch.ts";
 
@@ -83,6 +84,6 @@ function formatDestination({ cluster: { set, connection, destination }, flags: {
     ...["-n", set.namespace],
     ...(connection.kubeconfig === undefined ? [] : ["--kubeconfig", connection.kubeconfig]),
   ]
-    .map((word) => (/^[\w@:./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`))
+    .map(shellWord)
     .join(" ");
 }
