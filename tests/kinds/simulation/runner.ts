@@ -22,9 +22,12 @@ export async function findFailure(seed: number): Promise<Failure | undefined> {
   if (violation === undefined) return undefined;
   const { invariant } = violation;
   const history = drawHistory(seed);
+  const passing = new Set<string>();
   const kept = await shrink([...history.keys()], async (positions) => {
+    if (passing.has(`${positions}`)) return false;
     const found = (await replay(`${seed}:${positions}`)).violation;
     if (found?.invariant === invariant) violation = found;
+    else passing.add(`${positions}`);
     return found?.invariant === invariant;
   });
   const id = `${seed}:${kept}`;
