@@ -1,6 +1,7 @@
 /** Bundles the simulation with the product's sources. It runs faster that way, and a fault can be planted in them. */
 import { createRequire } from "node:module";
 import { join } from "node:path";
+import { setFlagsFromString } from "node:v8";
 import { buildKind } from "@slipway/kinds/build";
 import { build as bundle } from "rolldown";
 import { kindFolder } from "../../support/kind-folder.ts";
@@ -11,6 +12,11 @@ export interface SourceEdit {
   readonly text: string;
   readonly becomes: string;
 }
+
+// By default, V8's compiler and collector take a third of a history's CPU time on their own threads.
+setFlagsFromString("--no-parallel-scavenge");
+setFlagsFromString("--heap-growing-percent=300");
+if (process.version.startsWith("v20.")) setFlagsFromString("--interrupt-budget=400000"); // later releases lack this flag
 
 const folder = kindFolder();
 const build = async (name: string) => (await buildKind(join(import.meta.dirname, "modules", `${name}.ts`))).objects;
@@ -32,10 +38,13 @@ export async function loadSimulation(edit?: SourceEdit): Promise<typeof import("
   await bundle({
     input: join(import.meta.dirname, "runner.ts"),
     platform: "node",
-    resolve: { conditionNames: ["slipway-source", "import", "node", "default"] },
+    resolve: {
+      conditionNames: ["slipway-source", "import", "node", "default"],
+      alias: { "@noble/hashes/sha2.js": join(import.meta.dirname, "sha256.ts") },
+    },
     transform: { target: "node20", define: { BUILT_MODULES: modules } },
     plugins: edit === undefined ? [] : [{ name: "plant", transform: plant }],
-    output: { file, format: "cjs", codeSplitting: false },
+    output: { file, format: "cjs", strict: true, codeSplitting: false },
   });
   if (edit !== undefined && !isEdited) throw new Error(`${edit.file} no longer contains: ${edit.text}`);
   return createRequire(import.meta.url)(file);
