@@ -1,6 +1,6 @@
 import { execFileSync } from "node:child_process";
 import { readFileSync, realpathSync } from "node:fs";
-import { cp, symlink } from "node:fs/promises";
+import { cp, symlink, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { busyboxLayer, copyLibraries } from "../../testbed/src/images/layers.ts";
@@ -35,10 +35,12 @@ test("buildah builds the Dockerfile from a clone and from the package, and the i
     run(`c=$(${buildah} from scratch); ${buildah} add -q $c ${folder} /
       ${buildah} config ${env.replace(/\S+/g, "--env $&")} $c; ${buildah} commit -q --rm $c docker.io/library/${name}`);
   const base = await busyboxLayer(await user.folder("base"), debian);
+  // Go builds helm faster if it does not optimise it.
+  await writeFile(join(base, "go.env"), "GOFLAGS='-gcflags=all=-N -l -dwarf=false'\n");
   await standIn(
     "golang:1.26",
     base,
-    `PATH=${root}/bin:/bin GOMODCACHE=${modules} GOCACHE=${compiled} GOPROXY=off GOSUMDB=off`,
+    `PATH=${root}/bin:/bin GOMODCACHE=${modules} GOCACHE=${compiled} GOPROXY=off GOSUMDB=off GOENV=/go.env GOGC=400`,
   );
   await cp(process.execPath, join(base, "usr/local/bin/node"));
   await cp(join(realpathSync(ask("sh", "-c", "command -v npm")), "../.."), join(base, "usr/local/npm"), {
