@@ -4,7 +4,7 @@ export { deleteObject, updateObject } from "./apply/apply-change.ts";
 export { sha256 } from "./inventory/digest.ts";
 export { entryOf, jobSpecOf } from "./inventory/entry.ts";
 export { isOwnersManager, otherParentOf, ownerOf, trackerOf } from "./inventory/owners.ts";
-export { createRecord, type RecordEntry, recordedUid } from "./inventory/record.ts";
+export { type RecordEntry, recordedUid } from "./inventory/record.ts";
 export { growClaims } from "./live/grow-claims.ts";
 export { mapBounded, workAlong } from "./live/timing.ts";
 export { exceedsQuota, explain, hasStatusCode, isDenial, judge } from "./live/verdict.ts";
@@ -14,7 +14,7 @@ export { defaultPolicy } from "./model/conflicts.ts";
 export { replaceField } from "./model/field-path.ts";
 export { groupBy } from "./model/group-by.ts";
 export {
-  createStep,
+  deletePoliciesOf,
   dependentsFirst,
   eventsOf,
   type HookEvent,
@@ -46,7 +46,7 @@ export {
 export type { SharedField } from "./model/shared-fields.ts";
 export { adoptionManager, formerEntries, keepManager, takeOverPatch } from "./model/take-over.ts";
 export { createTarget, describeProblem, isNamespace, keyOf } from "./model/target.ts";
-export { deferClaimGrowth, isResized, keepClaimSize } from "./model/volume-growth.ts";
+export { isResized, keepUnchangeableSize } from "./model/volume-growth.ts";
 export { isJob, isService, isWorkload, podTemplatePath, rollsOut } from "./model/workloads.ts";
 export {
   CONFIG_CHECKSUM,
@@ -58,14 +58,14 @@ export {
   withConfigChecksums,
   withPodAnnotation,
 } from "./plan/change-annotations.ts";
-export { type ChildRecord, type PruneTime, refOfChild } from "./plan/child-record.ts";
+export { type ChildRecord, refOfChild } from "./plan/child-record.ts";
 export { useEdges } from "./plan/edges.ts";
 export { type ExamineContext, examine } from "./plan/examine.ts";
 export { keepDataAdvice } from "./plan/examine-recreation.ts";
 export { membersBefore, stepsOf, stepsOfRun, withNeeds } from "./plan/hook-order.ts";
 export { type ApplyOrder, orderTargets } from "./plan/order.ts";
 export { prepare } from "./plan/prepare.ts";
-export { protectContents } from "./plan/prune.ts";
+export { judgeRemovals } from "./plan/prune.ts";
 export {
   checkRevisionLimit,
   describeOwnData,
@@ -73,7 +73,6 @@ export {
   hasPruneConsent,
   holdsData,
   isKept,
-  judgeRemoval,
 } from "./plan/prune-rules.ts";
 export { exitsOf, untilSteadyMs } from "./readiness/container-exits.ts";
 export { hookRules } from "./readiness/hook-rules.ts";
@@ -90,4 +89,4 @@ export {
   withNotes,
 } from "./readiness/status-notes.ts";
 export { findingsFormat, type StoredFinding, storedFindingsOf } from "./readiness/stored-findings.ts";
-export { ready, waiting, withRemedy } from "./readiness/verdict.ts";
+export { waiting, withRemedy } from "./readiness/verdict.ts";

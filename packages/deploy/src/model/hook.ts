@@ -76,13 +76,17 @@ export function whyUnusable(events: readonly string[]): string | undefined {
 /** As in Helm, a weight that is not an integer counts as 0. */
 export function createStep(event: HookEvent, target: Target): HookStep {
   const [weight = ""] = listOf(target.body, "helm.sh/hook-weight");
-  const policies = listOf(target.body, "helm.sh/hook-delete-policy");
   return {
     event,
     target,
     weight: /^[+-]?\d+$/.test(weight) ? Number(weight) : 0,
-    deletePolicies: policies.length > 0 ? policies : ["before-hook-creation"],
+    deletePolicies: deletePoliciesOf(target.body),
   };
+}
+
+export function deletePoliciesOf(hook: JsonObject): readonly string[] {
+  const policies = listOf(hook, "helm.sh/hook-delete-policy");
+  return policies.length > 0 ? policies : ["before-hook-creation"];
 }
 
 function listOf(object: JsonObject, annotation: string): readonly string[] {

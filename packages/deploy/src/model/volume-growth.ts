@@ -101,14 +101,12 @@ export function keepClaimSize(body: KubernetesObject, live: KubernetesObject | u
   );
 }
 
-/** Returns `undefined` unless `body` is a claim that would grow before it is bound, which Kubernetes refuses. */
-export function deferClaimGrowth(body: KubernetesObject, live: KubernetesObject | undefined): KeptSize | undefined {
-  if (textAt(live, "status", "phase") !== "Pending") return undefined;
-  return keepSizeIf(
-    body,
-    live,
-    (present, wanted) => compareSizes(present, wanted) < 0 && `it grows to ${wanted} once it is bound`,
-  );
+/** As {@link keepClaimSize}, and also for a claim that would grow before it is bound, which Kubernetes refuses. */
+export function keepUnchangeableSize(body: KubernetesObject, live: KubernetesObject | undefined): KeptSize | undefined {
+  const isPending = textAt(live, "status", "phase") === "Pending";
+  const whyLater = (present: string, wanted: string): string | false =>
+    isPending && compareSizes(present, wanted) < 0 && `it grows to ${wanted} once it is bound`;
+  return keepClaimSize(body, live) ?? keepSizeIf(body, live, whyLater);
 }
 
 function keepSizeIf(

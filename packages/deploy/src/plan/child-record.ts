@@ -11,8 +11,8 @@ export interface ChildRecord extends StatusNotes {
   readonly order?: number | undefined;
   /** Present if other children wait for it. On a dropped child, it says that one of them may still be wanted. */
   readonly isAwaited?: boolean | undefined;
-  /** Present if it is no longer wanted. */
-  readonly prune?: PruneTime | undefined;
+  /** Present if it is no longer wanted. It says when it is deleted. */
+  readonly prune?: "Now" | "WhenReady" | "AfterNextChange" | undefined;
   /** Present if no tenant has asked for its pending deletion (`prune` is `Now`) or change, which must then delete no data. */
   readonly sparesData?: boolean | undefined;
   /** Present if the parent may no longer see or delete it. */
@@ -36,6 +36,3 @@ export interface ChildRecord extends StatusNotes {
 export function refOfChild({ apiVersion, kind, namespace = "", name }: ChildRecord): ObjectRef {
   return { ...parseApiVersion(apiVersion), kind, namespace, name };
 }
-
-/** When a child that is no longer wanted is deleted. */
-export type PruneTime = "Now" | "WhenReady" | "AfterNextChange";

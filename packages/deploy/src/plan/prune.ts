@@ -12,7 +12,7 @@ import {
   referenceOf,
 } from "@slipway/objects";
 import { otherSetOf } from "../inventory/owners.ts";
-import type { SetRecord } from "../inventory/record.ts";
+import { createRecord, recordedUid, type SetRecord } from "../inventory/record.ts";
 import { listContents } from "../live/contents.ts";
 import { findVersion } from "../live/definitions.ts";
 import { survey as readLive, type Survey } from "../live/survey.ts";
@@ -29,6 +29,7 @@ import {
   isExpendable,
   judgeClaims,
   judgeMember,
+  judgeRemoval,
   mayLeaveClaims,
   type PruneContext,
   type SetPruneContext,
@@ -116,11 +117,21 @@ async function considerClaims(removal: Removal, options: PruneOptions): Promise<
   return judgeClaims(removal, whole, options);
 }
 
+/** Decides about objects that have just been read, apart from consent and limits. */
+export function judgeRemovals(
+  objects: readonly { readonly ref: ObjectRef; readonly live: KubernetesObject }[],
+  options: PruneReader,
+): Promise<readonly Removal[]> {
+  const entries = objects.map(({ ref, live }) => ({ ref, uid: recordedUid(live) }));
+  const candidates = entries.map((entry, index) => judgeRemoval(entry, objects[index]?.live, options));
+  return protectContents(candidates, createRecord(entries), options);
+}
+
 /**
  * Blocks the deletion of each namespace and definition that contains an object which has to stay. A set that is being deleted
  * lets go of such a namespace instead, so that it can end.
  */
-export function protectContents(
+function protectContents(
   removals: readonly Removal[],
   record: SetRecord,
   options: PruneReader,

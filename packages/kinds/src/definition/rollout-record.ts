@@ -26,8 +26,12 @@ export interface RecordedInstances {
 
 /** The JSON object in an annotation. Returns `undefined` if it holds anything else. */
 export function jsonAnnotationOf({ metadata }: KubernetesObject, name: string): JsonObject | undefined {
+  return jsonObjectIn(metadata.annotations?.[name]);
+}
+
+export function jsonObjectIn(text: string | undefined): JsonObject | undefined {
   try {
-    const value = JSON.parse(metadata.annotations?.[name] ?? "null");
+    const value = JSON.parse(text || "null");
     return isJsonObject(value) ? value : undefined;
   } catch {
     return undefined;

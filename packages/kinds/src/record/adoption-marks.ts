@@ -18,7 +18,7 @@ import {
 import { groupOf, type JsonPatchOperation, type KubernetesObject } from "@slipway/objects";
 import { pathOfMark, sortKeepMarks, withMarks } from "./keep-marks.ts";
 import { metadataPatch } from "./metadata-patch.ts";
-import { isBeyondNamespace, isControlledByOther, type Parent } from "./owners.ts";
+import { appliedEntryOf, isBeyondNamespace, isControlledByOther, type Parent } from "./owners.ts";
 
 /** On an object: the parent that may take it over, such as `WebApp.acme.example/shop`. */
 export const adoptionAnnotation = "slipway/adopt-into";
@@ -44,17 +44,13 @@ export function isMarkedFor(live: KubernetesObject, parent: Parent): boolean {
 /** The commands of kubectl that write a whole object. Those that edit one, such as `rollout restart`, keep their fields. */
 const creators = ["kubectl-create", "kubectl-expose", "kubectl-replace", "kubectl-run"];
 
-/** The field managers whose fields become the parent's, besides those of `kubectl apply`. */
-function formerManagersOf(live: KubernetesObject, { fieldManager }: Parent): ReadonlySet<string> {
+/** The entries of `managedFields` that an adoption gives to the parent. They include those of `kubectl apply`. */
+export function formerEntriesOf(live: KubernetesObject, { fieldManager }: Parent): readonly ManagedFieldsEntry[] {
   const owners = managedFieldsOf(live)
     .map(({ manager }) => manager)
     .filter((manager) => manager !== fieldManager && isOwnersManager(manager));
-  return new Set([...creators, ...owners, ...(ownerOf(live, fieldManager)?.managers ?? [])]);
-}
-
-/** The entries of `managedFields` that an adoption gives to the parent. */
-export function formerEntriesOf(live: KubernetesObject, parent: Parent): readonly ManagedFieldsEntry[] {
-  return formerEntries(live, { manager: parent.fieldManager, from: formerManagersOf(live, parent) });
+  const from = new Set([...creators, ...owners, ...(ownerOf(live, fieldManager)?.managers ?? [])]);
+  return formerEntries(live, { manager: fieldManager, from });
 }
 
 /** The managers that have set {@link adoptionAnnotation} in Git or by hand, which leaves out that of `slipway kinds adopt`. */
@@ -83,15 +79,7 @@ export function asAdopted(live: KubernetesObject, parent: Parent): KubernetesObj
   const { staying, going } = sortKeepMarks(live, consentingEntriesOf(live));
   const kept = staying.map(pathOfMark).filter((path) => treeAt(fieldsOf(former), path) !== undefined);
   const { metadata } = withMarks(live, staying, going);
-  const labelFields = Object.keys(labels).map((name) => treeOf(["f:metadata", "f:labels", `f:${name}`]));
-  const own: ManagedFieldsEntry = {
-    apiVersion: live.apiVersion,
-    ...taken[0],
-    manager,
-    operation: "Apply",
-    fieldsType: "FieldsV1",
-    fieldsV1: labelFields.reduce(uniteFields, kept.reduce(withoutField, fieldsOf(taken))),
-  };
+  const own = appliedEntryOf(parent, live, taken[0], kept.reduce(withoutField, fieldsOf(taken)));
   const earlier = appliedBy(live, keepManager);
   const others = managedFieldsOf(live).filter((entry) => !taken.includes(entry) && entry !== earlier);
   const needsKeeper = kept.length > 0 || earlier !== undefined;

@@ -71,21 +71,21 @@ function childrenIn(stored: JsonObject, depth: number): readonly RecordedChild[]
     secret: textAt(nested, "secret") || undefined,
   });
   return objectsAt(stored, "children").map((child) => ({
+    ...recordedChildOf(child),
+    nested: isJsonObject(child.nested) && depth < maxDepth ? nestedIn(child.nested) : undefined,
+  }));
+}
+
+/** Reads a child's entry in a status or in a record. */
+export function recordedChildOf(child: JsonObject): RecordedChild {
+  return {
     apiVersion: textAt(child, "apiVersion"),
     kind: textAt(child, "kind"),
     namespace: textAt(child, "namespace") || undefined,
     name: textAt(child, "name"),
     completedSpec: textAt(child, "completedSpec") || undefined,
-    ...safeguardsOf(child),
-    nested: isJsonObject(child.nested) && depth < maxDepth ? nestedIn(child.nested) : undefined,
-  }));
-}
-
-/** What keeps a child from being deleted or called ready, from its entry in a status or in a record. */
-export function safeguardsOf({ holdsData, reported }: JsonObject): Pick<RecordedChild, "holdsData" | "reported"> {
-  return {
-    holdsData: holdsData ? true : undefined,
-    reported: reported === "readiness" || reported === "status" ? reported : undefined,
+    holdsData: child.holdsData ? true : undefined,
+    reported: child.reported === "readiness" || child.reported === "status" ? child.reported : undefined,
   };
 }
 

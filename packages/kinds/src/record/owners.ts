@@ -1,5 +1,15 @@
-import { fieldsOf, hasKeepMark, isKept, managedFieldsOf, treeAt } from "@slipway/deploy/engine";
-import { groupOf, type KubernetesObject } from "@slipway/objects";
+import {
+  type FieldTree,
+  fieldsOf,
+  hasKeepMark,
+  isKept,
+  type ManagedFieldsEntry,
+  managedFieldsOf,
+  treeAt,
+  treeOf,
+  uniteFields,
+} from "@slipway/deploy/engine";
+import { groupOf, type KubernetesObject, type OwnerReference } from "@slipway/objects";
 import { ordinaryOwnersOf } from "./second-owner.ts";
 
 /** The object that a reconciled set belongs to, and how its children are marked. */
@@ -15,6 +25,21 @@ export function hasLabelsOf({ labels }: Parent, { metadata }: KubernetesObject):
   return Object.entries(labels).every(([name, value]) => metadata.labels?.[name] === value);
 }
 
+export function labelPathsOf({ labels }: Parent): readonly string[][] {
+  return Object.keys(labels).map((name) => ["f:metadata", "f:labels", `f:${name}`]);
+}
+
+/** The entry of `managedFields` with which the parent holds `fields` and its labels, in place of a former entry. */
+export function appliedEntryOf(
+  parent: Parent,
+  { apiVersion }: KubernetesObject,
+  former: ManagedFieldsEntry | undefined,
+  fields: FieldTree,
+): ManagedFieldsEntry {
+  const fieldsV1 = labelPathsOf(parent).map(treeOf).reduce(uniteFields, fields);
+  return { apiVersion, ...former, manager: parent.fieldManager, operation: "Apply", fieldsType: "FieldsV1", fieldsV1 };
+}
+
 export function isManagedBy({ fieldManager }: Parent, live: KubernetesObject): boolean {
   return managedFieldsOf(live).some(({ manager }) => manager === fieldManager);
 }
@@ -24,10 +49,7 @@ export function isOwnedBy(owner: KubernetesObject, { metadata }: KubernetesObjec
 }
 
 /** The owner references to anything but the parent and its second owner, whose uids a restore changes. */
-export function otherOwnersOf(
-  live: KubernetesObject,
-  { object }: Parent,
-): readonly { readonly controller?: boolean | undefined }[] {
+export function otherOwnersOf(live: KubernetesObject, { object }: Parent): readonly OwnerReference[] {
   return ordinaryOwnersOf(live).filter(
     ({ apiVersion, kind, name }) =>
       groupOf(apiVersion) !== groupOf(object.apiVersion) || kind !== object.kind || name !== object.metadata.name,
@@ -36,6 +58,11 @@ export function otherOwnersOf(
 
 export function isControlledByOther(live: KubernetesObject, parent: Parent): boolean {
   return otherOwnersOf(live, parent).some(({ controller }) => controller === true);
+}
+
+/** Whether an object with the name of a child or a hook is somebody else's. */
+export function isForeignTo(parent: Parent, live: KubernetesObject): boolean {
+  return !isManagedBy(parent, live) && (!hasLabelsOf(parent, live) || isControlledByOther(live, parent));
 }
 
 /** Whether somebody else has marked a child to be kept. The parent's own marks go with the next apply. */

@@ -5,7 +5,6 @@
 
 import { isHookEvent } from "@slipway/deploy/engine";
 import {
-  isJsonObject,
   type JsonObject,
   type KubernetesObject,
   memberAt,
@@ -14,7 +13,7 @@ import {
   textAt,
   textsAt,
 } from "@slipway/objects";
-import { jsonAnnotationOf } from "../definition/rollout-record.ts";
+import { jsonAnnotationOf, jsonObjectIn } from "../definition/rollout-record.ts";
 import type { HookRecord } from "./hook-record.ts";
 import { restoredRecordOf } from "./instance-record.ts";
 
@@ -65,13 +64,8 @@ export function formatHooks({ serial, record }: StoredHooks, { metadata: { uid, 
 }
 
 function parse(text: string | undefined): readonly JsonObject[] {
-  let stored: unknown;
-  try {
-    stored = text && JSON.parse(text);
-  } catch {
-    return [];
-  }
-  if (!isJsonObject(stored)) return [];
+  const stored = jsonObjectIn(text);
+  if (stored === undefined) return [];
   if ((numberAt(stored, "format") ?? 0) > format) {
     const fact = `has format ${stored.format}, and this controller knows only ${format}. Upgrade the controller.`;
     throw new SlipwayError(`the annotation ${hookRecordAnnotation} ${fact}`, { code: "DATA_FORMAT_TOO_NEW" });

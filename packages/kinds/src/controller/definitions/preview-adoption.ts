@@ -246,5 +246,5 @@ async function findClaim(
     const remedy = `Turn off its pruning, remove it from what ${tracker.name} applies, and then remove ${tracker.sign}.`;
     return `${name}: ${tracker.name} tracks it, and would set it back or delete it. ${remedy}`;
   }
-  return describeHolder(object, parent, client, signal);
+  return describeHolder(object, parent, { client, signal });
 }

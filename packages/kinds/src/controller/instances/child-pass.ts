@@ -6,8 +6,9 @@ import type { ChildReadiness, Wait } from "./apply/child-readiness.ts";
 import type { PassPlan } from "./apply/plan-pass.ts";
 import type { ChildProblem, Refusal } from "./apply/refusal.ts";
 import type { PassContext } from "./context.ts";
+import type { DueHook } from "./hooks/due-hooks.ts";
+import type { HookRunner } from "./hooks/hook-runner.ts";
 import type { InstanceHooks } from "./hooks/instance-hooks.ts";
-import type { PassHooks } from "./hooks/pass-hooks.ts";
 import type { InstanceWriter } from "./instance-writer.ts";
 
 /** A planned pass over the children, and what its steps have done so far. */
@@ -34,4 +35,16 @@ export interface ChildPass extends PassContext {
   hooks?: PassHooks | undefined;
   refusal?: Refusal | undefined;
   waitingFor?: Wait | undefined;
+}
+
+export interface PassHooks {
+  readonly runner: HookRunner;
+  /** The hooks that are not also children, and their runs in the present install or upgrade. */
+  readonly own: readonly Target[];
+  readonly due: readonly DueHook[];
+  /** The children that are also `pre-` hooks. They are applied as children, before the other hooks. */
+  readonly early: readonly ObjectKey[];
+  /** Whether a `pre-` hook was pending when the pass began. Nothing is pruned then. */
+  readonly isHolding: boolean;
+  holds(child: ObjectKey): boolean;
 }

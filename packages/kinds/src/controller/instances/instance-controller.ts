@@ -36,9 +36,6 @@ export interface InstanceControllerOptions extends KindOptions {
 interface LoadedPass extends Omit<InstancePass, "objects"> {
   /** The instance's objects. They are unpacked only if the pass is not skipped. */
   readonly packed: readonly KubernetesObject[];
-  readonly latest: string;
-  /** Whether the spec or the revision has changed since the last report. */
-  readonly isNew: boolean;
   readonly startMs: number;
   /** The failure of the kind's watches when the pass began. */
   readonly watchFailure: string | undefined;
@@ -187,7 +184,12 @@ export class InstanceController implements AsyncDisposable {
     if (loaded.memory.passCache.canSkip(inputsOf(loaded, loaded.packed), loaded.startMs)) return this.#skip(loaded);
 
     const pass = { ...loaded, objects: new Map(loaded.packed.map((each) => [each.metadata.uid, unpack(each)])) };
-    resetMemory(pass);
+    pass.memory.passCache.clear();
+    // A new spec or revision gets a fresh start, without the delays that the old one has earned.
+    if (pass.isNew) {
+      pass.memory.failures = 0;
+      pass.memory.contest = new Contest();
+    }
     this.#passes += 1;
     const found = await reconcileInstance(pass).finally(() => {
       this.#passes -= 1;
@@ -195,7 +197,7 @@ export class InstanceController implements AsyncDisposable {
     if (found === undefined) return undefined;
     const reported = pass.isNew ? undefined : pass.instance;
     const report = pass.memory.faults.soften(found, reported, pass.startMs, deadlineOf(this.kind.state.definition));
-    const written = await reportInstance(pass.instance, report, pass, this.kind);
+    const written = await reportInstance(pass.instance, report, pass);
     const transition = findTransition(pass.instance, written);
     if (transition) this.#options.onTransition?.({ definition: this.kind.name, instance: key, ...transition });
     return this.#schedule(pass, report, written);
@@ -245,7 +247,7 @@ export class InstanceController implements AsyncDisposable {
 
   /** A pass that is skipped still renews `UpToDate`, because the kind may have a new revision. */
   async #skip(pass: LoadedPass): Promise<undefined> {
-    const written = await reportInstance(pass.instance, undefined, pass, this.kind);
+    const written = await reportInstance(pass.instance, undefined, pass);
     pass.memory.passCache.update(inputsOf(pass, pass.packed, written));
     return undefined;
   }
@@ -274,14 +276,6 @@ function inputsOf(
   written = instance,
 ): PassInputs {
   return { ...inputs, instance: { ...instance, status: written.status }, objects, watchFailure };
-}
-
-/** A new spec or revision gets a fresh start, without the delays that the old one has earned. */
-function resetMemory({ memory, isNew }: LoadedPass): void {
-  memory.passCache.clear();
-  if (!isNew) return;
-  memory.failures = 0;
-  memory.contest = new Contest();
 }
 
 function delayAfter(

@@ -10,19 +10,14 @@ import type { Rendered } from "./render/render-instance.ts";
 import type { RunningKind } from "./running-kind.ts";
 import { FaultTimer } from "./status/fault-timer.ts";
 
-interface MaskedRender {
-  readonly rendered: Rendered;
-  /** What must be masked in anything that is said about the render. */
-  readonly secrets: SecretValues;
-}
-
 /** What is remembered about an instance between passes. All of it may be lost. */
 export interface InstanceMemory {
   readonly uid: string | undefined;
   /** The labels and the field manager of its children. */
   readonly marks: Omit<Parent, "object">;
   readonly passCache: PassCache;
-  readonly renderCache: RenderCache<MaskedRender>;
+  /** With what must be masked in anything that is said about the render. */
+  readonly renderCache: RenderCache<{ readonly rendered: Rendered; readonly secrets: SecretValues }>;
   /** The Jobs that were deleted since the last pass, in their last state. */
   readonly deletedJobs: KubernetesObject[];
   contest: Contest;

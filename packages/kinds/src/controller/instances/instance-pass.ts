@@ -16,6 +16,10 @@ export interface InstancePass {
   readonly revision: Revision | undefined;
   /** Present on a deleted instance, whose hooks come from it once one has failed. */
   readonly stable?: Revision | undefined;
+  /** The name of the kind's latest revision. */
+  readonly latest: string;
+  /** Whether the spec or the revision has changed since the last report. */
+  readonly isNew: boolean;
   readonly kind: RunningKind;
   readonly memory: InstanceMemory;
   readonly deletion: SeenDeletion | undefined;

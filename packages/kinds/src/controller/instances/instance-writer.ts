@@ -45,3 +45,9 @@ export class InstanceWriter {
     return this.#instance;
   }
 }
+
+/** Asks the cluster whether the instance has changed since it was read. */
+export async function isOutdated(instance: KubernetesObject, { options }: RunningKind): Promise<boolean> {
+  const live = await options.client.get(refOf(instance), { signal: options.signal });
+  return live?.metadata.resourceVersion !== instance.metadata.resourceVersion;
+}

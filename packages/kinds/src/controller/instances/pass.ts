@@ -3,7 +3,6 @@
 import { formatObjectKey, type KubernetesObject } from "@slipway/objects";
 import { SecretValues } from "@slipway/objects/secrets";
 import { formatKey } from "../../definition/names.ts";
-import type { ReconcileOutcome } from "../../definition/outcome.ts";
 import type { Revision } from "../../definition/revision.ts";
 import { isMarkedFor } from "../../record/adoption-marks.ts";
 import type { Finding } from "../../record/findings.ts";
@@ -154,7 +153,11 @@ async function renderAndApply(pass: InstancePass, revision: Revision, reclaims =
   try {
     const inherited = generated.length === 0 ? await inheritSecret(parent, kind) : undefined;
     if (inherited !== undefined) return await beginAgain([inherited]);
-    const rendered = kept?.rendered ?? (await render(request, pass));
+    if (kept === undefined) {
+      memory.renderCache.clear();
+      kind.lookups.forget(formatKey(instance.metadata)); // the new render watches what it fetches
+    }
+    const rendered = kept?.rendered ?? (await renderInstance(request, kind));
     if ("state" in rendered) return { findings: [findingOf(rendered)], secrets };
     await inheritRecord(instance, rendered.children, kind);
     const reclaimed = reclaims ? await reclaimChildren(parent, rendered.children, kind) : [];
@@ -174,16 +177,6 @@ function messageOf(error: unknown, { options }: RunningKind): string {
   return error instanceof Error ? error.message : String(error);
 }
 
-/** Renders anew, and watches what this render fetches in place of what the previous one has. */
-function render(
-  request: RenderRequest,
-  { instance, memory, kind }: InstancePass,
-): Promise<Rendered | ReconcileOutcome> {
-  memory.renderCache.clear();
-  kind.lookups.forget(formatKey(instance.metadata));
-  return renderInstance(request, kind);
-}
-
 async function apply(pass: InstancePass, request: RenderRequest, rendered: Rendered): Promise<PassResult> {
   const { kind, memory, objects, waitedMs, wasFree } = pass;
   const { reads, changed, unlisted } = rendered;
@@ -195,7 +188,7 @@ async function apply(pass: InstancePass, request: RenderRequest, rendered: Rende
   const writer = new InstanceWriter(pass.instance, kind);
   await saveGenerated(context, writer);
   await prepareDeletion(writer, context);
-  const { findings, done } = await runClaimingNames(request, context, writer);
+  const { findings, done } = await runClaimingNames(context, writer);
   if (leavesNamespaceOpen(kind.children.of(request.parent))) await writer.setFinalizers({ [childrenFinalizer]: true });
 
   // The pass's own writes need another pass only if they change something that the render has read.
@@ -248,18 +241,14 @@ async function keepDeletionOrder({ plan, targets, writer }: ChildPass): Promise<
 }
 
 /** Runs the steps, and takes over the objects that have the names of children: from an instance above, or with the consent that they carry. */
-async function runClaimingNames(
-  request: RenderRequest,
-  context: PassContext,
-  writer: InstanceWriter,
-): Promise<StepResults> {
-  const { parent, kind, reader } = context;
+async function runClaimingNames(context: PassContext, writer: InstanceWriter): Promise<StepResults> {
+  const { parent, kind } = context;
   const first = await runSteps(context, writer);
   const foreign = first.done?.refusal?.foreign;
   const handover = foreign && (await takeFromAbove(foreign, parent, kind));
   const { findings, done } = handover === "taken" ? await runSteps(context, writer) : first;
   if (done?.refusal?.foreign?.every((live) => isMarkedFor(live, parent))) {
-    const adoption = await adoptChildren({ ...request, parent: { ...parent, object: writer.instance } }, kind, reader);
+    const adoption = await adoptChildren({ ...context, parent: { ...parent, object: writer.instance } });
     return { done, findings: [...adoption, ...findings.filter(informs)] };
   }
   const isHeld = ({ reason }: Finding): boolean => reason === "NotOwned" && handover === "held";

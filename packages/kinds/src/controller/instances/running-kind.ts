@@ -11,7 +11,7 @@ import type { Renderer } from "../../render/renderer.ts";
 import { ChildCache, type ChildListener, packChild } from "./cache/child-cache.ts";
 import { InstanceCache, packInstance } from "./cache/instance-cache.ts";
 import { listObjectsOf } from "./cache/list-objects.ts";
-import { LookupWatches, type WatchedResource } from "./cache/lookup-watches.ts";
+import { type LookupListener, LookupWatches, type WatchedResource } from "./cache/lookup-watches.ts";
 import { RecentLists } from "./cache/recent-lists.ts";
 import { type WatchFailure, watchFailureOf } from "./cache/watch-failure.ts";
 import { ReadBudget } from "./render/read-budget.ts";
@@ -42,10 +42,6 @@ export interface KindState {
   readonly kinds: readonly ApiResource[];
 }
 
-export interface KindListener extends ChildListener {
-  lookupChanged(instanceKey: string): void;
-}
-
 /** The served resources that the kind reads. A fixed namespace needs a watch only if no other covers it. */
 function readResources({ definition: { spec }, kinds }: KindState): readonly WatchedResource[] {
   const fixed = (spec.fixedReads ?? []).filter(({ resource }) => !spec.reads?.includes(resource));
@@ -72,20 +68,19 @@ export class RunningKind implements AsyncDisposable {
   /** The uids of the Secrets that pods read. They salt the recorded checksums, so they must not be stored. */
   readonly secretUids: Map<string, readonly string[]> = new Map();
   /** Caches the instances and records their Events, with the controller's own rights. */
-  readonly cluster: CachedClient;
+  readonly #cluster: CachedClient;
   readonly #childCluster: CachedClient;
   readonly #instanceStore: InformerStore;
   readonly #stop: () => void;
   #statusSchema: { readonly crd: KubernetesObject; readonly schema: StructuralSchema | undefined } | undefined;
   state: KindState;
 
-  constructor(state: KindState, options: KindOptions, listener: KindListener) {
+  constructor(state: KindState, options: KindOptions, listener: ChildListener & LookupListener) {
     const { client, childClient, host } = options;
     const { signal, end } = abortScope(options.signal);
     const [created, read] = options.watchesOnlyInstances
       ? [[], []]
       : [servedAmong(state.definition.spec.creates, state.kinds), readResources(state)];
-    const shared = { host, signal, fieldManager: controllerManager };
     const labelSelector = `${kindLabel}=${hashOf(state.definition.metadata.name ?? "")}`;
     const selectionOf = (): { labelSelector: string } => ({ labelSelector });
     this.state = state;
@@ -96,22 +91,16 @@ export class RunningKind implements AsyncDisposable {
     this.recentLists = options.shared?.recentLists ?? new RecentLists();
     this.#stop = end;
     // The conditions report a watch that fails, so it needs no line in the log.
-    const quiet = { ...shared, host: { ...host, logError: () => {} } };
-    this.cluster = new CachedClient({ ...quiet, client, transform: packInstance });
-    this.#instanceStore = this.cluster.objects(this.served.kind);
+    const quiet = { signal, fieldManager: controllerManager, host: { ...host, logError: () => {} } };
+    this.#cluster = new CachedClient({ ...quiet, client, transform: packInstance });
+    this.#instanceStore = this.#cluster.objects(this.served.kind);
     this.instances = new InstanceCache(this.#instanceStore);
     // No edit is seen before all instances are listed, so the many children must not slow that down.
     const after = this.#instanceStore.whenComplete;
     this.#childCluster = new CachedClient({ ...quiet, client: childClient, selectionOf, transform: packChild, after });
     this.children = new ChildCache(this.#childCluster, created, listener);
-    this.lookups = new LookupWatches(childClient, read, signal, {
-      changed: (key) => listener.lookupChanged(key),
-      stateChanged: () => listener.stateChanged(),
-    });
-    this.protectors = new LookupWatches(client, [], signal, {
-      changed: (key) => listener.lookupChanged(key),
-      stateChanged: () => {},
-    });
+    this.lookups = new LookupWatches(childClient, read, signal, listener);
+    this.protectors = new LookupWatches(client, [], signal, { ...listener, stateChanged() {} });
     this.#instanceStore.onStateChange(() => listener.stateChanged());
   }
 
@@ -151,6 +140,15 @@ export class RunningKind implements AsyncDisposable {
     return this.#statusSchema.schema;
   }
 
+  async recordEvent(
+    about: KubernetesObject,
+    type: "Normal" | "Warning",
+    reason: string,
+    message: string,
+  ): Promise<void> {
+    await this.#cluster.recordEvent(about, { type, reason, message, component: controllerManager });
+  }
+
   /** Reads the objects of these instances from the cluster instead of the cache. */
   listObjectsOf(parents: readonly Parent[]): Promise<readonly KubernetesObject[]> {
     const resources = servedAmong(this.state.definition.spec.creates, this.state.kinds);
@@ -160,7 +158,7 @@ export class RunningKind implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     this.#stop();
     await Promise.all([
-      this.cluster.ended(),
+      this.#cluster.ended(),
       this.#childCluster.ended(),
       this.lookups.ended(),
       this.protectors.ended(),

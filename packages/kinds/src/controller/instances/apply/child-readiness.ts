@@ -11,7 +11,6 @@ import {
   isWorkload,
   podsOf,
   type RecordEntry,
-  ready,
   renewNotes,
   type StatusNotes,
   untilCurrentMs,
@@ -89,7 +88,7 @@ export class ChildReadiness {
 
   /** Notes a Job that was cleaned up, or a child that is marked not to be created. */
   excuse(key: ObjectKey): void {
-    this.#judged.set(key, { readiness: ready("") });
+    this.#judged.set(key, { readiness: { state: "ready", message: "" } });
   }
 
   /** Reads the pods of the workloads that are back after a crash. Call it before `judge`. Healthy children cost no request. */
@@ -175,12 +174,15 @@ export class ChildReadiness {
       const readiness = diagnoses || isUrgent ? await diagnose(live, known, reader, { signal }) : known;
       if (readiness.state === "ready") continue;
       const message = diagnoses ? withRemedy(readiness, overruleByKind) : readiness.message;
-      const ownMessage = notes?.waits === undefined ? "" : notReadyMessageOf(live);
+      const condition = conditionOf(live, "Ready");
+      const complaint = condition?.status === "True" ? undefined : condition;
+      const ownMessage = notes?.waits === undefined ? "" : textAt(complaint, "message");
+      const reason = isCustom(live) ? textAt(complaint, "reason") : "";
       // The text of `readyWhen` is the author's, so the operator's reason goes with the operator's message.
       const parts =
         ownMessage === "" || message.includes(ownMessage)
-          ? [formatReference(target.ref), reasonOf(live, message), message]
-          : [formatReference(target.ref), message, reasonOf(live, ownMessage), ownMessage];
+          ? [formatReference(target.ref), reason !== message && reason, message]
+          : [formatReference(target.ref), message, reason !== ownMessage && reason, ownMessage];
       const recheckMs = notes?.outdated ? untilCurrentMs(notes, host.now()) : this.#holds.get(target.key)?.recheckMs;
       return { message: parts.filter(Boolean).join(": "), hasFailed, live, recheckMs };
     }
@@ -198,16 +200,4 @@ function hasNewSpec(change: Change, entry: RecordEntry, before: ChildRecord | un
   return (
     before?.uid === entry.uid && before.generation !== entry.generation && before.fingerprint !== entry.fingerprint
   );
-}
-
-function notReadyMessageOf(live: KubernetesObject): string {
-  const condition = conditionOf(live, "Ready");
-  return condition?.status === "True" ? "" : textAt(condition, "message");
-}
-
-/** The reason why a custom object is not `Ready`, unless that is all the message says. */
-function reasonOf(live: KubernetesObject, message: string): string {
-  const condition = isCustom(live) ? conditionOf(live, "Ready") : undefined;
-  const reason = condition?.status === "True" ? "" : textAt(condition, "reason");
-  return reason === message ? "" : reason;
 }

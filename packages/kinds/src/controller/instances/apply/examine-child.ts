@@ -3,14 +3,13 @@
 import type { Change, Conflict, Target } from "@slipway/deploy";
 import {
   defaultPolicy,
-  deferClaimGrowth,
   describeOwnData,
   describeProblem,
   type ExamineContext,
   examine,
   hasStatusCode,
-  keepClaimSize,
   keepDataAdvice,
+  keepUnchangeableSize,
   ownerOf,
   type RecordEntry,
 } from "@slipway/deploy/engine";
@@ -29,12 +28,12 @@ import {
 import { refOf } from "@slipway/objects/cluster";
 import { formerEntriesOf, withKeepMarkOf } from "../../../record/adoption-marks.ts";
 import { withLiveTemplateGuards } from "../../../record/keep-marks.ts";
-import { hasLabelsOf, isControlledByOther, isManagedBy } from "../../../record/owners.ts";
+import { isForeignTo } from "../../../record/owners.ts";
 import type { PassContext } from "../context.ts";
 import { isTenantsChange } from "../prune/dropped-child.ts";
 import { findHeldData } from "../prune/held-data.ts";
 import { canCreateOnly } from "./create-only.ts";
-import { type ChildProblem, faultOf, isRetriedSilently, problemOf } from "./refusal.ts";
+import { type ChildProblem, faultOf, ifForbidden, isRetriedSilently, problemOf } from "./refusal.ts";
 
 /** A field that somebody else has changed, and that the pass sets back. */
 export interface Drift extends Pick<Conflict, "field" | "holder"> {
@@ -70,12 +69,7 @@ export async function examineChild(target: Target, state: PassState, context: Pa
     const isUnread = !state.live.has(key) && canCreateOnly(ref) && (await context.wasFree?.(ref));
     if (isUnread) return { ...(await examineOwn(target, state, context)), isUnread };
     const live = state.live.get(key) ?? (await client.get(ref, { signal }));
-    if (
-      live !== undefined &&
-      context.mayAdopt?.(live) !== true &&
-      !isManagedBy(parent, live) &&
-      (!hasLabelsOf(parent, live) || isControlledByOther(live, parent))
-    ) {
+    if (live !== undefined && !context.mayAdopt?.(live) && isForeignTo(parent, live)) {
       state.live.delete(key);
       const owner = ownerOf(live, parent.fieldManager)?.name;
       const message = `${formatReference(ref)} already exists${owner === undefined ? "" : ` and belongs to ${owner}`}`;
@@ -110,7 +104,7 @@ async function examineOwn(
   });
   const present = live.get(target.key);
   const isAdopted = present !== undefined && context.mayAdopt?.(present) === true;
-  const resized = keepClaimSize(target.body, present) ?? deferClaimGrowth(target.body, present);
+  const resized = keepUnchangeableSize(target.body, present);
   const { body, note } = resized ?? { body: withLiveTemplateGuards(target.body, present) };
   const wanted = { ...target, body: isAdopted ? withKeepMarkOf(present, body) : body };
   const change = await examine(wanted, present, entries.get(target.key), {
@@ -208,10 +202,7 @@ function planningClient(
 
 /** Lists Events, autoscalers or claims. Either client may be the one with the right. */
 export function listingWith(reader: PassContext["reader"], client: KubeClient): KubeClient["list"] {
-  return (kind, options) =>
-    reader
-      .list(kind, options)
-      .catch((error) => (hasStatusCode(error, 403) ? client.list(kind, options) : Promise.reject(error)));
+  return (kind, options) => reader.list(kind, options).catch(ifForbidden(() => client.list(kind, options)));
 }
 
 /**

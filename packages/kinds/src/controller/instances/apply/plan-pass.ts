@@ -2,7 +2,6 @@ import type { Change, Target } from "@slipway/deploy";
 import {
   type ApplyOrder,
   checkRevisionLimit,
-  createRecord,
   isCompleteJob,
   isKept,
   isNamespace,
@@ -11,7 +10,7 @@ import {
   orderTargets,
   type RecordEntry,
 } from "@slipway/deploy/engine";
-import { formatObjectKey, type KubernetesObject, type ObjectKey, type ObjectRef, SlipwayError } from "@slipway/objects";
+import { type KubernetesObject, type ObjectKey, type ObjectRef, SlipwayError } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { toEntry } from "../../../record/children.ts";
 import { hasLabelsOf, isManagedBy } from "../../../record/owners.ts";
@@ -114,17 +113,14 @@ async function excuseSwaps(
 }
 
 /** A Job with a short time to live may complete and disappear between two passes. */
-function entriesOf(
-  { parent, recorded, deleted = [] }: PassContext,
-  live: ReadonlyMap<ObjectKey, KubernetesObject>,
-): ReadonlyMap<ObjectKey, RecordEntry> {
+function entriesOf({ parent, recorded, deleted = [] }: PassContext, live: PassPlan["live"]): PassPlan["entries"] {
   const completed = new Set(deleted.filter(isCompleteJob).map(({ metadata }) => metadata.uid));
-  return createRecord(
-    [...recorded.values()]
-      .map(toEntry)
-      .map((entry) => withValidProof(entry, live.get(formatObjectKey(entry.ref)), parent.fieldManager))
-      .map((entry) => (entry.jobSpec && completed.has(entry.uid) ? { ...entry, isComplete: true } : entry)),
-  );
+  const entries = new Map<ObjectKey, RecordEntry>();
+  for (const [key, child] of recorded) {
+    const entry = withValidProof(toEntry(child), live.get(key), parent.fieldManager);
+    entries.set(key, entry.jobSpec && completed.has(entry.uid) ? { ...entry, isComplete: true } : entry);
+  }
+  return entries;
 }
 
 /** Only what has both the labels and the manager is a child: controllers and people copy labels to other objects. */
@@ -136,10 +132,8 @@ function findDropped(
   const wanted = new Set(targets.map(({ key }) => key));
   const hookKeys = new Set(hooks.map(({ key }) => key));
   const children = cached
-    .filter(
-      (live) => hasLabelsOf(parent, live) && isManagedBy(parent, live) && live.metadata.deletionTimestamp === undefined,
-    )
-    .filter((live) => hooks.length === 0 || !hookKeys.has(keyOf(live)));
+    .filter((live) => hasLabelsOf(parent, live) && isManagedBy(parent, live))
+    .filter((live) => live.metadata.deletionTimestamp === undefined && !hookKeys.has(keyOf(live)));
   let byRevision = 0;
   const dropped = children
     .filter((live) => !wanted.has(keyOf(live)) && !isKept(live))

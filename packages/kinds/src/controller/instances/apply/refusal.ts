@@ -73,3 +73,8 @@ export function refusalOf(problems: readonly ChildProblem[], parent: Parent): Re
 export function isRefusal(error: unknown): error is ApiStatusError {
   return hasStatusCode(error, 400, 403, 422);
 }
+
+/** For `catch`: answers a missing right with `fallback`, and rejects with any other error. */
+export function ifForbidden<Result>(fallback: () => Result | Promise<Result>): (error: unknown) => Promise<Result> {
+  return async (error) => (hasStatusCode(error, 403) ? fallback() : Promise.reject(error));
+}

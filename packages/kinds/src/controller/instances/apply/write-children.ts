@@ -9,6 +9,7 @@ import { noteWritten } from "../context.ts";
 import { definitionOf } from "../definition-of.ts";
 import { announceDeletion } from "../prune/data-events.ts";
 import { isTenantsChange } from "../prune/dropped-child.ts";
+import { findLostData } from "../prune/held-data.ts";
 import { indirectAnnotation } from "../prune/pass-cause.ts";
 import type { RunningKind } from "../running-kind.ts";
 import { creatingOnly } from "./create-only.ts";
@@ -69,7 +70,7 @@ async function writeChild(change: Change, pass: ChildPass): Promise<void> {
   // A successor is created by a later pass, which the deletion of its predecessor triggers.
   if (change.action === "recreate") {
     const why = "it has to be replaced in order to change";
-    await announceDeletion({ child: change.live, recorded, why }, parent.object, kind);
+    await announceDeletion(change.live, await findLostData(change.live, recorded, kind), why, parent.object, kind);
     await deleteObject(client, ref, change.live.metadata.uid, dependentsFirst(change.live), signal);
   }
   if (change.action === "recreate" || (change.action === "create" && change.after !== undefined)) {

@@ -20,7 +20,7 @@ test("a watch that lists everything again tells only the readers of what has cha
   const told: string[] = [];
   const stop = new AbortController();
   const watches = new LookupWatches({ watch } as never, [{ ...type, resource: "configmaps" }] as never, stop.signal, {
-    changed: (key) => told.push(key),
+    lookupChanged: (key) => told.push(key),
     stateChanged: () => {},
   });
   await vi.advanceTimersByTimeAsync(0);

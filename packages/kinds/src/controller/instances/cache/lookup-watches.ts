@@ -8,6 +8,11 @@ export interface WatchedResource extends ApiResource {
   readonly namespace?: string | undefined;
 }
 
+export interface LookupListener {
+  lookupChanged(instanceKey: string): void;
+  stateChanged(): void;
+}
+
 type Labels = Readonly<Record<string, string>>;
 
 /**
@@ -26,7 +31,7 @@ export class LookupWatches {
     client: KubeClient,
     resources: readonly WatchedResource[],
     signal: AbortSignal,
-    listener: { changed(instanceKey: string): void; stateChanged(): void },
+    listener: LookupListener,
   ) {
     const names: Pick<KubeClient, "watch"> = {
       watch: (kind, options) => onlyNamesAndLabels(client.watch(kind, { ...options, needsOnlyMetadata: true })),
@@ -42,7 +47,7 @@ export class LookupWatches {
         // Each new watch lists all objects again.
         if (exists && before !== undefined && before.uid === uid && before.resourceVersion === resourceVersion) return;
         const states = [labels, before?.labels ?? labels];
-        for (const key of this.#readersOf(ref, states)) listener.changed(key);
+        for (const key of this.#readersOf(ref, states)) listener.lookupChanged(key);
       };
       const refusals = new WatchRefusals();
       const complete = (): void => {

@@ -39,6 +39,8 @@ export type Step = "done" | "again" | readonly Finding[];
 interface RenderedHooks extends DeleteHooks {
   readonly runner: HookRunner;
   readonly context: PassContext;
+  /** Those that exist. The context also has the children that were last seen. */
+  readonly objects: readonly KubernetesObject[];
 }
 
 /** What `pre-install` hooks usually consist of. */
@@ -91,7 +93,7 @@ export class DeletionHooks {
       return this.skip("its namespace is being deleted", kind.state.definition);
     if (mode === "collected" && this.#record.deletion === undefined) {
       if (this.#owed.includes("pre-delete")) await this.#warn(["pre-delete"], childrenGone);
-      await this.#reach("foreground");
+      await this.#store.save({ ...this.#record, deletion: "foreground" });
       if (!this.areOwed) return "done";
     }
     const hooks = await this.#render(objects, this.#isOnStable ? stable : revision);
@@ -103,7 +105,7 @@ export class DeletionHooks {
       return [{ reason: "DeleteHooksNotRendered", ...facts, skip: requestCommand("skip", instance) }];
     }
     await saveSecret(this.#pass.parent, hooks.context.rendered.secret, hooks.context.rendered.generated, kind);
-    return this.#record.deletion === undefined ? this.#before(hooks, objects) : this.#after(hooks, objects);
+    return this.#record.deletion === undefined ? this.#before(hooks) : this.#after(hooks);
   }
 
   /** No rollout reaches a deleted instance, so it fetches a fix itself. A revision without the hooks would cost the backup. */
@@ -120,31 +122,33 @@ export class DeletionHooks {
   }
 
   /** Records that no hook is owed any more. */
-  end(): Promise<"done"> {
-    return this.#reach("done");
+  async end(): Promise<"done"> {
+    await this.#store.save({ ...this.#record, deletion: "done" });
+    return "done";
   }
 
   /** Gives up the hooks that are still owed. @param about takes the Event if the instance's namespace cannot */
   async skip(why: string, about?: KubernetesObject): Promise<"done"> {
     await this.#warn(this.#owed, why, about);
-    return this.#reach("done");
+    return this.end();
   }
 
-  async #before(hooks: RenderedHooks, objects: readonly KubernetesObject[]): Promise<Step> {
+  async #before(hooks: RenderedHooks): Promise<Step> {
     const { owed, released } = this.#record;
     // An install that was stuck in its preparation has nothing to back up, and a hook would hang for the same reason.
-    const isEmpty = owed.includes("pre-install") && !released && objects.every(({ kind }) => preparingKinds.has(kind));
+    const isEmpty =
+      owed.includes("pre-install") && !released && hooks.objects.every(({ kind }) => preparingKinds.has(kind));
     if (isEmpty && hooks.pre.length > 0) await this.#warn(["pre-delete"], "it was never installed");
-    const step = isEmpty ? "done" : await this.#run(hooks.pre, hooks, objects);
+    const step = isEmpty ? "done" : await this.#run(hooks.pre, hooks);
     if (step !== "done") return step;
-    if (hooks.post.length === 0) return this.#reach("done");
+    if (hooks.post.length === 0) return this.end();
     if (await saveLastSeen(hooks.context)) return "again";
     await hooks.runner.save({ deletion: "children", onDelete: ["post-delete"] });
     return "again";
   }
 
-  async #after(hooks: RenderedHooks, objects: readonly KubernetesObject[]): Promise<Step> {
-    const { post, named, context } = hooks;
+  async #after(hooks: RenderedHooks): Promise<Step> {
+    const { post, named, context, objects } = hooks;
     const present = new Set(objects.map(keyOf));
     if (this.#record.deletion === "foreground" && [...named].some((key) => !present.has(key))) {
       return this.skip(childrenGone);
@@ -154,15 +158,11 @@ export class DeletionHooks {
     const spared = new Set([...named, ...observed, ...post.map(({ target }) => target.key)]);
     const unneeded = objects.filter((each) => !spared.has(keyOf(each)));
     const going = await deleteChildren(unneeded, this.#pass);
-    const step = going.length > 0 ? going : await this.#run(post, hooks, objects);
-    return step === "done" ? this.#reach("done") : step;
+    const step = going.length > 0 ? going : await this.#run(post, hooks);
+    return step === "done" ? this.end() : step;
   }
 
-  async #run(
-    hooks: readonly DueHook[],
-    { runner, context }: RenderedHooks,
-    objects: readonly KubernetesObject[],
-  ): Promise<Step> {
+  async #run(hooks: readonly DueHook[], { runner, context, objects }: RenderedHooks): Promise<Step> {
     const { instance } = this.#pass;
     const [next] = runner.pending(hooks);
     const wait = await runner.advance(hooks, () => true);
@@ -197,16 +197,11 @@ export class DeletionHooks {
     const context = createContext(request, rendered, kind, occasion);
     try {
       const runner = new HookRunner(this.#record, this.#store, context);
-      return { ...planDeleteHooks(context), runner, context };
+      return { ...planDeleteHooks(context), runner, context, objects };
     } catch (error) {
       if (!SlipwayError.isSlipwayError(error)) throw error;
       return error.message;
     }
-  }
-
-  async #reach(deletion: HookRecord["deletion"]): Promise<"done"> {
-    await this.#store.save({ ...this.#record, deletion });
-    return "done";
   }
 
   async #warn(events: readonly string[], why: string, about = this.#pass.instance): Promise<void> {

@@ -10,7 +10,7 @@ import type { Finding } from "../../../record/findings.ts";
 import { hasSecondOwner } from "../../../record/second-owner.ts";
 import { faultOf } from "../apply/refusal.ts";
 import type { InstancePass } from "../instance-pass.ts";
-import { InstanceWriter } from "../instance-writer.ts";
+import { InstanceWriter, isOutdated } from "../instance-writer.ts";
 import { deleteAnchor, readAnchor } from "../ownership/anchor.ts";
 import { settleOwners } from "../ownership/hold-children.ts";
 import { isKeptNamespace } from "../prune/left-behind.ts";
@@ -84,7 +84,6 @@ interface Observed {
 /** Returns `undefined` if the pass has an outdated instance. */
 async function observe(pass: InstancePass): Promise<Observed | undefined> {
   const { instance, parent, deletion, kind } = pass;
-  const { client, signal } = kind.options;
   const facts = { parent, sawOrphaning: deletion?.orphans === true };
   if (!mayHaveAnchor(pass)) {
     const objects = [...pass.objects.values()];
@@ -92,8 +91,7 @@ async function observe(pass: InstancePass): Promise<Observed | undefined> {
   }
   // In this order, an orphan deletion that has reached one of the objects also shows in the instance or in the anchor.
   const objects = await kind.listObjectsOf([parent]);
-  const live = await client.get(refOf(instance), { signal });
-  if (live?.metadata.resourceVersion !== instance.metadata.resourceVersion) return undefined;
+  if (await isOutdated(instance, kind)) return undefined;
   try {
     return { objects, mode: deletionModeOf({ ...facts, objects, anchor: await readAnchor(instance, kind) }) };
   } catch (error) {

@@ -21,14 +21,14 @@ export async function announceFinalized(
 ): Promise<void> {
   const recorded = findRecord(instance, child);
   if (deletion?.examined.has(child.metadata.uid) || !isWorthSearching(child, recorded, kind)) return;
-  await announceDeletion({ child, recorded, why }, instance, kind, findDataToAnnounce);
+  await announceDeletion(child, await findDataToAnnounce(child, recorded, kind), why, instance, kind);
   deletion?.examined.add(child.metadata.uid);
 }
 
 /** The instance is gone, and not even its name is known, so the Event is about the child. */
 export async function announceSwept(child: KubernetesObject, kind: RunningKind): Promise<void> {
   if (!isWorthSearching(child, undefined, kind)) return;
-  await announceDeletion({ child, recorded: undefined, why: "its instance is gone" }, child, kind, findDataToAnnounce);
+  await announceDeletion(child, await findDataToAnnounce(child, undefined, kind), "its instance is gone", child, kind);
 }
 
 /** Announces the children that Kubernetes collects. No finalizer waits for this, so that deletions work without a controller. */
@@ -40,7 +40,7 @@ export async function announceCollected({ examined, ...packed }: Collection, kin
     if (examined.has(uid) || !isOwnedOnlyBy(instance, child) || !isWorthSearching(child, recorded, kind)) continue;
     const data = await findDataToAnnounce(child, recorded, kind);
     if (data !== undefined && !(await isOrphaned(child, instance, kind))) {
-      await recordDataEvent({ child, why }, data, instance, kind);
+      await recordDataEvent(child, data, why, instance, kind);
     }
     examined.add(uid);
   }

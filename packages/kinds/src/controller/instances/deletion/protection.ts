@@ -77,12 +77,12 @@ async function examine(instance: KubernetesObject, { options, protectors }: Runn
 }
 
 /** A child that is cluster-scoped or kept has no reference to its parent. */
-async function findParent(instance: KubernetesObject, { client, signal }: KindOptions): Promise<ObjectRef | undefined> {
+async function findParent(instance: KubernetesObject, options: KindOptions): Promise<ObjectRef | undefined> {
   const { labels = {}, ownerReferences = [], namespace = "" } = instance.metadata;
   if (labels[instanceLabel] === undefined) return undefined;
   const owner = ownerReferences.find(({ controller }) => controller === true);
   const ref = owner && { ...parseApiVersion(owner.apiVersion), kind: owner.kind, name: owner.name, namespace };
   if (ref !== undefined && builtInScope(ref) === undefined) return ref;
-  const holder = await findHolder(instance, client, signal);
+  const holder = await findHolder(instance, options);
   return holder && refOf(holder.object);
 }

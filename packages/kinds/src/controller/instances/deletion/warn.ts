@@ -1,5 +1,5 @@
 import type { KubernetesObject } from "@slipway/objects";
-import { controllerManager, formatKey } from "../../../definition/names.ts";
+import { formatKey } from "../../../definition/names.ts";
 import type { InstancePass } from "../instance-pass.ts";
 
 /** Leaves an Event about a deletion, and a log line, because a terminating namespace takes no Event. */
@@ -10,5 +10,5 @@ export async function warn(
   about: KubernetesObject = instance,
 ): Promise<void> {
   kind.options.host.logError(`${instance.kind} ${formatKey(instance.metadata)}`, message);
-  await kind.cluster.recordEvent(about, { type: "Warning", reason, message, component: controllerManager });
+  await kind.recordEvent(about, "Warning", reason, message);
 }

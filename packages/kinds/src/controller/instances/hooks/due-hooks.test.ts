@@ -1,14 +1,14 @@
-import { createStep, createTarget, type HookEvent } from "@slipway/deploy/engine";
+import { createTarget, type HookEvent, stepsOf } from "@slipway/deploy/engine";
 import { expect, test } from "vitest";
 import { dueHooks } from "./due-hooks.ts";
 
 const usual = { run: 1, image: "1", siblingImage: "1", uid: "a", namespace: "shop" };
 
 function runOfHook(kind: string, event: HookEvent, { run, image, siblingImage, uid, namespace }: typeof usual) {
-  const steps = [image, siblingImage].map((each, index) => {
+  const steps = [image, siblingImage].flatMap((each, index) => {
     const metadata = { namespace, name: `hook-${index}`, annotations: { "helm.sh/hook": event } };
     const apiVersion = kind === "Job" ? "batch/v1" : "v1";
-    return createStep(event, createTarget({ apiVersion, kind, metadata, spec: { image: each } }));
+    return stepsOf(event, [createTarget({ apiVersion, kind, metadata, spec: { image: each } })]);
   });
   const object = { apiVersion: "acme.example/v1", kind: "Site", metadata: { namespace, uid } };
   return dueHooks(steps, run, { object, labels: {}, fieldManager: "site" })[0];

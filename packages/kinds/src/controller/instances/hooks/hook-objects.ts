@@ -23,7 +23,7 @@ import {
 } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { adoptionPatch } from "../../../record/adoption-marks.ts";
-import { hasLabelsOf, isControlledByOther, isManagedBy } from "../../../record/owners.ts";
+import { isControlledByOther, isForeignTo, isManagedBy } from "../../../record/owners.ts";
 import { ChildReadiness, type Wait } from "../apply/child-readiness.ts";
 import { creatingOnly } from "../apply/create-only.ts";
 import { noteWritten, type PassContext } from "../context.ts";
@@ -91,9 +91,8 @@ export class HookObjects {
   /** @param inherits whether a hook that Helm or a set has left counts as the parent's */
   isForeign({ key }: Target, inherits: boolean): boolean {
     const [live, { parent }] = [this.#live.get(key), this.#context];
-    if (live === undefined || isManagedBy(parent, live)) return false;
+    if (live === undefined || !isForeignTo(parent, live)) return false;
     if (isControlledByOther(live, parent)) return true;
-    if (hasLabelsOf(parent, live)) return false;
     return !inherits || !isHook(live) || otherParentOf(live, parent.fieldManager) !== undefined;
   }
 
@@ -147,11 +146,9 @@ export class HookObjects {
 
   async patch(live: KubernetesObject, operations: readonly JsonPatchOperation[] | undefined): Promise<void> {
     if (operations === undefined) return;
-    const { parent, signal } = this.#context;
+    const { parent, client, signal } = this.#context;
     try {
-      this.#wrote(
-        await this.#context.client.patch(refOf(live), operations, { fieldManager: parent.fieldManager, signal }),
-      );
+      this.#wrote(await client.patch(refOf(live), operations, { fieldManager: parent.fieldManager, signal }));
     } catch (error) {
       // A hook does not fail because admission insists on another time to live or owner.
       if (!hasStatusCode(error, 400, 403, 404, 422)) throw error;

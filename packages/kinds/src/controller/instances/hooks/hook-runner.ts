@@ -1,13 +1,13 @@
 import type { HookStep, Target } from "@slipway/deploy";
-import { createStep, createTarget, type HookEvent, isCompleteJob } from "@slipway/deploy/engine";
-import { ApiStatusError, formatReference, type KubernetesObject } from "@slipway/objects";
+import { deletePoliciesOf, isCompleteJob } from "@slipway/deploy/engine";
+import { ApiStatusError, formatReference } from "@slipway/objects";
+import type { Finding } from "../../../record/findings.ts";
 import type { HookRecord } from "../../../record/hook-record.ts";
 import { isRetriedSilently, problemOf } from "../apply/refusal.ts";
 import type { PassContext } from "../context.ts";
 import { type DueHook, digestOfAll, dueHooks, isOnceId, runAnnotation, runOf } from "./due-hooks.ts";
 import { HookObjects } from "./hook-objects.ts";
-import type { HookWait } from "./hook-wait.ts";
-import type { InstanceHooks } from "./instance-hooks.ts";
+import type { HookWait, InstanceHooks } from "./instance-hooks.ts";
 import { findInvalidHooks } from "./plan-hooks.ts";
 import { holdPatch, releasePatch } from "./time-to-live.ts";
 
@@ -71,15 +71,15 @@ export class HookRunner {
   }
 
   /** Dry-runs the delete hooks whenever they have changed. */
-  async check(steps: readonly HookStep[]): Promise<HookWait | undefined> {
+  async check(steps: readonly HookStep[]): Promise<readonly Finding[]> {
     const checked = steps.length === 0 ? undefined : digestOfAll(steps.map(({ target }) => target.body));
-    if (checked === this.#record.checked) return undefined;
+    if (checked === this.#record.checked) return [];
     for (const { event, target } of steps) {
       const refusal = await findInvalidHooks([target], this.#context);
-      if (refusal !== undefined) return { event, hasFailed: true, refusal: {}, message: refusal.message };
+      if (refusal !== undefined) return [{ reason: "HookRefused", event, message: refusal.message.replace(/\.$/, "") }];
     }
     await this.save({ checked });
-    return undefined;
+    return [];
   }
 
   async #advance(hook: DueHook, mayStart: (hook: DueHook) => boolean): Promise<Progress> {
@@ -161,15 +161,12 @@ export class HookRunner {
       if (run === undefined) continue;
       needed.add(run.id);
       if (!done.includes(run.id)) await this.#objects.patch(live, holdPatch(live));
-      else if (!open.has(run.event) && goesOnSuccess(run.event, live)) await this.#objects.delete(live);
+      else if (!open.has(run.event) && deletePoliciesOf(live).includes("hook-succeeded"))
+        await this.#objects.delete(live);
       else await this.#objects.patch(live, releasePatch(live));
     }
     const kept = done.filter((id) => needed.has(id) || isOnceId(id));
     // Forgetting is not worth a write of its own until the record grows.
     if (done.length - kept.length > 20) await this.save({ done: kept });
   }
-}
-
-function goesOnSuccess(event: HookEvent, live: KubernetesObject): boolean {
-  return createStep(event, createTarget(live)).deletePolicies.includes("hook-succeeded");
 }

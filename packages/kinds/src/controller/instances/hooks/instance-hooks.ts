@@ -1,4 +1,4 @@
-import { isHook, runsToEnd } from "@slipway/deploy/engine";
+import { type HookEvent, isHook, runsToEnd } from "@slipway/deploy/engine";
 import { ApiStatusError, failure, type JsonObject, type KubernetesObject, shorten } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import type { SecretValues } from "@slipway/objects/secrets";
@@ -7,13 +7,13 @@ import type { Finding } from "../../../record/findings.ts";
 import type { HookRecord } from "../../../record/hook-record.ts";
 import { formatHooks, hookRecordAnnotation, type StoredHooks, storedHooksOf } from "../../../record/stored-hooks.ts";
 import { mayVary } from "../../../render/read-record.ts";
+import type { Wait } from "../apply/child-readiness.ts";
 import { faultOf } from "../apply/refusal.ts";
-import type { InstanceWriter } from "../instance-writer.ts";
+import { type InstanceWriter, isOutdated } from "../instance-writer.ts";
 import { isComplete } from "../prune/pass-cause.ts";
 import type { Rendered } from "../render/render-instance.ts";
 import type { RunningKind } from "../running-kind.ts";
 import { argumentsFor } from "../status/wording.ts";
-import type { HookWait } from "./hook-wait.ts";
 
 /** On an instance, `retry` or `skip`: what to do with the hook that holds it up. `install` runs skipped install hooks. The controller removes it. */
 const requestAnnotation = "slipway/hook";
@@ -69,16 +69,20 @@ export class InstanceHooks {
 
   /** Rejects with a conflict if the record or the render may be outdated. */
   async confirm(): Promise<void> {
-    const { instance } = this.#writer;
-    const { client, signal } = this.#kind.options;
-    const live = await client.get(refOf(instance), { signal });
-    if (live?.metadata.resourceVersion === instance.metadata.resourceVersion) return;
+    if (!(await isOutdated(this.#writer.instance, this.#kind))) return;
     throw new ApiStatusError(failure("Conflict", "the instance has changed since it was read"));
   }
 }
 
 export function requestCommand(request: "retry" | "skip" | "install", instance: KubernetesObject): string {
   return `kubectl annotate ${argumentsFor(instance)} ${requestAnnotation}=${request}`;
+}
+
+/** The hook that holds up a parent. A failed one has no `live` if its delete policy has removed it. */
+export interface HookWait extends Wait {
+  readonly event: HookEvent;
+  /** Present if the hook's object cannot be created, which each pass tries again. */
+  readonly refusal?: { readonly error?: unknown } | undefined;
 }
 
 export function findingOfHook(wait: HookWait, instance: KubernetesObject): Finding {

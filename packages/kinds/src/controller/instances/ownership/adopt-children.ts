@@ -1,6 +1,6 @@
 /** Takes over the existing objects that an instance renders: all of them, or none. */
 
-import { isHook, keyOf, type Reader } from "@slipway/deploy/engine";
+import { isHook, keyOf } from "@slipway/deploy/engine";
 import { type KubernetesObject, type ObjectRef, textAt } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { decodedDataOf } from "@slipway/objects/secrets";
@@ -105,21 +105,17 @@ export async function planAdoption(
 }
 
 /** Makes the objects that are marked for the instance its children. The pass that this causes applies them. */
-export async function adoptChildren(
-  request: RenderRequest,
-  kind: RunningKind,
-  reader: Reader,
-): Promise<readonly Finding[]> {
-  const { parent } = request;
+export async function adoptChildren(context: PassContext): Promise<readonly Finding[]> {
+  const { parent, revision, cached, secrets, applied, onRead, kind, reader } = context;
   const { childClient, signal } = kind.options;
   const mayAdopt = (live: KubernetesObject): boolean => isMarkedFor(live, parent);
-  const plan = await planAdoption(request, kind, { reader, mayAdopt });
+  const plan = await planAdoption({ parent, revision, cached, secrets, applied, onRead }, kind, { reader, mayAdopt });
   if ("state" in plan) return [findingOf(plan)];
   const { refusal } = plan.pass;
   if (refusal !== undefined) return [{ reason: refusal.reason, message: refusal.message, fault: refusal.fault }];
   const marked = plan.existing.filter(mayAdopt);
   for (const live of marked.filter(({ metadata }) => metadata.namespace === undefined)) {
-    const held = await describeHolder(live, parent, kind.options.client, signal);
+    const held = await describeHolder(live, parent, kind.options);
     if (held !== undefined)
       return [{ reason: "NotOwned", child: refOf(live), message: `${held} Choose another name.` }];
   }
@@ -140,11 +136,8 @@ export function valuesOf(seeds: readonly Seed[]): Readonly<Record<string, string
 }
 
 /** A name that fits into no request is left to the plan, which says why. */
-function read(
-  ref: ObjectRef,
-  { options: { childClient, signal } }: RunningKind,
-): Promise<KubernetesObject | undefined> {
-  return /^[^/%]+$/.test(ref.name) ? childClient.get(ref, { signal }) : Promise.resolve(undefined);
+async function read(ref: ObjectRef, { options }: RunningKind): Promise<KubernetesObject | undefined> {
+  return /^[^/%]+$/.test(ref.name) ? options.childClient.get(ref, { signal: options.signal }) : undefined;
 }
 
 /** The child with the namespace that the pass will give it. */

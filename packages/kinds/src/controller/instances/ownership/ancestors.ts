@@ -19,7 +19,7 @@ interface Ancestor extends Parent {
 export async function ancestorsOf(instance: KubernetesObject, { options }: RunningKind): Promise<readonly Ancestor[]> {
   const ancestors: Ancestor[] = [];
   for (let [below, isConfirmed] = [instance, true]; ancestors.length < maxDepth; ) {
-    const above = (await findOwner(below, options)) ?? (await findHolder(below, options.client, options.signal));
+    const above = (await findOwner(below, options)) ?? (await findHolder(below, options));
     if (above === undefined) break;
     isConfirmed &&= isWantedBy(above.object, below);
     ancestors.push({ ...above, isConfirmed });

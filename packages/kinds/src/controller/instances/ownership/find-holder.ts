@@ -1,4 +1,4 @@
-import { formatReference, type KubeClient, type KubernetesObject } from "@slipway/objects";
+import { formatReference, type KubernetesObject } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { hashOf } from "../../../definition/hash.ts";
 import { type KindDefinition, kindDefinitionKind } from "../../../definition/kind-definition.ts";
@@ -6,26 +6,25 @@ import { formatKey, instanceLabel, kindLabel } from "../../../definition/names.t
 import { isWantedBy } from "../../../record/children.ts";
 import type { Parent } from "../../../record/owners.ts";
 import { instanceIdOf, parentOf } from "../../../record/parent.ts";
+import type { KindOptions } from "../running-kind.ts";
+
+type Access = Pick<KindOptions, "client" | "signal">;
 
 /** Names the other instance that has an object as its child. */
 export async function describeHolder(
   object: KubernetesObject,
   parent: Parent,
-  client: KubeClient,
-  signal: AbortSignal,
+  options: Access,
 ): Promise<string | undefined> {
   if (object.metadata.labels?.[instanceLabel] === parent.labels[instanceLabel]) return undefined;
-  const holder = (await findHolder(object, client, signal))?.object;
+  const holder = (await findHolder(object, options))?.object;
   if (holder === undefined || !isWantedBy(holder, object)) return undefined;
   return `${formatReference(refOf(object))}: it is a child of ${holder.kind} ${formatKey(holder.metadata)}.`;
 }
 
 /** Finds the instance that lists an object as its child, or else the one that its labels name. A kept or cluster-scoped child has no owner reference. */
-export async function findHolder(
-  object: KubernetesObject,
-  client: KubeClient,
-  signal: AbortSignal,
-): Promise<Parent | undefined> {
+export async function findHolder(object: KubernetesObject, options: Access): Promise<Parent | undefined> {
+  const { client, signal } = options;
   const { labels = {} } = object.metadata;
   if (labels[instanceLabel] === undefined) return undefined;
   for (const { metadata, spec } of (await client.list(kindDefinitionKind, { signal })).items as KindDefinition[]) {

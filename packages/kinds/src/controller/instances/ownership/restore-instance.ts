@@ -20,11 +20,11 @@ import {
   type InstanceRecord,
   type RecordedChild,
   recordAnnotation,
+  recordedChildOf,
   restoredRecordOf,
-  safeguardsOf,
 } from "../../../record/instance-record.ts";
 import { isControlledByOther, isManagedBy, type Parent } from "../../../record/owners.ts";
-import { parentOf, withInstanceId } from "../../../record/parent.ts";
+import { instanceIdOf, withInstanceId } from "../../../record/parent.ts";
 import { mayVary } from "../../../render/read-record.ts";
 import { isTooLarge } from "../../conditions.ts";
 import { isRefusal } from "../apply/refusal.ts";
@@ -51,14 +51,11 @@ export async function saveRecord(
   const { uid = "", namespace = "", name = "" } = instance.metadata;
   if (instance.metadata.deletionTimestamp !== undefined || objectsAt(status, "conditions").length === 0)
     return instance;
-  const children = objectsAt(status, "children").map(
-    (child): RecordedChild => ({
-      apiVersion: textAt(child, "apiVersion"),
-      kind: textAt(child, "kind"),
-      namespace: namespace === "" ? textAt(child, "namespace") || undefined : undefined,
-      name: textAt(child, "name"),
-      completedSpec: textAt(child, child.isComplete === true ? "jobSpec" : "completedSpec") || undefined,
-      ...safeguardsOf(child),
+  const children = objectsAt(status, "children").map((child) =>
+    recordedChildOf({
+      ...child,
+      namespace: namespace === "" ? child.namespace : undefined,
+      completedSpec: child.isComplete === true ? child.jobSpec : child.completedSpec,
     }),
   );
   const record = restored
@@ -222,10 +219,8 @@ function formerParentsOf(
   const { object: instance } = parent;
   if (instance.metadata.namespace === undefined) return [];
   const namespace = restoredRecordOf(instance)?.namespace ?? instance.metadata.namespace;
-  const before =
-    namespace === instance.metadata.namespace
-      ? undefined
-      : parentOf({ ...instance, metadata: { ...instance.metadata, namespace } }, kind.name);
-  const ids = new Set([before?.labels[instanceLabel], formerSecret?.metadata.labels?.[secretLabel]]);
+  const isMoved = namespace !== instance.metadata.namespace;
+  const before = isMoved ? instanceIdOf({ ...instance.metadata, namespace }, kind.name) : undefined;
+  const ids = new Set([before, formerSecret?.metadata.labels?.[secretLabel]]);
   return [...ids].flatMap((id) => (id === undefined ? [] : [withInstanceId(parent, id)]));
 }

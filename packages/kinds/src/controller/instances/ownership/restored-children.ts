@@ -2,37 +2,28 @@
 
 import {
   appliedBy,
+  fieldsOf,
   jobSpecOf,
   type ManagedFieldsEntry,
   managedFieldsOf,
   takeOverPatch,
   treeAt,
-  treeOf,
-  uniteFields,
 } from "@slipway/deploy/engine";
-import {
-  isJsonArray,
-  isJsonObject,
-  type JsonObject,
-  type JsonPatchOperation,
-  type JsonValue,
-  type KubernetesObject,
-} from "@slipway/objects";
+import type { JsonObject, JsonPatchOperation, KubernetesObject } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { metadataPatch } from "../../../record/metadata-patch.ts";
 import {
+  appliedEntryOf,
   hasLabelsOf,
   isControlledByOther,
   isOwnedBy,
+  labelPathsOf,
   otherOwnersOf,
   type Parent,
   withOwner,
 } from "../../../record/owners.ts";
+import { mapTexts } from "../render/mask-object.ts";
 import type { KindOptions } from "../running-kind.ts";
-
-function labelPathsOf({ labels }: Parent): readonly string[][] {
-  return Object.keys(labels).map((name) => ["f:metadata", "f:labels", `f:${name}`]);
-}
 
 function labelHoldersOf(live: KubernetesObject, parent: Parent): readonly ManagedFieldsEntry[] {
   const paths = labelPathsOf(parent);
@@ -64,19 +55,11 @@ export function reclaimPatch(
   formerManagers: readonly string[],
 ): readonly JsonPatchOperation[] | undefined {
   const { fieldManager: manager, labels } = parent;
-  const paths = labelPathsOf(parent);
   const entries = managedFieldsOf(live);
   const holders = labelHoldersOf(live, parent);
   if (holders.length === 0 && entries.length > 0 && hasLabelsOf(parent, live)) return undefined;
   const applied = [manager, ...formerManagers].flatMap((name) => appliedBy(live, name) ?? []);
-  const own: ManagedFieldsEntry = {
-    apiVersion: live.apiVersion,
-    ...applied[0],
-    manager,
-    operation: "Apply",
-    fieldsType: "FieldsV1",
-    fieldsV1: [...paths.map(treeOf), ...applied.map(({ fieldsV1 = {} }) => fieldsV1)].reduce(uniteFields),
-  };
+  const own = appliedEntryOf(parent, live, applied[0], fieldsOf(applied));
   const others = entries.filter((entry) => !holders.includes(entry) && !applied.includes(entry));
   return metadataPatch(live, { labels: { ...live.metadata.labels, ...labels }, managedFields: [own, ...others] });
 }
@@ -125,15 +108,8 @@ export function completionOf(
 ): JsonObject {
   const { former, present } = namespaces;
   const { spec } = jobIn(former);
+  const renamed = mapTexts(spec, (text) => text.split(present).join(former));
   const isRenamed =
-    present !== "" &&
-    [spec, replaceText(spec, present, former)].some((each) => jobSpecOf({ body: { spec: each } }) === completedSpec);
+    present !== "" && [spec, renamed].some((each) => jobSpecOf({ body: { spec: each } }) === completedSpec);
   return { jobSpec: isRenamed ? jobSpecOf({ body: jobIn(present) }) : completedSpec, isComplete: true };
-}
-
-function replaceText(value: JsonValue | undefined, from: string, to: string): JsonValue {
-  if (typeof value === "string") return value.split(from).join(to);
-  if (isJsonArray(value)) return value.map((item) => replaceText(item, from, to));
-  if (!isJsonObject(value)) return value ?? null;
-  return Object.fromEntries(Object.entries(value).map(([name, member]) => [name, replaceText(member, from, to)]));
 }

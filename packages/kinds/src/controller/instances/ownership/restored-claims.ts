@@ -1,6 +1,7 @@
 /** A claim may be all that a restore has brought back before its instance, and it need not have the instance's labels. */
-import { hasReason } from "@slipway/controller";
+
 import { type Compiled, type KubernetesObject, objectsAt, textAt } from "@slipway/objects";
+import { ifForbidden } from "../apply/refusal.ts";
 import { claimKind } from "../resources.ts";
 import type { RunningKind } from "../running-kind.ts";
 
@@ -19,14 +20,10 @@ export async function hasClaims(
     );
     if (named.length + stems.length === 0) continue;
     const namespace = instance.metadata.namespace ?? textAt(body, "metadata", "namespace");
-    try {
-      const { items } = await client.listMetadata(claimKind, { namespace, signal });
-      const names = items.flatMap(({ metadata }) => (metadata.deletionTimestamp ? [] : (metadata.name ?? [])));
-      if (names.some((name) => named.includes(name) || stems.includes(name.replace(/-\d+$/, "")))) return true;
-    } catch (error) {
-      if (hasReason(error, "Forbidden")) return true;
-      throw error;
-    }
+    const list = await client.listMetadata(claimKind, { namespace, signal }).catch(ifForbidden(() => undefined));
+    if (list === undefined) return true;
+    const names = list.items.flatMap(({ metadata }) => (metadata.deletionTimestamp ? [] : (metadata.name ?? [])));
+    if (names.some((name) => named.includes(name) || stems.includes(name.replace(/-\d+$/, "")))) return true;
   }
   return false;
 }

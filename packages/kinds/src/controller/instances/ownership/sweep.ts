@@ -1,6 +1,6 @@
 /** Finishes what Kubernetes would have done with the held objects of an instance that has gone without its finalizers. */
 import { hasReason } from "@slipway/controller";
-import { isKept } from "@slipway/deploy/engine";
+import { groupBy, isKept } from "@slipway/deploy/engine";
 import { formatApiVersion, type KubernetesObject } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { hashOf } from "../../../definition/hash.ts";
@@ -28,17 +28,14 @@ export async function sweep(
   kind: RunningKind,
   objects: readonly KubernetesObject[] = kind.children.of(formerParent(id, {}, kind)),
 ): Promise<boolean> {
-  const groups = new Map<string, { readonly parent: Parent; readonly held: KubernetesObject[] }>();
-  for (const live of objects) {
-    const uid = heldFor(live);
-    if (uid === undefined || live.metadata.deletionTimestamp !== undefined) continue;
-    const namespace = kind.state.definition.spec.scope === "Cluster" ? undefined : live.metadata.namespace;
-    const group = groups.get(`${namespace}/${uid}`) ?? { parent: formerParent(id, { namespace, uid }, kind), held: [] };
-    groups.set(`${namespace}/${uid}`, group);
-    group.held.push(live);
-  }
+  const formerOf = (live: KubernetesObject): KubernetesObject["metadata"] => ({
+    namespace: kind.state.definition.spec.scope === "Cluster" ? undefined : live.metadata.namespace,
+    uid: heldFor(live),
+  });
+  const left = objects.filter((live) => heldFor(live) !== undefined && live.metadata.deletionTimestamp === undefined);
   let hasSwept = false;
-  for (const { parent, held } of groups.values()) {
+  for (const held of groupBy(left, (live) => JSON.stringify(formerOf(live))).values()) {
+    const parent = formerParent(id, formerOf(held[0]), kind);
     if (await exists(parent.object, kind)) continue;
     const mode = deletionModeOf({ parent, objects: held, anchor: await readAnchor(parent.object, kind) });
     await (mode === "orphan" ? releaseOrphans(parent, kind) : collect(held, parent.object, kind));

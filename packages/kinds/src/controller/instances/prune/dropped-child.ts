@@ -1,6 +1,6 @@
 /** Decides whether a child that is no longer wanted is deleted, and why. Nothing here reads the cluster. */
 
-import { type ChildRecord, hasPruneConsent, isKept, type PruneTime } from "@slipway/deploy/engine";
+import { type ChildRecord, hasPruneConsent, isKept } from "@slipway/deploy/engine";
 import type { KubernetesObject } from "@slipway/objects";
 import type { HeldData } from "../../../record/children.ts";
 import type { PassCause } from "./pass-cause.ts";
@@ -31,7 +31,7 @@ export interface DropDecision {
   /** Continues "because". */
   readonly why: string;
   /** The child's record keeps this and `sparesData`, because later passes have other causes. */
-  readonly prune: PruneTime;
+  readonly prune: NonNullable<ChildRecord["prune"]>;
   /** Whether it stays if it holds data, although `prune` is `Now`. */
   readonly sparesData: boolean;
   readonly awaitsEmpty?: true;
@@ -75,7 +75,7 @@ function scheduleOfNamespace(facts: DropFacts): Schedule {
 }
 
 function scheduleOf({ recorded, cause, isUnlisted, readsCluster }: DropFacts): Schedule {
-  const at = (prune: PruneTime, sparesData = false): Schedule => ({ prune, sparesData });
+  const at = (prune: Schedule["prune"], sparesData = false): Schedule => ({ prune, sparesData });
   if (isUnlisted) return at("Now", true);
   if (recorded === undefined) return at(readsCluster && cause === "other" ? "AfterNextChange" : "WhenReady");
   if (recorded.prune === "Now") return at("Now", recorded.sparesData);

@@ -31,7 +31,8 @@ export async function findHeldData(
   child: KubernetesObject,
   { recorded, kind }: PassContext,
 ): Promise<HeldData | undefined> {
-  return hasPruneConsent(child) ? undefined : findAnyData(child, recorded.get(keyOf(child)), kind, hasPruneConsent);
+  if (hasPruneConsent(child)) return undefined;
+  return new DataSearch(kind, hasPruneConsent).find(child, recorded.get(keyOf(child)));
 }
 
 /** Finds the data that goes with a child, and not that which its deletion only leaves behind. */
@@ -40,19 +41,7 @@ export function findLostData(
   recorded: ChildRecord | undefined,
   kind: RunningKind,
 ): Promise<HeldData | undefined> {
-  return findAnyData(child, recorded, kind, (each) => retainsData(each) || (each !== child && isKept(each)));
-}
-
-/** @param isExempt whether what an object shows does not count. The claims that the child owns always do. */
-async function findAnyData(
-  child: KubernetesObject,
-  recorded: ChildRecord | undefined,
-  kind: RunningKind,
-  isExempt: (object: KubernetesObject) => boolean,
-): Promise<HeldData | undefined> {
-  const search = new DataSearch(kind, isExempt);
-  const shown = await search.within(child, recorded, kind.state.definition.spec.holdsData ?? []);
-  return shown?.isCertain ? shown : mostCertain([shown, await search.claimOf(child)]);
+  return new DataSearch(kind, (each) => retainsData(each) || (each !== child && isKept(each))).find(child, recorded);
 }
 
 /** Notes in the records which children the author has listed, so that code which drops both a child and its entry deletes nothing. */
@@ -72,8 +61,6 @@ function mostCertain(found: readonly (HeldData | undefined)[]): HeldData | undef
   return found.find((each) => each?.isCertain) ?? found.find((each) => each !== undefined);
 }
 
-type Read = KubernetesObject | "absent" | "forbidden";
-
 class DataSearch {
   readonly #kind: RunningKind;
   readonly #isExempt: (object: KubernetesObject) => boolean;
@@ -82,14 +69,20 @@ class DataSearch {
   /** The uids of the objects whose children or owners have been followed. References can form circles. */
   readonly #seen = { instances: new Set<unknown>(), owners: new Set<unknown>() };
 
+  /** @param isExempt whether what an object shows does not count. The claims that the child owns always do. */
   constructor(kind: RunningKind, isExempt: (object: KubernetesObject) => boolean) {
     this.#kind = kind;
     this.#isExempt = isExempt;
     this.#clients = [...new Set([kind.options.childClient, kind.options.client])];
   }
 
+  async find(child: KubernetesObject, recorded: ChildRecord | undefined): Promise<HeldData | undefined> {
+    const shown = await this.#within(child, recorded, this.#kind.state.definition.spec.holdsData ?? []);
+    return shown?.isCertain ? shown : mostCertain([shown, await this.#claimOf(child)]);
+  }
+
   /** What an object shows itself, and, if it is an instance of a nested kind, what its children do. */
-  async within(
+  async #within(
     object: KubernetesObject,
     recorded: ChildRecord | undefined,
     listed: readonly string[],
@@ -128,13 +121,12 @@ class DataSearch {
     const live = await this.#read(refOfChild(child));
     if (live === "absent") return undefined;
     if (live === "forbidden") return { fact: `its child ${name} cannot be read`, isCertain: false };
-    const data = await this.within(live, child, listed);
+    const data = await this.#within(live, child, listed);
     return data?.isCertain ? { ...data, fact: `its child ${name} holds data` } : data;
   }
 
   /** Follows the owners of every claim that could be the object's. Only a custom object stays in case of doubt. */
-  async claimOf(object: KubernetesObject): Promise<HeldData | undefined> {
-    this.#seen.owners.clear();
+  async #claimOf(object: KubernetesObject): Promise<HeldData | undefined> {
     const { namespace } = object.metadata;
     const all = await this.#list(claimKind, { namespace });
     const found: (HeldData | undefined)[] = [];
@@ -170,7 +162,7 @@ class DataSearch {
   }
 
   /** It lists, because that is the only right that the controller has on pods. */
-  async #read(ref: ObjectRef): Promise<Read> {
+  async #read(ref: ObjectRef): Promise<KubernetesObject | "absent" | "forbidden"> {
     const resource = resourceOf(ref, this.#kind.state.kinds);
     const namespace = resource?.namespaced === false ? undefined : ref.namespace || undefined;
     const { group, version, kind } = resource ?? ref;

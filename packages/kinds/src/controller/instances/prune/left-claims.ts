@@ -1,6 +1,6 @@
 /** Finds the claims that an instance has stopped using. They are never pruned, so they still hold data and fill a quota. */
 
-import { groupBy, hasStatusCode, keyOf } from "@slipway/deploy/engine";
+import { groupBy, keyOf } from "@slipway/deploy/engine";
 import {
   byCodeUnit,
   findUses,
@@ -15,6 +15,7 @@ import { instanceLabel } from "../../../definition/names.ts";
 import type { Finding } from "../../../record/findings.ts";
 import { isManagedBy } from "../../../record/owners.ts";
 import type { PassPlan } from "../apply/plan-pass.ts";
+import { ifForbidden } from "../apply/refusal.ts";
 import type { ChildPass } from "../child-pass.ts";
 import { claimKind } from "../resources.ts";
 import { lastingFindingsOf } from "../status/store-findings.ts";
@@ -53,14 +54,11 @@ export async function findLeftClaims(pass: ChildPass): Promise<readonly Finding[
   const { plan, parent, cached, recorded, children, rendered, reader, signal } = pass;
   const known = lastingFindingsOf(parent.object);
   if (pass.isPartial || !isComplete(rendered)) return known;
-  const gone = [...recorded.keys()].filter((key) => !children.has(key));
+  const gone = [...recorded].filter(([key]) => !children.has(key));
   const sought = [
-    ...gone.flatMap((key) => {
-      const [live, record] = [plan.live.get(key), recorded.get(key)];
-      return ((live ? claimStemsOf(live) : record?.claimStems) ?? []).map((stem) => ({
-        namespace: record?.namespace,
-        stem,
-      }));
+    ...gone.flatMap(([key, { namespace, claimStems }]) => {
+      const live = plan.live.get(key);
+      return ((live ? claimStemsOf(live) : claimStems) ?? []).map((stem) => ({ namespace, stem }));
     }),
     ...known.flatMap(({ child }) =>
       child && !plan.live.has(formatObjectKey(child)) ? { ...child, stem: stemOf(child.name) } : [],
@@ -69,9 +67,7 @@ export async function findLeftClaims(pass: ChildPass): Promise<readonly Finding[
   const listed: KubernetesObject[] = [];
   for (const [namespace, some] of groupBy(sought, (each) => each.namespace ?? "")) {
     // The role of an earlier installation may not list claims.
-    const { items } = await reader
-      .list(claimKind, { namespace, signal })
-      .catch((error) => (hasStatusCode(error, 403) ? { items: [] } : Promise.reject(error)));
+    const { items } = await reader.list(claimKind, { namespace, signal }).catch(ifForbidden(() => ({ items: [] })));
     const unlabelled = items.filter(({ metadata }) => metadata.labels?.[instanceLabel] === undefined);
     listed.push(...unlabelled.filter(({ metadata }) => some.some(({ stem }) => stem === stemOf(metadata.name))));
   }

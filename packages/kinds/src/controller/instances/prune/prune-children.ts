@@ -1,20 +1,11 @@
 import type { Removal } from "@slipway/deploy";
-import {
-  createRecord,
-  deleteObject,
-  hasPruneConsent,
-  hasStatusCode,
-  isKept,
-  judgeRemoval,
-  mapBounded,
-  protectContents,
-  recordedUid,
-} from "@slipway/deploy/engine";
+import { deleteObject, hasPruneConsent, isKept, judgeRemovals, mapBounded, recordedUid } from "@slipway/deploy/engine";
 import { formatObjectKey, type KubeClient, type KubernetesObject, type ObjectKey } from "@slipway/objects";
 import { toChild } from "../../../record/children.ts";
 import { type Dropped, factsOf } from "../apply/plan-pass.ts";
 import { setOf } from "../apply/prepare-pass.ts";
 import { findRoom } from "../apply/quota-room.ts";
+import { ifForbidden } from "../apply/refusal.ts";
 import type { ChildPass } from "../child-pass.ts";
 import type { PassContext } from "../context.ts";
 import { runOf } from "../hooks/due-hooks.ts";
@@ -23,7 +14,7 @@ import { findUsedByPods } from "../workloads/pods.ts";
 import { waitForPredecessor } from "../workloads/running-jobs.ts";
 import { announceDeletion } from "./data-events.ts";
 import { type DropDecision, type DropFacts, decideDropped, hadDependents, mayLoseData } from "./dropped-child.ts";
-import { findHeldData } from "./held-data.ts";
+import { findHeldData, findLostData } from "./held-data.ts";
 import { claimStemsOf } from "./left-claims.ts";
 
 /** Asks `decideDropped`. The search for data takes requests, so it is made only where its result decides. */
@@ -66,7 +57,8 @@ export async function pruneChildren(pass: ChildPass): Promise<undefined> {
     const [record, why = ""] = [children.get(key), reasons.get(key)];
     if (removal.action === "blocked" && record) children.set(key, { ...record, mayHoldData: removal.reason });
     if (removal.action !== "delete") continue;
-    await announceDeletion({ child: removal.live, recorded: recorded.get(key), why }, parent.object, kind);
+    const data = await findLostData(removal.live, recorded.get(key), kind);
+    await announceDeletion(removal.live, data, why, parent.object, kind);
     await deleteObject(client, removal.ref, removal.live.metadata.uid, "Background", signal);
     children.delete(key);
   }
@@ -100,17 +92,12 @@ async function confirmUnused(due: readonly Dropped[], pass: ChildPass): Promise<
   const used = await findUsedByPods(due, pass);
   const unused = due.filter(({ live }) => !used.has(live));
   const free = (await mapBounded(unused, concurrency, (child) => readAgain(child, pass))).flat();
-  const context = {
+  return judgeRemovals(free, {
     kinds: kind.state.kinds,
     set: setOf(pass),
     manager: parent.fieldManager,
     desired: new Map(targets.map(({ key, ref }) => [key, ref])),
     isDeletion: false,
-  };
-  const entries = free.map(({ ref, live }) => ({ ref, uid: recordedUid(live) }));
-  const candidates = free.map(({ ref, live }) => judgeRemoval({ ref, uid: recordedUid(live) }, live, context));
-  return protectContents(candidates, createRecord(entries), {
-    ...context,
     client: rendered.isEarlyBundle ? client : listingVisible(pass),
     signal,
   });
@@ -127,8 +114,8 @@ function listingVisible({ client, reader }: PassContext): KubeClient {
       if (options?.namespace === undefined) return client.listMetadata(kind, options);
       const { items } = await client
         .listMetadata(kind, options)
-        .catch((error) => (hasStatusCode(error, 403) ? reader.list(kind, options) : Promise.reject(error)))
-        .catch((error) => (hasStatusCode(error, 403) ? { items: [] } : Promise.reject(error)));
+        .catch(ifForbidden(() => reader.list(kind, options)))
+        .catch(ifForbidden(() => ({ items: [] })));
       const ownerless = items.map((each) => ({ ...each, metadata: { ...each.metadata, ownerReferences: [] } }));
       return { items: ownerless, resourceVersion: "" };
     },

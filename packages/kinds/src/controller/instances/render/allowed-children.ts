@@ -1,11 +1,7 @@
-import { type ApiResource, type Compiled, groupOf, textAt } from "@slipway/objects";
-import { type ChildBounds, describeChild, findForbidden } from "../../../render/forbidden-child.ts";
+import { type Compiled, groupOf, textAt } from "@slipway/objects";
+import { describeChild, findForbidden } from "../../../render/forbidden-child.ts";
 import { resourceName, resourceOf } from "../resources.ts";
-
-/** What one instance may create. */
-interface Bounds extends ChildBounds {
-  readonly kinds: readonly ApiResource[];
-}
+import type { KindState } from "../running-kind.ts";
 
 type Permission =
   | { readonly is: "allowed" }
@@ -13,7 +9,8 @@ type Permission =
   /** It is declared, but its CRD is not installed yet. */
   | { readonly is: "unserved"; readonly message: string };
 
-export function judgeChild(child: Compiled, { kinds, ...bounds }: Bounds): Permission {
+export function judgeChild(child: Compiled, namespace: string, { definition, kinds }: KindState): Permission {
+  const bounds = { ...definition.spec, namespace };
   const object = child.value.toJSON();
   const [group, kind] = [groupOf(textAt(object, "apiVersion")), textAt(object, "kind")];
   const resource = resourceOf({ group, kind }, kinds);

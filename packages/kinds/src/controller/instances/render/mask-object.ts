@@ -3,11 +3,12 @@ import type { SecretValues } from "@slipway/objects/secrets";
 
 /** Masks the texts within a value that reveal a secret. */
 export function masked<Value extends JsonValue>(value: Value, secrets: SecretValues): Value {
-  const mask = (part: JsonValue | undefined): JsonValue | undefined => {
-    if (typeof part === "string") return secrets.isRevealedBy(part) ? secrets.mask(part) : part;
-    if (isJsonArray(part)) return part.map((item) => mask(item) ?? null);
-    if (!isJsonObject(part)) return part;
-    return Object.fromEntries(Object.entries(part).map(([name, member]) => [name, mask(member)]));
-  };
-  return mask(value) as Value; // only texts change
+  return mapTexts(value, (text) => (secrets.isRevealedBy(text) ? secrets.mask(text) : text)) as Value; // only texts change
+}
+
+export function mapTexts(value: JsonValue | undefined, change: (text: string) => string): JsonValue | undefined {
+  if (typeof value === "string") return change(value);
+  if (isJsonArray(value)) return value.map((item) => mapTexts(item, change) ?? null);
+  if (!isJsonObject(value)) return value;
+  return Object.fromEntries(Object.entries(value).map(([name, member]) => [name, mapTexts(member, change)]));
 }

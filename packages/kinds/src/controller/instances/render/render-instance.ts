@@ -140,14 +140,8 @@ async function render(
     secret = live.secret;
   }
 
-  const { definition, kinds } = kind.state;
-  const bounds = {
-    creates: definition.spec.creates,
-    clusterCreates: definition.spec.clusterCreates,
-    kinds,
-    namespace: options.bounds.namespace,
-  };
-  const permissions = result.children.map((child) => ({ child, ...judgeChild(child, bounds) }));
+  const { namespace } = options.bounds;
+  const permissions = result.children.map((child) => ({ child, ...judgeChild(child, namespace, kind.state) }));
   const refusals = permissions.flatMap((each) => (each.is === "refused" ? [each.message] : []));
   if (refusals.length > 0) return stalled("NotAllowed", listSome(refusals, " ", 3));
   const leak = findLeak(result.status, secrets);

@@ -1,12 +1,13 @@
 /** What a revision's charts see of the cluster. It is stored with the revision, so that a new API changes no child outside a wave. */
 
-import { type CachedClient, hasReason } from "@slipway/controller";
+import type { CachedClient } from "@slipway/controller";
 import { controllerRevisions } from "@slipway/controller/kinds";
 import { serverVersionOf } from "@slipway/deploy/internal";
 import { memberAt } from "@slipway/objects";
 import { type Capabilities, kindsNamespace } from "../../../definition/kind-definition.ts";
 import type { Revision } from "../../../definition/revision.ts";
 import { capabilitiesOf } from "../../../render/capabilities.ts";
+import { ifForbidden } from "../apply/refusal.ts";
 
 type Access = Pick<CachedClient, "client" | "signal">;
 
@@ -21,12 +22,8 @@ export async function capabilitiesFor(revision: Revision, access: Access): Promi
 }
 
 async function read(name: string, { client, signal }: Access): Promise<Capabilities> {
-  const stored =
-    name === ""
-      ? undefined
-      : await client
-          .get({ ...controllerRevisions, namespace: kindsNamespace, name }, { signal })
-          .catch((error: unknown) => (hasReason(error, "Forbidden") ? undefined : Promise.reject(error)));
+  const ref = { ...controllerRevisions, namespace: kindsNamespace, name };
+  const stored = name === "" ? undefined : await client.get(ref, { signal }).catch(ifForbidden(() => undefined));
   return (
     (memberAt(stored, "data", "capabilities") as Capabilities | undefined) ?? // as `saveRevision` has written it
     capabilitiesOf(await client.kinds({ signal, refresh: true }), await serverVersionOf(client, { signal }))

@@ -95,7 +95,7 @@ export async function inheritSecret(parent: Parent, kind: RunningKind): Promise<
   const former = findFormerSecret(parent, kind);
   const { childClient, signal } = kind.options;
   if (former === undefined || (await childClient.get(secretRefOf(parent), { signal })) !== undefined) return undefined;
-  const copy = { apiVersion: "v1", kind: "Secret", metadata: metadataOf(parent), data: textMapAt(former, "data") };
+  const copy = { ...secretWith(parent, {}), data: textMapAt(former, "data") };
   const created = await childClient.create(copy, { fieldManager: controllerManager, signal });
   kind.children.wrote(created);
   return created;
@@ -114,13 +114,9 @@ export async function dropFormerSecret(parent: Parent, former: KubernetesObject,
 /** The instance's Secret as it would be with these values. */
 export function secretWith(parent: Parent, values: Readonly<Record<string, string>>): KubernetesObject {
   const data = Object.fromEntries(Object.entries(values).map(([key, value]) => [key, encodeBase64(value)]));
-  return { apiVersion: "v1", kind: "Secret", metadata: metadataOf(parent), data };
-}
-
-function metadataOf(parent: Parent): KubernetesObject["metadata"] {
   const { namespace, name } = secretRefOf(parent);
   const labels = { [kindLabel]: parent.labels[kindLabel] ?? "", [secretLabel]: parent.labels[instanceLabel] ?? "" };
-  return { namespace, name, labels };
+  return { apiVersion: "v1", kind: "Secret", metadata: { namespace, name, labels }, data };
 }
 
 /**
@@ -150,16 +146,16 @@ export async function saveSecret(
   const owners = mayHoldData(state.definition.spec.creates, state.kinds)
     ? []
     : [controllerRef(parent.object), ...second];
-  const added = Object.entries(generated).map(([key, value]) => [key, encodeBase64(value)]);
-  if (added.length === 0 && (present === undefined || jsonEquals(present.metadata.ownerReferences ?? [], owners))) {
+  const added = secretWith(parent, generated);
+  const isUnchanged = Object.keys(generated).length === 0;
+  if (isUnchanged && (present === undefined || jsonEquals(present.metadata.ownerReferences ?? [], owners))) {
     return present;
   }
   const secret = {
-    apiVersion: "v1",
-    kind: "Secret",
+    ...added,
     ...present,
-    metadata: { ...metadataOf(parent), ...present?.metadata, ownerReferences: owners },
-    data: { ...textMapAt(present, "data"), ...Object.fromEntries(added) },
+    metadata: { ...added.metadata, ...present?.metadata, ownerReferences: owners },
+    data: { ...textMapAt(present, "data"), ...textMapAt(added, "data") },
   };
   // Not the children's manager, which would make it one of them.
   return client[present === undefined ? "create" : "update"](secret, { fieldManager: controllerManager, signal });

@@ -11,17 +11,15 @@ import {
   textAt,
 } from "@slipway/objects";
 import { holdsFindings } from "../../../definition/instance-crd.ts";
-import { controllerManager } from "../../../definition/names.ts";
 import { stalled } from "../../../definition/outcome.ts";
-import type { Revision } from "../../../definition/revision.ts";
 import { controllerStatusFields } from "../../../definition/status-schema.ts";
 import { restoredRecordOf } from "../../../record/instance-record.ts";
 import { revisionChangeAfter } from "../../../rollout-model/blame.ts";
 import { conditionsFor, isTooLarge, writeStatus } from "../../conditions.ts";
 import { withProtection } from "../deletion/protection.ts";
+import type { InstancePass } from "../instance-pass.ts";
 import { saveRecord } from "../ownership/restore-instance.ts";
 import type { AppliedReads } from "../prune/applied-reads.ts";
-import type { RunningKind } from "../running-kind.ts";
 import type { Ranking } from "./rank-findings.ts";
 import { formatFindings } from "./store-findings.ts";
 import { findingOf, informs } from "./wording.ts";
@@ -36,14 +34,6 @@ export interface Report extends Ranking {
   readonly applied?: AppliedReads | undefined;
 }
 
-/** The revision that an instance should run, and the latest one of its kind. */
-interface InstanceRevision {
-  readonly revision: Revision | undefined;
-  readonly latest: string;
-  /** Whether the spec or the revision has changed since the last report. @default false */
-  readonly isNew?: boolean | undefined;
-}
-
 /**
  * Writes an instance's status if it has changed, and records an Event when the instance stalls or recovers.
  *
@@ -53,12 +43,12 @@ interface InstanceRevision {
 export async function reportInstance(
   instance: KubernetesObject,
   report: Report | undefined,
-  assigned: InstanceRevision,
-  kind: RunningKind,
+  pass: Omit<InstancePass, "objects">,
 ): Promise<KubernetesObject> {
+  const { kind } = pass;
   const { client, host, signal } = kind.options;
   const now = formatTime(host.now());
-  const plain = statusOf(instance, report, assigned, now);
+  const plain = statusOf(instance, report, pass, now);
   const found = await withProtection(
     instance,
     report && holdsFindings(kind.state.crd) ? withFindings(plain, report) : plain,
@@ -77,10 +67,9 @@ export async function reportInstance(
     written = await writeStatus(noted, status, client, { signal, guard: "uid" });
   } catch (error) {
     const smaller = report && reportOfRefusal(report, error);
-    if (smaller !== undefined) return reportInstance(noted, smaller, assigned, kind);
+    if (smaller !== undefined) return reportInstance(noted, smaller, pass);
     if (!isTooLarge(error)) throw error;
-    const event = { type: "Warning", reason: "RenderFailed", message: noRoom, component: controllerManager } as const;
-    await kind.cluster.recordEvent(instance, event);
+    await kind.recordEvent(instance, "Warning", "RenderFailed", noRoom);
     return instance;
   }
   if (written === undefined) return instance;
@@ -92,8 +81,7 @@ export async function reportInstance(
   const [reason, message] = [textAt(after, "reason"), textAt(conditionOf(written, "Ready"), "message")];
   const isStalled = after?.status === "True";
   if (isStalled ? before?.status !== "True" || before.reason !== reason : before?.status === "True") {
-    const type = isStalled ? "Warning" : "Normal";
-    await kind.cluster.recordEvent(written, { type, reason, message, component: controllerManager });
+    await kind.recordEvent(written, isStalled ? "Warning" : "Normal", reason, message);
   }
   return written;
 }
@@ -128,7 +116,7 @@ function reportOfRefusal(report: Report, error: unknown): Report | undefined {
 function statusOf(
   instance: KubernetesObject,
   report: Report | undefined,
-  { revision, latest, isNew = false }: InstanceRevision,
+  { revision, latest, isNew }: Omit<InstancePass, "objects">,
   now: string,
 ): JsonObject {
   const present = objectAt(instance, "status");
@@ -142,14 +130,8 @@ function statusOf(
   const runs = isIdle ? textAt(present, "revision") : (revision?.name ?? "");
   const upToDate: Condition =
     runs === latest
-      ? { type: "UpToDate", status: "True", reason: "LatestRevision", message: "", observedGeneration }
-      : {
-          type: "UpToDate",
-          status: "False",
-          reason: "OlderRevision",
-          message: `The latest revision is ${latest}`,
-          observedGeneration,
-        };
+      ? { type: "UpToDate", status: "True", reason: "LatestRevision", message: "" }
+      : { type: "UpToDate", status: "False", reason: "OlderRevision", message: `The latest revision is ${latest}` };
   const conditions =
     report === undefined
       ? (objectsAt(present, "conditions") as readonly Condition[]) // only this controller writes them
@@ -160,6 +142,6 @@ function statusOf(
     ...report?.record,
     ...(runs !== "" && { revision: runs }),
     observedGeneration,
-    conditions: setCondition(conditions, upToDate, now),
+    conditions: setCondition(conditions, { ...upToDate, observedGeneration }, now),
   };
 }

@@ -1,6 +1,5 @@
 /** The ConfigMaps and Secrets that a workload's containers read, and checksums of what they read there. */
 
-import { hasReason } from "@slipway/controller";
 import { configUsesOf, groupBy, sha256 } from "@slipway/deploy/engine";
 import {
   dns1123Subdomain,
@@ -15,6 +14,7 @@ import {
   sortMembers,
   textAt,
 } from "@slipway/objects";
+import { ifForbidden } from "../apply/refusal.ts";
 import type { PassContext } from "../context.ts";
 import { servedAmong } from "../resources.ts";
 
@@ -114,10 +114,6 @@ export async function readConfig(
   if (!(isRead || (restarts && creates.includes(resource))) || dns1123Subdomain(ref.name).length > 0) return undefined;
   if (onRead !== undefined && !isRead) kind.lookups.watch(servedAmong([resource], kind.state.kinds));
   onRead?.(ref, undefined);
-  try {
-    return (await childClient.get(ref, { signal })) ?? "absent";
-  } catch (error) {
-    if (hasReason(error, "Forbidden")) return undefined; // a preview has only the user's rights
-    throw error;
-  }
+  const reading = childClient.get(ref, { signal }).then((found) => found ?? ("absent" as const));
+  return reading.catch(ifForbidden(() => undefined)); // a preview has only the user's rights
 }

@@ -89,7 +89,7 @@ export async function followConfig(
   return { targets, followed };
 }
 
-function hasEntry(object: KubernetesObject, entry: string): boolean {
+function hasEntry(object: KubernetesObject | undefined, entry: string): boolean {
   return ["data", "binaryData"].some((map) => memberAt(object, map, entry) !== undefined);
 }
 
@@ -101,7 +101,5 @@ function isRendered(
   manager: string,
 ): boolean {
   const applied = live && appliedBy(live, manager)?.fieldsV1;
-  return ["data", "binaryData"].some(
-    (map) => memberAt(rendered, map, entry) !== undefined || treeAt(applied, [`f:${map}`, `f:${entry}`]) !== undefined,
-  );
+  return hasEntry(rendered, entry) || ["f:data", "f:binaryData"].some((map) => treeAt(applied, [map, `f:${entry}`]));
 }

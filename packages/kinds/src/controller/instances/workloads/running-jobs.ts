@@ -8,7 +8,7 @@ import type { Wait } from "../apply/child-readiness.ts";
 import type { PassContext } from "../context.ts";
 import { argumentsFor } from "../status/wording.ts";
 import { deadlineOf } from "../timing.ts";
-import { activePodsOf, isStuck, type PodReader, startingMs } from "./pods.ts";
+import { activePodsOf, isStuck, startingMs } from "./pods.ts";
 
 /** Returns `undefined` unless the object is a Job or Pod that is at work, and within its deadline. */
 export async function waitForPredecessor(live: KubernetesObject, context: PassContext): Promise<Wait | undefined> {
@@ -17,8 +17,7 @@ export async function waitForPredecessor(live: KubernetesObject, context: PassCo
   if (deadlineMs === 0 || !runsToEnd(refOf(live))) return undefined;
   const recheckMs = Date.parse(textAt(live, "status", "startTime")) + deadlineMs - host.now().getTime();
   if (!(recheckMs > 0)) return undefined;
-  const isRunning =
-    live.kind === "Pod" ? hasRunningContainer(live) : await isAtWork(live, host.now().getTime(), context);
+  const isRunning = live.kind === "Pod" ? hasRunningContainer(live) : await isAtWork(live, context);
   if (!isRunning) return undefined;
   const fact = "it is still running, and its successor starts when it has finished";
   const message = `${formatReference(refOf(live))}: ${fact}. To end it now: kubectl delete ${argumentsFor(live)}`;
@@ -29,11 +28,12 @@ export async function waitForPredecessor(live: KubernetesObject, context: PassCo
 export async function isStuckJob(live: KubernetesObject | undefined, context: PassContext): Promise<boolean> {
   if (live === undefined || !isJob(refOf(live)) || textAt(live, "status", "startTime") === "") return false;
   const isFinishing = textsAt(live, "status", "uncountedTerminatedPods", "succeeded").length > 0;
-  return !isFinishing && !(await isAtWork(live, context.host.now().getTime(), context));
+  return !isFinishing && !(await isAtWork(live, context));
 }
 
 /** A Job whose pods cannot start, or that waits to retry, has nothing to finish. */
-async function isAtWork(job: KubernetesObject, nowMs: number, context: PodReader): Promise<boolean> {
+async function isAtWork(job: KubernetesObject, context: PassContext): Promise<boolean> {
+  const nowMs = context.host.now().getTime();
   const count = (name: string): number => numberAt(job, "status", name) ?? 0;
   if (readinessOf(job).state !== "waiting") return false;
   if (count("active") === 0) return count("succeeded") > 0 && count("failed") === 0;
