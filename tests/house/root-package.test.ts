@@ -42,6 +42,7 @@ const internal = [
   "kinds/sandbox",
   "objects/compose",
   "objects/diagnostics",
+  "objects/facts",
   "kinds/helm",
   "objects/internal",
   "objects/node",

@@ -1,6 +1,8 @@
 /** What only Slipway's own packages need. */
 
+export { isDenial } from "@slipway/objects/facts";
 export { passwordsOf, withoutSecretValues } from "@slipway/objects/secrets";
+export { giveOwner, lacksOwner } from "./apply/give-owner.ts";
 export { retireRelease } from "./apply/retire-release.ts";
 export { actingAs } from "./client/acting-as.ts";
 export { deployAfter } from "./deploy.ts";
@@ -11,7 +13,6 @@ export { recordName } from "./inventory/record.ts";
 export { deleteRecord, hasRecord, readRecord } from "./inventory/record-store.ts";
 export type { Revision } from "./inventory/revision-store.ts";
 export { serverVersionOf } from "./live/server-version.ts";
-export { isDenial } from "./live/verdict.ts";
 export { isBookkeeping } from "./model/compare.ts";
 export { withHooks } from "./model/hook.ts";
 export { adoptionManager } from "./model/take-over.ts";

@@ -7,12 +7,11 @@ import {
   type ObjectRef,
   type PropagationPolicy,
 } from "@slipway/objects";
+import { exceedsQuota, hasStatusCode, managedFieldsOf } from "@slipway/objects/facts";
 import { ownerOf } from "../inventory/owners.ts";
 import { withRetries } from "../live/timing.ts";
-import { exceedsQuota, hasStatusCode } from "../live/verdict.ts";
 import type { Change } from "../model/change.ts";
 import { dependentsFirst } from "../model/hook.ts";
-import { managedFieldsOf } from "../model/managed-fields.ts";
 import { handOverPatch, takeOverPatch, versionPatch } from "../model/take-over.ts";
 import type { Target } from "../model/target.ts";
 import type { AppliedAction } from "./events.ts";

@@ -5,11 +5,9 @@ import {
   type ObjectKey,
   type ObjectRef,
 } from "@slipway/objects";
+import { groupBy, hasStatusCode, keyOf } from "@slipway/objects/facts";
 import { MANY_NAMESPACES } from "../live/survey.ts";
 import { mapBounded } from "../live/timing.ts";
-import { hasStatusCode } from "../live/verdict.ts";
-import { groupBy } from "../model/group-by.ts";
-import { keyOf } from "../model/target.ts";
 import type { RunContext } from "./run-context.ts";
 
 export interface FollowOptions extends Pick<RunContext, "client" | "host" | "concurrency"> {

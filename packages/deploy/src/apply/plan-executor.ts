@@ -1,4 +1,5 @@
 import { formatObjectKey, formatReference, type KubernetesObject, type ObjectKey } from "@slipway/objects";
+import { type HookEvent, isBefore, isDefinition, isNamespace } from "@slipway/objects/facts";
 import { listFirst } from "@slipway/objects/internal";
 import { entryOf } from "../inventory/entry.ts";
 import { formatHookState, type HookState } from "../inventory/hook-state.ts";
@@ -9,8 +10,7 @@ import { growClaims } from "../live/grow-claims.ts";
 import { workAlong } from "../live/timing.ts";
 import { explain } from "../live/verdict.ts";
 import { type Change, isWrite, type Removal } from "../model/change.ts";
-import { type HookEvent, isBefore } from "../model/hook.ts";
-import { formatOrigin, isDefinition, isNamespace } from "../model/target.ts";
+import { formatOrigin } from "../model/target.ts";
 import { nameWebhookBackend } from "../model/webhook-backends.ts";
 import { type Keys, once } from "../plan/graph.ts";
 import { membersBefore } from "../plan/hook-order.ts";

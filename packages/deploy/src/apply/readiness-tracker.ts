@@ -1,6 +1,6 @@
 import type { KubernetesObject, ObjectKey } from "@slipway/objects";
+import { isJob } from "@slipway/objects/facts";
 import { type Change, isWrite } from "../model/change.ts";
-import { isJob } from "../model/workloads.ts";
 import { hasReadiness, readinessOf } from "../readiness/readiness.ts";
 import type { Run } from "./run.ts";
 import { type Awaited, awaitedOf, waitUntilReady } from "./wait.ts";

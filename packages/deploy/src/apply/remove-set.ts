@@ -1,10 +1,10 @@
+import { isBefore, isNamespace } from "@slipway/objects/facts";
 import { deleteRecord, readRecord, type StoredRecord } from "../inventory/record-store.ts";
 import { deleteHistory } from "../inventory/revision-store.ts";
 import { survey } from "../live/survey.ts";
 import type { Removal } from "../model/change.ts";
-import { type HookStep, isBefore } from "../model/hook.ts";
+import type { HookStep } from "../model/hook.ts";
 import { masked } from "../model/printable-step.ts";
-import { isNamespace } from "../model/target.ts";
 import { hasProtected } from "../plan/protected-members.ts";
 import { confirmRemovals, planRemovals } from "../plan/prune.ts";
 import { keepDeleteHooks, planDeleteHooks } from "./keep-delete-hooks.ts";

@@ -1,7 +1,8 @@
 import { formatGroupKind, type KubernetesObject, type ObjectKey } from "@slipway/objects";
+import { isDefinition, runsToEnd, withGeneratedName } from "@slipway/objects/facts";
 import { explain } from "../live/verdict.ts";
-import { type HookStep, runsToEnd, withGeneratedName } from "../model/hook.ts";
-import { createTarget, formatOrigin, isDefinition, type Target } from "../model/target.ts";
+import type { HookStep } from "../model/hook.ts";
+import { createTarget, formatOrigin, type Target } from "../model/target.ts";
 import { awaitKind } from "../plan/late-kinds.ts";
 import { holdsData } from "../plan/prune-rules.ts";
 import { hookRules } from "../readiness/hook-rules.ts";

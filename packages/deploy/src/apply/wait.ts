@@ -1,12 +1,10 @@
 import { builtInScope, formatGroupKind, type KubernetesObject, memberAt, type ObjectKey } from "@slipway/objects";
 import { abortScope } from "@slipway/objects/cluster";
+import { groupBy, isCompleteJob, isHook, isJob } from "@slipway/objects/facts";
 import { definedVersions, findVersion, readDefinition } from "../live/definitions.ts";
 import { mapBounded } from "../live/timing.ts";
-import { groupBy } from "../model/group-by.ts";
-import { isHook } from "../model/hook.ts";
 import { formatOrigin, type Target } from "../model/target.ts";
-import { isJob } from "../model/workloads.ts";
-import { cleanedUp, failureOf, isCompleteJob, outcomeFromEvents, outcomeFromHistory } from "../readiness/outcomes.ts";
+import { cleanedUp, failureOf, outcomeFromEvents, outcomeFromHistory } from "../readiness/outcomes.ts";
 import { type Readiness, type ReadinessRules, readinessOf } from "../readiness/readiness.ts";
 import { diagnose, type Reader, readingOnce } from "../readiness/reasons.ts";
 import {

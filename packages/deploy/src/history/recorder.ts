@@ -1,4 +1,5 @@
 import { ApiStatusError, SlipwayError } from "@slipway/objects";
+import { hasStatusCode } from "@slipway/objects/facts";
 import type { Started } from "../apply/apply-set.ts";
 import type { Run } from "../apply/run.ts";
 import {
@@ -12,7 +13,6 @@ import {
   writeRevision,
 } from "../inventory/revision-store.ts";
 import { withRetries } from "../live/timing.ts";
-import { hasStatusCode } from "../live/verdict.ts";
 import { changesOf, isEmptyPlan, type RunPlan } from "../plan/plan.ts";
 import { readStatus } from "../status.ts";
 import { recoverAdopted, recoverMembers } from "./recover.ts";

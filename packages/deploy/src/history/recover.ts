@@ -15,14 +15,13 @@ import {
   parseJson,
   SlipwayError,
 } from "@slipway/objects";
+import { appliedBy, fieldsOf, isHook, type ManagedFieldsEntry, managedFieldsOf } from "@slipway/objects/facts";
 import type { RunContext } from "../apply/run-context.ts";
 import { isMember, ownerOf } from "../inventory/owners.ts";
 import type { RecordEntry } from "../inventory/record.ts";
 import { survey } from "../live/survey.ts";
 import { mapBounded } from "../live/timing.ts";
 import type { Change } from "../model/change.ts";
-import { isHook } from "../model/hook.ts";
-import { appliedBy, fieldsOf, type ManagedFieldsEntry, managedFieldsOf } from "../model/managed-fields.ts";
 import { formerEntries } from "../model/take-over.ts";
 import type { Member } from "./snapshot.ts";
 

@@ -10,8 +10,9 @@ import {
   openList,
   parseJson,
 } from "@slipway/objects";
-import { isHook, withHooks } from "../model/hook.ts";
-import { keyOf, type Target } from "../model/target.ts";
+import { isHook, keyOf } from "@slipway/objects/facts";
+import { withHooks } from "../model/hook.ts";
+import type { Target } from "../model/target.ts";
 import { once } from "../plan/graph.ts";
 
 export interface Member extends Pick<Target, "key" | "body" | "dependsOn"> {

@@ -10,8 +10,9 @@ import {
   type RequestOptions,
   SlipwayError,
 } from "@slipway/objects";
+import { hasStatusCode } from "@slipway/objects/facts";
 import { decodeText } from "@slipway/objects/secrets";
-import { explain, hasStatusCode } from "../live/verdict.ts";
+import { explain } from "../live/verdict.ts";
 import { type DeploySet, fieldManagerOf } from "../model/set.ts";
 import { createTarget, type Target } from "../model/target.ts";
 import { parseOrNull } from "./hook-state.ts";

@@ -1,6 +1,6 @@
 import { formatJson, type JsonObject, type KubernetesObject, memberAt, sortMembers } from "@slipway/objects";
+import { isJob } from "@slipway/objects/facts";
 import type { Change } from "../model/change.ts";
-import { isJob } from "../model/workloads.ts";
 import { sha256 } from "./digest.ts";
 import { fingerprintOf } from "./fingerprint.ts";
 import { type RecordEntry, recordedUid } from "./record.ts";

@@ -1,6 +1,6 @@
 import { type JsonValue, type KubernetesObject, sortMembers } from "@slipway/objects";
+import { appliedBy } from "@slipway/objects/facts";
 import { formatApplyBody } from "../model/apply-body.ts";
-import { appliedBy } from "../model/managed-fields.ts";
 import { sha256 } from "./digest.ts";
 
 /**

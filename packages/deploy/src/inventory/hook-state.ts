@@ -8,7 +8,7 @@ import {
   parseJson,
   SlipwayError,
 } from "@slipway/objects";
-import { type HookEvent, isHookEvent } from "../model/hook.ts";
+import { type HookEvent, isHookEvent } from "@slipway/objects/facts";
 import { newerFormat } from "./newer-format.ts";
 
 /** What the record of a set says about its Helm hooks. It holds no Secret values. */

@@ -1,6 +1,5 @@
 import { groupOf, isJsonObject, type KubernetesObject, memberAt } from "@slipway/objects";
-import { replaceField } from "../model/field-path.ts";
-import { managedFieldsOf, treeAt } from "../model/managed-fields.ts";
+import { managedFieldsOf, replaceField, treeAt } from "@slipway/objects/facts";
 import { type DeploySet, fieldManagerOf, setOfManager } from "../model/set.ts";
 import { type RecordEntry, recordedUid } from "./record.ts";
 

@@ -7,8 +7,9 @@ import {
   type RequestOptions,
   SlipwayError,
 } from "@slipway/objects";
+import { hasStatusCode } from "@slipway/objects/facts";
 import { type DeployHost, withRetries } from "../live/timing.ts";
-import { hasStatusCode, judge } from "../live/verdict.ts";
+import { judge } from "../live/verdict.ts";
 import type { DeploySet } from "../model/set.ts";
 import { type HookState, parseHookState } from "./hook-state.ts";
 import { formatRecord, isRecord, parseRecord, recordName, type SetRecord, SHARD_LABEL, shardNames } from "./record.ts";

@@ -8,8 +8,8 @@ import {
   SlipwayError,
   textAt,
 } from "@slipway/objects";
+import { hasStatusCode } from "@slipway/objects/facts";
 import { decodeBase64 } from "@slipway/objects/secrets";
-import { hasStatusCode } from "../live/verdict.ts";
 import { type DeploySet, fieldManagerOf } from "../model/set.ts";
 import { newerFormat } from "./newer-format.ts";
 import { recordName } from "./record.ts";

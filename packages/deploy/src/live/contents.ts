@@ -6,10 +6,8 @@ import {
   type ObjectRef,
   type RequestOptions,
 } from "@slipway/objects";
-import { groupBy } from "../model/group-by.ts";
-import { isDefinition, isNamespace } from "../model/target.ts";
+import { groupBy, hasStatusCode, isDefinition, isNamespace } from "@slipway/objects/facts";
 import { CONCURRENCY, mapBounded } from "./timing.ts";
-import { hasStatusCode } from "./verdict.ts";
 
 /** Kubernetes writes these by itself. */
 const automaticKinds: ReadonlySet<string> = new Set(["/endpoints", "/events", "events.k8s.io/events"]);

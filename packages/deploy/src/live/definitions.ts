@@ -9,7 +9,7 @@ import {
   type KubernetesObject,
   memberAt,
 } from "@slipway/objects";
-import { hasStatusCode } from "./verdict.ts";
+import { hasStatusCode } from "@slipway/objects/facts";
 
 /** One served version of a CustomResourceDefinition. */
 export interface DefinedVersion extends GroupVersionKind {

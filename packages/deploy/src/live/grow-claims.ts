@@ -1,7 +1,7 @@
 import { ApiStatusError, type KubeClient, type KubernetesObject, textAt } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
+import { groupBy, hasStatusCode } from "@slipway/objects/facts";
 import { listFirst } from "@slipway/objects/internal";
-import { groupBy } from "../model/group-by.ts";
 import {
   type ClaimGrowth,
   decideGrowth,
@@ -9,7 +9,7 @@ import {
   isResized,
   type WantedClaims,
 } from "../model/volume-growth.ts";
-import { explain, hasStatusCode } from "./verdict.ts";
+import { explain } from "./verdict.ts";
 
 const claimKind = { group: "", version: "v1", kind: "PersistentVolumeClaim" } as const;
 

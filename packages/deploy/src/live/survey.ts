@@ -7,11 +7,9 @@ import {
   type ObjectRef,
   type RequestOptions,
 } from "@slipway/objects";
-import { groupBy } from "../model/group-by.ts";
-import { keyOf } from "../model/target.ts";
+import { groupBy, hasStatusCode, keyOf } from "@slipway/objects/facts";
 import { findVersion } from "./definitions.ts";
 import { CONCURRENCY, mapBounded } from "./timing.ts";
-import { hasStatusCode } from "./verdict.ts";
 
 /** The live state of some objects. */
 export interface Survey {

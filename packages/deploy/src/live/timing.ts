@@ -1,5 +1,6 @@
 import { pause } from "@slipway/objects/cluster";
-import { hasStatusCode, judge, retryAfterMs } from "./verdict.ts";
+import { hasStatusCode } from "@slipway/objects/facts";
+import { judge, retryAfterMs } from "./verdict.ts";
 
 /** The clock and the source of randomness. Tests supply their own. */
 export interface DeployHost {

@@ -1,4 +1,5 @@
 import { ApiStatusError, type KubernetesObject, SlipwayError } from "@slipway/objects";
+import { isDenial } from "@slipway/objects/facts";
 import { withoutSecretValues } from "@slipway/objects/secrets";
 import { isUnknownKind } from "../model/unknown-kind.ts";
 
@@ -58,15 +59,6 @@ export function judge(error: unknown): ErrorClass {
   return code === 404 && (details?.name ?? "") === "" ? "unknown kind" : "final";
 }
 
-export function hasStatusCode(error: unknown, ...codes: readonly number[]): boolean {
-  return ApiStatusError.isApiStatusError(error) && codes.includes(error.status.code ?? 0);
-}
-
-/** Whether a webhook or an admission policy has refused the request. They choose the status code themselves. */
-export function isDenial({ status: { message = "" } }: ApiStatusError): boolean {
-  return /admission webhook ".*" denied the request|AdmissionPolicy '.*' .*denied request/.test(message);
-}
-
 /** How long the server asks to wait, in milliseconds; 0 when it does not say. */
 export function retryAfterMs(error: unknown): number {
   const seconds = ApiStatusError.isApiStatusError(error) ? error.status.details?.retryAfterSeconds : undefined;
@@ -103,8 +95,3 @@ function cutObjects(line: string): string {
 }
 
 const MAX_LENGTH = 1_000;
-
-/** Whether a ResourceQuota has refused the write. The server says so only in its message. */
-export function exceedsQuota(error: unknown): boolean {
-  return ApiStatusError.isApiStatusError(error) && error.message.includes("exceeded quota");
-}

@@ -1,6 +1,6 @@
 import { type Difference, isJsonArray, jsonEquals, type KubernetesObject, memberAt } from "@slipway/objects";
+import { replaceField } from "@slipway/objects/facts";
 import { diffWithoutPasswords } from "@slipway/objects/secrets";
-import { replaceField } from "./field-path.ts";
 
 /** The differences between two states of an object, as far as an apply of `body` can cause them. Data and spec come first. */
 export function compareStates(live: KubernetesObject, next: KubernetesObject, body: KubernetesObject): Difference[] {

@@ -1,7 +1,6 @@
 import { type ApiStatusError, type JsonValue, type KubernetesObject, maskSecretPair } from "@slipway/objects";
+import { type FieldSteps, locateField, managedFieldsOf, readField, replaceField } from "@slipway/objects/facts";
 import { maskPasswords } from "@slipway/objects/secrets";
-import { type FieldSteps, locateField, readField, replaceField } from "./field-path.ts";
-import { managedFieldsOf } from "./managed-fields.ts";
 
 /** A field that another manager has set to another value. */
 export interface Conflict {

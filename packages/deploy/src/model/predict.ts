@@ -15,7 +15,7 @@ import {
   managedFieldsOf,
   stepOfItem,
   treeAt,
-} from "./managed-fields.ts";
+} from "@slipway/objects/facts";
 
 export interface PredictOptions {
   /** The entries of `live` whose fields are removed unless `body` or another manager has them. */

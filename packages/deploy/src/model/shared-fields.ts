@@ -10,7 +10,7 @@ import {
   type TreePath,
   treeAt,
   valueAtPath,
-} from "./managed-fields.ts";
+} from "@slipway/objects/facts";
 import { adoptionManager, keepManager } from "./take-over.ts";
 
 /** The managers that hold annotations for an adoption, on purpose. */

@@ -19,7 +19,7 @@ import {
   treeOf,
   uniteFields,
   withoutField,
-} from "./managed-fields.ts";
+} from "@slipway/objects/facts";
 
 const LAST_APPLIED = `f:${lastAppliedAnnotation}`;
 

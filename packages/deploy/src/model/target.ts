@@ -4,11 +4,11 @@ import {
   type KubernetesObject,
   type ObjectKey,
   type ObjectRef,
-  objectKey,
   parseApiVersion,
   type Reference,
   type SourceLocation,
 } from "@slipway/objects";
+import { keyOf } from "@slipway/objects/facts";
 
 /** The desired state of one object. */
 export interface Target {
@@ -43,10 +43,6 @@ export function createTarget(body: KubernetesObject, source?: Compiled): Target 
   };
 }
 
-export function keyOf({ apiVersion, kind, metadata: { namespace = "", name = "" } }: KubernetesObject): ObjectKey {
-  return objectKey({ apiVersion, kind, namespace, name });
-}
-
 export type Origin = Pick<Target, "location" | "construct">;
 
 export function originOf(source: Compiled | undefined): Origin {
@@ -58,14 +54,6 @@ export function originOf(source: Compiled | undefined): Origin {
 export function formatOrigin({ location, construct }: Origin): string | undefined {
   if (location === undefined) return construct;
   return `${location.file}:${location.line}${construct === undefined ? "" : ` (${construct})`}`;
-}
-
-export function isNamespace({ group, kind }: ObjectRef): boolean {
-  return group === "" && kind === "Namespace";
-}
-
-export function isDefinition({ group, kind }: ObjectRef): boolean {
-  return group === "apiextensions.k8s.io" && kind === "CustomResourceDefinition";
 }
 
 /** `main.ts:3: Service/shop/web: ` and what is wrong with it. */

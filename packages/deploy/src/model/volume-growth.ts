@@ -13,7 +13,7 @@ import {
   textAt,
   textMapAt,
 } from "@slipway/objects";
-import { replaceField } from "./field-path.ts";
+import { replaceField } from "@slipway/objects/facts";
 
 const SIZE = ["spec", "resources", "requests", "storage"] as const;
 const TEMPLATES = ["spec", "volumeClaimTemplates"] as const;

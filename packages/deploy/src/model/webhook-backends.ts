@@ -1,6 +1,7 @@
 import { formatReference } from "@slipway/objects";
+import { isService } from "@slipway/objects/facts";
 import type { Target } from "./target.ts";
-import { backendsOf, isService } from "./workloads.ts";
+import { backendsOf } from "./workloads.ts";
 
 /** If `message` is about an unreachable webhook that the set itself runs, returns the workload behind it. */
 export function findWebhookBackend(message: string, targets: readonly Target[]): Target | undefined {

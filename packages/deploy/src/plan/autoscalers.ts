@@ -1,7 +1,13 @@
 import { type KubernetesObject, memberAt } from "@slipway/objects";
+import {
+  fieldsOf,
+  hasStatusCode,
+  type ManagedFieldsEntry,
+  managedFieldsOf,
+  type TreePath,
+  treeAt,
+} from "@slipway/objects/facts";
 import { isMember } from "../inventory/owners.ts";
-import { hasStatusCode } from "../live/verdict.ts";
-import { fieldsOf, type ManagedFieldsEntry, managedFieldsOf, type TreePath, treeAt } from "../model/managed-fields.ts";
 import type { Target } from "../model/target.ts";
 import { scaleTargetOf } from "../model/workloads.ts";
 import type { ExamineContext } from "./examine-context.ts";

@@ -9,13 +9,18 @@ import {
   type ObjectKey,
   sortMembers,
 } from "@slipway/objects";
+import {
+  configUsesOf,
+  groupBy,
+  isJob,
+  isPullSecretOf,
+  podTemplatePath,
+  replaceField,
+  rollsOut,
+} from "@slipway/objects/facts";
 import type { Change, Note } from "../model/change.ts";
-import { configUsesOf, isPullSecretOf } from "../model/config-uses.ts";
-import { replaceField } from "../model/field-path.ts";
-import { groupBy } from "../model/group-by.ts";
 import type { DeploySet } from "../model/set.ts";
 import type { Target } from "../model/target.ts";
-import { isJob, podTemplatePath, rollsOut } from "../model/workloads.ts";
 import { type Edges, useEdges } from "./edges.ts";
 import { once } from "./graph.ts";
 

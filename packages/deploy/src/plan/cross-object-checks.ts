@@ -8,11 +8,11 @@ import {
   type ObjectKey,
   referenceOf,
 } from "@slipway/objects";
+import { isNamespace, isService, keyOf } from "@slipway/objects/facts";
 import { CONCURRENCY, mapBounded } from "../live/timing.ts";
 import { type Change, isWrite, type Removal } from "../model/change.ts";
-import { isNamespace, keyOf, type Target } from "../model/target.ts";
+import type { Target } from "../model/target.ts";
 import { findWebhookBackend } from "../model/webhook-backends.ts";
-import { isService } from "../model/workloads.ts";
 import { asRefusal, blocked, type ExamineContext } from "./examine-context.ts";
 import { unchecked } from "./examine-creation.ts";
 import { isAboutProbe, probe } from "./probe.ts";

@@ -1,8 +1,8 @@
 import { type Edge, findUses, formatObjectKey, type KubernetesObject, memberAt } from "@slipway/objects";
+import { groupBy, isService, isWorkload } from "@slipway/objects/facts";
 import { aggregatedApiVersion } from "../live/definitions.ts";
-import { groupBy } from "../model/group-by.ts";
 import { describeProblem, type Target } from "../model/target.ts";
-import { backendsOf, isService, isWorkload } from "../model/workloads.ts";
+import { backendsOf } from "../model/workloads.ts";
 
 export type Edges = readonly Edge<Target>[];
 

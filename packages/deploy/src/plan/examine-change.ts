@@ -6,24 +6,27 @@ import {
   jsonEquals,
   type KubernetesObject,
 } from "@slipway/objects";
-import { withoutSecretValues } from "@slipway/objects/secrets";
-import { withKappLabels } from "../inventory/owners.ts";
-import { findVersion } from "../live/definitions.ts";
-import { cutValues, explain, hasStatusCode, isDenial, judge } from "../live/verdict.ts";
-import type { Change } from "../model/change.ts";
-import { compareStates } from "../model/compare.ts";
-import { conflictsOf, type Resolution, resolveConflicts } from "../model/conflicts.ts";
-import { replaceField } from "../model/field-path.ts";
 import {
   appliedBy,
   type FieldTree,
+  hasStatusCode,
+  isDefinition,
+  isDenial,
   leavesOf,
   type ManagedFieldsEntry,
   managedFieldsOf,
+  replaceField,
   sharedItems,
   type TreePath,
   valueAtPath,
-} from "../model/managed-fields.ts";
+} from "@slipway/objects/facts";
+import { withoutSecretValues } from "@slipway/objects/secrets";
+import { withKappLabels } from "../inventory/owners.ts";
+import { findVersion } from "../live/definitions.ts";
+import { cutValues, explain, judge } from "../live/verdict.ts";
+import type { Change } from "../model/change.ts";
+import { compareStates } from "../model/compare.ts";
+import { conflictsOf, type Resolution, resolveConflicts } from "../model/conflicts.ts";
 import { predict } from "../model/predict.ts";
 import { findSharedFields } from "../model/shared-fields.ts";
 import {
@@ -33,7 +36,7 @@ import {
   type TakeOverOptions,
   versionPatch,
 } from "../model/take-over.ts";
-import { isDefinition, type Target } from "../model/target.ts";
+import type { Target } from "../model/target.ts";
 import { hasCapacityFor, keepClaimSize, withLiveTemplateSizes } from "../model/volume-growth.ts";
 import { isAutoscaled, REPLICAS, replicasToKeep } from "./autoscalers.ts";
 import { examineClaims } from "./examine-claims.ts";

@@ -1,6 +1,7 @@
 import { ApiStatusError } from "@slipway/objects";
+import { hasStatusCode } from "@slipway/objects/facts";
 import { findVersion } from "../live/definitions.ts";
-import { explain, hasStatusCode } from "../live/verdict.ts";
+import { explain } from "../live/verdict.ts";
 import type { Change } from "../model/change.ts";
 import type { Target } from "../model/target.ts";
 import { blocked, type ExamineContext } from "./examine-context.ts";

@@ -1,8 +1,8 @@
 import { ApiStatusError, type KubernetesObject } from "@slipway/objects";
+import { managedFieldsOf } from "@slipway/objects/facts";
 import { explain } from "../live/verdict.ts";
 import type { Change } from "../model/change.ts";
 import { compareStates } from "../model/compare.ts";
-import { managedFieldsOf } from "../model/managed-fields.ts";
 import { predict } from "../model/predict.ts";
 import type { Target } from "../model/target.ts";
 import { hasMark, REPLACE_ON_CHANGE } from "./change-annotations.ts";

@@ -1,13 +1,12 @@
 import { formatDifference, type KubernetesObject } from "@slipway/objects";
+import { isJob, managedFieldsOf } from "@slipway/objects/facts";
 import { jobSpecOf } from "../inventory/entry.ts";
 import { fingerprintOf } from "../inventory/fingerprint.ts";
 import { ignoreMark, isMember, NOOP, otherSetOf, ownerOf } from "../inventory/owners.ts";
 import type { RecordEntry } from "../inventory/record.ts";
 import type { Change } from "../model/change.ts";
-import { managedFieldsOf } from "../model/managed-fields.ts";
 import { formerEntries, type TakeOverOptions } from "../model/take-over.ts";
 import type { Target } from "../model/target.ts";
-import { isJob } from "../model/workloads.ts";
 import { outcomeFromEvents } from "../readiness/outcomes.ts";
 import { withAdmittedSpec } from "./admitted-job.ts";
 import { hasMark, REPLACE_ON_CHANGE } from "./change-annotations.ts";

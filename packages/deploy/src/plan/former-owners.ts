@@ -10,12 +10,11 @@ import {
   type RequestOptions,
   textAt,
 } from "@slipway/objects";
+import { hasStatusCode, keyOf } from "@slipway/objects/facts";
 import { otherSetOf } from "../inventory/owners.ts";
 import { readRecord } from "../inventory/record-store.ts";
-import { hasStatusCode } from "../live/verdict.ts";
 import { decodeRelease } from "../model/helm-record.ts";
 import type { DeploySet } from "../model/set.ts";
-import { keyOf } from "../model/target.ts";
 import { findReleasesOf, type HelmRecord, type HelmRelease, listRecords, refsIn } from "./helm-releases.ts";
 
 interface FormerRelease extends HelmRelease {

@@ -12,9 +12,9 @@ import {
   textAt,
 } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
+import { keyOf } from "@slipway/objects/facts";
 import type { Change } from "../model/change.ts";
 import { decodeRelease } from "../model/helm-record.ts";
-import { keyOf } from "../model/target.ts";
 
 /** A release of helm whose objects a set takes over. */
 export interface HelmRelease {

@@ -1,7 +1,8 @@
 import { byCodeUnit, type ObjectKey, weightOf } from "@slipway/objects";
+import { eventsOf, type HookEvent, isBefore, isDefinition, isNamespace } from "@slipway/objects/facts";
 import type { Change } from "../model/change.ts";
-import { createStep, eventsOf, type HookEvent, type HookStep, isBefore } from "../model/hook.ts";
-import { isDefinition, isNamespace, type Target } from "../model/target.ts";
+import { createStep, type HookStep } from "../model/hook.ts";
+import type { Target } from "../model/target.ts";
 import { useEdges } from "./edges.ts";
 import type { Keys } from "./graph.ts";
 import type { ApplyOrder } from "./order.ts";

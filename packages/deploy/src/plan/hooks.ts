@@ -1,4 +1,13 @@
 import { formatJson, formatReference, isSecret, SlipwayError, sortMembers } from "@slipway/objects";
+import {
+  eventsOf,
+  type HookEvent,
+  isForUpgrade,
+  isHook,
+  isNamespace,
+  rollsOut,
+  whyUnusable,
+} from "@slipway/objects/facts";
 import { sha256 } from "../inventory/digest.ts";
 import type { HookState } from "../inventory/hook-state.ts";
 import { ownerOf } from "../inventory/owners.ts";
@@ -6,9 +15,8 @@ import type { StoredRecord } from "../inventory/record-store.ts";
 import { survey } from "../live/survey.ts";
 import { CONCURRENCY, mapBounded } from "../live/timing.ts";
 import type { Change, Note, Removal } from "../model/change.ts";
-import { eventsOf, type HookEvent, type HookStep, isForUpgrade, isHook, whyUnusable } from "../model/hook.ts";
-import { isNamespace, type Target } from "../model/target.ts";
-import { rollsOut } from "../model/workloads.ts";
+import type { HookStep } from "../model/hook.ts";
+import type { Target } from "../model/target.ts";
 import type { ExamineContext } from "./examine-context.ts";
 import { examineCreation } from "./examine-creation.ts";
 import type { HelmRelease } from "./helm-releases.ts";

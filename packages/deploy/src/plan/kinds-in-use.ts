@@ -8,8 +8,8 @@ import {
   type RequestOptions,
   textsAt,
 } from "@slipway/objects";
+import { hasStatusCode } from "@slipway/objects/facts";
 import { listFirst } from "@slipway/objects/internal";
-import { hasStatusCode } from "../live/verdict.ts";
 import type { Removal } from "../model/change.ts";
 import { isDeletedKindInUse } from "../model/deleted-kind.ts";
 import type { Target } from "../model/target.ts";

@@ -1,8 +1,8 @@
 import { builtInScope, type KubernetesObject, SlipwayError } from "@slipway/objects";
+import { isWorkload } from "@slipway/objects/facts";
 import { findVersion } from "../live/definitions.ts";
 import type { Change } from "../model/change.ts";
 import { createTarget, describeProblem, type Target } from "../model/target.ts";
-import { isWorkload } from "../model/workloads.ts";
 import type { ExamineContext } from "./examine-context.ts";
 import { type Keys, once } from "./graph.ts";
 import type { ApplyOrder } from "./order.ts";

@@ -7,23 +7,23 @@ import {
   type KubernetesObject,
   memberAt,
 } from "@slipway/objects";
-import { hasStatusCode } from "../live/verdict.ts";
-import { locateField } from "../model/field-path.ts";
 import {
   type FieldTree,
   fieldsOf,
+  hasStatusCode,
+  locateField,
   type ManagedFieldsEntry,
   managedFieldsOf,
+  podTemplatePath,
   removeFields,
   stepOfItem,
   type TreePath,
   treeAt,
   treeOf,
   valueAtPath,
-} from "../model/managed-fields.ts";
+} from "@slipway/objects/facts";
 import { predict } from "../model/predict.ts";
 import type { Target } from "../model/target.ts";
-import { podTemplatePath } from "../model/workloads.ts";
 import { asRefusal, type ExamineContext } from "./examine-context.ts";
 
 /** An update that an apply alone cannot make. */

@@ -10,9 +10,9 @@ import {
   stages,
   weightOf,
 } from "@slipway/objects";
+import { groupBy, isNamespace } from "@slipway/objects/facts";
 import type { Note } from "../model/change.ts";
-import { groupBy } from "../model/group-by.ts";
-import { isNamespace, type Target } from "../model/target.ts";
+import type { Target } from "../model/target.ts";
 import {
   apiServiceEdges,
   backendEdges,

@@ -8,6 +8,7 @@ import {
   SlipwayError,
   type Stage,
 } from "@slipway/objects";
+import { groupBy, hasStatusCode, isDefinition, isNamespace } from "@slipway/objects/facts";
 import { isMember, otherSetOf } from "../inventory/owners.ts";
 import { applySetId } from "../inventory/record.ts";
 import { readRecord, type StoredRecord } from "../inventory/record-store.ts";
@@ -15,14 +16,12 @@ import { definedVersions, readDefinition } from "../live/definitions.ts";
 import { patient } from "../live/retrying-client.ts";
 import { type Survey, survey } from "../live/survey.ts";
 import { CONCURRENCY, type DeployHost, deployHost, mapBounded } from "../live/timing.ts";
-import { hasStatusCode } from "../live/verdict.ts";
 import { type Change, isWrite, type Note, notesOn, type Removal } from "../model/change.ts";
 import { defaultPolicy } from "../model/conflicts.ts";
-import { groupBy } from "../model/group-by.ts";
 import type { HookStep } from "../model/hook.ts";
 import { masked } from "../model/printable-step.ts";
 import { checkSet, type DeploySet, fieldManagerOf } from "../model/set.ts";
-import { createTarget, describeProblem, isDefinition, isNamespace, type Target } from "../model/target.ts";
+import { createTarget, describeProblem, type Target } from "../model/target.ts";
 import { noteStalePods } from "./change-annotations.ts";
 import { type Settled, settleTogether } from "./cross-object-checks.ts";
 import { type ExamineContext, examine } from "./examine.ts";

@@ -32,17 +32,16 @@ import {
   type Scope,
   SlipwayError,
 } from "@slipway/objects";
+import { eventsOf, groupBy, isHook, keyOf, replaceField, rollsOut, withGeneratedName } from "@slipway/objects/facts";
 import { decodeBase64 } from "@slipway/objects/secrets";
 import { expectsMissingKind } from "../inventory/owners.ts";
 import { isRecord, recordName } from "../inventory/record.ts";
 import { aggregatedApiVersion, type DefinedVersion, definedVersions, findVersion } from "../live/definitions.ts";
 import type { Note } from "../model/change.ts";
-import { replaceField } from "../model/field-path.ts";
-import { groupBy } from "../model/group-by.ts";
-import { eventsOf, isHook, withGeneratedName, withHooks } from "../model/hook.ts";
+import { withHooks } from "../model/hook.ts";
 import type { DeploySet } from "../model/set.ts";
-import { createTarget, describeProblem, keyOf, originOf, type Target } from "../model/target.ts";
-import { rollsOut, scaleTargetOf } from "../model/workloads.ts";
+import { createTarget, describeProblem, originOf, type Target } from "../model/target.ts";
+import { scaleTargetOf } from "../model/workloads.ts";
 import { findMarkProblem, withConfigChecksums } from "./change-annotations.ts";
 import { declaresOrder } from "./edges.ts";
 import { once } from "./graph.ts";

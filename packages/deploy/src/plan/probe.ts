@@ -7,8 +7,8 @@ import {
   type KubernetesObject,
   type RequestOptions,
 } from "@slipway/objects";
+import { exceedsQuota } from "@slipway/objects/facts";
 import type { DeployHost } from "../live/timing.ts";
-import { exceedsQuota } from "../live/verdict.ts";
 
 export interface ProbeOptions extends RequestOptions {
   readonly fieldManager: string;

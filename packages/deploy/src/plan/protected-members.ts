@@ -1,7 +1,7 @@
 import { formatReference, type KubeClient, type RequestOptions } from "@slipway/objects";
+import { hasStatusCode } from "@slipway/objects/facts";
 import { isProtected } from "@slipway/objects/internal";
 import { CONCURRENCY, mapBounded } from "../live/timing.ts";
-import { hasStatusCode } from "../live/verdict.ts";
 import type { Removal } from "../model/change.ts";
 
 type Options = RequestOptions & { readonly client: KubeClient };

@@ -15,14 +15,13 @@ import {
   objectsAt,
   parseApiVersion,
 } from "@slipway/objects";
+import { isDefinition, isHook, isNamespace } from "@slipway/objects/facts";
 import { deleteHooksRef } from "../inventory/delete-hooks.ts";
 import { isMember, otherParentOf, otherSetOf } from "../inventory/owners.ts";
 import { isRecord, type RecordEntry, recordName } from "../inventory/record.ts";
 import { isHistory } from "../inventory/revision-store.ts";
 import { contentKinds } from "../live/contents.ts";
 import type { Removal } from "../model/change.ts";
-import { isHook } from "../model/hook.ts";
-import { isDefinition, isNamespace } from "../model/target.ts";
 import type { PlanOptions } from "./options.ts";
 
 export interface PruneContext extends Pick<PlanOptions, "set"> {

@@ -11,6 +11,7 @@ import {
   type RequestOptions,
   referenceOf,
 } from "@slipway/objects";
+import { hasStatusCode, isNamespace, keyOf } from "@slipway/objects/facts";
 import { otherSetOf } from "../inventory/owners.ts";
 import { createRecord, recordedUid, type SetRecord } from "../inventory/record.ts";
 import { listContents } from "../live/contents.ts";
@@ -18,9 +19,8 @@ import { findVersion } from "../live/definitions.ts";
 import { survey as readLive, type Survey } from "../live/survey.ts";
 import { CONCURRENCY, mapBounded } from "../live/timing.ts";
 import { findUnavailableApis } from "../live/unavailable.ts";
-import { hasStatusCode } from "../live/verdict.ts";
 import type { Removal } from "../model/change.ts";
-import { isNamespace, keyOf, type Target } from "../model/target.ts";
+import type { Target } from "../model/target.ts";
 import { protectKindsInUse } from "./kinds-in-use.ts";
 import type { PlanOptions } from "./options.ts";
 import { blockProtected } from "./protected-members.ts";

@@ -1,9 +1,7 @@
 import { builtInScope, formatReference, type ObjectRef, SlipwayError } from "@slipway/objects";
+import { groupBy, isNamespace, isWorkload, rollsOut } from "@slipway/objects/facts";
 import type { SetRecord } from "../inventory/record.ts";
-import { groupBy } from "../model/group-by.ts";
 import type { DeploySet } from "../model/set.ts";
-import { isNamespace } from "../model/target.ts";
-import { isWorkload, rollsOut } from "../model/workloads.ts";
 import type { Prepared } from "./prepare.ts";
 
 /** A sign that a set was applied from another project or for another environment. */

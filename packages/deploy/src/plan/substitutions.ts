@@ -12,8 +12,8 @@ import {
   type ObjectRef,
   SlipwayError,
 } from "@slipway/objects";
+import { locateField, readField, replaceField } from "@slipway/objects/facts";
 import { survey } from "../live/survey.ts";
-import { locateField, readField, replaceField } from "../model/field-path.ts";
 import { describeProblem, type Target } from "../model/target.ts";
 
 const ANNOTATION = "config.kubernetes.io/apply-time-mutation";

@@ -1,7 +1,7 @@
 /** Makes what a container has written fit to be shown. */
 import { type JsonObject, type KubernetesObject, type ObjectRef, objectsAt, shorten, textAt } from "@slipway/objects";
+import type { ContainerExit } from "@slipway/objects/facts";
 import { isCredentialName, maskPasswordsInText, SecretValues } from "@slipway/objects/secrets";
-import type { ContainerExit } from "./container-exits.ts";
 
 const maxLines = 10;
 const maxLineLength = 400;

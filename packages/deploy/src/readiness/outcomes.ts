@@ -9,8 +9,8 @@ import {
   type RequestOptions,
 } from "@slipway/objects";
 import { abortScope } from "@slipway/objects/cluster";
+import { hasStatusCode, isCompleteJob } from "@slipway/objects/facts";
 import type { DeployHost } from "../live/timing.ts";
-import { hasStatusCode } from "../live/verdict.ts";
 import { type Readiness, readinessOf } from "./readiness.ts";
 
 const events = { group: "", version: "v1", kind: "Event" } as const;
@@ -74,10 +74,6 @@ export async function outcomeFromHistory(
     scope.end();
   }
   return undefined;
-}
-
-export function isCompleteJob(object: KubernetesObject | undefined): boolean {
-  return object?.kind === "Job" && conditionOf(object, "Complete")?.status === "True";
 }
 
 /** A failure that stays in an object's status until its controller has tried again. */

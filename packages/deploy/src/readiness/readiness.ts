@@ -1,4 +1,5 @@
-import { builtInScope, formatGroupKind, type GroupKind, groupOf, type KubernetesObject } from "@slipway/objects";
+import { formatGroupKind, type GroupKind, type KubernetesObject } from "@slipway/objects";
+import { isCustom } from "@slipway/objects/facts";
 import { isDeletedKindInUse } from "../model/deleted-kind.ts";
 import { builtInRules } from "./built-in-rules.ts";
 import { afterOwnError, byConventions, byReadyCondition, ownError } from "./conventions.ts";
@@ -18,10 +19,6 @@ export function readinessOf(object: KubernetesObject, context: ReadinessContext 
     builtInRules.get(view.groupKind)?.(view) ??
     (isCustom(object) ? customRules(view) : (byReadyCondition(view) ?? ready("Resource is current")))
   );
-}
-
-export function isCustom({ apiVersion, kind }: KubernetesObject): boolean {
-  return builtInScope({ group: groupOf(apiVersion), kind }) === undefined;
 }
 
 function customRules(view: StatusView): Readiness {

@@ -11,11 +11,16 @@ import {
   type RequestOptions,
   selectorMatches,
 } from "@slipway/objects";
-import { hasStatusCode } from "../live/verdict.ts";
-import { type ContainerExit, describeExit, exitsOf, failedProbeOf } from "./container-exits.ts";
+import {
+  type ContainerExit,
+  describeExit,
+  exitsOf,
+  failedProbeOf,
+  hasStatusCode,
+  holdsUpRollout,
+} from "@slipway/objects/facts";
 import { storableOutput } from "./container-output.ts";
 import { type Readiness, readinessOf } from "./readiness.ts";
-import { holdsUpRollout } from "./stateful-set-pods.ts";
 
 export const pods = { group: "", version: "v1", kind: "Pod" } as const;
 const replicaSets = { group: "apps", version: "v1", kind: "ReplicaSet" } as const;

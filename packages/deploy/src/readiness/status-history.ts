@@ -1,8 +1,9 @@
 /** What one look at a custom object cannot tell: that its status predates a change, or that its operator has fallen silent. */
 import { formatJson, isJsonObject, type JsonValue, type KubernetesObject } from "@slipway/objects";
+import { isCustom } from "@slipway/objects/facts";
 import { flags, isPositive, partsOf, phasesOf, summariesOf } from "./conventions.ts";
 import { silent } from "./operators.ts";
-import { isCustom, readinessOf } from "./readiness.ts";
+import { readinessOf } from "./readiness.ts";
 import { StatusView } from "./status-view.ts";
 import { type Readiness, waiting } from "./verdict.ts";
 

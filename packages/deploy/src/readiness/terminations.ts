@@ -9,14 +9,19 @@ import {
   textAt,
 } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
+import {
+  type ContainerExit,
+  describeExit,
+  exitsOf,
+  hasStatusCode,
+  isCompleteJob,
+  isCustom,
+  untilSteadyMs,
+} from "@slipway/objects/facts";
 import type { Termination } from "@slipway/objects/internal";
 import type { LogClient } from "../live/log-client.ts";
 import { type DeployHost, deployHost } from "../live/timing.ts";
-import { hasStatusCode } from "../live/verdict.ts";
-import { type ContainerExit, describeExit, exitsOf, untilSteadyMs } from "./container-exits.ts";
 import { maskedLines, secretsOf } from "./container-output.ts";
-import { isCompleteJob } from "./outcomes.ts";
-import { isCustom } from "./readiness.ts";
 import { findFailedProbe, pods, podsOf, type Reader, readingOnce } from "./reasons.ts";
 
 export type { Termination };

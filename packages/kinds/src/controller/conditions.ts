@@ -14,9 +14,9 @@ import {
   textsAt,
 } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
+import { metadataPatch } from "@slipway/objects/facts";
 import { controllerManager } from "../definition/names.ts";
 import type { ReconcileOutcome } from "../definition/outcome.ts";
-import { metadataPatch } from "../record/metadata-patch.ts";
 
 const maxMessageLength = 4_000;
 

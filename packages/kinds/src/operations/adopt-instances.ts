@@ -1,12 +1,13 @@
 /** Carries out an adoption. Each step can be repeated, and Helm's record stays until the instances have the objects. */
 
 import { hasReason } from "@slipway/controller";
+import type { Parent } from "@slipway/deploy/engine";
 import { adoptionManager, type HelmRelease, retireRelease } from "@slipway/deploy/internal";
 import { type KubernetesObject, textAt, textMapAt } from "@slipway/objects";
 import { pause, refOf } from "@slipway/objects/cluster";
 import { controllerManager, formatKey, seededAnnotation } from "../definition/names.ts";
 import { adoptionAnnotation, adoptionMarkOf, adoptionPatch } from "../record/adoption-marks.ts";
-import { isManagedBy, type Parent } from "../record/owners.ts";
+import { isManagedBy } from "../record/owners.ts";
 import { stateOf } from "../rollout-model/reported-state.ts";
 import { applyInstance } from "./apply-instance.ts";
 import { type WaitOptions, whileControllerRuns } from "./await-controller.ts";

@@ -1,8 +1,8 @@
 import type { KubeClient } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
+import { metadataPatch } from "@slipway/objects/facts";
 import { accounts, finalizersOf, isHeld } from "../definition/held-rights.ts";
 import { kindsNamespace } from "../definition/kind-definition.ts";
-import { metadataPatch } from "../record/metadata-patch.ts";
 
 /**
  * Lets go of the kinds' accounts, which would hold up the deletion of their namespace once the controller is uninstalled. The

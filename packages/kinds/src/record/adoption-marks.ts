@@ -1,24 +1,23 @@
 /** Objects that exist before their parent does, and become its children with the consent of somebody who may change them. */
 
+import { formerEntries, isOwnersManager, keepManager, type Parent } from "@slipway/deploy/engine";
+import { adoptionManager, ownerOf } from "@slipway/deploy/internal";
+import { groupOf, type JsonPatchOperation, type KubernetesObject } from "@slipway/objects";
 import {
-  adoptionManager,
   appliedBy,
   fieldsOf,
-  formerEntries,
-  isOwnersManager,
-  keepManager,
+  isBeyondNamespace,
+  isControlledByOther,
   type ManagedFieldsEntry,
   managedFieldsOf,
-  ownerOf,
+  metadataPatch,
   treeAt,
   treeOf,
   uniteFields,
   withoutField,
-} from "@slipway/deploy/engine";
-import { groupOf, type JsonPatchOperation, type KubernetesObject } from "@slipway/objects";
+} from "@slipway/objects/facts";
 import { pathOfMark, sortKeepMarks, withMarks } from "./keep-marks.ts";
-import { metadataPatch } from "./metadata-patch.ts";
-import { appliedEntryOf, isBeyondNamespace, isControlledByOther, type Parent } from "./owners.ts";
+import { appliedEntryOf } from "./owners.ts";
 
 /** On an object: the parent that may take it over, such as `WebApp.acme.example/shop`. */
 export const adoptionAnnotation = "slipway/adopt-into";
@@ -32,7 +31,7 @@ export function adoptionMarkOf(parent: KubernetesObject, object?: KubernetesObje
 
 /** Whether an object could become the parent's child at all. */
 export function isAdoptable(live: KubernetesObject, parent: Parent): boolean {
-  return live.metadata.deletionTimestamp === undefined && !isControlledByOther(live, parent);
+  return live.metadata.deletionTimestamp === undefined && !isControlledByOther(live, parent.object);
 }
 
 /** Whether the parent may take the object over. The case does not count, because kubectl prints kinds in lower case. */

@@ -1,5 +1,6 @@
-import { type ChildRecord, keyOf, type RecordEntry, refOfChild } from "@slipway/deploy/engine";
+import { type ChildRecord, type RecordEntry, refOfChild } from "@slipway/deploy/engine";
 import { formatApiVersion, formatObjectKey, type KubernetesObject, type ObjectKey, objectsAt } from "@slipway/objects";
+import { keyOf } from "@slipway/objects/facts";
 
 /** Why a child must not be deleted. */
 export interface HeldData {

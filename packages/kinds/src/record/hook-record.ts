@@ -1,5 +1,5 @@
 /** Decides which hook events a parent owes. Nothing here reads the cluster. */
-import type { HookEvent } from "@slipway/deploy/engine";
+import type { HookEvent } from "@slipway/objects/facts";
 
 /** What a parent remembers about its hooks. It is stored before the writes that follow from it. */
 export interface HookRecord {

@@ -1,17 +1,10 @@
 /** What becomes of the marks that keep an object from being pruned, when a parent takes the object over. */
 
-import {
-  fieldsOf,
-  hasKeepMark,
-  holdsData,
-  type ManagedFieldsEntry,
-  replaceField,
-  type TreePath,
-  trackerOf,
-  treeAt,
-} from "@slipway/deploy/engine";
+import { hasKeepMark, holdsData } from "@slipway/deploy/engine";
+import { trackerOf } from "@slipway/deploy/internal";
 import { type JsonObject, type KubernetesObject, objectAt, objectsAt, textAt } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
+import { fieldsOf, type ManagedFieldsEntry, replaceField, type TreePath, treeAt } from "@slipway/objects/facts";
 
 const syncOptions = "argocd.argoproj.io/sync-options";
 

@@ -1,7 +1,7 @@
+import type { Parent } from "@slipway/deploy/engine";
 import type { KubernetesObject } from "@slipway/objects";
 import { hashOf } from "../definition/hash.ts";
 import { instanceLabel, kindLabel } from "../definition/names.ts";
-import type { Parent } from "./owners.ts";
 
 /** An instance as the parent of its children. The labels and the field manager depend only on names, so they survive a restore and fit an instance that is ordered again. */
 export function parentOf(instance: KubernetesObject, definitionName: string): Parent {

@@ -2,8 +2,9 @@
  * A foreground deletion collects an instance's children before any finalizer can run a hook, but it spares those that have
  * another owner. So what an instance with delete hooks owns has the kind's CRD as a second owner: it is held for the instance.
  */
-import { managedFieldsOf, treeAt } from "@slipway/deploy/engine";
+
 import type { KubernetesObject, OwnerReference } from "@slipway/objects";
+import { managedFieldsOf, treeAt } from "@slipway/objects/facts";
 import { hashOf } from "../definition/hash.ts";
 import { kindLabel } from "../definition/names.ts";
 

@@ -3,7 +3,6 @@
  * survives a restore. The status has a copy, because `kubectl replace` drops the annotation or brings back an old one.
  */
 
-import { isHookEvent } from "@slipway/deploy/engine";
 import {
   type JsonObject,
   type KubernetesObject,
@@ -13,6 +12,7 @@ import {
   textAt,
   textsAt,
 } from "@slipway/objects";
+import { isHookEvent } from "@slipway/objects/facts";
 import { jsonAnnotationOf, jsonObjectIn } from "../definition/rollout-record.ts";
 import type { HookRecord } from "./hook-record.ts";
 import { restoredRecordOf } from "./instance-record.ts";

@@ -1,6 +1,6 @@
 /** What an adoption does to each child, for people: without secret values, and without Slipway's own bookkeeping. */
 
-import { isKept } from "@slipway/deploy/engine";
+import { isKept, isKeptByOthers, type Parent } from "@slipway/deploy/engine";
 import {
   type Difference,
   formatObjectKey,
@@ -14,7 +14,6 @@ import {
 import { refOf } from "@slipway/objects/cluster";
 import type { SecretValues } from "@slipway/objects/secrets";
 import { adoptionAnnotation, asAdopted } from "../../record/adoption-marks.ts";
-import { isKeptByOthers, type Parent } from "../../record/owners.ts";
 import type { PassPlan } from "../instances/apply/plan-pass.ts";
 import { restartsPods } from "../rollouts/preview-instance.ts";
 

@@ -1,3 +1,4 @@
+import { type JsonValue, type KubernetesObject, objectAt, textAt } from "@slipway/objects";
 import {
   fieldsOf,
   type ManagedFieldsEntry,
@@ -5,8 +6,7 @@ import {
   removeFields,
   subtractFields,
   treeAt,
-} from "@slipway/deploy/engine";
-import { type JsonValue, type KubernetesObject, objectAt, textAt } from "@slipway/objects";
+} from "@slipway/objects/facts";
 
 /** Two fields of a spec that tell its publishers apart from each other, and from those who only edit it. */
 interface PublisherFields {

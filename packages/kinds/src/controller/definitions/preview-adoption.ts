@@ -1,8 +1,8 @@
 /** Finds out what `slipway kinds adopt` would do, with the caller's rights. It writes nothing. */
 
 import { controllerRevisions, customResourceDefinitions } from "@slipway/controller/kinds";
-import { readingOnce, trackerOf } from "@slipway/deploy/engine";
-import { adoptionManager, type FormerOwners, findFormerOwners } from "@slipway/deploy/internal";
+import { type Parent, readingOnce } from "@slipway/deploy/engine";
+import { adoptionManager, type FormerOwners, findFormerOwners, trackerOf } from "@slipway/deploy/internal";
 import {
   formatObjectKey,
   formatReference,
@@ -25,7 +25,7 @@ import type { AdoptionSteps } from "../../operations/adopt-instances.ts";
 import { applyInstance } from "../../operations/apply-instance.ts";
 import { findDefinition } from "../../operations/find-definition.ts";
 import { formerEntriesOf, isAdoptable } from "../../record/adoption-marks.ts";
-import { isManagedBy, type Parent } from "../../record/owners.ts";
+import { isManagedBy } from "../../record/owners.ts";
 import { parentOf } from "../../record/parent.ts";
 import type { Renderer } from "../../render/renderer.ts";
 import { assignmentOf, revisionFor } from "../../rollout-model/assignment.ts";

@@ -1,5 +1,5 @@
 import { customResourceDefinitions } from "@slipway/controller/kinds";
-import { groupBy, readingOnce, refOfChild } from "@slipway/deploy/engine";
+import { readingOnce, refOfChild } from "@slipway/deploy/engine";
 import {
   type ApiResource,
   ApiStatusError,
@@ -16,6 +16,7 @@ import {
   textAt,
 } from "@slipway/objects";
 import { isKindAbsent } from "@slipway/objects/cluster";
+import { groupBy } from "@slipway/objects/facts";
 import { statusOf, withdrawnOf } from "../../definition/definition-status.ts";
 import { accounts, isHeld } from "../../definition/held-rights.ts";
 import { instanceCrd, servedBy } from "../../definition/instance-crd.ts";

@@ -1,4 +1,3 @@
-import { isDenial } from "@slipway/deploy/engine";
 import {
   ApiStatusError,
   failure,
@@ -10,6 +9,7 @@ import {
   withValueAt,
 } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
+import { isDenial } from "@slipway/objects/facts";
 import type { KindDefinition } from "../../definition/kind-definition.ts";
 import { admitMember } from "../../schema/admit.ts";
 import { servedSchema } from "../../schema/served-schema.ts";

@@ -1,7 +1,7 @@
+import type { Parent } from "@slipway/deploy/engine";
 import type { KubernetesObject } from "@slipway/objects";
 import type { SecretValues } from "@slipway/objects/secrets";
 import { parseKey } from "../../definition/names.ts";
-import type { Parent } from "../../record/owners.ts";
 import { instanceIdOf, parentOf } from "../../record/parent.ts";
 import { Contest } from "./apply/contested-fields.ts";
 import { PassCache, RenderCache } from "./cache/pass-cache.ts";

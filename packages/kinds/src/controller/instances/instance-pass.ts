@@ -1,7 +1,6 @@
-import type { Reader } from "@slipway/deploy/engine";
+import type { Parent, Reader } from "@slipway/deploy/engine";
 import type { KubernetesObject } from "@slipway/objects";
 import type { Revision } from "../../definition/revision.ts";
-import type { Parent } from "../../record/owners.ts";
 import type { WasFree } from "./cache/free-names.ts";
 import type { RenderInputs } from "./cache/pass-cache.ts";
 import type { SeenDeletion } from "./deletion/seen-deletions.ts";

@@ -1,7 +1,7 @@
 import { type JsonValue, jsonEquals, type KubernetesObject, textsAt } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
+import { metadataPatch } from "@slipway/objects/facts";
 import { controllerManager } from "../../definition/names.ts";
-import { metadataPatch } from "../../record/metadata-patch.ts";
 import type { RunningKind } from "./running-kind.ts";
 
 /** Writes an instance's metadata during one pass. A write rejects with a conflict if somebody else has changed the instance. */

@@ -1,4 +1,5 @@
 import { CachedClient, type ControllerHost, hostWithTimers, type InformerStore } from "@slipway/controller";
+import type { Parent } from "@slipway/deploy/engine";
 import type { ApiResource, KubeClient, KubernetesObject } from "@slipway/objects";
 import { abortScope } from "@slipway/objects/cluster";
 import { parseStructuralSchema, type StructuralSchema } from "@slipway/objects/schema";
@@ -6,7 +7,6 @@ import { hashOf } from "../../definition/hash.ts";
 import { authorStatusSchema, type ServedInstances, servedBy } from "../../definition/instance-crd.ts";
 import type { KindDefinition } from "../../definition/kind-definition.ts";
 import { controllerManager, kindLabel } from "../../definition/names.ts";
-import type { Parent } from "../../record/owners.ts";
 import type { Renderer } from "../../render/renderer.ts";
 import { ChildCache, type ChildListener, packChild } from "./cache/child-cache.ts";
 import { InstanceCache, packInstance } from "./cache/instance-cache.ts";

@@ -1,5 +1,5 @@
 import type { Change } from "@slipway/deploy";
-import { noteStalePods, type Reader, refOfChild, rollsOut } from "@slipway/deploy/engine";
+import { noteStalePods, type Reader, refOfChild } from "@slipway/deploy/engine";
 import { noteEffects } from "@slipway/deploy/internal";
 import {
   conditionOf,
@@ -10,6 +10,7 @@ import {
   type ObjectRef,
 } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
+import { rollsOut } from "@slipway/objects/facts";
 import { SecretValues } from "@slipway/objects/secrets";
 import { formatKey } from "../../definition/names.ts";
 import type { Revision } from "../../definition/revision.ts";

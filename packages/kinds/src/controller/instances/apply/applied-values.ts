@@ -3,14 +3,7 @@
  * before it could record that. A digest of the values does.
  */
 
-import {
-  appliedBy,
-  type ChildRecord,
-  type FieldTree,
-  type RecordEntry,
-  type SharedField,
-  sha256,
-} from "@slipway/deploy/engine";
+import { type ChildRecord, type RecordEntry, type SharedField, sha256 } from "@slipway/deploy/engine";
 import {
   byCodeUnit,
   formatJson,
@@ -19,6 +12,7 @@ import {
   type KubernetesObject,
   memberAt,
 } from "@slipway/objects";
+import { appliedBy, type FieldTree } from "@slipway/objects/facts";
 
 export interface ChildEntry extends RecordEntry, Pick<ChildRecord, "startedConfig" | "followedConfig"> {
   /** From {@link digestOfValues}. */

@@ -1,7 +1,7 @@
 import type { Change } from "@slipway/deploy";
-import { isJob, keyOf, managedFieldsOf } from "@slipway/deploy/engine";
 import { builtInScope, type KubernetesObject } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
+import { isJob, keyOf, managedFieldsOf } from "@slipway/objects/facts";
 import { simulatedAnnotation } from "../../../definition/names.ts";
 import type { Finding } from "../../../record/findings.ts";
 import type { ChildPass } from "../child-pass.ts";

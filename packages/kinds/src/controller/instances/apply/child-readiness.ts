@@ -2,19 +2,13 @@ import { type Change, type Readiness, type ReadinessRules, readinessOf, type Tar
 import {
   type ChildRecord,
   diagnose,
-  exitsOf,
   hasLostReport,
-  hasStatusCode,
-  isCustom,
   isEarlierDeadline,
-  isJob,
-  isWorkload,
   podsOf,
   type RecordEntry,
   renewNotes,
   type StatusNotes,
   untilCurrentMs,
-  untilSteadyMs,
   waiting,
   withNotes,
   withRemedy,
@@ -27,6 +21,7 @@ import {
   type ObjectKey,
   textAt,
 } from "@slipway/objects";
+import { exitsOf, hasStatusCode, isCustom, isJob, isWorkload, untilSteadyMs } from "@slipway/objects/facts";
 import type { PassContext } from "../context.ts";
 import { diagnosisMs } from "../timing.ts";
 

@@ -1,8 +1,8 @@
 /** An apply also changes an object that exists, so it would take over one that has appeared since its name was checked. */
 
-import { hasStatusCode } from "@slipway/deploy/engine";
 import { ApiStatusError, builtInScope, type GroupKind, type KubeClient } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
+import { hasStatusCode } from "@slipway/objects/facts";
 
 /** Only kube-apiserver's own storage is known to honour the precondition. Other kinds may have a server or a webhook that does not. */
 export function canCreateOnly(ref: GroupKind): boolean {

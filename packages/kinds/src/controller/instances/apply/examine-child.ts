@@ -7,12 +7,11 @@ import {
   describeProblem,
   type ExamineContext,
   examine,
-  hasStatusCode,
   keepDataAdvice,
   keepUnchangeableSize,
-  ownerOf,
   type RecordEntry,
 } from "@slipway/deploy/engine";
+import { ownerOf } from "@slipway/deploy/internal";
 import {
   ApiStatusError,
   conditionOf,
@@ -26,6 +25,7 @@ import {
   SlipwayError,
 } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
+import { hasStatusCode } from "@slipway/objects/facts";
 import { formerEntriesOf, withKeepMarkOf } from "../../../record/adoption-marks.ts";
 import { withLiveTemplateGuards } from "../../../record/keep-marks.ts";
 import { isForeignTo } from "../../../record/owners.ts";

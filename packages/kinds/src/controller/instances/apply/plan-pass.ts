@@ -2,16 +2,14 @@ import type { Change, Target } from "@slipway/deploy";
 import {
   type ApplyOrder,
   checkRevisionLimit,
-  isCompleteJob,
   isKept,
-  isNamespace,
-  keyOf,
   mapBounded,
   orderTargets,
   type RecordEntry,
 } from "@slipway/deploy/engine";
 import { type KubernetesObject, type ObjectKey, type ObjectRef, SlipwayError } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
+import { isCompleteJob, isNamespace, keyOf } from "@slipway/objects/facts";
 import { toEntry } from "../../../record/children.ts";
 import { hasLabelsOf, isManagedBy } from "../../../record/owners.ts";
 import { mayVary } from "../../../render/read-record.ts";

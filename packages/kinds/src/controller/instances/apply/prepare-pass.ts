@@ -1,16 +1,7 @@
 import type { DeploySet, Target } from "@slipway/deploy";
-import {
-  type ApplyOrder,
-  checksum,
-  createTarget,
-  keyOf,
-  orderTargets,
-  prepare,
-  whyUnusable,
-  withGeneratedName,
-} from "@slipway/deploy/engine";
+import { type ApplyOrder, checksum, createTarget, orderTargets, prepare, withOwner } from "@slipway/deploy/engine";
 import { SlipwayError } from "@slipway/objects";
-import { withOwner } from "../../../record/owners.ts";
+import { keyOf, whyUnusable, withGeneratedName } from "@slipway/objects/facts";
 import type { PassContext } from "../context.ts";
 import { withRestoredChecksums } from "../ownership/restored-checksums.ts";
 

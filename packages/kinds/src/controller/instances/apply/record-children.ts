@@ -1,6 +1,7 @@
 import type { Change } from "@slipway/deploy";
-import { entryOf, isCompleteJob, jobSpecOf, type SharedField, valueAtPath } from "@slipway/deploy/engine";
+import { entryOf, jobSpecOf, type SharedField } from "@slipway/deploy/engine";
 import type { JsonObject, KubernetesObject, ObjectKey } from "@slipway/objects";
+import { isCompleteJob, valueAtPath } from "@slipway/objects/facts";
 import { toChild } from "../../../record/children.ts";
 import type { ChildPass } from "../child-pass.ts";
 import { isTenantsChange } from "../prune/dropped-child.ts";

@@ -1,10 +1,10 @@
 /** Why children cannot be written, and whether that may pass by itself. */
 
 import type { Target } from "@slipway/deploy";
-import { describeProblem, exceedsQuota, explain, hasStatusCode, isDenial, judge } from "@slipway/deploy/engine";
+import { describeProblem, explain, judge, type Parent } from "@slipway/deploy/engine";
 import { ApiStatusError, type KubernetesObject } from "@slipway/objects";
+import { exceedsQuota, hasStatusCode, isDenial } from "@slipway/objects/facts";
 import { adoptionAnnotation, adoptionMarkOf, isAdoptable } from "../../../record/adoption-marks.ts";
-import type { Parent } from "../../../record/owners.ts";
 
 /**
  * - `outage`: the server or a webhook does not answer properly.

@@ -1,7 +1,7 @@
 import type { CachedClient, InformerStore } from "@slipway/controller";
+import type { Parent } from "@slipway/deploy/engine";
 import { type ApiResource, formatApiVersion, type KubernetesObject, type ObjectRef } from "@slipway/objects";
 import { instanceLabel, secretLabel } from "../../../definition/names.ts";
-import type { Parent } from "../../../record/owners.ts";
 import { resourceName } from "../resources.ts";
 import { pack, unpack } from "./packed-object.ts";
 import { type WatchFailure, watchFailureOf } from "./watch-failure.ts";

@@ -1,6 +1,6 @@
+import type { Parent } from "@slipway/deploy/engine";
 import type { ApiResource, KubeClient, KubernetesObject } from "@slipway/objects";
 import { instanceLabel, kindLabel, secretLabel } from "../../../definition/names.ts";
-import type { Parent } from "../../../record/owners.ts";
 
 /** Lists from the cluster what a `ChildCache` holds for some instances of a kind: their children and generated Secrets. */
 export async function listObjectsOf(

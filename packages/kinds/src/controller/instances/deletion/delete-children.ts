@@ -1,9 +1,10 @@
-import { deleteObject, dependentsFirst, hasDeleteHooks, isKept, keyOf, runsToEnd } from "@slipway/deploy/engine";
+import { deleteObject, dependentsFirst, hasDeleteHooks, isKept, type Parent } from "@slipway/deploy/engine";
 import { conditionOf, type KubernetesObject, textAt } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
+import { isBeyondNamespace, isOwnedBy, keyOf, runsToEnd } from "@slipway/objects/facts";
 import { indexChildren, recordedChildren } from "../../../record/children.ts";
 import type { Finding } from "../../../record/findings.ts";
-import { isBeyondNamespace, isManagedBy, isOwnedBy, type Parent } from "../../../record/owners.ts";
+import { isManagedBy } from "../../../record/owners.ts";
 import { runOf } from "../hooks/due-hooks.ts";
 import type { InstancePass } from "../instance-pass.ts";
 import { announceFinalized } from "./deleted-data.ts";

@@ -1,6 +1,5 @@
 /** Runs an instance's `pre-delete` and `post-delete` hooks around the deletion of its children. */
 
-import { keyOf } from "@slipway/deploy/engine";
 import {
   ApiStatusError,
   conditionOf,
@@ -10,6 +9,7 @@ import {
   SlipwayError,
   textAt,
 } from "@slipway/objects";
+import { keyOf } from "@slipway/objects/facts";
 import type { SecretValues } from "@slipway/objects/secrets";
 import { formatKey } from "../../../definition/names.ts";
 import type { Revision } from "../../../definition/revision.ts";

@@ -1,8 +1,10 @@
 /** Decides how an instance is being deleted. Kubernetes' own finalizers last only seconds, so its dependents have to show it. */
-import { isHook, isKept, keyOf, refOfChild } from "@slipway/deploy/engine";
+
+import { isKept, type Parent, refOfChild } from "@slipway/deploy/engine";
 import { formatObjectKey, type KubernetesObject, type ObjectRef } from "@slipway/objects";
+import { isBeyondNamespace, isHook, isOwnedBy, keyOf } from "@slipway/objects/facts";
 import { recordedChildren } from "../../../record/children.ts";
-import { isBeyondNamespace, isManagedBy, isOwnedBy, type Parent } from "../../../record/owners.ts";
+import { isManagedBy } from "../../../record/owners.ts";
 import { heldFor } from "../../../record/second-owner.ts";
 import type { AnchorState } from "../ownership/anchor.ts";
 

@@ -3,11 +3,11 @@
  * status keeps those objects, because a tenant could forge an annotation. An observed Secret stays in the cluster instead.
  */
 
-import { type ChildRecord, keyOf, refOfChild } from "@slipway/deploy/engine";
+import { type ChildRecord, type Parent, refOfChild } from "@slipway/deploy/engine";
 import { formatObjectKey, isJsonObject, isSecret, type KubernetesObject, objectAt } from "@slipway/objects";
+import { keyOf } from "@slipway/objects/facts";
 import { asAdopted } from "../../../record/adoption-marks.ts";
 import { recordedChildren } from "../../../record/children.ts";
-import type { Parent } from "../../../record/owners.ts";
 import type { ReadRecord } from "../../../render/read-record.ts";
 import { withoutManagedFields } from "../../../render/resolver.ts";
 import { isTooLarge, writeStatus } from "../../conditions.ts";

@@ -1,5 +1,6 @@
-import { eventsOf, hasDeleteHooks, hooksFinalizer, isHook, isKept } from "@slipway/deploy/engine";
+import { hasDeleteHooks, hooksFinalizer, isKept } from "@slipway/deploy/engine";
 import { groupOf, type KubernetesObject } from "@slipway/objects";
+import { eventsOf, isHook } from "@slipway/objects/facts";
 import type { PassContext } from "../context.ts";
 import type { InstanceWriter } from "../instance-writer.ts";
 import { ensureAnchor } from "../ownership/anchor.ts";

@@ -1,4 +1,5 @@
-import { createTarget, type HookEvent, stepsOf } from "@slipway/deploy/engine";
+import { createTarget, stepsOf } from "@slipway/deploy/engine";
+import type { HookEvent } from "@slipway/objects/facts";
 import { expect, test } from "vitest";
 import { dueHooks } from "./due-hooks.ts";
 

@@ -1,9 +1,9 @@
 /** Names the runs of hooks, so that a record and a live object can say which run they are about. */
 
 import type { HookStep, Target } from "@slipway/deploy";
-import { type HookEvent, isCustom, isForUpgrade, isHookEvent, runsToEnd, sha256 } from "@slipway/deploy/engine";
+import { type Parent, sha256 } from "@slipway/deploy/engine";
 import { byCodeUnit, formatJson, type JsonValue, type KubernetesObject, sortMembers } from "@slipway/objects";
-import type { Parent } from "../../../record/owners.ts";
+import { type HookEvent, isCustom, isForUpgrade, isHookEvent, runsToEnd } from "@slipway/objects/facts";
 
 export interface HookRun {
   readonly event: HookEvent;

@@ -1,18 +1,7 @@
 /** Writes, judges and deletes the objects of one parent's hooks. */
 
 import type { Target } from "@slipway/deploy";
-import {
-  deleteObject,
-  hasStatusCode,
-  hookRules,
-  isCompleteJob,
-  isHook,
-  isJob,
-  isKept,
-  keyOf,
-  otherParentOf,
-  runsToEnd,
-} from "@slipway/deploy/engine";
+import { deleteObject, hookRules, isKept, otherParentOf } from "@slipway/deploy/engine";
 import {
   formatGroupKind,
   formatReference,
@@ -22,8 +11,17 @@ import {
   objectsAt,
 } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
+import {
+  hasStatusCode,
+  isCompleteJob,
+  isControlledByOther,
+  isHook,
+  isJob,
+  keyOf,
+  runsToEnd,
+} from "@slipway/objects/facts";
 import { adoptionPatch } from "../../../record/adoption-marks.ts";
-import { isControlledByOther, isForeignTo, isManagedBy } from "../../../record/owners.ts";
+import { isForeignTo, isManagedBy } from "../../../record/owners.ts";
 import { ChildReadiness, type Wait } from "../apply/child-readiness.ts";
 import { creatingOnly } from "../apply/create-only.ts";
 import { noteWritten, type PassContext } from "../context.ts";
@@ -92,7 +90,7 @@ export class HookObjects {
   isForeign({ key }: Target, inherits: boolean): boolean {
     const [live, { parent }] = [this.#live.get(key), this.#context];
     if (live === undefined || !isForeignTo(parent, live)) return false;
-    if (isControlledByOther(live, parent)) return true;
+    if (isControlledByOther(live, parent.object)) return true;
     return !inherits || !isHook(live) || otherParentOf(live, parent.fieldManager) !== undefined;
   }
 

@@ -1,6 +1,6 @@
 import type { HookStep, Target } from "@slipway/deploy";
-import { deletePoliciesOf, isCompleteJob } from "@slipway/deploy/engine";
 import { ApiStatusError, formatReference } from "@slipway/objects";
+import { deletePoliciesOf, isCompleteJob } from "@slipway/objects/facts";
 import type { Finding } from "../../../record/findings.ts";
 import type { HookRecord } from "../../../record/hook-record.ts";
 import { isRetriedSilently, problemOf } from "../apply/refusal.ts";

@@ -1,6 +1,6 @@
-import { type HookEvent, isHook, runsToEnd } from "@slipway/deploy/engine";
 import { ApiStatusError, failure, type JsonObject, type KubernetesObject, shorten } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
+import { type HookEvent, isHook, runsToEnd } from "@slipway/objects/facts";
 import type { SecretValues } from "@slipway/objects/secrets";
 import { hooksFormat } from "../../../definition/format.ts";
 import type { Finding } from "../../../record/findings.ts";

@@ -1,8 +1,9 @@
 /** Finds the hooks that a pass or a deletion owes. Nothing here writes. */
 
 import type { Change, Target } from "@slipway/deploy";
-import { eventsOf, hasStatusCode, isForUpgrade, isHook, isKept, stepsOf, stepsOfRun } from "@slipway/deploy/engine";
+import { isKept, stepsOf, stepsOfRun } from "@slipway/deploy/engine";
 import { isJsonObject, type KubernetesObject, type ObjectKey, type ObjectRef } from "@slipway/objects";
+import { eventsOf, hasStatusCode, isForUpgrade, isHook } from "@slipway/objects/facts";
 import { type HookRecord, recordFor } from "../../../record/hook-record.ts";
 import { storedHooksOf } from "../../../record/stored-hooks.ts";
 import type { PassPlan } from "../apply/plan-pass.ts";

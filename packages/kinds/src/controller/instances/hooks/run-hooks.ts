@@ -1,7 +1,8 @@
 /** Places the install and upgrade hooks of one pass before and after its children. */
 
-import { isBefore, membersBefore, stepsOf } from "@slipway/deploy/engine";
+import { membersBefore, stepsOf } from "@slipway/deploy/engine";
 import { isSecret, type ObjectKey } from "@slipway/objects";
+import { isBefore } from "@slipway/objects/facts";
 import type { Finding } from "../../../record/findings.ts";
 import type { ChildPass, PassHooks } from "../child-pass.ts";
 import { deadlineOf, deadlockMs } from "../timing.ts";

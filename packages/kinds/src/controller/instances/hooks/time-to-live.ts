@@ -1,9 +1,8 @@
 /** Holds back the time to live of a hook's Job until its result is recorded, because a Job that is gone has to run again. */
 
-import { isJob } from "@slipway/deploy/engine";
 import { type JsonPatchOperation, type KubernetesObject, numberAt, objectAt } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
-import { metadataPatch } from "../../../record/metadata-patch.ts";
+import { isJob, metadataPatch } from "@slipway/objects/facts";
 
 /** The seconds that the Job gets once its success is recorded. */
 const heldAnnotation = "slipway/hook-ttl";

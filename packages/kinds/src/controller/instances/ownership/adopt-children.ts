@@ -1,8 +1,8 @@
 /** Takes over the existing objects that an instance renders: all of them, or none. */
 
-import { isHook, keyOf } from "@slipway/deploy/engine";
 import { type KubernetesObject, type ObjectRef, textAt } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
+import { isHook, keyOf } from "@slipway/objects/facts";
 import { decodedDataOf } from "@slipway/objects/secrets";
 import { instanceLabel, seededAnnotation } from "../../../definition/names.ts";
 import { type ReconcileOutcome, stalled } from "../../../definition/outcome.ts";

@@ -1,7 +1,7 @@
 import { controllerOf } from "@slipway/controller";
+import type { Parent } from "@slipway/deploy/engine";
 import { groupOf, type KubernetesObject, parseApiVersion, textAt } from "@slipway/objects";
 import { isWantedBy } from "../../../record/children.ts";
-import type { Parent } from "../../../record/owners.ts";
 import { parentOf } from "../../../record/parent.ts";
 import { definitionOf } from "../definition-of.ts";
 import { resourceOf } from "../resources.ts";

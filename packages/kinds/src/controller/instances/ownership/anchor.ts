@@ -5,9 +5,9 @@
 import { hasReason } from "@slipway/controller";
 import { controllerRevisions } from "@slipway/controller/kinds";
 import type { KubernetesObject, ObjectRef } from "@slipway/objects";
+import { isOwnedBy } from "@slipway/objects/facts";
 import { kindsNamespace } from "../../../definition/kind-definition.ts";
 import { controllerManager } from "../../../definition/names.ts";
-import { isOwnedBy } from "../../../record/owners.ts";
 import type { RunningKind } from "../running-kind.ts";
 
 /** A foreground deletion and a terminating namespace delete the anchor before the instance. */

@@ -1,10 +1,10 @@
+import type { Parent } from "@slipway/deploy/engine";
 import { formatReference, type KubernetesObject } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { hashOf } from "../../../definition/hash.ts";
 import { type KindDefinition, kindDefinitionKind } from "../../../definition/kind-definition.ts";
 import { formatKey, instanceLabel, kindLabel } from "../../../definition/names.ts";
 import { isWantedBy } from "../../../record/children.ts";
-import type { Parent } from "../../../record/owners.ts";
 import { instanceIdOf, parentOf } from "../../../record/parent.ts";
 import type { KindOptions } from "../running-kind.ts";
 

@@ -1,13 +1,14 @@
 /** Moves a child, without deleting it, from an instance to one that it nests. */
 
 import type { Target } from "@slipway/deploy";
+import type { Parent } from "@slipway/deploy/engine";
 import { builtInScope, type KubernetesObject, objectsAt, textsAt } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
+import { metadataPatch } from "@slipway/objects/facts";
 import { kindDefinitionKind } from "../../../definition/kind-definition.ts";
 import { controllerManager } from "../../../definition/names.ts";
 import { isWantedBy } from "../../../record/children.ts";
-import { metadataPatch } from "../../../record/metadata-patch.ts";
-import { isManagedBy, type Parent } from "../../../record/owners.ts";
+import { isManagedBy } from "../../../record/owners.ts";
 import type { ChildPass } from "../child-pass.ts";
 import { resourceNameOf } from "../resources.ts";
 import type { RunningKind } from "../running-kind.ts";

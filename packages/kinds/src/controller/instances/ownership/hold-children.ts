@@ -1,12 +1,11 @@
 /** Writes the second owner. It is no part of an applied body, so it causes no upgrade, and needs no render. */
 import { hasReason, isLostRace } from "@slipway/controller";
-import { hasDeleteHooks } from "@slipway/deploy/engine";
+import { hasDeleteHooks, type Parent } from "@slipway/deploy/engine";
 import { ApiStatusError, jsonEquals, type KubernetesObject, type OwnerReference } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
+import { isOwnedBy, metadataPatch } from "@slipway/objects/facts";
 import { formatKey } from "../../../definition/names.ts";
 import type { Finding } from "../../../record/findings.ts";
-import { metadataPatch } from "../../../record/metadata-patch.ts";
-import { isOwnedBy, type Parent } from "../../../record/owners.ts";
 import { hasSecondOwner, holdingManagerOf } from "../../../record/second-owner.ts";
 import { isRefusal } from "../apply/refusal.ts";
 import type { InstancePass } from "../instance-pass.ts";

@@ -1,6 +1,6 @@
 import { controllerRef } from "@slipway/controller";
+import { otherOwnersOf } from "@slipway/objects/facts";
 import { expect, test } from "vitest";
-import { otherOwnersOf } from "../../../record/owners.ts";
 import { parentOf } from "../../../record/parent.ts";
 import { secretWith } from "../secrets/generated-secret.ts";
 import { nextOwners, type OwnerAim } from "./next-owners.ts";

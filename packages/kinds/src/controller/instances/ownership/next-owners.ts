@@ -1,8 +1,9 @@
 /** Decides which objects have the second owner. Nothing here reads the cluster. */
 import { controllerRef } from "@slipway/controller";
-import { isKept, managedFieldsOf } from "@slipway/deploy/engine";
+import { isKept, type Parent } from "@slipway/deploy/engine";
 import type { KubernetesObject, OwnerReference } from "@slipway/objects";
-import { isManagedBy, isOwnedBy, type Parent } from "../../../record/owners.ts";
+import { isOwnedBy, managedFieldsOf } from "@slipway/objects/facts";
+import { isManagedBy } from "../../../record/owners.ts";
 import { hasSecondOwner, heldFor, ordinaryOwnersOf } from "../../../record/second-owner.ts";
 import { isSecretOf } from "../secrets/generated-secret.ts";
 

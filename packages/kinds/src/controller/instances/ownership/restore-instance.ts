@@ -1,7 +1,8 @@
 /** Keeps the record of an instance where a backup finds it, and takes over what a restore has brought back. */
 
 import { isLostRace } from "@slipway/controller";
-import type { ChildRecord } from "@slipway/deploy/engine";
+import type { ChildRecord, Parent } from "@slipway/deploy/engine";
+import { giveOwner, lacksOwner } from "@slipway/deploy/internal";
 import {
   type ApiResource,
   type Compiled,
@@ -14,6 +15,7 @@ import {
   textAt,
 } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
+import { isControlledByOther } from "@slipway/objects/facts";
 import { instanceLabel, secretLabel } from "../../../definition/names.ts";
 import {
   formatInstanceRecord,
@@ -23,8 +25,9 @@ import {
   recordedChildOf,
   restoredRecordOf,
 } from "../../../record/instance-record.ts";
-import { isControlledByOther, isManagedBy, type Parent } from "../../../record/owners.ts";
+import { isManagedBy } from "../../../record/owners.ts";
 import { instanceIdOf, withInstanceId } from "../../../record/parent.ts";
+import { ordinaryOwnersOf } from "../../../record/second-owner.ts";
 import { mayVary } from "../../../render/read-record.ts";
 import { isTooLarge } from "../../conditions.ts";
 import { isRefusal } from "../apply/refusal.ts";
@@ -34,7 +37,7 @@ import type { RunningKind } from "../running-kind.ts";
 import { dropFormerSecret, findFormerSecret } from "../secrets/generated-secret.ts";
 import { withNested } from "./restore-nested.ts";
 import { withChecksumIn } from "./restored-checksums.ts";
-import { completionOf, giveOwner, isRestoredWith, lacksOwner, reclaimPatch } from "./restored-children.ts";
+import { completionOf, isRestoredWith, reclaimPatch } from "./restored-children.ts";
 
 /**
  * Copies what a restore needs from a status into the instance's annotation. Returns the instance.
@@ -158,7 +161,7 @@ export async function reclaimChildren(
   const isOwn = (live: KubernetesObject): boolean => {
     const place = placeOf(instance, live);
     if (formers.some((former) => isManagedBy(former, live))) return true;
-    if (wanted.has(place)) return !isControlledByOther(live, parent);
+    if (wanted.has(place)) return !isControlledByOther(live, parent.object);
     return listed.has(place) && (isManagedBy(parent, live) || isRestoredWith(live, parent));
   };
   const changed: KubernetesObject[] = [];
@@ -179,7 +182,7 @@ export async function reclaimChildren(
  */
 export async function ownRestoredChildren(parent: Parent, kind: RunningKind): Promise<boolean> {
   const { object: instance } = parent;
-  const { client, signal } = kind.options;
+  const { client, childClient, signal } = kind.options;
   const record = restoredRecordOf(instance);
   if (record === undefined || kind.failure !== undefined) return false;
   const formers = formerParentsOf(parent, findFormerSecret(parent, kind), kind);
@@ -193,7 +196,9 @@ export async function ownRestoredChildren(parent: Parent, kind: RunningKind): Pr
     const { uid, deletionTimestamp } = (await client.get(refOf(instance), { signal }))?.metadata ?? {};
     if (uid !== instance.metadata.uid || deletionTimestamp !== undefined) break;
     try {
-      kind.children.wrote(await giveOwner(live, parent, kind.options));
+      // A restored second owner has the uid of another cluster's CRD.
+      const unheld = { ...live, metadata: { ...live.metadata, ownerReferences: ordinaryOwnersOf(live) } };
+      kind.children.wrote(await giveOwner(unheld, parent, childClient, { signal }));
     } catch (error) {
       if (!isRefusal(error)) throw error;
       isRefused = true;

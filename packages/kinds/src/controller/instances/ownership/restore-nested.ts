@@ -13,6 +13,7 @@ import {
   memberAt,
 } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
+import { isOwnedBy } from "@slipway/objects/facts";
 import { instanceLabel } from "../../../definition/names.ts";
 import {
   formatInstanceRecord,
@@ -22,7 +23,6 @@ import {
   recordAnnotation,
   restoredRecordOf,
 } from "../../../record/instance-record.ts";
-import { isOwnedBy } from "../../../record/owners.ts";
 import { parentOf } from "../../../record/parent.ts";
 import { hookRecordAnnotation, hooksForBackup } from "../../../record/stored-hooks.ts";
 import { unpack } from "../cache/packed-object.ts";

@@ -3,14 +3,7 @@
  * upgrade. So a workload that is restored elsewhere keeps the checksum of its former namespace until its configuration changes.
  */
 import type { Target } from "@slipway/deploy";
-import {
-  CONFIG_CHECKSUM,
-  isJob,
-  prepare,
-  RESTART_ON_CONFIG_CHANGE,
-  rollsOut,
-  withConfigChecksums,
-} from "@slipway/deploy/engine";
+import { CONFIG_CHECKSUM, prepare, RESTART_ON_CONFIG_CHANGE, withConfigChecksums } from "@slipway/deploy/engine";
 import {
   type ApiResource,
   type Compiled,
@@ -19,6 +12,7 @@ import {
   type ObjectKey,
   textAt,
 } from "@slipway/objects";
+import { isJob, rollsOut } from "@slipway/objects/facts";
 import { restoredRecordOf } from "../../../record/instance-record.ts";
 
 /** On such a workload: that namespace. It outlasts the restored record, and serves the next restore too. */

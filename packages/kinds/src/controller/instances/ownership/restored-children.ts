@@ -1,29 +1,19 @@
 /** Children that come back from a backup: with another uid, often without their field managers, and without completed Jobs. */
 
+import { jobSpecOf, type Parent } from "@slipway/deploy/engine";
+import type { JsonObject, JsonPatchOperation, KubernetesObject } from "@slipway/objects";
 import {
   appliedBy,
   fieldsOf,
-  jobSpecOf,
   type ManagedFieldsEntry,
   managedFieldsOf,
-  takeOverPatch,
-  treeAt,
-} from "@slipway/deploy/engine";
-import type { JsonObject, JsonPatchOperation, KubernetesObject } from "@slipway/objects";
-import { refOf } from "@slipway/objects/cluster";
-import { metadataPatch } from "../../../record/metadata-patch.ts";
-import {
-  appliedEntryOf,
-  hasLabelsOf,
-  isControlledByOther,
-  isOwnedBy,
-  labelPathsOf,
+  metadataPatch,
   otherOwnersOf,
-  type Parent,
-  withOwner,
-} from "../../../record/owners.ts";
+  treeAt,
+} from "@slipway/objects/facts";
+import { appliedEntryOf, hasLabelsOf, labelPathsOf } from "../../../record/owners.ts";
+import { isSecondOwner } from "../../../record/second-owner.ts";
 import { mapTexts } from "../render/mask-object.ts";
-import type { KindOptions } from "../running-kind.ts";
 
 function labelHoldersOf(live: KubernetesObject, parent: Parent): readonly ManagedFieldsEntry[] {
   const paths = labelPathsOf(parent);
@@ -37,7 +27,8 @@ function labelHoldersOf(live: KubernetesObject, parent: Parent): readonly Manage
 export function isRestoredWith(live: KubernetesObject, parent: Parent): boolean {
   const tools = new Set(managedFieldsOf(parent.object).map(({ manager }) => manager));
   return (
-    otherOwnersOf(live, parent).length === 0 && labelHoldersOf(live, parent).every(({ manager }) => tools.has(manager))
+    otherOwnersOf(live, parent.object).every((owner) => isSecondOwner(owner, live)) &&
+    labelHoldersOf(live, parent).every(({ manager }) => tools.has(manager))
   );
 }
 
@@ -62,36 +53,6 @@ export function reclaimPatch(
   const own = appliedEntryOf(parent, live, applied[0], fieldsOf(applied));
   const others = entries.filter((entry) => !holders.includes(entry) && !applied.includes(entry));
   return metadataPatch(live, { labels: { ...live.metadata.labels, ...labels }, managedFields: [own, ...others] });
-}
-
-/** Holds a new owner reference between the two writes of {@link giveOwner}. */
-const ownerManager = "slipway-restore";
-
-/** Whether a restored child should have its parent as its owner, and {@link giveOwner} still has work to do. */
-export function lacksOwner(live: KubernetesObject, parent: Parent): boolean {
-  if (isOwnedBy(parent.object, live)) return managedFieldsOf(live).some(({ manager }) => manager === ownerManager);
-  return !isControlledByOther(live, parent) && withOwner(live, live, parent) !== live;
-}
-
-/**
- * Makes the parent the owner of a child without applying the child. The reference then joins the parent's applied fields, so
- * that an apply removes it once the child is marked to be kept.
- */
-export async function giveOwner(
-  live: KubernetesObject,
-  parent: Parent,
-  { childClient, signal }: KindOptions,
-): Promise<KubernetesObject> {
-  const write = (patch: readonly JsonPatchOperation[]): Promise<KubernetesObject> =>
-    childClient.patch(refOf(live), patch, { fieldManager: ownerManager, signal });
-  const others = otherOwnersOf(live, parent);
-  const value =
-    withOwner(live, live, parent).metadata.ownerReferences?.filter(
-      (owner) => others.includes(owner) || owner.uid === parent.object.metadata.uid,
-    ) ?? [];
-  const owned = isOwnedBy(parent.object, live) ? live : await write(metadataPatch(live, { ownerReferences: value }));
-  const patch = takeOverPatch(owned, { manager: parent.fieldManager, from: new Set([ownerManager]), isMember: true });
-  return patch === undefined ? owned : write(patch);
 }
 
 /**

@@ -2,8 +2,9 @@
  * A copy of an instance's YAML looks like a restore whose data is still on its way, which install hooks could destroy. So they do
  * not run, and the instance says so until a user decides.
  */
-import { eventsOf, isForUpgrade } from "@slipway/deploy/engine";
+
 import { formatReference } from "@slipway/objects";
+import { eventsOf, isForUpgrade } from "@slipway/objects/facts";
 import { listSome } from "../../../definition/names.ts";
 import type { Finding } from "../../../record/findings.ts";
 import { storedHooksOf } from "../../../record/stored-hooks.ts";

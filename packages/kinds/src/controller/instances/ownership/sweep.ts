@@ -1,11 +1,11 @@
 /** Finishes what Kubernetes would have done with the held objects of an instance that has gone without its finalizers. */
 import { hasReason } from "@slipway/controller";
-import { groupBy, isKept } from "@slipway/deploy/engine";
+import { isKept, type Parent } from "@slipway/deploy/engine";
 import { formatApiVersion, type KubernetesObject } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
+import { groupBy, isOwnedBy } from "@slipway/objects/facts";
 import { hashOf } from "../../../definition/hash.ts";
 import { instanceLabel, kindLabel } from "../../../definition/names.ts";
-import { isOwnedBy, type Parent } from "../../../record/owners.ts";
 import { withInstanceId } from "../../../record/parent.ts";
 import { heldFor, ordinaryOwnersOf } from "../../../record/second-owner.ts";
 import { isRefusal } from "../apply/refusal.ts";

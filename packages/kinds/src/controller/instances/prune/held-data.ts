@@ -1,6 +1,6 @@
 /** Finds out whether deleting a child would delete data. It reads the cluster anew each time, and never a cache. */
 import { hasReason } from "@slipway/controller";
-import { type ChildRecord, describeOwnData, hasPruneConsent, isKept, keyOf, refOfChild } from "@slipway/deploy/engine";
+import { type ChildRecord, describeOwnData, hasPruneConsent, isKept, refOfChild } from "@slipway/deploy/engine";
 import {
   builtInScope,
   conditionOf,
@@ -15,6 +15,7 @@ import {
   textsAt,
 } from "@slipway/objects";
 import { isKindAbsent, refOf } from "@slipway/objects/cluster";
+import { keyOf } from "@slipway/objects/facts";
 import { kindUser } from "../../../definition/kind-definition.ts";
 import { type HeldData, recordedChildren } from "../../../record/children.ts";
 import { ordinaryOwnersOf } from "../../../record/second-owner.ts";

@@ -1,11 +1,11 @@
 /** Names what an instance leaves in the cluster, where nothing else would show it. */
-import { type ChildRecord, isKept, refOfChild } from "@slipway/deploy/engine";
+import { type ChildRecord, isKept, isKeptByOthers, refOfChild } from "@slipway/deploy/engine";
 import { byCodeUnit, formatObjectKey, formatReference, type KubernetesObject, numberAt } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { listSome } from "../../../definition/names.ts";
 import { recordedChildren } from "../../../record/children.ts";
 import type { Finding } from "../../../record/findings.ts";
-import { isKeptByOthers, isManagedBy } from "../../../record/owners.ts";
+import { isManagedBy } from "../../../record/owners.ts";
 import type { ChildPass } from "../child-pass.ts";
 import { resourceName, resourceOf } from "../resources.ts";
 import type { KindState } from "../running-kind.ts";

@@ -1,6 +1,5 @@
 /** Finds the claims that an instance has stopped using. They are never pruned, so they still hold data and fill a quota. */
 
-import { groupBy, keyOf } from "@slipway/deploy/engine";
 import {
   byCodeUnit,
   findUses,
@@ -11,6 +10,7 @@ import {
   textAt,
 } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
+import { groupBy, keyOf } from "@slipway/objects/facts";
 import { instanceLabel } from "../../../definition/names.ts";
 import type { Finding } from "../../../record/findings.ts";
 import { isManagedBy } from "../../../record/owners.ts";

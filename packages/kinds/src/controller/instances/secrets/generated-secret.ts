@@ -1,4 +1,5 @@
 import { controllerRef, isLostRace } from "@slipway/controller";
+import type { Parent } from "@slipway/deploy/engine";
 import {
   type ApiResource,
   builtInScope,
@@ -14,7 +15,6 @@ import { encodeBase64 } from "@slipway/objects/secrets";
 import { kindsNamespace } from "../../../definition/kind-definition.ts";
 import { controllerManager, instanceLabel, kindLabel, secretLabel } from "../../../definition/names.ts";
 import { type ReconcileOutcome, stalled } from "../../../definition/outcome.ts";
-import type { Parent } from "../../../record/owners.ts";
 import { withInstanceId } from "../../../record/parent.ts";
 import { isSecondOwner } from "../../../record/second-owner.ts";
 import { resourceName } from "../resources.ts";

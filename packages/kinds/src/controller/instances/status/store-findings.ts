@@ -1,8 +1,9 @@
 /** Findings on their way into `status.reconciled.findings`, and back. */
 
-import { findingsFormat, groupBy, keyOf, storedFindingsOf } from "@slipway/deploy/engine";
+import { findingsFormat, storedFindingsOf } from "@slipway/deploy/engine";
 import { byCodeUnit, conditionOf, type JsonObject, type KubernetesObject, shorten } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
+import { groupBy, keyOf } from "@slipway/objects/facts";
 import type { SecretValues } from "@slipway/objects/secrets";
 import type { Finding } from "../../../record/findings.ts";
 import { isManagedBy } from "../../../record/owners.ts";

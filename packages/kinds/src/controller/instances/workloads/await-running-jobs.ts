@@ -1,6 +1,6 @@
 import type { Change } from "@slipway/deploy";
-import { isJob } from "@slipway/deploy/engine";
 import { type KubernetesObject, objectsAt } from "@slipway/objects";
+import { isJob } from "@slipway/objects/facts";
 import type { PassPlan } from "../apply/plan-pass.ts";
 import type { ChildPass } from "../child-pass.ts";
 import { waitForPredecessor } from "./running-jobs.ts";

@@ -1,6 +1,6 @@
 /** The ConfigMaps and Secrets that a workload's containers read, and checksums of what they read there. */
 
-import { configUsesOf, groupBy, sha256 } from "@slipway/deploy/engine";
+import { sha256 } from "@slipway/deploy/engine";
 import {
   dns1123Subdomain,
   formatJson,
@@ -14,6 +14,7 @@ import {
   sortMembers,
   textAt,
 } from "@slipway/objects";
+import { configUsesOf, groupBy } from "@slipway/objects/facts";
 import { ifForbidden } from "../apply/refusal.ts";
 import type { PassContext } from "../context.ts";
 import { servedAmong } from "../resources.ts";

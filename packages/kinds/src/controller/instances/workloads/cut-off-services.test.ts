@@ -1,5 +1,5 @@
-import { keyOf } from "@slipway/deploy/engine";
 import { refOf } from "@slipway/objects/cluster";
+import { keyOf } from "@slipway/objects/facts";
 import { expect, test } from "vitest";
 import { findCutOffServices } from "./cut-off-services.ts";
 

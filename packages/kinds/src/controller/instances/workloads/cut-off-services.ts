@@ -1,6 +1,5 @@
 /** Finds the Services that a plan cuts off from their pods. Those pods would stay ready, so no wave could notice. */
 
-import { isService, keyOf, podTemplatePath } from "@slipway/deploy/engine";
 import {
   builtInScope,
   formatReference,
@@ -12,6 +11,7 @@ import {
   textMapAt,
 } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
+import { isService, keyOf, podTemplatePath } from "@slipway/objects/facts";
 import type { PassPlan } from "../apply/plan-pass.ts";
 import { activePodsIn, isPodOf, type PodReader } from "./pods.ts";
 

@@ -4,16 +4,7 @@
  */
 
 import type { Target } from "@slipway/deploy";
-import {
-  appliedBy,
-  checksum,
-  hasMark,
-  isPullSecretOf,
-  RESTART_ON_CONFIG_CHANGE,
-  rollsOut,
-  treeAt,
-  withPodAnnotation,
-} from "@slipway/deploy/engine";
+import { checksum, hasMark, RESTART_ON_CONFIG_CHANGE, withPodAnnotation } from "@slipway/deploy/engine";
 import {
   formatJson,
   type KubernetesObject,
@@ -24,6 +15,7 @@ import {
   textAt,
   textMapAt,
 } from "@slipway/objects";
+import { appliedBy, isPullSecretOf, rollsOut, treeAt } from "@slipway/objects/facts";
 import type { PassContext } from "../context.ts";
 import {
   type Checksums,

@@ -1,8 +1,8 @@
 /** Under `OrderedReady`, Kubernetes never replaces a pod that is not ready, even after its template has been corrected. */
 
-import { hasStatusCode, holdsUpRollout, isReady, positionOf, templateOf, updatesInOrder } from "@slipway/deploy/engine";
 import { conditionOf, type KubernetesObject, numberAt, objectsAt, textAt } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
+import { hasStatusCode, holdsUpRollout, isReady, positionOf, templateOf, updatesInOrder } from "@slipway/objects/facts";
 import type { Finding } from "../../../record/findings.ts";
 import type { PassContext } from "../context.ts";
 import { activePodsOf, isInitializing, isStuck, startingMs } from "./pods.ts";

@@ -1,4 +1,4 @@
-import { groupBy, type Reader } from "@slipway/deploy/engine";
+import type { Reader } from "@slipway/deploy/engine";
 import {
   conditionOf,
   findUses,
@@ -10,6 +10,7 @@ import {
   selectorMatches,
   textAt,
 } from "@slipway/objects";
+import { groupBy } from "@slipway/objects/facts";
 
 export interface PodReader extends RequestOptions {
   readonly reader: Reader;

@@ -1,9 +1,9 @@
 /** Lets a running Job finish before its successor starts, because a migration that is killed halfway may lose data. */
 
 import { readinessOf } from "@slipway/deploy";
-import { isJob, runsToEnd } from "@slipway/deploy/engine";
 import { formatReference, type KubernetesObject, numberAt, objectsAt, textAt, textsAt } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
+import { isJob, runsToEnd } from "@slipway/objects/facts";
 import type { Wait } from "../apply/child-readiness.ts";
 import type { PassContext } from "../context.ts";
 import { argumentsFor } from "../status/wording.ts";

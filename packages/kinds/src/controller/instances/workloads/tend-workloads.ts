@@ -1,4 +1,4 @@
-import { rollsOut } from "@slipway/deploy/engine";
+import { rollsOut } from "@slipway/objects/facts";
 import type { Finding } from "../../../record/findings.ts";
 import type { ChildPass } from "../child-pass.ts";
 import { healStatefulSet } from "./heal-stateful-set.ts";

@@ -1,6 +1,6 @@
-import type { JsonValue } from "@slipway/objects";
 import { expect, test } from "vitest";
-import { locateField, readField, replaceField } from "./field-path.ts";
+import type { JsonValue } from "../index.ts";
+import { locateField, readField, replaceField } from "./field-steps.ts";
 
 const object = {
   data: { "a.b": "1", a: "2", "x[0]": "3" },

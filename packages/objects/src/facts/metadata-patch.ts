@@ -1,4 +1,6 @@
-import type { JsonPatchOperation, JsonValue, KubernetesObject } from "@slipway/objects";
+import type { JsonValue } from "../json/json.ts";
+import type { JsonPatchOperation } from "../json/json-patch.ts";
+import type { KubernetesObject } from "../meta/object.ts";
 
 /** Sets members of an object's metadata. The patch fails with a conflict if the object has changed since it was read. */
 export function metadataPatch(

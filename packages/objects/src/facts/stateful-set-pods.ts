@@ -1,4 +1,6 @@
-import { conditionOf, type KubernetesObject, numberAt, textAt } from "@slipway/objects";
+import { numberAt, textAt } from "../json/fields.ts";
+import { conditionOf } from "../meta/condition.ts";
+import type { KubernetesObject } from "../meta/object.ts";
 
 /** Whether an ordered StatefulSet waits for this pod, which is not ready and has a template that another has replaced. */
 export function holdsUpRollout(pod: KubernetesObject, set: KubernetesObject): boolean {

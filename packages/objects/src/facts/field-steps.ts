@@ -4,9 +4,9 @@ import {
   isJsonObject,
   type JsonValue,
   type MutableJsonObject,
-  parseJson,
   setMember,
-} from "@slipway/objects";
+} from "../json/json.ts";
+import { parseJson } from "../json/json-reader.ts";
 
 /** Steps from an object to one of its fields: names of members and positions in lists. */
 export type FieldSteps = readonly (string | number)[];

@@ -1,13 +1,9 @@
 /** What the status of a pod says about the containers that have ended. */
-import {
-  isJsonObject,
-  type JsonObject,
-  type KubernetesObject,
-  memberAt,
-  numberAt,
-  objectsAt,
-  textAt,
-} from "@slipway/objects";
+
+import { numberAt, objectsAt, textAt } from "../json/fields.ts";
+import { isJsonObject, type JsonObject } from "../json/json.ts";
+import { memberAt } from "../json/member-at.ts";
+import type { KubernetesObject } from "../meta/object.ts";
 
 export interface ContainerExit {
   readonly pod: KubernetesObject;

@@ -1,5 +1,6 @@
-import type { KubernetesObject, ObjectRef } from "@slipway/objects";
-import { findNameUses } from "@slipway/objects/internal";
+import type { ObjectRef } from "../cluster/kube-client.ts";
+import { findNameUses } from "../manifests/uses.ts";
+import type { KubernetesObject } from "../meta/object.ts";
 
 const readByContainers = /\.(?:env|envFrom)\[|\.volumes\[\d+\]\.(?:configMap|secret|projected)\./;
 

@@ -4,12 +4,12 @@ import {
   isJsonObject,
   type JsonObject,
   type JsonValue,
-  type KubernetesObject,
   type MutableJsonObject,
-  memberAt,
-  parseJson,
   setMember,
-} from "@slipway/objects";
+} from "../json/json.ts";
+import { parseJson } from "../json/json-reader.ts";
+import { memberAt } from "../json/member-at.ts";
+import type { KubernetesObject } from "../meta/object.ts";
 
 /** An entry of `metadata.managedFields`: which fields a manager has set. */
 export interface ManagedFieldsEntry extends JsonObject {

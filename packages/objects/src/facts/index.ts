@@ -1,0 +1,45 @@
+/** What plain objects and the server's answers say, for sets and the controller of kinds. It is internal. */
+
+export { groupBy } from "../util/group-by.ts";
+export { configUsesOf, isPullSecretOf } from "./config-uses.ts";
+export { type ContainerExit, describeExit, exitsOf, failedProbeOf, untilSteadyMs } from "./container-exits.ts";
+export { type FieldSteps, locateField, readField, replaceField } from "./field-steps.ts";
+export {
+  deletePoliciesOf,
+  eventsOf,
+  type HookEvent,
+  hookWeightOf,
+  isBefore,
+  isForUpgrade,
+  isHook,
+  isHookEvent,
+  runsToEnd,
+  whyUnusable,
+  withGeneratedName,
+} from "./helm-hooks.ts";
+export { isCustom, isDefinition, isNamespace, keyOf } from "./identity.ts";
+export {
+  appliedBy,
+  type FieldTree,
+  fieldsOf,
+  formatSteps,
+  isItem,
+  leavesOf,
+  type ManagedFieldsEntry,
+  managedFieldsOf,
+  removeFields,
+  sharedItems,
+  stepOfItem,
+  subtractFields,
+  type TreePath,
+  treeAt,
+  treeOf,
+  uniteFields,
+  valueAtPath,
+  withoutField,
+} from "./managed-fields.ts";
+export { metadataPatch } from "./metadata-patch.ts";
+export { isBeyondNamespace, isControlledByOther, isOwnedBy, otherOwnersOf } from "./owners.ts";
+export { exceedsQuota, hasStatusCode, isDenial } from "./refusals.ts";
+export { holdsUpRollout, isReady, positionOf, templateOf, updatesInOrder } from "./stateful-set-pods.ts";
+export { isCompleteJob, isJob, isService, isWorkload, podTemplatePath, rollsOut } from "./workloads.ts";
