@@ -132,7 +132,11 @@ async function finalize(pass: InstancePass): Promise<PassResult | undefined> {
 const maxCachedBytes = 32 * 2 ** 10;
 
 /** @param reclaims whether to look for objects that a restore has brought back. If there are any, it begins again. */
-async function renderAndApply(pass: InstancePass, revision: Revision, reclaims = true): Promise<PassResult> {
+async function renderAndApply(
+  pass: InstancePass,
+  revision: Revision,
+  reclaims = true,
+): Promise<PassResult | undefined> {
   const { instance, parent, memory, inputs, kind } = pass;
   const cached = [...pass.objects.values()];
   const generated = cached.filter((object) => isSecretOf(parent, object));
@@ -146,7 +150,7 @@ async function renderAndApply(pass: InstancePass, revision: Revision, reclaims =
     applied: matchingStatus(memory.applied, instance),
     onRead: (ref, selector) => kind.lookups.add(formatKey(instance.metadata), ref, selector),
   };
-  const beginAgain = (written: readonly KubernetesObject[]): Promise<PassResult> => {
+  const beginAgain = (written: readonly KubernetesObject[]): Promise<PassResult | undefined> => {
     for (const object of written) pass.objects.set(object.metadata.uid, object);
     return renderAndApply(pass, revision, reclaims && written.some((object) => isSecretOf(parent, object)));
   };
@@ -159,7 +163,7 @@ async function renderAndApply(pass: InstancePass, revision: Revision, reclaims =
     }
     const rendered = kept?.rendered ?? (await renderInstance(request, kind));
     if ("state" in rendered) return { findings: [findingOf(rendered)], secrets };
-    await inheritRecord(instance, rendered.children, kind);
+    if (await inheritRecord(instance, rendered.children, kind)) return undefined; // its write causes another pass
     const reclaimed = reclaims ? await reclaimChildren(parent, rendered.children, kind) : [];
     if (reclaimed.length > 0) return await beginAgain(reclaimed);
     if (Object.keys(rendered.generated).length === 0 && bytesRead(rendered.reads) <= maxCachedBytes) {

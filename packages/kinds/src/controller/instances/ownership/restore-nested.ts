@@ -2,16 +2,7 @@
  * An outer instance that is restored first creates its nested instances anew, and the restoring tool then leaves out the saved
  * ones. So the outer record has a copy of what those would have brought, and they take it from there.
  */
-import {
-  ApiStatusError,
-  builtInScope,
-  type Compiled,
-  conditionOf,
-  failure,
-  groupOf,
-  type KubernetesObject,
-  memberAt,
-} from "@slipway/objects";
+import { builtInScope, type Compiled, conditionOf, groupOf, type KubernetesObject, memberAt } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { isOwnedBy } from "@slipway/objects/facts";
 import { instanceLabel } from "../../../definition/names.ts";
@@ -68,20 +59,20 @@ function isEntryOf(
  * Makes a new nested instance a restored one, if an instance above it is restored and something of its own is back. Otherwise it
  * is empty, and is installed like any other.
  *
- * @throws a conflict if it has done so, because the record also decides which revision the pass runs
+ * @returns whether it has done so. The pass must then end, because the record also decides which revision it runs.
  */
 export async function inheritRecord(
   instance: KubernetesObject,
   rendered: readonly Compiled[],
   kind: RunningKind,
-): Promise<void> {
+): Promise<boolean> {
   const { name = "", labels } = instance.metadata;
   // The cache may show a restored child only after a pass has found its name taken.
   const isBlocked = conditionOf(instance, "Ready")?.reason === "NotOwned";
   const isNew = memberAt(instance, "status", "children") === undefined;
-  if (labels?.[instanceLabel] === undefined || !(isNew || isBlocked) || restoredRecordOf(instance)) return;
+  if (labels?.[instanceLabel] === undefined || !(isNew || isBlocked) || restoredRecordOf(instance)) return false;
   const found = await findAbove(instance, kind);
-  if (found === undefined) return;
+  if (found === undefined) return false;
   const { namespace, children, hooks, secret } = found;
   const former = parentOf({ ...instance, metadata: { name, namespace } }, kind.name);
   const objects = kind.children
@@ -89,13 +80,13 @@ export async function inheritRecord(
     .filter(({ metadata }) => metadata.labels?.[instanceLabel] && (metadata.namespace || namespace === ""));
   const isOwned = (object: KubernetesObject): boolean => isOwnedBy(instance, object);
   // A first pass that was cut short has made the objects and claims that are there.
-  if (isNew && kind.children.of(parentOf(instance, kind.name)).some(isOwned)) return;
-  if (objects.every(isOwned) && !(isNew && (await hasClaims(instance, rendered, kind)))) return;
+  if (isNew && kind.children.of(parentOf(instance, kind.name)).some(isOwned)) return false;
+  if (objects.every(isOwned) && !(isNew && (await hasClaims(instance, rendered, kind)))) return false;
   await new InstanceWriter(instance, kind).annotate({
     [recordAnnotation]: formatInstanceRecord({ uid: "", namespace, name, children }),
     ...(isNew && { [hookRecordAnnotation]: hooks, [generatedAnnotation]: secret }),
   });
-  throw new ApiStatusError(failure("Conflict", "the instance has changed since it was read"));
+  return true;
 }
 
 /** What the nearest restored instance above knows of this one, with the namespace that it had in the backup. */
