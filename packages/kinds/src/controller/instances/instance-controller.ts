@@ -196,7 +196,8 @@ export class InstanceController implements AsyncDisposable {
     });
     if (found === undefined) return undefined;
     const reported = pass.isNew ? undefined : pass.instance;
-    const report = pass.memory.faults.soften(found, reported, pass.startMs, deadlineOf(this.kind.state.definition));
+    const deadlineMs = deadlineOf(this.kind.state.definition);
+    const report = { ...found, ...pass.memory.faults.soften(found, reported, pass.startMs, deadlineMs) };
     const written = await reportInstance(pass.instance, report, pass);
     const transition = findTransition(pass.instance, written);
     if (transition) this.#options.onTransition?.({ definition: this.kind.name, instance: key, ...transition });

@@ -1,9 +1,9 @@
 import { controllerRef } from "@slipway/controller";
-import { otherOwnersOf } from "@slipway/objects/facts";
 import { expect, test } from "vitest";
 import { parentOf } from "../../../record/parent.ts";
 import { secretWith } from "../secrets/generated-secret.ts";
 import { nextOwners, type OwnerAim } from "./next-owners.ts";
+import { isRestoredWith } from "./restored-children.ts";
 
 const entry = { apiVersion: "v1", operation: "Update" };
 const instance = { apiVersion: "acme.example/v1", kind: "App", metadata: { namespace: "a", name: "shop", uid: "app" } };
@@ -68,8 +68,9 @@ test.for<[string, OwnerAim, Owners, Owners | undefined, More?]>([
 });
 
 test("the CRD of another cluster is no sign that a restored child belongs to somebody else", () => {
-  const { live, parent } = scene([app, abroad, other]);
-  expect(otherOwnersOf(live, parent)).toEqual([other]);
+  const { live, parent } = scene([app, abroad]);
+  expect(isRestoredWith(live, parent)).toBe(true);
+  expect(isRestoredWith(scene([app, abroad, other]).live, parent)).toBe(false);
 });
 
 test("a generated Secret is held only if the server tracks its field managers", () => {

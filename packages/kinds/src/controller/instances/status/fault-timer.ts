@@ -1,19 +1,19 @@
 import { conditionOf, type KubernetesObject } from "@slipway/objects";
 import { reconciling } from "../../../definition/outcome.ts";
-import type { Report } from "./instance-status.ts";
+import type { Ranking } from "./rank-findings.ts";
 
 /** How long anything but an outage may take to pass, in milliseconds. */
 export const briefFaultMs = 30_000;
 
 /** Lets an instance wait, instead of stalling, while a fault may still pass. */
 export class FaultTimer {
-  #present: { readonly fault: Report["fault"]; readonly sinceMs: number } | undefined;
+  #present: { readonly fault: Ranking["fault"]; readonly sinceMs: number } | undefined;
 
   /**
    * @param reported the instance, if its status is about the same spec and revision as `report`
    * @param deadlineMs how long an outage may last
    */
-  soften(report: Report, reported: KubernetesObject | undefined, nowMs: number, deadlineMs: number): Report {
+  soften(report: Ranking, reported: KubernetesObject | undefined, nowMs: number, deadlineMs: number): Ranking {
     const before = reported === undefined ? undefined : this.#present;
     const fault = report.fault === "quota" && before?.fault === "swap" ? "swap" : report.fault;
     this.#present = fault && { fault, sinceMs: before?.fault === fault ? before.sinceMs : nowMs };

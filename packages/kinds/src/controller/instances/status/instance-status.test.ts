@@ -18,11 +18,11 @@ test("the status of a paused instance stays as it is while another revision awai
     state: { definition: { metadata: {}, spec: { schema: {} } } },
   };
   const report = { outcome: { state: "paused", reason: "Paused", message: "" }, polls: false } as const;
-  const assigned = { revision: { name: "new", code: { bundle: "" } }, latest: "new", isNew: true };
-  stored = await reportInstance(stored, report, assigned, kind as never);
+  const pass = { revision: { name: "new", code: { bundle: "" } }, latest: "new", isNew: true, kind };
+  stored = await reportInstance(stored, report, pass as never);
   nowMs += 60_000;
   expect(stored.status).toMatchObject({ revision: "old", conditions: expect.any(Array) });
-  expect(await reportInstance(stored, report, assigned, kind as never)).toEqual(stored);
+  expect(await reportInstance(stored, report, pass as never)).toEqual(stored);
 });
 
 test.for([true, false])("findings are sent once, and only if the CRD holds them: %s", async (holds) => {
@@ -44,11 +44,6 @@ test.for([true, false])("findings are sent once, and only if the CRD holds them:
     state: { definition: { metadata: {}, spec }, crd: JSON.parse(holds ? text : text.replace("findings", "other")) },
   };
   for (const _ of [1, 2])
-    stored = await reportInstance(
-      stored,
-      rankFindings([{ reason: "Paused" }]),
-      { revision: undefined, latest: "" },
-      kind as never,
-    );
+    stored = await reportInstance(stored, rankFindings([{ reason: "Paused" }]), { latest: "", kind } as never);
   expect(sent.map((status) => JSON.stringify(status).includes("findings"))).toEqual([holds]);
 });
