@@ -1,6 +1,7 @@
 import { delimiter, dirname, join } from "node:path";
 import {
   ensureCondaPackages,
+  ensureDebianPackages,
   ensureKubernetes,
   ensureNodePrograms,
   ensurePrograms,
@@ -46,12 +47,16 @@ const setUps = {
     return installing("buildah")(signal);
   },
 
-  /** Without micromamba, the tests look for helm, kubectl, kustomize, cue and promtool on the PATH. */
+  /** Without micromamba, the tests look for helm, kubectl, kustomize and cue on the PATH. */
   async clients(signal) {
     if (!isOnPath("micromamba") || process.platform !== "linux") return {};
-    const others = ["cue==0.16.1", "kustomize==5.8.1", "prometheus==2.34.0"];
+    const others = ["cue==0.16.1", "kustomize==5.8.1"];
     return { path: [await ensureKubernetes(signal), await ensureCondaPackages(others, signal)] };
   },
+
+  /** conda-forge's Prometheus has no promtool. Without apt-get, the test looks for it on the PATH. */
+  promtool: async (signal) =>
+    isOnPath("apt-get") ? { path: [await ensureDebianPackages(["prometheus"], signal)] } : {},
 
   /** Only etcd is built, because conda-forge's is older than Kubernetes supports. */
   async "kubernetes-1.34"(signal) {

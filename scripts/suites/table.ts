@@ -10,6 +10,8 @@ const pods = (...names: string[]): string[] => names.map((name) => `tests/pods/$
 const start = (...names: string[]): string[] => names.map((name) => `tests/start/${name}.e2e.ts`);
 const inParts = (parts: readonly string[][], row: Row): Row[] =>
   parts.map((files, index) => ({ ...row, name: `${row.name}-${index + 1}`, files }));
+const byTitles = (patterns: readonly string[], row: Row): Row[] =>
+  patterns.map((pattern, index) => ({ ...row, name: `${row.name}-${index + 1}`, args: ["-t", pattern] }));
 
 /** Makes a test do all of its work, and not a sample. */
 const inFull = { SLIPWAY_LONG: "1" };
@@ -102,15 +104,20 @@ const long: readonly Row[] = [
   { name: "drop-in", minutes: 6, files: ["tests/drop-in/*.e2e.ts"], env: inFull, needs: ["build", "cdk8s-peers"] },
   { name: "start", minutes: 5, files: start("start", "loaded-modules", "runners"), env: inFull, ...built },
   { name: "guides", minutes: 6, files: start("guide", "kind-operations"), ...built },
-  { name: "inputs", minutes: 6, files: start("inputs", "public-sets"), env: inFull, ...built },
-  ...["^(?!the other routes)", "^the other routes \\W?npm", "^the other routes (?!\\W?npm)"].map((pattern, index) => ({
-    name: `install-routes-${index + 1}`,
+  {
+    name: "inputs",
+    minutes: 6,
+    files: start("inputs", "public-sets"),
+    env: inFull,
+    needs: [...built.needs, "promtool"],
+  },
+  ...byTitles(["^(?!the other routes)", "^the other routes \\W?npm", "^the other routes (?!\\W?npm)"], {
+    name: "install-routes",
     minutes: 12,
     files: start("install"),
-    args: ["-t", pattern],
     env: inFull,
     ...packed,
-  })),
+  }),
   { name: "dashboard", minutes: 10, files: ["tests/dashboard/*.e2e.ts"], needs: ["build", "chromium"] },
   { name: "image", minutes: 15, files: start("image"), needs: ["buildah"] },
 
@@ -163,7 +170,12 @@ const long: readonly Row[] = [
   { name: "etcd", minutes: 4, files: cluster("etcd-storage", "two-servers"), ...onCluster },
   { name: "egress", minutes: 1, files: cluster("egress"), ...onCluster, needs: [...onCluster.needs, "only-loopback"] },
   { name: "node", minutes: 7, files: pods("node", "rollout"), ...onPods },
-  { name: "broken-revisions", minutes: 10, files: pods("broken-revisions"), ...onPods },
+  ...byTitles(["real pods", "^(?!.*real pods)"], {
+    name: "broken-revisions",
+    minutes: 13,
+    files: pods("broken-revisions"),
+    ...onPods,
+  }),
   {
     name: "starter",
     minutes: 12,

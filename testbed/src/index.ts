@@ -2,6 +2,7 @@ export type { CertificateAuthority, CertificateRequest, KeyPair } from "./certif
 export { createAuthority } from "./certificates.ts";
 export type { RealCluster, RealClusterOptions } from "./cluster.ts";
 export { kubectlRunner, startRealCluster } from "./cluster.ts";
+export { ensureDebianPackages } from "./debian-packages.ts";
 export { ensureCondaPackages, isOnPath } from "./downloads.ts";
 export { hasOnlyLoopback } from "./egress.ts";
 export { MachineLacksError, ModuleRefusedError, TestbedError } from "./errors.ts";

@@ -1,7 +1,8 @@
 import { accessSync, constants } from "node:fs";
-import { mkdir, readdir, symlink } from "node:fs/promises";
+import { symlink } from "node:fs/promises";
 import { machine } from "node:os";
 import { delimiter, join } from "node:path";
+import { openApt } from "../debian-packages.ts";
 import { ensureCondaPackages, isOnPath, unpackOnce } from "../downloads.ts";
 import { MachineLacksError } from "../errors.ts";
 import { runProgram } from "../run-program.ts";
@@ -72,20 +73,10 @@ export async function ensureDebianTools(signal?: AbortSignal): Promise<DebianToo
   return { root, env };
 }
 
-/** Unpacks the packages and those of their dependencies that the machine lacks. apt keeps its lists beside `target`. */
 async function unpackDebian(target: string, signal: AbortSignal | undefined): Promise<void> {
-  const downloads = join(target, "..", "apt");
-  await mkdir(join(downloads, "partial"), { recursive: true });
-  const settings = ["Dir::State::Lists", "Dir::Cache", "Dir::Cache::Archives"].map((name) => `${name}=${downloads}`);
-  const options = [...settings, "Debug::NoLocking=true"].flatMap((setting) => ["-o", setting]);
-  const apt = (program: string, ...args: string[]) => runProgram(program, [...options, ...args], { signal });
-  await apt("apt-get", "update");
-  const [, major] = /postgresql-(\d+)/.exec(await apt("apt-cache", "depends", "postgresql")) ?? [];
-  const packages = [...debianPackages, `postgresql-${major}`, `postgresql-client-${major}`];
-  await apt("apt-get", "install", "--download-only", "--reinstall", "--no-install-recommends", "--yes", ...packages);
-  for (const name of await readdir(downloads)) {
-    if (name.endsWith(".deb")) await runProgram("dpkg", ["--extract", join(downloads, name), target], { signal });
-  }
+  const apt = await openApt(target, signal);
+  const [, major] = /postgresql-(\d+)/.exec(await apt.run("apt-cache", "depends", "postgresql")) ?? [];
+  await apt.unpack([...debianPackages, `postgresql-${major}`, `postgresql-client-${major}`]);
   // An installation would create these links.
   for (const name of ["iptables", "iptables-save", "iptables-restore"]) {
     await symlink("xtables-nft-multi", join(target, "usr/sbin", name));
