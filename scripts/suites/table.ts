@@ -10,8 +10,13 @@ const pods = (...names: string[]): string[] => names.map((name) => `tests/pods/$
 const start = (...names: string[]): string[] => names.map((name) => `tests/start/${name}.e2e.ts`);
 const inParts = (parts: readonly string[][], row: Row): Row[] =>
   parts.map((files, index) => ({ ...row, name: `${row.name}-${index + 1}`, files }));
+/** Makes a part for each pattern of titles, and a last part for all other tests. */
 const byTitles = (patterns: readonly string[], row: Row): Row[] =>
-  patterns.map((pattern, index) => ({ ...row, name: `${row.name}-${index + 1}`, args: ["-t", pattern] }));
+  [...patterns, `^(?!.*(?:${patterns.join("|")}))`].map((pattern, index) => ({
+    ...row,
+    name: `${row.name}-${index + 1}`,
+    args: ["-t", pattern],
+  }));
 
 /** Makes a test do all of its work, and not a sample. */
 const inFull = { SLIPWAY_LONG: "1" };
@@ -98,28 +103,36 @@ const long: readonly Row[] = [
   { name: "packages", minutes: 2, commands: [["scripts/check-packages.mjs"]], needs: ["build"] },
   { name: "linters", minutes: 1, files: linters },
   { name: "server", minutes: 6, files: slowServer, needs: ["build"] },
-  { name: "fuzz", minutes: 3, files: ["tests/{fuzz,simulator,soak}/*.slow.ts"] },
-  { name: "kill", minutes: 4, files: start("dev-process", "kill", "killed-runs"), env: inFull, ...built },
-  { name: "synth", minutes: 6, files: [...synth, ...slowDropIn, "tests/{cdk8s,cli}/*.slow.ts"], needs: ["build"] },
-  { name: "drop-in", minutes: 6, files: ["tests/drop-in/*.e2e.ts"], env: inFull, needs: ["build", "cdk8s-peers"] },
+  { name: "fuzz", minutes: 2, files: ["tests/{fuzz,simulator,soak}/*.slow.ts"] },
+  { name: "kill", minutes: 8, files: start("dev-process", "kill", "killed-runs"), env: inFull, ...built },
+  { name: "synth", minutes: 9, files: [...synth, ...slowDropIn, "tests/{cdk8s,cli}/*.slow.ts"], needs: ["build"] },
+  ...inParts([["tests/drop-in/project.e2e.ts"], ["tests/drop-in/*.e2e.ts", "!tests/drop-in/project.e2e.ts"]], {
+    name: "drop-in",
+    minutes: 10,
+    env: inFull,
+    needs: ["build", "cdk8s-peers"],
+  }),
   { name: "start", minutes: 5, files: start("start", "loaded-modules", "runners"), env: inFull, ...built },
   { name: "guides", minutes: 6, files: start("guide", "kind-operations"), ...built },
   {
     name: "inputs",
-    minutes: 6,
+    minutes: 10,
     files: start("inputs", "public-sets"),
     env: inFull,
     needs: [...built.needs, "promtool"],
   },
-  ...byTitles(["^(?!the other routes)", "^the other routes \\W?npm", "^the other routes (?!\\W?npm)"], {
-    name: "install-routes",
-    minutes: 12,
-    files: start("install"),
-    env: inFull,
-    ...packed,
-  }),
-  { name: "dashboard", minutes: 10, files: ["tests/dashboard/*.e2e.ts"], needs: ["build", "chromium"] },
-  { name: "image", minutes: 15, files: start("image"), needs: ["buildah"] },
+  ...byTitles(
+    ["Start a project|the Dockerfile", "^the tarball", "^the other routes \\W?npm", "^the other routes (?!\\W?npm)"],
+    {
+      name: "install-routes",
+      minutes: 15,
+      files: start("install"),
+      env: inFull,
+      ...packed,
+    },
+  ),
+  { name: "dashboard", minutes: 12, files: ["tests/dashboard/*.e2e.ts"], needs: ["build", "chromium"] },
+  { name: "image", minutes: 14, files: start("image"), needs: ["buildah"] },
 
   { name: "kinds-embedded", minutes: 8, files: embeddedAcceptance },
   {
@@ -130,14 +143,14 @@ const long: readonly Row[] = [
   },
   {
     name: "kinds-killed",
-    minutes: 6,
+    minutes: 9,
     files: ["tests/kinds/acceptance.slow.ts"],
     args: ["-t", "next leader"],
     env: inFull,
     waits: true,
   },
   { name: "sandbox", minutes: 15, files: ["tests/kinds/soak.test.ts"], env: inFull },
-  { name: "planted-faults", minutes: 10, files: plantedFaults, env: inFull },
+  { name: "planted-faults", minutes: 12, files: plantedFaults, env: inFull },
   ...Array.from({ length: 20 }, (_, index) => ({
     name: `simulation-${index + 1}`,
     minutes: 10,
@@ -147,7 +160,7 @@ const long: readonly Row[] = [
 
   {
     name: "kind-guide",
-    minutes: 5,
+    minutes: 10,
     files: cluster("kind-guide", "starved-controller"),
     ...onCluster,
     needs: [...onCluster.needs, "tarball"],
@@ -161,16 +174,16 @@ const long: readonly Row[] = [
   },
   {
     name: "launch-guide",
-    minutes: 5,
+    minutes: 9,
     files: cluster("chart-inputs", "killed-runs", "kube-client", "launch-guide", "node"),
     ...onCluster,
   },
   { name: "launch-rules", minutes: 10, files: slowLaunch, ...onCluster },
   ...inParts(slowAcceptance, { name: "mishaps", minutes: 14, ...onCluster }),
-  { name: "etcd", minutes: 4, files: cluster("etcd-storage", "two-servers"), ...onCluster },
+  { name: "etcd", minutes: 6, files: cluster("etcd-storage", "two-servers"), ...onCluster },
   { name: "egress", minutes: 1, files: cluster("egress"), ...onCluster, needs: [...onCluster.needs, "only-loopback"] },
   { name: "node", minutes: 7, files: pods("node", "rollout"), ...onPods },
-  ...byTitles(["real pods", "^(?!.*real pods)"], {
+  ...byTitles(["real pods"], {
     name: "broken-revisions",
     minutes: 13,
     files: pods("broken-revisions"),
@@ -185,43 +198,43 @@ const long: readonly Row[] = [
   },
   { name: "year", minutes: 15, files: pods("year"), ...onPods },
 
-  ...inParts([...acceptance, ...slowAcceptance], { name: "newest-kinds", minutes: 14, ...onNewest }),
+  ...inParts([...acceptance, ...slowAcceptance], { name: "newest-kinds", minutes: 13, ...onNewest }),
   {
     name: "newest-launch",
-    minutes: 15,
+    minutes: 12,
     files: [...launch, ...slowLaunch, ...charts, ...cluster("chart-inputs", "kubeconfigs", "manifests")],
     ...onNewest,
   },
-  { name: "recordings", minutes: 10, files: [...recordings, ...start("kubectl")], needs: onNewest.needs },
+  { name: "recordings", minutes: 11, files: [...recordings, ...start("kubectl")], needs: onNewest.needs },
   {
     name: "differential",
-    minutes: 8,
+    minutes: 9,
     files: cluster("access", "applies", "built-in-kinds", "conversion", "definitions", "differential", "strings"),
     ...onNewest,
   },
   {
     name: "real-clients",
-    minutes: 8,
+    minutes: 4,
     files: cluster("controller-manager", "helm", "kubectl", "kubectl-commands", "simulator"),
     ...onNewest,
   },
-  { name: "aggregation", minutes: 10, files: cluster("aggregation", "serve/faults", "serve/guides"), ...onNewest },
+  { name: "aggregation", minutes: 9, files: cluster("aggregation", "serve/faults", "serve/guides"), ...onNewest },
   {
     name: "go-clients",
-    minutes: 4,
+    minutes: 6,
     files: cluster("cel", "client-go", "go-clients", "order"),
     needs: [...onNewest.needs, "go-clients"],
   },
   {
     name: "flux",
-    minutes: 10,
+    minutes: 8,
     files: cluster("flux", "lifecycle", "serve/clients"),
     ...onNewest,
     needs: [...onNewest.needs, "go-clients", "flux"],
   },
   {
     name: "conformance",
-    minutes: 5,
+    minutes: 2,
     commands: [["scripts/test-process.mjs", "conformance/conformance", "--quick", "--jobs=4"]],
     needs: ["build", "conformance"],
     waits: true,
