@@ -1,8 +1,9 @@
+import { statSync } from "node:fs";
 import { readdir } from "node:fs/promises";
 import { basename, join, resolve } from "node:path";
 import { isPlanText } from "@slipway/deploy/is-plan-text";
 import { byCodeUnit, type Compiled, SlipwayError } from "@slipway/objects";
-import { readTextFile } from "@slipway/objects/node";
+import { readTextFile, readTextFileSync } from "@slipway/objects/node";
 import type { InputHost } from "../host.ts";
 import type { InputOptions } from "./options.ts";
 import { parseManifests } from "./parse-manifests.ts";
@@ -29,7 +30,7 @@ export async function readManifest(
 }
 
 export function readManifestFile(source: string, host: InputHost, options: InputOptions): Promise<readonly Compiled[]> {
-  return readManifest(source, readTextFile(resolve(host.cwd, source), { source }), host, options);
+  return readManifest(source, readText(resolve(host.cwd, source), source), host, options);
 }
 
 export async function readManifestFolder(
@@ -49,10 +50,23 @@ export async function readManifestFolder(
   for (const name of manifests) {
     const source = join(path, name);
     // A plan that was saved beside its manifests is not one of them.
-    const reading = readTextFile(join(folder, name), { source }).then((text) => (isPlanText(text) ? "" : text));
+    const reading = readText(join(folder, name), source).then((text) => (isPlanText(text) ? "" : text));
     read.push(await readManifest(source, reading, host, options));
   }
   return read.flat();
+}
+
+/** A stream costs more than parsing a small manifest. A pipe needs one, so that Ctrl-C is noticed while it is silent. */
+async function readText(path: string, source: string): Promise<string> {
+  return (isRegularFile(path) ? readTextFileSync : readTextFile)(path, { source });
+}
+
+function isRegularFile(path: string): boolean {
+  try {
+    return statSync(path).isFile();
+  } catch {
+    return false; // reading it reports why
+  }
 }
 
 /** A folder of manifests needs a `package.json` to have environments. */

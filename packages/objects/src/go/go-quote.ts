@@ -10,12 +10,15 @@ const named: Readonly<Record<string, string>> = {
   "\r": "\\r",
 };
 
-/** Characters that Go considers unprintable: separators other than space, controls and unassigned code points. */
-const unprintable = /["\\]|[^\p{L}\p{M}\p{N}\p{P}\p{S} ]/gu;
+/**
+ * Characters that Go considers unprintable: separators other than space, controls and unassigned code points. The
+ * expression takes milliseconds to build, so plain ASCII does without it.
+ */
+const unprintable = (): RegExp => /["\\]|[^\p{L}\p{M}\p{N}\p{P}\p{S} ]/gu;
 
 /** `text` in double quotes as Go's `%q` prints it. A lone surrogate becomes U+FFFD, since Go has no such strings. */
 export function goQuote(text: string): string {
-  return `"${text.replace(unprintable, escapeCharacter)}"`;
+  return `"${text.replace(/[^ -~]/.test(text) ? unprintable() : /["\\]/g, escapeCharacter)}"`;
 }
 
 /** One character, without the quotes around it. */

@@ -104,26 +104,25 @@ const forms: Readonly<Record<string, TypeField["form"]>> = {
  * leading dot in the type stands for the package of the struct.
  */
 function unpackField(text: string, own: string): TypeField {
-  const [, numbers = "", form = "", printsNull, type = "", rest = ""] =
-    /^([\d.]+)([!?*]|\[\]|\{\})(!?) (\S+)(.*)$/.exec(text) ?? [];
-  const value = (name: string): string | undefined => new RegExp(` ${name}=(\\S+)`).exec(rest)?.[1];
-  const has = (word: string): boolean => new RegExp(` ${word}( |$)`).test(rest);
+  const parts = /^([\d.]+)([!?*]|\[\]|\{\})(!?) (\S+) ?(.*?)(?: ?default=(.*))?$/.exec(text) ?? [];
+  const { 1: numbers = "", 2: form = "", 3: printsNull, 4: type = "", 5: rest = "", 6: given } = parts;
+  const marks = new Map(rest === "" ? undefined : rest.split(" ").map((word) => word.split("=") as [string, string]));
   const isList = form === "[]" || type === "bytes";
-  const keys = value("map");
-  const [, given] = / default=(.*)$/.exec(rest) ?? [];
+  const keys = marks.get("map");
   return {
     numbers: numbers.split(".").map(Number),
-    embedded: value("in")?.split(".") ?? [],
+    embedded: marks.get("in")?.split(".") ?? [],
     form: forms[form] ?? "always",
     printsNull: printsNull === "!",
     type: type.startsWith(".") ? own + type : type,
-    goName: value("go"),
-    isRequired: has("required"),
-    listType: keys === undefined ? (has("set") ? "set" : isList && has("atomic") ? "atomic" : undefined) : "map",
+    goName: marks.get("go"),
+    isRequired: marks.has("required"),
+    listType:
+      keys === undefined ? (marks.has("set") ? "set" : isList && marks.has("atomic") ? "atomic" : undefined) : "map",
     listMapKeys: keys?.split(",") ?? [],
-    mapType: has("granular") ? "granular" : !isList && has("atomic") ? "atomic" : undefined,
-    patchStrategy: value("patch"),
-    patchMergeKey: value("key"),
+    mapType: marks.has("granular") ? "granular" : !isList && marks.has("atomic") ? "atomic" : undefined,
+    patchStrategy: marks.get("patch"),
+    patchMergeKey: marks.get("key"),
     default: given === undefined ? undefined : JSON.parse(given),
   };
 }

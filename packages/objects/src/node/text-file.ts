@@ -71,9 +71,10 @@ export function readTextFileSync(path: string, options: TextOptions = { source: 
   let file: number | undefined;
   try {
     file = openSync(path, "r");
-    checkSize(fstatSync(file).size, options.source);
+    const expected = fstatSync(file).size;
+    checkSize(expected, options.source);
     const chunks: Uint8Array[] = [];
-    const buffer = Buffer.allocUnsafe(CHUNK_BYTES);
+    const buffer = Buffer.allocUnsafe(Math.min(expected || CHUNK_BYTES, CHUNK_BYTES));
     let size = 0;
     for (let count = readSync(file, buffer); count > 0; count = readSync(file, buffer)) {
       size += count;
