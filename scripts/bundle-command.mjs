@@ -1,11 +1,11 @@
 // @ts-check
 /**
- * Makes `packages/cli/dist/bundle` from the compiled packages: the command as one script, in which a module still runs
- * only when something imports it. `packages/cli/src/start/bundle.ts` loads it.
+ * Makes `packages/cli/dist/bundle` from the compiled packages: the command as one file of chunks, each with the modules
+ * that are always imported together. `packages/cli/src/start/bundle.ts` loads them on demand.
  */
 import { createHash } from "node:crypto";
 import { mkdir, readFile, rm, writeFile } from "node:fs/promises";
-import { isBuiltin } from "node:module";
+import { createRequire, isBuiltin } from "node:module";
 import { dirname, join, relative, sep } from "node:path";
 import { pathToFileURL } from "node:url";
 import { build } from "rolldown";
@@ -24,33 +24,68 @@ const inlined = [
 /** Modules whose calls of `require` only defer loading, so that what they load belongs in the bundle. */
 const deferring = /[\\/](?:undici-parts|load-now)\.js$/;
 
-const OUTSIDE = "\0outside:";
+/** Modules that many commands import and few runs use. Each is loaded when one of its exports is first read. */
+const lazy = ["node:child_process", "re2js", "yaml"];
 
-/** @type {import("rolldown").Plugin} Wraps each external module, which would otherwise load when the script starts. */
-const lazyExternals = {
-  name: "lazy-externals",
+const LAZY = "\0lazy:";
+
+/** @type {import("rolldown").Plugin} */
+const lazyModules = {
+  name: "lazy-modules",
   resolveId(id, importer) {
-    if (importer?.startsWith(OUTSIDE)) return { id, external: true };
+    if (id.startsWith(LAZY)) return id;
+    return lazy.includes(id) && !importer?.startsWith(LAZY) ? `${LAZY}${id}.cjs` : undefined;
+  },
+  // Importers get NAME.cjs, whose getters load the chunk NAME.mjs.
+  load(id) {
+    if (!id.startsWith(LAZY)) return undefined;
+    const name = id.slice(LAZY.length, -".cjs".length);
+    const keys = Object.keys(createRequire(import.meta.url)(name));
+    if (id.endsWith(".mjs")) return `export { ${keys.join(", ")} } from "${name}";`;
+    const load = requireChunk(this, `${LAZY}${name}.mjs`, id);
+    const getters = keys.map((key) => `get ${key}() { return (loaded ??= ${load}).${key}; }`);
+    return `let loaded; module.exports = { ${getters.join(", ")} };`;
+  },
+};
+
+/**
+ * Makes a module a chunk of its own, which the bundler does by itself only for `import()`. Returns the call that loads it.
+ *
+ * @param {import("rolldown").PluginContext} context
+ * @param {string} id
+ * @param {string} importer
+ */
+function requireChunk(context, id, importer) {
+  const fileName = `deferred-${id.replace(/\W+/g, "-")}.js`;
+  context.emitFile({ type: "chunk", id, importer, fileName, preserveSignature: "allow-extension" });
+  return `require("./${fileName}")`;
+}
+
+/** @type {import("rolldown").Plugin} */
+const externals = {
+  name: "externals",
+  resolveId(id, importer) {
+    if (id.startsWith("./deferred-")) return { id, external: "absolute" };
     const isInside = /^[.\0]|^@slipway\//.test(id) || inlined.some((name) => `${id}/`.startsWith(`${name}/`));
     if (importer === undefined || isInside) return undefined;
     // Package managers such as pnpm show the bundle only the direct dependencies.
     if (importer.includes(`${sep}node_modules${sep}`, root.length) && !isBuiltin(id) && !id.startsWith("node:"))
       throw new Error(`${importer} needs ${id}. Add it to the inlined packages.`);
-    return `${OUTSIDE}${isBuiltin(id) ? id.replace(/^(?:node:)?/, "node:") : id}.cjs`;
+    return { id, external: true, moduleSideEffects: false };
   },
-  load: (id) =>
-    id.startsWith(OUTSIDE) ? `module.exports = require("${id.slice(OUTSIDE.length, -".cjs".length)}");` : undefined,
 };
 
 /** @type {import("rolldown").Plugin} */
 const ownModules = {
   name: "own-modules",
   transform(code, id) {
+    if (!id.startsWith("\0") && /^export (?:let|var) /m.test(code))
+      throw new Error(`${id} exports a variable, which chunks cannot share.`);
     if (!code.includes("import.meta")) return undefined;
     if (!deferring.test(id)) return keepImportMeta(code, id);
     const demand = "const require = createRequire(import.meta.url);";
     if (!code.includes(demand)) throw new Error(`${id} no longer has "${demand}".`);
-    return code.replace(demand, "").replaceAll('loadNow("', 'require("');
+    return code.replace(demand, "").replace(/loadNow\("([^"]+)"\)/g, (_, name) => requireChunk(this, name, id));
   },
 };
 
@@ -69,6 +104,51 @@ function keepImportMeta(code, file) {
   return found.reduceRight((text, { start, end }) => text.slice(0, start) + replacement + text.slice(end), code);
 }
 
+/**
+ * Writes the chunks one after another, the entry first, as functions that require each other by their index.
+ *
+ * @param {readonly import("rolldown").OutputChunk[]} files
+ */
+function joinChunks(files) {
+  const sorted = files.toSorted((a, b) => Number(b.fileName === "program.js") - Number(a.fileName === "program.js"));
+  const indexes = new Map(sorted.map(({ fileName }, index) => [fileName, index]));
+  let [code, line] = ["", 0];
+  const chunks = sorted.map((file) => {
+    const body = withPlainExports(file.code).replace(/require\("\.\/([^"]+)"\)/g, (call, name) =>
+      indexes.has(name) ? `require(${indexes.get(name)})` : call,
+    );
+    const text = `(function (exports, require, importMetaOf) {${body}\n});\n`;
+    const place = [code.length, text.length, line];
+    code += text;
+    line += text.split("\n").length - 1;
+    return place;
+  });
+  return { code, chunks };
+}
+
+/**
+ * The bundler exports through getters, which are slow to define and to call. Values do as well, because no module exports
+ * a variable or is part of a cycle.
+ *
+ * @param {string} code
+ */
+function withPlainExports(code) {
+  const getter =
+    /^Object\.defineProperty\(exports, "([\w$]+)", \{\s+enumerable: true,\s+get: function\(\) \{\s+return (.+);\s+\}\s+\}\);/gm;
+  return code.replace(getter, "exports.$1 = $2;");
+}
+
+/** @param {readonly import("rolldown").OutputChunk[]} files */
+function refuseCycles(files) {
+  const left = new Map(files.map(({ fileName, imports }) => [fileName, imports]));
+  while (left.size > 0) {
+    const loadable = [...left].filter(([, imports]) => !imports.some((name) => left.has(name)));
+    if (loadable.length === 0)
+      throw new Error(`Some of these chunks import each other: ${[...left.keys()].join(", ")}`);
+    for (const [name] of loadable) left.delete(name);
+  }
+}
+
 /** @param {string} name */
 async function licenceOf(name) {
   const path = join(root, "node_modules", name);
@@ -85,24 +165,33 @@ const { output } = await build({
   cwd: dirname(dist),
   platform: "node",
   resolve: { alias: { "@noble/hashes/sha2.js": join(dist, "start", "sha256.js") } },
-  plugins: [lazyExternals, ownModules],
+  plugins: [lazyModules, externals, ownModules],
   checks: { ineffectiveDynamicImport: false, pluginTimings: false },
   write: false,
   output: {
     format: "cjs",
     strict: true,
-    codeSplitting: false,
+    dynamicImportInCjs: false,
+    exports: "named",
     keepNames: true,
     comments: false,
     minify: { compress: false, mangle: false, codegen: { removeWhitespace: false, asciiOnly: true } },
   },
 });
-const code = `(function (exports, require, importMetaOf) {${output[0].code}\n})\n`;
+const chunkFiles = output.filter((file) => file.type === "chunk");
+refuseCycles(chunkFiles);
+const { code, chunks } = joinChunks(chunkFiles);
 if (Buffer.byteLength(code) !== code.length) throw new Error("The bundle is read as ASCII, but has other characters.");
 const script = `slipway-${createHash("sha256").update(code).digest("hex").slice(0, 12)}.cjs`;
 
 await rm(folder, { recursive: true, force: true });
 await mkdir(folder);
 await writeFile(join(folder, script), code);
+await build({
+  input: join(dist, "start", "run.js"),
+  cwd: dirname(dist),
+  platform: "node",
+  output: { file: join(folder, "start.cjs"), format: "cjs", strict: true, comments: false },
+});
 await writeFile(join(folder, "LICENSES.txt"), (await Promise.all(inlined.map(licenceOf))).join("\n\n"));
-await writeFile(join(folder, "bundle.json"), `${JSON.stringify({ script, builtFrom })}\n`);
+await writeFile(join(folder, "bundle.json"), `${JSON.stringify({ script, builtFrom, chunks })}\n`);

@@ -76,25 +76,50 @@ function install() {
   for (const path of ["packages/cli/package.json", "packages/cli/dist"])
     cpSync(join(repository, path), join(root, path), { recursive: true, filter });
   const folder = join(root, "packages/cli/dist/bundle");
-  const { script } = JSON.parse(readFileSync(join(folder, "bundle.json"), "utf8"));
-  writeFileSync(join(folder, "bundle.json"), JSON.stringify({ script, builtFrom: "" }));
+  const built = JSON.parse(readFileSync(join(folder, "bundle.json"), "utf8"));
+  writeFileSync(join(folder, "bundle.json"), JSON.stringify({ ...built, builtFrom: "" }));
   return { root, folder, command: [join(root, bin)] };
 }
 
 test("a build runs from the bundle, which loads no package that the command does not need", () => {
   const { status, stderr, loaded } = run(["check", "a.yaml"], manifest, [join(repository, bin)]);
   expect(status, stderr).toBe(0);
-  expect(loaded("/dist/bundle/")).toHaveLength(1);
+  expect(loaded("/dist/bundle/slipway-")).not.toEqual([]);
   for (const part of ["/objects/dist/", "/apiserver/dist/", "/node_modules/"]) expect(loaded(part)).toEqual([]);
+});
+
+/** Runs `check` after a CommonJS script, in the same process. */
+function checkAfter(script: string, command: readonly string[]) {
+  const files = { "a.yaml": "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: a\n", "first.cjs": script };
+  return run(["check", "a.yaml"], files, ["--require", "./first.cjs", ...command]);
+}
+
+const onChunk = (statement: string): string => `const vm = require("node:vm");
+  vm.Script = class extends vm.Script { constructor(source, options) { super(source, options); ${statement}; } };`;
+
+test("check of a plain manifest loads less than 1 MB of the bundle", () => {
+  const { status, stderr } = checkAfter(onChunk("console.error(source.length)"), [join(repository, bin)]);
+  expect(status, stderr).toBe(0);
+  const bytes = stderr.split("\n").reduce((sum, line) => sum + Number(line), 0);
+  expect(bytes).toBeGreaterThan(0);
+  expect(bytes).toBeLessThan(1e6);
+});
+
+test("a command still finds its chunks after its bundle has been deleted", () => {
+  const { folder, command } = install();
+  const remove = `require("node:fs").rmSync(${JSON.stringify(folder)}, { recursive: true, force: true })`;
+  const { status, stderr } = checkAfter(onChunk(remove), command);
+  expect(status, stderr).toBe(0);
+  expect(() => statSync(folder)).toThrow("ENOENT");
 });
 
 test("the bundle is ignored once the compiler has written any package again", () => {
   const { root, command } = install();
-  expect(run(["check", "a.yaml"], manifest, command).loaded("/dist/bundle/")).toHaveLength(1);
+  expect(run(["check", "a.yaml"], manifest, command).loaded("/dist/bundle/slipway-")).not.toEqual([]);
   writeFileSync(join(root, "packages/cli/.tsbuildinfo"), "{}");
   const { status, stderr, loaded } = run(["check", "a.yaml"], manifest, command);
   expect(status, stderr).toBe(0);
-  expect(loaded("/dist/bundle/")).toEqual([]);
+  expect(loaded("/dist/bundle/slipway-")).toEqual([]);
 });
 
 test("compiled code is saved by the first run that succeeds, used by the next, and replaced when it is damaged", () => {
@@ -108,6 +133,8 @@ test("compiled code is saved by the first run that succeeds, used by the next, a
   expect(check("a.yaml")).toBe(0);
   expect(caches()).toHaveLength(1);
   const cache = join(folder, caches()[0] ?? "");
+  // The second run saves the chunks that load after V8's flags have changed.
+  expect(check("a.yaml")).toBe(0);
   const { ino } = statSync(cache);
   expect(check("a.yaml")).toBe(0);
   expect(statSync(cache).ino).toBe(ino);

@@ -1,6 +1,7 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { text } from "node:stream/consumers";
+import { isatty } from "node:tty";
 import { type ServerHost, systemHost } from "@slipway/apiserver/host";
 import { escapeControls } from "@slipway/objects/compose";
 import { readTextStream } from "@slipway/objects/node";
@@ -55,14 +56,16 @@ export function processHost(): CliHost {
     });
   }
   const stderr = { write: (text: string) => void process.stderr.write(text) };
+  // `process.stdin` would open a stream that most commands never read.
+  const mayAsk = canAsk({ stdin: { isTTY: isatty(0) }, stderr: process.stderr, env: process.env });
   return {
     cwd: process.cwd(),
     stdout: { write: (text) => void process.stdout.write(text) },
     stderr,
     env: process.env,
     interrupted: interrupt.signal,
-    isInteractive: process.stderr.isTTY === true && canAsk(process),
-    canAsk: canAsk(process),
+    isInteractive: process.stderr.isTTY === true && mayAsk,
+    canAsk: mayAsk,
     hasColors: process.stdout.isTTY && process.stdout.hasColors(),
     readInput: () => readTextStream(process.stdin, { source: "stdin" }),
     ask: (question) => ask(escapeControls(question), interrupt),

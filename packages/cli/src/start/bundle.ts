@@ -1,29 +1,39 @@
 /**
- * Loads the command from the one script that `scripts/bundle-command.mjs` makes, instead of from hundreds of modules, and
- * keeps V8's compiled code beside it. Node's own compile cache needs Node 22, and stores only the code that loading runs.
+ * Loads the command from the one file that `scripts/bundle-command.mjs` makes, instead of from hundreds of modules. Only
+ * the chunks that a command imports are read. V8's compiled code is kept beside the file, because Node's own compile cache
+ * needs Node 22, and stores only the code that loading runs.
  */
-import { createRequire } from "node:module";
+import type { Script } from "node:vm";
 import { quietly } from "@slipway/inputs/quietly";
+import { CodeCache, readRange } from "./code-cache.ts";
 
-const require = createRequire(import.meta.url);
 // Importing a built-in module evaluates all of its lazy exports, which for these loads streams and promises too.
-const fs: typeof import("node:fs") = require("node:fs");
-const { dirname, join }: typeof import("node:path") = require("node:path");
-const { fileURLToPath, pathToFileURL }: typeof import("node:url") = require("node:url");
-const { Script }: typeof import("node:vm") = require("node:vm");
+const fs = process.getBuiltinModule("node:fs");
+const { dirname, join } = process.getBuiltinModule("node:path");
+const { pathToFileURL } = process.getBuiltinModule("node:url");
+const vm = process.getBuiltinModule("node:vm");
+const require = process.getBuiltinModule("node:module").createRequire(import.meta.url);
 
-// Old versions of Node lack `import.meta.dirname`, and must get as far as the message that they are too old.
-const folder = fileURLToPath(new URL("../bundle", import.meta.url));
+const folder = join(import.meta.dirname, "..", "bundle");
 
-const CHECKSUM_BYTES = 4;
+interface Manifest {
+  readonly script: string;
+  readonly builtFrom: string;
+  /** Where each chunk is in the script. The first is the entry, and they require each other by their index. */
+  readonly chunks: readonly (readonly [position: number, length: number, line: number])[];
+}
+
+const opened = openBundle();
+
+/** Whether there is a bundle, and it was made from the compiled files that are there now. */
+export const hasBundle: boolean = opened !== undefined;
 
 export interface Bundle {
   readonly program: typeof import("./program.ts");
-  /**
-   * Saves the code that V8 has compiled so far; absent if that is done or impossible. V8 accepts it only under the flags
-   * that are set at this call.
-   */
-  readonly saveCode: (() => void) | undefined;
+  /** Whether a chunk had to be compiled, and its code can be saved. */
+  hasUnsavedCode(): boolean;
+  /** Saves the code that V8 has compiled so far, for the chunks that were loaded under its current flags. */
+  saveCode(): void;
 }
 
 /**
@@ -34,67 +44,69 @@ export interface Bundle {
 export function describeBuild(): string {
   const packages = join(folder, "..", "..", "..");
   const notes = fs.readdirSync(packages, { withFileTypes: true }).flatMap((entry) => {
-    const file = join(packages, entry.name, ".tsbuildinfo");
+    const file = `${packages}/${entry.name}/.tsbuildinfo`;
     const stats = entry.isDirectory() ? fs.statSync(file, { throwIfNoEntry: false }) : undefined;
     return stats === undefined ? [] : [`${entry.name} ${stats.size} ${stats.mtimeMs}`];
   });
   return notes.sort().join(", ");
 }
 
-/** Returns `undefined` if there is no bundle, or if it was made from other compiled files than those that are there now. */
+/** Returns `undefined` unless {@link hasBundle}. */
 export function loadBundle(command: string): Bundle | undefined {
-  const manifest = read(join(folder, "bundle.json"))?.toString();
-  if (!manifest) return undefined;
-  const { script: name, builtFrom } = JSON.parse(manifest) as { script: string; builtFrom: string };
-  const filename = join(folder, name);
-  const source = builtFrom === describeBuild() ? read(filename)?.toString("latin1") : undefined;
-  if (source === undefined) return undefined;
-
+  if (opened === undefined) return undefined;
+  const { file, filename, chunks } = opened;
   // V8 compares only the length of the source, so the script's name has its hash.
-  const cache = `${filename}.${encodeURIComponent(command)}.${process.version}-${process.arch}.cache`;
-  const cachedData = readCode(cache);
-  const script = new Script(source, { filename, ...(cachedData && { cachedData }) });
-  const program = {} as Bundle["program"];
-  script.runInThisContext()(program, (id: string) => quietly(() => require(id)), importMetaOf);
+  const cache = new CodeCache(
+    `${filename}.${encodeURIComponent(command)}.${process.version}-${process.arch}.cache`,
+    chunks.length,
+  );
+  const { cachedDataVersionTag } = process.getBuiltinModule("node:v8");
+  const canSave = isWritable();
+  const loaded = new Map<number, object>();
+  const unsaved = new Map<number, { readonly script: Script; readonly flags: number }>();
 
-  let isSaved = script.cachedDataRejected === false || !isWritable();
-  const saveCode = (): void => {
-    if (!isSaved) writeCode(cache, script.createCachedData());
-    isSaved = true;
-  };
-  return { program, saveCode: isSaved ? undefined : saveCode };
+  function load(id: number | string): unknown {
+    if (typeof id === "number") return loaded.get(id) ?? runChunk(id);
+    return quietly(() => process.getBuiltinModule(id) ?? require(id));
+  }
+
+  function runChunk(chunk: number): object {
+    const [position, length, lineOffset] = chunks[chunk] ?? [0, 0, 0];
+    const source = readRange(file, position, length).toString("latin1");
+    const cachedData = cache.read(chunk);
+    const script = new vm.Script(source, { filename, lineOffset, ...(cachedData && { cachedData }) });
+    if (canSave && script.cachedDataRejected !== false) unsaved.set(chunk, { script, flags: cachedDataVersionTag() });
+    const exports = {};
+    script.runInThisContext()(exports, load, importMetaOf);
+    loaded.set(chunk, exports);
+    return exports;
+  }
+
+  function saveCode(): void {
+    // V8 accepts code only under the flags under which it was saved.
+    for (const [chunk, { flags }] of unsaved) if (flags !== cachedDataVersionTag()) unsaved.delete(chunk);
+    if (unsaved.size === 0) return;
+    cache.update((chunk) => unsaved.get(chunk)?.script.createCachedData());
+    unsaved.clear();
+  }
+
+  return { program: load(0) as Bundle["program"], hasUnsavedCode: () => unsaved.size > 0, saveCode };
 }
 
-function importMetaOf(path: string): Pick<ImportMeta, "url" | "filename" | "dirname"> {
-  const filename = join(folder, path);
-  return { url: pathToFileURL(filename).href, filename, dirname: dirname(filename) };
-}
-
-function read(file: string): Buffer | undefined {
+/** The file stays open, so that a running server still finds its chunks after an upgrade or a build has replaced it. */
+function openBundle(): (Pick<Manifest, "chunks"> & { readonly file: number; readonly filename: string }) | undefined {
   try {
-    return fs.readFileSync(file);
+    const { script, builtFrom, chunks } = JSON.parse(fs.readFileSync(join(folder, "bundle.json"), "utf8")) as Manifest;
+    const filename = join(folder, script);
+    return builtFrom === describeBuild() ? { file: fs.openSync(filename, "r"), filename, chunks } : undefined;
   } catch {
     return undefined;
   }
 }
 
-/** V8 trusts saved code, and aborts the process if it is damaged. So the file ends with a checksum. */
-function readCode(file: string): Buffer | undefined {
-  const content = read(file);
-  if (content === undefined) return undefined;
-  const code = content.subarray(0, -CHECKSUM_BYTES);
-  return checksumOf(code).equals(content.subarray(-CHECKSUM_BYTES)) ? code : undefined;
-}
-
-function writeCode(file: string, code: Buffer): void {
-  writeIfPossible(file, Buffer.concat([code, checksumOf(code)]));
-}
-
-function checksumOf(code: Buffer): Buffer {
-  const { crc32 }: typeof import("node:zlib") = require("node:zlib");
-  const checksum = Buffer.alloc(CHECKSUM_BYTES);
-  checksum.writeUInt32BE(crc32(code));
-  return checksum;
+function importMetaOf(path: string): Pick<ImportMeta, "url" | "filename" | "dirname"> {
+  const filename = join(folder, path);
+  return { url: pathToFileURL(filename).href, filename, dirname: dirname(filename) };
 }
 
 function isWritable(): boolean {
@@ -103,20 +115,5 @@ function isWritable(): boolean {
     return true;
   } catch {
     return false;
-  }
-}
-
-/** Atomic, because other commands may be reading the file. A cache that cannot be written fails no command. */
-function writeIfPossible(file: string, content: Buffer): void {
-  const draft = `${file}.${process.pid}`;
-  try {
-    try {
-      fs.writeFileSync(draft, content);
-      fs.renameSync(draft, file);
-    } finally {
-      fs.rmSync(draft, { force: true });
-    }
-  } catch {
-    // The next run tries again.
   }
 }

@@ -1,3 +1,3 @@
-/** What `bin.ts` runs, and the entry of the bundle. */
+/** What `run.ts` runs, and the entry of the bundle. */
 export { processHost } from "../host.ts";
 export { loadCommands, main } from "../main.ts";

@@ -1,4 +1,4 @@
-import { getHeapStatistics, setFlagsFromString } from "node:v8";
+const { getHeapStatistics, setFlagsFromString } = process.getBuiltinModule("node:v8");
 
 /** The time by which a server has finished starting. */
 const startMs = 2_000;

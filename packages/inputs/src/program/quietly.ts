@@ -1,5 +1,3 @@
-import process from "node:process";
-
 /** Runs `work` with Node's warnings suppressed, because users cannot act on those about experimental features. */
 export function quietly<Result>(work: () => Result): Result {
   const { emitWarning } = process;
