@@ -8,8 +8,8 @@ import type { InputHost } from "../host.ts";
 import { isKindModule } from "../kind-modules/kind-module.ts";
 import { coreSpecifier } from "../program/libraries.ts";
 import { findDefinitions } from "../synth/find-definitions.ts";
-import { definitionFiles } from "../synth/imported-definitions.ts";
 import { customTypes, mergeTypeFile } from "./custom-types.ts";
+import { definitionFiles } from "./definition-files.ts";
 import { definitionsOfModules, kindModulesAt } from "./kind-modules.ts";
 
 interface ImportOptions {
