@@ -354,6 +354,7 @@ test("the example platform runs a Site without helm, and never replaces a defini
   {
     await using dev = await startDev();
     expect(dev.stderr()).toBe("");
+    expect(dev.stdout()).toMatch(/KUBECONFIG=.*\n.*Still loading 5 kinds, .*site\.ts/);
     expect(dev.stdout()).toMatch(/Cache is left out, .* helm is not on the PATH/);
     expect(dev.stdout()).toContain("Written in TypeScript: DatabaseCluster, Database, Site, WebApp.");
     await using client = await open();
@@ -371,6 +372,7 @@ test("the example platform runs a Site without helm, and never replaces a defini
   }
   await using dev = await startDev();
   expect(dev.stdout()).toContain("run: slipway dev kinds");
+  expect(dev.stdout()).not.toMatch(/Still loading.*site\.ts/);
   await using client = await open();
   expect(textAt(await client.get(webApps), "spec", "catalog", "description")).toContain("Mine");
 });

@@ -11,7 +11,7 @@ import { printable } from "@slipway/kinds/operations";
 import { SlipwayError } from "@slipway/objects";
 import { Option } from "commander";
 import type { CliCommand } from "../command.ts";
-import { describeFirstSteps, describeServer } from "../dev/banner.ts";
+import { describeFirstSteps, describeLoading, describeServer } from "../dev/banner.ts";
 import { printKindEvent } from "../dev/print-kind-event.ts";
 import { startExampleStandIns, startStandIns } from "../dev/stand-ins.ts";
 import { addStorageFlags, readStorageFlags, type StorageFlags } from "../dev/storage-flags.ts";
@@ -170,7 +170,7 @@ async function dev(flags: DevFlags, host: CliHost): Promise<0> {
     };
     const ended = Promise.race([aborted(host.interrupted), aborted(controlPlane.failed)]);
     const heading = describeServer(controlPlane, surroundings);
-    // Examples do not hold up the start. The user's own kinds are served by the time anything is printed.
+    // Examples do not hold up the start. The user's own kinds are served by the time the kubeconfig is printed.
     if (hasExample) host.stdout.write(heading);
     const configFile = hasExample
       ? join(example, "environments/dev.yaml")
@@ -180,6 +180,7 @@ async function dev(flags: DevFlags, host: CliHost): Promise<0> {
       exampleVersion: hasExample ? slipwayVersion : undefined,
       configFile,
       client: controlPlane.client,
+      onLoading: (missing) => host.stdout.write(describeLoading(missing)),
       onEvent: (event) => printKindEvent(event, host),
       onError: (error) => host.server.logError("kinds", error),
     });

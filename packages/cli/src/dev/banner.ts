@@ -39,6 +39,13 @@ export function describeServer(
 `;
 }
 
+/** This line may stand between commands that people paste, so it has the form of a comment. */
+export function describeLoading(modules: readonly string[]): string {
+  if (modules.length === 0) return "";
+  const names = printable(modules.map((module) => basename(module)).join(", "));
+  return `  # Still loading ${counted(modules.length, "kind")}, which cannot be ordered until the next steps appear: ${names}\n`;
+}
+
 /** @param definitions the KindDefinitions of the cluster */
 export function describeFirstSteps(definitions: readonly KubernetesObject[], surroundings: Surroundings): string {
   const served = definitions.filter((each) => textAt(each, "status", "revision") !== "");

@@ -28,25 +28,34 @@ interface Example {
   readonly version: string;
 }
 
-/** What an example may have been built from: its module, and every file in its folder that is no module. */
-export function sourcesOfExample(module: string): string[] {
-  const entries = readdirSync(dirname(module), { recursive: true, withFileTypes: true });
+/** What an example may have been built from apart from its module: every file in the folder that is no module. */
+export function sharedSources(folder: string, modules: readonly string[] = findKindModules(folder)): string[] {
+  const entries = readdirSync(folder, { recursive: true, withFileTypes: true });
   const files = entries.filter((entry) => entry.isFile()).map(({ parentPath, name }) => join(parentPath, name));
-  const modules = findKindModules(dirname(module));
-  return [module, ...files.filter((file) => !modules.includes(file)).sort(byCodeUnit)];
+  return files.filter((file) => !modules.includes(file)).sort(byCodeUnit);
 }
 
-function sourceHash({ module, version }: Example): string {
-  return shortHash([version, ...sourcesOfExample(module).map((file) => readFileSync(file, "utf8"))].join(" "));
+function readAll(files: readonly string[]): readonly string[] {
+  return files.map((file) => readFileSync(file, "utf8"));
+}
+
+function sourceHash({ module, version }: Example, shared = readAll(sharedSources(dirname(module)))): string {
+  return shortHash([version, ...readAll([module]), ...shared].join(" "));
 }
 
 function specHash(definition: KubernetesObject): string {
   return shortHash(formatJson(sortMembers(objectAt(definition, "spec"))));
 }
 
-/** Whether one of the definitions was made from the example as it is now, so that it needs no build. */
-export function isExampleLoaded(example: Example, definitions: readonly KubernetesObject[]): boolean {
-  return definitions.some(({ metadata }) => metadata.annotations?.[annotation]?.startsWith(`${sourceHash(example)} `));
+/** The modules from which, as they are now, one of the definitions was made. They need no build. */
+export function findLoadedExamples(
+  { modules, shared, version }: { modules: readonly string[]; shared: readonly string[]; version: string },
+  definitions: readonly KubernetesObject[],
+): readonly string[] {
+  if (definitions.length === 0) return [];
+  const marks = definitions.map(({ metadata }) => metadata.annotations?.[annotation]?.split(" ", 1)[0]);
+  const texts = readAll(shared);
+  return modules.filter((module) => marks.includes(sourceHash({ module, version }, texts)));
 }
 
 /** Returns the example with its mark, or `undefined` if the user has changed, replaced or deleted its definition. */

@@ -6,11 +6,18 @@ import { findKindModules, isSourceFile, readConfig } from "@slipway/inputs";
 import type { BuiltKind, KindError } from "@slipway/kinds/build";
 import { kindDefinitionKind } from "@slipway/kinds/definitions";
 import { stateOf } from "@slipway/kinds/operations";
-import { buildModule, innermostFirst, publishKind, refuseUndeclared, whenServed } from "@slipway/kinds/publish";
+import {
+  buildModule,
+  FileFacts,
+  innermostFirst,
+  publishKind,
+  refuseUndeclared,
+  whenServed,
+} from "@slipway/kinds/publish";
 import { type JsonObject, type KubeClient, type KubernetesObject, SlipwayError, textAt } from "@slipway/objects";
 import { abortScope, followObjects } from "@slipway/objects/cluster";
 import { SourceWatcher } from "../source-watcher.ts";
-import { isExampleLoaded, markExample, sourcesOfExample } from "./examples.ts";
+import { findLoadedExamples, markExample, sharedSources } from "./examples.ts";
 import { markSaved } from "./mark-saved.ts";
 
 export type KindEvent =
@@ -41,6 +48,8 @@ interface KindReloaderOptions {
   readonly client: KubeClient;
   onEvent(event: KindEvent): void;
   onError(error: unknown): void;
+  /** Is told once, at the start, which modules have yet to be built and served. */
+  onLoading?(modules: readonly string[]): void;
 }
 
 interface ModuleState {
@@ -99,11 +108,12 @@ export class KindReloader implements AsyncDisposable {
     this.#watcher.add(statSync(path).isDirectory() ? path : dirname(path));
     if (configFile !== undefined) this.#watcher.add(dirname(configFile));
     const [modules, present] = [findKindModules(path), await definitions()];
-    for (const module of modules)
-      this.#remember(module, { files: version === undefined ? [] : sourcesOfExample(module), isBroken: false });
-    await this.#load(
-      modules.filter((module) => version === undefined || !isExampleLoaded({ module, version }, present)),
-    );
+    const shared = version === undefined ? [] : sharedSources(path, modules);
+    for (const module of modules) this.#remember(module, { files: [module, ...shared], isBroken: false });
+    const loaded = version === undefined ? [] : findLoadedExamples({ modules, shared, version }, present);
+    const missing = modules.filter((module) => !loaded.includes(module));
+    this.#options.onLoading?.(missing);
+    await this.#load(missing);
     return definitions();
   }
 
@@ -126,11 +136,12 @@ export class KindReloader implements AsyncDisposable {
 
   async #load(modules: readonly string[]): Promise<void> {
     const { configFile, client } = this.#options;
+    const facts = new FileFacts();
     const built = await Promise.all(
       modules.map(async (module) => {
         try {
           const config: JsonObject | undefined = await readConfig(configFile, { cwd: dirname(module) });
-          return [{ module, kind: withoutMinReady(await buildModule(module, config)) }];
+          return [{ module, kind: withoutMinReady(await buildModule(module, config, facts)) }];
         } catch (error) {
           this.#fail(module, error);
           return [];

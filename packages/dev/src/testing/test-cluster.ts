@@ -123,8 +123,9 @@ function isDefinition({ kind }: KubernetesObject): boolean {
 
 async function buildAll(modules: readonly string[], config: JsonObject | undefined): Promise<BuiltKind[]> {
   if (modules.length === 0) return [];
-  const { buildModule, innermostFirst, refuseUndeclared } = await import("@slipway/kinds/publish");
-  const built = await Promise.all(modules.map(async (module) => ({ kind: await buildModule(module, config) })));
+  const { buildModule, FileFacts, innermostFirst, refuseUndeclared } = await import("@slipway/kinds/publish");
+  const facts = new FileFacts();
+  const built = await Promise.all(modules.map(async (module) => ({ kind: await buildModule(module, config, facts) })));
   const kinds = innermostFirst(built).map(({ kind }) => kind);
   if (kinds.some(({ configKeys }) => configKeys !== undefined)) refuseUndeclared(config, kinds);
   return kinds;

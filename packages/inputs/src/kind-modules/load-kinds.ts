@@ -25,11 +25,12 @@ export async function loadKinds(
   configFile: string | undefined,
   host: Place,
 ): Promise<ReadonlyMap<string, BuiltKind>> {
-  const { buildModule, refuseUndeclared, undeclaredKeys } = await import("@slipway/kinds/publish");
+  const { buildModule, FileFacts, refuseUndeclared, undeclaredKeys } = await import("@slipway/kinds/publish");
   const config = await readConfig(configFile, host);
   const kinds = new Map<string, BuiltKind>();
+  const facts = new FileFacts();
   for (const path of paths) {
-    const kind = rememberKind(path, await buildModule(resolve(host.cwd, path), config), host);
+    const kind = rememberKind(path, await buildModule(resolve(host.cwd, path), config, facts), host);
     const { name } = kind.definition.metadata;
     const [twin] =
       [...kinds].find(

@@ -20,22 +20,13 @@ export function warningsTo(host: Host): (line: string) => void {
 
 /** Warns of lost JSON patches, and of tenants' text that reaches a chart. A kind that can have neither is not rendered. */
 export async function warnAfterTrials(kinds: Iterable<BuiltKind>, host: Host): Promise<void> {
-  const [{ tryKind }, { createRenderer }] = await Promise.all([
-    import("@slipway/kinds/publish"),
-    import("@slipway/kinds/sandbox"),
-  ]);
-  const log = warningsTo(host);
-  const renderer = createRenderer({ log });
-  // Every synth loads this file, and `await using` would make it load a compiler's helpers.
-  try {
-    for (const { definition, files } of kinds) {
-      const source = files.map(readSource).join("\n");
-      // The classes that lose patches come from packages and from `cdk8s import`.
-      const mayLosePatches =
-        source.includes("addJsonPatch") && /from\s*["'](?!\.|@?slipway\/|zod|node:)|\bGVK\b/.test(source);
-      for (const warning of await tryKind(definition.spec, renderer, mayLosePatches)) log(`warning: ${warning}`);
-    }
-  } finally {
-    await renderer[Symbol.asyncDispose]();
-  }
+  const { logTrials } = await import("@slipway/kinds/publish");
+  const trials = Array.from(kinds, ({ definition, files }) => {
+    const source = files.map(readSource).join("\n");
+    // The classes that lose patches come from packages and from `cdk8s import`.
+    const mayLosePatches =
+      source.includes("addJsonPatch") && /from\s*["'](?!\.|@?slipway\/|zod|node:)|\bGVK\b/.test(source);
+    return { kind: definition.spec, isWhole: mayLosePatches };
+  });
+  await logTrials(trials, warningsTo(host));
 }

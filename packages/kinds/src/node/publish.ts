@@ -10,6 +10,8 @@ import type { BuiltKind } from "./build/index.ts";
 
 export { findRoleWithoutPodRight, withPodRight } from "../operations/pod-right.ts";
 export { tryKind } from "../render/trial.ts";
+export { FileFacts } from "./build/file-facts.ts";
+export { logTrials } from "./build/trial-log.ts";
 export { buildModule, refuseUndeclared, undeclaredKeys } from "./shared-config.ts";
 
 /** The name of a kind's set: `webapps-acme-example`. With the group, it differs from the name of a folder and from other teams' kinds. */

@@ -1,15 +1,23 @@
 /** One config serves several kinds. */
 import { type JsonObject, SlipwayError, suggest } from "@slipway/objects";
+import type { FileFacts } from "./build/file-facts.ts";
 import type { BuiltKind } from "./build/index.ts";
 
 type Declaring = Pick<BuiltKind, "configKeys">;
 
-/** Builds a module with those keys of `config` that its schema declares. */
-export async function buildModule(module: string, config: JsonObject | undefined): Promise<BuiltKind> {
+/**
+ * Builds a module with those keys of `config` that its schema declares.
+ *
+ * @param facts shared by modules that are built together
+ */
+export async function buildModule(
+  module: string,
+  config: JsonObject | undefined,
+  facts?: FileFacts,
+): Promise<BuiltKind> {
   const { buildWith } = await import("./build/build-module.ts");
-  return buildWith(module, (kind) =>
-    Object.fromEntries(Object.entries(config ?? {}).filter(([key]) => declares(kind, key))),
-  );
+  const entries = Object.entries(config ?? {});
+  return buildWith(module, (kind) => Object.fromEntries(entries.filter(([key]) => declares(kind, key))), facts);
 }
 
 function declares({ configKeys = [] }: Declaring, key: string): boolean {

@@ -4,10 +4,9 @@ import { type JsonObject, type KubernetesObject, objectAt, SlipwayError } from "
 import { assembleKind } from "../../author/assemble.ts";
 import { withKubernetesTypes } from "../../author/expand-kubernetes-types.ts";
 import type { KindDefinition } from "../../definition/kind-definition.ts";
-import type { Description } from "../../guest/protocol.ts";
 import { convertSchema } from "../../schema/convert.ts";
-import { Thread } from "../sandbox/thread.ts";
-import { bundleModule } from "./bundle.ts";
+import { compileModule } from "./compile-module.ts";
+import { FileFacts } from "./file-facts.ts";
 import { KindError } from "./kind-error.ts";
 
 export interface BuiltKind {
@@ -24,20 +23,15 @@ export interface BuiltKind {
 export async function buildWith(
   modulePath: string,
   configFor: (kind: Pick<BuiltKind, "configKeys">) => JsonObject | "skipped" | undefined,
+  facts: FileFacts = new FileFacts(),
 ): Promise<BuiltKind> {
   const [module, source] = await Promise.all([realpath(modulePath), readFile(modulePath, "utf8")]).catch((cause) => {
     const fact = cause.code === "ENOENT" ? "there is no such file." : `cannot be read: ${cause.message}`;
     throw new SlipwayError(`${modulePath}: ${fact}`, { code: "READ_FAILED" });
   });
-  const { files, calls, charts, ...code } = await bundleModule(module);
-  const thread = new Thread();
-  const outcome = await thread.run({ revision: "", code }).finally(() => thread.stop());
+  const { files, calls, charts, bundle, sourceMap, ...compiled } = await compileModule(module, facts);
   const name = basename(module);
-  if ("failure" in outcome) {
-    throw new KindError(outcome.hasPlace === true ? outcome.failure : `${name}: ${outcome.failure}`, files);
-  }
-  const description: Description = await withKubernetesTypes(JSON.parse(outcome.text));
-  const { bundle, sourceMap } = description.settings.rollout === undefined ? code : await bundleModule(module, false);
+  const description = await withKubernetesTypes(compiled.description);
   const configKeys = description.schemas.config && keysOf(convertSchema(description.schemas.config, "config").schema);
   const assembled = assembleKind(description, { charts, bundle, sourceMap }, configFor({ configKeys }), calls);
   if (!("problems" in assembled)) return { ...assembled, files, configKeys };

@@ -5,10 +5,12 @@ import { stripVTControlCharacters } from "node:util";
 import { decode, encode, type SourceMapSegment } from "@jridgewell/sourcemap-codec";
 import { chartsIn } from "@slipway/core/internal";
 import { byCodeUnit } from "@slipway/objects";
-import { build, type OutputChunk, type Plugin, type RolldownLog } from "rolldown";
+import type { OutputChunk, Plugin, RolldownLog } from "rolldown";
 import { compressCode } from "../../definition/packed-code.ts";
+import type { BuildInputs } from "./build-inputs.ts";
 import { contextMembers } from "./context-members.ts";
 import { KindError } from "./kind-error.ts";
+import { ownCode, ownFile } from "./own-code.ts";
 import { describeUnknownExtension, textFiles, textModuleTypes } from "./text-files.ts";
 import { withoutRollout } from "./without-rollout.ts";
 
@@ -16,9 +18,6 @@ import { withoutRollout } from "./without-rollout.ts";
 const MAX_GZIPPED_KIB = 700;
 
 const here = fileURLToPath(import.meta.url);
-/** `src` or `dist` of this package. */
-const ownCode = resolve(here, "../../..");
-export const ownFile = (path: string): string => join(ownCode, path + extname(here));
 export const resolution: { conditionNames?: string[] } =
   extname(here) === ".ts" ? { conditionNames: ["slipway-source", "browser", "default"] } : {};
 
@@ -37,7 +36,8 @@ export interface Bundle {
  *
  * @param keepsRollout whether the bundle can describe its `rollout` setting
  */
-export async function bundleModule(module: string, keepsRollout = true): Promise<Bundle> {
+export async function bundleModule(module: string, inputs: BuildInputs, keepsRollout = true): Promise<Bundle> {
+  const { build } = await import("rolldown");
   const folder = dirname(module);
   const files = new Set([module]);
   const problems: RolldownLog[] = [];
@@ -54,6 +54,7 @@ export async function bundleModule(module: string, keepsRollout = true): Promise
     moduleTypes: textModuleTypes,
     transform: { target: "es2023", define: { "import.meta": '{"url":""}', "process.env.NODE_ENV": '"production"' } },
     plugins: [
+      inputs.plugin(folder),
       refuseTesting(problems),
       sandboxModules(module),
       {

@@ -1,10 +1,11 @@
 import { isBuiltin } from "node:module";
 import { basename, dirname } from "node:path";
 import { compileFunction } from "node:vm";
-import { build, type Plugin } from "rolldown";
+import type { Plugin } from "rolldown";
 import type { StandIn } from "../../author/stand-in.ts";
-import { BUILTIN, describeProblem, isAuthors, ownFile, resolution, sandboxModules, testingEntries } from "./bundle.ts";
+import { BUILTIN, describeProblem, isAuthors, resolution, sandboxModules, testingEntries } from "./bundle.ts";
 import { KindError } from "./kind-error.ts";
+import { ownFile } from "./own-code.ts";
 import { textModuleTypes } from "./text-files.ts";
 
 /** A stand-in runs in this process, with Node's own modules, and needs only one function of `slipway/testing`. */
@@ -25,6 +26,7 @@ const standInModules: Plugin = {
 export async function loadStandIns(
   module: string,
 ): Promise<{ standIns: readonly StandIn[]; files: readonly string[] }> {
+  const { build } = await import("rolldown");
   const folder = dirname(module);
   const files = new Set([module]);
   const fail = (message: string): never => {

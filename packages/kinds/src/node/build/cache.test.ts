@@ -1,0 +1,70 @@
+import {
+  chmodSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  truncateSync,
+  utimesSync,
+  writeFileSync,
+} from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { beforeEach, expect, test, vi } from "vitest";
+import { readCached, writeCached } from "./cache.ts";
+
+let [folder, entry] = ["", ""];
+beforeEach(() => {
+  const home = mkdtempSync(join(tmpdir(), "slipway-cache-"));
+  vi.stubEnv("XDG_CACHE_HOME", home);
+  writeCached(["a"], "first");
+  folder = join(home, "slipway/builds");
+  entry = join(folder, ...readdirSync(folder));
+  return () => {
+    vi.unstubAllEnvs();
+    rmSync(home, { recursive: true });
+  };
+});
+
+const replace = (text: string, by: string): void => writeFileSync(entry, readFileSync(entry, "utf8").replace(text, by));
+
+test.each([
+  ["deleted", () => rmSync(folder, { recursive: true })],
+  ["empty", () => truncateSync(entry)],
+  ["cut short", () => truncateSync(entry, 150)],
+  ["altered", () => replace("first", "worst")],
+  ["of a newer format", () => replace("/v1", "/v2")],
+])("an entry that is %s is a miss, and is written again", (_, damage) => {
+  expect(readCached(["a"])).toBe("first");
+  damage();
+  expect(readCached(["a"])).toBeUndefined();
+  writeCached(["a"], "second");
+  expect(readCached(["a"])).toBe("second");
+});
+
+test.each([
+  ["cannot be made", () => vi.stubEnv("XDG_CACHE_HOME", entry)],
+  ["others can write to", () => chmodSync(folder, 0o777)],
+])("a folder that %s is not used", (_, spoil) => {
+  spoil();
+  writeCached(["b"], "second");
+  expect([readCached(["a"]), readCached(["b"])]).toEqual([undefined, undefined]);
+  expect(readdirSync(folder)).toHaveLength(1);
+});
+
+test.each([
+  { count: 520, bytes: 0, left: 510 },
+  { count: 3, bytes: 50 * 2 ** 20, left: 2 },
+])("of $count unused entries of $bytes bytes, $left stay", ({ count, bytes, left }) => {
+  for (let index = 0; index < count; index++) {
+    const file = join(folder, `${index}`.padStart(64, "0"));
+    writeFileSync(file, "");
+    truncateSync(file, bytes);
+    utimesSync(file, 2, 2);
+  }
+  utimesSync(entry, 1, 1);
+  readCached(["a"]);
+  writeCached(["b"], "second");
+  expect(readdirSync(folder)).toHaveLength(left + 2);
+  expect([readCached(["a"]), readCached(["b"])]).toEqual(["first", "second"]);
+});
