@@ -1,5 +1,6 @@
 /** What `plan`, `diff` and `apply` do in addition when their input has KindDefinitions. */
 
+import { readingOnce } from "@slipway/deploy/engine";
 import { warningsTo } from "@slipway/inputs";
 import type { KindPreview } from "@slipway/kinds/controller";
 import { type KindDefinition, kindDefinitionKind } from "@slipway/kinds/definitions";
@@ -79,13 +80,14 @@ export async function previewKinds(
   const released = innermostFirst(definitions.map((definition) => ({ kind: { definition } }))).map(
     ({ kind }) => kind.definition,
   );
+  const lister = readingOnce(client);
   for (const definition of released.toReversed()) {
     const outer = kinds.map(({ preview }) => preview);
     const onProgress = printingCounts(definition.spec.kind, host);
     kinds.unshift({
       definition,
       gains: await readGains(definition.metadata.name ?? "", objects, client, signal),
-      preview: await previewKind(definition, client, renderer, { signal, onProgress, released, outer }),
+      preview: await previewKind(definition, client, renderer, { signal, onProgress, released, outer, lister }),
     });
   }
   const moving = kinds.filter(({ preview }) => preview.moving.length > 0).map(({ definition }) => definition);

@@ -135,7 +135,7 @@ export class KindReloader implements AsyncDisposable {
   }
 
   async #load(modules: readonly string[]): Promise<void> {
-    const { configFile, client } = this.#options;
+    const { configFile } = this.#options;
     const facts = new FileFacts();
     const built = await Promise.all(
       modules.map(async (module) => {
@@ -150,14 +150,28 @@ export class KindReloader implements AsyncDisposable {
     );
     this.#held = this.#hasStarted && !(await this.#checkConfig(built.flat())) ? modules : [];
     if (this.#held.length > 0) return;
+    const serving = new Map<string, Promise<void>>();
     for (const { module, kind } of innermostFirst(built.flat())) {
-      if (this.#scope.signal.aborted) return;
-      const name = await this.#publish(module, kind).catch((error: unknown) => this.#fail(module, error, kind.files));
-      if (name === undefined || this.#hasStarted) continue;
-      const { signal, end } = abortScope(this.#scope.signal, PATIENCE_MS);
-      await whenServed(name, client, signal).then(end, end);
+      const { name = "" } = kind.definition.metadata;
+      // At the start, a kind waits only for those that it creates, and for a module that has taken its name.
+      const before = this.#hasStarted ? [...serving.keys()] : [name, ...kind.definition.spec.creates];
+      serving.set(
+        name,
+        Promise.all(before.map((each) => serving.get(each))).then(() => this.#serve(module, kind)),
+      );
     }
-    if (!this.#hasStarted) await this.#checkConfig([]);
+    for (const result of await Promise.allSettled(serving.values()))
+      if (result.status === "rejected") throw result.reason;
+    if (!this.#hasStarted && !this.#scope.signal.aborted) await this.#checkConfig([]);
+  }
+
+  /** Publishes a kind, and at the start also waits until it is served. */
+  async #serve(module: string, kind: BuiltKind): Promise<void> {
+    if (this.#scope.signal.aborted) return;
+    const name = await this.#publish(module, kind).catch((error: unknown) => this.#fail(module, error, kind.files));
+    if (name === undefined || this.#hasStarted) return;
+    const { signal, end } = abortScope(this.#scope.signal, PATIENCE_MS);
+    await whenServed(name, this.#options.client, signal).then(end, end);
   }
 
   /** Reports the keys that no kind declares, and returns whether there are none. A module that cannot be built may declare any. */

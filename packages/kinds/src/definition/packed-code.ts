@@ -16,8 +16,12 @@ const maxDigests = 64;
 
 /** A digest of a bundle's text, whichever program has compressed it. A damaged bundle counts as it is. */
 export function digestOfCode(packed: string): string {
+  return digests.get(packed) ?? noteDigestOfCode(packed, bytesToHex(sha256(decompress(packed) ?? strToU8(packed))));
+}
+
+/** For a caller that has a faster way to the SHA-256 of a sound bundle's text. */
+export function noteDigestOfCode(packed: string, digest: string): string {
   if (digests.size > maxDigests) digests.clear();
-  const digest = digests.get(packed) ?? bytesToHex(sha256(decompress(packed) ?? strToU8(packed)));
   digests.set(packed, digest);
   return digest;
 }

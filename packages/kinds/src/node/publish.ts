@@ -29,8 +29,12 @@ export async function publishKind({ definition, objects }: BuiltKind, client: Ku
   for (const { namespace } of definition.spec.fixedReads ?? []) {
     await client.apply({ apiVersion: "v1", kind: "Namespace", metadata: { name: namespace } }, { fieldManager });
   }
-  for (const object of await withPodRight({ definition, objects }, client))
-    await client.apply(object, { fieldManager, force: true });
+  const all = await withPodRight({ definition, objects }, client);
+  // Writes that arrive together share a commit of the storage, and one aggregation of roles.
+  for (const stage of [/^(?!KindDefinition$|.*Binding$)/, /Binding$/, /^KindDefinition$/]) {
+    const members = all.filter(({ kind }) => stage.test(kind));
+    await Promise.all(members.map((object) => client.apply(object, { fieldManager, force: true })));
+  }
 }
 
 /** Resolves once instances can be created, or the definition is refused. A rollout may still be under way. */

@@ -64,6 +64,8 @@ interface PreviewOptions extends RequestOptions {
   readonly released?: readonly KindDefinition[] | undefined;
   /** The previews of the kinds among them that may nest this one. @default none */
   readonly outer?: readonly KindPreview[] | undefined;
+  /** Lists the cluster's definitions, which are large, so that the previews of one plan can share the list. @default the client */
+  readonly lister?: Pick<KubeClient, "list"> | undefined;
   /** Called after each instance that would move, and with 0 while the instances and their children are read. */
   readonly onProgress?: ((done: number, total: number) => void) | undefined;
 }
@@ -77,10 +79,10 @@ export async function previewKind(
   definition: KindDefinition,
   client: KubeClient,
   renderer: Renderer,
-  { signal = new AbortController().signal, onProgress, released = [], outer = [] }: PreviewOptions = {},
+  { signal = new AbortController().signal, onProgress, released = [], outer = [], lister }: PreviewOptions = {},
 ): Promise<KindPreview> {
   const name = definition.metadata.name ?? "";
-  const checked = await checkDefinition(definition, client, { signal, released, outer });
+  const checked = await checkDefinition(definition, client, { signal, released, outer, lister });
   const { preview, revision, lagging, definitions, present, crd, kinds } = checked;
   if (crd === undefined || preview.refusals.length > 0 || lagging.length === 0) return { ...preview, moving: [] };
 
@@ -136,10 +138,10 @@ interface CheckedDefinition {
 async function checkDefinition(
   definition: KindDefinition,
   client: KubeClient,
-  { signal, released = [], outer = [] }: PreviewOptions & { readonly signal: AbortSignal },
+  { signal, released = [], outer = [], lister = client }: PreviewOptions & { readonly signal: AbortSignal },
 ): Promise<CheckedDefinition> {
   const name = definition.metadata.name ?? "";
-  const definitions = await client.list(kindDefinitionKind, { signal }).then(
+  const definitions = await lister.list(kindDefinitionKind, { signal }).then(
     ({ items }) => items,
     (error: unknown) => (isKindAbsent(error) ? [] : Promise.reject(error)),
   );

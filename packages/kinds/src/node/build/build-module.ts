@@ -1,9 +1,12 @@
+import { hash } from "node:crypto";
 import { readFile, realpath } from "node:fs/promises";
 import { basename } from "node:path";
+import { gunzipSync } from "node:zlib";
 import { type JsonObject, type KubernetesObject, objectAt, SlipwayError } from "@slipway/objects";
 import { assembleKind } from "../../author/assemble.ts";
 import { withKubernetesTypes } from "../../author/expand-kubernetes-types.ts";
 import type { KindDefinition } from "../../definition/kind-definition.ts";
+import { noteDigestOfCode } from "../../definition/packed-code.ts";
 import { convertSchema } from "../../schema/convert.ts";
 import { compileModule } from "./compile-module.ts";
 import { FileFacts } from "./file-facts.ts";
@@ -30,6 +33,7 @@ export async function buildWith(
     throw new SlipwayError(`${modulePath}: ${fact}`, { code: "READ_FAILED" });
   });
   const { files, calls, charts, bundle, sourceMap, ...compiled } = await compileModule(module, facts);
+  noteDigestOfCode(bundle, hash("sha256", gunzipSync(Buffer.from(bundle, "base64"))));
   const name = basename(module);
   const description = await withKubernetesTypes(compiled.description);
   const configKeys = description.schemas.config && keysOf(convertSchema(description.schemas.config, "config").schema);

@@ -132,10 +132,13 @@ function refuseTesting(problems: RolldownLog[]): Plugin {
   const message = "a kind cannot import slipway/testing. Keep stand-ins in files that the kind does not import.";
   return {
     name: "no-testing",
-    resolveId(specifier, id = "") {
-      if (!testingEntries.includes(specifier)) return null;
-      problems.push({ message, id });
-      return false;
+    resolveId: {
+      filter: { id: /\/testing$/ },
+      handler(specifier, id = "") {
+        if (!testingEntries.includes(specifier)) return null;
+        problems.push({ message, id });
+        return false;
+      },
     },
   };
 }
@@ -145,22 +148,26 @@ export function sandboxModules(module: string): Plugin {
   const globals = ownFile("guest/globals");
   return {
     name: "sandbox",
-    async resolveId(specifier, importer = "", { kind }) {
-      if (specifier === ENTRY) return ENTRY;
-      if (specifier === globals) return { id: globals, moduleSideEffects: true };
-      if (/^(?:node:)?crypto$/.test(specifier)) return ownFile("guest/crypto");
-      if (isBuiltin(specifier)) return { id: `${BUILTIN}${specifier}.cjs`, moduleSideEffects: false };
-      if (/^@?slipway\/kinds$/.test(specifier)) return ownFile("index");
-      if (
-        /^(?:@?slipway\/core|(?:@slipway\/)?cdk8s)$/.test(specifier) &&
-        !importer.startsWith(join(ownCode, "guest"))
-      ) {
-        return ownFile("guest/core");
-      }
-      if (!/^(?:constructs$|yaml$|zod(?:\/|$))/.test(specifier)) return null;
-      // A project that has not installed these gets Slipway's.
-      const from = specifier === "constructs" || importer === ownFile("author/kubernetes-type") ? module : importer;
-      return (await this.resolve(specifier, from, { kind })) ?? this.resolve(specifier, here, { kind });
+    resolveId: {
+      // Each call from the bundler costs, and most imports are relative.
+      filter: { id: /^[^.]/ },
+      async handler(specifier, importer = "", { kind }) {
+        if (specifier === ENTRY) return ENTRY;
+        if (specifier === globals) return { id: globals, moduleSideEffects: true };
+        if (/^(?:node:)?crypto$/.test(specifier)) return ownFile("guest/crypto");
+        if (isBuiltin(specifier)) return { id: `${BUILTIN}${specifier}.cjs`, moduleSideEffects: false };
+        if (/^@?slipway\/kinds$/.test(specifier)) return ownFile("index");
+        if (
+          /^(?:@?slipway\/core|(?:@slipway\/)?cdk8s)$/.test(specifier) &&
+          !importer.startsWith(join(ownCode, "guest"))
+        ) {
+          return ownFile("guest/core");
+        }
+        if (!/^(?:constructs$|yaml$|zod(?:\/|$))/.test(specifier)) return null;
+        // A project that has not installed these gets Slipway's.
+        const from = specifier === "constructs" || importer === ownFile("author/kubernetes-type") ? module : importer;
+        return (await this.resolve(specifier, from, { kind })) ?? this.resolve(specifier, here, { kind });
+      },
     },
     load(id) {
       if (id.startsWith(BUILTIN)) {

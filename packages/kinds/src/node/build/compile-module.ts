@@ -24,16 +24,17 @@ export async function compileModule(module: string, files: FileFacts): Promise<C
   const cached = readCached<Entry>(key);
   if (cached !== undefined && files.confirms(cached.facts)) return cached.compiled;
   const inputs = new BuildInputs(files);
-  const compiled = await compile(module, inputs);
+  const thread = new Thread();
+  thread.warmUp();
+  const compiled = await compile(module, inputs, thread).finally(() => thread.stop());
   const facts = inputs.finish();
   if (facts !== undefined) writeCached(key, { facts, compiled } satisfies Entry);
   return compiled;
 }
 
-async function compile(module: string, inputs: BuildInputs): Promise<CompiledModule> {
+async function compile(module: string, inputs: BuildInputs, thread: Thread): Promise<CompiledModule> {
   const { files, calls, charts, ...code } = await bundleModule(module, inputs);
-  const thread = new Thread();
-  const outcome = await thread.run({ revision: "", code }).finally(() => thread.stop());
+  const outcome = await thread.run({ revision: "", code });
   if ("failure" in outcome) {
     throw new KindError(outcome.hasPlace === true ? outcome.failure : `${basename(module)}: ${outcome.failure}`, files);
   }

@@ -16,6 +16,12 @@ let prepared: Promise<readonly [URL, Engine]> | undefined;
 export class Thread {
   #worker: Promise<Worker> | undefined;
 
+  /** Starts it ahead of its first job, which reports a failure to start. Until a job has run, only `stop` lets the process end. */
+  warmUp(): void {
+    this.#worker ??= start();
+    this.#worker.catch(() => {});
+  }
+
   async run(job: Job): Promise<JobResult> {
     this.#worker ??= start();
     const worker = await this.#worker;
