@@ -78,32 +78,18 @@ export function createKubeClient(options: KubeClientOptions): KubeClient {
   const { pageSize } = options;
   const discovery = createDiscovery(api);
 
-  async function on<T>(
+  async function call<T>(
     kind: GroupVersionKind,
-    signal: AbortSignal,
-    use: (resource: ApiResource, signal: AbortSignal) => Promise<T>,
+    { signal }: RequestOptions,
+    use: (resource: ApiResource, signal: AbortSignal | undefined) => Promise<T>,
   ): Promise<T> {
-    signal.throwIfAborted();
+    signal?.throwIfAborted();
     const resource = await discovery.find(kind, { signal });
     try {
       return await use(resource, signal);
     } catch (error) {
       if (isKindMissing(error)) discovery.forget(kind);
       throw error;
-    }
-  }
-
-  /** For work that ends with its promise. */
-  async function call<T>(
-    kind: GroupVersionKind,
-    options: RequestOptions,
-    use: (resource: ApiResource, signal: AbortSignal) => Promise<T>,
-  ): Promise<T> {
-    const scope = abortScope(options.signal);
-    try {
-      return await on(kind, scope.signal, use);
-    } finally {
-      scope.end();
     }
   }
 
@@ -142,9 +128,11 @@ export function createKubeClient(options: KubeClientOptions): KubeClient {
         openScope: () => abortScope(watchOptions.signal),
         idleMs: options.watchIdleMs,
         list: (signal) =>
-          on(kind, signal, async (resource) => pagesOf(api, resource, { ...watchOptions, pageSize, signal }, accept)),
+          call(kind, { signal }, async (resource) =>
+            pagesOf(api, resource, { ...watchOptions, pageSize, signal }, accept),
+          ),
         open: (signal, afterList) =>
-          on(kind, signal, (resource) => {
+          call(kind, { signal }, (resource) => {
             const path = collectionPath(resource, watchOptions.namespace ?? "");
             const start = afterList === undefined ? {} : { resourceVersion: afterList, sendInitialEvents: undefined };
             return api.open({

@@ -16,6 +16,7 @@ import {
 import { readYamlDocuments } from "@slipway/objects/yaml";
 import { type OidcProvider, parseKubeconfig } from "../client/kubeconfig.ts";
 import { connectTo, type Route } from "./connections.ts";
+import { exchange } from "./exchange.ts";
 import type { Credentials } from "./exec-plugin.ts";
 import { describeFailure } from "./failures.ts";
 import { readKubeconfigFile } from "./kubeconfig-files.ts";
@@ -117,7 +118,7 @@ export class OidcCredentials {
       proxy: proxy === undefined ? undefined : { url: proxy },
     });
     try {
-      const { statusCode, body } = await pool.request({
+      const { status, body } = await exchange(pool, {
         method: form === undefined ? "GET" : "POST",
         path: `${url.pathname}${url.search}`,
         headers: {
@@ -127,7 +128,7 @@ export class OidcCredentials {
         },
         body: form === undefined ? null : new URLSearchParams(form).toString(),
       });
-      return { status: statusCode, answer: objectIn(await text(body)) };
+      return { status, answer: objectIn(await text(body)) };
     } catch (cause) {
       throw this.#failure(`${url.origin}: ${describeFailure(cause)}`, cause);
     } finally {

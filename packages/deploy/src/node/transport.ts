@@ -1,4 +1,4 @@
-import { readFile } from "node:fs/promises";
+import { readFileSync } from "node:fs";
 import { pipeline } from "node:stream";
 import { createGunzip } from "node:zlib";
 import { SlipwayError } from "@slipway/objects";
@@ -6,6 +6,7 @@ import type { Dispatcher } from "undici";
 import type { ConnectionSettings } from "../client/kubeconfig.ts";
 import type { Transport, TransportRequest, TransportResponse } from "../client/transport.ts";
 import { connectTo, type Route, type Tunnel } from "./connections.ts";
+import { exchange } from "./exchange.ts";
 import { type Credentials, ExecCredentials } from "./exec-plugin.ts";
 import { codeIn, describeFailure } from "./failures.ts";
 import { OidcCredentials } from "./oidc.ts";
@@ -81,25 +82,21 @@ export function createTransport(
   const home = { origin: server.origin, path: prefix, proxy: proxyFor(server) };
   poolFor(home, {}); // reports invalid TLS settings at once
 
-  async function sendOnce(
-    request: TransportRequest,
-    hop: Hop,
-    credentials: Credentials,
-  ): Promise<Dispatcher.ResponseData> {
-    const { method, body, isOpenEnded, signal } = request;
-    signal?.throwIfAborted();
+  function sendOnce(request: TransportRequest, hop: Hop, credentials: Credentials): Promise<TransportResponse> {
+    const { method, body = null, isOpenEnded, signal } = request;
     const encoding = isOpenEnded === true || settings.disableCompression === true ? {} : { "accept-encoding": "gzip" };
+    const headers = Object.assign(encoding, request.headers, authorization(credentials, settings));
+    const bodyTimeout = isOpenEnded === true ? 0 : surroundings.answerTimeoutMs;
+    const explain = (cause: unknown): unknown => failureOf(cause, request, hop);
     try {
-      return await poolFor(hop, credentials).request({
-        method,
-        path: hop.path,
-        headers: { ...encoding, ...request.headers, ...authorization(credentials, settings) },
-        body: body ?? null,
-        signal: signal ?? null,
-        bodyTimeout: isOpenEnded === true ? 0 : surroundings.answerTimeoutMs,
-      });
+      return exchange(
+        poolFor(hop, credentials),
+        { method, path: hop.path, headers, body, bodyTimeout },
+        signal,
+        explain,
+      );
     } catch (cause) {
-      throw failureOf(cause, request, hop);
+      throw explain(cause); // a plugin's certificate is invalid
     }
   }
 
@@ -108,8 +105,8 @@ export function createTransport(
     for (let redirects = 0; ; redirects++) {
       const answer = await sendOnce(request, hop, credentials);
       const target = redirectOf(answer, request, hop);
-      if (target === undefined) return responseOf(answer, request, hop);
-      await answer.body.dump();
+      if (target === undefined) return decoded(answer, request, hop);
+      await answer.body[Symbol.asyncIterator]().return?.();
       if (redirects === MAX_REDIRECTS || !mayFollow(target, server, settings)) {
         const fact =
           redirects === MAX_REDIRECTS
@@ -139,12 +136,12 @@ export function createTransport(
 
 /** Only 307 and 308 keep the method. A write that went on as a GET would seem to have succeeded. */
 function redirectOf(
-  { statusCode, headers: { location } }: Dispatcher.ResponseData,
+  { status, headers: { location } }: TransportResponse,
   { method }: TransportRequest,
   { origin, path }: Hop,
 ): URL | undefined {
   const codes = method === "GET" ? [301, 302, 303, 307, 308] : [307, 308];
-  if (!codes.includes(statusCode) || typeof location !== "string") return undefined;
+  if (!codes.includes(status) || location === undefined) return undefined;
   return URL.canParse(location, `${origin}${path}`) ? new URL(location, `${origin}${path}`) : undefined;
 }
 
@@ -155,21 +152,24 @@ function mayFollow(target: URL, server: URL, { tls }: ConnectionSettings): boole
   return isSameHost && target.protocol === server.protocol;
 }
 
-function responseOf(answer: Dispatcher.ResponseData, request: TransportRequest, hop: Hop): TransportResponse {
-  const { statusCode: status, body } = answer;
-  const headers = joinHeaders(answer.headers);
-  if (headers["content-encoding"] !== "gzip") return { status, headers, body: bytes(body, request, hop) };
-  const { "content-encoding": _encoding, "content-length": _length, ...decoded } = headers;
-  // The pipeline passes an error on to the reader, and ends the request when the reader leaves.
-  return {
-    status,
-    headers: decoded,
-    body: bytes(
-      pipeline(body, createGunzip(), () => {}),
-      request,
-      hop,
-    ),
-  };
+function decoded(answer: TransportResponse, request: TransportRequest, hop: Hop): TransportResponse {
+  if (answer.headers["content-encoding"] !== "gzip") return answer;
+  const { "content-encoding": _encoding, "content-length": _length, ...headers } = answer.headers;
+  return { status: answer.status, headers, body: gunzip(answer.body, request, hop) };
+}
+
+async function* gunzip(
+  body: AsyncIterable<Uint8Array>,
+  request: TransportRequest,
+  hop: Hop,
+): AsyncGenerator<Uint8Array> {
+  try {
+    yield* pipeline(body, createGunzip(), () => {}); // the pipeline passes an error on to its reader
+  } catch (cause) {
+    throw SlipwayError.isSlipwayError(cause) ? cause : failureOf(cause, request, hop);
+  } finally {
+    await body[Symbol.asyncIterator]().return?.();
+  }
 }
 
 export interface PresentedCredentials extends Omit<Credentials, "token"> {
@@ -200,27 +200,7 @@ function credentialSource(settings: ConnectionSettings, surroundings: Omit<Route
     if (oidc !== undefined) return new OidcCredentials(oidc, surroundings);
     if (exec !== undefined && tls.clientCertificate === undefined) return new ExecCredentials(exec, surroundings.env);
   }
-  return { get: async () => ({ token: await readToken(settings) }) };
-}
-
-async function* bytes(
-  body: AsyncIterable<Uint8Array>,
-  request: TransportRequest,
-  hop: Hop,
-): AsyncGenerator<Uint8Array> {
-  try {
-    for await (const chunk of body) yield chunk;
-  } catch (cause) {
-    throw failureOf(cause, request, hop);
-  }
-}
-
-function joinHeaders(headers: Dispatcher.ResponseData["headers"]): TransportResponse["headers"] {
-  const joined: Record<string, string> = {};
-  for (const [name, value] of Object.entries(headers)) {
-    if (value !== undefined) joined[name] = Array.isArray(value) ? value.join(", ") : value;
-  }
-  return joined;
+  return { get: async () => ({ token: readToken(settings) }) };
 }
 
 function authorization({ token = "" }: Credentials, { basicAuth }: ConnectionSettings): { authorization?: string } {
@@ -228,14 +208,10 @@ function authorization({ token = "" }: Credentials, { basicAuth }: ConnectionSet
   return basicAuth === undefined ? {} : { authorization: `Basic ${Buffer.from(basicAuth).toString("base64")}` };
 }
 
-/** The token file is read for each request, because it can be rotated at any time. */
-async function readToken({ token, tokenFile }: ConnectionSettings): Promise<string | undefined> {
-  return tokenFile === undefined ? token : (await readTokenFile(tokenFile)).trim();
-}
-
-async function readTokenFile(path: string): Promise<string> {
+/** The token file is read for each request, because it can be rotated at any time. The thread pool would make that slow. */
+function readToken({ token, tokenFile: path }: ConnectionSettings): string | undefined {
   try {
-    return await readFile(path, "utf8");
+    return path === undefined ? token : readFileSync(path, "utf8").trim();
   } catch (cause) {
     throw new SlipwayError(`${path}: the token cannot be read${codeIn(cause)}. Check the path and its permissions.`, {
       code: "READ_FAILED",

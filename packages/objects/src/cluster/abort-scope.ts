@@ -47,6 +47,12 @@ export function abortScope(
   return { signal: controller.signal, end };
 }
 
+/** Calls `follow` when the signal aborts, until the result is called. It shares the listener of the signal's scopes. */
+export function onAbort(signal: AbortSignal, follow: Follower): () => void {
+  followingOf(signal).followers.add(follow);
+  return () => leave(signal, follow);
+}
+
 function followingOf(parent: AbortSignal): Following {
   const known = followings.get(parent);
   if (known !== undefined) return known;
@@ -77,18 +83,15 @@ export function pause(ms: number, signal: AbortSignal): Promise<void> {
 }
 
 /** Settles like `work`, or rejects with the signal's reason if it aborts first. Does not cancel `work`. */
-export async function untilAborted<T>(work: Promise<T>, signal: AbortSignal | undefined): Promise<T> {
+export function untilAborted<T>(work: Promise<T>, signal: AbortSignal | undefined): Promise<T> {
   if (signal === undefined) return work;
-  // Scopes share one listener on their parent, where Node would warn of more than ten.
-  const scope = abortScope(signal);
-  const aborted = new Promise<never>((_, reject) => {
-    const refuse = (): void => void (signal.aborted && reject(signal.reason));
-    scope.signal.addEventListener("abort", refuse, { once: true });
-    refuse();
+  if (signal.aborted) return Promise.race([work, Promise.reject(signal.reason)]);
+  return new Promise((resolve, reject) => {
+    const stop = onAbort(signal, (reason) => {
+      stop();
+      reject(reason);
+    });
+    work.then(stop, stop);
+    work.then(resolve, reject);
   });
-  try {
-    return await Promise.race([work, aborted]);
-  } finally {
-    scope.end();
-  }
 }

@@ -1,6 +1,6 @@
 export { CleanUp, giveUpAfterAbort } from "../util/clean-up.ts";
 export type { AbortScope } from "./abort-scope.ts";
-export { abortScope, noLongerNeeded, pause, untilAborted } from "./abort-scope.ts";
+export { abortScope, noLongerNeeded, onAbort, pause, untilAborted } from "./abort-scope.ts";
 export type { FollowOptions, ObjectFollower } from "./follow-objects.ts";
 export { followObjects } from "./follow-objects.ts";
 export type { FollowedSelection, FollowedTogether, FollowTogetherOptions } from "./follow-together.ts";
