@@ -7,4 +7,5 @@ export { kubernetesVersion } from "./meta/kubernetes-release.ts";
 export { isProtected, protectedByAnnotation } from "./meta/protected-label.ts";
 export { andMore, listFirst } from "./util/list-first.ts";
 export { mergeValues } from "./util/merge-values.ts";
+export { sortedKeys } from "./util/order.ts";
 export { hasDuplicateKey } from "./yaml/duplicate-key.ts";

@@ -1,4 +1,4 @@
-import { byCodeUnit } from "../util/order.ts";
+import { byCodeUnit, sortedKeys } from "../util/order.ts";
 
 /**
  * A JSON value with nothing lost: integers beyond 2^53 are `bigint`, everything else is what `JSON.parse` gives.
@@ -189,7 +189,7 @@ export function sortMembers(value: JsonValue): JsonValue {
   if (isJsonArray(value)) return value.map(sortMembers);
   if (!isJsonObject(value)) return value;
   const sorted: MutableJsonObject = {};
-  for (const name of Object.keys(value).sort(byCodeUnit)) {
+  for (const name of sortedKeys(value)) {
     const member = value[name];
     if (member !== undefined) setMember(sorted, name, sortMembers(member));
   }

@@ -2,3 +2,12 @@
 export function byCodeUnit(a: string, b: string): number {
   return a < b ? -1 : a > b ? 1 : 0;
 }
+
+/** An object's keys in code unit order. They often are already, and each call of `sort` allocates about a kilobyte. */
+export function sortedKeys(object: object): string[] {
+  const keys = Object.keys(object);
+  for (let index = 1; index < keys.length; index++) {
+    if ((keys[index - 1] as string) > (keys[index] as string)) return keys.sort(byCodeUnit);
+  }
+  return keys;
+}

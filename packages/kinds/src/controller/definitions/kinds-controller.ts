@@ -261,7 +261,9 @@ export class KindsController implements AsyncDisposable {
 
   #countLater(name: string): void {
     if (this.#counting.has(name) || this.#scope.signal.aborted) return;
-    const cancel = this.#cluster.host.after(intervals.counts, () => this.#queue.add(name));
+    // The pass looks at every instance, so it comes less often where there are thousands.
+    const count = this.#runners.get(name)?.controller.kind.instances.revisions.counts("").instances ?? 0;
+    const cancel = this.#cluster.host.after(Math.max(intervals.counts, count / 2), () => this.#queue.add(name));
     this.#counting.set(name, cancel);
   }
 

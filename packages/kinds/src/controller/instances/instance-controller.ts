@@ -291,7 +291,7 @@ export class InstanceController implements AsyncDisposable {
   /** A pass that is skipped still renews `UpToDate`, because the kind may have a new revision. */
   async #skip(pass: LoadedPass): Promise<undefined> {
     const written = await reportInstance(pass.instance, undefined, pass);
-    pass.memory.passCache.update(inputsOf(pass, pass.packed, written));
+    if (written !== pass.instance) pass.memory.passCache.update(inputsOf(pass, pass.packed, written));
     return undefined;
   }
 

@@ -34,7 +34,7 @@ import { inheritRecord } from "./ownership/restore-nested.ts";
 import { findSkippedInstall } from "./ownership/skipped-install.ts";
 import { sweepEarlier } from "./ownership/sweep.ts";
 import { matchingStatus } from "./prune/applied-reads.ts";
-import { findLeftBehind, leavesNamespaceOpen } from "./prune/left-behind.ts";
+import { findLeftBehind, leavesNamespaceOpen, objectsIfNamespaces } from "./prune/left-behind.ts";
 import { findLeftClaims } from "./prune/left-claims.ts";
 import { isComplete } from "./prune/pass-cause.ts";
 import { pruneChildren } from "./prune/prune-children.ts";
@@ -213,7 +213,7 @@ async function apply(pass: InstancePass, request: RenderRequest, rendered: Rende
   await prepareDeletion(writer, context);
   const holding = await beginHolding(pass.upcoming, context);
   const { findings, done } = await runClaimingNames({ holding, ...context }, writer);
-  if (leavesNamespaceOpen(kind.children.of(request.parent))) await writer.setFinalizers({ [childrenFinalizer]: true });
+  if (leavesNamespaceOpen(objectsIfNamespaces(context))) await writer.setFinalizers({ [childrenFinalizer]: true });
 
   // The pass's own writes need another pass only if they change something that the render has read.
   const written = new Map([...objects, ...context.written.map((each) => [each.metadata.uid, each] as const)]);

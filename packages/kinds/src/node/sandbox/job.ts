@@ -9,6 +9,11 @@ export interface Job {
   readonly input?: RenderInput | undefined;
 }
 
+/** A job as it is sent. The bundle and its source map are large, so they are left out while they stay the same. */
+export interface JobMessage extends Omit<Job, "code"> {
+  readonly code: Partial<KindCode>;
+}
+
 export type JobResult = { readonly effects?: Effects } & (
   | { readonly text: string }
   | {

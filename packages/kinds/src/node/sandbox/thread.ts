@@ -2,7 +2,7 @@ import { readFile } from "node:fs/promises";
 import { createRequire } from "node:module";
 import { fileURLToPath } from "node:url";
 import { Worker } from "node:worker_threads";
-import type { Job, JobResult } from "./job.ts";
+import type { Job, JobMessage, JobResult } from "./job.ts";
 import type { Engine } from "./machine.ts";
 
 declare const WebAssembly: { compile(bytes: Uint8Array): Promise<object> };
@@ -15,6 +15,8 @@ let prepared: Promise<readonly [URL, Engine]> | undefined;
 /** A worker thread that runs one job at a time. It starts on demand, and keeps the process alive only while it works. */
 export class Thread {
   #worker: Promise<Worker> | undefined;
+  /** The code of the worker's previous job. */
+  #code: Job["code"] | undefined;
 
   /** Starts it ahead of its first job, which reports a failure to start. Until a job has run, only `stop` lets the process end. */
   warmUp(): void {
@@ -23,6 +25,7 @@ export class Thread {
   }
 
   async run(job: Job): Promise<JobResult> {
+    if (this.#worker === undefined) this.#code = undefined;
     this.#worker ??= start();
     const worker = await this.#worker;
     return new Promise((resolve) => {
@@ -42,7 +45,10 @@ export class Thread {
         MAX_SECONDS * 1000,
       );
       worker.on("message", finish).on("error", fail).on("exit", onExit).ref();
-      worker.postMessage(job);
+      const { bundle, sourceMap, config } = job.code;
+      const isSame = bundle === this.#code?.bundle && sourceMap === this.#code.sourceMap;
+      worker.postMessage((isSame ? { ...job, code: { config } } : job) satisfies JobMessage);
+      this.#code = job.code;
     });
   }
 
@@ -60,7 +66,7 @@ async function start(): Promise<Worker> {
   prepared ??= Promise.all([findEntry(), compileEngine()]);
   const [entry, workerData] = await prepared;
   // The stack must hold the engine's frames until the engine's own limit stops a recursion.
-  const resourceLimits = { stackSizeMb: 32, maxYoungGenerationSizeMb: 8 };
+  const resourceLimits = { stackSizeMb: 32, maxYoungGenerationSizeMb: 3 };
   return new Worker(entry, { workerData, env: {}, execArgv: [], resourceLimits }).on("error", () => {});
 }
 

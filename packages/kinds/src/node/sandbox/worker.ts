@@ -5,7 +5,7 @@ import { gunzipSync } from "node:zlib";
 import { type GuestRequest, NOT_ALLOWED } from "../../guest/protocol.ts";
 import { createFrameFinder, type Frame } from "./author-frames.ts";
 import { createAnswerer, type Effects, toJson } from "./host-calls.ts";
-import type { Job, JobResult } from "./job.ts";
+import type { Job, JobMessage, JobResult } from "./job.ts";
 import { type Ending, type Engine, HEAP_MIB, Machine, type Snapshot } from "./machine.ts";
 
 /** About a second of ordinary code. */
@@ -33,8 +33,12 @@ const engine = workerData as Engine;
 /** The most recently used is last. */
 const revisions = new Map<string, Loaded>();
 let machine: Machine | undefined;
+let latest: Job["code"] = { bundle: "" };
 
-parentPort?.on("message", (job: Job) => void answer(job));
+parentPort?.on("message", ({ code, ...job }: JobMessage) => {
+  latest = code.bundle === undefined ? { ...latest, config: code.config } : { ...code, bundle: code.bundle };
+  void answer({ ...job, code: latest });
+});
 
 async function answer(job: Job): Promise<void> {
   const outcome = await run(job).catch((error) => ({

@@ -4,15 +4,9 @@
  */
 
 import { type ChildRecord, type RecordEntry, type SharedField, sha256 } from "@slipway/deploy/engine";
-import {
-  byCodeUnit,
-  formatJson,
-  isJsonObject,
-  type JsonValue,
-  type KubernetesObject,
-  memberAt,
-} from "@slipway/objects";
+import { formatJson, isJsonObject, type JsonValue, type KubernetesObject, memberAt } from "@slipway/objects";
 import { appliedBy, type FieldTree } from "@slipway/objects/facts";
+import { sortedKeys } from "@slipway/objects/internal";
 
 export interface ChildEntry extends RecordEntry, Pick<ChildRecord, "startedConfig" | "followedConfig"> {
   /** From {@link digestOfValues}. */
@@ -31,9 +25,9 @@ export function digestOfValues(live: KubernetesObject, manager: string): string 
 
 /** A list counts as a whole. */
 function valuesAt(value: JsonValue | undefined, fields: FieldTree): JsonValue {
-  const names = Object.keys(fields).filter((name) => name.startsWith("f:"));
+  const names = sortedKeys(fields).filter((name) => name.startsWith("f:"));
   if (!isJsonObject(value) || names.length === 0) return value ?? null;
-  return names.sort(byCodeUnit).map((name) => {
+  return names.map((name) => {
     const below = fields[name];
     return valuesAt(memberAt(value, name.slice("f:".length)), isJsonObject(below) ? below : {});
   });

@@ -109,7 +109,6 @@ async function examineOwn(target: Target, state: PassState, context: PassContext
   const entry = withPresentLabels(entries.get(target.key), target, context);
   const examineWanted = mayKeepValues(target.key, context) ? examineKeeping : examine;
   const change = await examineWanted(wanted, present, entry, {
-    // V8 is slow to add members after a spread, and this runs for every child.
     desired: state.desired,
     homeNamespace: state.homeNamespace,
     newNamespaces: state.newNamespaces,

@@ -4,13 +4,17 @@ import { type ApiResource, formatApiVersion, type KubernetesObject, type ObjectR
 import { instanceLabel, secretLabel } from "../../../definition/names.ts";
 import { uniqueAnnotation } from "../../../record/unique-values.ts";
 import { resourceName } from "../resources.ts";
-import { pack, unpack } from "./packed-object.ts";
+import { mayContain, pack, packBriefly, shared, unpack } from "./packed-object.ts";
 import { type WatchFailure, watchFailureOf } from "./watch-failure.ts";
 
 /** A child as the cache holds it, with the id of its instance. */
 export function packChild(object: KubernetesObject): KubernetesObject {
-  const { labels } = object.metadata;
-  return pack(object, labels?.[instanceLabel] ?? labels?.[secretLabel]);
+  return pack(object, idOf(object));
+}
+
+function idOf({ metadata: { labels } }: KubernetesObject): string | undefined {
+  const id = labels?.[instanceLabel] ?? labels?.[secretLabel];
+  return id && shared(id);
 }
 
 function labelledIdOf(packed: KubernetesObject | undefined): string | undefined {
@@ -68,7 +72,7 @@ export class ChildCache {
         const { namespace = "", name = "", uid } = packed.metadata;
         const deleted = store.get(namespace, name)?.metadata.uid === uid ? undefined : unpack(packed);
         for (const id of this.#index(watched, packed)) listener.changed(id, deleted);
-        if (deleted === undefined && String(packed.text).includes(uniqueAnnotation)) listener.marked?.(unpack(packed));
+        if (deleted === undefined && mayContain(packed, uniqueAnnotation)) listener.marked?.(unpack(packed));
       });
     }
   }
@@ -132,7 +136,7 @@ export class ChildCache {
   /** Caches the answer to a write, which the watch reports only later. */
   wrote(object: KubernetesObject): void {
     const watched = this.#stores.get(`${object.apiVersion}/${object.kind}`);
-    const packed = packChild(object);
+    const packed = packBriefly(object, idOf(object));
     this.#assumed.get(labelledIdOf(packed) ?? "")?.objects.set(object.metadata.uid, packed);
     watched?.store.wrote(packed);
     if (watched !== undefined) this.#index(watched, object);

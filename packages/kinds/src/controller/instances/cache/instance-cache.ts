@@ -3,7 +3,7 @@ import { conditionOf, type KubernetesObject, textAt } from "@slipway/objects";
 import { formatKey, parseKey } from "../../../definition/names.ts";
 import { failingConditionsOf } from "../../../record/failing-conditions.ts";
 import { type RolloutInstance, rolloutInstanceOf } from "../../../rollout-model/instance.ts";
-import { pack, unpack } from "./packed-object.ts";
+import { pack, packBriefly, unpack } from "./packed-object.ts";
 import { RevisionIndex } from "./revision-index.ts";
 
 /** What is known about an instance without unpacking it. Whatever looks at all instances uses only this. */
@@ -17,16 +17,19 @@ export type InstanceSummary = Pick<RolloutInstance, keyof RolloutInstance> & {
 };
 
 export function packInstance(instance: KubernetesObject): KubernetesObject {
+  return pack(instance, summarize(instance));
+}
+
+function summarize(instance: KubernetesObject): InstanceSummary {
   const failing = failingConditionsOf(instance).map(({ facts: { type = "", cause = "" } }) => ({
     condition: type,
     reason: cause,
   }));
-  const summary: InstanceSummary = Object.assign(rolloutInstanceOf(instance), {
+  return Object.assign(rolloutInstanceOf(instance), {
     reason: textAt(conditionOf(instance, "Ready"), "reason"),
     isStalled: conditionOf(instance, "Stalled")?.status === "True",
     ...(failing.length > 0 && { failing }),
   });
-  return pack(instance, summary);
 }
 
 export function summaryOf(packed: KubernetesObject): InstanceSummary {
@@ -80,7 +83,7 @@ export class InstanceCache {
 
   /** Caches the answer to a write, which the watch reports only later. */
   wrote(instance: KubernetesObject): void {
-    this.#store.wrote(packInstance(instance));
+    this.#store.wrote(packBriefly(instance, summarize(instance)));
     this.#index(formatKey(instance.metadata));
   }
 

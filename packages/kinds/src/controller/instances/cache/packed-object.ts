@@ -1,5 +1,14 @@
 /** Objects wait in a cache as JSON text, which takes a fraction of the memory of their parsed form. Nothing is left out. */
-import { formatJson, type JsonValue, type KubernetesObject, parseJson, textAt } from "@slipway/objects";
+import { BoundedCache, formatJson, type JsonValue, type KubernetesObject, parseJson } from "@slipway/objects";
+
+/** The text is cut before these members. What follows is often the same in an instance's children, or in all instances. */
+const cuts = /,"(?:labels|managedFields|data|spec|status|conditions)":/g;
+
+/** Keeps the cost of a text with many such members small. */
+const maxPieces = 10;
+
+/** Recent pieces by themselves, so that equal ones share their memory. */
+const recentPieces = new BoundedCache<string>(2 ** 19);
 
 /**
  * Keeps beside the text what a cache needs to file the object.
@@ -7,13 +16,43 @@ import { formatJson, type JsonValue, type KubernetesObject, parseJson, textAt } 
  * @param summary what can be read without unpacking
  */
 export function pack(object: KubernetesObject, summary: JsonValue | undefined): KubernetesObject {
+  return filed(object, summary, piecesOf(formatJson(object)));
+}
+
+/** Like {@link pack}, for an object that is held only briefly, such as a written one until the watch reports it. It stays parsed. */
+export function packBriefly(object: KubernetesObject, summary: JsonValue | undefined): KubernetesObject {
+  return filed(object, summary, object);
+}
+
+export function unpack({ content }: KubernetesObject): KubernetesObject {
+  return (Array.isArray(content) ? parseJson(content.join(""), { duplicates: "last" }) : content) as KubernetesObject; // as it was packed
+}
+
+/** Returns `false` if no key or value of the object contains this text, which has no character that JSON escapes. */
+export function mayContain({ content }: KubernetesObject, text: string): boolean {
+  return !Array.isArray(content) || content.some((piece: string) => piece.includes(text));
+}
+
+function filed(object: KubernetesObject, summary: JsonValue | undefined, content: JsonValue): KubernetesObject {
   const { apiVersion, kind } = object;
   const { namespace, name, uid, resourceVersion } = object.metadata;
   const metadata = { namespace, name, uid, resourceVersion } as KubernetesObject["metadata"]; // absent or undefined alike
-  const text = formatJson(object).trim(); // makes V8 join the pieces that it has built the text from
-  return { apiVersion, kind, metadata, summary, text };
+  return { apiVersion, kind, metadata, summary, content };
 }
 
-export function unpack(packed: KubernetesObject): KubernetesObject {
-  return parseJson(textAt(packed, "text"), { duplicates: "last" }) as KubernetesObject; // as it was packed
+function piecesOf(text: string): readonly string[] {
+  const starts = [0];
+  cuts.lastIndex = 0;
+  for (let cut = cuts.exec(text); cut !== null && starts.length < maxPieces; cut = cuts.exec(text))
+    starts.push(cut.index);
+  return starts.map((start, index) => shared(text.slice(start, starts[index + 1])));
+}
+
+/** Returns an equal text, which is a recent one where possible. */
+export function shared(text: string): string {
+  const copy = [text.slice(0, 1), text.slice(1)].join(""); // a slice would keep all of the text that it was cut from
+  const known = recentPieces.get(copy);
+  if (known !== undefined) return known;
+  recentPieces.set(copy, copy);
+  return copy;
 }

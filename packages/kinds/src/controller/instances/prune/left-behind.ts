@@ -33,6 +33,11 @@ export function isKeptNamespace(object: KubernetesObject): boolean {
   return object.apiVersion === "v1" && object.kind === "Namespace" && isKept(object);
 }
 
+/** An instance's objects, or none if no Namespace is among them. Few instances have one, so the others unpack nothing. */
+export function objectsIfNamespaces({ parent, kind }: Pick<ChildPass, "parent" | "kind">): readonly KubernetesObject[] {
+  return kind.children.packedOf(parent).some((each) => each.kind === "Namespace") ? kind.children.of(parent) : [];
+}
+
 /** The quotas and policies in a namespace that go with the instance. */
 function guardsOf(namespace: string | undefined, objects: readonly KubernetesObject[]): readonly KubernetesObject[] {
   return objects.filter((each) => each.metadata.namespace === namespace && guards.has(each.kind) && !isKept(each));
@@ -54,7 +59,7 @@ export function findLeftBehind({ children, parent, rendered, cached, kind }: Chi
     findings.push({ reason: "Unwanted", child, holdsData, mayHoldData });
     if (prune !== "AfterNextChange" && holdsData === "") findings.push(unwatched);
   }
-  const objects = kind.children.of(parent);
+  const objects = objectsIfNamespaces({ parent, kind });
   const namespaces = objects.filter(isKeptNamespace).map(refOf);
   for (const child of namespaces.sort((a, b) => byCodeUnit(a.name, b.name))) {
     const going = guardsOf(child.name, objects).map(refOf).map(formatReference).sort();
