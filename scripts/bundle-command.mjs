@@ -114,7 +114,7 @@ function joinChunks(files) {
   const indexes = new Map(sorted.map(({ fileName }, index) => [fileName, index]));
   let [code, line] = ["", 0];
   const chunks = sorted.map((file) => {
-    const body = withPlainExports(file.code).replace(/require\("\.\/([^"]+)"\)/g, (call, name) =>
+    const body = withStableShapes(withPlainExports(file.code)).replace(/require\("\.\/([^"]+)"\)/g, (call, name) =>
       indexes.has(name) ? `require(${indexes.get(name)})` : call,
     );
     const text = `(function (exports, require, importMetaOf) {${body}\n});\n`;
@@ -136,6 +136,23 @@ function withPlainExports(code) {
   const getter =
     /^Object\.defineProperty\(exports, "([\w$]+)", \{\s+enumerable: true,\s+get: function\(\) \{\s+return (.+);\s+\}\s+\}\);/gm;
   return code.replace(getter, "exports.$1 = $2;");
+}
+
+/**
+ * Node 20 makes a new hidden class each time that `{ ...a, b }` adds a member, which takes ten times as long as the copy, and
+ * slows down all code that reads the object. `{ ...null, ...a, b }` has the same value, and reuses its class.
+ *
+ * @param {string} code
+ */
+function withStableShapes(code) {
+  const starts = [0];
+  const visitor = new Visitor({
+    ObjectExpression({ properties: [first, second] }) {
+      if (first?.type === "SpreadElement" && second !== undefined) starts.push(first.start);
+    },
+  });
+  if (code.includes("...")) visitor.visit(parseSync("chunk.js", code).program);
+  return starts.sort((a, b) => a - b).map((start, index) => code.slice(start, starts[index + 1])).join("...null, ");
 }
 
 /** @param {readonly import("rolldown").OutputChunk[]} files */

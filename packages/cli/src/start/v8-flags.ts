@@ -1,10 +1,13 @@
-const { getHeapStatistics, setFlagsFromString } = process.getBuiltinModule("node:v8");
+const { getHeapSpaceStatistics, setFlagsFromString } = process.getBuiltinModule("node:v8");
 
 /** The time by which a server has finished starting. */
 const startMs = 2_000;
 
 /** The heap of a controller with some 2,000 instances. */
-const largeHeapBytes = 80e6;
+const largeHeapBytes = 70e6;
+
+/** Both halves of a young generation in which most of what a request allocates dies. */
+const smallYoungBytes = 8e6;
 
 /**
  * Tunes V8 to keep the heap of `serve` close to the size of live data. The defaults suit short-lived programs, but a server
@@ -27,23 +30,30 @@ export function tuneForServe(onStarted: () => void): void {
 }
 
 /**
- * Tunes V8 for `controller`, whose heap is a cache too. While that is small, the young generation keeps its first size, which
- * saves 30 MB. Each of its collections costs more as the heap grows, so from then on they should be few.
+ * Tunes V8 for `controller`, whose heap is a cache too. While that is small, so is the young generation, which saves 24 MB.
+ * Each of its collections costs more as the heap grows, so from then on they should be few.
  */
 export function tuneForController(): void {
   setFlagsFromString("--heap-growing-percent=25");
   setFlagsFromString("--no-parallel-scavenge");
-  let isLarge = false;
-  const setGrowth = (): void => setFlagsFromString(`--semi-space-growth-factor=${isLarge ? 2 : 1}`);
+  // A pass has no hot spot. With its defaults, the compiler takes a sixth of the CPU for the first thousand instances.
+  setFlagsFromString("--no-turbo-inlining");
+  if (process.version.startsWith("v20.")) setFlagsFromString("--interrupt-budget=200000");
+  // Optimizing the sandbox and the HTTP parser is what makes the peak of memory.
+  setFlagsFromString("--no-wasm-loop-unrolling --no-wasm-loop-peeling --wasm-num-compilation-tasks=1");
+  let mayGrow = false;
+  const setGrowth = (): void => setFlagsFromString(`--semi-space-growth-factor=${mayGrow ? 2 : 1}`);
   setGrowth();
   // V8 resets the factor for the whole process whenever a thread starts, such as one of the sandbox.
   process.on("worker", (worker) => worker.once("online", setGrowth));
-  const timer = setInterval(() => {
-    isLarge = getHeapStatistics().used_heap_size > largeHeapBytes;
-    if (!isLarge) return;
-    clearInterval(timer);
+  // The limit of the young generation cannot be set in a running process, so its growth is turned off and on.
+  new (process.getBuiltinModule("node:perf_hooks").PerformanceObserver)(() => {
+    const spaces = getHeapSpaceStatistics();
+    const sizeOf = (name: string): number => spaces.find(({ space_name }) => space_name === name)?.space_size ?? 0;
+    if (mayGrow === (sizeOf("new_space") < smallYoungBytes || sizeOf("old_space") > largeHeapBytes)) return;
+    mayGrow = !mayGrow;
     setGrowth();
-  }, 1_000).unref();
+  }).observe({ type: "gc" });
 }
 
 /** Like {@link tuneForServe}, but only after the start, which is faster with V8's defaults. */
