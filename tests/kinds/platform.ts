@@ -39,6 +39,7 @@ export class Platform {
   readonly logged: string[] = [];
   /** What the present controller has sent and received. */
   tap!: Tap;
+  passes = 0;
   controller!: KindsController;
   #client!: KubeClient;
   #count = 0;
@@ -72,7 +73,8 @@ export class Platform {
     this.tap = present;
     const logError = (message: string, error: unknown) => present.isDead || this.logged.push(`${message}: ${error}`);
     const host = { now: this.clock.now, after: this.clock.after, logError };
-    this.controller = new KindsController({ client: present.client, host, renderer: this.renderer });
+    const onPass = () => void this.passes++;
+    this.controller = new KindsController({ client: present.client, host, renderer: this.renderer, onPass });
   }
 
   async stop(): Promise<void> {

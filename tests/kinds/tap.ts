@@ -7,6 +7,8 @@ export interface Tap {
   readonly writes: string[];
   /** Everything but watches and discovery. */
   requests: number;
+  /** Each of those, such as `get Service` or `apply Deployment, dry run`. */
+  readonly sent: string[];
   /** The size of the objects that it has read, as JSON. */
   receivedBytes: number;
   /** The number of writes after which no request gets through. The answer to the last one is lost. */
@@ -27,6 +29,9 @@ export function tap(inner: KubeClient): Tap {
       (async (target: KubernetesObject & ObjectRef, ...rest: { dryRun?: boolean }[]) => {
         alive();
         state.requests += 1;
+        state.sent.push(
+          [`${verb} ${target.kind}`, target.subresource, rest.at(-1)?.dryRun && "dry run"].filter(Boolean).join(", "),
+        );
         if (!/^(get|list)/.test(verb) && !rest.at(-1)?.dryRun) {
           state.writes.push(
             [`${verb} ${target.kind}`, target.name ?? target.metadata.name, target.subresource]
@@ -60,6 +65,7 @@ export function tap(inner: KubeClient): Tap {
     client: wrap(inner),
     writes: [],
     requests: 0,
+    sent: [],
     receivedBytes: 0,
     diesAfter: Number.POSITIVE_INFINITY,
     get isDead() {
