@@ -9,7 +9,7 @@ const site = {
   apiVersion: "platform.example/v1",
   kind: "Site",
   metadata: { generateName: "shop-", namespace: "default" },
-  spec: { image: "shop:1" },
+  spec: { image: "shop:1", migrate: ["true"] },
 };
 const crd = {
   ...{ group: "apiextensions.k8s.io", version: "v1", kind: "CustomResourceDefinition" },
