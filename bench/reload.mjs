@@ -69,7 +69,8 @@ export async function run({ size, turns }) {
       ours.push(performance.now() - start);
       await until(isRolledOut);
       start = performance.now();
-      execFileSync(process.execPath, [bin, "kinds", "render", "module.ts", "shop.json"], { cwd, stdio: "pipe" });
+      const env = { ...process.env, XDG_CACHE_HOME: `${cwd}/.cache` }; // without the build that dev has just made
+      execFileSync(process.execPath, [bin, "kinds", "render", "module.ts", "shop.json"], { cwd, env, stdio: "pipe" });
       peer.push(performance.now() - start);
     }
     await client[Symbol.asyncDispose]();

@@ -12,6 +12,8 @@ export interface Job {
 /** A job as it is sent. The bundle and its source map are large, so they are left out while they stay the same. */
 export interface JobMessage extends Omit<Job, "code"> {
   readonly code: Partial<KindCode>;
+  /** Whether the sender is new to the worker, so that the names of earlier revisions mean nothing to it. */
+  readonly isFirst: boolean;
 }
 
 export type JobResult = { readonly effects?: Effects } & (

@@ -10,6 +10,10 @@ declare const WebAssembly: { compile(bytes: Uint8Array): Promise<object> };
 /** Ends work that the engine does not count, such as a loop of huge string operations. */
 const MAX_SECONDS = 30;
 
+/** A command builds a kind, tries it and previews it, each in a sandbox. An idle worker waits this long for the next of them. */
+const SPARE_MS = 3_000;
+
+let spare: { readonly worker: Promise<Worker>; readonly timer: NodeJS.Timeout } | undefined;
 let prepared: Promise<readonly [URL, Engine]> | undefined;
 
 /** A worker thread that runs one job at a time. It starts on demand, and keeps the process alive only while it works. */
@@ -17,21 +21,25 @@ export class Thread {
   #worker: Promise<Worker> | undefined;
   /** The code of the worker's previous job. */
   #code: Job["code"] | undefined;
+  /** Whether the worker has answered its last job within the limits. */
+  #isReusable = false;
 
   /** Starts it ahead of its first job, which reports a failure to start. Until a job has run, only `stop` lets the process end. */
   warmUp(): void {
-    this.#worker ??= start();
+    this.#worker ??= takeSpare() ?? start();
     this.#worker.catch(() => {});
   }
 
   async run(job: Job): Promise<JobResult> {
     if (this.#worker === undefined) this.#code = undefined;
-    this.#worker ??= start();
+    this.#isReusable = false;
+    this.#worker ??= takeSpare() ?? start();
     const worker = await this.#worker;
     return new Promise((resolve) => {
       const finish = (outcome: JobResult): void => {
         clearTimeout(timer);
         worker.off("message", finish).off("error", fail).off("exit", onExit).unref();
+        this.#isReusable = !("failure" in outcome && outcome.isOverLimit);
         resolve(outcome);
       };
       const end = (failure: string): void => {
@@ -47,7 +55,8 @@ export class Thread {
       worker.on("message", finish).on("error", fail).on("exit", onExit).ref();
       const { bundle, sourceMap, config } = job.code;
       const isSame = bundle === this.#code?.bundle && sourceMap === this.#code.sourceMap;
-      worker.postMessage((isSame ? { ...job, code: { config } } : job) satisfies JobMessage);
+      const message: JobMessage = { ...job, code: isSame ? { config } : job.code, isFirst: this.#code === undefined };
+      worker.postMessage(message);
       this.#code = job.code;
     });
   }
@@ -55,11 +64,22 @@ export class Thread {
   async stop(): Promise<void> {
     const worker = this.#worker;
     this.#worker = undefined;
+    if (worker !== undefined && this.#isReusable && spare === undefined) {
+      spare = { worker, timer: setTimeout(() => void takeSpare()?.then((each) => each.terminate()), SPARE_MS).unref() };
+      return;
+    }
     await worker?.then(
       (started) => started.terminate(),
       () => {},
     );
   }
+}
+
+function takeSpare(): Promise<Worker> | undefined {
+  const taken = spare;
+  spare = undefined;
+  clearTimeout(taken?.timer);
+  return taken?.worker;
 }
 
 async function start(): Promise<Worker> {

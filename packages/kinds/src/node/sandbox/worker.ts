@@ -33,9 +33,12 @@ const engine = workerData as Engine;
 /** The most recently used is last. */
 const revisions = new Map<string, Loaded>();
 let machine: Machine | undefined;
+/** The last code that has loaded without printing anything. Loading it under another name would give the same. */
+let lastLoad: { readonly code: Job["code"]; readonly loaded: Loaded } | undefined;
 let latest: Job["code"] = { bundle: "" };
 
-parentPort?.on("message", ({ code, ...job }: JobMessage) => {
+parentPort?.on("message", ({ code, isFirst, ...job }: JobMessage) => {
+  if (isFirst) revisions.clear();
   latest = code.bundle === undefined ? { ...latest, config: code.config } : { ...code, bundle: code.bundle };
   void answer({ ...job, code: latest });
 });
@@ -78,6 +81,7 @@ async function run(job: Job): Promise<JobResult> {
 }
 
 async function load({ code }: Job, effects: Effects): Promise<Loaded> {
+  if (lastLoad?.code.bundle === code.bundle && lastLoad.code.sourceMap === code.sourceMap) return lastLoad.loaded;
   const findFrames = createFrameFinder(code.sourceMap === undefined ? undefined : unpack(code.sourceMap));
   machine = await Machine.create(engine);
   const answer = createAnswerer(undefined, effects, findFrames);
@@ -86,7 +90,9 @@ async function load({ code }: Job, effects: Effects): Promise<Loaded> {
     return { refusal: { ...resultOf(ending, "loading the module", findFrames), effects }, size: 1024 * 1024 };
   }
   const snapshot = machine.snapshot();
-  return { snapshot, findFrames, size: snapshot.parts.reduce((sum, { bytes }) => sum + bytes.length, 0) };
+  const loaded = { snapshot, findFrames, size: snapshot.parts.reduce((sum, { bytes }) => sum + bytes.length, 0) };
+  if (effects.logs.length === 0) lastLoad = { code, loaded };
+  return loaded;
 }
 
 function keep(revision: string, loaded: Loaded): void {

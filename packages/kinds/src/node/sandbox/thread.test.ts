@@ -1,0 +1,25 @@
+import { gzipSync } from "node:zlib";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { GUEST_FUNCTION, HOST_FUNCTION } from "../../guest/protocol.ts";
+import { Thread } from "./thread.ts";
+
+const bundleOf = (answer: string, first = "") =>
+  gzipSync(`${first}; let calls = 0; globalThis["${GUEST_FUNCTION}"] = () => "${answer}" + ++calls`).toString("base64");
+
+async function runAlone(bundle: string) {
+  const thread = new Thread();
+  const result = await thread.run({ revision: "same", code: { bundle } }).finally(() => thread.stop());
+  return ["text" in result ? result.text : result.failure, ...(result.effects?.logs ?? [])].join();
+}
+
+test("threads that follow each other share a worker, and nothing of their code, state or output", async () => {
+  const started = vi.fn();
+  process.on("worker", started);
+  onTestFinished(() => void process.off("worker", started));
+  const printing = bundleOf("c", `globalThis["${HOST_FUNCTION}"]('["log","loaded"]')`);
+  const results: string[] = [];
+  for (const bundle of [bundleOf("a"), bundleOf("a"), bundleOf("b"), printing, printing])
+    results.push(await runAlone(bundle));
+  expect(results).toEqual(["a1", "a1", "b1", "c1,loaded", "c1,loaded"]);
+  expect(started).toHaveBeenCalledOnce();
+});
