@@ -29,6 +29,27 @@ test.each([
   expect([Buffer.concat(chunks).equals(sent), (await buffer((await send()).body)).equals(sent)]).toEqual([true, true]);
 });
 
+test.each([
+  ["a length", "content-length: 65536"],
+  ["a length and a notice", "content-length: 65536\r\nconnection: close"],
+  ["no length", "connection: close"],
+])("an answer with %s is whole if the server closes before it is read", async (_, headers) => {
+  let closed: Promise<unknown> | undefined;
+  const send = await serve(({ socket }) => {
+    closed = once(socket.end(`HTTP/1.1 200 OK\r\n${headers}\r\n\r\n${"a".repeat(65_536)}`), "close");
+  });
+  const { body } = await send();
+  await closed;
+  expect(await text(body)).toHaveLength(65_536);
+});
+
+test("repeated headers are joined, but only the first location counts", async () => {
+  const send = await serve((_, response) =>
+    response.setHeader("location", ["/a", "/b"]).setHeader("warning", ["a", "b"]).end(),
+  );
+  expect((await send()).headers).toMatchObject({ location: "/a", warning: "a, b" });
+});
+
 test("a request that is aborted while it waits for a connection is never sent", async () => {
   const paths: unknown[] = [];
   const send = await serve(({ url }, response) => void (paths.push(url) && response.end()));

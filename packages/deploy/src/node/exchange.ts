@@ -36,6 +36,8 @@ class Exchange implements Dispatcher.DispatchHandler, AsyncIterableIterator<Uint
   readonly #leaveSignal: (() => void) | undefined;
   readonly #chunks: Uint8Array[] = [];
   #bytes = 0;
+  /** The bytes that have yet to arrive, or `NaN` if the answer has no length. */
+  #missingBytes = Number.NaN;
   #controller: Dispatcher.DispatchController | undefined;
   #isOver = false;
   #failure: { readonly error: unknown } | undefined;
@@ -52,13 +54,16 @@ class Exchange implements Dispatcher.DispatchHandler, AsyncIterableIterator<Uint
   }
 
   onResponseStart(_: unknown, status: number, headers: Headers): void {
+    this.#missingBytes = Number(headers["content-length"]);
     if (status >= 200) this.#caller.resolve({ status, headers: joinHeaders(headers), body: this });
   }
 
   onResponseData(controller: Dispatcher.DispatchController, chunk: Uint8Array): void {
     this.#chunks.push(chunk);
     this.#bytes += chunk.length;
-    if (this.#bytes >= MAX_WAITING_BYTES) controller.pause();
+    this.#missingBytes -= chunk.length;
+    // If undici pauses after the last byte and the server then closes, it reports the whole answer as lost.
+    if (this.#bytes >= MAX_WAITING_BYTES && this.#missingBytes !== 0) controller.pause();
     this.#wake?.();
   }
 
@@ -109,7 +114,7 @@ class Exchange implements Dispatcher.DispatchHandler, AsyncIterableIterator<Uint
 function joinHeaders(headers: Headers): TransportResponse["headers"] {
   for (const name in headers) {
     const value = headers[name];
-    if (Array.isArray(value)) headers[name] = value.join(", ");
+    if (Array.isArray(value)) headers[name] = name === "location" ? value[0] : value.join(", ");
   }
   return headers as TransportResponse["headers"]; // only texts are left
 }

@@ -214,6 +214,15 @@ describe("the end:", () => {
     await expect.poll(count).toBe(0);
   });
 
+  test.each([
+    ["content-length: 9\r\n\r\nabc", "the connection was lost. Try again."],
+    ["content-encoding: gzip\r\n\r\n", "the response is incomplete. Try again"],
+    ["content-encoding: gzip\r\n\r\nplain text", "the response is not valid gzip. Check"],
+  ])("an answer that ends with %j fails with a remedy", async (rest, message) => {
+    const { url } = await listen(({ socket }) => socket.end(`HTTP/1.1 200 OK\r\nconnection: close\r\n${rest}`));
+    await expect(open({ server: url }).send(get).then(readText)).rejects.toThrow(message);
+  });
+
   test("a connection that is cut is told, before the answer and in it", async () => {
     const { url } = await listen((request) => request.socket.destroy());
     await expect(open({ server: url }).send(get)).rejects.toMatchObject({
