@@ -23,6 +23,7 @@ import { defaultProgram } from "../program/default-program.ts";
 import type { InputInspector, InputOptions } from "../read/options.ts";
 import { readInput } from "../read/read-input.ts";
 import { transformers } from "../read/rendered-input.ts";
+import { stopIfInterrupted } from "../read/stop-if-interrupted.ts";
 import { type CheckerOptions, createChecker } from "../synth/create-checker.ts";
 import { describeUnvalidated } from "../synth/custom-objects.ts";
 import { assertReadable, type DefinitionPlaces } from "../synth/find-definitions.ts";
@@ -111,6 +112,7 @@ export async function checkInput(
   });
   located.sort((a, b) => a.index - b.index || a.finding.line - b.finding.line);
   const diagnostics = [...unreadable, ...located.map(({ finding }) => finding)];
+  await stopIfInterrupted(host.interrupted);
   return { kubernetes: kubernetesRelease.replace(/^\D+/, ""), objects: objects.length, diagnostics };
 }
 

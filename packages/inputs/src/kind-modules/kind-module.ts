@@ -9,6 +9,8 @@ import { findKindSource, readSource } from "./kind-source.ts";
 
 export interface Place {
   readonly cwd: string;
+  /** Aborts at Ctrl-C, after which no further module is built. */
+  readonly interrupted?: AbortSignal | undefined;
 }
 
 /** Decides from the text, because a kind module must not run outside the sandbox. */

@@ -30,6 +30,7 @@ export async function loadKinds(
   const kinds = new Map<string, BuiltKind>();
   const facts = new FileFacts();
   for (const path of paths) {
+    host.interrupted?.throwIfAborted();
     const kind = rememberKind(path, await buildModule(resolve(host.cwd, path), config, facts), host);
     const { name } = kind.definition.metadata;
     const [twin] =

@@ -7,6 +7,7 @@ import { readTextFile, readTextFileSync } from "@slipway/objects/node";
 import type { InputHost } from "../host.ts";
 import type { InputOptions } from "./options.ts";
 import { parseManifests } from "./parse-manifests.ts";
+import { stopIfInterrupted } from "./stop-if-interrupted.ts";
 
 export async function readManifest(
   source: string,
@@ -17,6 +18,7 @@ export async function readManifest(
   const { inspector } = options;
   try {
     const given = await reading;
+    await stopIfInterrupted(host.interrupted);
     const text = /^(?:Pulled|Digest): /m.test(given)
       ? (await import("@slipway/core/internal")).withoutPreamble(given)
       : given;
