@@ -1,4 +1,8 @@
+import { join } from "node:path";
 import { defineConfig } from "vitest/config";
+
+// The tests' builds would evict the developer's own. XDG_CACHE_HOME would also move the testbed's programs and Go's cache.
+process.env.SLIPWAY_CACHE_HOME = join(import.meta.dirname, "node_modules/.cache");
 
 /** The ending of a test file says how it runs. scripts/suites/table.ts says when it runs, and what it needs. */
 const all = ["{packages/*/src,scripts,testbed/src,tests}/**/*.test.ts"];

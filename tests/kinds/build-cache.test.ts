@@ -7,7 +7,7 @@ import { kindFolder } from "../support/kind-folder.ts";
 const folder = kindFolder();
 
 test("a second build gives the same objects, warnings and errors without running the module, until a file changes", async () => {
-  vi.stubEnv("XDG_CACHE_HOME", `${folder.path}/cache`);
+  vi.stubEnv("SLIPWAY_CACHE_HOME", `${folder.path}/cache`);
   const runs = vi.spyOn(Thread.prototype, "run");
   onTestFinished(() => {
     runs.mockRestore();

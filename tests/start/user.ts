@@ -98,7 +98,9 @@ export class User {
     const inherited = Object.entries(process.env).filter(
       ([name]) =>
         /^npm_config_(?:registry|globalconfig|cafile|(?:https_|no)?proxy)$/.test(name) ||
-        !/^(?:npm_|VITEST|NODE_OPTIONS|NODE_ENV|INIT_CWD|KUBECONFIG|XDG_|GIT_(?:DIR|WORK_TREE|INDEX_FILE))/.test(name),
+        !/^(?:npm_|VITEST|NODE_OPTIONS|NODE_ENV|INIT_CWD|KUBECONFIG|XDG_|SLIPWAY_CACHE_HOME|GIT_(?:DIR|WORK_TREE|INDEX_FILE))/.test(
+          name,
+        ),
     );
     const paths = (process.env.PATH ?? "").split(delimiter).filter((path) => !path.includes("node_modules"));
     const env = {

@@ -1,4 +1,4 @@
-import {
+import fs, {
   chmodSync,
   mkdtempSync,
   readdirSync,
@@ -8,15 +8,16 @@ import {
   utimesSync,
   writeFileSync,
 } from "node:fs";
+import { syncBuiltinESMExports } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { beforeEach, expect, test, vi } from "vitest";
+import { beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import { readCached, writeCached } from "./cache.ts";
 
 let [folder, entry] = ["", ""];
 beforeEach(() => {
   const home = mkdtempSync(join(tmpdir(), "slipway-cache-"));
-  vi.stubEnv("XDG_CACHE_HOME", home);
+  vi.stubEnv("SLIPWAY_CACHE_HOME", home);
   writeCached(["a"], "first");
   folder = join(home, "slipway/builds");
   entry = join(folder, ...readdirSync(folder));
@@ -43,12 +44,61 @@ test.each([
 });
 
 test.each([
-  ["cannot be made", () => vi.stubEnv("XDG_CACHE_HOME", entry)],
+  ["cannot be made", () => vi.stubEnv("SLIPWAY_CACHE_HOME", entry)],
   ["others can write to", () => chmodSync(folder, 0o777)],
 ])("a folder that %s is not used", (_, spoil) => {
   spoil();
   writeCached(["b"], "second");
   expect([readCached(["a"]), readCached(["b"])]).toEqual([undefined, undefined]);
+  expect(readdirSync(folder)).toHaveLength(1);
+});
+
+test("XDG_CACHE_HOME counts unless SLIPWAY_CACHE_HOME is an absolute path", () => {
+  vi.stubEnv("XDG_CACHE_HOME", join(folder, "../.."));
+  vi.stubEnv("SLIPWAY_CACHE_HOME", join(folder, "other"));
+  expect(readCached(["a"])).toBeUndefined();
+  vi.stubEnv("SLIPWAY_CACHE_HOME", "relative");
+  expect(readCached(["a"])).toBe("first");
+});
+
+/** Stops the next write of a file after so many characters, for what another process or the disk does meanwhile. */
+function interruptWrite(length: number, meanwhile: () => void): void {
+  const restore = (): void => {
+    write.mockRestore();
+    syncBuiltinESMExports();
+  };
+  const write = vi.spyOn(fs, "writeFileSync").mockImplementation((file, text) => {
+    restore();
+    if (length > 0) writeFileSync(file, String(text).slice(0, length));
+    meanwhile();
+    writeFileSync(file, String(text).slice(length), { flag: "a" });
+  });
+  syncBuiltinESMExports();
+  onTestFinished(restore);
+}
+
+test("while two writers overlap, a reader always finds a whole entry", () => {
+  const seen: unknown[] = [];
+  interruptWrite(100, () => {
+    seen.push(readCached(["a"]));
+    writeCached(["a"], "quick");
+    seen.push(readCached(["a"]));
+  });
+  writeCached(["a"], "slow");
+  expect([...seen, readCached(["a"])]).toEqual(["first", "quick", "slow"]);
+  expect(readdirSync(folder)).toHaveLength(1);
+});
+
+// The errors are injected, because a folder's mode does not bind root.
+test.each([
+  ["an unwritable folder", "EACCES", 0],
+  ["a full disk", "ENOSPC", 100],
+])("%s fails nothing, keeps its entries and gets no draft", (_, code, length) => {
+  interruptWrite(length, () => {
+    throw Object.assign(new Error(code), { code });
+  });
+  writeCached(["a"], "second");
+  expect(readCached(["a"])).toBe("first");
   expect(readdirSync(folder)).toHaveLength(1);
 });
 

@@ -49,8 +49,8 @@ function headerOf(name: string, body: string | Buffer): string {
 }
 
 function openFolder(): string {
-  const { XDG_CACHE_HOME: named = "" } = process.env;
-  const folder = join(isAbsolute(named) ? named : join(homedir(), ".cache"), "slipway", "builds");
+  const { SLIPWAY_CACHE_HOME: own = "", XDG_CACHE_HOME: common = "" } = process.env;
+  const folder = join([own, common].find(isAbsolute) ?? join(homedir(), ".cache"), "slipway", "builds");
   if (!isAbsolute(folder)) throw new Error("there is no home folder");
   mkdirSync(folder, { recursive: true, mode: 0o700 });
   const { uid, mode } = statSync(folder);
