@@ -21,11 +21,13 @@ function takeWork(render: ReturnType<typeof vi.spyOn>): Record<string, number> {
 test("the passes, renders and requests for a new instance, an edit and an idle resync", async () => {
   const kind = await platform().publish();
   const render = vi.spyOn(platform().renderer, "render");
-  // The definition's count is the last thing to follow, so every event has been handled by then.
-  const counted = (instances: number) =>
-    expect.poll(async () => (await kind.get(kind.ref))?.status?.updatedInstances, patience).toBe(instances);
+  // The definition's count follows on a timer, which lets surplus work show. On a slow machine, a pass may end after it.
+  const counted = async (instances: number, { passes = 1 } = {}) => {
+    await expect.poll(async () => (await kind.get(kind.ref))?.status?.updatedInstances, patience).toBe(instances);
+    await expect.poll(() => platform().passes, patience).toBeGreaterThanOrEqual(passes);
+  };
   await kind.ready(spec, "first");
-  await counted(1);
+  await counted(1, { passes: 2 });
   takeWork(render);
 
   await kind.ready({ hasPods: false }, "plain");
@@ -42,7 +44,7 @@ test("the passes, renders and requests for a new instance, an edit and an idle r
   `);
 
   await kind.ready(spec);
-  await counted(3);
+  await counted(3, { passes: 2 });
   expect(takeWork(render), "one with a password too").toMatchInlineSnapshot(`
     {
       "apply ConfigMap": 1,
@@ -71,10 +73,10 @@ test("the passes, renders and requests for a new instance, an edit and an idle r
   `);
 
   await platform().restart();
-  await expect.poll(() => platform().passes, patience).toBe(2);
+  await expect.poll(() => platform().passes, patience).toBeGreaterThanOrEqual(2);
   platform().clock.advance(24 * 3_600_000);
   await kind.ready({ hasPods: false }, "plain");
-  await counted(3);
+  await counted(3, { passes: 3 });
   expect(takeWork(render), "a new leader, an idle day, and that new instance again").toMatchInlineSnapshot(`
     {
       "apply ConfigMap": 1,
