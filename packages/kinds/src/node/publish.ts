@@ -31,10 +31,15 @@ export async function publishKind({ definition, objects }: BuiltKind, client: Ku
   }
   const all = await withPodRight({ definition, objects }, client);
   // Writes that arrive together share a commit of the storage, and one aggregation of roles.
-  for (const stage of [/^(?!KindDefinition$|.*Binding$)/, /Binding$/, /^KindDefinition$/]) {
-    const members = all.filter(({ kind }) => stage.test(kind));
+  for (const stage of ["rights", "bindings", "definition"] as const) {
+    const members = all.filter(({ kind }) => stageOf(kind) === stage);
     await Promise.all(members.map((object) => client.apply(object, { fieldManager, force: true })));
   }
+}
+
+function stageOf(kind: string): "rights" | "bindings" | "definition" {
+  if (kind === "KindDefinition") return "definition";
+  return kind.endsWith("Binding") ? "bindings" : "rights";
 }
 
 /** Resolves once instances can be created, or the definition is refused. A rollout may still be under way. */

@@ -4,7 +4,7 @@ import { type ApiResource, formatApiVersion, type KubernetesObject, type ObjectR
 import { instanceLabel, secretLabel } from "../../../definition/names.ts";
 import { uniqueAnnotation } from "../../../record/unique-values.ts";
 import { resourceName } from "../resources.ts";
-import { mayContain, pack, packBriefly, shared, unpack } from "./packed-object.ts";
+import { intern, mayContain, pack, packBriefly, unpack } from "./packed-object.ts";
 import { type WatchFailure, watchFailureOf } from "./watch-failure.ts";
 
 /** A child as the cache holds it, with the id of its instance. */
@@ -14,7 +14,7 @@ export function packChild(object: KubernetesObject): KubernetesObject {
 
 function idOf({ metadata: { labels } }: KubernetesObject): string | undefined {
   const id = labels?.[instanceLabel] ?? labels?.[secretLabel];
-  return id && shared(id);
+  return id && intern(id);
 }
 
 function labelledIdOf(packed: KubernetesObject | undefined): string | undefined {

@@ -19,7 +19,7 @@ export function pack(object: KubernetesObject, summary: JsonValue | undefined): 
   return filed(object, summary, piecesOf(formatJson(object)));
 }
 
-/** Like {@link pack}, for an object that is held only briefly, such as a written one until the watch reports it. It stays parsed. */
+/** Like {@link pack}, for an object that is held only briefly, such as a written one until the watch reports it. It stays parsed, so its readers share it. */
 export function packBriefly(object: KubernetesObject, summary: JsonValue | undefined): KubernetesObject {
   return filed(object, summary, object);
 }
@@ -45,11 +45,11 @@ function piecesOf(text: string): readonly string[] {
   cuts.lastIndex = 0;
   for (let cut = cuts.exec(text); cut !== null && starts.length < maxPieces; cut = cuts.exec(text))
     starts.push(cut.index);
-  return starts.map((start, index) => shared(text.slice(start, starts[index + 1])));
+  return starts.map((start, index) => intern(text.slice(start, starts[index + 1])));
 }
 
 /** Returns an equal text, which is a recent one where possible. */
-export function shared(text: string): string {
+export function intern(text: string): string {
   const copy = [text.slice(0, 1), text.slice(1)].join(""); // a slice would keep all of the text that it was cut from
   const known = recentPieces.get(copy);
   if (known !== undefined) return known;
