@@ -8,7 +8,7 @@ import { isRerun } from "../synth/trace.ts";
 import { watchProgram } from "../synth/watch.ts";
 import { usage } from "../usage.ts";
 
-/** Its process loads none of the other commands: see `bin.ts`. */
+/** Its process loads none of the other commands: see `start/run.ts`. */
 export const synthCommand: CliCommand<SynthHost> = {
   register(program, host, run) {
     addSynthFlags(program.command("synth"))
