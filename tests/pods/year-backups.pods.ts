@@ -31,10 +31,10 @@ test.skipIf(namedContext)(
       await year.giveKey(b, "lent-key", a.namespace);
       await restoreIn(b, { ...restore, keySecret: "lent-key" });
 
-      // The third tenant knows all but the key.
+      // The third tenant knows all but the key. Barman passes over the backups that it cannot read.
       await restoreIn(c, restore);
       const log = () => c.kubectl("logs", "-lcnpg.io/cluster=rescue", "-cplugin-barman-cloud", "--tail=50");
-      await expect.poll(log, slowly).toMatch(/AccessDenied|Forbidden/);
+      await expect.poll(log, slowly).toContain("no target backup found");
       await c.kubectl("delete", "databasecluster/rescue", "--timeout=300s");
 
       await b.kubectl("wait", "--for=condition=Ready", "--timeout=600s", "databasecluster/rescue");
