@@ -31,7 +31,6 @@ export class Thread {
   }
 
   async run(job: Job): Promise<JobResult> {
-    if (this.#worker === undefined) this.#code = undefined;
     this.#isReusable = false;
     this.#worker ??= takeSpare() ?? start();
     const worker = await this.#worker;
@@ -62,9 +61,9 @@ export class Thread {
   }
 
   async stop(): Promise<void> {
-    const worker = this.#worker;
-    this.#worker = undefined;
-    if (worker !== undefined && this.#isReusable && spare === undefined) {
+    const [worker, isReusable] = [this.#worker, this.#isReusable];
+    [this.#worker, this.#code, this.#isReusable] = [undefined, undefined, false];
+    if (worker !== undefined && isReusable && spare === undefined) {
       spare = { worker, timer: setTimeout(() => void takeSpare()?.then((each) => each.terminate()), SPARE_MS).unref() };
       return;
     }
