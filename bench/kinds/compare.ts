@@ -54,7 +54,7 @@ export function instancesOf(size: number): { readonly name: string; readonly nam
 
 const bareApplies: Contender = async (cluster, client, size) => {
   const objects = instancesOf(size).flatMap(({ name, namespace }) =>
-    childrenOf(name, "web:1").map((child) => ({ ...child, metadata: { ...child.metadata, namespace } })),
+    childrenOf(name, name).map((child) => ({ ...child, metadata: { ...child.metadata, namespace } })),
   );
   const [started, clusterBefore] = [performance.now(), clusterCpuMs(cluster)];
   await mapBounded(objects, workers, (object) => client.apply(object, { fieldManager: "bench" }));
@@ -72,7 +72,7 @@ export async function converge(
   await untilIdle(pid);
   const [started, cpuBefore, clusterBefore] = [performance.now(), cpuMs(pid), clusterCpuMs(cluster)];
   const ordering = mapBounded(instancesOf(size), workers, (metadata) =>
-    client.create({ apiVersion: "kro.run/v1alpha1", kind: "Bundle", metadata, spec: { image: "web:1" } }),
+    client.create({ apiVersion: "kro.run/v1alpha1", kind: "Bundle", metadata, spec: { image: metadata.name } }),
   );
   const ready = new Set<unknown>();
   while (ready.size < size) {
