@@ -26,6 +26,7 @@ export async function runKindsController(flags: ControllerFlags, cli: CliHost): 
   const { server, tell, record } = serverLog(cli, { verbosity: 0, format: flags.logFormat });
   const signal = cli.interrupted;
   await using own = await connect({ ...connectOptions(flags, cli), prefersPod: true, watchIdleMs, pageSize: 2_000 });
+  await using renderer = createRenderer({ warmsUp: true });
   let [leading, isReady]: [KindsController | undefined, boolean] = [undefined, false];
   const metrics = new ControllerMetrics(() => leading?.statistics());
   await using probes = await serveProbes({ ...flags, metrics, isReady: () => isReady && !signal.aborted });
@@ -36,7 +37,6 @@ export async function runKindsController(flags: ControllerFlags, cli: CliHost): 
     tell("this user may not act as the controller's account, so the controller has the user's rights");
 
   const holder = textAt(await client.get({ ...leases, ...controllerLease }, { signal }), "spec", "holderIdentity");
-  await using renderer = createRenderer();
   const host = hostWithTimers(server);
   const { onPass, onError } = metrics;
   const onTransition = ({ definition, instance, ...rest }: Transition): void =>

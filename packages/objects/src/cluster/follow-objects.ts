@@ -88,7 +88,7 @@ async function followWatch(
     }
     const object = transform(event.object);
     const { namespace = "", name } = object.metadata;
-    const key = `${namespace}/${name}`;
+    const key = [namespace, name].join("/"); // a template would keep its parts, and take twice the memory
     missing.delete(key);
     if (event.type === "DELETED") {
       known.delete(key);

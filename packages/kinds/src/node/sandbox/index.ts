@@ -1,3 +1,4 @@
+import { gzipSync } from "node:zlib";
 import { type Compiled, createValue, isJsonObject, nestsDeeperThan, objectAt, shorten } from "@slipway/objects";
 import { SecretValues, withoutGeneratedValues } from "@slipway/objects/secrets";
 import type { Rendering } from "../../guest/protocol.ts";
@@ -14,11 +15,17 @@ const MAX_MESSAGE_LENGTH = 2000;
 export interface RendererOptions {
   /** Receives what a render prints with `console`, with secret values masked. @default - it is dropped */
   readonly log?: ((line: string) => void) | undefined;
+  /**
+   * Whether to run the engine at once, until V8 optimizes it. That takes 20 MB for a moment, which would otherwise come on
+   * top of a controller's full cache. @default false
+   */
+  readonly warmsUp?: boolean | undefined;
 }
 
 /** Returns a renderer that runs kinds in QuickJS, on worker threads. While idle, it does not keep the process alive. */
-export function createRenderer({ log }: RendererOptions = {}): Renderer {
+export function createRenderer({ log, warmsUp }: RendererOptions = {}): Renderer {
   const threads = new Threads();
+  if (warmsUp) warmUp(threads);
   const stop = new AbortController();
   let charts: Promise<ChartRenderer> | undefined;
   return {
@@ -74,6 +81,12 @@ export function createRenderer({ log }: RendererOptions = {}): Renderer {
       return threads[Symbol.asyncDispose]();
     },
   };
+}
+
+/** The first render reports a sandbox that cannot start. */
+function warmUp(threads: Threads): void {
+  const bundle = gzipSync("for (let turn = 0; turn < 50000; turn++);").toString("base64");
+  threads.run({ revision: "warm-up", code: { bundle } }).catch(() => {});
 }
 
 /** @throws if the module has changed the built-in objects that its result is made with. */
