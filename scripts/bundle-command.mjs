@@ -152,7 +152,10 @@ function withStableShapes(code) {
     },
   });
   if (code.includes("...")) visitor.visit(parseSync("chunk.js", code).program);
-  return starts.sort((a, b) => a - b).map((start, index) => code.slice(start, starts[index + 1])).join("...null, ");
+  return starts
+    .sort((a, b) => a - b)
+    .map((start, index) => code.slice(start, starts[index + 1]))
+    .join("...null, ");
 }
 
 /** @param {readonly import("rolldown").OutputChunk[]} files */
