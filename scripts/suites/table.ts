@@ -198,7 +198,7 @@ const long: readonly Row[] = [
   ...inParts(slowAcceptance, { name: "mishaps", minutes: 14, ...onCluster }),
   { name: "etcd", minutes: 6, files: cluster("etcd-storage", "two-servers"), ...onCluster },
   { name: "egress", minutes: 1, files: cluster("egress"), ...onCluster, needs: [...onCluster.needs, "only-loopback"] },
-  { name: "node", minutes: 7, files: pods("node", "rollout"), ...onPods },
+  { name: "node", minutes: 10, files: pods("node", "readme", "rollout"), ...onPods },
   ...byTitles(["real pods"], {
     name: "broken-revisions",
     minutes: 13,
