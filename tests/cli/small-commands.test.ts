@@ -99,6 +99,32 @@ test("init --platform keeps a repository's README, and uses the project's names 
   expect(await readFile(join(folder, "kinds/site.ts"), "utf8")).toContain('from "@slipway/kinds"');
 });
 
+describe("init --current-context", () => {
+  async function init(context: string, template: string) {
+    const KUBECONFIG = join(folder, "kubeconfig");
+    await writeFile(KUBECONFIG, JSON.stringify({ apiVersion: "v1", kind: "Config", "current-context": context }));
+    const { host, stdout, stderr } = streams(folder);
+    const code = await main(["init", template, "--current-context"], { ...host, env: { KUBECONFIG } });
+    return `${code} ${stdout()}${stderr()}`;
+  }
+
+  test("sets the context of staging, and never changes it", async () => {
+    expect(await init("lab", "--platform")).toMatch(/^0 .*staging uses the context lab\./s);
+    expect(await init("other", "--platform")).toMatch(/^0 .*--current-context is ignored/s);
+    const { staging, production } = (await readJson(join(folder, "package.json"))).slipway.environments;
+    expect([staging.context, production.context]).toEqual(["lab", "production"]);
+  });
+
+  test.for([
+    ["", "--platform", /^2 .*the kubeconfig has none/],
+    ["production", "--platform", /^2 .*production cannot also be staging/],
+    ["lab", "--kind", /^2 .*Add --platform/],
+  ] as const)("writes nothing for the context %j with %s", async ([context, template, result]) => {
+    expect(await init(context, template)).toMatch(result);
+    expect(await readdir(folder)).toEqual(["kubeconfig"]);
+  });
+});
+
 test("init writes nothing beside a package.json that it cannot read", async () => {
   await writeFile(join(folder, "package.json"), "{ name: mine }");
   const { host, stderr } = streams(folder);

@@ -8,7 +8,14 @@ import type { CliCommand } from "../command.ts";
 import { exitCodes } from "../exit-codes.ts";
 import type { CliHost } from "../host.ts";
 import { type CompletedManifest, completeManifest } from "../init/manifest.ts";
-import { projectFiles, type Template, templates } from "../init/templates.ts";
+import { platformEnvironments, projectFiles, type Template, templates } from "../init/templates.ts";
+import { usage } from "../usage.ts";
+
+interface InitFlags {
+  readonly kind: boolean;
+  readonly platform?: boolean;
+  readonly currentContext?: boolean;
+}
 
 export const initCommand: CliCommand = {
   register(program, host, run) {
@@ -23,17 +30,21 @@ export const initCommand: CliCommand = {
           "start with a platform of five kinds: WebApp, Database, DatabaseCluster, Cache and Site",
         ).conflicts("kind"),
       )
-      .action((folder: string, flags: { readonly kind: boolean; readonly platform?: boolean }) => {
-        const template = templates[flags.platform ? "platform" : flags.kind ? "kind" : "program"];
-        return run(() => init(resolve(host.cwd, folder), template, host));
-      });
+      .option("--current-context", "with --platform, use the kubeconfig's current context for the environment staging")
+      .action((folder: string, flags: InitFlags) => run(() => init(resolve(host.cwd, folder), flags, host)));
   },
 };
 
-async function init(folder: string, template: Template, host: CliHost): Promise<0> {
+async function init(folder: string, flags: InitFlags, host: CliHost): Promise<0> {
   const { stdout } = host;
+  if (flags.currentContext && !flags.platform) throw usage("--current-context is for a platform. Add --platform.");
+  const context = flags.currentContext && (await (await import("../init/current-context.ts")).readStagingContext(host));
+  const template = context
+    ? { ...templates.platform, environments: platformEnvironments(context) }
+    : templates[flags.platform ? "platform" : flags.kind ? "kind" : "program"];
   await mkdir(folder, { recursive: true });
-  const { core, command } = await writeManifest(folder, template, host);
+  const manifest = await writeManifest(folder, template, host);
+  const { core, command } = manifest.imports;
   const imports = posix.join(template.sources, "imports");
   const types = kubernetesTypeFiles(await loadDescriptions(), core);
   const files = projectFiles(core, command, template);
@@ -45,6 +56,9 @@ async function init(folder: string, template: Template, host: CliHost): Promise<
   }
   await writeTypes(join(folder, imports), types);
   stdout.write(`${imports}/ (types for all built-in kinds)\n`);
+  if (context && manifest.added.includes("environments"))
+    stdout.write(`\nThe environment staging uses the context ${context}.\n`);
+  else if (context) host.stderr.write("warning: package.json has environments, so --current-context is ignored.\n");
   const manager = existsSync(join(folder, "pnpm-lock.yaml")) ? "pnpm" : "npm";
   stdout.write(`\nNext, in the project folder: ${manager} install && ${manager} run ${template.firstScript}\n`);
   if (template.hint !== undefined) stdout.write(`${template.hint.replace("README.md", readme)}\n`);
@@ -61,7 +75,7 @@ async function writeManifest(
   folder: string,
   template: Template,
   { stdout }: CliHost,
-): Promise<CompletedManifest["imports"]> {
+): Promise<CompletedManifest> {
   const path = join(folder, "package.json");
   const name = basename(folder)
     .toLowerCase()
@@ -75,7 +89,7 @@ async function writeManifest(
     stdout.write(
       added.length > 0 ? `package.json exists; added ${added.join(", ")}\n` : "package.json exists and is kept\n",
     );
-  return imports;
+  return { text, added, imports };
 }
 
 async function writeNew(path: string, text: string): Promise<boolean> {

@@ -51,14 +51,16 @@ export const templates: Readonly<Record<"program" | "kind" | "platform", Templat
     },
     firstScript: "start",
     hint: "README.md leads from there to a Site in your cluster.",
-    environments: Object.fromEntries(
-      ["staging", "production"].map((name) => [
-        name,
-        { context: name, set: "platform", config: `environments/${name}.yaml` },
-      ]),
-    ),
+    environments: platformEnvironments("staging"),
   },
 };
+
+export function platformEnvironments(stagingContext: string): JsonObject {
+  return {
+    staging: { context: stagingContext, set: "platform", config: "environments/staging.yaml" },
+    production: { context: "production", set: "platform", config: "environments/production.yaml" },
+  };
+}
 
 const compilerOptions = {
   target: "ES2023",
