@@ -94,7 +94,7 @@ test("every relative link in a document leads somewhere", () => {
 test("every guide invokes the command as slipway", () => {
   const others = documents().filter(
     (document) =>
-      /guide./.test(document) &&
+      /guide.|tutorial./.test(document) &&
       /(?:npx|exec) slipway|node \S*bin\.js/.test(readFileSync(join(repository, document), "utf8")),
   );
   expect(others).toEqual([]);

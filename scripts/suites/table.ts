@@ -89,7 +89,7 @@ const ci: readonly Row[] = [
   { name: "charts", minutes: 3, files: charts, ...built },
   { name: "stored-data", minutes: 2, files: storedData },
   { name: "first-minutes", minutes: 1, files: start("first-minutes"), needs: ["build"] },
-  { name: "install-sample", minutes: 3, files: start("install"), args: ["-t", "Write a kind"], ...packed },
+  { name: "install-sample", minutes: 3, files: start("install"), args: ["-t", "the tutorial"], ...packed },
   { name: "drop-in-sample", minutes: 1, files: ["tests/drop-in/mixed.e2e.ts"], needs: ["build", "cdk8s-peers"] },
   {
     name: "dashboard-sample",
@@ -175,9 +175,9 @@ const long: readonly Row[] = [
   })),
 
   {
-    name: "kind-guide",
-    minutes: 10,
-    files: cluster("kind-guide", "starved-controller"),
+    name: "tutorial",
+    minutes: 14,
+    files: cluster("tutorial", "starved-controller"),
     ...onCluster,
     needs: [...onCluster.needs, "tarball"],
   },
@@ -212,6 +212,8 @@ const long: readonly Row[] = [
     ...onPods,
     needs: [...onPods.needs, "chromium"],
   },
+  { name: "first-hour", minutes: 5, files: pods("first-hour"), ...onPods },
+  { name: "tutorial-pods", minutes: 14, files: pods("tutorial"), ...onPods },
   { name: "tenants", minutes: 10, files: pods("tenants"), ...onPods },
   {
     name: "second-day-pods",

@@ -8,7 +8,7 @@ import { namedContext, openCluster } from "./cluster.ts";
 
 const folder = kindFolder();
 const bin = resolve(import.meta.dirname, "../../packages/cli/dist/bin.js");
-const guide = readGuide("put-a-chart-in-a-kind.md")
+const guide = readGuide("upgrade-a-chart.md")
   .replace("nginxinc/nginx-unprivileged", images.web.replace(/:.*/, ""))
   .replace('"1.28"', '"1"')
   .replace('"1.29"', '"2"');

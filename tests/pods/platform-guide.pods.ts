@@ -43,7 +43,7 @@ async function relayIngress({ node, run }: RealCluster & { node: RealNode }, soc
 }
 
 // Skipped without Chromium, and on a named cluster, whose API server does not trust the tests' provider.
-describe.skipIf(chromiumPath === undefined || namedContext !== undefined)("docs/guide/open-a-platform.md", () => {
+describe.skipIf(chromiumPath === undefined || namedContext !== undefined)("docs/guide/let-developers-sign-in.md", () => {
   const open = useBrowser();
 
   test("takes an empty cluster to a developer's first order", async () => {
@@ -67,7 +67,7 @@ describe.skipIf(chromiumPath === undefined || namedContext !== undefined)("docs/
         if (printed !== undefined) expect(output).toBe(printed);
       }
     }
-    const blocks = blocksOf(readGuide("open-a-platform.md"), "bash");
+    const blocks = blocksOf(readGuide("let-developers-sign-in.md"), "bash");
     await follow(blocks.slice(0, -1));
     const socketPath = join(folder, "ingress.sock");
     await relayIngress(cluster, socketPath);

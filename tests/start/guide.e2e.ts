@@ -48,10 +48,9 @@ function isMissing(text: string): boolean {
 const guides = (await readdir(join(repository, "docs/guide")))
   .filter((name) => name.endsWith(".md") && blocksOf(readGuide(name)).length > 0)
   .filter((name) => name !== "set-up.md") // the guides that refer to it run its blocks
-  .filter((name) => name !== "write-a-kind.md") // it starts from the tarball: see install.e2e.ts
   .filter((name) => name !== "offer-a-chart.md") // every step needs helm: see tests/cluster/flux.cluster.ts
   .filter((name) => !["deploy-a-chart.md", "take-over-an-application.md"].includes(name)) // likewise: see inputs.e2e.ts
-  .filter((name) => name !== "put-a-chart-in-a-kind.md") // see tests/pods/chart-guide.pods.ts
+  .filter((name) => name !== "upgrade-a-chart.md") // see tests/pods/chart-guide.pods.ts
   .filter((name) => !["back-up-and-restore.md", "publish-with-gitops.md"].includes(name)) // they start from a kind: see kind-operations.e2e.ts
   .sort();
 

@@ -5,7 +5,7 @@ import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { HttpsClient } from "../support/control-plane-process.ts";
 import { findProgram } from "../support/find-program.ts";
 import { pathExportOf } from "../support/guide-blocks.ts";
-import { followKindGuide } from "../support/kind-guide.ts";
+import { Reader } from "../tutorial/reader.ts";
 import { repository, User } from "./user.ts";
 
 vi.setConfig({ testTimeout: 1_200_000 });
@@ -64,8 +64,10 @@ test("the commands of Start a project lead from an empty folder to a program tha
   expect(await user.run("KUBECONFIG=.slipway/kubeconfig npx slipway delete main.ts --yes", cwd)).toContain("3 deleted");
 });
 
-test("Write a kind, from an empty folder to its test", async () => {
-  await followKindGuide(user, findProgram("kubectl"));
+test.runIf(findProgram("kubectl"))("the tutorial leads from the tarball to a tested kind", async () => {
+  const reader = await Reader.create(user);
+  await reader.follow(0, "npm install");
+  for (const chapter of [1, 2]) await reader.follow(chapter);
 });
 
 test("the project of init --platform passes its checks, has current imports, and serves its own kinds", async () => {

@@ -15,6 +15,7 @@ const COMMAND_LIMIT_MS = 900_000;
 export class User {
   readonly home: string;
   readonly clone: string;
+  readonly #stops: (() => Promise<void>)[] = [];
 
   private constructor(home: string) {
     this.home = home;
@@ -73,11 +74,13 @@ export class User {
     const child = this.#spawn(script, cwd);
     // When no process holds its output any more. The group itself stays where nothing reaps orphans, as in some containers.
     const closed = new Promise((done) => child.once("close", done));
-    onTestFinished(async () => {
+    const stop = async (): Promise<void> => {
       if (child.pid === undefined || child.stdout.closed) return;
       process.kill(-child.pid, "SIGTERM");
       await closed;
-    });
+    };
+    onTestFinished(stop);
+    this.#stops.push(stop);
     let output = "";
     return new Promise((done, reject) => {
       child.stdout.setEncoding("utf8").on("data", (chunk: string) => {
@@ -87,6 +90,11 @@ export class User {
       });
       child.once("close", () => reject(new Error(`${script} has ended:\n${output}`)));
     });
+  }
+
+  /** Stops the servers before the test ends. */
+  async stopServers(): Promise<void> {
+    for (const stop of this.#stops.splice(0)) await stop();
   }
 
   remove(): Promise<void> {
