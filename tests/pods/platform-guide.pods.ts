@@ -43,45 +43,52 @@ async function relayIngress({ node, run }: RealCluster & { node: RealNode }, soc
 }
 
 // Skipped without Chromium, and on a named cluster, whose API server does not trust the tests' provider.
-describe.skipIf(chromiumPath === undefined || namedContext !== undefined)("docs/guide/let-developers-sign-in.md", () => {
-  const open = useBrowser();
+describe.skipIf(chromiumPath === undefined || namedContext !== undefined)(
+  "docs/guide/let-developers-sign-in.md",
+  () => {
+    const open = useBrowser();
 
-  test("takes an empty cluster to a developer's first order", async () => {
-    using ingress = await startIngress();
-    const publicUrl = `https://localhost:${ingress.port}`; // an Ingress needs a name
-    using provider = await startProvider(publicUrl, { developer: ["shop-developers"] }, network.node);
-    const image = await ensureSlipwayImage();
-    await using cluster = await startRealCluster({ pods: true, oidc: provider.oidc });
-    await cluster.node.loadImages(image);
-    const folder = await makeProject();
-    const path = [folder, dirname(cluster.kubectl), process.env.PATH].join(delimiter);
-    async function follow(blocks: readonly Block[]): Promise<void> {
-      for (const { text, printed } of blocks) {
-        const own = text
-          .replace("registry.example.com/slipway:0.1.0", images.slipway)
-          .replace("https://login.example.com", provider.issuer)
-          .replace("https://platform.example.com", publicUrl)
-          .replace("the-secret-of-the-client", JSON.stringify(loginEnv.SLIPWAY_OIDC_CLIENT_SECRET));
-        const { isRefused, output } = await runBlock(`export KUBECONFIG='${cluster.kubeconfig}'\n${own}`, folder, path);
-        expect(isRefused, text + output).toBe(false);
-        if (printed !== undefined) expect(output).toBe(printed);
+    test("takes an empty cluster to a developer's first order", async () => {
+      using ingress = await startIngress();
+      const publicUrl = `https://localhost:${ingress.port}`; // an Ingress needs a name
+      using provider = await startProvider(publicUrl, { developer: ["shop-developers"] }, network.node);
+      const image = await ensureSlipwayImage();
+      await using cluster = await startRealCluster({ pods: true, oidc: provider.oidc });
+      await cluster.node.loadImages(image);
+      const folder = await makeProject();
+      const path = [folder, dirname(cluster.kubectl), process.env.PATH].join(delimiter);
+      async function follow(blocks: readonly Block[]): Promise<void> {
+        for (const { text, printed } of blocks) {
+          const own = text
+            .replace("registry.example.com/slipway:0.1.0", images.slipway)
+            .replace("https://login.example.com", provider.issuer)
+            .replace("https://platform.example.com", publicUrl)
+            .replace("the-secret-of-the-client", JSON.stringify(loginEnv.SLIPWAY_OIDC_CLIENT_SECRET));
+          const { isRefused, output } = await runBlock(
+            `export KUBECONFIG='${cluster.kubeconfig}'\n${own}`,
+            folder,
+            path,
+          );
+          expect(isRefused, text + output).toBe(false);
+          if (printed !== undefined) expect(output).toBe(printed);
+        }
       }
-    }
-    const blocks = blocksOf(readGuide("let-developers-sign-in.md"), "bash");
-    await follow(blocks.slice(0, -1));
-    const socketPath = join(folder, "ingress.sock");
-    await relayIngress(cluster, socketPath);
-    ingress.backends.push({ socketPath });
+      const blocks = blocksOf(readGuide("let-developers-sign-in.md"), "bash");
+      await follow(blocks.slice(0, -1));
+      const socketPath = join(folder, "ingress.sock");
+      await relayIngress(cluster, socketPath);
+      ingress.backends.push({ socketPath });
 
-    const developer = await open(publicUrl, provider.url);
-    await developer.signIn("developer");
-    await developer.link("Order WebApp").click();
-    await developer.field("Name").fill("hello");
-    await developer.field("Image").fill(images.web);
-    await developer.submit("Create");
-    await developer.seeState("Ready");
-    await follow(blocks.slice(-1));
-    const call = ["exec", "-n", "shop", "deployment/hello", "--", "wget", "-qO-", "http://hello.shop.svc"];
-    await expect.poll(() => cluster.run(call)).toBe("v1\n");
-  });
-});
+      const developer = await open(publicUrl, provider.url);
+      await developer.signIn("developer");
+      await developer.link("Order WebApp").click();
+      await developer.field("Name").fill("hello");
+      await developer.field("Image").fill(images.web);
+      await developer.submit("Create");
+      await developer.seeState("Ready");
+      await follow(blocks.slice(-1));
+      const call = ["exec", "-n", "shop", "deployment/hello", "--", "wget", "-qO-", "http://hello.shop.svc"];
+      await expect.poll(() => cluster.run(call)).toBe("v1\n");
+    });
+  },
+);

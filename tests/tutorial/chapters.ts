@@ -22,7 +22,9 @@ export function readChapters(): Step[][] {
   return readdirSync(folder)
     .sort((a, b) => Number.parseInt(a, 10) - Number.parseInt(b, 10))
     .map((name) => [...readFileSync(join(folder, name), "utf8").matchAll(pattern)])
-    .map((blocks) => blocks.map(([, language = "", argument = "", text = "", printed]) => ({ language, argument, text, printed })));
+    .map((blocks) =>
+      blocks.map(([, language = "", argument = "", text = "", printed]) => ({ language, argument, text, printed })),
+    );
 }
 
 export function hasCommands({ language }: Step): boolean {

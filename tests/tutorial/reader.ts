@@ -94,7 +94,10 @@ export class Reader {
       this.#forwardedAddress = await this.#start(text.replace("8080:", ":"), /127\.0\.0\.1:\d+(?= ->)/);
       return "";
     }
-    const output = await this.run(text.replace("127.0.0.1:8080", this.#forwardedAddress), argument === "refused" ? 1 : 0);
+    const output = await this.run(
+      text.replace("127.0.0.1:8080", this.#forwardedAddress),
+      argument === "refused" ? 1 : 0,
+    );
     if (printed !== undefined && !isPrinted(printed, output)) expect.soft(output).toBe(printed);
     return output;
   }

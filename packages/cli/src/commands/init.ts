@@ -71,11 +71,7 @@ async function nameReadme(folder: string, text = ""): Promise<string> {
   return present.startsWith(text.split("\n", 1)[0] ?? "") ? "README.md" : "PLATFORM.md";
 }
 
-async function writeManifest(
-  folder: string,
-  template: Template,
-  { stdout }: CliHost,
-): Promise<CompletedManifest> {
+async function writeManifest(folder: string, template: Template, { stdout }: CliHost): Promise<CompletedManifest> {
   const path = join(folder, "package.json");
   const name = basename(folder)
     .toLowerCase()
