@@ -105,7 +105,8 @@ export async function judgeWish(wish: Wish, instance: KubernetesObject, kind: Ru
   }
   const isHolder = (one: InstanceName): boolean => hold.holders.some((each) => isSameInstance(each, one));
   if (isHolder(wish.instance)) return { ...wish, standing: standingOf(wish, hold) };
-  const { kinds } = kind.state;
+  // The kind's own discovery may be older than a kind that nests it.
+  const kinds = await kind.options.client.kinds({ signal: kind.options.signal });
   const above = (await ancestorsOf(instance, kind).catch(ifForbidden(() => []))).map(({ object, isConfirmed }) => ({
     ...instanceNameOf(object, resourceNameOf(refOf(object), kinds)),
     isConfirmed,
