@@ -21,7 +21,7 @@ async function runPass(children: readonly Compiled[], client: KubeClient, { kind
   const kind = {
     options: { client, childClient: client, host: { now: () => new Date() }, signal: new AbortController().signal },
     state: { kinds, definition: { spec: { creates: [], rollout: { pruneLimit: 1 } } } },
-    children: { of: () => given.cached, wrote: onWritten ?? (() => {}) },
+    children: { of: () => given.cached, packedOf: () => given.cached, wrote: onWritten ?? (() => {}) },
   };
   const request = { ...given, revision: { name: "first", code: {} } };
   const context = createContext(request as never, { children, reads: [] } as never, kind as never, given);

@@ -55,11 +55,11 @@ test(`${renders} renders of two revisions, some failing, each start from fresh s
 }, async () => {
   const head = 'import * as z from "zod"; const seen = [];';
   const build = (mark: string) => buildKind(folder.kind(`${mark}.ts`, members(mark), head));
-  const revisions = { a: await build("a"), b: await build("b") };
   const workers: Worker[] = [];
   const note = (worker: Worker): void => void workers.push(worker);
   process.on("worker", note);
   onTestFinished(() => void process.off("worker", note));
+  const revisions = { a: await build("a"), b: await build("b") }; // the renderer may take over a build's worker
   await using renderer = createRenderer();
 
   async function render(i: number): Promise<void> {
