@@ -13,6 +13,7 @@ async function runAlone(bundle: string) {
 }
 
 test("threads that follow each other share a worker, and nothing of their code, state or output", async () => {
+  await runAlone(bundleOf("first")); // starts a worker, or takes that of an earlier test
   const started = vi.fn();
   process.on("worker", started);
   onTestFinished(() => void process.off("worker", started));
@@ -21,5 +22,5 @@ test("threads that follow each other share a worker, and nothing of their code, 
   for (const bundle of [bundleOf("a"), bundleOf("a"), bundleOf("b"), printing, printing])
     results.push(await runAlone(bundle));
   expect(results).toEqual(["a1", "a1", "b1", "c1,loaded", "c1,loaded"]);
-  expect(started).toHaveBeenCalledOnce();
+  expect(started).not.toHaveBeenCalled();
 });
