@@ -14,6 +14,7 @@ const tenants = { marketing: "blog", sales: "shop", support: "wiki" };
 const withoutHashes = (text: string) =>
   text.replaceAll(/\bwebapps-[0-9a-f]{10}\b/g, "REVISION").replaceAll(/\bblog-\w+-\w{5}\b/g, "POD");
 
+// The run uses fixed names, which it could not leave clean in somebody's own cluster.
 test.skipIf(namedContext)("the README's run is what its module does on real pods", { timeout: 900_000 }, async () => {
   const readme = await readFile(join(repository, "README.md"), "utf8");
   const blockOf = (language: string) => readme.split(`\`\`\`${language}\n`)[1]?.split("```")[0] ?? "";

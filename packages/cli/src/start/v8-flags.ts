@@ -30,13 +30,13 @@ export function tuneForServe(onStarted: () => void): void {
 }
 
 /**
- * Tunes V8 for `controller`, whose heap is a cache too. While that is small, so is the young generation, which saves 24 MB.
+ * Tunes V8 for `controller`, whose heap is a cache too. While that is small, so is the young generation, which saves memory.
  * Each of its collections costs more as the heap grows, so from then on they should be few.
  */
 export function tuneForController(): void {
   setFlagsFromString("--heap-growing-percent=25");
   setFlagsFromString("--no-parallel-scavenge");
-  // A pass has no hot spot. With its defaults, the compiler takes a sixth of the CPU for the first thousand instances.
+  // A pass has no hot spot. With its defaults, the compiler takes a sixth of the CPU for the first 600 instances.
   setFlagsFromString("--no-turbo-inlining");
   if (process.version.startsWith("v20.")) setFlagsFromString("--interrupt-budget=200000");
   // Optimizing the sandbox and the HTTP parser is what makes the peak of memory.
