@@ -215,7 +215,8 @@ test.for([
 ])("the controller and renderKind both refuse %s", async ([call, fact = ""]) => {
   const module = moduleOf(`${call};`, 'reads: ["namespaces"],');
   await using cluster = await startWith([module]);
-  await expect(renderKind(module, shop)).rejects.toThrow(messageOf(await cluster.says(fact)));
+  const message = messageOf(await cluster.says(fact));
+  await expect(renderKind(module, shop)).rejects.toThrow(message);
 });
 
 test("a render that reads too much says so, and recovers", async () => {
