@@ -31,6 +31,10 @@ export const initCommand: CliCommand = {
         ).conflicts("kind"),
       )
       .option("--current-context", "with --platform, use the kubeconfig's current context for the environment staging")
+      .addHelpText(
+        "after",
+        "\nExamples:\n  slipway init web-app --kind\n  slipway init platform --platform --current-context\n",
+      )
       .action((folder: string, flags: InitFlags) => run(() => init(resolve(host.cwd, folder), flags, host)));
   },
 };

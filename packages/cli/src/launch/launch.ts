@@ -32,7 +32,7 @@ export function addRunFlags(command: Command): Command {
     .option("--no-wait", "do not wait until the objects are ready")
     .option(
       "--timeout <duration>",
-      "time limit for the whole run, in seconds or with a unit, such as 1m30s",
+      "time limit for the whole run, in seconds or such as 1m30s; the default does not limit a kind's rollout",
       parseSeconds,
       600,
     )
