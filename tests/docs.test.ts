@@ -2,15 +2,18 @@ import { spawnSync } from "node:child_process";
 import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { renderKind } from "../packages/cli/src/testing.ts";
 
 const repository = resolve(import.meta.dirname, "..");
+const starter = "packages/cli/examples/platform";
 
 function documents(): string[] {
   const inDocs = readdirSync(join(repository, "docs"), { recursive: true, encoding: "utf8" })
     .filter((name) => name.endsWith(".md"))
     .map((name) => join("docs", name));
   const ofPackages = readdirSync(join(repository, "packages")).map((name) => join("packages", name, "README.md"));
-  return ["README.md", "CONTRIBUTING.md", "SECURITY.md", ...inDocs, ...ofPackages];
+  const ofStarter = ["README.md", "database-cluster.md"].map((name) => join(starter, name));
+  return ["README.md", "CONTRIBUTING.md", "SECURITY.md", ...inDocs, ...ofPackages, ...ofStarter];
 }
 
 interface Block {
@@ -36,7 +39,7 @@ beforeAll(() => {
   mkdirSync(join(repository, "node_modules/.cache"), { recursive: true });
   folder = mkdtempSync(join(repository, "node_modules/.cache/docs-"));
   // These files stand for what `slipway import` writes.
-  cpSync(join(repository, "tests/kinds/postgres/imports"), join(folder, "imports"), { recursive: true });
+  cpSync(join(repository, starter, "kinds/imports"), join(folder, "imports"), { recursive: true });
   const chart = 'export declare const Redis: import("slipway/core").HelmChartClass<Record<string, unknown>>;';
   writeFileSync(join(folder, "imports/redis.ts"), chart);
   errors = compile([...all, planted]);
@@ -74,10 +77,12 @@ test("a block that does not compile is noticed, and there are blocks", () => {
   expect(all.length).toBeGreaterThan(0);
 });
 
+const prose = (path: string): string => readFileSync(path, "utf8").replaceAll(/^```.*?^```$/gms, "");
+
 test("every relative link in a document leads somewhere", () => {
   const broken: string[] = [];
   for (const document of documents()) {
-    const text = readFileSync(join(repository, document), "utf8").replaceAll(/^```.*?^```$/gms, "");
+    const text = prose(join(repository, document));
     for (const [, target = ""] of text.matchAll(/\]\(([^)#]+)(?:#[^)]*)?\)/g)) {
       if (/^[a-z]+:/.test(target)) continue;
       const path = join(repository, document, "..", target);
@@ -100,8 +105,6 @@ test("every guide invokes the command as slipway", () => {
   expect(others).toEqual([]);
 });
 
-const prose = (path: string): string => readFileSync(path, "utf8").replaceAll(/^```.*?^```$/gms, "");
-
 /** As GitHub derives them from the headings. */
 function anchorsOf(path: string): string[] {
   return [...prose(path).matchAll(/^#+ (.*)$/gm)].map(([, heading = ""]) =>
@@ -122,4 +125,22 @@ test("every anchor in a link names a heading", () => {
       .map(([link]) => `${document}: ${link}`);
   });
   expect(broken).toEqual([]);
+});
+
+test("the contents link to every page", () => {
+  const contents = prose(join(repository, "docs/README.md"));
+  const pages = documents()
+    .flatMap((path) => /^docs\/(.*)/.exec(path.replaceAll("\\", "/"))?.[1] ?? [])
+    .filter((path) => path !== "README.md" && !path.startsWith("adr/"));
+  expect(pages.length).toBeGreaterThan(40);
+  expect(pages.filter((path) => !contents.includes(`](${path}`))).toEqual([]);
+});
+
+test.for([
+  ["reference/hooks.md", { image: "shop:1" }, ["Job", "Job", "Job"]],
+  ["guide/build-on-an-operator.md", {}, ["Cluster"]],
+] as const)("the kind of %s renders", async ([page, spec, kinds]) => {
+  const index = all.findIndex(({ source }) => source.startsWith(join("docs", page)));
+  const { children } = await renderKind(join(folder, `block-${index}.ts`), { metadata: { name: "shop" }, spec });
+  expect(children.map(({ kind }) => kind)).toEqual(kinds);
 });

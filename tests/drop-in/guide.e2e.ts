@@ -1,25 +1,10 @@
-import { readFile } from "node:fs/promises";
-import { join, resolve } from "node:path";
+import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { blocksOf, firstBlockOf, readGuide } from "../support/guide-blocks.ts";
 import { createProject, dropIn, type Project, pack, peers, run, writeFiles } from "./project.ts";
 
-const guide = await readFile(resolve(import.meta.dirname, "../../docs/guide/coming-from-cdk8s.md"), "utf8");
-
-/** What stands in the first block of a language. */
-function firstBlock(language: string): string {
-  const [, text] = new RegExp(`^\`\`\`${language}\n(.*?)^\`\`\`$`, "ms").exec(guide) ?? [];
-  if (text === undefined) throw new Error(`the guide has no block of ${language}`);
-  return text;
-}
-
-/** Commands with what they print, in the order of the page. */
-const steps = [...guide.matchAll(/^```bash\n(.*?)^```$(?:\n\n```text\n(.*?)^```$)?/gms)].map(
-  ([, command = "", printed]) => ({
-    command,
-    printed,
-    title: command.split("\n").at(0),
-  }),
-);
+const guide = readGuide("coming-from-cdk8s.md");
+const steps = blocksOf(guide, "bash");
 
 let project: Project;
 /** What is asked of the registry in the guide, and which packed file stands for it here: no test reaches the internet. */
@@ -36,13 +21,13 @@ beforeAll(async () => {
   };
   const manifest = Object.entries(packed).reduce((text, [asked, file]) => {
     return text.replace(`"${asked}"`, JSON.stringify(file));
-  }, firstBlock("json"));
-  await writeFiles(project.path, { "main.js": firstBlock("js"), "package.json": manifest });
+  }, firstBlockOf(guide, "json"));
+  await writeFiles(project.path, { "main.js": firstBlockOf(guide, "js"), "package.json": manifest });
 });
 afterAll(() => project[Symbol.asyncDispose]());
 
 test("the guide has its steps", () => {
-  expect(steps.map(({ title }) => title)).toEqual([
+  expect(steps.map(({ text }) => text.split("\n")[0])).toEqual([
     "npm install",
     "cp ~/slipway-packages/slipway-cdk8s-2.70.106.tgz .",
     "node main.js",
@@ -51,8 +36,8 @@ test("the guide has its steps", () => {
   ]);
 });
 
-test.for(steps)("$title", async ({ command, printed }) => {
-  const here = command
+test.for(steps)("$title", async ({ text, printed }) => {
+  const here = text
     .replaceAll("~/slipway-packages", "store")
     .replaceAll(/(npm install cdk8s@)(\d\S+)/g, (_, start: string, asked: string) => `${start}${packed[asked]}`)
     .replaceAll("npm install", "npm install --offline --no-audit --no-fund --silent");

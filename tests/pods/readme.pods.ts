@@ -4,7 +4,7 @@ import { join, resolve } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { images, startRealCluster } from "../../testbed/src/index.ts";
 import { startServing } from "../support/dev-run.ts";
-import { isPrinted, runBlock } from "../support/guide-blocks.ts";
+import { firstBlockOf, isPrinted, runBlock } from "../support/guide-blocks.ts";
 import { namedContext } from "./cluster.ts";
 
 const repository = resolve(import.meta.dirname, "../..");
@@ -17,7 +17,6 @@ const withoutHashes = (text: string) =>
 // The run uses fixed names, which it could not leave clean in somebody's own cluster.
 test.skipIf(namedContext)("the README's run is what its module does on real pods", { timeout: 900_000 }, async () => {
   const readme = await readFile(join(repository, "README.md"), "utf8");
-  const blockOf = (language: string) => readme.split(`\`\`\`${language}\n`)[1]?.split("```")[0] ?? "";
   const folder = await mkdtemp(join(tmpdir(), "slipway-readme-"));
   onTestFinished(() => rm(folder, { recursive: true }));
   await symlink(join(repository, "node_modules"), join(folder, "node_modules"));
@@ -27,7 +26,7 @@ test.skipIf(namedContext)("the README's run is what its module does on real pods
   const slipway = `slipway() { KUBECONFIG='${cluster.kubeconfig}' node '${repository}/packages/cli/dist/bin.js' "$@"; }`;
   const run = (command: string) => runBlock(`${slipway}\n${command}`, folder);
 
-  const module = blockOf("ts");
+  const module = firstBlockOf(readme, "ts");
   await writeFile(join(folder, "web-app.ts"), module);
   expect(await run("slipway apply web-app.ts --yes")).toMatchObject({ isRefused: false });
   for (const [namespace, name] of Object.entries(tenants)) {
@@ -43,7 +42,7 @@ test.skipIf(namedContext)("the README's run is what its module does on real pods
   const mistake = 'name: "web", image, envFrom: [{ secretRef: { name: "tracing" } }]';
   await writeFile(join(folder, "web-app.ts"), module.replace('name: "web", image', mistake));
   const refusals: boolean[] = [];
-  for (const step of blockOf("console").split(/^\$ /m).slice(1)) {
+  for (const step of firstBlockOf(readme, "console").split(/^\$ /m).slice(1)) {
     const [command = "", ...printed] = step.replaceAll("\\\n", "").split("\n");
     const { isRefused, output } = await run(command);
     expect.soft(isPrinted(withoutHashes(printed.join("\n")), withoutHashes(output)), output).toBe(true);

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { HttpsClient } from "../support/control-plane-process.ts";
 import { findProgram } from "../support/find-program.ts";
-import { pathExportOf } from "../support/guide-blocks.ts";
+import { blocksOf, pathExportOf } from "../support/guide-blocks.ts";
 import { Reader } from "../tutorial/reader.ts";
 import { repository, User } from "./user.ts";
 
@@ -43,12 +43,12 @@ async function useProject(project: string, manager: string, slipway: string): Pr
 
 test("the commands of Start a project lead from an empty folder to a program that runs", async () => {
   const guide = read(repository, "docs/guide/set-up.md") + read(repository, "docs/guide/start-a-project.md");
-  const blocks = [...guide.matchAll(/^```bash\n(.*?)^```$(?:\n\n```text\n(.*?)^```$)?/gms)];
+  const blocks = blocksOf(guide, "bash");
   const stays = "slipway dev\n";
   expect(blocks.length).toBe(6);
   let cwd = user.clone;
   let exported = "";
-  for (const [, text = "", printed = ""] of blocks) {
+  for (const { text, printed = "" } of blocks) {
     const commands = isLong ? text : text.replace("npm pack --pack-destination ~\n", ""); // the tarball is there
     const { code, output } = await user.attempt(`${exported}\n${commands.replace(stays, "")}\npwd > ~/cwd`, cwd);
     expect(code !== 0, output).toBe(printed.startsWith("error:"));

@@ -11,17 +11,38 @@ export interface Block {
   readonly printed: string | undefined;
 }
 
-/** The commands of a guide. `sh` blocks run anywhere; `bash` blocks need a real cluster. */
+export interface FencedBlock {
+  readonly language: string;
+  /** The word after the language: a file's name, or `refused` for commands that must fail. */
+  readonly argument: string;
+  readonly text: string;
+  /** A `text` block that follows. */
+  readonly printed: string | undefined;
+}
+
+export function fencedBlocksOf(markdown: string): FencedBlock[] {
+  return [...markdown.matchAll(/^```(\w*) ?(\S*)\n(.*?)^```$(?:\n\n```text\n(.*?)^```$)?/gms)].map(
+    ([, language = "", argument = "", text = "", printed]) => ({ language, argument, text, printed }),
+  );
+}
+
+/** The commands of a guide. `sh` blocks run anywhere; `bash` blocks need more, such as real pods or a packed Slipway. */
 export function blocksOf(markdown: string, language: "sh" | "bash" = "sh"): Block[] {
-  const pattern = /^```(sh|bash)( refused)?\n(.*?)^```$(?:\n\n```text\n(.*?)^```$)?/gms;
-  return [...markdown.matchAll(pattern)]
-    .filter((match) => match[1] === language)
-    .map(([, , refused, text = "", printed], index) => ({
+  return fencedBlocksOf(markdown)
+    .filter((block) => block.language === language)
+    .map(({ argument, text, printed }, index) => ({
       title: `${index + 1}: ${text.split("\n")[0]}`,
       text,
-      isRefused: refused !== undefined,
+      isRefused: argument === "refused",
       printed,
     }));
+}
+
+/** The text of the first block in a language. */
+export function firstBlockOf(markdown: string, language: string): string {
+  const block = fencedBlocksOf(markdown).find((each) => each.language === language);
+  if (block === undefined) throw new Error(`The page has no block of ${language}.`);
+  return block.text;
 }
 
 export function readGuide(name: string): string {

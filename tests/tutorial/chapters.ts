@@ -1,30 +1,20 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { type FencedBlock, fencedBlocksOf } from "../support/guide-blocks.ts";
 
 /**
  * A fenced block of a chapter. `sh` has commands, and `bash` has commands that need real pods. `diff FILE` changes a file.
  * Any other `LANGUAGE FILE` is a whole file, which the reader saves unless a command has written it.
  */
-export interface Step {
-  readonly language: string;
-  /** A file's name, or `refused` for commands that must fail. */
-  readonly argument: string;
-  readonly text: string;
-  /** A `text` block that follows. */
-  readonly printed: string | undefined;
-}
+export type Step = FencedBlock;
 
 const folder = join(import.meta.dirname, "../../docs/tutorial");
 
 /** The steps of each chapter, by its number. The first hour has the number 0. */
 export function readChapters(): Step[][] {
-  const pattern = /^```(\w+) ?(\S*)\n(.*?)^```$(?:\n\n```text\n(.*?)^```$)?/gms;
   return readdirSync(folder)
     .sort((a, b) => Number.parseInt(a, 10) - Number.parseInt(b, 10))
-    .map((name) => [...readFileSync(join(folder, name), "utf8").matchAll(pattern)])
-    .map((blocks) =>
-      blocks.map(([, language = "", argument = "", text = "", printed]) => ({ language, argument, text, printed })),
-    );
+    .map((name) => fencedBlocksOf(readFileSync(join(folder, name), "utf8")));
 }
 
 export function hasCommands({ language }: Step): boolean {

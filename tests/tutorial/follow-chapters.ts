@@ -42,7 +42,9 @@ export async function followChapters(reader: Reader, pods: "real" | "simulated")
     const leader = () => get("lease/slipway-controller -n slipway-kinds", ".spec.holderIdentity");
     await expect.poll(leader).toMatch(/^slipway-controller-/);
   }
-  await reader.follow(9, "npm pkg set");
+  // A changed status shows that the leader has passed over the instance.
+  await reader.run("kubectl create configmap team -n sales --from-literal=name=sales");
+  await expect.poll(() => get("webapp/shop -n sales", ".status.team")).toBe("sales");
   expect(await generations()).toBe(before);
   await reader.follow(9, "slipway doctor");
   expect(await logLevels()).toBe("error error");

@@ -23,8 +23,6 @@ const publicImages = {
 /** A user who follows the tutorial. The commands run as they are written, except that servers take free ports. */
 export class Reader {
   readonly user: User;
-  /** The steps so far. */
-  readonly followed: Step[] = [];
   readonly #remaining = readChapters();
   #cwd: string;
   #hasPods = false;
@@ -68,7 +66,6 @@ export class Reader {
       if (step.language === "bash" && !this.#hasPods) continue;
       if (hasCommands(step)) output = await this.#enter(step);
       else await this.#edit(step);
-      this.followed.push(step);
     }
     return output;
   }

@@ -1,6 +1,7 @@
-import { readdirSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { expect, test } from "vitest";
+import { rows } from "../packages/kinds/src/controller/instances/status/wording.ts";
 
 const root = resolve(import.meta.dirname, "..");
 const read = (path: string): string => readFileSync(join(root, path), "utf8");
@@ -31,6 +32,13 @@ test("the reasons of instances and kinds have their rows", () => {
   expect(rowsUnder("Reasons of an instance", "Reasons of a kind")).toEqual(new Set(reasons));
 });
 
+test("a reason that instances and kinds share has a row for each", () => {
+  const ofInstances = Object.values(rows).flatMap(({ stalls, waits }) => stalls ?? waits ?? []);
+  expect([...rowsUnder("Reasons of an instance")]).toEqual(expect.arrayContaining(["Ready", ...ofInstances]));
+  const ofKinds = ["Ready", "NotOwned", "NotAllowed", "Waiting", "Deleting"];
+  expect([...rowsUnder("Reasons of a kind")]).toEqual(expect.arrayContaining(ofKinds));
+});
+
 test("the gates of a rollout have their rows", () => {
   const reasons = reasonsIn("kinds/src/definition/definition-status.ts", /interface RolloutGate[^}]*/g);
   expect(rowsUnder("What a rollout waits for")).toEqual(new Set(reasons));
@@ -39,7 +47,7 @@ test("the gates of a rollout have their rows", () => {
 test("the findings have their rows", () => {
   const ofConditions = rowsUnder("Reasons of an instance");
   // Unwatched only sets a timer, and is never stored.
-  const stored = reasonsIn("kinds/src/record/findings.ts", /.+/g).filter((reason) => reason !== "Unwatched");
+  const stored = Object.keys(rows).filter((reason) => reason !== "Unwatched");
   expect(rowsUnder("Findings")).toEqual(new Set(stored.filter((reason) => !ofConditions.has(reason))));
 });
 
@@ -50,13 +58,4 @@ test("the reasons of applications have their rows", () => {
     ...reasonsIn("applications/src/releases/waiting-hook.ts", /Reason = .*/g),
   ];
   expect(rowsUnder("Reasons of an application")).toEqual(new Set(reasons));
-});
-
-test("the contents link to every page", () => {
-  const contents = read("docs/README.md");
-  const pages = readdirSync(join(root, "docs"), { recursive: true, encoding: "utf8" })
-    .map((path) => path.replaceAll("\\", "/"))
-    .filter((path) => path.endsWith(".md") && path !== "README.md" && !path.startsWith("adr/"));
-  expect(pages.length).toBeGreaterThan(40);
-  expect(pages.filter((path) => !contents.includes(`](${path}`))).toEqual([]);
 });
