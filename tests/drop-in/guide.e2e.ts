@@ -19,9 +19,12 @@ beforeAll(async () => {
     "2.70.106": `file:${await pack(join(peers, "cdk8s"), store)}`,
     "10.8.1": `file:${await pack(join(peers, "constructs"), store)}`,
   };
-  const manifest = Object.entries(packed).reduce((text, [asked, file]) => {
-    return text.replace(`"${asked}"`, JSON.stringify(file));
-  }, firstBlockOf(guide, "json"));
+  const manifest = Object.entries(packed).reduce(
+    (text, [asked, file]) => {
+      return text.replace(`"${asked}"`, JSON.stringify(file));
+    },
+    firstBlockOf(guide, "json"),
+  );
   await writeFiles(project.path, { "main.js": firstBlockOf(guide, "js"), "package.json": manifest });
 });
 afterAll(() => project[Symbol.asyncDispose]());
