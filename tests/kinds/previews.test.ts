@@ -1,6 +1,7 @@
 import { type KindDefinition, previewKind } from "@slipway/kinds/controller";
 import type { KubeClient } from "@slipway/objects";
 import { expect, test } from "vitest";
+import { patience } from "./platform.ts";
 import { embedded, usePlatform } from "./sites.ts";
 
 const platform = usePlatform(embedded);
@@ -14,6 +15,20 @@ test("a preview reports progress while it reads, and then for each instance", as
   const onProgress = (done: number, total: number) => steps.add(`${done} of ${total}`);
   await previewKind(kind.with(next) as KindDefinition, admin, renderer, { onProgress });
   expect([...steps]).toEqual(["0 of 2", "1 of 2", "2 of 2"]);
+});
+
+test("a kind that is not served yet has no instances, unless the controller has counted some", async () => {
+  const { admin, renderer } = platform();
+  const kind = await platform().publish();
+  const early: KubeClient = {
+    ...admin,
+    list: (listed, options) =>
+      admin.list(listed.kind === kind.kind.kind ? { ...listed, version: "v9" } : listed, options),
+  };
+  const preview = () => previewKind(kind.with(next) as KindDefinition, early, renderer);
+  expect(await preview()).toMatchObject({ total: 0, refusals: [] });
+  await kind.ready({ hasPods: false });
+  await expect.poll(() => preview().then(() => "", String), patience).toContain("no such kind");
 });
 
 test("a preview leaves out an instance whose deletion begins after the list", async () => {

@@ -150,7 +150,7 @@ async function checkDefinition(
   const crd = await client.get({ ...customResourceDefinitions, namespace: "", name }, { signal });
   const taken = findTakenCrd(crd);
   const isServed = crd !== undefined && taken === undefined;
-  const instances = isServed ? (await client.list(servedBy(crd).kind, { signal, reduce: withoutDetails })).items : [];
+  const instances = isServed ? await listInstances(crd, present, client, signal) : [];
   const kinds = await client.kinds({ signal });
   const misfit = (some: readonly KubernetesObject[]): string | undefined =>
     isServed && changesSchema(definition.spec, crd) ? findIncompatibility(definition.spec, crd, some) : undefined;
@@ -189,6 +189,21 @@ async function checkDefinition(
     ...(formerUses.length > 0 && { formerUses }),
   };
   return { preview, revision, lagging, definitions, present, crd, kinds };
+}
+
+/** The cluster serves a new CRD only after a moment. Unless the controller has counted instances, it has none until then. */
+async function listInstances(
+  crd: KubernetesObject,
+  present: KubernetesObject | undefined,
+  client: KubeClient,
+  signal: AbortSignal,
+): Promise<readonly KubernetesObject[]> {
+  try {
+    return (await client.list(servedBy(crd).kind, { signal, reduce: withoutDetails })).items;
+  } catch (error) {
+    if (isKindAbsent(error) && present !== undefined && !statusOf(present).instances) return [];
+    throw error;
+  }
 }
 
 /** Whether a deleted definition works on. The controller of an earlier release ignores its code, and holds no account. */
