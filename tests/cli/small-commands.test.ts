@@ -113,6 +113,7 @@ describe("init --current-context", () => {
     expect(await init("other", "--platform")).toMatch(/^0 .*--current-context is ignored/s);
     const { staging, production } = (await readJson(join(folder, "package.json"))).slipway.environments;
     expect([staging.context, production.context]).toEqual(["lab", "production"]);
+    expect([staging.namespace, production.namespace]).toEqual(["default", "default"]);
   });
 
   test.for([

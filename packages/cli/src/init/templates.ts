@@ -56,9 +56,11 @@ export const templates: Readonly<Record<"program" | "kind" | "platform", Templat
 };
 
 export function platformEnvironments(stagingContext: string): JsonObject {
+  // Without a namespace, the set would be looked for in whichever namespace the context has at the moment.
+  const set = { set: "platform", namespace: "default" };
   return {
-    staging: { context: stagingContext, set: "platform", config: "environments/staging.yaml" },
-    production: { context: "production", set: "platform", config: "environments/production.yaml" },
+    staging: { context: stagingContext, ...set, config: "environments/staging.yaml" },
+    production: { context: "production", ...set, config: "environments/production.yaml" },
   };
 }
 
