@@ -226,7 +226,9 @@ test("doctor checks the pods and the Lease of the controller, and the server onl
 test("doctor offers both installations where there is none, and checks a server of which an APIService is left", async () => {
   expect(await slipway("doctor")).toMatchObject({
     code: 1,
-    text: expect.stringMatching(/cozystack-api: not found\n {2}Run slipway install, .* slipway install --kinds/),
+    text: expect.stringMatching(
+      /^error: \S+cozystack-api: not found\n {2}Run slipway install, .* slipway controller or slipway install --kinds/,
+    ),
   });
   await slipway(`${install} --kinds`, "deployments");
   const [group, version, service] = ["apps.cozystack.io", "v1alpha1", { namespace: "other", name: deployment.name }];

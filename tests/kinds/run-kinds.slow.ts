@@ -306,6 +306,7 @@ test("slipway controller sets a cluster up, and uninstalling keeps definitions a
     await using controller = await startServing(folder, args, "/metrics on");
     const applied = await slipway("apply note.ts");
     expect(applied.code, applied.all).toBe(0);
+    expect(controller.stderr()).toMatch(/^connecting to https:\S+ \(context \S+\)\n\S+: created/);
     await order(cluster.client, "a");
     const url = /http:\/\/127\.0\.0\.1:\d+/.exec(controller.stdout())?.[0];
     expect((await fetch(`${url}/readyz`)).status).toBe(200);

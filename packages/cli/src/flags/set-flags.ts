@@ -41,16 +41,17 @@ export function connectOptions({ kubeconfig, context }: ConnectionFlags, host: C
 
 /** The default namespace of the selected kubeconfig context. */
 export async function contextNamespace(flags: ConnectionFlags, host: CliHost): Promise<string> {
-  return (await readContext(flags, host)).namespace;
+  return (await readContext(connectOptions(flags, host))).namespace;
 }
 
-async function readContext(
-  flags: ConnectionFlags,
-  host: CliHost,
+/** The settings of the selected context. The server's address has no password, so it may be printed. */
+export async function readContext(
+  options: ConnectOptions,
 ): Promise<Awaited<ReturnType<typeof selectConnection>> & Destination> {
-  const kubeconfig = await readKubeconfig(connectOptions(flags, host));
-  const settings = await selectConnection(kubeconfig, { context: flags.context, readFile: readKubeconfigFile });
-  return { ...settings, context: flags.context ?? kubeconfig.currentContext ?? "" };
+  const kubeconfig = await readKubeconfig(options);
+  const settings = await selectConnection(kubeconfig, { context: options.context, readFile: readKubeconfigFile });
+  const server = settings.server.replace(/(?<=\/\/)[^/]*@/, "");
+  return { ...settings, server, context: options.context ?? kubeconfig.currentContext ?? "" };
 }
 
 /** Flags that select the cluster and the set. */
@@ -216,7 +217,7 @@ export async function openCluster(
     const remedy = "To give values to a chart, put them in a file and pass --values <file>.";
     throw usage(`--set ${name.split("=")[0]}=…: this flag names the set of objects, unlike Helm's. ${remedy}`);
   }
-  const settings = await readContext(flags, host);
+  const settings = await readContext(connectOptions(flags, host));
   const client = await connect(connectOptions(flags, host));
   return {
     client,
@@ -224,7 +225,7 @@ export async function openCluster(
       ...(flags.kubeconfig && { kubeconfig: flags.kubeconfig }),
       ...(flags.context && { context: flags.context }),
     },
-    destination: { context: settings.context, server: settings.server.replace(/(?<=\/\/)[^/]*@/, "") }, // without a password
+    destination: { context: settings.context, server: settings.server },
     set: { name, namespace: flags.namespace ?? (await setNamespace(name, settings, client, host)) },
     holder: `${host.env.USER ?? host.env.LOGNAME ?? `uid-${process.getuid?.()}`}@${hostname()}/${process.pid}`,
     version: slipwayVersion,

@@ -11,7 +11,7 @@ import { createRenderer } from "@slipway/kinds/sandbox";
 import { textAt } from "@slipway/objects";
 import { type ExitCode, exitCodes } from "../exit-codes.ts";
 import { aborted, watchIdleMs } from "../flags/server-flags.ts";
-import { type ConnectionFlags, connectOptions } from "../flags/set-flags.ts";
+import { type ConnectionFlags, connectOptions, readContext } from "../flags/set-flags.ts";
 import type { CliHost } from "../host.ts";
 import { type LogSettings, serverLog } from "../logs/server-log.ts";
 
@@ -25,7 +25,10 @@ export interface ControllerFlags extends ConnectionFlags {
 export async function runKindsController(flags: ControllerFlags, cli: CliHost): Promise<ExitCode> {
   const { server, tell, record } = serverLog(cli, { verbosity: 0, format: flags.logFormat });
   const signal = cli.interrupted;
-  await using own = await connect({ ...connectOptions(flags, cli), prefersPod: true, watchIdleMs, pageSize: 2_000 });
+  const connection = { ...connectOptions(flags, cli), prefersPod: true };
+  const cluster = await readContext(connection);
+  tell(printable(`connecting to ${cluster.server} (context ${cluster.context})`));
+  await using own = await connect({ ...connection, watchIdleMs, pageSize: 2_000 });
   await using renderer = createRenderer({ warmsUp: true });
   let [leading, isReady]: [KindsController | undefined, boolean] = [undefined, false];
   const metrics = new ControllerMetrics(() => leading?.statistics());

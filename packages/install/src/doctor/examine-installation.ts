@@ -61,8 +61,9 @@ export async function examineInstallation(installation: Installation): Promise<r
   if (withController) return runChecks({ ...(withServer && serverChecks), ...controllerChecks }, installation);
   if (withServer) return runChecks(serverChecks, installation);
   const absence = serverAbsence(installation.namespace);
-  const remedy = `${absence.remedy} For kinds written in TypeScript, slipway install --kinds is enough.`;
-  return runChecks({ ...serverChecks, permissions: async () => [{ ...absence, remedy }] }, installation);
+  const remedy = `${absence.remedy} Kinds written in TypeScript need none of what follows, only slipway controller or slipway install --kinds.`;
+  const { permissions: _, ...prerequisites } = serverChecks;
+  return [{ ...absence, remedy }, ...(await runChecks(prerequisites, installation))];
 }
 
 /** Whether a server is installed. An APIService that names a Service counts, since the Deployment may be lost or elsewhere. */

@@ -26,15 +26,19 @@ export async function setUpController(
   onProgress: (line: string) => void,
   signal: AbortSignal,
 ): Promise<void> {
+  let isTerminating = false;
   for (const object of controllerObjects) {
     const title = formatReference(refOf(object));
     // The controller's own account may not read most of them, and has them.
     const present = await client
       .get(refOf(object), { signal })
       .catch((error: unknown) => (hasReason(error, "Forbidden") ? object : Promise.reject(error)));
+    isTerminating ||= present?.kind === "Namespace" && present.metadata.deletionTimestamp !== undefined;
     if (present !== undefined) continue;
     await client.apply(object, { fieldManager: fieldManagerOf(controllerSet), signal }).catch((cause: unknown) => {
-      const remedy = "Run this once with an administrator's kubeconfig, or have one run slipway install --kinds.";
+      const remedy = isTerminating
+        ? "Its namespace is being deleted. Let that finish with slipway uninstall --kinds, and then start again."
+        : "Run this once with an administrator's kubeconfig, or have one run slipway install --kinds.";
       throw new SlipwayError(`the cluster lacks ${title}, and it cannot be created. ${remedy}`, {
         code: "NO_CONTROLLER",
         cause,
