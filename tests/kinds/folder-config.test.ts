@@ -1,8 +1,10 @@
 import { dirname } from "node:path";
 import { main } from "@slipway/cli";
 import { type KindEvent, KindReloader } from "@slipway/dev";
+import { readInput } from "@slipway/inputs";
 import { memberAt } from "@slipway/objects";
 import { expect, test } from "vitest";
+import { inputHostOf } from "../../packages/cli/src/input-host.ts";
 import { startTestCluster } from "../../packages/cli/src/testing.ts";
 import { streams } from "../support/dev-run.ts";
 import { folder, refs } from "./operator-cluster.ts";
@@ -25,6 +27,17 @@ test.for([
   const { host, stdout, stderr } = streams(folder.path);
   expect(await main(["synth", "--stdout", ...line.split(" ")], host), stderr()).toBe(code);
   expect(stdout() + stderr()).toContain(text);
+});
+
+test.for(["synth", "dev"])("%s blames a mistyped path, and not the config", async (command) => {
+  const { host, stderr } = streams(folder.path);
+  expect(await main([command, "kidns", "--config", "staging.yaml"], host)).toBe(2);
+  expect(stderr()).toContain("kidns: no such kind module or folder");
+});
+
+test("so do the commands that read an input", async () => {
+  const reading = readInput(["kidns"], inputHostOf(streams(folder.path).host), { config: "staging.yaml" });
+  await expect(reading).rejects.toThrow("kidns: no such kind module or folder");
 });
 
 test("dev keeps the running config while a saved one has a key that no kind declares", async () => {

@@ -125,7 +125,7 @@ async function dev(flags: DevFlags, host: CliHost): Promise<0> {
     definitions === false ? undefined : resolve(host.cwd, definitions ?? join(example, part));
   const modules = pathOf("kinds");
   if (flags.config !== undefined && (hasExample || modules === undefined || findKindModules(modules).length === 0)) {
-    throw unusedConfig();
+    throw unusedConfig(definitions ? [definitions] : [], host.cwd);
   }
   await readConfig(flags.config, host); // fails before anything has started
   using charts = await openCharts(flags, host);

@@ -1,5 +1,6 @@
 /** A kind module as the input of a command. The bundler and the sandbox are loaded only when there is one. */
 
+import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import type { BuiltKind } from "@slipway/kinds/build";
 import { isJsonObject, type JsonObject, SlipwayError } from "@slipway/objects";
@@ -54,6 +55,12 @@ export function readText(path: string, cwd: string): string {
   return readTextFileSync(resolve(cwd, path), { source: path });
 }
 
-export function unusedConfig(): SlipwayError {
-  return new SlipwayError("--config is for a kind module, and the input is not one.", { code: "USAGE" });
+/** An environment also gives a config, so a mistyped path must not be blamed on the flag. */
+export function unusedConfig(paths: readonly string[] = [], cwd = "."): SlipwayError {
+  const missing = paths.find((path) => path !== "-" && !path.includes("://") && !existsSync(resolve(cwd, path)));
+  const fact =
+    missing === undefined
+      ? "--config is for a kind module, and the input is not one."
+      : `${missing}: no such kind module or folder in ${cwd}. Check the path and the working folder.`;
+  return new SlipwayError(fact, { code: "USAGE" });
 }

@@ -29,7 +29,7 @@ export async function readInput(
     );
   const expanded = (await Promise.all(paths.map(expand))).flat();
   const modules = expanded.filter((path) => isKindModule(resolve(host.cwd, path)));
-  if (options.config !== undefined && modules.length === 0) throw unusedConfig();
+  if (options.config !== undefined && modules.length === 0) throw unusedConfig(paths, host.cwd);
   if (paths.length === 0) {
     if (defaultProgram(host.cwd) !== undefined) return readInput(["."], host, options);
     throw missingInput(host.cwd);

@@ -60,7 +60,7 @@ export function findSource(named: string | undefined, { cwd, config }: SynthOpti
   const path = resolve(cwd, named ?? ".");
   if (isKindModule(path) || (named !== undefined && modulesOfFolder(path, cwd).length > 0))
     return { type: "kind module", file: path };
-  if (config !== undefined) throw unusedConfig();
+  if (config !== undefined) throw unusedConfig([named ?? "."], cwd);
   const file = findCdk8sFile(path);
   return file === undefined ? { type: "program", file: findProgram(path, named) } : { type: "cdk8s app", file };
 }
