@@ -9,6 +9,7 @@ import { refOf } from "@slipway/objects/cluster";
 import { readManifests } from "@slipway/objects/yaml";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { preparePart } from "../../packages/install/src/index.ts";
+import { instanceCrd } from "../../packages/kinds/src/definition/instance-crd.ts";
 import { ca } from "../dashboard/company.ts";
 import { companyValues, parts } from "../install/values.ts";
 import { serve } from "../kube-client/test-server.ts";
@@ -241,6 +242,33 @@ test("doctor offers both installations where there is none, and checks a server 
   expect((await slipway("doctor")).text).toContain(
     "not found\n  Run slipway install, or name its namespace with -n.\n",
   );
+});
+
+test("doctor and explain say why nothing acts on an instance", async () => {
+  await slipway(`${install} --kinds`, "deployments");
+  await makeAvailable(controller);
+  await setLease("a");
+  const names = { group: "example.com", version: "v1", kind: "Site", plural: "sites", scope: "Namespaced" } as const;
+  const spec = { ...names, format: 1, schema: { spec: { type: "object" } }, creates: [], bundle: "" } as const;
+  await cluster.client.create(instanceCrd(spec));
+  await expect.poll(() => cluster.client.list(names), { timeout: 30_000 }).toMatchObject({ items: [] });
+  expect(await slipway("doctor")).toEqual(healthy);
+  const metadata = { namespace: "default", name: "shop" };
+  await cluster.client.create({ apiVersion: "example.com/v1", kind: "Site", metadata });
+  const explain = async () => (await slipway("explain site/shop")).text;
+  expect((await slipway("doctor")).text).toContain("warning: sites.example.com: it has instances but is not published");
+  expect(await explain()).toContain("warning: the kind Site is not published");
+
+  const { group, version, kind } = kindDefinitionKind;
+  await cluster.client.create({
+    apiVersion: `${group}/${version}`,
+    kind,
+    metadata: { name: "sites.example.com" },
+    spec,
+  });
+  expect(await explain()).not.toContain("warning:");
+  await setLease("");
+  expect(await explain()).toContain("warning: no controller is running");
 });
 
 test("doctor names the KindDefinitions that are not ready", async () => {

@@ -5,6 +5,9 @@ import {
   formatReference,
   isJsonObject,
   type JsonValue,
+  type KubeClient,
+  type KubernetesObject,
+  numberAt,
   parseApiVersion,
   type Reference,
   referenceOf,
@@ -71,6 +74,7 @@ async function inCluster(target: Reference, flags: ExplainFlags, host: CliHost):
   await using client = await connect({ ...connectOptions(flags, host), onWarning: () => {} });
   const object = await findTarget({ ...target, namespace }, client, host.interrupted);
   const explanation = await explainObject(object, client, host.interrupted);
+  await warnIfUnattended(object, client, host);
   const { waitingForHooks: _, simulated: __, unconfirmed: ___, ...data } = explanation; // these only shape the text
   const actions = { offered: offeredActionsOf(object), runs: actionRunsOf(object) };
   return {
@@ -78,6 +82,15 @@ async function inCluster(target: Reference, flags: ExplainFlags, host: CliHost):
     text: formatExplanation(explanation, describeActions(actions.offered, actions.runs)),
     names: rowsOf(data.tree).map(({ node }) => formatResourceName(node)),
   };
+}
+
+async function warnIfUnattended(object: KubernetesObject, client: KubeClient, host: CliHost): Promise<void> {
+  const observed = numberAt(object, "status", "observedGeneration");
+  if (observed === undefined || observed === object.metadata.generation) return;
+  const { explainUnattended } = await import("@slipway/kinds/operations");
+  // This only adds detail, and a tenant may not read what it needs.
+  const fact = await explainUnattended(object, client, host.server.now(), host.interrupted).catch(() => undefined);
+  if (fact !== undefined) host.stderr.write(`warning: ${fact}\n`);
 }
 
 async function inSource(target: Reference, path: string, host: CliHost): Promise<Report> {

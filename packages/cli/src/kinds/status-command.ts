@@ -1,9 +1,7 @@
 /** `slipway kinds status`. */
 
-import { leases } from "@slipway/controller/kinds";
 import { connect } from "@slipway/deploy/node";
-import { controllerLease } from "@slipway/kinds/definitions";
-import { isHeld, readKinds } from "@slipway/kinds/operations";
+import { isControllerRunning, readKinds } from "@slipway/kinds/operations";
 import type { KubeClient } from "@slipway/objects";
 import { pause } from "@slipway/objects/cluster";
 import { type ExitCode, exitCodes } from "../exit-codes.ts";
@@ -61,10 +59,7 @@ async function read(
   const now = host.server.now();
   const data = JSON.stringify(found);
   const text = "kinds" in found ? formatKinds(found.kinds) : formatKind(found, now);
-  const isRunning = await client.get({ ...leases, ...controllerLease }, { signal }).then(
-    (lease) => isHeld(lease, now),
-    () => true, // the user may not read the Lease
-  );
+  const isRunning = await isControllerRunning(client, now, signal);
   const isUseful = isRunning || ("kinds" in found && found.kinds.length === 0);
   return {
     data,

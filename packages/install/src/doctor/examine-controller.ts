@@ -10,7 +10,14 @@ import {
   kindDefinitionKind,
   kindsNamespace,
 } from "@slipway/kinds/definitions";
-import { countInstances, isHeld, printable, readKindStatus, stateOf } from "@slipway/kinds/operations";
+import {
+  countInstances,
+  findUnpublishedKinds,
+  isHeld,
+  printable,
+  readKindStatus,
+  stateOf,
+} from "@slipway/kinds/operations";
 import { formatReference, type KubeClient, type KubernetesObject, objectsAt, textAt, textsAt } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { listFirst } from "@slipway/objects/internal";
@@ -26,6 +33,7 @@ export const controllerChecks: Checks = {
   "controller Lease": checkLease,
   "controller version": checkVersion,
   KindDefinitions: checkKindDefinitions,
+  "unpublished kinds": checkUnpublishedKinds,
 };
 
 /**
@@ -77,6 +85,16 @@ async function checkKindDefinitions({ client }: Installation): Promise<Finding[]
   const findings = definitions.flatMap(checkKindDefinition);
   for (const definition of definitions) findings.push(...(await checkInstances(definition, client)));
   return findings;
+}
+
+async function checkUnpublishedKinds({ client }: Installation): Promise<Finding[]> {
+  if (!(await servesKindDefinitions(client))) return [];
+  return (await findUnpublishedKinds(client)).map((name) =>
+    warning(
+      `${name}: it has instances but is not published, so nothing acts on them`,
+      `Run slipway apply on its module, or find the instances: kubectl get ${name} -A`,
+    ),
+  );
 }
 
 async function checkInstances(definition: KindDefinition, client: KubeClient): Promise<Finding[]> {

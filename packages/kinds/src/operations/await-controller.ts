@@ -89,6 +89,14 @@ export async function whileControllerRuns<Result>(
   }
 }
 
+/** For a user who may not read the Lease, a controller counts as running. */
+export function isControllerRunning(client: KubeClient, now: Date, signal: AbortSignal): Promise<boolean> {
+  return client.get({ ...leases, ...controllerLease }, { signal }).then(
+    (lease) => isHeld(lease, now),
+    () => true,
+  );
+}
+
 /** Whether a controller holds the Lease. */
 export function isHeld(lease: KubernetesObject | undefined, now: Date): boolean {
   const renewedMs = Date.parse(textAt(lease, "spec", "renewTime")) || now.getTime();

@@ -6,7 +6,13 @@ export { stateOf } from "../rollout-model/reported-state.ts";
 export { actOnRollout } from "./act-on-rollout.ts";
 export { adoptInstances } from "./adopt-instances.ts";
 export { approveKind, pauseKind } from "./approve-and-pause.ts";
-export { assertFormatsServed, assertKindsServed, isHeld, type WaitOptions } from "./await-controller.ts";
+export {
+  assertFormatsServed,
+  assertKindsServed,
+  isControllerRunning,
+  isHeld,
+  type WaitOptions,
+} from "./await-controller.ts";
 export { asControllerAccount } from "./controller-account.ts";
 export { isKindDefinition, printable } from "./definitions.ts";
 export { prepareKindDeletion } from "./delete-kinds.ts";
@@ -16,5 +22,6 @@ export { followRollout } from "./follow-rollout.ts";
 export { readKind, readKindStatus, readKinds } from "./read-kinds.ts";
 export { releaseAccounts } from "./release-accounts.ts";
 export { setUpController } from "./set-up-controller.ts";
+export { explainUnattended, findUnpublishedKinds } from "./unattended-instances.ts";
 export { resumeKind, undoKind } from "./undo-and-resume.ts";
 export { watchUntil } from "./watch-until.ts";
