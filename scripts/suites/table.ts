@@ -17,6 +17,14 @@ const byTitles = (patterns: readonly string[], row: Row): Row[] =>
     name: `${row.name}-${index + 1}`,
     args: ["-t", pattern],
   }));
+/** Plays only the numbered histories, because CI runs the other tests of that file. */
+const hundredHistories = (name: string, firstSeed: number): Row => ({
+  name,
+  minutes: 10,
+  files: ["tests/kinds/simulation/histories.test.ts"],
+  args: ["-t", "history \\d+ keeps"],
+  env: { SLIPWAY_SEED: String(firstSeed), SLIPWAY_RUNS: "100" },
+});
 
 /** Makes a test do all of its work, and not a sample. */
 const inFull = { SLIPWAY_LONG: "1" };
@@ -160,19 +168,9 @@ const long: readonly Row[] = [
     waits: true,
   },
   { name: "sandbox", minutes: 15, files: ["tests/kinds/soak.test.ts"], env: inFull },
-  {
-    name: "simulation-holds",
-    minutes: 10,
-    files: ["tests/kinds/simulation/histories.test.ts"],
-    env: { SLIPWAY_SEED: "100001", SLIPWAY_RUNS: "100" },
-  },
+  hundredHistories("simulation-holds", 100_001),
   { name: "planted-faults", minutes: 12, files: plantedFaults, env: inFull },
-  ...Array.from({ length: 20 }, (_, index) => ({
-    name: `simulation-${index + 1}`,
-    minutes: 10,
-    files: ["tests/kinds/simulation/histories.test.ts"],
-    env: { SLIPWAY_SEED: String(1 + 100 * index), SLIPWAY_RUNS: "100" },
-  })),
+  ...Array.from({ length: 20 }, (_, index) => hundredHistories(`simulation-${index + 1}`, 1 + 100 * index)),
 
   {
     name: "tutorial",
