@@ -7,8 +7,11 @@ import { expect, test } from "vitest";
 import { inputHostOf } from "../../packages/cli/src/input-host.ts";
 import { startTestCluster } from "../../packages/cli/src/testing.ts";
 import { streams } from "../support/dev-run.ts";
-import { folder, refs } from "./operator-cluster.ts";
+import { kindFolder } from "../support/kind-folder.ts";
+import { refs } from "./operator-cluster.ts";
 
+// A command builds every module of its working folder to look for a kind's name, so no other test may write there.
+const folder = kindFolder();
 const module = folder.kind("kinds/thing.ts", 'config: { type: "object", properties: { domain: { type: "string" } } },');
 const patience = { timeout: 30_000 };
 
