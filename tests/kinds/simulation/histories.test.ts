@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { loadSimulation } from "./load.ts";
 
-const { findFailure, replay } = await loadSimulation();
+const { findFailure, play, replay } = await loadSimulation();
 const { SLIPWAY_HISTORY, SLIPWAY_LONG, SLIPWAY_RUNS, SLIPWAY_SEED } = process.env;
 const count = Number(SLIPWAY_RUNS ?? (SLIPWAY_LONG === undefined ? 4 : 2_000));
 const seeds = Array.from({ length: count }, (_, index) => (Number(SLIPWAY_SEED) || 1) + index);
@@ -45,8 +45,38 @@ describe.skipIf(SLIPWAY_HISTORY)("the simulation", () => {
     ["a request is removed although the controller died before it reported the result", "258:1,2,16,17,19,20"],
     ["a new version that only changes the owner references of a held instance needs no proof", "348:2,5,12"],
     ["two leaders agree about a held instance that was checked before it was ready", "363:3,5,8"],
+    ["a restored child that gets its owner during an orphan deletion stays", "471:5,7,8,9,10"],
+    ["a copy that is stalled gives its children its labels along with their owner", "544:0,8,10"],
   ] as const)("%s", async ([, history]) => {
     expect((await replay(history)).violation?.message).toBeUndefined();
+  });
+
+  const at = { namespace: "west", name: "b" };
+  const order = ["order", { at, spec: { image: "web:1" } }, 6_000] as const;
+
+  test.for([
+    ["while an edit is planned", ["edit", { at, field: "image", value: "web:2" }, 0]],
+    ["while an edit is written", ["edit", { at, field: "image", value: "web:2" }, 10]],
+    ["that the controller sees late", ["lag", { kind: "App", ms: 3_000 }, 0]],
+  ] as const)("an orphan deletion %s leaves the children of an instance without finalizers", async ([, step]) => {
+    const { violation } = await play([order, step, ["delete", { at, how: "Orphan" }, 0]], 471);
+    expect(violation?.message).toBeUndefined();
+  });
+
+  test("a copy that was always paused runs its delete hooks in a foreground deletion", async () => {
+    const { trace, violation } = await play(
+      [
+        order,
+        ["rest", {}, 0],
+        ["pause", { at, isPaused: true }, 2_000],
+        ["drill", { namespace: "west", keepsManagers: true }, 6_000],
+        ["delete", { at: { ...at, namespace: "drill" }, how: "Foreground" }, 0],
+      ],
+      522,
+    );
+    expect(violation?.message).toBeUndefined();
+    expect(trace.join("\n")).toMatch(/the controller writes: \w+ Job drill/);
+    expect(trace.join("\n")).not.toContain("Skipped");
   });
 
   test("a foreground deletion whose finalizers are stripped leaks nothing", async () => {

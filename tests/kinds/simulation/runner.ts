@@ -2,6 +2,8 @@
 import { drawHistory, type Outcome, play } from "./history.ts";
 import { shrink } from "./shrink.ts";
 
+export { play };
+
 export interface Failure {
   /** For {@link replay}: the seed, and the positions of the steps that are left, as in `17:0,4,5`. */
   readonly id: string;

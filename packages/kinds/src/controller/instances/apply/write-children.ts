@@ -7,6 +7,7 @@ import { controllerManager } from "../../../definition/names.ts";
 import type { ChildPass } from "../child-pass.ts";
 import { noteWritten } from "../context.ts";
 import { definitionOf } from "../definition-of.ts";
+import { sparingOrphan } from "../ownership/spare-orphans.ts";
 import { announceDeletion } from "../prune/data-events.ts";
 import { isTenantsChange } from "../prune/dropped-child.ts";
 import { findLostData } from "../prune/held-data.ts";
@@ -84,7 +85,12 @@ async function writeChild(change: Change, pass: ChildPass): Promise<void> {
   const { fieldManager } = parent;
   const written = await (change.action === "create"
     ? creatingOnly(client, !plan.unread?.has(key)).apply(body, { fieldManager, signal })
-    : updateObject(withPrecondition(change), { client, host, signal, manager: fieldManager }));
+    : updateObject(withPrecondition(change), {
+        client: sparingOrphan(client, change.live, parent.object, kind),
+        host,
+        signal,
+        manager: fieldManager,
+      }));
   pass.deferred.delete(key);
   pass.live.set(key, written);
   noteWritten(written, pass);

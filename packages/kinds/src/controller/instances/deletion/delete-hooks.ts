@@ -16,7 +16,7 @@ import type { Revision } from "../../../definition/revision.ts";
 import type { Finding } from "../../../record/findings.ts";
 import type { HookRecord } from "../../../record/hook-record.ts";
 import { writeStatus } from "../../conditions.ts";
-import { faultOf } from "../apply/refusal.ts";
+import { faultOf, isRefusal } from "../apply/refusal.ts";
 import { createContext, type PassContext } from "../context.ts";
 import type { DueHook } from "../hooks/due-hooks.ts";
 import { HookRunner } from "../hooks/hook-runner.ts";
@@ -25,7 +25,7 @@ import { type DeleteHooks, planDeleteHooks } from "../hooks/plan-hooks.ts";
 import type { InstancePass } from "../instance-pass.ts";
 import type { InstanceWriter } from "../instance-writer.ts";
 import { renderInstance } from "../render/render-instance.ts";
-import { saveSecret } from "../secrets/generated-secret.ts";
+import { inheritSecret, saveSecret } from "../secrets/generated-secret.ts";
 import { diagnosisMs } from "../timing.ts";
 import { isStuckJob } from "../workloads/running-jobs.ts";
 import { deleteChildren } from "./delete-children.ts";
@@ -188,6 +188,8 @@ export class DeletionHooks {
   async #render(objects: readonly KubernetesObject[], revision: Revision | undefined): Promise<RenderedHooks | string> {
     const { parent, memory, kind } = this.#pass;
     if (revision === undefined) return "its revision is not stored";
+    // A copy that was always paused still has its values under their former name. A refusal must not prevent a skip.
+    await inheritSecret(parent, kind).catch((error: unknown) => (isRefusal(error) ? undefined : Promise.reject(error)));
     const request = { parent, revision, secrets: this.#secrets, cached: withLastSeen(objects, parent) };
     const rendered = await renderInstance(request, kind);
     if ("state" in rendered) return rendered.message;

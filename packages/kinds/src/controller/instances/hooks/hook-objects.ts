@@ -34,6 +34,7 @@ import { isForeignTo, isManagedBy } from "../../../record/owners.ts";
 import { ChildReadiness, type Wait } from "../apply/child-readiness.ts";
 import { creatingOnly } from "../apply/create-only.ts";
 import { noteWritten, type PassContext } from "../context.ts";
+import { sparingOrphan } from "../ownership/spare-orphans.ts";
 import { findHeldData } from "../prune/held-data.ts";
 import { readinessRulesOf } from "../render/ready-when.ts";
 import { waitForPredecessor } from "../workloads/running-jobs.ts";
@@ -128,7 +129,7 @@ export class HookObjects {
   /** Creates a hook's object, in place of an earlier one. Returns a wait while that is in the way. */
   async start(hook: RunnableHook): Promise<Wait | undefined> {
     const { key, ref, body } = hook.target;
-    const { parent, signal } = this.#context;
+    const { parent, kind, client, signal } = this.#context;
     const old = this.#live.get(key);
     // Only a new Job or Pod runs again, whatever its policies say.
     if (
@@ -147,9 +148,9 @@ export class HookObjects {
     }
     const annotations = { ...body.metadata.annotations, [runAnnotation]: formatRun(hook, parent) };
     const metadata = { ...body.metadata, annotations, ...(left && { uid: left.metadata.uid }) };
-    const client = left === undefined ? creatingOnly(this.#context.client, true) : this.#context.client;
+    const writer = left === undefined ? creatingOnly(client, true) : sparingOrphan(client, left, parent.object, kind);
     const how = { fieldManager: parent.fieldManager, force: true, signal };
-    this.#wrote(await client.apply(withHeldTimeToLive({ ...body, metadata }), how));
+    this.#wrote(await writer.apply(withHeldTimeToLive({ ...body, metadata }), how));
     return undefined;
   }
 

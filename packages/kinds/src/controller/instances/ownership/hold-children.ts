@@ -12,6 +12,7 @@ import type { InstancePass } from "../instance-pass.ts";
 import type { RunningKind } from "../running-kind.ts";
 import { ensureAnchor } from "./anchor.ts";
 import { nextOwners, type OwnerAim } from "./next-owners.ts";
+import { isDeleted } from "./spare-orphans.ts";
 
 interface Settled {
   /** In their present state. */
@@ -22,11 +23,9 @@ interface Settled {
 
 /** The last step of a pass: the objects have the second owner while their instance has delete hooks. */
 export async function holdChildren({ instance, objects, memory, kind }: InstancePass): Promise<readonly Finding[]> {
-  const { client, signal } = kind.options;
   const latest = kind.instances.get(formatKey(instance.metadata));
-  const lives = (found: KubernetesObject | undefined): found is KubernetesObject =>
-    found !== undefined && found.metadata.uid === instance.metadata.uid && !found.metadata.deletionTimestamp;
-  if (!lives(latest) || kind.failure !== undefined) return [];
+  if (latest === undefined || kind.failure !== undefined) return [];
+  if (latest.metadata.uid !== instance.metadata.uid || latest.metadata.deletionTimestamp) return [];
   const aim = hasDeleteHooks(latest) ? "hold" : "release";
   if (aim === "release" && ![...objects.values()].some(hasSecondOwner)) return [];
   const parent = { ...memory.marks, object: latest };
@@ -34,7 +33,7 @@ export async function holdChildren({ instance, objects, memory, kind }: Instance
   try {
     // An anchor that is created after an orphan deletion would not show it.
     const writes = present.some((live) => nextOwners(live, aim, parent, kind.state.crd));
-    if (writes && !lives(await client.get(refOf(instance), { signal }))) return [];
+    if (writes && (await isDeleted(instance, kind))) return [];
     return notHeld((await settleOwners(present, aim, parent, kind)).refusal);
   } catch (error) {
     if (isLostRace(error) || !ApiStatusError.isApiStatusError(error)) throw error;

@@ -1,6 +1,6 @@
 /** Decides which objects have the second owner. Nothing here reads the cluster. */
 import { controllerRef } from "@slipway/controller";
-import { hasDeleteHooks, isKept, type Parent } from "@slipway/deploy/engine";
+import { isKept, type Parent } from "@slipway/deploy/engine";
 import type { KubernetesObject, OwnerReference } from "@slipway/objects";
 import { isOwnedBy, managedFieldsOf } from "@slipway/objects/facts";
 import { isManagedBy } from "../../../record/owners.ts";
@@ -23,9 +23,8 @@ export function nextOwners(
   // Kubernetes would keep removing the references to a CRD that is deleted in the foreground.
   const holds = aim === "hold" && crd.metadata.deletionTimestamp === undefined && !isKept(live);
   if (!hasSecondOwner(live)) {
-    // Kubernetes misses a child that a pass creates while the others are being orphaned.
-    if (aim === "orphan" && isOwned && hasDeleteHooks(instance))
-      return owners.filter(({ uid }) => uid !== instance.metadata.uid);
+    // Kubernetes misses a child that a pass writes while the others are being orphaned.
+    if (aim === "orphan" && isOwned) return owners.filter(({ uid }) => uid !== instance.metadata.uid);
     // On an object whose field managers were cleared, the server would not record for whom it is held.
     const isTracked = isManagedBy(parent, live) || (isSecretOf(parent, live) && managedFieldsOf(live).length > 0);
     if (!holds || !isOwned || !isTracked) return undefined;

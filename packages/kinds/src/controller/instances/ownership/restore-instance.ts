@@ -25,7 +25,7 @@ import {
   recordedChildOf,
   restoredRecordOf,
 } from "../../../record/instance-record.ts";
-import { isManagedBy } from "../../../record/owners.ts";
+import { hasLabelsOf, isManagedBy } from "../../../record/owners.ts";
 import { instanceIdOf, withInstanceId } from "../../../record/parent.ts";
 import { ordinaryOwnersOf } from "../../../record/second-owner.ts";
 import { mayVary } from "../../../render/read-record.ts";
@@ -38,6 +38,7 @@ import { dropFormerSecret, findFormerSecret } from "../secrets/generated-secret.
 import { withNested } from "./restore-nested.ts";
 import { withChecksumIn } from "./restored-checksums.ts";
 import { completionOf, isRestoredWith, reclaimPatch } from "./restored-children.ts";
+import { isDeleted } from "./spare-orphans.ts";
 
 /**
  * Copies what a restore needs from a status into the instance's annotation. Returns the instance.
@@ -176,13 +177,14 @@ export async function reclaimChildren(
 
 /**
  * Gives an owner to the restored children that a pass has not applied, because they wait, are no longer wanted, or the instance
- * is stalled or paused. Otherwise they would keep running when the instance is deleted.
+ * is stalled or paused. Otherwise they would keep running when the instance is deleted. Those of a copy also get its labels,
+ * by which they are held for its delete hooks.
  *
  * @returns whether the server has refused one, so that a later pass has to try again
  */
 export async function ownRestoredChildren(parent: Parent, kind: RunningKind): Promise<boolean> {
-  const { object: instance } = parent;
-  const { client, childClient, signal } = kind.options;
+  const { object: instance, fieldManager } = parent;
+  const { childClient, signal } = kind.options;
   const record = restoredRecordOf(instance);
   if (record === undefined || kind.failure !== undefined) return false;
   const formers = formerParentsOf(parent, findFormerSecret(parent, kind), kind);
@@ -190,12 +192,14 @@ export async function ownRestoredChildren(parent: Parent, kind: RunningKind): Pr
   const isOwn = (live: KubernetesObject): boolean =>
     [parent, ...formers].some((each) => isManagedBy(each, live)) ||
     (listed.has(placeOf(instance, live)) && isRestoredWith(live, parent));
+  const formerManagers = formers.map((former) => former.fieldManager);
   let isRefused = false;
-  for (const live of labelledFor(parent, formers, kind).filter((each) => lacksOwner(each, parent) && isOwn(each))) {
+  for (const found of labelledFor(parent, formers, kind).filter((each) => lacksOwner(each, parent) && isOwn(each))) {
     // An orphaned child lacks its owner too, and the cache may not show yet that the instance is deleted.
-    const { uid, deletionTimestamp } = (await client.get(refOf(instance), { signal }))?.metadata ?? {};
-    if (uid !== instance.metadata.uid || deletionTimestamp !== undefined) break;
+    if (await isDeleted(instance, kind)) break;
     try {
+      const patch = hasLabelsOf(parent, found) ? undefined : reclaimPatch(found, parent, formerManagers);
+      const live = patch ? await childClient.patch(refOf(found), patch, { fieldManager, signal }) : found;
       // A restored second owner has the uid of another cluster's CRD.
       const unheld = { ...live, metadata: { ...live.metadata, ownerReferences: ordinaryOwnersOf(live) } };
       kind.children.wrote(await giveOwner(unheld, parent, childClient, { signal }));

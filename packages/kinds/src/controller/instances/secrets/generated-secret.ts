@@ -17,6 +17,7 @@ import { controllerManager, instanceLabel, kindLabel, secretLabel } from "../../
 import { type ReconcileOutcome, stalled } from "../../../definition/outcome.ts";
 import { withInstanceId } from "../../../record/parent.ts";
 import { isSecondOwner } from "../../../record/second-owner.ts";
+import { refuseOrphan } from "../ownership/spare-orphans.ts";
 import { resourceName } from "../resources.ts";
 import type { RunningKind } from "../running-kind.ts";
 
@@ -140,8 +141,10 @@ export async function saveSecret(
   parent: Parent,
   present: KubernetesObject | undefined,
   generated: Readonly<Record<string, string>>,
-  { state, options: { childClient: client, signal } }: RunningKind,
+  kind: RunningKind,
 ): Promise<KubernetesObject | undefined> {
+  const { state } = kind;
+  const { childClient: client, signal } = kind.options;
   const second = present?.metadata.ownerReferences?.filter((owner) => isSecondOwner(owner, present)) ?? [];
   const owners = mayHoldData(state.definition.spec.creates, state.kinds)
     ? []
@@ -151,6 +154,7 @@ export async function saveSecret(
   if (isUnchanged && (present === undefined || jsonEquals(present.metadata.ownerReferences ?? [], owners))) {
     return present;
   }
+  if (present !== undefined && owners.length > 0) await refuseOrphan(present, parent.object, kind);
   const secret = {
     ...added,
     ...present,

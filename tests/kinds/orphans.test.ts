@@ -1,0 +1,44 @@
+import { startTestCluster } from "@slipway/apiserver/testing";
+import { controllerRef } from "@slipway/controller";
+import type { KubeClient } from "@slipway/objects";
+import { refOf } from "@slipway/objects/cluster";
+import { expect, test } from "vitest";
+import { sparingOrphan } from "../../packages/kinds/src/controller/instances/ownership/spare-orphans.ts";
+import { saveSecret } from "../../packages/kinds/src/controller/instances/secrets/generated-secret.ts";
+
+const settings = (name: string, metadata = {}) => ({
+  apiVersion: "v1",
+  kind: "ConfigMap",
+  metadata: { namespace: "default", name, ...metadata },
+});
+const kindWith = (client: KubeClient) =>
+  ({ options: { client, childClient: client }, state: { kinds: [], definition: { spec: { creates: [] } } } }) as never;
+
+test("a child that changes before every apply is written all the same", async () => {
+  await using cluster = await startTestCluster({ namespaces: ["default"] });
+  const { client } = cluster;
+  const instance = await client.create(settings("instance"));
+  const body = settings("child", { ownerReferences: [controllerRef(instance)] });
+  const child = await client.create(body);
+  let count = 0;
+  const apply: KubeClient["apply"] = async (object, how) => {
+    await client.patch(refOf(child), [{ op: "add", path: "/metadata/labels", value: { count: `${++count}` } }]);
+    return client.apply(object, how);
+  };
+  const writer = sparingOrphan({ ...client, apply }, child, instance, kindWith(client));
+  const written = await writer.apply({ ...body, data: { a: "b" } }, { fieldManager: "test" });
+  expect(written.data).toEqual({ a: "b" });
+});
+
+test("a generated Secret gets its owner back only while its instance exists", async () => {
+  await using cluster = await startTestCluster({ namespaces: ["default"] });
+  const { client } = cluster;
+  const parent = { object: await client.create(settings("instance")), labels: {}, fieldManager: "test" };
+  const ref = refOf(await client.create({ ...settings("values"), kind: "Secret" }));
+  const save = async () => saveSecret(parent, await client.get(ref), {}, kindWith(client));
+  expect((await save())?.metadata.ownerReferences).toHaveLength(1);
+
+  await client.patch(ref, [{ op: "remove", path: "/metadata/ownerReferences" }]);
+  await client.delete(refOf(parent.object));
+  await expect(save()).rejects.toThrow("has been orphaned");
+});
