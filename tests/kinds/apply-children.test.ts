@@ -3,6 +3,7 @@ import type { ChildRecord } from "@slipway/deploy/engine";
 import type { ApiResource, Compiled } from "@slipway/objects";
 import { createValue, formatTime, type KubeClient, type KubernetesObject } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
+import { SecretValues } from "@slipway/objects/secrets";
 import { describe, expect, test } from "vitest";
 import { createContext, type PassContext } from "../../packages/kinds/src/controller/instances/context.ts";
 import { runSteps } from "../../packages/kinds/src/controller/instances/pass.ts";
@@ -23,7 +24,7 @@ async function runPass(children: readonly Compiled[], client: KubeClient, { kind
     state: { kinds, definition: { spec: { creates: [], rollout: { pruneLimit: 1 } } } },
     children: { of: () => given.cached, packedOf: () => given.cached, wrote: onWritten ?? (() => {}) },
   };
-  const request = { ...given, revision: { name: "first", code: {} } };
+  const request = { ...given, secrets: new SecretValues(), revision: { name: "first", code: {} } };
   const context = createContext(request as never, { children, reads: [] } as never, kind as never, given);
   const writer = { instance: given.parent.object };
   const { done } = await runSteps({ ...context, ...given, recorded: indexChildren(given.recorded) }, writer as never);
@@ -289,4 +290,22 @@ test("a Job that admission has rewritten takes a label in place, and is replaced
   const { uid } = await pass("a", "job:1");
   for (const team of ["b", "c"]) expect(await pass(team, "job:1")).toMatchObject({ uid, labels: { team } });
   expect((await pass("c", "job:2")).message).toContain("the old one is being deleted");
+});
+
+test("a child is not replaced once its instance is gone, because it may be an orphan", async () => {
+  await using cluster = await startTestCluster({ namespaces: ["default"] });
+  const { client } = cluster;
+  const metadata = { namespace: "default", name: "web", annotations: { "slipway/replace-on-change": "true" } };
+  const object = await client.create({ apiVersion: "v1", kind: "ConfigMap", metadata });
+  const parent = { object, labels: { app: "web" }, fieldManager: "test" };
+  const options = { parent, recorded: [], cached: [], reader: client, kinds: await client.kinds() };
+  const secret = { apiVersion: "v1", kind: "Secret", metadata };
+  const pass = (type: string) => {
+    const compiled = [{ value: createValue({ ...secret, type }), instance: "", component: "", transformer: "" }];
+    return runPass(compiled, client, { ...options, cause: "revision" });
+  };
+  await pass("first");
+  await client.delete(refOf(object));
+  await expect(pass("second")).rejects.toThrow("has been deleted");
+  expect((await client.get(refOf(secret)))?.type).toBe("first");
 });

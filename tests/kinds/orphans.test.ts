@@ -3,8 +3,13 @@ import { controllerRef } from "@slipway/controller";
 import type { KubeClient } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { expect, test } from "vitest";
+import {
+  isRestoredWith,
+  reclaimPatch,
+} from "../../packages/kinds/src/controller/instances/ownership/restored-children.ts";
 import { sparingOrphan } from "../../packages/kinds/src/controller/instances/ownership/spare-orphans.ts";
 import { saveSecret } from "../../packages/kinds/src/controller/instances/secrets/generated-secret.ts";
+import { recordAnnotation } from "../../packages/kinds/src/record/instance-record.ts";
 
 const settings = (name: string, metadata = {}) => ({
   apiVersion: "v1",
@@ -40,5 +45,18 @@ test("a generated Secret gets its owner back only while its instance exists", as
 
   await client.patch(ref, [{ op: "remove", path: "/metadata/ownerReferences" }]);
   await client.delete(refOf(parent.object));
-  await expect(save()).rejects.toThrow("has been orphaned");
+  await expect(save()).rejects.toThrow("has been deleted");
+});
+
+test("a nested instance that was reclaimed still knows the children that were restored with it", async () => {
+  await using cluster = await startTestCluster({ namespaces: ["default"] });
+  const { client } = cluster;
+  const labels = { app: "web" };
+  const restore = (name: string, annotations = {}) =>
+    client.create(settings(name, { labels, annotations }), { fieldManager: "restorer" });
+  const outer = { object: await restore("outer"), labels, fieldManager: "outer" };
+  const inner = await restore("inner", { [recordAnnotation]: "{}" });
+  const object = await client.patch(refOf(inner), reclaimPatch(inner, outer, []) ?? []);
+  expect(reclaimPatch(object, outer, [])).toBeUndefined();
+  expect(isRestoredWith(await restore("child"), { object, labels, fieldManager: "inner" })).toBe(true);
 });

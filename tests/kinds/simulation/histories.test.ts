@@ -77,6 +77,7 @@ describe.skipIf(SLIPWAY_HISTORY)("the simulation", () => {
     expect(violation?.message).toBeUndefined();
     expect(trace.join("\n")).toMatch(/the controller writes: \w+ Job drill/);
     expect(trace.join("\n")).not.toContain("Skipped");
+    expect(trace.join("\n")).toContain("delete Secret drill/app-b-");
   });
 
   test("a foreground deletion whose finalizers are stripped leaks nothing", async () => {

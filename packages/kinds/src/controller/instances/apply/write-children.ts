@@ -7,7 +7,7 @@ import { controllerManager } from "../../../definition/names.ts";
 import type { ChildPass } from "../child-pass.ts";
 import { noteWritten } from "../context.ts";
 import { definitionOf } from "../definition-of.ts";
-import { sparingOrphan } from "../ownership/spare-orphans.ts";
+import { confirmUndeleted, sparingOrphan } from "../ownership/spare-orphans.ts";
 import { announceDeletion } from "../prune/data-events.ts";
 import { isTenantsChange } from "../prune/dropped-child.ts";
 import { findLostData } from "../prune/held-data.ts";
@@ -72,6 +72,7 @@ async function writeChild(change: Change, pass: ChildPass): Promise<void> {
   const recorded = pass.recorded.get(key);
   // A successor is created by a later pass, which the deletion of its predecessor triggers.
   if (change.action === "recreate") {
+    await confirmUndeleted(parent.object, kind); // an orphan would get no successor
     const why = "it has to be replaced in order to change";
     await announceDeletion(change.live, await findLostData(change.live, recorded, kind), why, parent.object, kind);
     await deleteObject(client, ref, change.live.metadata.uid, dependentsFirst(change.live), signal);

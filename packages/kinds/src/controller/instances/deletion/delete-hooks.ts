@@ -16,7 +16,7 @@ import type { Revision } from "../../../definition/revision.ts";
 import type { Finding } from "../../../record/findings.ts";
 import type { HookRecord } from "../../../record/hook-record.ts";
 import { writeStatus } from "../../conditions.ts";
-import { faultOf, isRefusal } from "../apply/refusal.ts";
+import { faultOf, isRetriedSilently } from "../apply/refusal.ts";
 import { createContext, type PassContext } from "../context.ts";
 import type { DueHook } from "../hooks/due-hooks.ts";
 import { HookRunner } from "../hooks/hook-runner.ts";
@@ -25,7 +25,7 @@ import { type DeleteHooks, planDeleteHooks } from "../hooks/plan-hooks.ts";
 import type { InstancePass } from "../instance-pass.ts";
 import type { InstanceWriter } from "../instance-writer.ts";
 import { renderInstance } from "../render/render-instance.ts";
-import { inheritSecret, saveSecret } from "../secrets/generated-secret.ts";
+import { dropFormerSecret, findFormerSecret, inheritSecret, saveSecret } from "../secrets/generated-secret.ts";
 import { diagnosisMs } from "../timing.ts";
 import { isStuckJob } from "../workloads/running-jobs.ts";
 import { deleteChildren } from "./delete-children.ts";
@@ -96,7 +96,7 @@ export class DeletionHooks {
       await this.#store.save({ ...this.#record, deletion: "foreground" });
       if (!this.areOwed) return "done";
     }
-    const hooks = await this.#render(objects, this.#isOnStable ? stable : revision);
+    const hooks = (await this.#moveSecret()) ?? (await this.#render(objects, this.#isOnStable ? stable : revision));
     if (typeof hooks === "string") {
       if (this.#record.deletion === "foreground") return this.skip(childrenGone);
       if (this.#store.request === "skip") return this.skip("a user has asked for that");
@@ -106,6 +106,22 @@ export class DeletionHooks {
     }
     await saveSecret(this.#pass.parent, hooks.context.rendered.secret, hooks.context.rendered.generated, kind);
     return this.#record.deletion === undefined ? this.#before(hooks) : this.#after(hooks);
+  }
+
+  /** A copy that was always paused still has its generated Secret under the former name. Returns why it cannot be moved, if so. */
+  async #moveSecret(): Promise<string | undefined> {
+    const { parent, kind } = this.#pass;
+    const former = findFormerSecret(parent, kind);
+    if (former === undefined) return undefined;
+    try {
+      await saveSecret(parent, await inheritSecret(parent, kind), {}, kind);
+      await dropFormerSecret(parent, former, kind);
+      return undefined;
+    } catch (error) {
+      if (!ApiStatusError.isApiStatusError(error) || isRetriedSilently(error) || faultOf(error) === "authorization")
+        throw error;
+      return error.message;
+    }
   }
 
   /** No rollout reaches a deleted instance, so it fetches a fix itself. A revision without the hooks would cost the backup. */
@@ -188,8 +204,6 @@ export class DeletionHooks {
   async #render(objects: readonly KubernetesObject[], revision: Revision | undefined): Promise<RenderedHooks | string> {
     const { parent, memory, kind } = this.#pass;
     if (revision === undefined) return "its revision is not stored";
-    // A copy that was always paused still has its values under their former name. A refusal must not prevent a skip.
-    await inheritSecret(parent, kind).catch((error: unknown) => (isRefusal(error) ? undefined : Promise.reject(error)));
     const request = { parent, revision, secrets: this.#secrets, cached: withLastSeen(objects, parent) };
     const rendered = await renderInstance(request, kind);
     if ("state" in rendered) return rendered.message;

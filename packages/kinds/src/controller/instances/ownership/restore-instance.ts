@@ -194,19 +194,27 @@ export async function ownRestoredChildren(parent: Parent, kind: RunningKind): Pr
     (listed.has(placeOf(instance, live)) && isRestoredWith(live, parent));
   const formerManagers = formers.map((former) => former.fieldManager);
   let isRefused = false;
-  for (const found of labelledFor(parent, formers, kind).filter((each) => lacksOwner(each, parent) && isOwn(each))) {
-    // An orphaned child lacks its owner too, and the cache may not show yet that the instance is deleted.
-    if (await isDeleted(instance, kind)) break;
+  const unlessRefused = async (write: Promise<KubernetesObject>): Promise<KubernetesObject | undefined> => {
     try {
-      const patch = hasLabelsOf(parent, found) ? undefined : reclaimPatch(found, parent, formerManagers);
-      const live = patch ? await childClient.patch(refOf(found), patch, { fieldManager, signal }) : found;
-      // A restored second owner has the uid of another cluster's CRD.
-      const unheld = { ...live, metadata: { ...live.metadata, ownerReferences: ordinaryOwnersOf(live) } };
-      kind.children.wrote(await giveOwner(unheld, parent, childClient, { signal }));
+      const written = await write;
+      kind.children.wrote(written);
+      return written;
     } catch (error) {
       if (!isRefusal(error)) throw error;
       isRefused = true;
+      return undefined;
     }
+  };
+  for (const found of labelledFor(parent, formers, kind).filter(isOwn)) {
+    const patch = hasLabelsOf(parent, found) ? undefined : reclaimPatch(found, parent, formerManagers);
+    const relabelled = patch && (await unlessRefused(childClient.patch(refOf(found), patch, { fieldManager, signal })));
+    const live = relabelled ?? found;
+    if (!lacksOwner(live, parent)) continue;
+    // An orphaned child lacks its owner too, and the cache may not show yet that the instance is deleted.
+    if (await isDeleted(instance, kind)) break;
+    // A restored second owner has the uid of another cluster's CRD.
+    const unheld = { ...live, metadata: { ...live.metadata, ownerReferences: ordinaryOwnersOf(live) } };
+    await unlessRefused(giveOwner(unheld, parent, childClient, { signal }));
   }
   return isRefused;
 }

@@ -11,6 +11,7 @@ import {
   otherOwnersOf,
   treeAt,
 } from "@slipway/objects/facts";
+import { recordAnnotation } from "../../../record/instance-record.ts";
 import { appliedEntryOf, hasLabelsOf, labelPathsOf } from "../../../record/owners.ts";
 import { isSecondOwner } from "../../../record/second-owner.ts";
 import { mapTexts } from "../render/mask-object.ts";
@@ -52,7 +53,15 @@ export function reclaimPatch(
   const applied = [manager, ...formerManagers].flatMap((name) => appliedBy(live, name) ?? []);
   const own = appliedEntryOf(parent, live, applied[0], fieldsOf(applied));
   const others = entries.filter((entry) => !holders.includes(entry) && !applied.includes(entry));
-  return metadataPatch(live, { labels: { ...live.metadata.labels, ...labels }, managedFields: [own, ...others] });
+  const managedFields = [own, ...others, ...holders.flatMap(withOnlyRecord)];
+  return metadataPatch(live, { labels: { ...live.metadata.labels, ...labels }, managedFields });
+}
+
+/** The tool stays the manager of a nested instance's record, so that {@link isRestoredWith} still knows that instance's children. */
+function withOnlyRecord(entry: ManagedFieldsEntry): readonly ManagedFieldsEntry[] {
+  const record = `f:${recordAnnotation}`;
+  if (treeAt(entry.fieldsV1, ["f:metadata", "f:annotations", record]) === undefined) return [];
+  return [{ ...entry, fieldsV1: { "f:metadata": { "f:annotations": { [record]: {} } } } }];
 }
 
 /**

@@ -3,7 +3,7 @@
  * Kubernetes would delete that orphan.
  */
 import { hasReason } from "@slipway/controller";
-import { ApiStatusError, failure, formatReference, type KubeClient, type KubernetesObject } from "@slipway/objects";
+import { ApiStatusError, failure, type KubeClient, type KubernetesObject } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { isOwnedBy } from "@slipway/objects/facts";
 import type { RunningKind } from "../running-kind.ts";
@@ -17,15 +17,10 @@ export async function isDeleted(instance: KubernetesObject, { options }: Running
   return present?.metadata.uid !== instance.metadata.uid || present?.metadata.deletionTimestamp !== undefined;
 }
 
-/** @throws a conflict if the object lacks its owner and that owner is deleted */
-export async function refuseOrphan(
-  live: KubernetesObject,
-  instance: KubernetesObject,
-  kind: RunningKind,
-): Promise<void> {
-  if (instance.metadata.deletionTimestamp !== undefined) return; // such a pass has found out how the instance is deleted
-  if (isOwnedBy(instance, live) || !(await isDeleted(instance, kind))) return;
-  throw new ApiStatusError(failure("Conflict", `${formatReference(refOf(live))} has been orphaned`));
+/** @throws a conflict if the instance was deleted after the pass read it */
+export async function confirmUndeleted(instance: KubernetesObject, kind: RunningKind): Promise<void> {
+  if (instance.metadata.deletionTimestamp === undefined && (await isDeleted(instance, kind)))
+    throw new ApiStatusError(failure("Conflict", "the instance has been deleted since it was read"));
 }
 
 /** A client whose apply of this child fails with a conflict if the child is an orphan, or has become one since it was read. */
@@ -40,7 +35,7 @@ export function sparingOrphan(
     async apply(body, options) {
       if (!isOwnedBy(instance, body)) return client.apply(body, options);
       for (let [live, tries] = [child, 0]; ; tries++) {
-        await refuseOrphan(live, instance, kind);
+        if (!isOwnedBy(instance, live)) await confirmUndeleted(instance, kind);
         if (tries === conditionalTries) return client.apply(body, options);
         const { uid, resourceVersion } = live.metadata;
         try {

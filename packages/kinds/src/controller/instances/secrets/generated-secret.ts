@@ -17,7 +17,7 @@ import { controllerManager, instanceLabel, kindLabel, secretLabel } from "../../
 import { type ReconcileOutcome, stalled } from "../../../definition/outcome.ts";
 import { withInstanceId } from "../../../record/parent.ts";
 import { isSecondOwner } from "../../../record/second-owner.ts";
-import { refuseOrphan } from "../ownership/spare-orphans.ts";
+import { confirmUndeleted } from "../ownership/spare-orphans.ts";
 import { resourceName } from "../resources.ts";
 import type { RunningKind } from "../running-kind.ts";
 
@@ -154,7 +154,7 @@ export async function saveSecret(
   if (isUnchanged && (present === undefined || jsonEquals(present.metadata.ownerReferences ?? [], owners))) {
     return present;
   }
-  if (present !== undefined && owners.length > 0) await refuseOrphan(present, parent.object, kind);
+  if (present !== undefined && owners.length > 0) await confirmUndeleted(parent.object, kind);
   const secret = {
     ...added,
     ...present,
