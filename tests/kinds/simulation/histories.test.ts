@@ -63,6 +63,22 @@ describe.skipIf(SLIPWAY_HISTORY)("the simulation", () => {
     expect(violation?.message).toBeUndefined();
   });
 
+  test("a new instance whose reads may vary keeps an orphan that it does not render, until an edit", async () => {
+    const { trace, violation } = await play(
+      [
+        ["order", { at, spec: { image: "web:1", extra: true } }, 6_000],
+        ["delete", { at, how: "Orphan" }, 300],
+        ["publish", { release: 2 }, 6_000],
+        order,
+        ["rest", {}, 0],
+        ["edit", { at, field: "note", value: "x" }, 0],
+      ],
+      471,
+    );
+    expect(violation?.message).toBeUndefined();
+    expect(trace.join("\n")).toMatch(/No longer wanted.*STEP edit.*delete ConfigMap west\/b-extra/s);
+  });
+
   test("a copy that was always paused runs its delete hooks in a foreground deletion", async () => {
     const { trace, violation } = await play(
       [

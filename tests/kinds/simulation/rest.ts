@@ -129,9 +129,20 @@ function findDifference(world: World, instance: Live, children: readonly Live[])
   }
   if (stateOf(instance) !== "True Ready") return undefined; // until then, what a revision drops stays
   const dropped = [world.find("ConfigMap", { namespace, name: `${name}-extra` }), world.find("Job", instance.metadata)]
-    .filter((live) => !children.map(liveOf).includes(live))
+    .filter((live) => !children.map(liveOf).includes(live) && !isInheritedOrphan(world, instance, live))
     .find((live) => live !== undefined && !isForeign(live) && !world.unattributed.has(live.metadata.uid));
   return dropped && `keeps ${nameOf(dropped)}`;
+}
+
+/** Neither an edit nor a revision has dropped an earlier instance's orphan, so it may wait for one, but the new instance must name it. */
+function isInheritedOrphan(world: World, instance: Live, live: Live | undefined): boolean {
+  if (live === undefined || !world.orphaning.has(world.lastOwners.get(live.metadata.uid))) return false;
+  const record = instance.status.children.find(
+    ({ kind, name }: Live) => kind === live.kind && name === live.metadata.name,
+  );
+  return (
+    record?.prune === "AfterNextChange" && `${messageOf(instance)}`.includes(`${live.kind}/${keyOf(live.metadata)}`)
+  );
 }
 
 function isFull(world: World, namespace: string | undefined): boolean {
