@@ -33,6 +33,7 @@ test("a child that changes before every apply is written all the same", async ()
   const writer = sparingOrphan({ ...client, apply }, child, instance, kindWith(client));
   const written = await writer.apply({ ...body, data: { a: "b" } }, { fieldManager: "test" });
   expect(written.data).toEqual({ a: "b" });
+  expect(count).toBe(4); // three conflicts, and then a write without a precondition
 });
 
 test("a generated Secret gets its owner back only while its instance exists", async () => {
