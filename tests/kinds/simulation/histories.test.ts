@@ -96,6 +96,24 @@ describe.skipIf(SLIPWAY_HISTORY)("the simulation", () => {
     expect(trace.join("\n")).toContain("delete Secret drill/app-b-");
   });
 
+  test.for([
+    ["deletes the nested store that it drops", { store: false }, undefined, true],
+    ["spares a nested store that a label drops meanwhile", { image: "web:2" }, "labels", false],
+  ] as const)("an edit that waits for a hook %s", async ([, change, gate, goes]) => {
+    const { trace, violation } = await play(
+      [
+        ["order", { at, spec: { image: "web:1", store: true, nested: true, gate } }, 0],
+        ["rest", {}, 0],
+        ["toggle", { nth: 0, change: { ...change, gigabytes: 2 } }, 500],
+        ["toggle", { nth: 0, gate, change: {} }, 0],
+      ],
+      1022,
+    );
+    expect(violation?.message).toBeUndefined();
+    expect(trace.join("\n")).toMatch(/waiting for the pre-upgrade hook.*STEP toggle.*apply Vault/s);
+    expect(trace.join("\n").includes("delete StatefulSet west/b-vault")).toBe(goes);
+  });
+
   test("a foreground deletion whose finalizers are stripped leaks nothing", async () => {
     const { trace, violation } = await replay("10:0,24,25,26");
     expect(violation?.message).toBeUndefined();

@@ -17,6 +17,8 @@ export interface ChildRecord extends StatusNotes {
   readonly prune?: "Now" | "WhenReady" | "AfterNextChange" | undefined;
   /** Present if no tenant has asked for its pending deletion (`prune` is `Now`) or change, which must then delete no data. */
   readonly sparesData?: boolean | undefined;
+  /** A digest of its pending change, if a tenant's edit alone has asked for that; see `prune/tenants-change.ts`. */
+  readonly pendingEdit?: string | undefined;
   /** On a Job that runs at every upgrade: the one for which it has run; see `workloads/job-runs.ts`. */
   readonly upgrade?: string | undefined;
   /** On a Job with a time to live: a hash of its spec without the labels of its pods. */

@@ -25,6 +25,7 @@ export function toEntry(child: ChildRecord): RecordEntry {
     isAwaited: _i,
     prune: _p,
     sparesData: _d,
+    pendingEdit: _t,
     awaitsUndo: _u,
     mayKeepValues: _v,
     holdsData: _h,

@@ -24,8 +24,8 @@ import {
 } from "@slipway/objects/facts";
 import { listSome } from "../../../definition/names.ts";
 import type { PassContext } from "../context.ts";
-import { isTenantsChange } from "../prune/dropped-child.ts";
 import { findHeldData, withoutClaimTemplates } from "../prune/held-data.ts";
+import { isTenantsChange } from "../prune/tenants-change.ts";
 import { annotateLine, pasteAdvice } from "./remedies.ts";
 
 /**
@@ -97,7 +97,7 @@ export async function refuseReplacement(
   const { target, consented } = change;
   const live = withoutClaimTemplates(change.live);
   if (consented && isJob(target.ref)) {
-    const isTenants = isTenantsChange(context.cause, context.recorded.get(target.key));
+    const isTenants = isTenantsChange(change, context.cause, context.recorded.get(target.key));
     const data = isTenants ? undefined : await findHeldData(live, context);
     const remedy = 'Render it as it is. Only if that data may be lost, annotate it with slipway/prune: "true".';
     return data && `replacing it would delete data: ${data.fact}. ${remedy}`;

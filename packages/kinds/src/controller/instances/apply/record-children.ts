@@ -4,10 +4,10 @@ import type { JsonObject, KubernetesObject, ObjectKey } from "@slipway/objects";
 import { isCompleteJob, valueAtPath } from "@slipway/objects/facts";
 import { toChild } from "../../../record/children.ts";
 import type { ChildPass } from "../child-pass.ts";
-import { isTenantsChange } from "../prune/dropped-child.ts";
 import { withListedData } from "../prune/held-data.ts";
 import { findUnreachable } from "../prune/left-behind.ts";
 import { reconciledAfter } from "../prune/pass-cause.ts";
+import { recordPending } from "../prune/tenants-change.ts";
 import { recordRuns } from "../workloads/job-runs.ts";
 import { type ChildEntry, digestOfValues } from "./applied-values.ts";
 import { awaitedKinds } from "./awaited-kinds.ts";
@@ -52,15 +52,15 @@ export function recordChildren(pass: ChildPass): undefined {
     const awaits = order.awaits(key).map((other) => depthOf(other) + 1);
     depths.set(key, Math.max(0, ...awaits, ...order.uses(key).map(depthOf)));
     const entry = pass.entries.get(key) ?? entries.get(key) ?? (live.has(key) ? { ref, uid: "" } : undefined);
-    const sparesData = pass.deferred.has(key) && live.has(key) && !isTenantsChange(pass.cause, pass.recorded.get(key));
+    const outdated = pass.deferred.has(key) ? live.get(key) : undefined;
     const awaitsUndo = pass.deferred.has(key) && isUndo(key, pass);
     const more = {
       awaitsUndo,
-      mayKeepValues: (keeping.has(key) || (pass.deferred.has(key) && live.has(key))) && mayKeepValues(key, pass),
+      mayKeepValues: (keeping.has(key) || outdated !== undefined) && mayKeepValues(key, pass),
       order: depthOf(key),
       after: kinds?.get(key),
       isAwaited: awaited.has(key),
-      sparesData,
+      ...(outdated && recordPending({ live: outdated, target }, pass.cause, pass.recorded.get(key))),
       ...pass.readiness.notesOn(key),
       ...recordRuns(target, isPostponed ? undefined : pass.entries.get(key), pass),
     };

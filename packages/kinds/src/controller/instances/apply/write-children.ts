@@ -9,9 +9,9 @@ import { noteWritten } from "../context.ts";
 import { definitionOf } from "../definition-of.ts";
 import { confirmUndeleted, sparingOrphan } from "../ownership/spare-orphans.ts";
 import { announceDeletion } from "../prune/data-events.ts";
-import { isTenantsChange } from "../prune/dropped-child.ts";
 import { findLostData } from "../prune/held-data.ts";
 import { indirectAnnotation } from "../prune/pass-cause.ts";
+import { isTenantsChange } from "../prune/tenants-change.ts";
 import type { RunningKind } from "../running-kind.ts";
 import { creatingOnly } from "./create-only.ts";
 import { waitsForDependency } from "./dependencies.ts";
@@ -82,7 +82,7 @@ async function writeChild(change: Change, pass: ChildPass): Promise<void> {
     return;
   }
   const changesSpec = change.action === "change" && change.differences.some(({ path }) => /^spec\b/.test(path));
-  if (changesSpec && !isTenantsChange(pass.cause, recorded)) await markIndirectEdit(change.live, kind);
+  if (changesSpec && !isTenantsChange(change, pass.cause, recorded)) await markIndirectEdit(change.live, kind);
   const { fieldManager } = parent;
   const written = await (change.action === "create"
     ? creatingOnly(client, !plan.unread?.has(key)).apply(body, { fieldManager, signal })

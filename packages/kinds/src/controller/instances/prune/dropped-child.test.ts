@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { type DropFacts, decideDropped, hadDependents, isTenantsChange } from "./dropped-child.ts";
+import { type DropFacts, decideDropped, hadDependents } from "./dropped-child.ts";
 
 const object = (kind: string, annotations = {}) => ({ apiVersion: "v1", kind, metadata: { annotations } });
 const marked = (kind: string) => object(kind, { "slipway/prune": "true" });
@@ -52,12 +52,6 @@ test.for<[Partial<DropFacts>, string]>([
 ])("%j: %s", ([facts, expected]) => {
   const { prune, goes, why } = decideDropped({ ...usual, ...facts });
   expect(`${prune} ${goes ? "goes" : "stays"}: ${why}`).toContain(expected);
-});
-
-test("a change that was pending before an edit is not the tenant's", () => {
-  expect(isTenantsChange("edit", {})).toBe(true);
-  expect(isTenantsChange("edit", { sparesData: true })).toBe(false);
-  expect(isTenantsChange("indirect edit", {})).toBe(false);
 });
 
 test.for([

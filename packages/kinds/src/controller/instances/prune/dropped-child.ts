@@ -87,11 +87,6 @@ function scheduleOf({ recorded, cause, isUnlisted, readsCluster, heir }: DropFac
   return at("Now", cause !== "edit");
 }
 
-/** Whether the change of a wanted child is a tenant's edit alone. A change that was pending before the edit is not. */
-export function isTenantsChange(cause: PassCause, recorded: DropFacts["recorded"]): boolean {
-  return cause === "edit" && recorded?.sparesData !== true && recorded?.prune === undefined;
-}
-
 /** Whether a dropped child is deleted even if it holds data, which only a tenant's own edit can ask for. */
 export function mayLoseData({ prune, sparesData }: Pick<ChildRecord, "prune" | "sparesData">): boolean {
   return prune === "Now" && sparesData !== true;
