@@ -97,8 +97,7 @@ export async function refuseReplacement(
   const { target, consented } = change;
   const live = withoutClaimTemplates(change.live);
   if (consented && isJob(target.ref)) {
-    const isTenants = isTenantsChange(change, context.cause, context.recorded.get(target.key));
-    const data = isTenants ? undefined : await findHeldData(live, context);
+    const data = isTenantsChange(change, context) ? undefined : await findHeldData(live, context);
     const remedy = 'Render it as it is. Only if that data may be lost, annotate it with slipway/prune: "true".';
     return data && `replacing it would delete data: ${data.fact}. ${remedy}`;
   }

@@ -60,7 +60,7 @@ export function recordChildren(pass: ChildPass): undefined {
       order: depthOf(key),
       after: kinds?.get(key),
       isAwaited: awaited.has(key),
-      ...(outdated && recordPending({ live: outdated, target }, pass.cause, pass.recorded.get(key))),
+      ...(outdated && recordPending({ live: outdated, target }, pass)),
       ...pass.readiness.notesOn(key),
       ...recordRuns(target, isPostponed ? undefined : pass.entries.get(key), pass),
     };

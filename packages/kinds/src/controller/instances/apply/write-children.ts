@@ -82,7 +82,8 @@ async function writeChild(change: Change, pass: ChildPass): Promise<void> {
     return;
   }
   const changesSpec = change.action === "change" && change.differences.some(({ path }) => /^spec\b/.test(path));
-  if (changesSpec && !isTenantsChange(change, pass.cause, recorded)) await markIndirectEdit(change.live, kind);
+  if (changesSpec && !isTenantsChange({ ...change, live: plan.live.get(key) ?? change.live }, pass))
+    await markIndirectEdit(change.live, kind);
   const { fieldManager } = parent;
   const written = await (change.action === "create"
     ? creatingOnly(client, !plan.unread?.has(key)).apply(body, { fieldManager, signal })

@@ -1,35 +1,39 @@
+import { keyOf } from "@slipway/objects/facts";
 import { expect, test } from "vitest";
+import type { PassCause } from "./pass-cause.ts";
 import { isTenantsChange, recordPending } from "./tenants-change.ts";
 
-const changeOf = ({ uid = "1", generation = 1, stores = 2 } = {}) => {
-  const vault = { apiVersion: "example.com/v1", kind: "Vault" };
-  return {
-    live: { ...vault, metadata: { name: "a", uid, generation } },
-    target: { body: { ...vault, metadata: { name: "a" }, spec: { stores } } },
-  };
-};
-const change = changeOf();
-const delayed = recordPending(change, "edit");
+function pass(cause: PassCause, record = {}, { uid = "1", generation = 1, stores = 2, edit = 1, name = "a" } = {}) {
+  const body = { apiVersion: "example.com/v1", kind: "Vault", metadata: { name: "a" }, spec: { stores } };
+  const object = { ...body, kind: "App", metadata: { generation: edit } };
+  return [
+    { live: { ...body, metadata: { uid, generation } }, target: { key: keyOf(body), body } },
+    { cause, parent: { object }, revision: { name }, recorded: new Map([[keyOf(body), record]]) },
+  ] as const;
+}
+const delayed = recordPending(...pass("edit"));
 
 test("only an edit begins a tenant's change", () => {
-  expect(isTenantsChange(change, "edit", {})).toBe(true);
+  expect(isTenantsChange(...pass("edit"))).toBe(true);
   for (const cause of ["indirect edit", "revision", "other"] as const)
-    expect(isTenantsChange(change, cause, {})).toBe(false);
+    expect(isTenantsChange(...pass(cause))).toBe(false);
 });
 
 test("a change that was pending before an edit is not the tenant's", () => {
-  expect(isTenantsChange(change, "edit", recordPending(change, "revision"))).toBe(false);
+  expect(isTenantsChange(...pass("edit", recordPending(...pass("revision"))))).toBe(false);
 });
 
 test("a delayed edit stays the tenant's in later passes", () => {
-  expect(isTenantsChange(change, "other", recordPending(change, "other", delayed))).toBe(true);
+  expect(isTenantsChange(...pass("other", recordPending(...pass("other", delayed))))).toBe(true);
 });
 
 test.for([
-  ["its render differs", { stores: 1 }],
-  ["somebody has changed the child", { generation: 2 }],
-  ["the child is another object", { uid: "2" }],
-] as const)("a delayed edit is no longer the tenant's once %s", ([, difference]) => {
-  expect(isTenantsChange(changeOf(difference), "other", delayed)).toBe(false);
-  expect(isTenantsChange(change, "edit", recordPending(changeOf(difference), "other", delayed))).toBe(false);
+  ["its render differs", "other", { stores: 1 }],
+  ["somebody has changed the child", "other", { generation: 2 }],
+  ["the child is another object", "other", { uid: "2" }],
+  ["another edit may have taken it back", "edit", { edit: 2 }],
+  ["the revision is another", "revision", { name: "b" }],
+] as const)("a delayed edit is no longer the tenant's once %s", ([, cause, difference]) => {
+  expect(isTenantsChange(...pass(cause, delayed, difference))).toBe(false);
+  expect(recordPending(...pass(cause, delayed, difference))).toEqual({ sparesData: true });
 });
