@@ -5,13 +5,21 @@ import type { KindRollout } from "../../rollout-model/phase.ts";
 import { splitIntoStages } from "../../rollout-model/schedule.ts";
 import type { CheckResult } from "./check-revision.ts";
 
+type Work = "going on" | "ready" | "stalled" | "paused";
+
+function workOf({ isReady, isActive, stall }: RolloutInstance): Work {
+  if (isReady) return "ready";
+  if (!isActive) return "paused";
+  return stall === undefined ? "going on" : "stalled";
+}
+
 /** Whose children one revision changes, as far as this leader has checked. */
 export class RevisionEffects {
   readonly revision: string;
   readonly affected: Set<string> = new Set();
   readonly unaffected: Set<string>;
   /** The state in which each instance was checked. */
-  readonly #checked = new Map<string, Pick<RolloutInstance, "specId" | "isReady">>();
+  readonly #checked = new Map<string, { readonly specId: string | undefined; readonly work: Work }>();
 
   constructor(revision: string, stored?: RolloutStatus) {
     this.unaffected = new Set(stored?.revision === revision ? stored.unchanged : []);
@@ -19,8 +27,9 @@ export class RevisionEffects {
   }
 
   note(instances: readonly RolloutInstance[], { affected, unaffected }: CheckResult): void {
-    for (const { key, specId, isReady } of instances) {
-      this.#checked.set(key, { specId, isReady });
+    for (const instance of instances) {
+      const { key, specId } = instance;
+      this.#checked.set(key, { specId, work: workOf(instance) });
       this.affected[affected.has(key) ? "add" : "delete"](key);
       this.unaffected[unaffected.has(key) ? "add" : "delete"](key);
     }
@@ -28,13 +37,16 @@ export class RevisionEffects {
 
   /**
    * An edit may alter what the revision changes in an instance that has yet to move. And what a check has found in an instance
-   * that was not ready may have been the unfinished work of its present revision.
+   * that was not ready may have been the unfinished work of its present revision, so it holds only until that work ends.
    */
   forgetOutdated(instances: readonly RolloutInstance[]): void {
-    for (const { key, revision, specId, isReady } of instances) {
+    for (const instance of instances) {
+      const { key, revision, specId } = instance;
       if (revision === this.revision) continue;
       const checked = this.#checked.get(key);
-      const hasSettled = isReady && checked?.isReady === false && !this.unaffected.has(key);
+      const work = workOf(instance);
+      const isInDoubt = checked?.work !== "ready" && !this.unaffected.has(key);
+      const hasSettled = isInDoubt && work !== "going on" && work !== checked?.work;
       if (checked?.specId === specId && !hasSettled) continue;
       this.unaffected.delete(key);
       this.#checked.delete(key);
