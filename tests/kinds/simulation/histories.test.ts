@@ -115,6 +115,27 @@ describe.skipIf(SLIPWAY_HISTORY)("the simulation", () => {
     expect(trace.join("\n").includes("delete StatefulSet west/b-vault")).toBe(goes);
   });
 
+  test.for([
+    ["it is repaired", ["edit", { at, field: "image", value: "web:1" }, 0]],
+    ["the rollout is resumed", ["resume", { skip: [] }, 0]],
+  ] as const)("a later instance waits for a kind's only one, which never starts, until %s", async ([, step]) => {
+    const { trace, violation } = await play(
+      [
+        ["offer an action", {}, 0],
+        ["order", { at, spec: { image: "broken" } }, 2_500],
+        ["order", { at: { ...at, name: "c" }, spec: { image: "web:1" } }, 0],
+        ["rest", {}, 0],
+        step,
+      ],
+      1398,
+    );
+    expect(violation?.message).toBeUndefined();
+    const [before, after] = trace.join("\n").split(`STEP ${step[0]}`);
+    expect(before).toMatch(/1 of 2 instances.*not ready: west\/b/);
+    expect(before).not.toContain("2 of 2 instances");
+    expect(after).toContain("True Ready: 2 of 2 instances");
+  });
+
   test("a foreground deletion whose finalizers are stripped leaks nothing", async () => {
     const { trace, violation } = await replay("10:0,24,25,26");
     expect(violation?.message).toBeUndefined();

@@ -54,11 +54,20 @@ function checkRollout(world: World): void {
     const { revision } = instance.status ?? {};
     const staysBehind =
       (world.published.stages !== undefined && definition.status.rollout?.gate !== undefined) || // `open every gate` checks that these end
+      awaitsOnlyCanary(world) ||
       world.published.hold.includes(instance.metadata.namespace ?? "") ||
       definition.status.rollout?.skipped?.includes(keyOf(instance.metadata));
     const lags = state === "True Ready" && revision !== definition.status.revision && !staysBehind;
     if (lags || withdrawnOf(definition).includes(revision)) fail(`${nameOf(instance)} still runs ${revision}`);
   }
+}
+
+/** A kind's only instance gets a revision while it still starts. Later ones wait for its proof, and the definition must name it. */
+function awaitsOnlyCanary(world: World): boolean {
+  const { revision, rollout: { gate, tried } = {} as Live } = world.definition.status;
+  const canary = world.all("App").find(({ metadata }) => keyOf(metadata) === tried?.key);
+  if (canary?.status.revision !== revision || !tried.wasSettling || gate?.reason !== "Proof") return false;
+  return stateOf(canary).startsWith("False") && `${messageOf(world.definition)}`.includes(tried.key);
 }
 
 function checkInstance(world: World, instance: Live): void {
