@@ -8,6 +8,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setImmediate as nextTurn, setTimeout as sleep } from "node:timers/promises";
 import { connect as connectTls, type TLSSocket } from "node:tls";
+import { setFlagsFromString } from "node:v8";
+import { runInNewContext } from "node:vm";
 import { gunzipSync } from "node:zlib";
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
 import type { ApiRequest, ApiResponse, RequestHandler } from "../../generic/request/request.ts";
@@ -494,10 +496,9 @@ describe.for(versions)("%s", (version) => {
   test("a long text that nobody reads is not held once more for each who has asked", async () => {
     const text = "0123456789abcdef".repeat(1024 * 1024);
     const listener = await start(async () => ok(text));
-    const before = process.memoryUsage().arrayBuffers;
+    const before = await whenStill(heldBytes);
     const answers = await Promise.all(Array.from({ length: 20 }, () => connect(version, listener).send("/")));
-    await whenStill(() => process.memoryUsage().arrayBuffers);
-    expect(process.memoryUsage().arrayBuffers - before, "of 320 MiB").toBeLessThan(40 * 1024 * 1024);
+    expect((await whenStill(heldBytes)) - before, "of 320 MiB").toBeLessThan(40 * 1024 * 1024);
     for (const answer of answers) answer.abort();
   });
 
@@ -953,6 +954,15 @@ async function whenStill(read: () => number): Promise<number> {
     value = read();
   }
   return value;
+}
+
+setFlagsFromString("--expose-gc");
+const collectGarbage = runInNewContext("gc") as () => void;
+
+/** Without a collection, the parts that the kernel has already taken would count too. */
+function heldBytes(): number {
+  collectGarbage();
+  return process.memoryUsage().arrayBuffers;
 }
 
 /** Lets everything that is ready be done, so many times. */
