@@ -4,7 +4,7 @@ import { basename, dirname, join } from "node:path";
 import type { ControllerChoice, ControlPlane } from "@slipway/dev";
 import { findKindModules, isSourceFile, shortPath } from "@slipway/inputs";
 import { printable } from "@slipway/kinds/operations";
-import { type KubernetesObject, textAt } from "@slipway/objects";
+import { type KubernetesObject, textAt, textsAt } from "@slipway/objects";
 import { kubernetesKinds } from "@slipway/objects/kubernetes";
 import { example } from "../example.ts";
 import { counted } from "../output/diagnostics.ts";
@@ -78,18 +78,20 @@ function describeControllers({ workloads, releases, chartCount }: Surroundings):
 function firstOrder(definitions: readonly KubernetesObject[], { hasExample, modules, cwd }: Surroundings): string[] {
   if (hasExample || modules === undefined) return [];
   const folder = isSourceFile(modules) ? dirname(modules) : modules;
-  const lines = definitions.map((each) => `kind: ${textAt(each, "spec", "kind")}`);
+  const countNested = (outer: KubernetesObject): number =>
+    definitions.filter(({ metadata }) => textsAt(outer, "spec", "creates").includes(metadata.name ?? "")).length;
+  // The kind that nests the most others shows the most of a platform.
+  const kinds = definitions
+    .toSorted((a, b) => countNested(b) - countNested(a))
+    .map((each) => textAt(each, "spec", "kind"));
   try {
-    const file = [folder, cwd]
+    const files = [folder, cwd]
       .flatMap((each) => readdirSync(each).map((name) => join(each, name)))
-      .filter((path) => /^\w[\w.-]*\.ya?ml$/.test(basename(path)))
-      .find(
-        (path) =>
-          statSync(path).isFile() &&
-          readFileSync(path, "utf8")
-            .split(/\r?\n/)
-            .some((line) => lines.includes(line)),
-      );
+      .filter(
+        (path) => /^\w[\w.-]*\.ya?ml$/.test(basename(path)) && statSync(path, { throwIfNoEntry: false })?.isFile(),
+      )
+      .map((path) => ({ path, lines: readFileSync(path, "utf8").split(/\r?\n/) }));
+    const [file] = kinds.flatMap((kind) => files.find(({ lines }) => lines.includes(`kind: ${kind}`))?.path ?? []);
     return file === undefined ? [] : [`kubectl apply -f ${shortPath(file, cwd)}`];
   } catch {
     return []; // it is only a hint
