@@ -46,6 +46,7 @@ describe.skipIf(SLIPWAY_HISTORY)("the simulation", () => {
     ["a new version that only changes the owner references of a held instance needs no proof", "348:2,5,12"],
     ["two leaders agree about a held instance that was checked before it was ready", "363:3,5,8"],
     ["two leaders agree about an instance that was checked and paused before it was ready", "177:0,1,9,10,13"],
+    ["a Secret that a new leader repairs makes no pod count as stale", "1827:7,13,16,19,20,21,22"],
     ["a restored child that gets its owner during an orphan deletion stays", "471:5,7,8,9,10"],
     ["a copy that is stalled gives its children its labels along with their owner", "544:0,8,10"],
   ] as const)("%s", async ([, history]) => {

@@ -27,7 +27,15 @@ const modules = JSON.stringify({ first, renamed, vault }, (key, value) =>
 );
 let count = 0;
 
-export async function loadSimulation(...edits: readonly SourceEdit[]): Promise<typeof import("./runner.ts")> {
+/** A test cluster's uids all begin alike. Real ones do not, and the beginning is all that is recorded of a Secret's. */
+const distinctUids: SourceEdit = {
+  file: join("apiserver", "src", "testing", "testing.ts"),
+  text: "`00000000-",
+  becomes: 'String(count + 1).padStart(8, "0") + `-',
+};
+
+export async function loadSimulation(...faults: readonly SourceEdit[]): Promise<typeof import("./runner.ts")> {
+  const edits = [distinctUids, ...faults];
   const file = join(folder.path, `simulation-${count++}.cjs`);
   const pending = new Set(edits);
   const plant = (code: string, id: string) => {
@@ -44,7 +52,7 @@ export async function loadSimulation(...edits: readonly SourceEdit[]): Promise<t
       alias: { "@noble/hashes/sha2.js": join(import.meta.dirname, "../../../packages/cli/src/start/sha256.ts") },
     },
     transform: { target: "node20", define: { BUILT_MODULES: modules } },
-    plugins: edits.length === 0 ? [] : [{ name: "plant", transform: plant }],
+    plugins: [{ name: "plant", transform: plant }],
     output: { file, format: "cjs", strict: true, codeSplitting: false },
   });
   for (const edit of pending) throw new Error(`${edit.file} no longer contains: ${edit.text}`);

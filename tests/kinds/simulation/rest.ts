@@ -84,8 +84,10 @@ function checkInstance(world: World, instance: Live): void {
 function checkStores(world: World, instance: Live, children: readonly Live[]): void {
   const { namespace, name = "" } = instance.metadata;
   const vault = children.find(({ kind }) => kind === "Vault");
+  const restored = world.find("Vault", instance.metadata);
+  const kept = restored && world.unattributed.has(restored.metadata.uid) && { tier: restored.spec.tier };
   for (const store of vault
-    ? childrenOfVault(name, vault.spec)
+    ? childrenOfVault(name, { ...kept, ...vault.spec })
     : children.filter(({ kind }) => kind === "StatefulSet")) {
     const at = { namespace, name: store.metadata.name };
     const live = world.find("StatefulSet", at);
@@ -132,6 +134,7 @@ function findDifference(world: World, instance: Live, children: readonly Live[])
     const isOwned = live !== undefined && controllerOf(live) === uid;
     if (!contains(live, child) || isOwned === (child.kind === "PersistentVolumeClaim"))
       return `has ${JSON.stringify(live)} for ${JSON.stringify(child)}`;
+    if (child.kind === "Vault" && child.spec.tier !== live?.spec.tier) continue; // `checkStores` judges that
     if (contains(child.data, live?.data)) world.unattributed.delete(live?.metadata.uid);
     else if (!world.unattributed.has(live?.metadata.uid))
       return `keeps a dropped field in ${JSON.stringify(live?.data)}`;
