@@ -1,9 +1,7 @@
 // @ts-check
 /** Describes what a built checkout offers to programs, one fact per line, so that an addition changes no other line. */
-import { execFile } from "node:child_process";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { promisify } from "node:util";
 import ts from "typescript";
 
 /**
@@ -105,38 +103,4 @@ function print(node) {
     .replace(/\s+/g, " ")
     .replace(/^(export )?(declare )?function |\breadonly (?=[\w"]+\??:)|;$/g, "")
     .replace(/^([\w"]+\?: .*) \| undefined$/, "$1");
-}
-
-/**
- * The commands and flags below a command, with their choices and fixed defaults.
- *
- * @param {string} root
- * @param {readonly string[]} command
- * @returns {Promise<string[]>}
- */
-export async function commandLines(root, command = []) {
-  const args = [join(root, "packages/cli/dist/bin.js"), ...command, "--help"];
-  const { stdout } = await promisify(execFile)(process.execPath, args, { env: { NO_COLOR: "1" } });
-  /** @param {string} title */
-  const rows = (title) =>
-    [...stdout.matchAll(new RegExp(`^${title}:\n((?: .*\n)+)`, "gim"))].flatMap(([, body = ""]) =>
-      body.trim().split(/\n {2}(?=\S)/),
-    );
-  const name = ["slipway", ...command].join(" ");
-  const flags = rows("[\\w ]*(?:options|flags)").flatMap((row) => {
-    const flag = `${name} ${row.split(/\s{2,}/)[0]}`;
-    const text = row.replace(/\s+/g, " ");
-    const choices = /choices: ((?:"[^"]*"(?:, )?)+)/.exec(text)?.[1]?.match(/"[^"]*"/g) ?? [];
-    const fallback = /default: ("[^"]*"|[\d.]+)\)/.exec(text)?.slice(1) ?? [];
-    return [
-      flag,
-      ...choices.map((choice) => `${flag} accepts ${choice}`),
-      ...fallback.map((value) => `${flag} defaults to ${value}`),
-    ];
-  });
-  const below = rows("Commands")
-    .map((row) => row.split(/[ |]/)[0] ?? "")
-    .filter((word) => word !== "help");
-  const nested = await Promise.all(below.map((word) => commandLines(root, [...command, word])));
-  return [[name, ...(stdout.split("\n", 1)[0]?.match(/<[^>]+>/g) ?? [])].join(" "), ...flags, ...nested.flat()];
 }

@@ -4,8 +4,11 @@ import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
+import { runnerImport } from "vite";
+import { createProgram } from "../packages/cli/dist/command.js";
+import { loadCommands } from "../packages/cli/dist/main.js";
 import { findBreaks } from "../scripts/api-breaks.mjs";
-import { commandLines, exportLines } from "./api-lines.mjs";
+import { exportLines } from "./api-lines.mjs";
 
 const root = fileURLToPath(new URL("..", import.meta.url));
 const { update, compatible } = parseArgs({
@@ -15,8 +18,12 @@ const folder = join(root, "tests/compat");
 /** @param {string} path */
 const readLines = (path) => (existsSync(path) ? readFileSync(path, "utf8").split(/\r?\n/).filter(Boolean) : []);
 
+const { commandLines } = (await runnerImport(join(root, "tools/command-lines.ts"))).module;
+const host = /** @type {import("../packages/cli/dist/host.js").CliHost} */ ({ cwd: root, env: {} });
+const program = createProgram(await loadCommands([]), host, async () => {});
+
 const ours = new Set(readLines(join(folder, "accepted.txt")).map((line) => line.split(" ")[1] ?? ""));
-const reports = [...exportLines(root), /** @type {const} */ (["commands", await commandLines(root)])].map(
+const reports = [...exportLines(root), /** @type {const} */ (["commands", commandLines(program)])].map(
   ([name, lines]) => {
     const path = join(folder, "api", `${name}.txt`);
     return { path, before: readLines(path), after: [...lines].sort((a, b) => (a < b ? -1 : 1)) };

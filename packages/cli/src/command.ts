@@ -20,6 +20,28 @@ export async function runCommand<
 >(commands: readonly CliCommand<Host>[], argv: readonly string[], given: Host): Promise<ExitCode> {
   const host = { ...given, stdout: inert(given.stdout), stderr: inert(given.stderr) };
   let exitCode: ExitCode = exitCodes.success;
+  const program = createProgram(commands, host, async (work) => {
+    exitCode = await work();
+  });
+  try {
+    assertNpmTookNoFlags(program, argv, host.env ?? {});
+    await program.parseAsync([...argv], { from: "user" });
+  } catch (error) {
+    if (error instanceof CommanderError) return error.exitCode === 0 ? exitCodes.success : exitCodes.usage;
+    if (error instanceof Error && error.name === "AbortError") return exitCodes.interrupted; // Ctrl-C, also at a prompt
+    host.stderr.write(formatError(error));
+    if (host.interrupted?.aborted === true) return exitCodes.interrupted;
+    return SlipwayError.isSlipwayError(error) && error.code === "USAGE" ? exitCodes.usage : exitCodes.failure;
+  }
+  return exitCode;
+}
+
+/** Defines `slipway` with these commands, and runs none of them. */
+export function createProgram<Host extends Pick<CliHost, "stdout" | "stderr">>(
+  commands: readonly CliCommand<Host>[],
+  host: Host,
+  run: Parameters<CliCommand["register"]>[2],
+): Command {
   const program = new Command("slipway")
     .description("Write Kubernetes kinds and platforms in TypeScript, and run them.")
     .version(`slipway ${slipwayVersion}`, "--version", "print the version")
@@ -36,22 +58,8 @@ export async function runCommand<
       writeErr: (text) => host.stderr.write(text),
       outputError: (text, write) => write(withAdvice(text)),
     });
-  for (const command of commands) {
-    command.register(program, host, async (work) => {
-      exitCode = await work();
-    });
-  }
-  try {
-    assertNpmTookNoFlags(program, argv, host.env ?? {});
-    await program.parseAsync([...argv], { from: "user" });
-  } catch (error) {
-    if (error instanceof CommanderError) return error.exitCode === 0 ? exitCodes.success : exitCodes.usage;
-    if (error instanceof Error && error.name === "AbortError") return exitCodes.interrupted; // Ctrl-C, also at a prompt
-    host.stderr.write(formatError(error));
-    if (host.interrupted?.aborted === true) return exitCodes.interrupted;
-    return SlipwayError.isSlipwayError(error) && error.code === "USAGE" ? exitCodes.usage : exitCodes.failure;
-  }
-  return exitCode;
+  for (const command of commands) command.register(program, host, run);
+  return program;
 }
 
 /** Hides obvious defaults, such as `false`, from the help text. */
