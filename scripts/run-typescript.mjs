@@ -3,7 +3,7 @@
  * Node 20 cannot load TypeScript itself. `main` resolves to the exit code.
  */
 import { fileURLToPath } from "node:url";
-import { createServer } from "vite";
+import { createServer, runnerImport } from "vite";
 
 const root = fileURLToPath(new URL("..", import.meta.url));
 
@@ -28,6 +28,11 @@ export async function runTypeScript(module, args) {
   } finally {
     await server.close();
   }
+}
+
+/** Resolves to the exports of a TypeScript file that needs nothing from the workspace. */
+export async function importTypeScript(file) {
+  return (await runnerImport(file)).module;
 }
 
 /** An argument that is not understood, or a file that is not there or not accessible: its message says it all. */

@@ -4,10 +4,10 @@ import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
-import { runnerImport } from "vite";
 import { createProgram } from "../packages/cli/dist/command.js";
 import { loadCommands } from "../packages/cli/dist/main.js";
 import { findBreaks } from "../scripts/api-breaks.mjs";
+import { importTypeScript } from "../scripts/run-typescript.mjs";
 import { exportLines } from "./api-lines.mjs";
 
 const root = fileURLToPath(new URL("..", import.meta.url));
@@ -18,7 +18,7 @@ const folder = join(root, "tests/compat");
 /** @param {string} path */
 const readLines = (path) => (existsSync(path) ? readFileSync(path, "utf8").split(/\r?\n/).filter(Boolean) : []);
 
-const { commandLines } = (await runnerImport(join(root, "tools/command-lines.ts"))).module;
+const { commandLines } = await importTypeScript(join(root, "scripts/command-lines.ts"));
 const host = /** @type {import("../packages/cli/dist/host.js").CliHost} */ ({ cwd: root, env: {} });
 const program = createProgram(await loadCommands([]), host, async () => {});
 

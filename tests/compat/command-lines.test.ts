@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { createProgram } from "../../packages/cli/src/command.ts";
 import { loadCommands } from "../../packages/cli/src/main.ts";
 import { findBreaks } from "../../scripts/api-breaks.mjs";
-import { commandLines } from "../../tools/command-lines.ts";
+import { commandLines } from "../../scripts/command-lines.ts";
 import { streams } from "../support/dev-run.ts";
 
 const report = readFileSync(new URL("api/commands.txt", import.meta.url), "utf8")
