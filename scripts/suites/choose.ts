@@ -2,10 +2,11 @@ import { relative, resolve, sep } from "node:path";
 import { root, SetupError } from "../setup.mjs";
 import { findFiles, type Suite, testFile } from "./suite.ts";
 
-/** Returns the suites that have one of these names, or are in a tier of that name. */
+/** Returns the suites that have one of these names, or are in a tier of that name. A release also has all that CI runs. */
 export function chooseSuites(table: readonly Suite[], names: readonly string[]): Suite[] {
   const isNamed = (suite: Suite, name: string): boolean =>
-    [suite.name, suite.name.replace(/-\d+$/, ""), suite.tier].includes(name);
+    [suite.name, suite.name.replace(/-\d+$/, ""), suite.tier].includes(name) ||
+    (name === "release" && suite.tier !== "long");
   const unknown = names.find((name) => !table.some((suite) => isNamed(suite, name)));
   if (unknown !== undefined)
     throw new SetupError(`There is no suite ${JSON.stringify(unknown)}. To see them all, run: npm run check -- --list`);

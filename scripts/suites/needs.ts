@@ -13,6 +13,7 @@ import {
   type ProgramName,
   runProgram,
 } from "../../testbed/src/index.ts";
+import { ensureCheckout, releases } from "../../tests/compat/releases.ts";
 import { chromiumPath } from "../chromium.mjs";
 import { compileTestbed } from "../compile-testbed.mjs";
 import { ensureBuilt, ensureInstalled, root } from "../setup.mjs";
@@ -40,6 +41,9 @@ const setUps = {
   tarball: providingNothing(ensureTarball),
   "typescript-6": providingNothing(() => ensureInstalled(join(root, "tools"))),
   "cdk8s-peers": providingNothing(() => ensureInstalled(join(root, "tests/drop-in/peers"))),
+  releases: providingNothing(async (signal) => {
+    for (const release of releases) await ensureCheckout(release, signal);
+  }),
   chromium: installing("chromium", "fonts-liberation"),
   actionlint: async (signal) => ({ path: [await ensureCondaPackages(["actionlint==1.7.12"], signal)] }),
 

@@ -1,57 +1,47 @@
-/** When each long suite last passed. The record is outside the repository, so all clones on a machine share it. */
-import { execFileSync } from "node:child_process";
-import { createHash } from "node:crypto";
-import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+/** At which commits each suite has passed, and when. The record is outside the repository, so all clones on a machine share it. */
+import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { homedir } from "node:os";
-import { dirname, join } from "node:path";
-import { root } from "../setup.mjs";
+import { join } from "node:path";
 import type { Suite } from "./suite.ts";
 
 interface Pass {
-  readonly version: 1;
   readonly commit: string;
   readonly time: string;
 }
 
-function fileOf({ name }: Suite): string {
-  return join(process.env.XDG_STATE_HOME || join(homedir(), ".local/state"), "slipway/passes", `${name}.json`);
-}
-
-/** If files have changed since the commit, a digest of the changes follows its name. */
-export function currentCommit(): string {
-  const git = (...args: string[]): string =>
-    execFileSync("git", args, { cwd: root, encoding: "utf8", maxBuffer: 2 ** 30 }).trim();
-  const [commit, changes] = [git("rev-parse", "--short=8", "HEAD"), git("diff", "HEAD")];
-  return changes === "" ? commit : `${commit}+${createHash("sha256").update(changes).digest("hex").slice(0, 6)}`;
+/** The folder has a file for each commit, with the time of the pass. */
+function folderOf({ name }: Suite): string {
+  return join(process.env.XDG_STATE_HOME || join(homedir(), ".local/state"), "slipway/passes", name);
 }
 
 export function recordPass(suite: Suite, commit: string, time: Date): void {
-  const pass: Pass = { version: 1, commit, time: time.toISOString() };
-  mkdirSync(dirname(fileOf(suite)), { recursive: true });
-  writeFileSync(fileOf(suite), `${JSON.stringify(pass)}\n`);
+  mkdirSync(folderOf(suite), { recursive: true });
+  writeFileSync(join(folderOf(suite), commit), `${time.toISOString()}\n`);
 }
 
-/** A record that is missing or damaged only means that the suite is owed. */
-function readPass(suite: Suite): Pass | undefined {
-  try {
-    const pass: Pass = JSON.parse(readFileSync(fileOf(suite), "utf8"));
-    return pass.version === 1 && Date.parse(pass.time) > 0 ? pass : undefined;
-  } catch {
-    return undefined;
-  }
+/** The latest pass comes first. A damaged record is no pass. */
+export function readPasses(suite: Suite): Pass[] {
+  const folder = folderOf(suite);
+  return (existsSync(folder) ? readdirSync(folder) : [])
+    .map((commit) => ({ commit, time: readFileSync(join(folder, commit), "utf8").trim() }))
+    .filter(({ time }) => Date.parse(time) > 0)
+    .sort((a, b) => Date.parse(b.time) - Date.parse(a.time));
+}
+
+export function hasPassed(suite: Suite, commit: string): boolean {
+  return readPasses(suite).some((pass) => pass.commit === commit);
 }
 
 /** Sorts the suites so that the one that has gone longest without a pass comes first. */
 export function byOldestPass(suites: readonly Suite[]): Suite[] {
-  const timeOf = (suite: Suite): number => Date.parse(readPass(suite)?.time ?? "") || 0;
+  const timeOf = (suite: Suite): number => Date.parse(readPasses(suite)[0]?.time ?? "") || 0;
   return suites.toSorted((a, b) => timeOf(a) - timeOf(b));
 }
 
 /** Returns a line for each suite that has not passed at this commit. */
 export function describeOwed(suites: readonly Suite[], commit: string): string[] {
-  return byOldestPass(suites).flatMap((suite) => {
-    const pass = readPass(suite);
-    if (pass?.commit === commit) return [];
+  return byOldestPass(suites.filter((suite) => !hasPassed(suite, commit))).map((suite) => {
+    const [pass] = readPasses(suite);
     const last =
       pass === undefined ? "has never passed here" : `last passed on ${pass.time.slice(0, 10)} at ${pass.commit}`;
     return `${suite.name} (${suite.minutes} min) ${last}`;

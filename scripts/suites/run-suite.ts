@@ -69,7 +69,7 @@ async function runNode(
   const hasGroups = process.platform !== "win32";
   const child = spawn(program, rest, {
     cwd: root,
-    env: { ...env, ...suite.env },
+    env: { ...env, ...(typeof suite.env === "function" ? suite.env() : suite.env) },
     stdio: isAlone ? ["ignore", "inherit", "inherit"] : ["ignore", log, log],
     detached: hasGroups,
   });

@@ -1,5 +1,6 @@
 import { availableParallelism } from "node:os";
 import { MachineLacksError, ModuleRefusedError } from "../../testbed/src/index.ts";
+import { makeLanes } from "./lanes.ts";
 import { createProvider } from "./needs.ts";
 import { type Outcome, runSuite } from "./run-suite.ts";
 import type { Suite } from "./suite.ts";
@@ -22,7 +23,7 @@ export interface Schedule {
 
 const now = (): number => performance.now() / 60_000;
 
-/** Starts the suites in their order: one that computes on each core, and beside each of those one that waits. */
+/** Starts the suites in their order, as lanes become free. */
 export async function runSuites(suites: readonly Suite[], schedule: Schedule): Promise<void> {
   const deadline = now() + (schedule.minutes ?? Number.POSITIVE_INFINITY);
   const timeUp = new AbortController();
@@ -50,9 +51,7 @@ export async function runSuites(suites: readonly Suite[], schedule: Schedule): P
   // A named context has room for one controller, so the suites that use it take turns.
   const inContext = suites.filter(({ needs }) => process.env.SLIPWAY_PODS_CONTEXT && needs?.includes("pods"));
   const others = suites.filter((suite) => !inContext.includes(suite));
-  const queues = [others.filter(({ waits }) => waits), others.filter(({ waits }) => !waits)];
-  const lanes = queues.flatMap((queue) => Array.from({ length: availableParallelism() }, () => queue));
-  await Promise.all([inContext, ...lanes].map(work));
+  await Promise.all([inContext, ...makeLanes(others, availableParallelism())].map(work));
   clearTimeout(timer);
 }
 

@@ -2,11 +2,13 @@ import { globSync } from "tinyglobby";
 import { root } from "../setup.mjs";
 import type { Need } from "./needs.ts";
 
+type Variables = Readonly<Record<string, string>>;
+
 /** A row of the table of suites. It has either `files` or `commands`. */
 export interface Suite {
   readonly name: string;
-  /** `npm test` runs the quick suites, CI runs those and its own, and `npm run test:long` runs the long ones. */
-  readonly tier: "quick" | "ci" | "long";
+  /** `npm test` runs the quick suites. CI adds its own, and so does a release. `npm run test:long` runs the long ones. */
+  readonly tier: "quick" | "ci" | "release" | "long";
   /** How long it takes on two cores, beside other suites. The runner plans with it. */
   readonly minutes: number;
   /** Patterns of test files. A pattern that begins with `!` leaves files out. */
@@ -16,7 +18,10 @@ export interface Suite {
   /** Arguments of Node. Each command counts as one check, unless its last line has counts. */
   readonly commands?: readonly (readonly string[])[];
   readonly needs?: readonly Need[];
-  readonly env?: Readonly<Record<string, string>>;
+  /** A function is called when the suite starts. */
+  readonly env?: Variables | (() => Variables);
+  /** The folders in `packages/` that it is about. The release tier names a long suite when one of them has changed. */
+  readonly packages?: readonly string[];
   /** It mostly waits for a cluster, so it runs beside the suites that compute. @default false */
   readonly waits?: boolean;
 }

@@ -1,8 +1,9 @@
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, afterEach, expect, test, vi } from "vitest";
 import { chooseFiles, chooseSuites } from "./choose.ts";
+import { planMinutes } from "./lanes.ts";
 import { byOldestPass, describeOwed, recordPass } from "./passes.ts";
 import { type Result, runSuites, type Schedule } from "./run-suites.ts";
 import { findGaps, type Suite } from "./suite.ts";
@@ -33,6 +34,34 @@ async function run(suites: Suite[], schedule: Partial<Schedule> = {}) {
 test("every suite has a name of its own, and needs at most 15 minutes", () => {
   expect(new Set(table.map(({ name }) => name)).size).toBe(table.length);
   expect(table.filter(({ minutes }) => minutes > 15)).toEqual([]);
+});
+
+test("the plan puts the longest suite into the lane that is free first, and waiting suites beside the others", () => {
+  const taking = (minutes: number, waits = false): Suite => ({ ...running("any"), minutes, waits });
+  const computing = [taking(2), taking(3), taking(4), taking(5)];
+  expect([1, 2, 4].map((cores) => planMinutes(computing, cores))).toEqual([14, 7, 5]);
+  expect(planMinutes([...computing, taking(6, true), taking(6, true)], 2)).toBe(7);
+  expect(planMinutes([...computing, taking(6, true), taking(6, true), taking(6, true)], 2)).toBe(12);
+});
+
+test("the release tier fits into two hours on two cores", () => {
+  expect(planMinutes(chooseSuites(table, ["release"]), 2)).toBeLessThanOrEqual(120);
+});
+
+test("a release has all of CI, both promises, 300 histories, and its samples of the long suites", () => {
+  const release = chooseSuites(table, ["release"]);
+  expect(release).toEqual(expect.arrayContaining(chooseSuites(table, ["quick", "ci"])));
+  expect(release.filter(({ tier }) => tier !== "quick" && tier !== "ci").map(({ name }) => name)).toEqual([
+    ...["api-kept", "data-kept", "kinds-kept", "histories-1", "histories-2", "histories-3"],
+    ...["install-routes-1", "drop-in-2", "broken-revisions-1", "first-hour", "tenants", "year-releases", "year-losses"],
+  ]);
+});
+
+test("every long suite names its packages, and every package has a long suite", () => {
+  const long = chooseSuites(table, ["long"]);
+  expect(long.filter(({ packages }) => packages === undefined)).toEqual([]);
+  const all = readdirSync(new URL("../../packages", import.meta.url));
+  expect(new Set(long.flatMap(({ packages = [] }) => packages))).toEqual(new Set(all));
 });
 
 test("a file without a suite, and a pattern without a file, are errors", () => {
@@ -98,7 +127,8 @@ test("the oldest pass comes first, and a suite is owed until it passes at this c
   const [recent, old, damaged] = [running("recent"), running("old"), running("damaged")];
   recordPass(recent, "bbb", new Date("2026-02-01"));
   recordPass(old, "aaa", new Date("2026-01-01"));
-  writeFileSync(join(folder, "slipway/passes/fake-damaged.json"), "{");
+  recordPass(damaged, "bbb", new Date("2026-03-01"));
+  writeFileSync(join(folder, "slipway/passes/fake-damaged/bbb"), "");
   expect(byOldestPass([recent, old, damaged])).toEqual([damaged, old, recent]);
   expect(describeOwed([recent, old, damaged], "bbb")).toEqual([
     "fake-damaged (0 min) has never passed here",

@@ -1,4 +1,5 @@
-/** Every check of the repository. A file may be in two suites, to run as a sample in CI and in full in the long tier. */
+/** Every check of the repository. A file may be in two suites, to run as a sample in CI and in full in a later tier. */
+import { currentCommit, seedOf } from "./commit.ts";
 import type { Suite } from "./suite.ts";
 
 type Row = Omit<Suite, "tier">;
@@ -18,13 +19,20 @@ const byTitles = (patterns: readonly string[], row: Row): Row[] =>
     args: ["-t", pattern],
   }));
 /** Plays only the numbered histories, because CI runs the other tests of that file. */
-const hundredHistories = (name: string, firstSeed: number): Row => ({
+const hundredHistories = (name: string, firstSeed: () => number): Row => ({
   name,
   minutes: 10,
   files: ["tests/kinds/simulation/histories.test.ts"],
   args: ["-t", "history \\d+ keeps"],
-  env: { SLIPWAY_SEED: String(firstSeed), SLIPWAY_RUNS: "100" },
+  env: () => ({ SLIPWAY_SEED: String(firstSeed()), SLIPWAY_RUNS: "100" }),
 });
+const about = (packages: readonly string[], rows: readonly Row[]): Row[] => rows.map((row) => ({ ...row, packages }));
+
+const ofComposing = ["cdk8s", "core", "objects"];
+const ofLaunching = ["cli", "deploy", "inputs", "objects"];
+const ofServing = ["apiserver", "applications", "cel", "dev", "objects"];
+const ofKinds = ["controller", "core", "deploy", "kinds", "objects"];
+const everyPackage = [...new Set([...ofComposing, ...ofLaunching, ...ofServing, ...ofKinds, "dashboard", "install"])];
 
 /** Makes a test do all of its work, and not a sample. */
 const inFull = { SLIPWAY_LONG: "1" };
@@ -62,7 +70,6 @@ const slowAcceptance = [
   cluster("kind-holds"),
 ];
 const launch = [...cluster("hooks", "sets"), "tests/compat/data-etcd.cluster.ts"];
-const slowLaunch = cluster("deploy", "history");
 const plantedFaults = ["tests/kinds/simulation/planted.test.ts"];
 
 const quick: readonly Row[] = [
@@ -111,173 +118,236 @@ const ci: readonly Row[] = [
   { name: "pods", minutes: 10, files: pods("chart-guide", "hooks", "site"), ...onPods },
 ];
 
-const long: readonly Row[] = [
-  { name: "packages", minutes: 2, commands: [["scripts/check-packages.mjs"]], needs: ["build"] },
-  { name: "linters", minutes: 1, files: linters },
-  { name: "server", minutes: 6, files: slowServer, needs: ["build"] },
-  { name: "fuzz", minutes: 2, files: ["tests/{fuzz,simulator,soak}/*.slow.ts"] },
-  { name: "kill", minutes: 8, files: start("dev-process", "kill", "killed-runs"), env: inFull, ...built },
-  { name: "synth", minutes: 9, files: [...synth, ...slowDropIn, "tests/{cdk8s,cli}/*.slow.ts"], needs: ["build"] },
-  ...inParts([["tests/drop-in/project.e2e.ts"], ["tests/drop-in/*.e2e.ts", "!tests/drop-in/project.e2e.ts"]], {
-    name: "drop-in",
-    minutes: 10,
-    env: inFull,
-    needs: ["build", "cdk8s-peers"],
-  }),
-  { name: "start", minutes: 5, files: start("start", "loaded-modules", "runners"), env: inFull, ...built },
-  { name: "guides", minutes: 6, files: start("guide", "kind-operations"), ...built },
-  {
-    name: "inputs",
-    minutes: 10,
-    files: start("inputs", "public-sets"),
-    env: inFull,
-    needs: [...built.needs, "promtool"],
-  },
-  ...byTitles(
-    ["Start a project|the Dockerfile", "^the tarball", "^the other routes \\W?npm", "^the other routes (?!\\W?npm)"],
-    {
-      name: "install-routes",
-      minutes: 15,
-      files: start("install"),
-      env: inFull,
-      ...packed,
-    },
-  ),
-  {
-    name: "dashboard",
-    minutes: 12,
-    files: ["dashboard", "forms", "rollout"].map((name) => `tests/dashboard/${name}.e2e.ts`),
-    needs: ["build", "chromium"],
-  },
-  { name: "second-day", minutes: 9, files: ["tests/dashboard/second-day.e2e.ts"], needs: ["build", "chromium"] },
-  { name: "image", minutes: 14, files: start("image"), needs: ["buildah"] },
-
-  { name: "kinds-embedded", minutes: 8, files: embeddedAcceptance },
-  {
-    name: "kinds-commands",
-    minutes: 10,
-    files: ["tests/kinds/*.slow.ts", ...without([...kinds, ...embeddedAcceptance])],
-    ...built,
-  },
-  {
-    name: "kinds-killed",
-    minutes: 9,
-    files: ["tests/kinds/acceptance.slow.ts"],
-    args: ["-t", "next leader"],
-    env: inFull,
-    waits: true,
-  },
-  { name: "sandbox", minutes: 15, files: ["tests/kinds/soak.test.ts"], env: inFull },
-  hundredHistories("simulation-holds", 100_001),
-  { name: "planted-faults", minutes: 12, files: plantedFaults, env: inFull },
-  ...Array.from({ length: 20 }, (_, index) => hundredHistories(`simulation-${index + 1}`, 1 + 100 * index)),
-
-  {
-    name: "tutorial",
-    minutes: 14,
-    files: cluster("tutorial", "starved-controller"),
-    ...onCluster,
-    needs: [...onCluster.needs, "tarball"],
-  },
-  {
-    name: "installation",
-    minutes: 5,
-    files: cluster("dashboard", "impersonation", "install-charts", "login"),
-    ...onCluster,
-    needs: [...onCluster.needs, "chromium"],
-  },
-  {
-    name: "launch-guide",
-    minutes: 9,
-    files: cluster("chart-inputs", "killed-runs", "kube-client", "launch-guide", "node"),
-    ...onCluster,
-  },
-  { name: "launch-rules", minutes: 10, files: slowLaunch, ...onCluster },
-  ...inParts(slowAcceptance, { name: "mishaps", minutes: 14, ...onCluster }),
-  { name: "etcd", minutes: 6, files: cluster("etcd-storage", "two-servers"), ...onCluster },
-  { name: "egress", minutes: 1, files: cluster("egress"), ...onCluster, needs: [...onCluster.needs, "only-loopback"] },
-  { name: "node", minutes: 10, files: pods("node", "readme", "rollout"), ...onPods },
-  ...byTitles(["real pods"], {
-    name: "broken-revisions",
-    minutes: 13,
-    files: pods("broken-revisions"),
-    ...onPods,
-  }),
-  {
-    name: "starter",
-    minutes: 12,
-    files: pods("platform-guide", "starter"),
-    ...onPods,
-    needs: [...onPods.needs, "chromium"],
-  },
-  { name: "first-hour", minutes: 5, files: pods("first-hour"), ...onPods },
-  { name: "tutorial-pods", minutes: 14, files: pods("tutorial"), ...onPods },
-  { name: "tenants", minutes: 10, files: pods("tenants"), ...onPods },
-  {
-    name: "second-day-pods",
-    minutes: 8,
-    files: ["tests/dashboard/second-day.pods.ts"],
-    ...onPods,
-    needs: [...onPods.needs, "chromium"],
-  },
-  { name: "year-releases", minutes: 15, files: pods("year-releases"), ...onPods },
-  ...["year-move", "year-servers", "year-backups", "year-losses"].map(
-    (name): Row => ({ name, minutes: 15, files: pods(name), ...onPods, needs: [...onPods.needs, "cloudnative-pg"] }),
-  ),
-
-  ...inParts([...acceptance, ...slowAcceptance], { name: "newest-kinds", minutes: 13, ...onNewest }),
-  {
-    name: "newest-launch",
-    minutes: 12,
-    files: [...launch, ...slowLaunch, ...charts, ...cluster("chart-inputs", "kubeconfigs", "manifests")],
-    ...onNewest,
-  },
-  { name: "chart-upgrades", minutes: 8, files: cluster("chart-upgrades"), ...onNewest },
-  { name: "recordings", minutes: 11, files: [...recordings, ...start("kubectl")], needs: onNewest.needs },
-  {
-    name: "differential",
-    minutes: 9,
-    files: cluster("access", "applies", "built-in-kinds", "conversion", "definitions", "differential", "strings"),
-    ...onNewest,
-  },
-  {
-    name: "real-clients",
-    minutes: 4,
-    files: cluster("controller-manager", "helm", "kubectl", "kubectl-commands", "simulator"),
-    ...onNewest,
-  },
-  { name: "aggregation", minutes: 9, files: cluster("aggregation", "serve/faults", "serve/guides"), ...onNewest },
-  {
-    name: "go-clients",
-    minutes: 6,
-    files: cluster("cel", "client-go", "go-clients", "order"),
-    needs: [...onNewest.needs, "go-clients"],
-  },
-  {
-    name: "flux",
-    minutes: 8,
-    files: cluster("flux", "lifecycle", "serve/clients"),
-    ...onNewest,
-    needs: [...onNewest.needs, "go-clients", "flux"],
-  },
-  {
-    name: "conformance",
-    minutes: 2,
-    commands: [["scripts/test-process.mjs", "conformance/conformance", "--quick", "--jobs=4"]],
-    needs: ["build", "conformance"],
-    waits: true,
-  },
-  ...(["cert-manager", "kustomize-controller"] as const).map(
+const slow: readonly Row[] = [
+  ...["api-kept", "data-kept", "kinds-kept"].map(
     (name): Row => ({
       name,
-      minutes: 3,
-      files: [`tests/kinds/${name}.cluster.ts`],
-      ...onCluster,
-      needs: ["only-loopback", ...onCluster.needs, name],
+      minutes: 12,
+      files: ["tests/compat/kept.e2e.ts"],
+      args: ["-t", `^${name}`],
+      needs: [...built.needs, "releases"],
     }),
+  ),
+  ...[0, 1, 2].map((part) => hundredHistories(`histories-${part + 1}`, () => seedOf(currentCommit()) + 100 * part)),
+
+  ...about(everyPackage, [
+    { name: "packages", minutes: 2, commands: [["scripts/check-packages.mjs"]], needs: ["build"] },
+    { name: "image", minutes: 14, files: start("image"), needs: ["buildah"] },
+    { name: "guides", minutes: 6, files: start("guide", "kind-operations"), ...built },
+  ]),
+  { name: "linters", minutes: 1, files: linters, packages: [] },
+  {
+    name: "kill",
+    minutes: 8,
+    files: start("dev-process", "kill", "killed-runs"),
+    env: inFull,
+    ...built,
+    packages: [...ofServing, ...ofLaunching],
+  },
+  ...about(
+    ["cli", "dev"],
+    [
+      { name: "start", minutes: 5, files: start("start", "loaded-modules", "runners"), env: inFull, ...built },
+      {
+        name: "egress",
+        minutes: 1,
+        files: cluster("egress"),
+        ...onCluster,
+        needs: [...onCluster.needs, "only-loopback"],
+      },
+      ...byTitles(
+        [
+          "Start a project|the Dockerfile",
+          "^the tarball",
+          "^the other routes \\W?npm",
+          "^the other routes (?!\\W?npm)",
+        ],
+        { name: "install-routes", minutes: 15, files: start("install"), env: inFull, ...packed },
+      ),
+    ],
+  ),
+
+  ...about(ofComposing, [
+    { name: "synth", minutes: 9, files: [...synth, ...slowDropIn, "tests/{cdk8s,cli}/*.slow.ts"], needs: ["build"] },
+    ...inParts([["tests/drop-in/project.e2e.ts"], ["tests/drop-in/*.e2e.ts", "!tests/drop-in/project.e2e.ts"]], {
+      name: "drop-in",
+      minutes: 10,
+      env: inFull,
+      needs: ["build", "cdk8s-peers"],
+    }),
+  ]),
+
+  ...about(ofLaunching, [
+    {
+      name: "inputs",
+      minutes: 10,
+      files: start("inputs", "public-sets"),
+      env: inFull,
+      needs: [...built.needs, "promtool"],
+    },
+    {
+      name: "launch-guide",
+      minutes: 9,
+      files: cluster("chart-inputs", "killed-runs", "kube-client", "launch-guide", "node"),
+      ...onCluster,
+    },
+    { name: "launch-rules", minutes: 10, files: cluster("deploy", "history"), ...onCluster },
+    {
+      name: "newest-launch",
+      minutes: 8,
+      files: [...launch, ...charts, ...cluster("chart-inputs", "kubeconfigs", "manifests")],
+      ...onNewest,
+    },
+  ]),
+
+  ...about(ofServing, [
+    { name: "server", minutes: 6, files: slowServer, needs: ["build"] },
+    { name: "fuzz", minutes: 2, files: ["tests/{fuzz,simulator,soak}/*.slow.ts"] },
+    { name: "etcd", minutes: 6, files: cluster("etcd-storage", "two-servers"), ...onCluster },
+    { name: "recordings", minutes: 11, files: [...recordings, ...start("kubectl")], needs: onNewest.needs },
+    {
+      name: "differential",
+      minutes: 9,
+      files: cluster("access", "applies", "built-in-kinds", "conversion", "definitions", "differential", "strings"),
+      ...onNewest,
+    },
+    {
+      name: "real-clients",
+      minutes: 4,
+      files: cluster("controller-manager", "helm", "kubectl", "kubectl-commands", "simulator"),
+      ...onNewest,
+    },
+    { name: "aggregation", minutes: 9, files: cluster("aggregation", "serve/faults", "serve/guides"), ...onNewest },
+    {
+      name: "go-clients",
+      minutes: 6,
+      files: cluster("cel", "client-go", "go-clients", "order"),
+      needs: [...onNewest.needs, "go-clients"],
+    },
+    {
+      name: "flux",
+      minutes: 8,
+      files: cluster("flux", "lifecycle", "serve/clients"),
+      ...onNewest,
+      needs: [...onNewest.needs, "go-clients", "flux"],
+    },
+    {
+      name: "conformance",
+      minutes: 2,
+      commands: [["scripts/test-process.mjs", "conformance/conformance", "--quick", "--jobs=4"]],
+      needs: ["build", "conformance"],
+      waits: true,
+    },
+  ]),
+
+  ...about(
+    ["dashboard", "install"],
+    [
+      {
+        name: "dashboard",
+        minutes: 12,
+        files: ["dashboard", "forms", "rollout"].map((name) => `tests/dashboard/${name}.e2e.ts`),
+        needs: ["build", "chromium"],
+      },
+      { name: "second-day", minutes: 9, files: ["tests/dashboard/second-day.e2e.ts"], needs: ["build", "chromium"] },
+      {
+        name: "second-day-pods",
+        minutes: 8,
+        files: ["tests/dashboard/second-day.pods.ts"],
+        ...onPods,
+        needs: [...onPods.needs, "chromium"],
+      },
+      {
+        name: "installation",
+        minutes: 5,
+        files: cluster("dashboard", "impersonation", "install-charts", "login"),
+        ...onCluster,
+        needs: [...onCluster.needs, "chromium"],
+      },
+    ],
+  ),
+
+  ...about(ofKinds, [
+    { name: "kinds-embedded", minutes: 8, files: embeddedAcceptance },
+    {
+      name: "kinds-killed",
+      minutes: 9,
+      files: ["tests/kinds/acceptance.slow.ts"],
+      args: ["-t", "next leader"],
+      env: inFull,
+      waits: true,
+    },
+    { name: "sandbox", minutes: 15, files: ["tests/kinds/soak.test.ts"], env: inFull },
+    hundredHistories("simulation-holds", () => 100_001),
+    { name: "planted-faults", minutes: 12, files: plantedFaults, env: inFull },
+    ...Array.from({ length: 20 }, (_, index) => hundredHistories(`simulation-${index + 1}`, () => 1 + 100 * index)),
+    ...inParts(slowAcceptance, { name: "mishaps", minutes: 14, ...onCluster }),
+    ...byTitles(["real pods"], { name: "broken-revisions", minutes: 13, files: pods("broken-revisions"), ...onPods }),
+    // Among the mishaps is a test that needs Kubernetes 1.36.
+    ...inParts([...acceptance, cluster("kind-mishaps")], { name: "newest-kinds", minutes: 8, ...onNewest }),
+    { name: "chart-upgrades", minutes: 8, files: cluster("chart-upgrades"), ...onNewest },
+    ...(["cert-manager", "kustomize-controller"] as const).map(
+      (name): Row => ({
+        name,
+        minutes: 3,
+        files: [`tests/kinds/${name}.cluster.ts`],
+        ...onCluster,
+        needs: ["only-loopback", ...onCluster.needs, name],
+      }),
+    ),
+  ]),
+
+  // The starter platform is in the package cli.
+  ...about(
+    [...ofKinds, "cli", "install"],
+    [
+      {
+        name: "kinds-commands",
+        minutes: 10,
+        files: ["tests/kinds/*.slow.ts", ...without([...kinds, ...embeddedAcceptance])],
+        ...built,
+      },
+      {
+        name: "tutorial",
+        minutes: 14,
+        files: cluster("tutorial", "starved-controller"),
+        ...onCluster,
+        needs: [...onCluster.needs, "tarball"],
+      },
+      { name: "node", minutes: 10, files: pods("node", "readme", "rollout"), ...onPods },
+      {
+        name: "starter",
+        minutes: 12,
+        files: pods("platform-guide", "starter"),
+        ...onPods,
+        needs: [...onPods.needs, "chromium"],
+      },
+      { name: "first-hour", minutes: 5, files: pods("first-hour"), ...onPods },
+      { name: "tutorial-pods", minutes: 14, files: pods("tutorial"), ...onPods },
+      { name: "tenants", minutes: 10, files: pods("tenants"), ...onPods },
+      { name: "year-releases", minutes: 15, files: pods("year-releases"), ...onPods },
+      ...["year-move", "year-servers", "year-backups", "year-losses"].map(
+        (name): Row => ({
+          name,
+          minutes: 15,
+          files: pods(name),
+          ...onPods,
+          needs: [...onPods.needs, "cloudnative-pg"],
+        }),
+      ),
+    ],
   ),
 ];
 
-const inTier = (tier: Suite["tier"], rows: readonly Row[]): Suite[] => rows.map((row) => ({ ...row, tier }));
+/** A release has to pass these of the slow suites. The others are the long tier. */
+const ofRelease = new Set([
+  ...["api-kept", "data-kept", "kinds-kept", "histories-1", "histories-2", "histories-3"],
+  ...["install-routes-1", "drop-in-2"],
+  ...["first-hour", "broken-revisions-1", "tenants", "year-releases", "year-losses"],
+]);
 
-export const table: readonly Suite[] = [...inTier("quick", quick), ...inTier("ci", ci), ...inTier("long", long)];
+export const table: readonly Suite[] = [
+  ...quick.map((row): Suite => ({ ...row, tier: "quick" })),
+  ...ci.map((row): Suite => ({ ...row, tier: "ci" })),
+  ...slow.map((row): Suite => ({ ...row, tier: ofRelease.has(row.name) ? "release" : "long" })),
+];

@@ -25,10 +25,11 @@ export async function ensureCondaPackages(packages: readonly string[], signal?: 
 export async function unpackOnce(
   packages: readonly string[],
   unpack: (target: string) => Promise<void>,
+  doing = "Downloading",
 ): Promise<string> {
   const folder = folderOf(packages);
   if (existsSync(folder)) return folder;
-  process.stderr.write(`  Downloading ${packages.join(", ")} …\n`);
+  process.stderr.write(`  ${doing} ${packages.join(", ")} …\n`);
   await mkdir(cacheFolder(process.env), { recursive: true });
   const unfinished = await mkdtemp(`${folder}-`);
   try {

@@ -6,7 +6,7 @@ export { keyOf, objectStoreEndpoint } from "./cloudnative-pg/object-store.ts";
 export type { RealCluster, RealClusterOptions } from "./cluster.ts";
 export { kubectlRunner, startRealCluster } from "./cluster.ts";
 export { ensureDebianPackages } from "./debian-packages.ts";
-export { ensureCondaPackages, isOnPath } from "./downloads.ts";
+export { ensureCondaPackages, isOnPath, unpackOnce } from "./downloads.ts";
 export { hasOnlyLoopback } from "./egress.ts";
 export { MachineLacksError, ModuleRefusedError, TestbedError } from "./errors.ts";
 export { ensureRelease, ensureSlipwayImage, ensureWorkloadImages, images } from "./images/images.ts";

@@ -1,4 +1,4 @@
-/** Records a fixture with a release itself: `node scripts/test-process.mjs compat/data BUILT_CHECKOUT NAME`. */
+/** Records a fixture with a release itself: `npm run tool -- compat/data COMMIT`. */
 import { execFileSync } from "node:child_process";
 import {
   mkdirSync,
@@ -18,6 +18,7 @@ import { startEtcd } from "../../testbed/src/index.ts";
 import { type HttpsClient, startProcess } from "../support/control-plane-process.ts";
 import { type Fixture, writeFixture } from "./data-fixture.ts";
 import { children, historyCommands, kindCommands, kindInputs, page } from "./data-kind-inputs.ts";
+import { ensureCheckout, releases } from "./releases.ts";
 
 const open = { type: "object", "x-kubernetes-preserve-unknown-fields": true };
 
@@ -130,8 +131,12 @@ async function fill(client: HttpsClient, isFirstRelease: boolean): Promise<strin
   return [...paths, saved];
 }
 
-export async function main([checkout, release]: readonly string[]): Promise<number> {
-  if (checkout === undefined || release === undefined) throw new Error("usage: compat/data BUILT_CHECKOUT NAME");
+export async function main([release = ""]: readonly string[]): Promise<number> {
+  if (!releases.includes(release)) {
+    process.stderr.write(`Name one of ${releases.join(", ")}. Add a new release to tests/compat/releases.ts first.\n`);
+    return 2;
+  }
+  const checkout = await ensureCheckout(release);
   const cwd = mkdtempSync(join(tmpdir(), "slipway-fixture-"));
   const bin = resolve(checkout, "packages/cli/dist/bin.js");
   const slipway = (...args: string[]) => execFileSync(process.execPath, [bin, ...args], { cwd, encoding: "utf8" });
