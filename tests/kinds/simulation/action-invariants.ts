@@ -1,51 +1,74 @@
 /** A request runs once, alone, and only for the instance to which it was made. */
-import { actionRequestsOf, actionRunsOf, hasEnded, isOfAction } from "@slipway/objects/facts";
-import { type Live, stateOf } from "../live.ts";
-import { keyOf, type World } from "./world.ts";
 
-const runOf = (job: Live) => job.metadata.annotations?.["slipway/hook-run"]?.split(" ") ?? [];
+import { type Live, stateOf } from "../live.ts";
+import { controllerOf, keyOf } from "./objects.ts";
+import type { World } from "./world.ts";
+
+const isOfAction = ({ metadata }: Live) => metadata.name?.endsWith("-backup") === true;
+const runsOf = (app: Live): Live[] => app.status?.reconciled.actions.runs ?? [];
+
+// reference/annotations.md: "The command and the dashboard request an action with `slipway/request-ID: ACTION`"
+const sentIdsOf = ({ metadata }: Live) =>
+  Object.keys(metadata.annotations ?? {}).flatMap((name) => /^slipway\/request-(.*)/.exec(name)?.[1] ?? []);
+const requestsOf = (app: Live) => [
+  ...sentIdsOf(app),
+  ...[app.metadata.annotations?.["slipway/run-backup"] ?? []].flat(),
+];
+
+interface Life {
+  readonly seen: Set<string>;
+  /** How many requests were made in this life. */
+  made: number;
+  /** How many Jobs the action has had. */
+  started: number;
+  /** The requests that it has reported as succeeded. */
+  readonly succeeded: Set<string>;
+  /** The uids of the Jobs of its hooks and its action. */
+  readonly jobs: Set<string | undefined>;
+}
 
 export function runsActions(world: World): void {
-  /** By the uid of an App: the requests that it has had, and how many of those made in its life have no Job yet. */
-  const lives = new Map<string | undefined, { readonly seen: Set<string>; owed: number }>();
-  const started = new Set<string>();
-  world.onChange((before, after) => {
-    if (!world.published.hasAction || after === undefined) return;
-    const name = keyOf(after.metadata);
-    if (after.kind === "App") {
-      const { uid } = after.metadata;
-      const life = lives.get(uid) ?? { seen: new Set(), owed: 0 };
-      lives.set(uid, life);
-      for (const { request } of actionRequestsOf(after)) {
-        if (before !== undefined && !life.seen.has(request)) life.owed += 1;
-        life.seen.add(request);
-      }
-      for (const { id, state } of after.status?.reconciled?.actions?.runs ?? [])
-        if (state === "Succeeded" && !started.has(`${id} ${uid}`))
-          world.fail("a request runs once", `${name} reports a run without a Job`);
+  /** By the uid of an App. */
+  const lives = new Map<string | undefined, Life>();
+
+  const onApp = (app: Live, isNew: boolean) => {
+    const { uid } = app.metadata;
+    const life = lives.get(uid) ?? { seen: new Set(), made: 0, started: 0, succeeded: new Set(), jobs: new Set() };
+    lives.set(uid, life);
+    for (const request of requestsOf(app)) {
+      if (!isNew && !life.seen.has(request)) life.made += 1;
+      life.seen.add(request);
     }
-    if (after.kind !== "Job" || before !== undefined) return;
-    const [, id, , uid] = runOf(after);
-    // A restored Job names an App that is gone, or in another namespace.
-    const isOwn = (job: Live) => runOf(job)[3] === uid && job.metadata.namespace === after.metadata.namespace;
-    if (
-      !world.all("App").some(({ metadata }) => metadata.uid === uid && metadata.namespace === after.metadata.namespace)
-    )
-      return;
-    const active = world.all("Job").filter((job) => isOwn(job) && job.status?.succeeded !== 1);
+    for (const { request, state } of runsOf(app)) if (state === "Succeeded") life.succeeded.add(request);
+    if (life.succeeded.size > life.started)
+      world.fail("a request runs once", `${keyOf(app.metadata)} reports a run without a Job`);
+  };
+
+  const onNewJob = (job: Live, life: Life) => {
+    life.jobs.add(job.metadata.uid);
+    const active = world.all("Job").filter(({ metadata, status }) => life.jobs.has(metadata.uid) && !status?.succeeded);
     if (active.length > 1 && active.some(isOfAction))
       world.fail("an action runs alone", active.map(({ metadata }) => keyOf(metadata)).join(" and "));
-    const life = lives.get(uid);
-    if (!isOfAction(after) || life === undefined) return;
-    if (started.has(`${id} ${uid}`) || life.owed-- <= 0)
-      world.fail("a request runs once", `${name} has no new request`);
-    started.add(`${id} ${uid}`);
+    if (isOfAction(job) && ++life.started > life.made)
+      world.fail("a request runs once", `${keyOf(job.metadata)} has no new request`);
+  };
+
+  world.onChange((before, after) => {
+    if (!world.published.hasAction || after === undefined) return;
+    if (after.kind === "App") onApp(after, before === undefined);
+    // A Job that a restore creates has no owner.
+    const life = after.kind === "Job" && before === undefined ? lives.get(controllerOf(after)) : undefined;
+    if (life !== undefined && (isOfAction(after) || after.metadata.labels?.hook)) onNewJob(after, life);
   });
 }
 
 export function checkActionsAtRest(world: World): void {
+  // reference/hooks.md: "The instance is paused or cannot be rendered in full, a name or unique value is taken, or an install hook, a refused hook or a dependency is pending. | The request waits."
   for (const app of world.all("App").filter((each) => stateOf(each) === "True Ready")) {
-    const open = actionRunsOf(app).find((run) => !hasEnded(run));
-    if (open) world.fail("a request gets a result", `${keyOf(app.metadata)} has ${JSON.stringify(open)}`);
+    const runs = runsOf(app);
+    const open =
+      runs.find(({ state }) => state === "Waiting" || state === "Running")?.request ??
+      sentIdsOf(app).find((id) => !runs.some(({ request }) => request === id));
+    if (open !== undefined) world.fail("a request gets a result", `${keyOf(app.metadata)} has none for ${open}`);
   }
 }

@@ -1,10 +1,8 @@
-/** In every twentieth history, the App has an action beside its hooks. */
+/** The steps of a history in which the App has an action beside its hooks. */
 import { refOf } from "@slipway/objects/cluster";
 import { actionOperations } from "@slipway/objects/facts";
 import { step } from "./steps.ts";
 import { set } from "./tenant.ts";
-
-export const playsActions = (seed: number) => seed % 20 === 18;
 
 export const actionSteps = {
   "offer an action": step({ weight: 1, draw: () => ({}), play: (world) => world.publish({ hasAction: true }) }),

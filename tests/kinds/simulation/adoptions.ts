@@ -1,9 +1,10 @@
 /** Objects that run before their instance is ordered. */
+
 import { refOf } from "@slipway/objects/cluster";
 import type { Live } from "../live.ts";
 import { childrenOf } from "./children.ts";
-import { consentMark, isLegacy } from "./invariants.ts";
-import { keyOf, type Place, tenantKinds, type World } from "./world.ts";
+import { consentMark, isLegacy, keyOf, type Place } from "./objects.ts";
+import { tenantKinds, type World } from "./world.ts";
 
 const objectsAt = (world: World, at: Place) => tenantKinds.flatMap(({ kind }) => world.find(kind, at) ?? []);
 

@@ -1,64 +1,55 @@
-/** What must hold in a history with stages and maintenance windows. */
-import { kindsNamespace } from "@slipway/kinds/controller";
+/** What must hold in a history with stages and maintenance windows. Both kinds have the same two stages. */
+
 import { type Live, stateOf } from "../live.ts";
-import { keyOf, type World } from "./world.ts";
+import type { Move } from "./moves.ts";
+import { keyOf } from "./objects.ts";
+import type { World } from "./world.ts";
 
-/** Only those histories publish releases from this one on. */
-export const firstStagedRelease = 100;
+/** From 0. */
+export const stageOf = ({ published: { stages } }: World, { metadata }: Live) =>
+  stages === undefined || stages[0]?.namespaceSelector === `tier=${metadata.namespace}` ? 0 : 1;
 
-/** How far the controller's view may lag, also over a cut watch. */
-const lagMs = 3_000;
+export const lacksApproval = (world: World, instance: Live, revision: string) =>
+  world.published.stages?.[stageOf(world, instance)]?.approval === true &&
+  !world.operator.decisionsOn(revision).isApproved;
 
-const isActive = ({ metadata }: Live) =>
-  !metadata.deletionTimestamp && metadata.annotations?.["slipway/paused"] !== "true";
-
-/** Each instance that has a flawed revision is down, or is about to be. Those that were stalled or failing before do not count. */
-export function takesOneDown(world: World): void {
-  /** By uid, the flawed revision that an instance got while it worked. */
-  const hit = new Map<string | undefined, string>();
-  world.onChange((before, after) => {
-    const { revision, rollout } = world.definition?.status ?? {};
-    if (after?.kind !== "App" || after.status?.revision !== revision || before?.status?.revision === revision) return;
-    const { release = 0, flaw } =
-      world.find("ControllerRevision", { namespace: kindsNamespace, name: revision })?.data.config ?? {};
-    if (
-      release < firstStagedRelease ||
-      !flaw ||
-      !world.published.stages ||
-      rollout.excused ||
-      stateOf(before).startsWith("False")
-    )
-      return;
-    hit.set(after.metadata.uid, revision);
-    const down = world.all("App").filter((each) => isActive(each) && hit.get(each.metadata.uid) === revision);
-    if (down.length > 1)
-      world.fail(
-        "a bad revision has one instance down at a time",
-        `${down.map(({ metadata }) => keyOf(metadata))} have it`,
-      );
-  });
+/** Whether the instance's window has kept a revision away from `sinceMs` until now. */
+export function isClosed(world: World, { metadata }: Live, revision: string, sinceMs = Date.now()): boolean {
+  const window = world.windows.get(metadata.namespace ?? "");
+  // reference/stages.md: "Also lifts `waitSeconds` and all windows for that revision."
+  if (window === undefined || window.setMs > sinceMs || world.operator.decisionsOn(revision).isHurried) return false;
+  return Date.now() < window.times[0] || sinceMs >= window.times[1];
 }
 
 export function keepsCalendar(world: World): void {
-  world.onChange((before, after) => {
-    if (after?.kind !== "KindDefinition" || after.spec.rollout?.stages === undefined) return;
-    const [was, is] = [before?.status?.rollout, after.status?.rollout];
-    if (!(is?.waves > (was?.revision === is?.revision ? (was?.waves ?? 0) : 0))) return;
-    const [first, rest] = after.spec.rollout.stages;
-    const isFirst = ({ metadata }: Live) => first.namespaceSelector === `tier=${metadata.namespace}`;
-    const ready = world.all(after.spec.kind).filter((each) => stateOf(each) === "True Ready");
-    for (const instance of ready.filter(({ metadata }) => is.wave.includes(keyOf(metadata)))) {
-      const fail = (fact: string) =>
-        world.fail("a working instance moves by the calendar", `${keyOf(instance.metadata)} moves ${fact}`);
-      const { setMs = Infinity, times: [from, to] = [0, 0] } =
-        world.windows.get(instance.metadata.namespace ?? "") ?? {};
-      if (!is.isHurried && Date.now() > setMs + lagMs && (Date.now() < from || Date.now() > to + lagMs))
-        fail("outside its window");
-      if (is.paused) fail("during a pause");
-      if (isFirst(instance)) continue;
-      if (rest.approval && !is.approved) fail("without approval");
-      const early = ready.find((each) => isFirst(each) && isActive(each) && each.status.revision !== is.revision);
-      if (early && !world.windows.has(early.metadata.namespace ?? "")) fail(`before ${keyOf(early.metadata)}`);
-    }
+  const { moves, operator } = world;
+  moves.onMove((move) => {
+    const { instance, revision, from = "" } = move;
+    if (world.published.stages === undefined || !move.wasReady) return;
+    // reference/stages.md: "`kinds undo`, and the return from an abandoned revision to the stable one."
+    if (moves.completed.has(revision) && !moves.completed.has(from)) return;
+    const fail = (fact: string) => world.fail("a working instance moves by the calendar", `${move.key} moves ${fact}`);
+    if (lacksApproval(world, instance, revision)) fail("without approval");
+    const { caughtUpMs } = world.controller;
+    if (isClosed(world, instance, revision, caughtUpMs)) fail("outside its window");
+    if (instance.kind === "App" && operator.pausedSinceMs <= caughtUpMs) fail("during a pause");
+    const passed = findPassedOver(world, move);
+    if (passed !== undefined) fail(`before ${keyOf(passed.metadata)}`);
+  });
+}
+
+/** A working instance of an earlier stage that should have moved first. */
+function findPassedOver(world: World, { instance, revision }: Move): Live | undefined {
+  const { moves, controller, windows } = world;
+  const isEarlier = (other: Live) => stageOf(world, other) < stageOf(world, instance);
+  // reference/instances.md: "A revision that changes no child needs no proof."
+  const isProved = instance.kind === "Vault" || world.moves.hasBeenReady(revision, isEarlier);
+  return world.all(instance.kind).find((other) => {
+    if (!isEarlier(other) || stateOf(other) !== "True Ready" || other.status.revision === revision) return false;
+    const [opensMs = 0, closesMs = Infinity] = windows.get(other.metadata.namespace ?? "")?.times ?? [];
+    const setMs = windows.get(other.metadata.namespace ?? "")?.setMs ?? 0;
+    const mayHaveWaited = Math.max(opensMs, setMs) > controller.caughtUpMs || closesMs <= Date.now();
+    // reference/stages.md: "Once another instance has proved their stage, the waiting ones hold up nobody"
+    return moves.presentSinceMs(other) <= controller.caughtUpMs && !(mayHaveWaited && isProved);
   });
 }

@@ -1,13 +1,10 @@
 /** The steps of a history with stages and maintenance windows, in which tenants disturb the waves. */
-import { approveRollout, pauseRollout, resumeRollout } from "@slipway/kinds/controller";
-import { messageOf } from "../live.ts";
-import { firstStagedRelease } from "./calendar-invariants.ts";
+import { type Live, messageOf, stateOf } from "../live.ts";
+import { stageOf } from "./calendar-invariants.ts";
 import { comeToRest } from "./rest.ts";
-import { step, unlessRefused } from "./steps.ts";
+import { step } from "./steps.ts";
 import { edit, order, pause } from "./tenant.ts";
-import { keyOf, tenants, type World } from "./world.ts";
-
-export const playsCalendar = (seed: number) => seed % 10 === 5;
+import { tenants, type World } from "./world.ts";
 
 async function setWindow(world: World, name: string, inMinutes: number | undefined): Promise<void> {
   const opensMs = (Math.floor(Date.now() / 60_000) + (inMinutes ?? 0)) * 60_000;
@@ -20,12 +17,14 @@ async function setWindow(world: World, name: string, inMinutes: number | undefin
   if (inMinutes !== undefined) world.windows.set(name, { setMs: Date.now(), times });
 }
 
-async function approve(world: World, now: boolean): Promise<void> {
-  for (const { metadata } of world.all("KindDefinition"))
-    await approveRollout(world.find("KindDefinition", metadata) as never, world.admin, { now }).catch(unlessRefused);
-}
+const unpause = ({ operator }: World) => operator.pausedSinceMs < Infinity && operator.resume();
 
-const unpause = ({ definition, admin }: World) => definition.status.rollout.paused && resumeRollout(definition, admin);
+/** While a rollout is under way or has stopped: the App that it has moved last, or else one that it may be about to move. */
+function findInWave(world: World): Live | undefined {
+  if (stateOf(world.definition) === "True Ready") return undefined;
+  const [last] = world.moves.to(world.definition.status.revision).sort((a, b) => b.atMs - a.atMs);
+  return last?.instance ?? world.all("App").find((app) => stageOf(world, app) === 0);
+}
 
 export const calendarSteps = {
   "set a calendar": step({
@@ -55,7 +54,7 @@ export const calendarSteps = {
   "release in stages": step({
     weight: 0,
     draw: (random) => ({
-      release: firstStagedRelease + random.below(100),
+      release: 100 + random.below(100),
       flaw: random.pick([undefined, undefined, "crashes", "crashes later"]),
     }),
     play: (world, { release, flaw }) => world.publish({ config: { release, ...(flaw && { flaw }) }, hasTier: true }),
@@ -70,9 +69,7 @@ export const calendarSteps = {
     }),
     async play(world, { how, note, afterMs }) {
       await world.time.pass(afterMs);
-      const app = world
-        .all("App")
-        .find(({ metadata }) => world.definition.status.rollout?.wave?.includes(keyOf(metadata)));
+      const app = findInWave(world);
       if (app === undefined) return;
       const actions = {
         delete: () => world.remove(app),
@@ -90,12 +87,12 @@ export const calendarSteps = {
   approve: step({
     weight: 3,
     draw: (random) => ({ now: random.chance(20) }),
-    play: (world, { now }) => approve(world, now),
+    play: ({ operator }, { now }) => operator.approve(now),
   }),
   "pause the rollout, or go on": step({
     weight: 2,
     draw: () => ({}),
-    play: (world) => unpause(world) || pauseRollout(world.definition, world.admin),
+    play: (world) => unpause(world) || world.operator.pause(),
   }),
   "open every gate": step({
     weight: 0,
@@ -105,8 +102,9 @@ export const calendarSteps = {
       await comeToRest(world);
       await world.time.during(Promise.resolve(unpause(world)));
       await world.time.pass(1_000);
-      await world.time.during(approve(world, true));
+      await world.time.during(world.operator.approve(true));
       await comeToRest(world);
+      // reference/instances.md: "the revision becomes stable only with a proof or with `resume`"
       if ((world.definition.status.rollout.gate?.reason ?? "Proof") !== "Proof")
         world.fail("a rollout ends, or says why not", `${messageOf(world.definition)}`);
     },

@@ -45,6 +45,8 @@ export const brokenImage = "broken";
 export const shortLivedImage = `${brokenImage}-later`;
 export const fatalNote = "throw";
 export const defaultPort = 8080;
+/** This release stands for an earlier bundle, which cannot say what it has read. */
+export const silentRelease = 2;
 
 export const vaultStoreOf = (name: string) => `${name}-vault`;
 
@@ -76,6 +78,12 @@ function statefulSet(name: string, { disposable, gigabytes = 1, tier = "1" }: Pa
 }
 
 export const flawOf = (name: string, { flaw, only = name }: Config) => (only === name ? flaw : undefined);
+
+/** A text that differs between two revisions if they give an App other children. */
+export function renderedBy(config: Config, name: string, spec: Partial<Spec> = {}): string {
+  if (flawOf(name, config) === "throws") return "throws";
+  return JSON.stringify(childrenOf(name, { image: "", replicas: 1, ...spec, note: "" }, config, ""));
+}
 
 /** The observed ConfigMap comes first. The Deployment comes last, and waits for the Job. */
 export function childrenOf(name: string, spec: Spec, config: Config, password: string, isOpen = true) {

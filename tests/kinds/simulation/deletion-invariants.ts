@@ -1,11 +1,8 @@
 /** A deletion takes all that the instance owns and nothing else, and orphaning takes nothing. */
-import type { Live } from "../live.ts";
-import { keyOf, tenantKinds, type World } from "./world.ts";
 
-export const controllerOf = ({ metadata }: Live) => metadata.ownerReferences?.find(({ controller }) => controller)?.uid;
-export const isHeld = ({ metadata }: Live) =>
-  metadata.ownerReferences?.some(({ kind }) => kind === "CustomResourceDefinition") === true;
-const nameOf = ({ kind, metadata }: Live) => `${kind} ${keyOf(metadata)}`;
+import type { Live } from "../live.ts";
+import { controllerOf, isHeld, nameOf } from "./objects.ts";
+import { tenantKinds, type World } from "./world.ts";
 
 /** Every revision renders these under the instance's name, so none is ever pruned. */
 const isLasting = ({ kind, metadata }: Live) =>
@@ -13,7 +10,7 @@ const isLasting = ({ kind, metadata }: Live) =>
 
 /** Also keeps `world.lastOwners` and `world.orphaning`. */
 export function sparesOrphans(world: World): void {
-  /** The instances that were deleted in more than one way, so that their children may stay or go. */
+  // reference/hooks.md: "`--cascade=orphan` on an instance that is already being deleted may come too late to keep its children."
   const undecided = new Set<string | undefined>();
   world.onChange((before, after) => {
     const object = (after ?? before) as Live;
@@ -45,7 +42,7 @@ export function checkOwnersAtRest(world: World): void {
   }
   for (const anchor of world.all("ControllerRevision")) {
     const [, uid] = anchor.metadata.name?.split("slipway-anchor-") ?? [];
-    // Only a held child leads the sweep to an orphaned anchor.
+    // reference/hooks.md: "If you remove the finalizers during an orphan deletion, the anchor may stay, and you can delete it."
     if (uid !== undefined && !instances.has(uid) && !(world.stripped.has(uid) && world.orphaning.has(uid)))
       world.fail("a deletion leaks nothing", `${nameOf(anchor)} has outlived its instance`);
   }

@@ -8,6 +8,9 @@ import { sleep } from "./time.ts";
 const account = { name: `system:serviceaccount:${kindsNamespace}:${controllerName}`, groups: ["system:authenticated"] };
 const unavailable = { kind: "Status", apiVersion: "v1", status: "Failure", reason: "ServiceUnavailable", code: 503 };
 
+/** How long a controller that is well may take to act on what it sees. */
+const reactionMs = 1_000;
+
 export interface Death {
   /** It dies at this write, counted from now. */
   readonly atWrite: number;
@@ -22,9 +25,12 @@ export class FaultyController {
   readonly writes: string[] = [];
   /** By kind, the time until which its watches deliver nothing. */
   readonly lagsUntil = new Map<string, number>();
-  /** Until then, every request gets a 503. */
-  outageUntil = 0;
   death: Death | undefined;
+  /** Until then, every request gets a 503. */
+  #outageUntil = 0;
+  /** Until then, it may be behind the cluster because of a fault. */
+  #behindUntil = 0;
+  #caughtUpBeforeMs = 0;
   readonly #client: KubeClient;
   readonly #random: Random;
   readonly #renderer = createRenderer();
@@ -41,7 +47,29 @@ export class FaultyController {
 
   /** Whether it runs, and no fault is under way. */
   get isWell(): boolean {
-    return this.#process !== undefined && Date.now() >= Math.max(this.outageUntil, ...this.lagsUntil.values());
+    return this.#process !== undefined && Date.now() >= Math.max(this.#outageUntil, ...this.lagsUntil.values());
+  }
+
+  /** Whatever it does now, it has decided with knowledge of all that happened until this time. Faults keep that time back. */
+  get caughtUpMs(): number {
+    const ms = Date.now() - reactionMs;
+    return this.#process !== undefined && ms >= this.#behindUntil ? ms : this.#caughtUpBeforeMs;
+  }
+
+  /** Notes a fault from which it needs so long to recover. */
+  fallBehind(ms: number): void {
+    this.#caughtUpBeforeMs = this.caughtUpMs;
+    this.#behindUntil = Math.max(this.#behindUntil, Date.now() + ms);
+  }
+
+  lag(kind: string, ms: number): void {
+    this.fallBehind(ms);
+    this.lagsUntil.set(kind, Date.now() + ms);
+  }
+
+  loseServer(ms: number): void {
+    this.fallBehind(2 * ms + reactionMs); // the pauses between its retries double
+    this.#outageUntil = Date.now() + ms;
   }
 
   /** The new process remembers nothing. */
@@ -67,6 +95,7 @@ export class FaultyController {
 
   kill(): void {
     const controller = this.#process?.controller;
+    this.fallBehind(0);
     this.#process = undefined;
     clearTimeout(this.#restart);
     if (controller !== undefined) this.#ending.push(controller[Symbol.asyncDispose]());
@@ -90,7 +119,7 @@ export class FaultyController {
   #connect(client: KubeClient, isAlive: () => boolean): KubeClient {
     const assertReachable = () => {
       if (!isAlive()) throw new Error("killed");
-      if (Date.now() < this.outageUntil) throw new ApiStatusError({ ...unavailable, message: "away" } as never);
+      if (Date.now() < this.#outageUntil) throw new ApiStatusError({ ...unavailable, message: "away" } as never);
     };
     const request = (verb: Exclude<keyof KubeClient, "as" | "watch" | "follow" | "kinds">) =>
       // biome-ignore lint/suspicious/noExplicitAny: an object, a reference or a kind

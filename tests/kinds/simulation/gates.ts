@@ -1,8 +1,9 @@
 /** Opens and closes the gates in the cluster. `renderer.ts` reads them as a kind would. */
+
 import { refOf } from "@slipway/objects/cluster";
 import { closedMark, type Gate } from "./children.ts";
-import { isLegacy } from "./invariants.ts";
-import type { Place, World } from "./world.ts";
+import { isLegacy, type Place } from "./objects.ts";
+import type { World } from "./world.ts";
 
 /** The objects that bear the mark of a closed gate. Any other gate is closed while a ServiceAccount with its name exists. */
 const bearers: Partial<Record<Gate, readonly [kind: string, member: "labels" | "annotations"]>> = {
@@ -29,7 +30,7 @@ export async function toggle(world: World, at: Place, gate: Gate): Promise<unkno
   }
   const object = world.find(kind, at);
   if (object === undefined || isLegacy(object)) return undefined;
-  const { [closedMark]: mark, ...others } = object.metadata[member] ?? {};
+  const { [closedMark]: mark, ...others } = (await world.fetch(object)).metadata[member] ?? {};
   const value = mark === undefined ? { ...others, [closedMark]: "yes" } : others;
   return world.admin.patch(refOf(object), [{ op: "add", path: `/metadata/${member}`, value }], {
     fieldManager: "gate",

@@ -1,8 +1,10 @@
 /** Tenants change the sizes of their stores. A store gets its claim only here, so other histories do not pay for one. */
+
 import type { Live } from "../live.ts";
 import { claimOf, vaultStoreOf } from "./children.ts";
+import { keyOf, type Place } from "./objects.ts";
 import { edit } from "./tenant.ts";
-import { keyOf, type Place, type World } from "./world.ts";
+import type { World } from "./world.ts";
 
 const rule = "only a store's own claims grow";
 const storageClassName = "expanding";
@@ -41,6 +43,7 @@ export function growsOwnClaims(world: World): void {
   });
 }
 
+// reference/workloads.md: "The size is lowered, as by an undo, or somebody has enlarged a claim. | The claim keeps its size."
 /** At rest, the claim of a rendered store has at least the rendered size. */
 export function checkGrowth(world: World, namespace: string | undefined, store: Live): void {
   const claim = world.find("PersistentVolumeClaim", { namespace, name: `data-${store.metadata.name}-0` });

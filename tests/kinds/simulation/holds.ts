@@ -1,17 +1,16 @@
 /** Histories in which the instances of two kinds compete for a few host names. A Service stands for the route. */
+
 import { kindsNamespace } from "@slipway/kinds/controller";
 import type { JsonObject } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
-import { isHold, parseHold } from "../../../packages/kinds/src/record/hold.ts";
 import { backUp, restore } from "../../support/restore.ts";
 import { type Live, messageOf, stateOf } from "../live.ts";
 import { kinds, objectsOfRouted } from "./kind.ts";
+import { keyOf } from "./objects.ts";
 import type { Random } from "./random.ts";
 import { comeToRest } from "./rest.ts";
 import type { StepType } from "./steps.ts";
-import { drillNamespace, keyOf, tenants, type World } from "./world.ts";
-
-export const playsHolds = (seed: number) => seed > 100_000;
+import { drillNamespace, tenants, type World } from "./world.ts";
 
 const routed = ["Blog", "Shop"].map((kind) => ({ ...kinds.app, kind }));
 const step = <Choice>(type: StepType<Choice>) => type;
@@ -19,6 +18,8 @@ const ignore = () => {}; // the object is gone already
 const instancesIn = (world: World) => routed.flatMap(({ kind }) => world.all(kind));
 const routesIn = (world: World) => world.all("Service").filter(({ spec }) => spec.externalName);
 const hostOf = (route: Live | undefined): string | undefined => route?.spec.externalName;
+// reference/unique-values.md: "kubectl get controllerrevisions -n slipway-kinds -l slipway/hold"
+const isHold = ({ metadata }: Live) => metadata.labels?.["slipway/hold"] !== undefined;
 const drawPlace = (random: Random) => {
   const { kind } = random.pick(routed);
   return { kind, namespace: random.pick(tenants), name: kind.toLowerCase() };
@@ -27,7 +28,7 @@ const drawPlace = (random: Random) => {
 export async function startHolds(world: World): Promise<void> {
   for (const { kind } of routed) for (const object of objectsOfRouted(kind)) await world.apply(object);
   for (const kind of [...routed, kinds.service]) await world.follow(kind);
-  // A restore can bring a second route, which has no owner until the controller accepts it.
+  // reference/unique-values.md: "A copy's Ingress exists until the controller has deleted it."
   const isWritten = (route: Live | undefined) => route?.metadata.ownerReferences !== undefined;
   const isOriginal = (route: Live) => route.metadata.namespace !== drillNamespace;
   world.onChange((before, after) => {
@@ -39,16 +40,17 @@ export async function startHolds(world: World): Promise<void> {
   });
 }
 
-/** Lets the longest wait pass, which is that of a hold for an instance that it has not seen. */
 async function settle(world: World): Promise<void> {
   await comeToRest(world);
-  const holds = () => world.all("ControllerRevision").filter(isHold).map(parseHold);
-  const isUnseen = holds().some(({ holders, metadata }) => holders.some(({ seenIn }) => seenIn !== metadata.uid));
-  await world.time.pass(isUnseen ? 3_700_000 : 0);
+  const unused = () =>
+    world
+      .all("ControllerRevision")
+      .filter((hold) => isHold(hold) && !routesIn(world).some((route) => hold.data.value === `host=${hostOf(route)}`));
+  // reference/unique-values.md: "A hold is restored before its instance. | It waits an hour for the instance"
+  if (unused().some(({ metadata }) => world.restored.has(metadata.uid))) await world.time.pass(3_700_000);
   const hosts = routesIn(world).map(hostOf);
   if (new Set(hosts).size < hosts.length) world.fail("a value has one holder", `at rest, the routes have ${hosts}`);
-  for (const { value } of holds())
-    if (!hosts.some((host) => value === `host=${host}`)) world.fail("an unused value is free", value);
+  for (const { data } of unused()) world.fail("an unused value is free", data.value);
   for (const instance of instancesIn(world)) {
     const { host } = instance.spec;
     const hasRoute = hostOf(world.find("Service", instance.metadata)) === host;
@@ -105,6 +107,7 @@ export const holdSteps = {
     async play(world, { isReversed, holdsComeFirst, keepsManagers }) {
       const { admin, time, controller } = world;
       await settle(world);
+      // reference/unique-values.md: "neither are a tenant's own edits of a child"
       // A tenant who waits for a host, and has forged that host into its own route's note, has made the route look like a copy.
       const disguised = instancesIn(world)
         .filter(({ metadata, spec }) => {
@@ -120,13 +123,15 @@ export const holdSteps = {
           .sort((a, b) => a.localeCompare(b))}`;
       const before = summarize();
       const holds = (await time.during(backUp(admin, [kinds.revision], { namespace: kindsNamespace }))).filter(isHold);
-      const others = [...routesIn(world), ...(isReversed ? instancesIn(world).reverse() : instancesIn(world))];
+      const shown = [...routesIn(world), ...(isReversed ? instancesIn(world).reverse() : instancesIn(world))];
+      const others = await time.during(Promise.all(shown.map((each) => world.fetch(each))));
       const backup = holdsComeFirst ? [...holds, ...others] : [...others, ...holds];
       controller.kill();
       for (const object of backup) await time.during(admin.delete(refOf(object)).catch(ignore));
       controller.start();
       for (const object of backup) {
         await time.during(restore(admin, [object], { keepsManagers }));
+        if (isHold(object)) world.restored.add(world.find(object.kind, object.metadata)?.metadata.uid);
         await time.pass(5_000);
       }
       await settle(world);

@@ -1,9 +1,9 @@
 /** No hook is skipped, and none that has succeeded is repeated. */
+
 import { type Live, stateOf } from "../live.ts";
-import { isHeld } from "./deletion-invariants.ts";
 import { containerOf, events } from "./hooks.ts";
-import { set } from "./tenant.ts";
-import { keyOf, type World } from "./world.ts";
+import { isHeld, keyOf } from "./objects.ts";
+import type { World } from "./world.ts";
 
 const versionOf = (workload: Live) => `${containerOf(workload).image} ${containerOf(workload).env[0].value}`;
 
@@ -14,6 +14,8 @@ interface Life {
   isDeleted?: boolean;
   /** Whether it was deleted in a way that lets its delete hooks be left out. */
   isExcused?: boolean;
+  /** Whether it was deleted in the foreground while its Deployment had no second owner. */
+  isExposed?: boolean;
   /** By hook, the versions for which it has succeeded. */
   readonly runs: Record<string, string[]>;
 }
@@ -25,25 +27,27 @@ export function runsHooks(world: World): void {
   const onApp = (app: Live, isGone: boolean) => {
     const { uid, annotations, finalizers = [], deletionTimestamp } = app.metadata;
     const hasObjects = ["ConfigMap", "Secret", "Deployment"].some((kind) => world.find(kind, app.metadata));
+    // reference/hooks.md: "An instance is adopted, restored or copied, or a revision adds install hooks. | No install hooks"
     const life = lives.get(uid) ?? { isNew: annotations === undefined && !hasObjects, runs: {} };
     lives.set(uid, life);
     const web = world.find("Deployment", app.metadata);
-    // A child that has just been created or restored has no second owner yet.
-    const isExposed = finalizers.includes("foregroundDeletion") && !life.isDeleted && !(web && isHeld(web));
-    life.isExcused ||= finalizers.includes("orphan") || world.stripped.has(uid) || isExposed;
+    // reference/hooks.md: "A child gets the second owner a moment after it is created or restored, and a foreground deletion in that moment takes it before the hooks."
+    life.isExposed ||= finalizers.includes("foregroundDeletion") && !life.isDeleted && !(web && isHeld(web));
+    // reference/hooks.md: "`--cascade=orphan` | Does not run | Does not run"
+    // reference/hooks.md: "The finalizers are removed by hand | Does not run | Does not run"
+    // reference/hooks.md: "with `slipway/hook=skip` to go on without that hook"
+    life.isExcused ||= finalizers.includes("orphan") || world.stripped.has(uid) || world.skipsHooks.has(uid);
     life.isDeleted = deletionTimestamp !== undefined;
+    // reference/hooks.md: "wait for the instance to be ready before you delete it"
     if (isGone && life.wasReady && !life.isExcused && !(life.runs.dump && life.runs.clean))
       skipped(app, "is gone without its delete hooks");
-    if (deletionTimestamp && !isGone && stateOf(app).includes("RenderFailed")) {
-      life.isExcused = true;
-      setTimeout(() => set(world, app, "/metadata/annotations/slipway~1hook", "skip")?.catch(() => {}));
-    }
     if (stateOf(app) !== "True Ready") return;
     life.wasReady = true;
     if (life.isNew && !(life.runs.seed && life.runs.smoke)) skipped(app, "is ready without its install hooks");
   };
 
   const onJob = (before: Live | undefined, job: Live, hook: string, { runs }: Life) => {
+    // reference/hooks.md: "Only the hooks for both an install and an upgrade are repeated."
     if (before === undefined && runs[hook] && !events[hook as keyof typeof events].includes("upgrade"))
       world.fail("no hook is repeated", `${keyOf(job.metadata)} had succeeded`);
     if (job.status?.succeeded === 1) runs[hook] = [...(runs[hook] ?? []), versionOf(job)];
@@ -52,7 +56,8 @@ export function runsHooks(world: World): void {
   const onDeployment = (web: Live, isGoing: boolean, life: Life) => {
     const isPrepared = life.runs.prepare?.includes(versionOf(web)) || containerOf(web).image === "edited";
     if (life.isNew && !isPrepared) skipped(web, `has ${versionOf(web)} before its hook`);
-    if (isGoing && life.wasReady && !life.isExcused && !life.runs.dump && !world.removed.has(web.metadata.uid))
+    const isProtected = life.wasReady && !life.isExcused && !life.isExposed;
+    if (isGoing && isProtected && !life.runs.dump && !world.removed.has(web.metadata.uid))
       skipped(web, "was deleted before its dump");
   };
 

@@ -1,7 +1,5 @@
-/** In every fourth history, the App has a hook for each event. */
+/** In a history with hooks, the App has one for each event. */
 import type { Live } from "../live.ts";
-
-export const playsHooks = (seed: number) => seed % 4 === 2;
 
 export const events = {
   prepare: "pre-install,pre-upgrade",

@@ -39,6 +39,7 @@ export interface Publication {
 }
 
 export const progressDeadlineSeconds = 30;
+export const maxWave = 2;
 
 export function definitionOf({
   config: given,
@@ -59,7 +60,7 @@ export function definitionOf({
     ...(hasAction && { hasAction }),
   };
   const schema = { ...built.spec.schema, spec: specSchemaOf(config) };
-  const rollout = { ...settings, maxWave: 2, progressDeadlineSeconds };
+  const rollout = { ...settings, maxWave, progressDeadlineSeconds };
   return {
     ...built,
     spec: {

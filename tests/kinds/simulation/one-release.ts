@@ -30,19 +30,21 @@ export const releaseSteps = {
   }),
 };
 
-/** An outer revision that comes first may begin at once, if none of its instances needs the new field. */
+/** An outer revision that comes first may begin at once, because the inner kind is not rolling out yet. */
 function watchRelease(world: World, isInnerFirst: boolean): void {
   const former = world.definition.metadata.generation ?? 0;
-  world.onChange((before, after) => {
-    if (after !== world.definition || !(after?.status?.observedGeneration > former)) return;
-    const [was, is] = [before?.status?.rollout, after.status.rollout];
-    const inner = world.find("KindDefinition", { name: "vaults.acme.example" });
-    const isInnerDone =
-      stateOf(inner) === "True Ready" && inner?.status.observedGeneration === inner?.metadata.generation;
-    const begins = is?.waves > 0 && !(was?.revision === is.revision && was.waves > 0);
-    if (begins && isInnerFirst && !isInnerDone)
-      world.fail("inner kinds go first", `a wave of Apps began while Vault was ${stateOf(inner)}`);
+  let hasInnerEnded = false;
+  world.onChange((_before, after) => {
+    if (after?.kind !== "KindDefinition") return;
+    hasInnerEnded ||=
+      stateOf(world.definitionOf("Vault")) === "True Ready" && world.definitionOf("Vault")?.spec.config.hasTier;
+    if (after !== world.definition || !(after.status?.observedGeneration > former)) return;
     if (stateOf(after).includes("RevisionRejected") && messageOf(after)?.includes("tier"))
       world.fail("inner kinds go first", `${messageOf(after)}`);
+  });
+  world.moves.onMove(({ instance, key, revision, from }) => {
+    if (instance.kind !== "App" || from === undefined || !world.moves.configOf(revision).hasTier) return;
+    if (isInnerFirst && !hasInnerEnded)
+      world.fail("inner kinds go first", `${key} moved while Vault was ${stateOf(world.definitionOf("Vault"))}`);
   });
 }

@@ -1,5 +1,7 @@
-import { describe, expect, test } from "vitest";
+import { beforeAll, describe, expect, test } from "vitest";
+import type { History } from "./history.ts";
 import { loadSimulation, type SourceEdit } from "./load.ts";
+import { order, orderAll, place } from "./written-history.ts";
 
 /** A mistake in the product's logic. */
 interface Fault extends SourceEdit {
@@ -7,17 +9,23 @@ interface Fault extends SourceEdit {
   readonly breaks: string;
   /** Removes a second guard, which would cover the mistake. */
   readonly also?: SourceEdit;
-  /** The seed at which the search begins, to save time. After a change of the steps, it goes on to later ones. */
-  readonly from: number;
+  /** It breaks that invariant with the mistake, and none without. */
+  readonly history: History;
 }
 
-/** How many seeds are tried, so that a fault which no history finds any more fails its test in minutes. */
-const searched = Number(process.env.SLIPWAY_RUNS ?? 100);
+const at = place("east/a");
 
 const overlooksEarlierWaves: SourceEdit = {
   file: "kinds/src/rollout-model/earlier-waves.ts",
   text: "if (down.length === 0) return undefined;",
   becomes: "return undefined;",
+};
+
+/** Every drawn history with Apps shows this, whatever its other steps are. */
+const beginsWithTwo: SourceEdit = {
+  file: "kinds/src/rollout-model/waves.ts",
+  text: "let size = passed;",
+  becomes: "let size = Math.max(passed, 1);",
 };
 
 const faults: readonly Fault[] = [
@@ -27,7 +35,16 @@ const faults: readonly Fault[] = [
     text: "return isOwnNote && !holder.isReserved ? isNoted : !isApplied;",
     becomes: "return false;",
     breaks: "a value has one holder",
-    from: 100_001,
+    history: {
+      timing: 1,
+      hasUniqueValues: true,
+      steps: [
+        ["ask for a host", { kind: "Blog", ...place("east/blog"), host: "a" }, 2_500],
+        ["ask for a host", { kind: "Shop", ...place("west/shop"), host: "a" }, 2_500],
+        ["give up a host", { kind: "Blog", ...place("east/blog"), how: "Orphan" }, 0],
+        ["settle the hosts", {}, 0],
+      ],
+    },
   },
   {
     name: "a wave whose instance is deleted counts as passed",
@@ -35,7 +52,14 @@ const faults: readonly Fault[] = [
     text: "planWaves(rollout, due, passed, affected)",
     becomes: "planWaves(rollout, due, last.size, affected)",
     breaks: "a bad revision has one instance down at a time",
-    from: 45,
+    history: {
+      timing: 1,
+      steps: [
+        ...orderAll("east/a", "east/b", "east/c"),
+        ["publish", { release: 1, flaw: "crashes" }, 2_500],
+        ["delete", { at, how: "Background" }, 0],
+      ],
+    },
   },
   {
     name: "a wave does not wait for its instances to be ready",
@@ -43,14 +67,72 @@ const faults: readonly Fault[] = [
     text: "each.revision !== revision || (isWatched && !each.isReady)",
     becomes: "each.revision !== revision",
     also: overlooksEarlierWaves,
+    breaks: "a bad revision has one instance down at a time",
+    history: { timing: 1, steps: [...orderAll("east/a", "east/b"), ["publish", { release: 1, flaw: "crashes" }, 0]] },
+  },
+  {
+    name: "a wave does not wait for an instance that has stalled",
+    file: "kinds/src/rollout-model/phase.ts",
+    text: "(isWatched && !each.isReady)",
+    becomes: "(isWatched && !each.isReady && each.stall === undefined)",
+    also: overlooksEarlierWaves,
     breaks: "no wave begins after a stall",
-    from: 79,
+    history: {
+      timing: 1,
+      steps: [
+        ...orderAll("east/a", "east/b", "east/c", "west/a", "west/b"),
+        ["publish", { release: 1, flaw: "crashes", only: "b" }, 0],
+      ],
+    },
+  },
+  {
+    name: "a stage that waits for its window keeps the next one waiting, although it is proved",
+    file: "kinds/src/rollout-model/schedule.ts",
+    text: "!isClosed(each) || (proofs.length === 0 && isAffected(each, rollout))",
+    becomes: "true",
+    breaks: "a rollout ends, or says why not",
+    history: {
+      timing: 1,
+      steps: [
+        ["set a calendar", { first: "east", waitSeconds: 0, approval: false, nested: false }, 6_000],
+        ["release in stages", { release: 100 }, 6_000],
+        ["window", { namespace: "east", inMinutes: 1_000 }, 0],
+      ],
+    },
+  },
+  {
+    name: "a new instance gets the latest revision",
+    file: "kinds/src/rollout-model/assignment.ts",
+    text: "? current : stable;",
+    becomes: "? current : latest;",
+    breaks: "an unproven revision spreads only in waves",
+    history: {
+      timing: 1,
+      steps: [...orderAll("east/a"), ["publish", { release: 1, flaw: "crashes" }, 40_000], order("west/a")],
+    },
+  },
+  {
+    name: "a stage does not wait for its approval",
+    file: "kinds/src/rollout-model/schedule.ts",
+    text: "return stage.approval === true && !approved.includes(idOf(stage));",
+    becomes: "return false;",
+    breaks: "a working instance moves by the calendar",
+    history: {
+      timing: 1,
+      steps: [
+        ["set a calendar", { first: "east", waitSeconds: 0, approval: true, nested: false }, 6_000],
+        ["release in stages", { release: 100 }, 0],
+      ],
+    },
   },
   {
     name: "a rollout overlooks that an earlier wave is down",
     ...overlooksEarlierWaves,
     breaks: "earlier waves count",
-    from: 1,
+    history: {
+      timing: 1,
+      steps: [...orderAll("east/a", "east/b"), ["publish", { release: 3, flaw: "crashes later" }, 0]],
+    },
   },
   {
     name: "a kind does not wait for the kind that it nests",
@@ -58,7 +140,14 @@ const faults: readonly Fault[] = [
     text: "return [...found].slice(1);",
     becomes: "return [];",
     breaks: "inner kinds go first",
-    from: 13,
+    history: {
+      timing: 1,
+      steps: [
+        order("east/a", { store: true, nested: true }, 6_000),
+        ["publish", { release: 1, flaw: "crashes" }, 10_000], // a fix does not give other definitions time to arrive
+        ["release both kinds", { isInnerFirst: false, gapMs: 1_000 }, 0],
+      ],
+    },
   },
   {
     name: "the generated Secret goes with its instance, although the claim stays",
@@ -66,15 +155,23 @@ const faults: readonly Fault[] = [
     text: "return creates.some((name) => {",
     becomes: "return [].some((name) => {",
     breaks: "no password is lost",
-    from: 17,
+    history: { timing: 1, steps: [order("east/a", { volume: true }, 6_000), ["delete", { at, how: "Background" }, 0]] },
   },
   {
     name: "a restored definition forgets which revisions were complete",
     file: "kinds/src/controller/definitions/restore-definition.ts",
     text: "if (record === undefined) return definition;\n  const { revision,",
     becomes: "if (true) return definition;\n  const { revision,",
-    breaks: "an unproven revision spreads only in waves",
-    from: 88,
+    breaks: "only a proof makes a revision stable",
+    history: {
+      timing: 1,
+      steps: [
+        ...orderAll("east/a", "east/b"),
+        ["publish", { release: 1, flaw: "crashes" }, 0],
+        ["restore", { keepsManagers: true, fromGit: false, atRest: true }, 0],
+        order("west/a"),
+      ],
+    },
   },
   {
     name: "a copy of the labels makes an object a child",
@@ -82,7 +179,14 @@ const faults: readonly Fault[] = [
     text: "patches.filter((each) => isOwn(each.live))",
     becomes: "patches",
     breaks: "no foreign object is touched",
-    from: 7,
+    history: {
+      timing: 1,
+      steps: [
+        ...orderAll("east/a"),
+        ["foreign object", { at, suffix: "copy" }, 300],
+        ["drill", { namespace: "east", keepsManagers: true }, 0],
+      ],
+    },
   },
   {
     name: "after a lost watch, the cache keeps what was deleted meanwhile",
@@ -90,7 +194,15 @@ const faults: readonly Fault[] = [
     text: "this.#gone.delete(uid);",
     becomes: "this.#gone.delete(uid); if (this.#outdated !== undefined) return;",
     breaks: "instances equal their render",
-    from: 777,
+    history: {
+      timing: 1,
+      steps: [
+        ...orderAll("east/a"),
+        ["cut watches", { how: "connection" }, 0],
+        ["edit by hand", { at, how: "delete the ConfigMap" }, 0],
+        ["cut watches", { how: "expired" }, 0],
+      ],
+    },
   },
   {
     name: "a store that a label has dropped is put down to an edit of the spec",
@@ -98,7 +210,13 @@ const faults: readonly Fault[] = [
     text: "if (present !== digest)",
     becomes: 'if (present !== digest && question.sort !== "labels")',
     breaks: "data goes only by its tenant's edit",
-    from: 144,
+    history: {
+      timing: 1,
+      steps: [
+        order("east/a", { store: true, gate: "labels" }, 6_000),
+        ["edit unseen", { nth: 0, obstacle: "paused", change: { note: "z" }, togglesGate: true, atRest: true }, 0],
+      ],
+    },
   },
   {
     name: "a watch outlives the schema of its kind, and hides a new field",
@@ -106,7 +224,7 @@ const faults: readonly Fault[] = [
     text: "abortScope([signal, ended])",
     becomes: "abortScope(signal)",
     breaks: "instances equal their render",
-    from: 3,
+    history: { timing: 1, steps: [...orderAll("east/a"), ["new field", { nth: 0, port: 9000, afterMs: 6_000 }, 0]] },
   },
   {
     name: "a hook does not wait for a running action",
@@ -114,7 +232,16 @@ const faults: readonly Fault[] = [
     text: "await this.#startAlone(hook)",
     becomes: "await this.#start(hook)",
     breaks: "an action runs alone",
-    from: 18,
+    history: {
+      timing: 1,
+      hasHooks: true,
+      steps: [
+        ["offer an action", {}, 2_500],
+        order("east/a", {}, 15_000),
+        ["request the action", { id: "1" }, 300],
+        ["edit", { at, field: "image", value: "web:2" }, 0],
+      ],
+    },
   },
   {
     name: "children do not wait for their pre-install hook",
@@ -122,7 +249,7 @@ const faults: readonly Fault[] = [
     text: "hooks?.holds(key) ||",
     becomes: "",
     breaks: "no hook is skipped",
-    from: 26,
+    history: { timing: 1, hasHooks: true, steps: [order("east/a")] },
   },
   {
     name: "a claim is compared with the size of the live template, which never changes",
@@ -130,7 +257,14 @@ const faults: readonly Fault[] = [
     text: "const order = compareSizes(from, size);",
     becomes: "const order = compareSizes(from, initial);",
     breaks: "claims have grown at rest",
-    from: 88,
+    history: {
+      timing: 1,
+      steps: [
+        order("east/a", { store: true }, 6_000),
+        ["resize", { nth: 0, gigabytes: 2 }, 6_000],
+        ["resize", { nth: 0, gigabytes: 3 }, 0],
+      ],
+    },
   },
   {
     name: "nothing sweeps the children of an instance whose finalizers were stripped",
@@ -138,24 +272,30 @@ const faults: readonly Fault[] = [
     text: "if (await exists(parent.object, kind)) continue;",
     becomes: "continue;",
     breaks: "a deletion leaks nothing",
-    from: 10,
+    history: {
+      timing: 1,
+      hasHooks: true,
+      steps: [order("east/a", {}, 15_000), ["delete", { at, how: "Foreground" }, 0], ["strip finalizers", {}, 0]],
+    },
   },
 ];
 
 describe.runIf(process.env.SLIPWAY_LONG)("the simulation finds a planted fault:", () => {
-  test.for(faults)("$name", { timeout: 1_800_000 }, async (fault) => {
-    const [faulty, sound] = [await loadSimulation(fault, ...(fault.also ? [fault.also] : [])), await loadSimulation()];
-    let seed = fault.from;
-    for (; ; seed += 1) {
-      const broken = (await faulty.replay(`${seed}`)).violation?.invariant;
-      if (broken === fault.breaks) break;
-      if (broken !== undefined) process.stdout.write(`${fault.name}: history ${seed} breaks "${broken}" first\n`);
-      expect(seed, "no history finds the fault").toBeLessThan(fault.from + searched);
-    }
-    const { id = "", length, report } = (await faulty.findFailure(seed)) ?? {};
-    process.stdout.write(`${fault.name}\n${report}\n\n`);
-    expect(length).toBeLessThanOrEqual(6);
-    expect((await faulty.replay(id)).violation?.invariant).toBe(fault.breaks);
-    expect((await sound.replay(id)).violation).toBeUndefined();
+  let sound: Awaited<ReturnType<typeof loadSimulation>>;
+  beforeAll(async () => {
+    sound = await loadSimulation();
+  });
+
+  test.for(faults)("$name", async (fault) => {
+    const faulty = await loadSimulation(fault, ...(fault.also ? [fault.also] : []));
+    expect((await faulty.play(fault.history)).violation?.invariant).toBe(fault.breaks);
+    expect((await sound.play(fault.history)).violation?.message).toBeUndefined();
+  });
+
+  test("in a drawn history, which it shrinks", async () => {
+    const faulty = await loadSimulation(beginsWithTwo);
+    const { history, report } = (await faulty.findFailure(1)) ?? {};
+    expect(report).toContain("a bad revision has one instance down at a time");
+    expect(history?.steps.length).toBeLessThanOrEqual(4);
   });
 });

@@ -3,11 +3,12 @@
 import { storeGates } from "./children.ts";
 import { toggle } from "./gates.ts";
 import { resize } from "./growth.ts";
+import { keyOf, type Place } from "./objects.ts";
 import type { Random } from "./random.ts";
 import { type StepType, step } from "./steps.ts";
 import { edit } from "./tenant.ts";
 import { editUnseen, obstacles } from "./unseen-edit.ts";
-import { keyOf, type Place, type World } from "./world.ts";
+import type { World } from "./world.ts";
 
 /** A step for the first instance in the cluster, or at times the second, so that these steps meet on the same one. */
 function onInstance<Choice>(
@@ -89,7 +90,7 @@ export const readSteps = {
       kind: random.pick(["ServiceAccount", "Vault", "StatefulSet"]),
       ms: random.pick([3_000, 20_000]),
     }),
-    play: ({ controller }, { kind, ms }) => controller.lagsUntil.set(kind, Date.now() + ms),
+    play: ({ controller }, { kind, ms }) => controller.lag(kind, ms),
   }),
 };
 

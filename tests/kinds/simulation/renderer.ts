@@ -4,12 +4,9 @@ import type { Renderer } from "@slipway/kinds/sandbox";
 import { createValue, type JsonObject } from "@slipway/objects";
 import { withUniqueValues } from "../../../packages/kinds/src/record/unique-values.ts";
 import type { Lookup, RenderInput, RenderResult } from "../../../packages/kinds/src/render/renderer.ts";
-import { childrenOf, childrenOfVault, closedMark, type Gate, type Spec } from "./children.ts";
+import { childrenOf, childrenOfVault, closedMark, type Gate, type Spec, silentRelease } from "./children.ts";
 import { actionOf, hooksOf } from "./hooks.ts";
 import { specSchemaOf } from "./kind.ts";
-
-/** This release stands for an earlier bundle, which cannot say what it has read. */
-const silentRelease = 2;
 
 /** Never generates the same password twice. */
 export function createRenderer(): Renderer {

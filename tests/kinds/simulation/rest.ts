@@ -1,15 +1,16 @@
 /** What must hold once nothing happens any more. */
 
-import { kindsNamespace, withdrawnOf } from "@slipway/kinds/controller";
+import { kindsNamespace } from "@slipway/kinds/controller";
 import { type Live, messageOf, stateOf } from "../live.ts";
 import { checkActionsAtRest } from "./action-invariants.ts";
-import { brokenImage, childrenOf, childrenOfVault, defaultPort, flawOf } from "./children.ts";
-import { checkOwnersAtRest, controllerOf } from "./deletion-invariants.ts";
+import { brokenImage, childrenOf, childrenOfVault, defaultPort, flawOf, silentRelease } from "./children.ts";
+import { checkOwnersAtRest } from "./deletion-invariants.ts";
 import { isOpen } from "./gates.ts";
 import { checkGrowth } from "./growth.ts";
-import { isForeign, isPaused, nameOf } from "./invariants.ts";
 import { progressDeadlineSeconds } from "./kind.ts";
-import { keyOf, type World } from "./world.ts";
+import { checkRolloutAtRest } from "./lagging.ts";
+import { controllerOf, isForeign, isPaused, keyOf, nameOf } from "./objects.ts";
+import type { World } from "./world.ts";
 
 /** Longer than the controller waits for anything: its longest wait is that for a wave. */
 const quietMs = (120 + progressDeadlineSeconds + 20) * 1000;
@@ -28,7 +29,7 @@ export async function comeToRest(world: World): Promise<void> {
       world.fail("nothing is written at rest", `${controller.writes.at(-1)}`);
     if (world.violation !== undefined) return;
   }
-  checkRollout(world);
+  checkRolloutAtRest(world);
   world.wanted.clear();
   for (const instance of world.all("App")) checkInstance(world, instance);
   checkOwnersAtRest(world);
@@ -36,38 +37,15 @@ export async function comeToRest(world: World): Promise<void> {
 }
 
 /** A controller that remembers nothing must agree with the one before. */
-export async function restartAtRest({ controller, time }: World): Promise<string | undefined> {
+export async function restartAtRest(world: World): Promise<void> {
+  if (world.violation !== undefined) return;
+  const { controller, time } = world;
   const count = controller.writes.length;
   controller.death = undefined;
   controller.start();
   await time.pass(10_000);
-  return controller.writes[count];
-}
-
-function checkRollout(world: World): void {
-  const { definition } = world;
-  const state = stateOf(definition);
-  const fail = (fact: string) => world.fail("a rollout ends, or says why not", fact);
-  if (!/^True Ready|^False (RolloutStopped|RevisionRejected|Withdrawn), stalled/.test(state))
-    fail(`the definition is ${state}: ${messageOf(definition)}`);
-  for (const instance of world.all("App").filter((each) => !isPaused(each))) {
-    const { revision } = instance.status ?? {};
-    const staysBehind =
-      (world.published.stages !== undefined && definition.status.rollout?.gate !== undefined) || // `open every gate` checks that these end
-      awaitsOnlyCanary(world) ||
-      world.published.hold.includes(instance.metadata.namespace ?? "") ||
-      definition.status.rollout?.skipped?.includes(keyOf(instance.metadata));
-    const lags = state === "True Ready" && revision !== definition.status.revision && !staysBehind;
-    if (lags || withdrawnOf(definition).includes(revision)) fail(`${nameOf(instance)} still runs ${revision}`);
-  }
-}
-
-/** A kind's only instance gets a revision while it still starts. Later ones wait for its proof, and the definition must name it. */
-function awaitsOnlyCanary(world: World): boolean {
-  const { revision, rollout: { gate, tried } = {} as Live } = world.definition.status;
-  const canary = world.all("App").find(({ metadata }) => keyOf(metadata) === tried?.key);
-  if (canary?.status.revision !== revision || !tried.wasSettling || gate?.reason !== "Proof") return false;
-  return stateOf(canary).startsWith("False") && `${messageOf(world.definition)}`.includes(tried.key);
+  const write = controller.writes[count];
+  if (write !== undefined) world.fail("nothing is written at rest", `a new controller does: ${write}`);
 }
 
 function checkInstance(world: World, instance: Live): void {
@@ -85,6 +63,7 @@ function checkStores(world: World, instance: Live, children: readonly Live[]): v
   const { namespace, name = "" } = instance.metadata;
   const vault = children.find(({ kind }) => kind === "Vault");
   const restored = world.find("Vault", instance.metadata);
+  // guide/back-up-and-restore.md: "A field that the first render after the restore omits is then not removed."
   const kept = restored && world.unattributed.has(restored.metadata.uid) && { tier: restored.spec.tier };
   for (const store of vault
     ? childrenOfVault(name, { ...kept, ...vault.spec })
@@ -102,21 +81,26 @@ function checkStores(world: World, instance: Live, children: readonly Live[]): v
 function expectationOf(world: World, instance: Live): { state: string; children?: Live[] } {
   const { namespace, name = "", deletionTimestamp } = instance.metadata;
   if (deletionTimestamp !== undefined) return { state: "gone" };
+  // reference/instances.md: "The instance has the annotation `slipway/paused`. | No child is changed"
   if (isPaused(instance)) return { state: "Unknown Paused" };
   const revision = world.find("ControllerRevision", { namespace: kindsNamespace, name: instance.status?.revision });
   if (revision === undefined) return { state: "on a stored revision" };
-  const { config } = revision.data;
+  const config = world.moves.configOf(instance.status.revision);
+  // troubleshooting.md: "The children stay as they are."
   if (flawOf(name, config) === "throws") return { state: "False RenderFailed, stalled" };
 
   const { size, replicas = 1, ...others } = world.specs.get(keyOf(instance.metadata)) as Live;
-  const waits = others.needs && !isOpen(world, instance.metadata, "need");
+  const waits = waitsForNeed(world, instance);
   const spec = { port: defaultPort, ...others, replicas: size ?? replicas };
   const isGateOpen = others.gate === undefined || isOpen(world, instance.metadata, others.gate);
   const password = atob(world.passwords.get(keyOf(instance.metadata)) ?? "");
   const all = childrenOf(name, spec as never, config, password, isGateOpen) as Live[];
+  // reference/kinds.md: "During that wait, only the children that were passed to `observed`, and what they depend on through `addDependency`, are applied."
   const children = waits ? all.slice(0, others.gate === "observed" ? 1 : 0) : all;
   const liveOf = ({ kind, metadata }: Live) => world.find(kind, { namespace, name: metadata.name });
+  // troubleshooting.md: "An object with a child's name is not this instance's. No child is added."
   if (children.map(liveOf).some(isForeign)) return { state: "False NotOwned, stalled" };
+  // reference/instances.md: "The server rejects a child. | Children that do not need it are still applied. Nothing is pruned or recreated, except to make room in a quota."
   if (children.some((each) => each.kind === "ConfigMap" && !liveOf(each)) && isFull(world, namespace))
     return { state: "False ApplyFailed, stalled" };
   return {
@@ -130,39 +114,70 @@ function findDifference(world: World, instance: Live, children: readonly Live[])
   const liveOf = ({ kind, metadata }: Live) => world.find(kind, { namespace, name: metadata.name });
   for (const child of children) {
     const live = liveOf(child);
-    if (live === undefined && child.kind === "Job") continue; // a backup leaves out those that have run
+    // guide/back-up-and-restore.md: "A completed Job runs again only if its spec changes."
+    if (live === undefined && child.kind === "Job" && world.restored.has(uid)) continue;
     const isOwned = live !== undefined && controllerOf(live) === uid;
+    // reference/hooks.md: "Claims and kept children have neither owner."
     if (!contains(live, child) || isOwned === (child.kind === "PersistentVolumeClaim"))
       return `has ${JSON.stringify(live)} for ${JSON.stringify(child)}`;
     if (child.kind === "Vault" && child.spec.tier !== live?.spec.tier) continue; // `checkStores` judges that
     if (contains(child.data, live?.data)) world.unattributed.delete(live?.metadata.uid);
+    // guide/back-up-and-restore.md: "If the backup has no field managers, the controller cannot tell which fields of a child the kind had set. A field that the first render after the restore omits is then not removed."
     else if (!world.unattributed.has(live?.metadata.uid))
       return `keeps a dropped field in ${JSON.stringify(live?.data)}`;
   }
-  if (stateOf(instance) !== "True Ready") return undefined; // until then, what a revision drops stays
   const dropped = [world.find("ConfigMap", { namespace, name: `${name}-extra` }), world.find("Job", instance.metadata)]
-    .filter((live) => !children.map(liveOf).includes(live) && !isInheritedOrphan(world, instance, live))
-    .find((live) => live !== undefined && !isForeign(live) && !world.unattributed.has(live.metadata.uid));
+    .filter((live): live is Live => live !== undefined && !isForeign(live) && !children.map(liveOf).includes(live))
+    .find((live) => !awaitsReadiness(world, instance, live) && !awaitsChange(world, instance, live));
   return dropped && `keeps ${nameOf(dropped)}`;
 }
 
-/** Neither an edit nor a revision has dropped an earlier instance's orphan, so it may wait for one, but the new instance must name it. */
-function isInheritedOrphan(world: World, instance: Live, live: Live | undefined): boolean {
-  if (live === undefined || !world.orphaning.has(world.lastOwners.get(live.metadata.uid))) return false;
-  const record = instance.status.children.find(
-    ({ kind, name }: Live) => kind === live.kind && name === live.metadata.name,
-  );
+/** Whether a dropped child may stay because its instance is not ready. */
+function awaitsReadiness(world: World, instance: Live, live: Live): boolean {
+  if (stateOf(instance) === "True Ready") return false;
+  const move = world.moves.of(instance);
   return (
-    record?.prune === "AfterNextChange" && `${messageOf(instance)}`.includes(`${live.kind}/${keyOf(live.metadata)}`)
+    // reference/kinds.md: "The other children and the status stay as they are, and nothing is pruned."
+    waitsForNeed(world, instance) ||
+    // reference/instances.md: "If a remaining child depended on it, it stays until the other children are ready."
+    live.kind === "Job" ||
+    // reference/instances.md: "A new revision | Once the instance is ready"
+    (move?.from !== undefined && !move.hasBeenReady) ||
+    // reference/instances.md: "The new instance prunes such a child once it is ready."
+    isInherited(world, live)
   );
 }
+
+/** Whether a dropped child may stay because no edit and no revision has dropped it. The instance then has to name it. */
+function awaitsChange(world: World, instance: Live, live: Live): boolean {
+  const { gate, needs } = world.specs.get(keyOf(instance.metadata)) ?? {};
+  const { revision, reconciled } = instance.status;
+  // reference/instances.md: "If its render reads anything beside the spec and config, or was built by a release that does not record its reads, pruning waits for the next edit or revision."
+  const mayVary = gate !== undefined || needs || world.moves.configOf(revision).release === silentRelease;
+  const version = `${instance.metadata.uid} ${instance.metadata.generation} ${revision}`;
+  if (!isInherited(world, live) || !mayVary) return false;
+  const last = world.lingering.get(live.metadata.uid);
+  if (last?.startsWith(`${instance.metadata.uid}`) && last !== version) return false;
+  world.lingering.set(live.metadata.uid, version);
+  return reconciled.findings?.items.some(
+    ({ reason, child }: Live) => reason === "Unwanted" && child.kind === live.kind && child.name === live.metadata.name,
+  );
+}
+
+/** Whether a child was restored, or is the orphan of an earlier instance. */
+const isInherited = (world: World, { metadata: { uid } }: Live) =>
+  world.restored.has(uid) || world.orphaning.has(world.lastOwners.get(uid));
+
+const waitsForNeed = (world: World, { metadata }: Live) =>
+  world.specs.get(keyOf(metadata))?.needs === true && !isOpen(world, metadata, "need");
 
 function isFull(world: World, namespace: string | undefined): boolean {
   const limit = world.find("ResourceQuota", { namespace, name: "limits" })?.spec.hard["count/configmaps"];
   return world.all("ConfigMap").filter(({ metadata }) => metadata.namespace === namespace).length >= Number(limit);
 }
 
-/** Whether `whole` has every field of `part`. The server adds defaults. A claim template keeps its first size, so `checkGrowth` looks at the claim. */
+// reference/workloads.md: "the live template keeps its original size"
+/** Whether `whole` has every field of `part`. The server adds defaults, and `checkGrowth` judges the size of a claim. */
 function contains(whole: unknown, part: unknown): boolean {
   if (typeof part !== "object" || part === null) return whole === part;
   return Object.entries(part).every(

@@ -1,12 +1,13 @@
 /** Losing a cluster or a namespace, and restoring it. */
+
 import { kindsNamespace } from "@slipway/kinds/controller";
 import { refOf } from "@slipway/objects/cluster";
 import { backUp, type RestoreOptions, restore } from "../../support/restore.ts";
 import type { Live } from "../live.ts";
-import { isPaused } from "./invariants.ts";
 import { kinds } from "./kind.ts";
+import { keyOf } from "./objects.ts";
 import { comeToRest } from "./rest.ts";
-import { drillNamespace, keyOf, tenantKinds, tenants, type World } from "./world.ts";
+import { drillNamespace, tenantKinds, tenants, type World } from "./world.ts";
 
 export interface Disaster {
   /** @default every namespace, and the kind */
@@ -82,9 +83,8 @@ export async function drill(world: World, namespace: string, keepsManagers: bool
 }
 
 function summarize(world: World): string[] {
-  const running = world.all("App").filter((each) => !isPaused(each));
   return [
-    ...running.map(({ metadata, status }) => `${keyOf(metadata)} runs ${status?.revision}`),
+    ...world.all("App").map(({ metadata, status }) => `${keyOf(metadata)} runs ${status?.revision}`),
     ...world.all("Job").map(({ metadata }) => `the Job ${keyOf(metadata)} has the uid ${metadata.uid}`),
   ];
 }
@@ -121,8 +121,11 @@ async function lose(world: World, objects: readonly Live[]): Promise<void> {
 async function bringBack(world: World, backup: readonly Live[], options: RestoreOptions): Promise<void> {
   for (const quota of world.all("ResourceQuota")) await world.remove(quota);
   await restore(world.admin, backup, options);
-  for (const { kind, metadata } of backup.filter((each) => !options.keepsManagers || unattributedCopies.has(each))) {
-    const namespace = options.namespaces?.[metadata.namespace ?? ""] ?? metadata.namespace;
-    world.unattributed.add(world.find(kind, { namespace, name: metadata.name })?.metadata.uid);
+  for (const saved of backup) {
+    const namespace = options.namespaces?.[saved.metadata.namespace ?? ""] ?? saved.metadata.namespace;
+    const uid = world.find(saved.kind, { namespace, name: saved.metadata.name })?.metadata.uid;
+    if (uid === undefined) continue;
+    world.restored.add(uid);
+    if (!options.keepsManagers || unattributedCopies.has(saved)) world.unattributed.add(uid);
   }
 }

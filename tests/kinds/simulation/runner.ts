@@ -1,42 +1,47 @@
 /** Looks for a history that breaks an invariant, and makes it short. */
-import { drawHistory, type Outcome, play } from "./history.ts";
+import { drawHistory } from "./draw-history.ts";
+import { type History, type Outcome, play } from "./history.ts";
 import { shrink } from "./shrink.ts";
 
-export { play };
+export { drawHistory, play };
 
 export interface Failure {
-  /** For {@link replay}: the seed, and the positions of the steps that are left, as in `17:0,4,5`. */
-  readonly id: string;
-  readonly length: number;
+  /** With only the steps that the failure needs. */
+  readonly history: History;
   readonly report: string;
 }
 
-/** Plays the steps that `id` names, or all of them if it is only a seed. */
+function partOf(history: History, positions: readonly number[]): History {
+  return { ...history, steps: history.steps.filter((_step, position) => positions.includes(position)) };
+}
+
+/** @param id a seed, or a seed and the positions of some of its steps, as in `17:0,4,5`. It holds until the generator changes. */
 export function replay(id: string): Promise<Outcome> {
   const [seed, positions] = id.split(":");
-  const isKept = (position: number) => positions?.split(",").includes(String(position)) ?? true;
-  const history = drawHistory(Number(seed)).filter((_step, position) => isKept(position));
-  return play(history, Number(seed));
+  const history = drawHistory(Number(seed));
+  return play(positions === undefined ? history : partOf(history, positions.split(",").map(Number)));
 }
 
 export async function findFailure(seed: number): Promise<Failure | undefined> {
-  let { violation } = await replay(`${seed}`);
+  const whole = drawHistory(seed);
+  let { violation } = await play(whole);
   if (violation === undefined) return undefined;
   const { invariant } = violation;
-  const history = drawHistory(seed);
   const passing = new Set<string>();
-  const kept = await shrink([...history.keys()], async (positions) => {
+  const kept = await shrink([...whole.steps.keys()], async (positions) => {
     if (passing.has(`${positions}`)) return false;
-    const found = (await replay(`${seed}:${positions}`)).violation;
+    const found = (await play(partOf(whole, positions))).violation;
     if (found?.invariant === invariant) violation = found;
     else passing.add(`${positions}`);
     return found?.invariant === invariant;
   });
-  const id = `${seed}:${kept}`;
+  const history = partOf(whole, kept);
+  const { steps, ...features } = history;
   const report = [
     violation.message,
-    ...kept.map((position) => `  ${JSON.stringify(history[position])},`),
-    `Replay it with a trace: SLIPWAY_HISTORY=${id} npx vitest run tests/kinds/simulation/histories`,
+    `With ${JSON.stringify(features)}, the steps are:`,
+    ...steps.map((step) => `  ${JSON.stringify(step)},`),
+    `Replay it with a trace: SLIPWAY_HISTORY=${seed}:${kept} npx vitest run tests/kinds/simulation/histories`,
   ].join("\n");
-  return { id, length: kept.length, report };
+  return { history, report };
 }

@@ -1,14 +1,13 @@
 /** What can happen in a history. To add a step, add an entry. A step that does not apply to the world does nothing. */
-import { resumeRollout, undoRollout } from "@slipway/kinds/controller";
-import { SlipwayError } from "@slipway/objects";
+
 import { consent, runByHand } from "./adoptions.ts";
 import { brokenImage } from "./children.ts";
-import { isForeign, isLegacy } from "./invariants.ts";
+import { isForeign, isLegacy, keyOf, type Place } from "./objects.ts";
 import type { Random } from "./random.ts";
 import { comeToRest } from "./rest.ts";
 import { drill, loseAndRestore } from "./restores.ts";
 import { edit, order, pause, set } from "./tenant.ts";
-import { keyOf, type Place, tenants, type World } from "./world.ts";
+import { tenants, type World } from "./world.ts";
 
 export interface StepType<Choice> {
   /** How often it is drawn, compared with the others. */
@@ -33,10 +32,6 @@ const drawFields = (random: Random) => ({
   extra: random.chance(50),
   migration: random.pick([undefined, undefined, undefined, "migrate:1", "migrate:2"]),
 });
-
-/** `undo` and `resume` refuse if there is nothing to do. */
-export const unlessRefused = (error: unknown) =>
-  error instanceof SlipwayError && error.code === "USAGE" ? undefined : Promise.reject(error);
 
 const handEdits: Record<string, (world: World, at: Place) => unknown> = {
   "change data": (world, at) => set(world, world.find("ConfigMap", at), "/data/release", "edited"),
@@ -96,12 +91,12 @@ export const steps = {
   undo: step({
     weight: 2,
     draw: () => ({}),
-    play: (world) => undoRollout(world.definition, world.admin).catch(unlessRefused),
+    play: ({ operator }) => operator.undo(),
   }),
   resume: step({
     weight: 2,
     draw: (random) => ({ skip: random.chance(40) ? [keyOf(drawPlace(random))] : [] }),
-    play: (world, options) => resumeRollout(world.definition, world.admin, options).catch(unlessRefused),
+    play: ({ operator }, { skip }) => operator.resume(skip),
   }),
   hold: step({
     weight: 2,
@@ -167,12 +162,13 @@ export const steps = {
       kind: random.pick(["App", "KindDefinition", "ControllerRevision", "ConfigMap", "Secret", "Deployment", "Job"]),
       ms: random.pick([100, 3_000, 20_000]),
     }),
-    play: ({ controller }, { kind, ms }) => controller.lagsUntil.set(kind, Date.now() + ms),
+    play: ({ controller }, { kind, ms }) => controller.lag(kind, ms),
   }),
   "cut watches": step({
     weight: 3,
     draw: (random) => ({ how: random.pick(["expired", "connection", "end"]) }),
-    async play({ cluster }, { how }) {
+    async play({ cluster, controller }, { how }) {
+      controller.fallBehind(2_000); // it waits before it watches again
       if (how === "expired") await cluster.expireHistory();
       cluster.cutWatches(how);
     },
@@ -180,7 +176,7 @@ export const steps = {
   outage: step({
     weight: 1,
     draw: (random) => ({ ms: random.pick([20, 500, 5_000]) }),
-    play: ({ controller }, { ms }) => (controller.outageUntil = Date.now() + ms),
+    play: ({ controller }, { ms }) => controller.loseServer(ms),
   }),
   rest: step({ weight: 1, takesTime: true, draw: () => ({}), play: comeToRest }),
 };

@@ -1,9 +1,11 @@
 /** What tenants write. The world keeps their specs, so that instances are not judged by what a watch says about them. */
+
 import { refOf } from "@slipway/objects/cluster";
-import type { Live } from "../live.ts";
+import { type Live, stateOf } from "../live.ts";
 import { type Spec, storeOf, vaultStoreOf } from "./children.ts";
 import { kinds } from "./kind.ts";
-import { keyOf, type Place, type World } from "./world.ts";
+import { keyOf, type Place } from "./objects.ts";
+import type { World } from "./world.ts";
 
 export const set = (world: World, object: Live | undefined, path: string, value: unknown) =>
   object && world.admin.patch(refOf(object), [{ op: "add", path, value }] as never, { fieldManager: "kubectl-edit" });
@@ -29,10 +31,20 @@ export async function edit(world: World, at: Place, change: object): Promise<voi
   if (await set(world, world.find("App", at), "/spec", spec)) note(world, at, spec);
 }
 
-export function pause(world: World, at: Place, isPaused: boolean) {
+export async function pause(world: World, at: Place, isPaused: boolean): Promise<void> {
   const instance = world.find("App", at);
-  const annotations = { ...instance?.metadata.annotations, "slipway/paused": String(isPaused) };
-  return set(world, instance, "/metadata/annotations", annotations);
+  if (instance === undefined) return;
+  const { annotations } = (await world.fetch(instance)).metadata;
+  await set(world, instance, "/metadata/annotations", { ...annotations, "slipway/paused": String(isPaused) });
+}
+
+/** A deletion waits if its hooks cannot be rendered, so the tenant skips them. */
+export function skipBrokenHooks(world: World): void {
+  world.onChange((_before, app) => {
+    if (app?.kind !== "App" || !app.metadata.deletionTimestamp || !stateOf(app).includes("RenderFailed")) return;
+    world.skipsHooks.add(app.metadata.uid);
+    setTimeout(() => set(world, app, "/metadata/annotations/slipway~1hook", "skip")?.catch(() => {}));
+  });
 }
 
 /** Keeps a spec, and notes the stores that it gives up. Choosing another gate counts, because that one may be closed. */

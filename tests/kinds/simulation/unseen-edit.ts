@@ -1,11 +1,12 @@
 /** An edit that the controller gets to see late, perhaps together with a change of what the render reads. */
-import { stateOf } from "../live.ts";
+
 import { fatalNote, type Spec, storeOf } from "./children.ts";
 import { isOpen, toggle } from "./gates.ts";
-import { dataRule, isDisposable, nameOf } from "./invariants.ts";
+import { dataRule } from "./invariants.ts";
+import { isDisposable, keyOf, nameOf, type Place } from "./objects.ts";
 import { comeToRest } from "./rest.ts";
 import { edit, pause } from "./tenant.ts";
-import { keyOf, type Place, type World } from "./world.ts";
+import type { World } from "./world.ts";
 
 /** Each keeps the controller from acting on an instance, or lets it act again. */
 export const obstacles = {
@@ -50,12 +51,13 @@ export async function editUnseen(world: World, at: Place, { obstacle, change, to
   await comeToRest(world);
   const after = world.find("App", at);
   const stays = world.find("StatefulSet", store.metadata)?.metadata.uid === store.metadata.uid;
+  // reference/instances.md: "Something else that `render` reads has changed along with the edit, or may have changed during a `need` or while no controller ran. | The child stays."
   const isUnknown = obstacle === "waiting" || obstacle === "down";
   if (toggled !== undefined || (isUnknown && spec.gate !== undefined)) {
     if (!stays && !isDisposable(store))
       world.fail(dataRule, `${nameOf(store)} went, although its gate may have closed`);
   } else if (!isUnknown && change.store === false && stays) {
-    if (stateOf(after) !== "True Ready" || before?.status.revision !== after?.status.revision) return;
+    if (before?.status.revision !== after?.status.revision) return;
     world.fail("an edit alone deletes data", `${nameOf(store)} stays`);
   }
 }

@@ -1,4 +1,5 @@
-/** A cluster with the controller and its kinds, and what the steps of a history have done to it. */
+/** A cluster with the controller and its kinds, and what the steps of a history have done to it. It shows objects as `view.ts` does. */
+
 import { controllerObjects } from "@slipway/kinds/controller";
 import type { GroupVersionKind, KubeClient } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
@@ -8,8 +9,12 @@ import type { Spec } from "./children.ts";
 import { FaultyController } from "./faults.ts";
 import { definitionOf, kinds, type Publication, roles, vaultDefinitionOf } from "./kind.ts";
 import { runKubernetes } from "./kubernetes.ts";
+import { Moves } from "./moves.ts";
+import { keyOf, type Place } from "./objects.ts";
+import { Operator } from "./operator.ts";
 import { Random } from "./random.ts";
 import { sleep, startTime, Time } from "./time.ts";
+import { documented } from "./view.ts";
 
 export const tenants = ["east", "west"];
 export const drillNamespace = "drill";
@@ -27,10 +32,7 @@ export const tenantKinds = [
   kinds.app,
 ];
 
-export type Place = { readonly namespace?: string | undefined; readonly name?: string | undefined };
 type Listener = (before: Live | undefined, after: Live | undefined) => void;
-
-export const keyOf = ({ namespace = "", name }: Place) => `${namespace}/${name}`;
 
 export class Violation extends Error {
   readonly invariant: string;
@@ -64,6 +66,12 @@ export class World implements AsyncDisposable {
   readonly lastOwners = new Map<string | undefined, string | undefined>();
   /** The uids of restored objects that do not show which fields the kind had set, and have not been found in order since. */
   readonly unattributed = new Set<string | undefined>();
+  /** The uids of the objects that a restore has created. */
+  readonly restored = new Set<string | undefined>();
+  /** The uids of the deleted instances whose tenants have skipped their hooks. */
+  readonly skipsHooks = new Set<string | undefined>();
+  /** By the uid of a dropped child that may stay until its instance next changes, that instance's generation and revision. */
+  readonly lingering = new Map<string | undefined, string>();
   /** By instance, as its tenant has written it. */
   readonly specs = new Map<string, Partial<Spec>>();
   /** The keys of the stores that an edit may have dropped since they were last wanted at rest. */
@@ -74,16 +82,18 @@ export class World implements AsyncDisposable {
   readonly windows = new Map<string, { readonly setMs: number; readonly times: readonly [number, number] }>();
   readonly #objects = new Map<string, Map<string, Live>>();
   readonly #listeners: Listener[] = [];
+  readonly operator: Operator = new Operator(this);
+  readonly moves: Moves = new Moves(this);
   #kubernetes: AsyncDisposable | undefined;
   #hasEnded = false;
 
-  async start(seed: number, hasHooks: boolean): Promise<void> {
+  async start(timing: number, hasHooks: boolean): Promise<void> {
     const namespaces = [...tenants, drillNamespace];
     this.cluster = await startTestCluster({ roles: true, garbageCollection: true, namespaces, startTime });
     this.admin = this.cluster.client;
     this.time.clock = this.cluster.clock;
     this.#kubernetes = runKubernetes(this);
-    this.controller = new FaultyController(this.admin, new Random(seed), (line) => this.log(line));
+    this.controller = new FaultyController(this.admin, new Random(timing), (line) => this.log(line));
     for (const object of [...controllerObjects, ...roles]) await this.admin.create(object);
     for (const kind of [kinds.definition, kinds.revision, kinds.quota, kinds.event]) await this.follow(kind);
     await this.publish(hasHooks ? { hasHooks } : {});
@@ -95,9 +105,10 @@ export class World implements AsyncDisposable {
     while (!this.cluster.server.catalog.kinds.some(({ names }) => names.kind === kind.kind)) await sleep(50);
     const objects = this.#objects.get(kind.kind) ?? new Map<string, Live>();
     this.#objects.set(kind.kind, objects);
-    const note = (key: string, after: Live | undefined) => {
+    const note = (key: string, stored: Live | undefined) => {
       const before = objects.get(key);
-      if (before?.metadata.resourceVersion === after?.metadata.resourceVersion) return;
+      if (before?.metadata.resourceVersion === stored?.metadata.resourceVersion) return;
+      const after = stored && documented(stored);
       if (after === undefined) objects.delete(key);
       else objects.set(key, after);
       if (kind !== kinds.event) this.changedAt = Date.now();
@@ -129,7 +140,16 @@ export class World implements AsyncDisposable {
   }
 
   get definition(): Live {
-    return this.find("KindDefinition", { name: "apps.acme.example" }) as Live;
+    return this.definitionOf("App") as Live;
+  }
+
+  definitionOf(kind: string): Live | undefined {
+    return this.find("KindDefinition", { name: `${kind.toLowerCase()}s.acme.example` });
+  }
+
+  /** The whole object, for a step that writes it back or passes it to a command. No check may call this. */
+  async fetch(object: Live): Promise<Live> {
+    return (await this.admin.get(refOf(object))) as Live;
   }
 
   async publish(change: Partial<Publication>): Promise<void> {

@@ -1,0 +1,65 @@
+/** At rest, a rollout has ended or says why not, and each App that lacks its revision has a cause of its own. */
+
+import { type Live, messageOf, stateOf } from "../live.ts";
+import { isClosed, lacksApproval, stageOf } from "./calendar-invariants.ts";
+import { withdrawnOf } from "./moves.ts";
+import { isPaused, keyOf, nameOf } from "./objects.ts";
+import type { World } from "./world.ts";
+
+export function checkRolloutAtRest(world: World): void {
+  const { definition } = world;
+  const state = stateOf(definition);
+  const fail = (fact: string) => world.fail("a rollout ends, or says why not", fact);
+  if (!/^True Ready|^False (RolloutStopped|RevisionRejected|Withdrawn), stalled/.test(state))
+    fail(`the definition is ${state}: ${messageOf(definition)}`);
+  // reference/instances.md: "Their instances return to the last completed revision at once, and paused ones when their pause ends."
+  for (const app of world.all("App").filter((each) => !isPaused(each))) {
+    const waits = definition.status.rollout.gate !== undefined && waitsAtGate(world, app);
+    if (
+      (state === "True Ready" && lags(world, app) && !waits) ||
+      withdrawnOf(definition).includes(app.status?.revision)
+    )
+      fail(`${nameOf(app)} still runs ${app.status?.revision}`);
+  }
+}
+
+/** Whether an instance lacks the latest revision of its kind, and is not left out of the rollout. */
+function lags(world: World, instance: Live): boolean {
+  // reference/instances.md: "Is paused, or in a namespace of `rollout.hold` | It keeps its revision."
+  // troubleshooting.md: "The instance is held, paused or skipped"
+  if (world.moves.presentSinceMs(instance) === Infinity) return false;
+  return instance.status?.revision !== world.definitionOf(instance.kind)?.status.revision;
+}
+
+function waitsAtGate(world: World, app: Live): boolean {
+  const { revision } = world.definition.status;
+  const stage = stageOf(world, app);
+  const earlier = world.all("App").filter((each) => stageOf(world, each) < stage);
+  const isProof = (each: Live) => each.status?.revision === revision && stateOf(each) === "True Ready";
+  return (
+    // reference/stages.md: "Lets no further wave begin, also of later revisions, until `kinds resume` or `kinds undo`."
+    world.operator.pausedSinceMs < Infinity ||
+    // reference/stages.md: "The stage begins only after `slipway kinds approve`."
+    lacksApproval(world, app, revision) ||
+    // reference/stages.md: "The instances of that namespace join a wave only during the window."
+    // reference/stages.md: "Any other stalled instance waits for its stage, and for the kinds that it nests, but not for its own window."
+    (isClosed(world, app, revision) && !stateOf(app).includes("stalled")) ||
+    // reference/stages.md: "A stage begins once the one before it has proved the revision."
+    (earlier.some((each) => lags(world, each)) && !earlier.some(isProof)) ||
+    // reference/stages.md: "An outer kind then follows the inner ones into each namespace, and no kind leaves a stage before the others have passed its namespaces."
+    world.all("Vault").some((vault) => lags(world, vault) && stageOf(world, vault) <= stage) ||
+    awaitsOnlyInstance(world, app)
+  );
+}
+
+// reference/instances.md: "The kind has one instance. | It moves at once, and those that are ordered later wait for its proof."
+function awaitsOnlyInstance(world: World, app: Live): boolean {
+  const { definition, moves, operator } = world;
+  const { revision, rollout } = definition.status;
+  const key = moves.movedAlone.get(revision);
+  const first = world.all("App").find(({ metadata }) => keyOf(metadata) === key);
+  if (first === app || first?.status.revision !== revision || operator.decisionsOn(revision).needsNoProof) return false;
+  return (
+    rollout.gate.reason === "Proof" && stateOf(first).startsWith("False") && messageOf(definition).includes(`${key}`)
+  );
+}

@@ -1,0 +1,91 @@
+/** The commands of the platform team. The checks know what it has decided from here, and not from a status. */
+import { approveRollout, pauseRollout, resumeRollout, undoRollout } from "@slipway/kinds/controller";
+import { SlipwayError } from "@slipway/objects";
+import { type Live, stateOf } from "../live.ts";
+import type { World } from "./world.ts";
+
+/** About the rollout of one revision. */
+interface Decisions {
+  isApproved?: boolean;
+  /** By `approve --now`. */
+  isHurried?: boolean;
+  /** By a `resume` at the gate `Proof`. */
+  needsNoProof?: boolean;
+  readonly skipped: Set<string>;
+}
+
+/** A command refuses if there is nothing to do. */
+const unlessRefused = (error: unknown) =>
+  error instanceof SlipwayError && error.code === "USAGE" ? undefined : Promise.reject(error);
+
+/** Only `approve` acts on every kind. The others act on App. */
+export class Operator {
+  /** `Infinity` unless the rollouts of App are paused. */
+  pausedSinceMs = Infinity;
+  readonly #world: World;
+  readonly #decisions = new Map<string, Decisions>();
+  readonly #resumeListeners: (() => void)[] = [];
+
+  constructor(world: World) {
+    this.#world = world;
+    world.onChange((before, after) => {
+      const [was, is] = [before?.status?.revision, after?.status?.revision];
+      if (after?.kind === "KindDefinition" && was && was !== is) this.#decisions.delete(is);
+    });
+  }
+
+  decisionsOn(revision: string): Decisions {
+    const decisions = this.#decisions.get(revision) ?? { skipped: new Set() };
+    this.#decisions.set(revision, decisions);
+    return decisions;
+  }
+
+  /** Hears of each `resume` of a rollout that has stopped or waits for a proof. */
+  onResume(listener: () => void): void {
+    this.#resumeListeners.push(listener);
+  }
+
+  undo(): Promise<void> {
+    return this.#run(this.#world.definition, undoRollout, undefined, ({ status }) => {
+      this.pausedSinceMs = Infinity;
+      this.#decisions.delete(status.revision);
+    });
+  }
+
+  resume(skip: readonly string[] = []): Promise<void> {
+    return this.#run(this.#world.definition, resumeRollout, { skip }, (definition) => {
+      const decisions = this.decisionsOn(definition.status.revision);
+      const awaitsProof = definition.status.rollout.gate?.reason === "Proof";
+      for (const key of skip) decisions.skipped.add(key);
+      decisions.needsNoProof ||= awaitsProof && this.pausedSinceMs === Infinity;
+      this.pausedSinceMs = Infinity;
+      if (awaitsProof || stateOf(definition).includes("RolloutStopped"))
+        for (const listener of this.#resumeListeners) listener();
+    });
+  }
+
+  pause(): Promise<void> {
+    return this.#run(this.#world.definition, pauseRollout, undefined, () => {
+      this.pausedSinceMs = Date.now();
+    });
+  }
+
+  async approve(now: boolean): Promise<void> {
+    for (const definition of this.#world.all("KindDefinition"))
+      await this.#run(definition, approveRollout, { now }, ({ status }) => {
+        const decisions = this.decisionsOn(status.revision);
+        decisions.isApproved = true;
+        decisions.isHurried ||= now;
+      });
+  }
+
+  async #run<Options>(
+    definition: Live,
+    command: (stored: Live, client: World["admin"], options: Options) => Promise<unknown>,
+    options: Options,
+    note: (definition: Live) => void,
+  ): Promise<void> {
+    const done = command(await this.#world.fetch(definition), this.#world.admin, options);
+    await done.then(() => note(definition), unlessRefused);
+  }
+}
