@@ -25,7 +25,7 @@ function rowsUnder(...headings: string[]): Set<string> {
 test("the reasons of instances and kinds have their rows", () => {
   const reasons = [
     ...reasonsIn("kinds/src/definition/outcome.ts", /.+/g),
-    ...reasonsIn("kinds/src/controller/instances/status/instance-status.ts"),
+    ...reasonsIn("kinds/src/controller/instances/report-instance.ts"),
     ...reasonsIn("kinds/src/controller/instances/deletion/protection.ts"),
     "Protected", // the true condition has its type as its reason
   ];

@@ -2,11 +2,11 @@ import { type KindDefinition, kindsNamespace, previewKind } from "@slipway/kinds
 import type { ObjectRef } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { expect, test } from "vitest";
-import { holdNameOf } from "../../packages/kinds/src/record/hold.ts";
+import { grantNameOf } from "../../packages/kinds/src/record/grant.ts";
 import { backUp, restore } from "../support/restore.ts";
 import { kinds, type Live, messageOf, type Platform, type PublishedKind, patience } from "./platform.ts";
 
-const holdOf = (host: string) => ({ ...kinds.revision, namespace: kindsNamespace, name: holdNameOf(`host=${host}`) });
+const holdOf = (host: string) => ({ ...kinds.revision, namespace: kindsNamespace, name: grantNameOf(`host=${host}`) });
 const waits = (kind: PublishedKind, ref: ObjectRef, message = "already taken") =>
   kind.reach(ref, "False ApplyFailed, stalled", message);
 const refused = async (kind: PublishedKind, hosts: string[], name: string) =>

@@ -31,7 +31,7 @@ const beginsWithTwo: SourceEdit = {
 const faults: readonly Fault[] = [
   {
     name: "a value is freed while a child still has it",
-    file: "kinds/src/controller/instances/holds/hold-rules.ts",
+    file: "kinds/src/controller/instances/unique/who-may-use.ts",
     text: "return isOwnNote && !holder.isReserved ? isNoted : !isApplied;",
     becomes: "return false;",
     breaks: "a value has one holder",
@@ -175,7 +175,7 @@ const faults: readonly Fault[] = [
   },
   {
     name: "a copy of the labels makes an object a child",
-    file: "kinds/src/controller/instances/ownership/restore-instance.ts",
+    file: "kinds/src/controller/instances/restore/reclaim-children.ts",
     text: "patches.filter((each) => isOwn(each.live))",
     becomes: "patches",
     breaks: "no foreign object is touched",
@@ -268,7 +268,7 @@ const faults: readonly Fault[] = [
   },
   {
     name: "nothing sweeps the children of an instance whose finalizers were stripped",
-    file: "kinds/src/controller/instances/ownership/sweep.ts",
+    file: "kinds/src/controller/instances/deletion/sweep.ts",
     text: "if (await exists(parent.object, kind)) continue;",
     becomes: "continue;",
     breaks: "a deletion leaks nothing",

@@ -147,7 +147,7 @@ function statusFieldsOf(crd: KubernetesObject): JsonObject {
 }
 
 /** The CRD of an earlier release has no place for findings. It stays in use while its definition is refused. */
-export function holdsFindings(crd: KubernetesObject): boolean {
+export function storesFindings(crd: KubernetesObject): boolean {
   return "findings" in objectAt(statusFieldsOf(crd), "reconciled", "properties");
 }
 

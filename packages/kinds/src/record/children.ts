@@ -3,7 +3,7 @@ import { formatApiVersion, formatObjectKey, type KubernetesObject, type ObjectKe
 import { keyOf } from "@slipway/objects/facts";
 
 /** Why a child must not be deleted. */
-export interface HeldData {
+export interface FoundData {
   /** For people: `it owns the claim shop-1`. */
   readonly fact: string;
   /** `false` if something that would tell cannot be read. */

@@ -1,6 +1,6 @@
 /**
  * A foreground deletion collects an instance's children before any finalizer can run a hook, but it spares those that have
- * another owner. So what an instance with delete hooks owns has the kind's CRD as a second owner: it is held for the instance.
+ * another owner. So what an instance with delete hooks owns has the kind's CRD as a second owner.
  */
 
 import type { KubernetesObject, OwnerReference } from "@slipway/objects";
@@ -14,7 +14,7 @@ const managerPrefix = "slipway-owner.v1.";
  * The field manager that adds the second owner. It names the instance, whose own reference Kubernetes removes, and the
  * object, so that it says nothing about a copy. A label or an annotation could restart the pods of an operator's object.
  */
-export function holdingManagerOf(instance: KubernetesObject, { metadata }: KubernetesObject): string {
+export function secondOwnerManagerOf(instance: KubernetesObject, { metadata }: KubernetesObject): string {
   return `${managerPrefix}${instance.metadata.uid}.${metadata.uid}`;
 }
 
@@ -46,8 +46,8 @@ export function hasSecondOwner(live: KubernetesObject): boolean {
   return live.metadata.ownerReferences?.some((owner) => isSecondOwner(owner, live)) === true;
 }
 
-/** The uid of the instance for which this very object is held, if it is. */
-export function heldFor(live: KubernetesObject): string | undefined {
+/** The uid of the instance on whose behalf this very object has the second owner, if it has. */
+export function secondOwnedFor(live: KubernetesObject): string | undefined {
   const owner = live.metadata.ownerReferences?.find((each) => isCrdOfKind(each, live));
   const [instance, object] = (owner && managerOf(owner, live))?.slice(managerPrefix.length).split(".") ?? [];
   return object === live.metadata.uid ? instance : undefined;

@@ -11,7 +11,7 @@ import { type ReconcileOutcome, reconciling, stalled } from "../../definition/ou
 import type { Revision } from "../../definition/revision.ts";
 import { findStageProblems } from "../../definition/stage-problems.ts";
 import { stateOf } from "../../rollout-model/reported-state.ts";
-import { faultOf } from "../instances/apply/refusal.ts";
+import { faultOf } from "../instances/cluster/faults.ts";
 import { readinessRulesOf } from "../instances/render/ready-when.ts";
 import { saveRevision } from "../rollouts/revisions.ts";
 import { changesSchema, findCycle, findIncompatibility, findTakenCrd } from "./compatibility.ts";

@@ -14,7 +14,7 @@ import {
 import { refOf } from "@slipway/objects/cluster";
 import type { SecretValues } from "@slipway/objects/secrets";
 import { adoptionAnnotation, asAdopted } from "../../record/adoption-marks.ts";
-import type { PassPlan } from "../instances/apply/plan-pass.ts";
+import type { PassPlan } from "../instances/plan/plan-pass.ts";
 import { restartsPods } from "../rollouts/preview-instance.ts";
 
 export interface AdoptedChild {

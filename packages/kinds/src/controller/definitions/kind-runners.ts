@@ -6,16 +6,16 @@ import type { KubeClient } from "@slipway/objects";
 import { type KindDefinition, kindDefinitionKind, kindUser } from "../../definition/kind-definition.ts";
 import type { Renderer } from "../../render/renderer.ts";
 import { type KindPhase, kindPhaseOf } from "../../rollout-model/kind-status.ts";
+import { ReadBudget } from "../instances/cache/read-budget.ts";
 import { RecentLists } from "../instances/cache/recent-lists.ts";
+import { servedAmong } from "../instances/cache/resources.ts";
+import { type KindState, type RunningKind, watchedBy } from "../instances/cache/running-kind.ts";
 import { InstanceController } from "../instances/instance-controller.ts";
-import { ReadBudget } from "../instances/render/read-budget.ts";
-import { servedAmong } from "../instances/resources.ts";
-import { type KindState, type RunningKind, watchedBy } from "../instances/running-kind.ts";
 import { RecordCache } from "../rollouts/record-cache.ts";
 import { loadRevisions } from "../rollouts/revisions.ts";
 import { RolloutRunner } from "../rollouts/rollout-runner.ts";
 import type { Transition } from "../transition.ts";
-import { HoldKeeper } from "./hold-keeper.ts";
+import { GrantKeeper } from "./grant-keeper.ts";
 import { type InstanceProblems, problemsOf } from "./instance-problems.ts";
 
 export interface KindsControllerOptions {
@@ -56,7 +56,7 @@ export interface KindRunner {
 }
 
 export class KindRunners implements AsyncDisposable {
-  readonly holds: HoldKeeper;
+  readonly grants: GrantKeeper;
   readonly #options: KindsControllerOptions;
   readonly #cluster: CachedClient;
   readonly #onChange: (name: string, key?: string) => void;
@@ -68,7 +68,7 @@ export class KindRunners implements AsyncDisposable {
     this.#options = options;
     this.#cluster = cluster;
     this.#onChange = onChange;
-    this.holds = new HoldKeeper(cluster, (name) => this.get(name)?.controller);
+    this.grants = new GrantKeeper(cluster, (name) => this.get(name)?.controller);
   }
 
   /**
@@ -102,7 +102,7 @@ export class KindRunners implements AsyncDisposable {
     const running = this.#running.get(name);
     this.#running.delete(name);
     await running?.controller[Symbol.asyncDispose]();
-    if (running !== undefined) this.holds.noteKind(name);
+    if (running !== undefined) this.grants.noteKind(name);
     return undefined;
   }
 
@@ -132,7 +132,7 @@ export class KindRunners implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    await this.holds[Symbol.asyncDispose]();
+    await this.grants[Symbol.asyncDispose]();
     await Promise.all([...this.#running.keys()].map((name) => this.stop(name)));
   }
 
@@ -148,9 +148,9 @@ export class KindRunners implements AsyncDisposable {
       lacksOperators: this.#options.lacksOperators,
       onPass: onPass && ((reason, seconds) => onPass(name, reason, seconds)),
       shared: this.#shared,
-      holds: this.holds.store,
-      onSeen: (id) => this.holds.noteInstance(id),
-      onMarked: (child) => this.holds.noteChild(name, child),
+      grants: this.grants.store,
+      onSeen: (id) => this.grants.noteInstance(id),
+      onMarked: (child) => this.grants.noteChild(name, child),
       onDataDeleted: this.#options.onDataDeleted,
       onTransition,
       onError,

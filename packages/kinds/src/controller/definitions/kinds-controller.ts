@@ -101,7 +101,7 @@ export class KindsController implements AsyncDisposable {
       if (signal.aborted) return;
       this.#queue.start();
       this.#heldRights.start();
-      this.#runners.holds.start();
+      this.#runners.grants.start();
     });
   }
 
@@ -229,8 +229,8 @@ export class KindsController implements AsyncDisposable {
     return this.#cluster.objects(kindDefinitionKind).all() as readonly KindDefinition[]; // by their CRD
   }
 
-  #queueWhere(holds: (definition: KindDefinition) => boolean): void {
-    for (const { metadata } of this.#definitions().filter(holds)) this.#queue.add(metadata.name ?? "");
+  #queueWhere(concerns: (definition: KindDefinition) => boolean): void {
+    for (const { metadata } of this.#definitions().filter(concerns)) this.#queue.add(metadata.name ?? "");
   }
 
   /** Queues a definition that has changed, and those that may be held up by it. */

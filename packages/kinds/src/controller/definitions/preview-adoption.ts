@@ -30,10 +30,10 @@ import { parentOf } from "../../record/parent.ts";
 import type { Renderer } from "../../render/renderer.ts";
 import { assignmentOf, revisionFor } from "../../rollout-model/assignment.ts";
 import { isPaused, pausedAnnotation } from "../../rollout-model/instance.ts";
+import { type AdoptionPlan, planAdoption, valuesOf } from "../instances/adopt-children.ts";
+import { openKind, type RunningKind } from "../instances/cache/running-kind.ts";
+import { describeOtherParent } from "../instances/cluster/find-parent.ts";
 import type { HookPreview } from "../instances/hooks/plan-hooks.ts";
-import { type AdoptionPlan, planAdoption, valuesOf } from "../instances/ownership/adopt-children.ts";
-import { describeHolder } from "../instances/ownership/find-holder.ts";
-import { openKind, type RunningKind } from "../instances/running-kind.ts";
 import { secretWith } from "../instances/secrets/generated-secret.ts";
 import { type Seed, textOfEntry } from "../instances/secrets/seed-secret.ts";
 import { readRevision, revisionOf } from "../rollouts/revisions.ts";
@@ -246,5 +246,5 @@ async function findClaim(
     const remedy = `Turn off its pruning, remove it from what ${tracker.name} applies, and then remove ${tracker.sign}.`;
     return `${name}: ${tracker.name} tracks it, and would set it back or delete it. ${remedy}`;
   }
-  return describeHolder(object, parent, { client, signal });
+  return describeOtherParent(object, parent, { client, signal });
 }

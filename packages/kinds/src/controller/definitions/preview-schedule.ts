@@ -9,7 +9,7 @@ import { type PlannedStage, planStages } from "../../rollout-model/forecast.ts";
 import { type RolloutInstance, rolloutInstanceOf } from "../../rollout-model/instance.ts";
 import { kindsBefore, nestsSeveral, orderKinds, relatedKinds } from "../../rollout-model/kind-order.ts";
 import { rolloutOf } from "../../rollout-model/phase.ts";
-import type { RunningKind } from "../instances/running-kind.ts";
+import type { RunningKind } from "../instances/cache/running-kind.ts";
 import type { InstancePreview } from "../rollouts/preview-instance.ts";
 
 export interface Schedule {

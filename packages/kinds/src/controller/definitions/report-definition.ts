@@ -6,7 +6,7 @@ import { type KindDefinition, kindDefinitionKind } from "../../definition/kind-d
 import { controllerManager } from "../../definition/names.ts";
 import { type ReconcileOutcome, reconciling, stalled } from "../../definition/outcome.ts";
 import { conditionsFor, writeStatus } from "../conditions.ts";
-import type { RunningKind } from "../instances/running-kind.ts";
+import type { RunningKind } from "../instances/cache/running-kind.ts";
 
 export interface DefinitionReport {
   readonly outcome: ReconcileOutcome;

@@ -1,16 +1,17 @@
 import type { Target } from "@slipway/deploy";
 import type { ChildRecord } from "@slipway/deploy/engine";
 import type { KubernetesObject, ObjectKey } from "@slipway/objects";
-import type { ChildEntry } from "./apply/applied-values.ts";
-import type { ChildReadiness, Wait } from "./apply/child-readiness.ts";
-import type { PassPlan } from "./apply/plan-pass.ts";
-import type { ChildProblem, Refusal } from "./apply/refusal.ts";
+import type { ChildReadiness } from "./apply/child-readiness.ts";
+import type { InstanceWriter } from "./cluster/instance-writer.ts";
 import type { PassContext } from "./context.ts";
-import type { DueHook } from "./hooks/due-hooks.ts";
+import type { DueHook } from "./hooks/hook-ids.ts";
 import type { HookRunner } from "./hooks/hook-runner.ts";
 import type { InstanceHooks } from "./hooks/instance-hooks.ts";
-import type { InstanceWriter } from "./instance-writer.ts";
+import type { ChildEntry } from "./plan/applied-values.ts";
+import type { PassPlan } from "./plan/plan-pass.ts";
 import type { ActionReport } from "./status/action-status.ts";
+import type { ChildProblem, Refusal } from "./status/refusals.ts";
+import type { Wait } from "./timing.ts";
 
 /** A planned pass over the children, and what its steps have done so far. */
 export interface ChildPass extends PassContext {
@@ -47,6 +48,6 @@ export interface PassHooks {
   /** The children that are also `pre-` hooks. They are applied as children, before the other hooks. */
   readonly early: readonly ObjectKey[];
   /** Whether a `pre-` hook was pending when the pass began. Nothing is pruned then. */
-  readonly isHolding: boolean;
-  holds(child: ObjectKey): boolean;
+  readonly blocksChildren: boolean;
+  blocks(child: ObjectKey): boolean;
 }

@@ -4,11 +4,11 @@ import type { KubeClient, KubernetesObject, ObjectKey } from "@slipway/objects";
 import { pause } from "@slipway/objects/cluster";
 import { indexChildren, recordedChildren } from "../../record/children.ts";
 import type { WasFree } from "./cache/free-names.ts";
-import { restoredChildren } from "./ownership/restore-instance.ts";
-import { causeOf, type PassCause } from "./prune/pass-cause.ts";
+import type { RunningKind } from "./cache/running-kind.ts";
+import { causeOf, type PassCause } from "./cause/pass-cause.ts";
 import type { Rendered } from "./render/render-instance.ts";
 import type { RenderRequest } from "./render/render-request.ts";
-import type { RunningKind } from "./running-kind.ts";
+import { restoredChildren } from "./restore/backup-record.ts";
 import { isSecretOf } from "./secrets/generated-secret.ts";
 
 /** What differs between a pass, a preview and a deletion. */
@@ -29,7 +29,7 @@ interface Occasion {
   readonly checksCreations?: boolean | undefined;
 }
 
-interface Holding {
+interface UpcomingValues {
   /** By child, the values that only the instance's next revision marks. */
   readonly upcoming: ReadonlyMap<ObjectKey, readonly string[]>;
   /** The revisions whose marks the pass knows. */
@@ -49,7 +49,7 @@ export interface PassContext extends RenderRequest, Occasion {
   /** Whether the render stands for only a part of the children. The others stay as they are. */
   readonly isPartial: boolean;
   /** Absent in a preview, which takes no unique values. */
-  readonly holding?: Holding | undefined;
+  readonly upcomingValues?: UpcomingValues | undefined;
   /** The server's answers to the writes so far. */
   readonly written: KubernetesObject[];
   readonly concurrency: number;

@@ -1,7 +1,7 @@
 import { isLostRace, WorkQueue } from "@slipway/controller";
 import { type Reader, readingOnce, storedFindingsOf } from "@slipway/deploy/engine";
 import { conditionOf, formatJson, jsonEquals, type KubernetesObject, memberAt, textAt } from "@slipway/objects";
-import { holdsFindings } from "../../definition/instance-crd.ts";
+import { storesFindings } from "../../definition/instance-crd.ts";
 import { instanceLabel, parseKey } from "../../definition/names.ts";
 import type { Reason } from "../../definition/outcome.ts";
 import { instanceIdOf } from "../../record/parent.ts";
@@ -9,22 +9,22 @@ import { type KindRevisions, nextRevisionOf, revisionFor } from "../../rollout-m
 import { hasUnseenEdit } from "../../rollout-model/instance.ts";
 import { findTransition, type Transition } from "../transition.ts";
 import { Contest } from "./apply/contested-fields.ts";
-import { type DeclinedUndo, declineUndo } from "./apply/decline-undo.ts";
 import { FreeNames } from "./cache/free-names.ts";
 import { unpack } from "./cache/packed-object.ts";
 import type { PassInputs } from "./cache/pass-cache.ts";
 import { readAhead } from "./cache/read-ahead.ts";
+import { type KindOptions, type KindState, RunningKind } from "./cache/running-kind.ts";
 import { announceCollected } from "./deletion/deleted-data.ts";
 import { SeenDeletions } from "./deletion/seen-deletions.ts";
-import { upcomingRevisionOf } from "./holds/upcoming-values.ts";
+import { sweep } from "./deletion/sweep.ts";
 import { InstanceMemories } from "./instance-memory.ts";
 import type { InstancePass } from "./instance-pass.ts";
-import { sweep } from "./ownership/sweep.ts";
 import { reconcileInstance } from "./pass.ts";
-import { type KindOptions, type KindState, RunningKind } from "./running-kind.ts";
-import { type Report, reportInstance } from "./status/instance-status.ts";
+import { type DeclinedUndo, declineUndo } from "./plan/decline-undo.ts";
+import { type Report, reportInstance } from "./report-instance.ts";
 import { formatFindings } from "./status/store-findings.ts";
 import { deadlineOf, delayAfterFailure, delayWhileWaiting, waitedBy } from "./timing.ts";
+import { upcomingRevisionOf } from "./unique/upcoming-values.ts";
 
 export interface InstanceControllerOptions extends KindOptions {
   readonly workers: number;
@@ -301,7 +301,7 @@ export class InstanceController implements AsyncDisposable {
     const nowMs = this.#options.host.now().getTime();
     // For a moment after an upgrade, the API server may still prune by the CRD's earlier schema.
     const isPruned =
-      holdsFindings(this.kind.state.crd) && storedFindingsOf(written).length === 0 && formatFindings(report);
+      storesFindings(this.kind.state.crd) && storedFindingsOf(written).length === 0 && formatFindings(report);
     const delayMs = delayAfter(isPruned ? { ...report, polls: true } : report, pass);
     if (report.outcome.state !== "reconciling") memory.renderCache.clear();
     const isStored = report.applied && jsonEquals(report.record?.children, memberAt(written, "status", "children"));

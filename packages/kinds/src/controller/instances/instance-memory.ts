@@ -5,9 +5,9 @@ import { parseKey } from "../../definition/names.ts";
 import { instanceIdOf, parentOf } from "../../record/parent.ts";
 import { Contest } from "./apply/contested-fields.ts";
 import { PassCache, RenderCache } from "./cache/pass-cache.ts";
-import type { AppliedReads } from "./prune/applied-reads.ts";
+import type { RunningKind } from "./cache/running-kind.ts";
+import type { AppliedReads } from "./render/applied-reads.ts";
 import type { Rendered } from "./render/render-instance.ts";
-import type { RunningKind } from "./running-kind.ts";
 import { FaultTimer } from "./status/fault-timer.ts";
 
 /** What is remembered about an instance between passes. All of it may be lost. */

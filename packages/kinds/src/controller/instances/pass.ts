@@ -9,50 +9,51 @@ import type { Finding } from "../../record/findings.ts";
 import { bytesRead, isCurrent } from "../../render/read-record.ts";
 import { isPaused } from "../../rollout-model/instance.ts";
 import { runActions } from "./actions/run-actions.ts";
+import { adoptChildren } from "./adopt-children.ts";
 import { awaitChildren, findOtherPodTrouble, findRefusal, findStandIns } from "./apply/await-children.ts";
+import { awaitRunningJobs } from "./apply/await-running-jobs.ts";
 import { ChildReadiness } from "./apply/child-readiness.ts";
-import { type PassPlan, planPass } from "./apply/plan-pass.ts";
+import { growVolumes } from "./apply/grow-volumes.ts";
 import { recordChildren, recordOf } from "./apply/record-children.ts";
-import { faultOf, isRetriedSilently } from "./apply/refusal.ts";
+import { tendWorkloads } from "./apply/tend-workloads.ts";
 import { writeChildren } from "./apply/write-children.ts";
+import type { RunningKind } from "./cache/running-kind.ts";
+import { isComplete } from "./cause/pass-cause.ts";
 import type { ChildPass } from "./child-pass.ts";
+import { faultOf, isRetriedSilently } from "./cluster/faults.ts";
+import { InstanceWriter } from "./cluster/instance-writer.ts";
 import { createContext, noteWritten, type PassContext } from "./context.ts";
 import { childrenFinalizer, finalizeInstance } from "./deletion/delete-instance.ts";
 import { prepareDeletion } from "./deletion/prepare-deletion.ts";
 import { mirrorProtection } from "./deletion/protected-by.ts";
-import { settleHolds } from "./holds/settle-holds.ts";
-import { beginHolding } from "./holds/upcoming-values.ts";
+import { sweepEarlier } from "./deletion/sweep.ts";
 import { InstanceHooks, tracksHooks } from "./hooks/instance-hooks.ts";
 import { beginHooks, runHooks } from "./hooks/run-hooks.ts";
+import { findSkippedInstall } from "./hooks/skipped-install.ts";
 import type { InstancePass } from "./instance-pass.ts";
-import { InstanceWriter } from "./instance-writer.ts";
-import { adoptChildren } from "./ownership/adopt-children.ts";
 import { takeFromAbove } from "./ownership/hand-down.ts";
-import { holdChildren } from "./ownership/hold-children.ts";
-import { ownRestoredChildren, reclaimChildren } from "./ownership/restore-instance.ts";
-import { inheritRecord } from "./ownership/restore-nested.ts";
-import { findSkippedInstall } from "./ownership/skipped-install.ts";
-import { sweepEarlier } from "./ownership/sweep.ts";
-import { matchingStatus } from "./prune/applied-reads.ts";
+import { settleSecondOwner } from "./ownership/second-owner.ts";
+import { type PassPlan, planPass } from "./plan/plan-pass.ts";
+import { refuseName } from "./plan/refuse-name.ts";
 import { findLeftBehind, leavesNamespaceOpen, objectsIfNamespaces } from "./prune/left-behind.ts";
 import { findLeftClaims } from "./prune/left-claims.ts";
-import { isComplete } from "./prune/pass-cause.ts";
 import { pruneChildren } from "./prune/prune-children.ts";
-import { refuseName } from "./refuse-name.ts";
+import { matchingStatus } from "./render/applied-reads.ts";
 import { readinessRulesOf } from "./render/ready-when.ts";
 import { findUnrendered, knownStateOf, type Rendered, renderInstance } from "./render/render-instance.ts";
 import type { RenderRequest } from "./render/render-request.ts";
-import type { RunningKind } from "./running-kind.ts";
-import { generatedAnnotation, inheritSecret, isSecretOf, saveSecret } from "./secrets/generated-secret.ts";
+import type { Report } from "./report-instance.ts";
+import { inheritSecret } from "./restore/former-secret.ts";
+import { inheritRecord } from "./restore/nested-records.ts";
+import { ownRestoredChildren, reclaimChildren } from "./restore/reclaim-children.ts";
+import { generatedAnnotation, isSecretOf, saveSecret } from "./secrets/generated-secret.ts";
 import { findFailingAmong, findFailingConditions } from "./status/failing-conditions.ts";
-import type { Report } from "./status/instance-status.ts";
 import { rankFindings, showsOwnStatus } from "./status/rank-findings.ts";
 import { findNested, lastingFindingsOf, maskFinding } from "./status/store-findings.ts";
 import { findingOf, informs } from "./status/wording.ts";
 import { deadlineOf, unwatched } from "./timing.ts";
-import { awaitRunningJobs } from "./workloads/await-running-jobs.ts";
-import { growVolumes } from "./workloads/grow-volumes.ts";
-import { tendWorkloads } from "./workloads/tend-workloads.ts";
+import { settleValues } from "./unique/settle-values.ts";
+import { findUpcomingValues } from "./unique/upcoming-values.ts";
 
 type Step = (pass: ChildPass) => Promise<readonly Finding[] | undefined> | readonly Finding[] | undefined;
 
@@ -68,7 +69,7 @@ const steps: readonly Step[] = [
   recordChildren,
   findFailingConditions,
   pruneChildren,
-  settleHolds,
+  settleValues,
   growVolumes,
   runHooks,
   runActions,
@@ -105,14 +106,14 @@ async function advanceAndOwn(pass: InstancePass): Promise<PassResult | undefined
   const { instance, parent, kind } = pass;
   const result = await advance(pass);
   const unowned = (await ownRestoredChildren(parent, kind)) ? [unwatched] : [];
-  const unheld = await holdChildren(pass);
+  const unshared = await settleSecondOwner(pass);
   const lasting = result?.record
     ? []
     : [...lastingFindingsOf(instance), ...findFailingAmong(pass.objects.values(), instance)];
   return (
     result && {
       ...result,
-      findings: [...result.findings, ...unowned, ...unheld, ...lasting].concat(pass.declinedUndo ?? []),
+      findings: [...result.findings, ...unowned, ...unshared, ...lasting].concat(pass.declinedUndo ?? []),
     }
   );
 }
@@ -211,8 +212,8 @@ async function apply(pass: InstancePass, request: RenderRequest, rendered: Rende
   const writer = new InstanceWriter(pass.instance, kind);
   await saveGenerated(context, writer);
   await prepareDeletion(writer, context);
-  const holding = await beginHolding(pass.upcoming, context);
-  const { findings, done } = await runClaimingNames({ holding, ...context }, writer);
+  const upcomingValues = await findUpcomingValues(pass.upcoming, context);
+  const { findings, done } = await runTakingOver({ upcomingValues, ...context }, writer);
   if (leavesNamespaceOpen(objectsIfNamespaces(context))) await writer.setFinalizers({ [childrenFinalizer]: true });
 
   // The pass's own writes need another pass only if they change something that the render has read.
@@ -266,7 +267,7 @@ async function keepDeletionOrder({ plan, targets, writer }: ChildPass): Promise<
 }
 
 /** Runs the steps, and takes over the objects that have the names of children: from an instance above, or with the consent that they carry. */
-async function runClaimingNames(context: PassContext, writer: InstanceWriter): Promise<StepResults> {
+async function runTakingOver(context: PassContext, writer: InstanceWriter): Promise<StepResults> {
   const { parent, kind } = context;
   const first = await runSteps(context, writer);
   const foreign = first.done?.refusal?.foreign;
@@ -276,8 +277,8 @@ async function runClaimingNames(context: PassContext, writer: InstanceWriter): P
     const adoption = await adoptChildren({ ...context, parent: { ...parent, object: writer.instance } });
     return { done, findings: [...adoption, ...findings.filter(informs)] };
   }
-  const isHeld = ({ reason }: Finding): boolean => reason === "NotOwned" && handover === "held";
-  return { done, findings: findings.map((each) => (isHeld(each) ? { ...each, fault: "handover" } : each)) };
+  const isListedAbove = ({ reason }: Finding): boolean => reason === "NotOwned" && handover === "listed";
+  return { done, findings: findings.map((each) => (isListedAbove(each) ? { ...each, fault: "handover" } : each)) };
 }
 
 function beginChildPass(plan: PassPlan, writer: InstanceWriter, context: PassContext): ChildPass {

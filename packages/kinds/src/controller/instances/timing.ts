@@ -40,3 +40,16 @@ export function delayWhileWaiting(waitedMs: number, deadlineMs: number): number 
   const untilStallMs = waitedMs < deadlineMs ? deadlineMs - waitedMs : retryMs.last;
   return Math.min(Math.max(waitedMs / 2, diagnosisMs), retryMs.last, untilStallMs);
 }
+
+/** The child that keeps a set from being ready. A failed one will not recover by itself. */
+export interface Wait {
+  readonly message: string;
+  readonly hasFailed: boolean;
+  /** @default it does not exist yet */
+  readonly live?: KubernetesObject | undefined;
+  /** When the verdict changes even if the child does not, in milliseconds from now. @default never */
+  readonly recheckMs?: number | undefined;
+}
+
+/** How long anything but an outage may take to pass, in milliseconds. */
+export const briefFaultMs = 30_000;

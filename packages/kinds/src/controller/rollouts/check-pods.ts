@@ -4,10 +4,10 @@ import { explain } from "@slipway/deploy/engine";
 import { formatReference, type KubernetesObject, textAt } from "@slipway/objects";
 import { hasStatusCode, isCustom, podTemplatePath, rollsOut } from "@slipway/objects/facts";
 import type { Finding } from "../../record/findings.ts";
-import type { PassPlan } from "../instances/apply/plan-pass.ts";
-import { faultOf } from "../instances/apply/refusal.ts";
+import { faultOf } from "../instances/cluster/faults.ts";
 import type { PassContext } from "../instances/context.ts";
 import type { HookPreview } from "../instances/hooks/plan-hooks.ts";
+import type { PassPlan } from "../instances/plan/plan-pass.ts";
 import { keptPodsOf } from "../instances/workloads/old-template.ts";
 import { isAbout, isNewRefusal, trialPodOf, withExistingReferences } from "./trial-pod.ts";
 

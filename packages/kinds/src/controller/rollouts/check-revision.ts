@@ -2,7 +2,7 @@ import { textAt } from "@slipway/objects";
 import type { Revision } from "../../definition/revision.ts";
 import type { KindRevisions } from "../../rollout-model/assignment.ts";
 import type { InstanceController } from "../instances/instance-controller.ts";
-import { briefFaultMs } from "../instances/status/fault-timer.ts";
+import { briefFaultMs } from "../instances/timing.ts";
 import { previewInstances } from "./preview-instances.ts";
 
 const patienceMs = { outage: 120_000, authorization: briefFaultMs } as const;

@@ -20,20 +20,20 @@ import type { Finding } from "../../record/findings.ts";
 import { parentOf } from "../../record/parent.ts";
 import { describeValue, uniqueValuesOf } from "../../record/unique-values.ts";
 import { rolloutInstanceOf } from "../../rollout-model/instance.ts";
-import { factsOf, type PassPlan, planPass } from "../instances/apply/plan-pass.ts";
-import { type Fault, faultOf } from "../instances/apply/refusal.ts";
+import type { RunningKind } from "../instances/cache/running-kind.ts";
+import { isComplete } from "../instances/cause/pass-cause.ts";
+import { type Fault, faultOf } from "../instances/cluster/faults.ts";
+import { findCutOffServices } from "../instances/consequences/cut-off-services.ts";
 import { createContext, type PassContext } from "../instances/context.ts";
 import { findInvalidHooks, findNewHookNames, type HookPreview, previewHooks } from "../instances/hooks/plan-hooks.ts";
+import { factsOf, type PassPlan, planPass } from "../instances/plan/plan-pass.ts";
 import { findingOfUnmount, leftClaimsAmong } from "../instances/prune/left-claims.ts";
-import { isComplete } from "../instances/prune/pass-cause.ts";
 import { examineDropped } from "../instances/prune/prune-children.ts";
 import { describeOffers } from "../instances/render/action-marks.ts";
 import { renderInstance } from "../instances/render/render-instance.ts";
 import type { RenderRequest } from "../instances/render/render-request.ts";
-import type { RunningKind } from "../instances/running-kind.ts";
 import { rankFindings } from "../instances/status/rank-findings.ts";
 import { sentencesOf } from "../instances/status/wording.ts";
-import { findCutOffServices } from "../instances/workloads/cut-off-services.ts";
 import { keptPodsOf } from "../instances/workloads/old-template.ts";
 import { checkPods } from "./check-pods.ts";
 import type { AddRunningSecrets } from "./running-secrets.ts";
@@ -177,7 +177,7 @@ async function preview(
     instance: key,
     changes: [...newValues(instance, rendered.generated), ...changes, ...deletions, ...left],
     ...(actions.length > 0 && { actions }),
-    values: plan.claims?.map(({ value, standing, predatesMark, live }) => ({
+    values: plan.requests?.map(({ value, standing, predatesMark, live }) => ({
       value,
       description: secrets.mask(describeValue(value)),
       isNew: isReady && standing === "free" && !predatesMark && !(live && uniqueValuesOf(live).includes(value)),

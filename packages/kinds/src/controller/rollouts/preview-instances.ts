@@ -5,7 +5,7 @@ import { instanceLabel, secretLabel } from "../../definition/names.ts";
 import type { Revision } from "../../definition/revision.ts";
 import { parentOf } from "../../record/parent.ts";
 import { hasUnseenEdit, rolloutInstanceOf } from "../../rollout-model/instance.ts";
-import type { RunningKind } from "../instances/running-kind.ts";
+import type { RunningKind } from "../instances/cache/running-kind.ts";
 import { withNameClashes } from "./name-clashes.ts";
 import { type InstancePreview, type PreviewAttempt, previewInstance } from "./preview-instance.ts";
 import type { AddRunningSecrets } from "./running-secrets.ts";

@@ -34,7 +34,7 @@ import { isUrgent } from "../../rollout-model/schedule.ts";
 import { afterWaveLimit, waveLimitMs } from "../../rollout-model/wave-limit.ts";
 import type { InstanceController } from "../instances/instance-controller.ts";
 import { checkRevision } from "./check-revision.ts";
-import { reserveHolds } from "./reserve-holds.ts";
+import { reserveForAll } from "./reserve-values.ts";
 import { RevisionEffects } from "./revision-effects.ts";
 import { findDependencies, findEarlierKinds, findUnread, type Surroundings, withSurroundings } from "./surroundings.ts";
 
@@ -166,7 +166,7 @@ export class RolloutRunner {
     if (isOver) this.#controller.reservedFor = "";
     const isStored = revisions.rollout?.isChecked === true || revisions.stable === revisions.latest;
     if (isOver || isStored || this.#controller.reservedFor === revisions.latest) return;
-    await reserveHolds(revisions, this.#controller, isObsolete);
+    await reserveForAll(revisions, this.#controller, isObsolete);
     if (!isObsolete()) this.#controller.reservedFor = revisions.latest;
   }
 

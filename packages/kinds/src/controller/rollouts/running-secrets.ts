@@ -6,9 +6,9 @@ import type { Revision } from "../../definition/revision.ts";
 import { RenderFailure } from "../../render/render-failure.ts";
 import { lastCompleted } from "../../rollout-model/assignment.ts";
 import { rolloutInstanceOf } from "../../rollout-model/instance.ts";
+import type { RunningKind } from "../instances/cache/running-kind.ts";
 import { collectSecrets } from "../instances/render/render-instance.ts";
 import type { RenderRequest } from "../instances/render/render-request.ts";
-import type { RunningKind } from "../instances/running-kind.ts";
 import { readRevision } from "./revisions.ts";
 
 /** Adds the secret values that an instance's running code reads to the request's. Resolves to whether it has found all. */

@@ -10,7 +10,7 @@ import { kindPhaseOf } from "../../rollout-model/kind-status.ts";
 import { nestedKinds } from "../../rollout-model/nested-kinds.ts";
 import { type KindRollout, rolloutOf } from "../../rollout-model/phase.ts";
 import { type Peer, releaseGates } from "../../rollout-model/release.ts";
-import type { RunningKind } from "../instances/running-kind.ts";
+import type { RunningKind } from "../instances/cache/running-kind.ts";
 import type { NamespaceCache } from "./namespace-cache.ts";
 
 export interface Surroundings {

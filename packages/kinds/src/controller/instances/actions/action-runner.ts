@@ -18,16 +18,17 @@ import {
   type RecordedRun,
   withRun,
 } from "../../../record/action-record.ts";
-import type { Wait } from "../apply/child-readiness.ts";
-import { faultOf, isRetriedSilently, problemOf } from "../apply/refusal.ts";
+import { renamedAttempt, runOf } from "../../../record/hook-run.ts";
+import { faultOf, isRetriedSilently } from "../cluster/faults.ts";
+import type { InstanceWriter } from "../cluster/instance-writer.ts";
 import type { PassContext } from "../context.ts";
-import { isAwaited, type RunnableHook, renamedAttempt, runOf } from "../hooks/due-hooks.ts";
+import { isAwaited, type RunnableHook } from "../hooks/hook-ids.ts";
 import { HookObjects } from "../hooks/hook-objects.ts";
 import { confirmInstance } from "../hooks/instance-hooks.ts";
-import type { InstanceWriter } from "../instance-writer.ts";
-import { briefFaultMs } from "../status/fault-timer.ts";
+import { problemOf } from "../status/refusals.ts";
 import { argumentsFor } from "../status/wording.ts";
-import { deadlineOf, diagnosisMs, stoppingMs } from "../timing.ts";
+import type { Wait } from "../timing.ts";
+import { briefFaultMs, deadlineOf, diagnosisMs, stoppingMs } from "../timing.ts";
 import { type ActionStep, stepsOfAction } from "./action-steps.ts";
 import { advanceNested } from "./nested-action.ts";
 import { announceHook, parentDeadlineOf } from "./parent-hook.ts";

@@ -1,9 +1,9 @@
 import type { Target } from "@slipway/deploy";
 import { byCodeUnit } from "@slipway/objects";
 import { hookWeightOf } from "@slipway/objects/facts";
-import { preparePass } from "../apply/prepare-pass.ts";
 import type { PassContext } from "../context.ts";
-import { isAwaited } from "../hooks/due-hooks.ts";
+import { isAwaited } from "../hooks/hook-ids.ts";
+import { preparePass } from "../targets.ts";
 
 export interface ActionStep {
   readonly target: Target;

@@ -4,8 +4,8 @@ import { hashOf } from "../../../definition/hash.ts";
 import { controllerManager } from "../../../definition/names.ts";
 import type { RecordedRun } from "../../../record/action-record.ts";
 import { isManagedBy } from "../../../record/owners.ts";
-import type { Wait } from "../apply/child-readiness.ts";
 import type { PassContext } from "../context.ts";
+import type { Wait } from "../timing.ts";
 
 /** Passes a request on, under an id that is the same in each attempt. Returns `undefined` once it has succeeded. */
 export async function advanceNested(

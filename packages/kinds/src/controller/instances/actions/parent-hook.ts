@@ -9,10 +9,10 @@ import { controllerManager } from "../../../definition/names.ts";
 import { jsonAnnotationOf } from "../../../definition/rollout-record.ts";
 import { actionRecordOf } from "../../../record/action-record.ts";
 import { isManagedBy } from "../../../record/owners.ts";
-import type { Wait } from "../apply/child-readiness.ts";
-import { ifForbidden, isRefusal } from "../apply/refusal.ts";
+import { ifForbidden, isRefusal } from "../cluster/faults.ts";
 import { noteWritten, type PassContext } from "../context.ts";
 import { actionsIn } from "../render/action-marks.ts";
+import type { Wait } from "../timing.ts";
 import { stoppingMs } from "../timing.ts";
 import { stepsOfAction } from "./action-steps.ts";
 

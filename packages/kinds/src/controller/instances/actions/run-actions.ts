@@ -9,12 +9,12 @@ import {
   reportedRecordOf,
 } from "../../../record/action-record.ts";
 import type { Finding } from "../../../record/findings.ts";
-import type { Wait } from "../apply/child-readiness.ts";
-import { ifForbidden } from "../apply/refusal.ts";
+import { isComplete } from "../cause/pass-cause.ts";
 import type { ChildPass } from "../child-pass.ts";
+import { ifForbidden } from "../cluster/faults.ts";
 import { childrenNamedBy } from "../hooks/hook-needs.ts";
-import { isComplete } from "../prune/pass-cause.ts";
 import { actionsIn } from "../render/action-marks.ts";
+import type { Wait } from "../timing.ts";
 import { deadlineOf, deadlockMs, unwatched } from "../timing.ts";
 import { activePodsOf, isStuck } from "../workloads/pods.ts";
 import { ActionRunner } from "./action-runner.ts";

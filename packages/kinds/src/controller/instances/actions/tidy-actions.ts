@@ -11,12 +11,12 @@ import {
   runsToEnd,
 } from "@slipway/objects/facts";
 import { reportedRecordOf } from "../../../record/action-record.ts";
-import { isRefusal } from "../apply/refusal.ts";
+import { runOf } from "../../../record/hook-run.ts";
 import type { ChildPass } from "../child-pass.ts";
-import { runOf } from "../hooks/due-hooks.ts";
+import { isRefusal } from "../cluster/faults.ts";
 import { isRequiredByPods } from "../hooks/hook-needs.ts";
 import type { HookObjects } from "../hooks/hook-objects.ts";
-import { holdPatch, releasePatch } from "../hooks/time-to-live.ts";
+import { pausePatch, resumePatch } from "../hooks/time-to-live.ts";
 
 /** Applies delete policies and times to live once the status has the result, and keeps a restored Job from running again. */
 export async function tidyActions(objects: HookObjects, { cached, writer: { instance } }: ChildPass): Promise<void> {
@@ -33,7 +33,7 @@ export async function tidyActions(objects: HookObjects, { cached, writer: { inst
     if (id === undefined) {
       if (runsToEnd(ref) && !isCompleteJob(live)) await remove(live);
     } else if (run === undefined || !hasEnded(run)) {
-      if (run !== undefined) await objects.patch(live, holdPatch(live));
+      if (run !== undefined) await objects.patch(live, pausePatch(live));
     } else if (deletePoliciesOf(live).includes(hasSucceeded ? "hook-succeeded" : "hook-failed")) {
       if (!isRequiredByPods(key, cached)) await remove(live);
     } else if (isJob(ref)) {
@@ -41,7 +41,7 @@ export async function tidyActions(objects: HookObjects, { cached, writer: { inst
       if (memberAt(live, "spec", "suspend") !== true)
         await objects.patch(live, [...metadataPatch(live, {}), { op: "add", path: "/spec/suspend", value: true }]);
       const job = objects.at(key);
-      if (job && hasSucceeded) await objects.patch(job, releasePatch(job));
+      if (job && hasSucceeded) await objects.patch(job, resumePatch(job));
     }
   }
 }

@@ -5,10 +5,10 @@ import { refOf } from "@slipway/objects/cluster";
 import { isCustom, isJob, keyOf, managedFieldsOf } from "@slipway/objects/facts";
 import { simulatedAnnotation } from "../../../definition/names.ts";
 import type { Finding } from "../../../record/findings.ts";
+import { isComplete } from "../cause/pass-cause.ts";
 import type { ChildPass } from "../child-pass.ts";
-import { isComplete } from "../prune/pass-cause.ts";
+import type { Wait } from "../timing.ts";
 import { diagnosisMs, unwatched } from "../timing.ts";
-import type { Wait } from "./child-readiness.ts";
 
 /** Finds the child that keeps the instance from being ready. */
 export async function awaitChildren(pass: ChildPass): Promise<readonly Finding[]> {
@@ -48,7 +48,7 @@ export async function findOtherPodTrouble(pass: ChildPass): Promise<readonly Fin
 async function findWait({ predecessors, readiness, targets, leaving, hooks }: ChildPass): Promise<Wait | undefined> {
   const [running] = [...predecessors.values()].flat();
   const wait = await readiness.findWait(targets, leaving);
-  if (wait === undefined && hooks?.isHolding) return { message: "its hooks have to run first", hasFailed: false };
+  if (wait === undefined && hooks?.blocksChildren) return { message: "its hooks have to run first", hasFailed: false };
   return wait?.hasFailed ? wait : (running ?? wait);
 }
 

@@ -25,17 +25,8 @@ import {
 } from "@slipway/objects";
 import { exitsOf, hasStatusCode, isCustom, isJob, isWorkload, rollsOut, untilSteadyMs } from "@slipway/objects/facts";
 import type { PassContext } from "../context.ts";
+import type { Wait } from "../timing.ts";
 import { diagnosisMs } from "../timing.ts";
-
-/** The child that keeps a set from being ready. A failed one will not recover by itself. */
-export interface Wait {
-  readonly message: string;
-  readonly hasFailed: boolean;
-  /** @default it does not exist yet */
-  readonly live?: KubernetesObject | undefined;
-  /** When the verdict changes even if the child does not, in milliseconds from now. @default never */
-  readonly recheckMs?: number | undefined;
-}
 
 interface Judged {
   readonly readiness: Readiness;
@@ -61,7 +52,7 @@ export class ChildReadiness {
   readonly #judged = new Map<ObjectKey, Judged>();
   readonly #rules: ReadinessRules | undefined;
   /** The workloads that report to be ready, but do not count as ready yet. */
-  readonly #holds = new Map<ObjectKey, Pick<Wait, "message" | "recheckMs">>();
+  readonly #unsteady = new Map<ObjectKey, Pick<Wait, "message" | "recheckMs">>();
 
   constructor(context: PassContext, rules: ReadinessRules | undefined) {
     this.#context = context;
@@ -105,9 +96,10 @@ export class ChildReadiness {
       try {
         const recheckMs = await this.#untilSteadyMs(live);
         if (recheckMs > 0)
-          this.#holds.set(key, { message: "a container has restarted and must stay up for longer", recheckMs });
+          this.#unsteady.set(key, { message: "a container has restarted and must stay up for longer", recheckMs });
       } catch (error) {
-        if (!hasStatusCode(error, 403)) this.#holds.set(key, { message: "it was down, and its pods cannot be read" });
+        if (!hasStatusCode(error, 403))
+          this.#unsteady.set(key, { message: "it was down, and its pods cannot be read" });
       }
     }
   }
@@ -141,13 +133,13 @@ export class ChildReadiness {
     const isBuiltIn = present.state === readinessOf(live).state;
     const before = this.#context.recorded.get(key);
     const mustRun = rule === undefined && isWorkload(ref) && !isJob(ref);
-    const hold = mustRun && present.state === "ready" ? this.#holds.get(key) : undefined;
+    const unsteady = mustRun && present.state === "ready" ? this.#unsteady.get(key) : undefined;
     const wasUp = change.action === "unchanged" && conditionOf(parent.object, "Ready")?.status === "True";
-    const isDown = present.state !== "ready" || hold !== undefined;
+    const isDown = present.state !== "ready" || unsteady !== undefined;
     const notes: StatusNotes = {
       ...renewNotes(before ?? {}, live, hasNewSpec(change, entry, before), now),
       readiness: isBuiltIn ? undefined : rule === undefined ? "new" : present.state,
-      waits: ownRule !== undefined && present.state === "waiting" ? present.message : hold?.message,
+      waits: ownRule !== undefined && present.state === "waiting" ? present.message : unsteady?.message,
       mayCrash: mustRun && isDown && (wasUp || before?.mayCrash),
     };
     const retryMs = present.state === "failed" ? untilDeadlineCountsMs(live, parent.fieldManager, now.getTime()) : 0;
@@ -155,14 +147,14 @@ export class ChildReadiness {
     const readiness =
       retryMs > 0
         ? waiting(`an earlier attempt failed (${present.message})`)
-        : withNotes(hold === undefined ? present : waiting(hold.message), live, notes);
+        : withNotes(unsteady === undefined ? present : waiting(unsteady.message), live, notes);
     this.#judged.set(key, {
       live,
       readiness,
       notes,
       mustRun,
       isUnbound: rule === undefined && live.kind === "PersistentVolumeClaim" && readiness.state === "waiting",
-      recheckMs: earliestOf([retryMs, silenceMs, untilCurrentMs(notes, now), hold?.recheckMs]),
+      recheckMs: earliestOf([retryMs, silenceMs, untilCurrentMs(notes, now), unsteady?.recheckMs]),
       hasLostReport: hasLostReport(live, before?.reported) && readiness.state !== "ready",
     });
   }

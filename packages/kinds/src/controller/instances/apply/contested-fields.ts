@@ -1,6 +1,6 @@
 import { formatReference } from "@slipway/objects";
 import type { Finding } from "../../../record/findings.ts";
-import type { Drift } from "./examine-child.ts";
+import type { Drift } from "../plan/examine-child.ts";
 
 const windowMs = 60_000;
 const maxReverts = 5;

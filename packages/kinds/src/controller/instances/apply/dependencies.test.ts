@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { isHeldBy } from "./dependencies.ts";
+import { waitsFor } from "./dependencies.ts";
 
 test.each([
   ["change", "indirect", true, true],
@@ -9,6 +9,6 @@ test.each([
   ["fix", "Job", true, true],
   ["undo", "Job", true, false],
   ["undo", "direct", false, true],
-] as const)("%s, %s dependency, child exists: %s, is held: %s", (purpose, sort, exists, isHeld) => {
-  expect(isHeldBy({ isDirect: sort !== "indirect", isJob: sort === "Job" }, purpose, exists)).toBe(isHeld);
+] as const)("%s, %s dependency, child exists: %s, waits: %s", (purpose, sort, exists, waits) => {
+  expect(waitsFor({ isDirect: sort !== "indirect", isJob: sort === "Job" }, purpose, exists)).toBe(waits);
 });

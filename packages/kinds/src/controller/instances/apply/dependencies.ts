@@ -22,7 +22,7 @@ export interface UnreadyDependency {
 }
 
 /** Nothing is created before what it needs. A fix still waits for its Jobs, since new code must not run before its migration. */
-export function isHeldBy({ isDirect, isJob }: UnreadyDependency, purpose: Purpose, exists: boolean): boolean {
+export function waitsFor({ isDirect, isJob }: UnreadyDependency, purpose: Purpose, exists: boolean): boolean {
   if (purpose === "change") return true;
   return isDirect && (!exists || purpose === "repair" || (purpose === "fix" && isJob));
 }
@@ -55,7 +55,7 @@ export function waitsForDependency({ action, target: { key } }: Change, pass: Ch
   return targets.some(
     (other) =>
       unready.has(other.key) &&
-      isHeldBy({ isDirect: direct.has(other.key), isJob: isJob(other.ref) }, purpose, action !== "create"),
+      waitsFor({ isDirect: direct.has(other.key), isJob: isJob(other.ref) }, purpose, action !== "create"),
   );
 }
 

@@ -3,16 +3,16 @@ import { entryOf, jobSpecOf, type SharedField } from "@slipway/deploy/engine";
 import type { JsonObject, KubernetesObject, ObjectKey } from "@slipway/objects";
 import { isCompleteJob, valueAtPath } from "@slipway/objects/facts";
 import { toChild } from "../../../record/children.ts";
+import { recordPending } from "../cause/child-cause.ts";
+import { reconciledAfter } from "../cause/pass-cause.ts";
+import { isUndo } from "../cause/undo.ts";
 import type { ChildPass } from "../child-pass.ts";
-import { withListedData } from "../prune/held-data.ts";
+import { withListedData } from "../consequences/find-data.ts";
+import { type ChildEntry, digestOfValues } from "../plan/applied-values.ts";
+import { mayKeepValues } from "../plan/immutable-fields.ts";
 import { findUnreachable } from "../prune/left-behind.ts";
-import { reconciledAfter } from "../prune/pass-cause.ts";
-import { recordPending } from "../prune/tenants-change.ts";
 import { recordRuns } from "../workloads/job-runs.ts";
-import { type ChildEntry, digestOfValues } from "./applied-values.ts";
 import { awaitedKinds } from "./awaited-kinds.ts";
-import { mayKeepValues } from "./immutable-fields.ts";
-import { isUndo } from "./undo.ts";
 
 /** Notes a child that is in its wanted state. It is absent if it is a Job that was cleaned up, or is marked not to be created. */
 export function settle(change: Change, live: KubernetesObject | undefined, pass: ChildPass): void {

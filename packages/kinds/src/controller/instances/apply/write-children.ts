@@ -4,20 +4,21 @@ import { ApiStatusError, byCodeUnit, type KubernetesObject, type ObjectKey } fro
 import { refOf } from "@slipway/objects/cluster";
 import { metadataPatch } from "@slipway/objects/facts";
 import { controllerManager } from "../../../definition/names.ts";
+import type { RunningKind } from "../cache/running-kind.ts";
+import { isTenantsChange } from "../cause/child-cause.ts";
+import { indirectAnnotation } from "../cause/pass-cause.ts";
 import type { ChildPass } from "../child-pass.ts";
+import { creatingOnly } from "../cluster/create-only.ts";
+import { definitionOf } from "../cluster/definition-of.ts";
+import { faultOf, isRetriedSilently } from "../cluster/faults.ts";
+import { confirmUndeleted, sparingOrphan } from "../cluster/spare-orphans.ts";
+import { findLostData } from "../consequences/find-data.ts";
 import { noteWritten } from "../context.ts";
-import { definitionOf } from "../definition-of.ts";
-import { confirmUndeleted, sparingOrphan } from "../ownership/spare-orphans.ts";
 import { announceDeletion } from "../prune/data-events.ts";
-import { findLostData } from "../prune/held-data.ts";
-import { indirectAnnotation } from "../prune/pass-cause.ts";
-import { isTenantsChange } from "../prune/tenants-change.ts";
-import type { RunningKind } from "../running-kind.ts";
-import { creatingOnly } from "./create-only.ts";
+import { problemOf, refusalOf } from "../status/refusals.ts";
 import { waitsForDependency } from "./dependencies.ts";
 import { mayWrite, type WriteFacts } from "./may-write.ts";
 import { settle } from "./record-children.ts";
-import { faultOf, isRetriedSilently, problemOf, refusalOf } from "./refusal.ts";
 
 /**
  * Moves the children a step toward the render, without waiting. A refused child holds up only those that need it.
@@ -57,7 +58,7 @@ function factsOf(change: Change, pass: ChildPass): WriteFacts {
   return {
     action,
     recorded: plan.entries.get(key),
-    waits: hooks?.holds(key) || predecessors.has(key) || waitsForDependency(change, pass),
+    waits: hooks?.blocks(key) || predecessors.has(key) || waitsForDependency(change, pass),
     others: plan.refusal?.reason === "NotOwned" ? "taken" : problems.length > 0 ? "refused" : "accepted",
     deferredUses: uses.map((other) => ({ exists: plan.live.has(other), isRefused: isRefused(other) })),
   };

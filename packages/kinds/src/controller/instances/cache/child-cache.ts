@@ -3,8 +3,8 @@ import type { Parent } from "@slipway/deploy/engine";
 import { type ApiResource, formatApiVersion, type KubernetesObject, type ObjectRef } from "@slipway/objects";
 import { instanceLabel, secretLabel } from "../../../definition/names.ts";
 import { uniqueAnnotation } from "../../../record/unique-values.ts";
-import { resourceName } from "../resources.ts";
 import { intern, mayContain, pack, packBriefly, unpack } from "./packed-object.ts";
+import { resourceName } from "./resources.ts";
 import { type WatchFailure, watchFailureOf } from "./watch-failure.ts";
 
 /** A child as the cache holds it, with the id of its instance. */

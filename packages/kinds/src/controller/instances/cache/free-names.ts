@@ -1,7 +1,7 @@
 /** When many new instances wait in one namespace, one list for each kind of child replaces the gets that check their names. */
 import type { KubernetesObject, ObjectRef } from "@slipway/objects";
-import type { RunningKind } from "../running-kind.ts";
 import { summaryOf } from "./instance-cache.ts";
+import type { RunningKind } from "./running-kind.ts";
 
 export type WasFree = (ref: ObjectRef) => Promise<boolean>;
 

@@ -2,7 +2,7 @@
 import { ApiStatusError, type KubernetesObject, memberAt } from "@slipway/objects";
 import { restoredRecordOf } from "../../../record/instance-record.ts";
 import { parentOf } from "../../../record/parent.ts";
-import type { RunningKind } from "../running-kind.ts";
+import type { RunningKind } from "./running-kind.ts";
 
 /**
  * Gives the cache the objects of one instance, until the result is disposed.

@@ -4,8 +4,8 @@ import { refOf } from "@slipway/objects/cluster";
 import { isBeyondNamespace, isOwnedBy, keyOf, runsToEnd } from "@slipway/objects/facts";
 import { indexChildren, recordedChildren } from "../../../record/children.ts";
 import type { Finding } from "../../../record/findings.ts";
+import { runOf } from "../../../record/hook-run.ts";
 import { isManagedBy } from "../../../record/owners.ts";
-import { runOf } from "../hooks/due-hooks.ts";
 import type { InstancePass } from "../instance-pass.ts";
 import { announceFinalized } from "./deleted-data.ts";
 

@@ -8,14 +8,14 @@ import { listSome } from "../../../definition/names.ts";
 import { recordedChildren } from "../../../record/children.ts";
 import type { Finding } from "../../../record/findings.ts";
 import { hasSecondOwner } from "../../../record/second-owner.ts";
-import { faultOf } from "../apply/refusal.ts";
+import { resourceOf, servedAmong } from "../cache/resources.ts";
+import { faultOf } from "../cluster/faults.ts";
+import { InstanceWriter, isOutdated } from "../cluster/instance-writer.ts";
 import type { InstancePass } from "../instance-pass.ts";
-import { InstanceWriter, isOutdated } from "../instance-writer.ts";
 import { deleteAnchor, readAnchor } from "../ownership/anchor.ts";
-import { settleOwners } from "../ownership/hold-children.ts";
+import { settleOwners } from "../ownership/second-owner.ts";
 import { isKeptNamespace } from "../prune/left-behind.ts";
-import { resourceOf, servedAmong } from "../resources.ts";
-import { briefFaultMs } from "../status/fault-timer.ts";
+import { briefFaultMs } from "../timing.ts";
 import { deleteChildren, isClusterChild, waitFor } from "./delete-children.ts";
 import { DeletionHooks, type Step } from "./delete-hooks.ts";
 import { type DeletionMode, deletionModeOf } from "./deletion-mode.ts";
@@ -62,16 +62,16 @@ async function advance(pass: InstancePass, writer: InstanceWriter, hooks: Deleti
     return [{ reason: "Collecting" }, ...going.map(waitFor)];
   }
   if (mode === "orphan") await hooks?.end();
-  // The children get their instance back after a foreground deletion, which may be repeated, so they stay held for the hooks.
+  // The children get their instance back after a foreground deletion, which may be repeated, so they keep the second owner for the hooks.
   const aim =
-    mode === "orphan" ? mode : hooks?.areOwed || (hooks && found.objects.some(hasDeleteHooks)) ? "hold" : "release";
+    mode === "orphan" ? mode : hooks?.areOwed || (hooks && found.objects.some(hasDeleteHooks)) ? "both" : "instance";
   const { objects } = await settleOwners(found.objects, aim, parent, kind);
   if (mode !== "orphan") {
     const step = (await hooks?.advance(mode, objects)) ?? "done";
     if (step !== "done") return step;
     const going = await deleteChildren(objects, pass);
     if (going.length > 0) return going;
-    await settleOwners(objects, "release", parent, kind);
+    await settleOwners(objects, "instance", parent, kind);
   }
   return letGo({ mode, objects }, pass, writer);
 }
@@ -111,7 +111,7 @@ async function letGo({ mode, objects }: Observed, pass: InstancePass, writer: In
   const served = servedAmong(kind.state.definition.spec.creates, kind.state.kinds);
   const unreachable = uncollectedChildren(instance).filter((ref) => resourceOf(ref, served) === undefined);
   const orphans = objects.filter((each) => isClusterChild(each, parent)).map(refOf);
-  // Only the anchor protects an orphan that is still held, or one without an owner while the finalizer lasts.
+  // Only the anchor protects an orphan that still has the second owner, or one without an owner while the finalizer lasts.
   const dropsAnchor = mayHaveAnchor(pass) && !(mode === "orphan" && hasDeleteHooks(instance) && unreachable.length > 0);
   if (dropsAnchor && orphans.length === 0) await deleteAnchor(instance, kind);
   await writer.setFinalizers(noFinalizers);
@@ -124,7 +124,7 @@ async function letGo({ mode, objects }: Observed, pass: InstancePass, writer: In
   return "done";
 }
 
-/** The children that Kubernetes does not collect, because they are held or cannot have the instance as their owner. */
+/** The children that Kubernetes does not collect, because they have the second owner or cannot have the instance as their owner. */
 function uncollectedChildren(instance: KubernetesObject): readonly ObjectRef[] {
   return recordedChildren(instance)
     .map(refOfChild)

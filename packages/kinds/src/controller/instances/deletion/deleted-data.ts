@@ -2,13 +2,13 @@
 import { type ChildRecord, hasDeleteHooks, hasPruneConsent } from "@slipway/deploy/engine";
 import type { KubernetesObject } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
-import { findRecord, type HeldData } from "../../../record/children.ts";
+import { type FoundData, findRecord } from "../../../record/children.ts";
 import { unpack } from "../cache/packed-object.ts";
+import { resourceNameOf } from "../cache/resources.ts";
+import type { RunningKind } from "../cache/running-kind.ts";
+import { findLostData } from "../consequences/find-data.ts";
 import type { InstancePass } from "../instance-pass.ts";
 import { announceDeletion, recordDataEvent } from "../prune/data-events.ts";
-import { findLostData } from "../prune/held-data.ts";
-import { resourceNameOf } from "../resources.ts";
-import type { RunningKind } from "../running-kind.ts";
 import { mayHoldData } from "../secrets/generated-secret.ts";
 import type { Collection } from "./seen-deletions.ts";
 
@@ -51,7 +51,7 @@ function findDataToAnnounce(
   child: KubernetesObject,
   recorded: ChildRecord | undefined,
   kind: RunningKind,
-): Promise<HeldData | undefined> {
+): Promise<FoundData | undefined> {
   return findLostData(child, recorded, kind).catch(() => {
     kind.options.signal.throwIfAborted();
     return { fact: "the search for its claims has failed", isCertain: false };

@@ -5,7 +5,7 @@ import { formatObjectKey, type KubernetesObject, type ObjectRef } from "@slipway
 import { isBeyondNamespace, isHook, isOwnedBy, keyOf } from "@slipway/objects/facts";
 import { recordedChildren } from "../../../record/children.ts";
 import { isManagedBy } from "../../../record/owners.ts";
-import { heldFor } from "../../../record/second-owner.ts";
+import { secondOwnedFor } from "../../../record/second-owner.ts";
 import type { AnchorState } from "../ownership/anchor.ts";
 
 export interface DeletionFacts {
@@ -37,7 +37,7 @@ export function deletionModeOf({ parent, objects, anchor, sawOrphaning }: Deleti
   const witnesses = dependents.every(isHook) ? dependents : dependents.filter((each) => !isHook(each));
   // One child without an owner proves nothing, and the others would go without their backup.
   if (witnesses.some((each) => isOwnedBy(instance, each))) return "cascade";
-  if (witnesses.length > 0 && !witnesses.some((each) => heldFor(each) === uid)) return "orphan";
+  if (witnesses.length > 0 && !witnesses.some((each) => secondOwnedFor(each) === uid)) return "orphan";
   if (anchor === "unreadable") return "unknown";
   return dependents.length === 0 && missingChildren(instance, objects).length > 0 ? "collected" : "cascade";
 }

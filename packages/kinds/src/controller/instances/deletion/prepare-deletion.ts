@@ -1,11 +1,11 @@
 import { hasDeleteHooks, hooksFinalizer, isKept } from "@slipway/deploy/engine";
 import { groupOf, type KubernetesObject } from "@slipway/objects";
 import { eventsOf, isHook } from "@slipway/objects/facts";
+import { servedAmong } from "../cache/resources.ts";
+import { isComplete } from "../cause/pass-cause.ts";
+import type { InstanceWriter } from "../cluster/instance-writer.ts";
 import type { PassContext } from "../context.ts";
-import type { InstanceWriter } from "../instance-writer.ts";
 import { ensureAnchor } from "../ownership/anchor.ts";
-import { isComplete } from "../prune/pass-cause.ts";
-import { servedAmong } from "../resources.ts";
 import { childrenFinalizer } from "./delete-instance.ts";
 
 /** Gives an instance the anchor and the finalizers that its deletion will need. Call it before the children are written. */

@@ -3,9 +3,9 @@ import { type KubernetesObject, memberAt, objectAt, protectedLabel } from "@slip
 import { managedFieldsOf, treeAt } from "@slipway/objects/facts";
 import { isProtected, protectedByAnnotation } from "@slipway/objects/internal";
 import { specResolverOf } from "../../../definition/instance-crd.ts";
-import { isRefusal } from "../apply/refusal.ts";
+import { isRefusal } from "../cluster/faults.ts";
+import { InstanceWriter } from "../cluster/instance-writer.ts";
 import type { InstancePass } from "../instance-pass.ts";
-import { InstanceWriter } from "../instance-writer.ts";
 
 /** The path of the field, if it is true in this instance. It is read from the CRD, so that a refused definition lifts no protection. */
 export function protectingField(instance: KubernetesObject, crd: KubernetesObject): string | undefined {

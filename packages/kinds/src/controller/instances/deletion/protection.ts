@@ -16,9 +16,9 @@ import { refOf } from "@slipway/objects/cluster";
 import { isProtected } from "@slipway/objects/internal";
 import { formatKey, instanceLabel } from "../../../definition/names.ts";
 import { protectionBinding, servesProtection } from "../../../definition/protection-policy.ts";
-import { findHolder } from "../ownership/find-holder.ts";
-import { resourceOf } from "../resources.ts";
-import type { KindOptions, RunningKind } from "../running-kind.ts";
+import { resourceOf } from "../cache/resources.ts";
+import type { KindOptions, RunningKind } from "../cache/running-kind.ts";
+import { findParent } from "../cluster/find-parent.ts";
 import { protectingField } from "./protected-by.ts";
 
 const type = "Protected";
@@ -74,7 +74,7 @@ async function examine(
   }
   const { namespace: name } = instance.metadata;
   const home = name ? await read({ group: "", version: "v1", kind: "Namespace", namespace: "", name }) : undefined;
-  const above = await findParent(instance, options);
+  const above = await findParentRef(instance, options);
   const gaps = [
     { object: home, reason: "NamespaceNotProtected", effect: "deletes this instance" },
     { object: above && (await read(above)), reason: "ParentNotProtected", effect: "deletes its other children" },
@@ -88,12 +88,12 @@ async function examine(
 }
 
 /** A child that is cluster-scoped or kept has no reference to its parent. */
-async function findParent(instance: KubernetesObject, options: KindOptions): Promise<ObjectRef | undefined> {
+async function findParentRef(instance: KubernetesObject, options: KindOptions): Promise<ObjectRef | undefined> {
   const { labels = {}, ownerReferences = [], namespace = "" } = instance.metadata;
   if (labels[instanceLabel] === undefined) return undefined;
   const owner = ownerReferences.find(({ controller }) => controller === true);
   const ref = owner && { ...parseApiVersion(owner.apiVersion), kind: owner.kind, name: owner.name, namespace };
   if (ref !== undefined && builtInScope(ref) === undefined) return ref;
-  const holder = await findHolder(instance, options);
-  return holder && refOf(holder.object);
+  const parent = await findParent(instance, options);
+  return parent && refOf(parent.object);
 }

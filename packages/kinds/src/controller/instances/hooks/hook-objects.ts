@@ -30,17 +30,19 @@ import {
   runsToEnd,
 } from "@slipway/objects/facts";
 import { adoptionPatch } from "../../../record/adoption-marks.ts";
+import { formatRun, runAnnotation, runOf } from "../../../record/hook-run.ts";
 import { isForeignTo, isManagedBy } from "../../../record/owners.ts";
-import { ChildReadiness, type Wait } from "../apply/child-readiness.ts";
-import { creatingOnly } from "../apply/create-only.ts";
+import { ChildReadiness } from "../apply/child-readiness.ts";
+import { creatingOnly } from "../cluster/create-only.ts";
+import { sparingOrphan } from "../cluster/spare-orphans.ts";
+import { findDataToKeep } from "../consequences/find-data.ts";
 import { noteWritten, type PassContext } from "../context.ts";
-import { sparingOrphan } from "../ownership/spare-orphans.ts";
-import { findHeldData } from "../prune/held-data.ts";
 import { readinessRulesOf } from "../render/ready-when.ts";
+import type { Wait } from "../timing.ts";
 import { waitForPredecessor } from "../workloads/running-jobs.ts";
-import { formatRun, isAwaited, type RunnableHook, runAnnotation, runOf } from "./due-hooks.ts";
+import { isAwaited, type RunnableHook } from "./hook-ids.ts";
 import { isUsedByPods } from "./hook-needs.ts";
-import { withHeldTimeToLive } from "./time-to-live.ts";
+import { withPausedTimeToLive } from "./time-to-live.ts";
 
 export class HookObjects {
   readonly #context: PassContext;
@@ -117,7 +119,7 @@ export class HookObjects {
     await this.refresh(target);
     const [live, { parent }] = [this.#live.get(target.key), this.#context];
     if (live === undefined || isManagedBy(parent, live) || this.isForeign(target, true)) return;
-    if ((await findHeldData(live, this.#context)) !== undefined) return;
+    if ((await findDataToKeep(live, this.#context)) !== undefined) return;
     const owners = isKept(live) ? [] : (target.body.metadata.ownerReferences ?? []);
     const value = [
       ...objectsAt(live, "metadata", "ownerReferences").filter(({ controller }) => !controller),
@@ -150,7 +152,7 @@ export class HookObjects {
     const metadata = { ...body.metadata, annotations, ...(left && { uid: left.metadata.uid }) };
     const writer = left === undefined ? creatingOnly(client, true) : sparingOrphan(client, left, parent.object, kind);
     const how = { fieldManager: parent.fieldManager, force: true, signal };
-    this.#wrote(await writer.apply(withHeldTimeToLive({ ...body, metadata }), how));
+    this.#wrote(await writer.apply(withPausedTimeToLive({ ...body, metadata }), how));
     return undefined;
   }
 
@@ -169,7 +171,7 @@ export class HookObjects {
 
   /** Whether an object holds data or is marked to be kept. A Job or Pod never counts. */
   async isLasting(live: KubernetesObject): Promise<boolean> {
-    return !runsToEnd(refOf(live)) && (isKept(live) || (await findHeldData(live, this.#context)) !== undefined);
+    return !runsToEnd(refOf(live)) && (isKept(live) || (await findDataToKeep(live, this.#context)) !== undefined);
   }
 
   /** Deletes a hook's object, unless it is lasting. */

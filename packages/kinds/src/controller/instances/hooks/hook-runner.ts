@@ -3,16 +3,19 @@ import { ApiStatusError, formatReference, type KubernetesObject } from "@slipway
 import { deletePoliciesOf, isCompleteJob, keyOf } from "@slipway/objects/facts";
 import type { Finding } from "../../../record/findings.ts";
 import type { HookRecord } from "../../../record/hook-record.ts";
+import { runAnnotation, runOf } from "../../../record/hook-run.ts";
 import { ActionRunner } from "../actions/action-runner.ts";
 import { withdrawHook } from "../actions/parent-hook.ts";
-import { isRetriedSilently, problemOf } from "../apply/refusal.ts";
+import { digestOfAll } from "../cause/digests.ts";
+import { isRetriedSilently } from "../cluster/faults.ts";
 import type { PassContext } from "../context.ts";
-import { type DueHook, digestOfAll, dueHooks, isOnceId, runAnnotation, runOf } from "./due-hooks.ts";
+import { problemOf } from "../status/refusals.ts";
+import { type DueHook, isOnceId, withRunIds } from "./hook-ids.ts";
 import { isRequiredByPods } from "./hook-needs.ts";
 import { HookObjects } from "./hook-objects.ts";
 import type { HookWait, InstanceHooks } from "./instance-hooks.ts";
 import { findInvalidHooks } from "./plan-hooks.ts";
-import { holdPatch, releasePatch } from "./time-to-live.ts";
+import { pausePatch, resumePatch } from "./time-to-live.ts";
 
 /** `blocked`: the next hook may not start yet. */
 type Progress = "done" | "blocked" | HookWait;
@@ -73,7 +76,7 @@ export class HookRunner {
   /** Creates the objects of those hooks again that are gone and still needed. That is no run, so nothing is recorded. */
   async repair(steps: readonly HookStep[], isNeeded: (step: HookStep) => boolean): Promise<HookWait | undefined> {
     const isGone = ({ target }: HookStep): boolean => this.#objects.at(target.key) === undefined;
-    for (const hook of dueHooks(steps.filter(isGone).filter(isNeeded), this.#record.run, this.#context.parent)) {
+    for (const hook of withRunIds(steps.filter(isGone).filter(isNeeded), this.#record.run, this.#context.parent)) {
       await this.#objects.refresh(hook.target);
       const progress = isGone(hook) ? await this.#start(hook) : "done";
       if (typeof progress === "object") return progress;
@@ -181,9 +184,9 @@ export class HookRunner {
       const run = runOf(live, this.#context.parent.object);
       if (run === undefined || run.event === "action") continue;
       needed.add(run.id);
-      if (!done.includes(run.id)) await this.#objects.patch(live, holdPatch(live));
+      if (!done.includes(run.id)) await this.#objects.patch(live, pausePatch(live));
       else if (!open.has(run.event) && isSpent(live)) await this.#objects.delete(live);
-      else await this.#objects.patch(live, releasePatch(live));
+      else await this.#objects.patch(live, resumePatch(live));
     }
     if (this.state !== "busy") await withdrawHook(this.#context);
     const kept = done.filter((id) => needed.has(id) || isOnceId(id));

@@ -7,13 +7,13 @@ import type { Finding } from "../../../record/findings.ts";
 import type { HookRecord } from "../../../record/hook-record.ts";
 import { formatHooks, hookRecordAnnotation, type StoredHooks, storedHooksOf } from "../../../record/stored-hooks.ts";
 import { mayVary } from "../../../render/read-record.ts";
-import type { Wait } from "../apply/child-readiness.ts";
-import { faultOf } from "../apply/refusal.ts";
-import { type InstanceWriter, isOutdated } from "../instance-writer.ts";
-import { isComplete } from "../prune/pass-cause.ts";
+import type { RunningKind } from "../cache/running-kind.ts";
+import { isComplete } from "../cause/pass-cause.ts";
+import { faultOf } from "../cluster/faults.ts";
+import { type InstanceWriter, isOutdated } from "../cluster/instance-writer.ts";
 import type { Rendered } from "../render/render-instance.ts";
-import type { RunningKind } from "../running-kind.ts";
 import { argumentsFor } from "../status/wording.ts";
+import type { Wait } from "../timing.ts";
 
 /** On an instance, `retry` or `skip`: what to do with the hook that holds it up. `install` runs skipped install hooks. The controller removes it. */
 const requestAnnotation = "slipway/hook";

@@ -13,11 +13,13 @@ import {
 import { deletePoliciesOf, eventsOf, hasStatusCode, isForUpgrade, isHook } from "@slipway/objects/facts";
 import { type HookRecord, recordFor } from "../../../record/hook-record.ts";
 import { storedHooksOf } from "../../../record/stored-hooks.ts";
-import type { PassPlan } from "../apply/plan-pass.ts";
-import { preparePass } from "../apply/prepare-pass.ts";
-import { ifForbidden, problemOf, type Refusal, refusalOf } from "../apply/refusal.ts";
+import { digestOfAll } from "../cause/digests.ts";
+import { ifForbidden } from "../cluster/faults.ts";
 import type { PassContext } from "../context.ts";
-import { type DueHook, digestOfAll, dueHooks } from "./due-hooks.ts";
+import type { PassPlan } from "../plan/plan-pass.ts";
+import { problemOf, type Refusal, refusalOf } from "../status/refusals.ts";
+import { preparePass } from "../targets.ts";
+import { type DueHook, withRunIds } from "./hook-ids.ts";
 import { childrenNamedBy } from "./hook-needs.ts";
 import { scalingFactsOf, withoutExempt } from "./scaling.ts";
 
@@ -50,7 +52,10 @@ export function planHooks(stored: HookRecord | undefined, plan: PassPlan, contex
   });
   if (isPartial) return { record, due: [] };
   const members = new Set(changes.map(({ target }) => target.key));
-  const due = withoutExempt(dueHooks(stepsOfRun(record.owed, hooks, members, plan.order), record.run, parent), record);
+  const due = withoutExempt(
+    withRunIds(stepsOfRun(record.owed, hooks, members, plan.order), record.run, parent),
+    record,
+  );
   // A parent whose names were taken from the start may be a duplicate, whose delete hooks would clean up after the original.
   const onDelete = (["pre-delete", "post-delete"] as const).filter(
     (event) => record.taken === undefined && hooks.some(({ body }) => eventsOf(body).includes(event)),
@@ -127,7 +132,7 @@ export interface DeleteHooks {
 export function planDeleteHooks(context: PassContext): DeleteHooks {
   const { targets, hooks, order } = preparePass(context);
   const [pre = [], post = []] = (["pre-delete", "post-delete"] as const).map((event) =>
-    dueHooks(stepsOf(event, hooks, order), 0, context.parent),
+    withRunIds(stepsOf(event, hooks, order), 0, context.parent),
   );
   // A hook with the name of a child stands for that child.
   const isChild = ({ target }: DueHook): boolean => targets.some(({ key }) => key === target.key);

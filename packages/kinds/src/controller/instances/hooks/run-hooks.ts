@@ -4,9 +4,10 @@ import { membersBefore, stepsOf } from "@slipway/deploy/engine";
 import { isSecret, type ObjectKey } from "@slipway/objects";
 import { isBefore } from "@slipway/objects/facts";
 import type { Finding } from "../../../record/findings.ts";
+import { digestOf } from "../cause/digests.ts";
 import type { ChildPass, PassHooks } from "../child-pass.ts";
 import { deadlineOf, deadlockMs } from "../timing.ts";
-import { type DueHook, digestOf, isAwaited } from "./due-hooks.ts";
+import { type DueHook, isAwaited } from "./hook-ids.ts";
 import { childrenNamedBy, isNamedByChild } from "./hook-needs.ts";
 import { HookRunner } from "./hook-runner.ts";
 import { findingOfHook, type HookWait } from "./instance-hooks.ts";
@@ -27,17 +28,17 @@ export async function beginHooks(pass: ChildPass): Promise<undefined> {
   const due = all.filter(({ target }) => !bodies.has(target.key));
   const next = runner.pending(due).find(({ event }) => isBefore(event));
   const needed = next && needsOf(next, early, pass);
-  const holds = (key: ObjectKey): boolean => {
+  const blocks = (key: ObjectKey): boolean => {
     if (needed === undefined || needed.has(key)) return false;
     // The record has no hash of a Secret, so only its deletion is known to call for a repair.
     if (isSecret(bodies.get(key))) return plan.live.has(key) || !plan.entries.has(key);
     return record.released?.includes(digestOf(bodies.get(key) ?? null)) !== true;
   };
   const own = plan.hooks.filter(({ key }) => !bodies.has(key));
-  pass.hooks = { runner, own, due, early, isHolding: next !== undefined, holds };
+  pass.hooks = { runner, own, due, early, blocksChildren: next !== undefined, blocks };
   // A Secret is left out, because its hash would help to guess a weak password.
   const released = targets.flatMap(({ body }) => (isSecret(body) ? [] : digestOf(body)));
-  await runner.save(pass.hooks.isHolding ? {} : { released });
+  await runner.save(pass.hooks.blocksChildren ? {} : { released });
 }
 
 export async function runHooks(pass: ChildPass): Promise<readonly Finding[]> {
@@ -45,7 +46,7 @@ export async function runHooks(pass: ChildPass): Promise<readonly Finding[]> {
   if (hooks === undefined) return [];
   const isTaken = refusal?.reason === "NotOwned";
   if (!isTaken) await hooks.runner.inherit(hooks.own);
-  const unrepaired = hooks.isHolding || isTaken ? undefined : await repair(hooks, pass);
+  const unrepaired = hooks.blocksChildren || isTaken ? undefined : await repair(hooks, pass);
   const findings = unrepaired ? [findingOfHook(unrepaired, parent.object)] : await advance(hooks, pass);
   await hooks.runner.tidy(hooks.due, pass.targets);
   return findings;
@@ -69,7 +70,7 @@ async function advance(hooks: PassHooks, pass: ChildPass): Promise<readonly Find
   const pre = due.filter(({ event }) => isBefore(event));
   const before = await runner.advance(pre, (hook) => refusal?.reason !== "NotOwned" && hasNeeds(hook));
   if (before !== "done") return before === "blocked" ? [] : [findingOfHook(before, parent.object)];
-  if (hooks.isHolding) return []; // the record's change causes the pass that applies the children
+  if (hooks.blocksChildren) return []; // the record's change causes the pass that applies the children
 
   const post = due
     .filter(({ event }) => !isBefore(event))

@@ -5,8 +5,9 @@ import { objectAt, textAt } from "@slipway/objects";
 import { isForUpgrade } from "@slipway/objects/facts";
 import type { HookFacts, HookRecord } from "../../../record/hook-record.ts";
 import { specHashOf } from "../../../record/revision-change.ts";
+import { digestOf } from "../cause/digests.ts";
 import type { PassContext } from "../context.ts";
-import { type DueHook, digestOf, isAwaited } from "./due-hooks.ts";
+import { type DueHook, isAwaited } from "./hook-ids.ts";
 
 /** A hash of the revision, and of the spec without the field that `scale` names. */
 export function digestOfSettings({ parent: { object }, revision, kind }: PassContext): string {

@@ -1,11 +1,11 @@
-/** Holds back the time to live of a hook's Job until its result is recorded, because a Job that is gone has to run again. */
+/** Pauses the time to live of a hook's Job until its result is recorded, because a Job that is gone has to run again. */
 
 import { type JsonPatchOperation, type KubernetesObject, numberAt, objectAt } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { isJob, metadataPatch } from "@slipway/objects/facts";
 
 /** The seconds that the Job gets once its success is recorded. */
-const heldAnnotation = "slipway/hook-ttl";
+const secondsAnnotation = "slipway/hook-ttl";
 /** Present once a time that admission has added was lengthened. A webhook that insists is not fought. */
 const lengthenedAnnotation = "slipway/hook-ttl-lengthened";
 const yearSeconds = 365 * 24 * 3600;
@@ -14,24 +14,32 @@ function timeToLiveOf(object: KubernetesObject): number | undefined {
   return isJob(refOf(object)) ? numberAt(object, "spec", "ttlSecondsAfterFinished") : undefined;
 }
 
-export function withHeldTimeToLive(body: KubernetesObject): KubernetesObject {
+export function withPausedTimeToLive(body: KubernetesObject): KubernetesObject {
   const seconds = timeToLiveOf(body);
   if (seconds === undefined) return body;
   const { ttlSecondsAfterFinished: _, ...spec } = objectAt(body, "spec");
-  const annotations = { ...body.metadata.annotations, [heldAnnotation]: String(seconds) };
+  const annotations = { ...body.metadata.annotations, [secondsAnnotation]: String(seconds) };
   return { ...body, metadata: { ...body.metadata, annotations }, spec };
 }
 
 /** The patch for a time that admission has added. It is lengthened, because admission would add a missing one again. */
-export function holdPatch(live: KubernetesObject): readonly JsonPatchOperation[] | undefined {
+export function pausePatch(live: KubernetesObject): readonly JsonPatchOperation[] | undefined {
   const [seconds, { annotations = {} }] = [timeToLiveOf(live), live.metadata];
   if (seconds === undefined || lengthenedAnnotation in annotations) return undefined;
-  return patchOf(live, yearSeconds, { [heldAnnotation]: `${seconds}`, ...annotations, [lengthenedAnnotation]: "true" });
+  return patchOf(live, yearSeconds, {
+    [secondsAnnotation]: `${seconds}`,
+    ...annotations,
+    [lengthenedAnnotation]: "true",
+  });
 }
 
-export function releasePatch(live: KubernetesObject): readonly JsonPatchOperation[] | undefined {
-  const { [heldAnnotation]: held = "", [lengthenedAnnotation]: _, ...annotations } = live.metadata.annotations ?? {};
-  return /^\d+$/.test(held) ? patchOf(live, Number(held), annotations) : undefined;
+export function resumePatch(live: KubernetesObject): readonly JsonPatchOperation[] | undefined {
+  const {
+    [secondsAnnotation]: seconds = "",
+    [lengthenedAnnotation]: _,
+    ...annotations
+  } = live.metadata.annotations ?? {};
+  return /^\d+$/.test(seconds) ? patchOf(live, Number(seconds), annotations) : undefined;
 }
 
 function patchOf(

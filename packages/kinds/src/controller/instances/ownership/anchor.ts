@@ -8,7 +8,7 @@ import type { KubernetesObject, ObjectRef } from "@slipway/objects";
 import { isOwnedBy } from "@slipway/objects/facts";
 import { kindsNamespace } from "../../../definition/kind-definition.ts";
 import { controllerManager } from "../../../definition/names.ts";
-import type { RunningKind } from "../running-kind.ts";
+import type { RunningKind } from "../cache/running-kind.ts";
 
 /** A foreground deletion and a terminating namespace delete the anchor before the instance. */
 export type AnchorState = "owned" | "orphaned" | "missing";

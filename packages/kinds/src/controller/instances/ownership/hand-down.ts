@@ -9,29 +9,29 @@ import { kindDefinitionKind } from "../../../definition/kind-definition.ts";
 import { controllerManager } from "../../../definition/names.ts";
 import { isWantedBy } from "../../../record/children.ts";
 import { isManagedBy } from "../../../record/owners.ts";
+import { resourceNameOf } from "../cache/resources.ts";
+import type { RunningKind } from "../cache/running-kind.ts";
 import type { ChildPass } from "../child-pass.ts";
-import { resourceNameOf } from "../resources.ts";
-import type { RunningKind } from "../running-kind.ts";
-import { ancestorsOf } from "./ancestors.ts";
+import { ancestorsOf } from "../cluster/ancestors.ts";
 
 /**
  * Takes over the objects that an instance above `parent` no longer renders. Its next apply replaces their labels and owner.
  *
- * @returns `held` if one of them is still listed above, which a status that lags may explain, and `foreign` if one is nobody's there
+ * @returns `listed` if one of them is still listed above, which a status that lags may explain, and `foreign` if one is nobody's there
  */
 export async function takeFromAbove(
   objects: readonly KubernetesObject[],
   parent: Parent,
   kind: RunningKind,
-): Promise<"taken" | "held" | "foreign"> {
+): Promise<"taken" | "listed" | "foreign"> {
   const ancestors = await ancestorsOf(parent.object, kind);
-  const holders = objects.map((object) => ancestors.find((each) => isManagedBy(each, object)));
-  if (holders.includes(undefined)) return "foreign";
+  const formers = objects.map((object) => ancestors.find((each) => isManagedBy(each, object)));
+  if (formers.includes(undefined)) return "foreign";
   for (const [index, object] of objects.entries()) {
-    const holder = holders[index];
-    if (!holder?.isConfirmed || isWantedBy(holder.object, object)) return "held";
+    const former = formers[index];
+    if (!former?.isConfirmed || isWantedBy(former.object, object)) return "listed";
     const value = objectsAt(object, "metadata", "managedFields").map((entry) =>
-      entry.manager === holder.fieldManager ? { ...entry, manager: parent.fieldManager } : entry,
+      entry.manager === former.fieldManager ? { ...entry, manager: parent.fieldManager } : entry,
     );
     const operations = metadataPatch(object, { managedFields: value });
     const { childClient, signal } = kind.options;

@@ -1,9 +1,9 @@
 import { controllerRef } from "@slipway/controller";
 import { expect, test } from "vitest";
 import { parentOf } from "../../../record/parent.ts";
+import { isRestoredWith } from "../restore/field-managers.ts";
 import { secretWith } from "../secrets/generated-secret.ts";
 import { nextOwners, type OwnerAim } from "./next-owners.ts";
-import { isRestoredWith } from "./restored-children.ts";
 
 const entry = { apiVersion: "v1", operation: "Update" };
 const instance = { apiVersion: "acme.example/v1", kind: "App", metadata: { namespace: "a", name: "shop", uid: "app" } };
@@ -43,25 +43,25 @@ function scene(ownerReferences: Owners, more: More = {}) {
 }
 
 test.for<[string, OwnerAim, Owners, Owners | undefined, More?]>([
-  ["a child gains the CRD", "hold", [app, other], [app, other, crd]],
-  ["a held child needs no write", "hold", [app, crd], undefined],
-  ["a child without an owner gains none", "hold", [], undefined],
-  ["somebody else's dependent gains none", "hold", [app], undefined, { child: { managedFields: [] } }],
-  ["a child on its way out gains none", "hold", [app], undefined, { child: { deletionTimestamp } }],
-  ["a deleted CRD holds nothing", "hold", [app, crd], [app], { crd: { deletionTimestamp } }],
-  ["a child that becomes kept loses the CRD", "hold", [crd], [], kept],
-  ["the CRD goes with the hooks", "release", [app, crd, other], [app, other]],
-  ["a pass that has missed the deletion waits", "release", [crd], undefined],
-  ["a foreground deletion is undone", "hold", [crd], [app, crd], deleted],
-  ["it is undone without hooks too", "release", [crd], [app], deleted],
-  ["it is not undone for a kept child", "hold", [crd], [], { ...deleted, ...kept }],
-  ["it is not undone for a restored copy", "hold", [crd], [], { ...deleted, child: { uid: "copy" } }],
+  ["a child gains the CRD", "both", [app, other], [app, other, crd]],
+  ["a held child needs no write", "both", [app, crd], undefined],
+  ["a child without an owner gains none", "both", [], undefined],
+  ["somebody else's dependent gains none", "both", [app], undefined, { child: { managedFields: [] } }],
+  ["a child on its way out gains none", "both", [app], undefined, { child: { deletionTimestamp } }],
+  ["a deleted CRD holds nothing", "both", [app, crd], [app], { crd: { deletionTimestamp } }],
+  ["a child that becomes kept loses the CRD", "both", [crd], [], kept],
+  ["the CRD goes with the hooks", "instance", [app, crd, other], [app, other]],
+  ["a pass that has missed the deletion waits", "instance", [crd], undefined],
+  ["a foreground deletion is undone", "both", [crd], [app, crd], deleted],
+  ["it is undone without hooks too", "instance", [crd], [app], deleted],
+  ["it is not undone for a kept child", "both", [crd], [], { ...deleted, ...kept }],
+  ["it is not undone for a restored copy", "both", [crd], [], { ...deleted, child: { uid: "copy" } }],
   ["an orphan keeps only other owners", "orphan", [app, crd, other], [other], deleted],
   ["so does one that was created too late to be held", "orphan", [app, other], [other], deleted],
-  ["an earlier instance's child is left to the sweep", "hold", [crd], undefined, { ...deleted, holder: "earlier" }],
-  ["an inherited child is first released", "hold", [app, crd], [app], { holder: "earlier" }],
-  ["so is a child from another cluster", "hold", [app, abroad], [app]],
-  ["so is a child from another kind", "hold", [app, { ...crd, name: "sites.acme.example" }], [app]],
+  ["an earlier instance's child is left to the sweep", "both", [crd], undefined, { ...deleted, holder: "earlier" }],
+  ["an inherited child is first released", "both", [app, crd], [app], { holder: "earlier" }],
+  ["so is a child from another cluster", "both", [app, abroad], [app]],
+  ["so is a child from another kind", "both", [app, { ...crd, name: "sites.acme.example" }], [app]],
 ])("%s", ([, aim, before, after, more]) => {
   const { live, parent } = scene(before, more);
   const definition = { ...crd, metadata: { name: crd.name, uid: crd.uid, ...more?.crd } };
@@ -78,7 +78,7 @@ test("a generated Secret is held only if the server tracks its field managers", 
   const { parent } = scene([]);
   const secret = secretWith(parent, {});
   const ownersWith = (managedFields: (typeof entry & { manager: string })[]) =>
-    nextOwners({ ...secret, metadata: { ...secret.metadata, ownerReferences: [app], managedFields } }, "hold", parent, {
+    nextOwners({ ...secret, metadata: { ...secret.metadata, ownerReferences: [app], managedFields } }, "both", parent, {
       ...crd,
       metadata: crd,
     });

@@ -4,11 +4,11 @@ import { isKept, type Parent } from "@slipway/deploy/engine";
 import type { KubernetesObject, OwnerReference } from "@slipway/objects";
 import { isOwnedBy, managedFieldsOf } from "@slipway/objects/facts";
 import { isManagedBy } from "../../../record/owners.ts";
-import { hasSecondOwner, heldFor, ordinaryOwnersOf } from "../../../record/second-owner.ts";
+import { hasSecondOwner, ordinaryOwnersOf, secondOwnedFor } from "../../../record/second-owner.ts";
 import { isSecretOf } from "../secrets/generated-secret.ts";
 
 /** What the objects of an instance are to have as owners: the instance and the CRD, the instance alone, or neither. */
-export type OwnerAim = "hold" | "release" | "orphan";
+export type OwnerAim = "both" | "instance" | "orphan";
 
 /** The owners that the next write gives an object, or `undefined` if it needs none. It takes at most two. */
 export function nextOwners(
@@ -21,23 +21,23 @@ export function nextOwners(
   if (live.metadata.deletionTimestamp !== undefined) return undefined;
   const [owners, isOwned] = [ordinaryOwnersOf(live), isOwnedBy(instance, live)];
   // Kubernetes would keep removing the references to a CRD that is deleted in the foreground.
-  const holds = aim === "hold" && crd.metadata.deletionTimestamp === undefined && !isKept(live);
+  const wantsSecond = aim === "both" && crd.metadata.deletionTimestamp === undefined && !isKept(live);
   if (!hasSecondOwner(live)) {
     // Kubernetes misses a child that a pass writes while the others are being orphaned.
     if (aim === "orphan" && isOwned) return owners.filter(({ uid }) => uid !== instance.metadata.uid);
-    // On an object whose field managers were cleared, the server would not record for whom it is held.
+    // On an object whose field managers were cleared, the server would not record for which instance it has the second owner.
     const isTracked = isManagedBy(parent, live) || (isSecretOf(parent, live) && managedFieldsOf(live).length > 0);
-    if (!holds || !isOwned || !isTracked) return undefined;
+    if (!wantsSecond || !isOwned || !isTracked) return undefined;
     const { name = "", uid = "" } = crd.metadata;
     return [...owners, { apiVersion: crd.apiVersion, kind: crd.kind, name, uid }];
   }
-  const holder = heldFor(live);
-  const isHeld = holder === instance.metadata.uid;
-  if (!isOwned && holder !== undefined && !isHeld) return undefined; // an earlier instance has left it to the sweep
+  const forUid = secondOwnedFor(live);
+  const isForInstance = forUid === instance.metadata.uid;
+  if (!isOwned && forUid !== undefined && !isForInstance) return undefined; // an earlier instance has left it to the sweep
   if (aim === "orphan") return owners.filter(({ uid }) => uid !== instance.metadata.uid);
-  if (isOwned) return holds && isHeld ? undefined : owners;
-  if (!isHeld || isKept(live) || owners.some(({ controller }) => controller)) return owners;
+  if (isOwned) return wantsSecond && isForInstance ? undefined : owners;
+  if (!isForInstance || isKept(live) || owners.some(({ controller }) => controller)) return owners;
   // Only a pass that has seen the deletion knows whether the object was orphaned.
   if (instance.metadata.deletionTimestamp === undefined) return undefined;
-  return [controllerRef(instance), ...(holds ? (live.metadata.ownerReferences ?? []) : owners)];
+  return [controllerRef(instance), ...(wantsSecond ? (live.metadata.ownerReferences ?? []) : owners)];
 }

@@ -2,8 +2,8 @@ import { hasReason } from "@slipway/controller";
 import { formatReference, type KubernetesObject } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { formatKey } from "../../../definition/names.ts";
-import type { HeldData } from "../../../record/children.ts";
-import type { RunningKind } from "../running-kind.ts";
+import type { FoundData } from "../../../record/children.ts";
+import type { RunningKind } from "../cache/running-kind.ts";
 
 /**
  * Leaves an Event and a log line if a child that is about to be deleted holds data. They come before the deletion, so that
@@ -13,7 +13,7 @@ import type { RunningKind } from "../running-kind.ts";
  */
 export async function announceDeletion(
   child: KubernetesObject,
-  data: HeldData | undefined,
+  data: FoundData | undefined,
   why: string,
   instance: KubernetesObject,
   kind: RunningKind,
@@ -36,7 +36,7 @@ export async function announceDeletion(
 
 export async function recordDataEvent(
   child: KubernetesObject,
-  data: HeldData,
+  data: FoundData,
   why: string,
   instance: KubernetesObject,
   kind: RunningKind,

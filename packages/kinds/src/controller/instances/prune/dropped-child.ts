@@ -2,8 +2,8 @@
 
 import { type ChildRecord, hasPruneConsent, isKept } from "@slipway/deploy/engine";
 import type { KubernetesObject, ObjectKey } from "@slipway/objects";
-import type { HeldData } from "../../../record/children.ts";
-import type { PassCause } from "./pass-cause.ts";
+import type { FoundData } from "../../../record/children.ts";
+import type { PassCause } from "../cause/pass-cause.ts";
 
 export interface DropFacts {
   readonly live: KubernetesObject;
@@ -25,7 +25,7 @@ export interface DropFacts {
   /** The wanted server that needs its volume, and so may never become ready beside it. @default none */
   readonly heir?: ObjectKey | undefined;
   /** @default the child holds none */
-  readonly data?: HeldData | undefined;
+  readonly data?: FoundData | undefined;
 }
 
 export interface DropDecision {
@@ -50,8 +50,8 @@ export function decideDropped(facts: DropFacts): DropDecision {
   if (isKept(live)) return stays("it is never pruned");
   if (schedule.prune === "AfterNextChange") return stays("neither an edit nor a revision has dropped it");
   if (others === "unreported") return stays("an operator's report is missing");
-  const isHeldUp = others === "refused" || (others === "over quota" && !isTenantsWish && !makesRoom);
-  if (isHeldUp && !isUnlisted) return stays("another child is refused");
+  const isBlocked = others === "refused" || (others === "over quota" && !isTenantsWish && !makesRoom);
+  if (isBlocked && !isUnlisted) return stays("another child is refused");
   if (others === "waiting" && schedule.prune === "WhenReady") return stays("the other children are not ready");
   if (facts.isNeeded || (facts.hadDependents && others === "waiting" && !isUnlisted))
     return stays("another child still needs it");

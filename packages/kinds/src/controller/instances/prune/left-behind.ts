@@ -6,9 +6,9 @@ import { listSome } from "../../../definition/names.ts";
 import { recordedChildren } from "../../../record/children.ts";
 import type { Finding } from "../../../record/findings.ts";
 import { isManagedBy } from "../../../record/owners.ts";
+import { resourceName, resourceOf } from "../cache/resources.ts";
+import type { KindState } from "../cache/running-kind.ts";
 import type { ChildPass } from "../child-pass.ts";
-import { resourceName, resourceOf } from "../resources.ts";
-import type { KindState } from "../running-kind.ts";
 import { unwatched } from "../timing.ts";
 
 /**

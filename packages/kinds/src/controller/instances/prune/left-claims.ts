@@ -16,14 +16,14 @@ import { groupBy, keyOf } from "@slipway/objects/facts";
 import { instanceLabel } from "../../../definition/names.ts";
 import type { Finding } from "../../../record/findings.ts";
 import { isManagedBy } from "../../../record/owners.ts";
-import { readClaims } from "../apply/keep-mounts.ts";
-import type { PassPlan } from "../apply/plan-pass.ts";
-import { ifForbidden } from "../apply/refusal.ts";
+import { claimKind } from "../cache/resources.ts";
+import { isComplete } from "../cause/pass-cause.ts";
 import type { ChildPass } from "../child-pass.ts";
-import { claimKind } from "../resources.ts";
+import { ifForbidden } from "../cluster/faults.ts";
+import { readClaims } from "../consequences/mounts.ts";
+import type { PassPlan } from "../plan/plan-pass.ts";
 import { lastingFindingsOf } from "../status/store-findings.ts";
 import { unwatched } from "../timing.ts";
-import { isComplete } from "./pass-cause.ts";
 
 /** The names of a StatefulSet's claims without their ordinals, if it has any. */
 export function claimStemsOf(set: KubernetesObject): readonly string[] | undefined {

@@ -2,7 +2,7 @@
 import { findUnmounted, mountsOf } from "@slipway/deploy/engine";
 import { formatObjectKey, type KubernetesObject, type ObjectKey, objectsAt, textAt, textsAt } from "@slipway/objects";
 import { keyOf } from "@slipway/objects/facts";
-import { mayUnmount, readClaims } from "../apply/keep-mounts.ts";
+import { mayUnmount, readClaims } from "../consequences/mounts.ts";
 import type { PassContext } from "../context.ts";
 
 export interface PassedClaims {

@@ -3,22 +3,22 @@ import { deleteObject, hasPruneConsent, isKept, judgeRemovals, mapBounded, recor
 import { formatObjectKey, type KubeClient, type ObjectKey } from "@slipway/objects";
 import { actionRecordOf } from "../../../record/action-record.ts";
 import { toChild } from "../../../record/children.ts";
-import { type Dropped, factsOf } from "../apply/plan-pass.ts";
-import { setOf } from "../apply/prepare-pass.ts";
-import { findRoom } from "../apply/quota-room.ts";
-import { ifForbidden } from "../apply/refusal.ts";
-import { isUndo } from "../apply/undo.ts";
+import { runOf } from "../../../record/hook-run.ts";
+import { isUndo } from "../cause/undo.ts";
 import type { ChildPass } from "../child-pass.ts";
+import { ifForbidden } from "../cluster/faults.ts";
+import { findDataToKeep, findLostData, withoutClaimTemplates } from "../consequences/find-data.ts";
 import type { PassContext } from "../context.ts";
-import { runOf } from "../hooks/due-hooks.ts";
 import { mayMoveDown } from "../ownership/hand-down.ts";
+import { type Dropped, factsOf } from "../plan/plan-pass.ts";
+import { setOf } from "../targets.ts";
 import { findUsedByPods } from "../workloads/pods.ts";
 import { waitForPredecessor } from "../workloads/running-jobs.ts";
 import { announceDeletion } from "./data-events.ts";
 import { type DropDecision, type DropFacts, decideDropped, hadDependents, mayLoseData } from "./dropped-child.ts";
-import { findHeldData, findLostData, withoutClaimTemplates } from "./held-data.ts";
 import { claimStemsOf } from "./left-claims.ts";
 import type { PassedClaims } from "./passed-claims.ts";
+import { findRoom } from "./quota-room.ts";
 
 /** Asks `decideDropped`. The search for data takes requests, so it is made only where its result decides. */
 export async function examineDropped(
@@ -27,7 +27,7 @@ export async function examineDropped(
 ): Promise<DropDecision & Pick<DropFacts, "data">> {
   const decision = decideDropped(facts);
   if (!decision.goes || decideDropped({ ...facts, data: { fact: "", isCertain: true } }).goes) return decision;
-  const data = await findHeldData(facts.hasPassedClaims ? withoutClaimTemplates(facts.live) : facts.live, context);
+  const data = await findDataToKeep(facts.hasPassedClaims ? withoutClaimTemplates(facts.live) : facts.live, context);
   return { ...decideDropped({ ...facts, data }), data };
 }
 
@@ -91,7 +91,8 @@ function roomFor({ plan, problems, refusal, kind }: ChildPass): readonly Dropped
 /** Whether a wanted child may still take the dropped one over, or waits for it to finish. */
 async function isStillNeeded({ live: child, heir }: Dropped, pass: ChildPass): Promise<boolean> {
   if (heir !== undefined && !pass.live.has(heir) && pass.refusal === undefined) return true;
-  if (pass.hooks?.isHolding || [...pass.predecessors.values()].flat().some(({ live }) => live === child)) return true;
+  if (pass.hooks?.blocksChildren || [...pass.predecessors.values()].flat().some(({ live }) => live === child))
+    return true;
   const run = runOf(child, pass.parent.object);
   if (run && actionRecordOf(pass.writer.instance)?.runs.some(({ id, state }) => id === run.id && state === "Running"))
     return true;

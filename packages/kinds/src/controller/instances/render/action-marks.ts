@@ -2,8 +2,8 @@
 
 import { byCodeUnit, type Compiled, createValue, type KubernetesObject } from "@slipway/objects";
 import { isHook, isInstance, offeredActionsOf } from "@slipway/objects/facts";
-import { definitionOf } from "../definition-of.ts";
-import type { RunningKind } from "../running-kind.ts";
+import type { RunningKind } from "../cache/running-kind.ts";
+import { definitionOf } from "../cluster/definition-of.ts";
 
 const markAnnotation = "slipway/action";
 

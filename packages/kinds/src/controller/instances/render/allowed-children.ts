@@ -1,7 +1,7 @@
 import { type Compiled, groupOf, textAt } from "@slipway/objects";
 import { describeChild, findForbidden } from "../../../render/forbidden-child.ts";
-import { resourceName, resourceOf } from "../resources.ts";
-import type { KindState } from "../running-kind.ts";
+import { resourceName, resourceOf } from "../cache/resources.ts";
+import type { KindState } from "../cache/running-kind.ts";
 
 type Permission =
   | { readonly is: "allowed" }

@@ -1,7 +1,7 @@
 import type { ApiResource, KubeClient, LabelSelector, ObjectRef } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import type { ObjectSource } from "../../../render/object-source.ts";
-import { resourceName } from "../resources.ts";
+import { resourceName } from "../cache/resources.ts";
 
 export interface ClusterAccess {
   readonly client: KubeClient;

@@ -25,7 +25,7 @@ import { selectionOf } from "../../../render/lookup-rules.ts";
 import { placeholderFor } from "../../../render/offline.ts";
 import type { Lookup } from "../../../render/renderer.ts";
 import { listObjectsOf } from "../cache/list-objects.ts";
-import { servedAmong } from "../resources.ts";
+import { servedAmong } from "../cache/resources.ts";
 import { clusterSource } from "./cluster-source.ts";
 import { masked } from "./mask-object.ts";
 import { capabilitiesFor } from "./revision-capabilities.ts";

@@ -23,17 +23,17 @@ import type { KnownState } from "../../../render/read-sorts.ts";
 import { RenderFailure } from "../../../render/render-failure.ts";
 import { findChanged, type ResolverOptions, resolveRender, withoutManagedFields } from "../../../render/resolver.ts";
 import { findLeak } from "../../../render/status-leak.ts";
-import type { AppliedReads, ChangedReads } from "../prune/applied-reads.ts";
-import { findUnlisted } from "../prune/unlisted-children.ts";
-import type { RunningKind } from "../running-kind.ts";
+import type { RunningKind } from "../cache/running-kind.ts";
 import { isSecretOf, readSecret } from "../secrets/generated-secret.ts";
 import { type ActionMark, takeActionMarks } from "./action-marks.ts";
 import { judgeChild } from "./allowed-children.ts";
+import type { AppliedReads, ChangedReads } from "./applied-reads.ts";
 import { appliedOutputs, type ChartOutputs, compareOutputs } from "./chart-outputs.ts";
 import { clusterSource } from "./cluster-source.ts";
 import { ruleFrom } from "./ready-when.ts";
 import type { RenderRequest } from "./render-request.ts";
 import { capabilitiesFor } from "./revision-capabilities.ts";
+import { findUnlisted } from "./unlisted-children.ts";
 
 export interface Rendered {
   /** Without those that cannot be applied before a CRD is installed. */

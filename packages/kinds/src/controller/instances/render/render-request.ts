@@ -2,7 +2,7 @@ import type { Parent } from "@slipway/deploy/engine";
 import type { KubernetesObject } from "@slipway/objects";
 import type { SecretValues } from "@slipway/objects/secrets";
 import type { Revision } from "../../../definition/revision.ts";
-import type { AppliedReads } from "../prune/applied-reads.ts";
+import type { AppliedReads } from "./applied-reads.ts";
 import type { ClusterAccess } from "./cluster-source.ts";
 
 export interface RenderRequest {

@@ -7,7 +7,7 @@ import { memberAt } from "@slipway/objects";
 import { type Capabilities, kindsNamespace } from "../../../definition/kind-definition.ts";
 import type { Revision } from "../../../definition/revision.ts";
 import { capabilitiesOf } from "../../../render/capabilities.ts";
-import { ifForbidden } from "../apply/refusal.ts";
+import { ifForbidden } from "../cluster/faults.ts";
 
 type Access = Pick<CachedClient, "client" | "signal">;
 

@@ -1,4 +1,4 @@
-import { controllerRef, isLostRace } from "@slipway/controller";
+import { controllerRef } from "@slipway/controller";
 import type { Parent } from "@slipway/deploy/engine";
 import {
   type ApiResource,
@@ -6,26 +6,23 @@ import {
   formatReference,
   jsonEquals,
   type KubernetesObject,
-  memberAt,
   type ObjectRef,
   textMapAt,
 } from "@slipway/objects";
-import { refOf } from "@slipway/objects/cluster";
 import { encodeBase64 } from "@slipway/objects/secrets";
 import { kindsNamespace } from "../../../definition/kind-definition.ts";
 import { controllerManager, instanceLabel, kindLabel, secretLabel } from "../../../definition/names.ts";
 import { type ReconcileOutcome, stalled } from "../../../definition/outcome.ts";
-import { withInstanceId } from "../../../record/parent.ts";
 import { isSecondOwner } from "../../../record/second-owner.ts";
-import { confirmUndeleted } from "../ownership/spare-orphans.ts";
-import { resourceName } from "../resources.ts";
-import type { RunningKind } from "../running-kind.ts";
+import { resourceName } from "../cache/resources.ts";
+import type { RunningKind } from "../cache/running-kind.ts";
+import { confirmUndeleted } from "../cluster/spare-orphans.ts";
 
 /** On an instance: the name of its generated Secret. It outlasts a restore, so that a lost Secret is noticed. */
 export const generatedAnnotation = "slipway/generated-secret";
 
 /** Where the values of `secret(key)` are saved: `webapp-shop-3f9c0a17`. */
-function secretRefOf({ object, labels }: Parent): ObjectRef {
+export function secretRefOf({ object, labels }: Parent): ObjectRef {
   const stem = fullStemOf(object)
     .slice(0, maxStemLength)
     .replace(/[^a-z0-9]+$/, "");
@@ -33,9 +30,9 @@ function secretRefOf({ object, labels }: Parent): ObjectRef {
   return { group: "", version: "v1", kind: "Secret", namespace: object.metadata.namespace ?? kindsNamespace, name };
 }
 
-const maxStemLength = 200;
+export const maxStemLength = 200;
 
-function fullStemOf({ kind, metadata }: KubernetesObject): string {
+export function fullStemOf({ kind, metadata }: KubernetesObject): string {
   return `${kind.toLowerCase()}-${metadata.name}`;
 }
 
@@ -66,50 +63,9 @@ export async function readSecret(
 }
 
 /** The name in the instance's annotation, if an instance of this name can have such a Secret in some namespace. */
-function notedSecretOf(parent: Parent): string | undefined {
+export function notedSecretOf(parent: Parent): string | undefined {
   const noted = parent.object.metadata.annotations?.[generatedAnnotation];
   return noted?.slice(0, -8) === secretRefOf(parent).name.slice(0, -8) ? noted : undefined;
-}
-
-/**
- * The Secret that the instance had in the namespace from which it was restored. The Secret's own name and labels must show
- * that it was generated for an instance of this kind and name. The annotation only chooses among such Secrets.
- */
-export function findFormerSecret(parent: Parent, kind: RunningKind): KubernetesObject | undefined {
-  const { object: instance } = parent;
-  const { namespace } = instance.metadata;
-  const [own, noted] = [secretRefOf(parent).name, notedSecretOf(parent)];
-  const isNew = memberAt(instance, "status", "children") === undefined;
-  // A name that is cut short could be that of another instance's Secret.
-  if (namespace === undefined || fullStemOf(instance).length >= maxStemLength - 1) return undefined;
-  if (noted === own || (noted === undefined && !isNew)) return undefined;
-  const found = kind.children.secretsIn(namespace, fullStemOf(instance)).filter((secret) => {
-    const { name, labels } = secret.metadata;
-    const former = withInstanceId(parent, labels?.[secretLabel] ?? "");
-    return name !== own && name === (noted ?? name) && isSecretOf(former, secret);
-  });
-  return found.length === 1 ? found[0] : undefined;
-}
-
-/** Copies the Secret from before a restore to the name that it has in this namespace. Returns the copy, if it makes one. */
-export async function inheritSecret(parent: Parent, kind: RunningKind): Promise<KubernetesObject | undefined> {
-  const former = findFormerSecret(parent, kind);
-  const { childClient, signal } = kind.options;
-  if (former === undefined || (await childClient.get(secretRefOf(parent), { signal })) !== undefined) return undefined;
-  const copy = { ...secretWith(parent, {}), data: textMapAt(former, "data") };
-  const created = await childClient.create(copy, { fieldManager: controllerManager, signal });
-  kind.children.wrote(created);
-  return created;
-}
-
-/** Deletes the Secret from before a restore, if the instance's own has the same values. */
-export async function dropFormerSecret(parent: Parent, former: KubernetesObject, kind: RunningKind): Promise<void> {
-  const { childClient, signal } = kind.options;
-  const own = kind.children.of(parent).find((object) => isSecretOf(parent, object));
-  if (own === undefined || !jsonEquals(own.data, former.data)) return;
-  await childClient
-    .delete(refOf(former), { preconditions: { uid: former.metadata.uid }, signal })
-    .catch((error: unknown) => (isLostRace(error) ? undefined : Promise.reject(error)));
 }
 
 /** The instance's Secret as it would be with these values. */

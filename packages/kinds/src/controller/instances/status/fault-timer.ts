@@ -1,9 +1,7 @@
 import { conditionOf, type KubernetesObject } from "@slipway/objects";
 import { reconciling } from "../../../definition/outcome.ts";
+import { briefFaultMs } from "../timing.ts";
 import type { Ranking } from "./rank-findings.ts";
-
-/** How long anything but an outage may take to pass, in milliseconds. */
-export const briefFaultMs = 30_000;
 
 /** Lets an instance wait, instead of stalling, while a fault may still pass. */
 export class FaultTimer {

@@ -15,9 +15,9 @@ import {
   textAt,
 } from "@slipway/objects";
 import { configUsesOf, groupBy } from "@slipway/objects/facts";
-import { ifForbidden } from "../apply/refusal.ts";
+import { servedAmong } from "../cache/resources.ts";
+import { ifForbidden } from "../cluster/faults.ts";
 import type { PassContext } from "../context.ts";
-import { servedAmong } from "../resources.ts";
 
 export interface ConfigSource {
   readonly ref: ObjectRef;
@@ -41,15 +41,15 @@ export function configSourcesOf(workload: KubernetesObject): readonly ConfigSour
     ([name, same]) => {
       const [{ group, kind, namespace }] = same;
       const ref = { group, version: "v1", kind, namespace, name: same[0].name };
-      const entries = same.map(({ holder }) => entriesOf(holder));
+      const entries = same.map(({ holder: reference }) => entriesOf(reference));
       const reads = (entry: string): boolean => entries.some((some) => some.length === 0 || some.includes(entry));
       return {
         ref,
         key: formatObjectKey(ref),
         name,
         reads,
-        required: same.flatMap(({ holder }) => (holder.optional === true ? [] : entriesOf(holder))),
-        isOptional: same.every(({ holder }) => holder.optional === true),
+        required: same.flatMap(({ holder: reference }) => (reference.optional === true ? [] : entriesOf(reference))),
+        isOptional: same.every(({ holder: reference }) => reference.optional === true),
       };
     },
   );

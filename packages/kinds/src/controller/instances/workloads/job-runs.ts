@@ -6,10 +6,10 @@ import type { Target } from "@slipway/deploy";
 import { type ChildRecord, ignoreMark, jobSpecOf, type RecordEntry } from "@slipway/deploy/engine";
 import { type KubernetesObject, memberAt, withValueAt } from "@slipway/objects";
 import { isJob } from "@slipway/objects/facts";
+import { digestOfAll } from "../cause/digests.ts";
+import { isComplete } from "../cause/pass-cause.ts";
 import type { PassContext } from "../context.ts";
-import { digestOfAll } from "../hooks/due-hooks.ts";
 import { digestOfSettings } from "../hooks/scaling.ts";
-import { isComplete } from "../prune/pass-cause.ts";
 
 /** An instance that an earlier release has made begins with this at its next revision. */
 export function runsAtEveryUpgrade({ key, ref, body }: Target, { rendered, recorded, cause }: PassContext): boolean {

@@ -4,9 +4,9 @@ import { readinessOf } from "@slipway/deploy";
 import { formatReference, type KubernetesObject, numberAt, objectsAt, textAt, textsAt } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { isJob, runsToEnd } from "@slipway/objects/facts";
-import type { Wait } from "../apply/child-readiness.ts";
 import type { PassContext } from "../context.ts";
 import { argumentsFor } from "../status/wording.ts";
+import type { Wait } from "../timing.ts";
 import { deadlineOf } from "../timing.ts";
 import { activePodsOf, isStuck, startingMs } from "./pods.ts";
 

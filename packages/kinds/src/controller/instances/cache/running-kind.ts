@@ -1,0 +1,198 @@
+import { CachedClient, type ControllerHost, hostWithTimers, type InformerStore } from "@slipway/controller";
+import type { Parent } from "@slipway/deploy/engine";
+import type { ApiResource, KubeClient, KubernetesObject } from "@slipway/objects";
+import { abortScope } from "@slipway/objects/cluster";
+import { parseStructuralSchema, type StructuralSchema } from "@slipway/objects/schema";
+import { hashOf } from "../../../definition/hash.ts";
+import { authorStatusSchema, type ServedInstances, servedBy } from "../../../definition/instance-crd.ts";
+import type { KindDefinition } from "../../../definition/kind-definition.ts";
+import { controllerManager, kindLabel } from "../../../definition/names.ts";
+import type { Renderer } from "../../../render/renderer.ts";
+import { ChildCache, type ChildListener, packChild } from "./child-cache.ts";
+import type { GrantStore } from "./grant-store.ts";
+import { InstanceCache, packInstance } from "./instance-cache.ts";
+import { listObjectsOf } from "./list-objects.ts";
+import { type LookupListener, LookupWatches, type WatchedResource } from "./lookup-watches.ts";
+import { ReadBudget } from "./read-budget.ts";
+import { RecentLists } from "./recent-lists.ts";
+import { resourceName, servedAmong } from "./resources.ts";
+import { RevisionSpecs } from "./revision-spec.ts";
+import { type WatchFailure, watchFailureOf } from "./watch-failure.ts";
+
+export interface KindOptions {
+  /** Reads and writes instances, and reads pods and events. */
+  readonly client: KubeClient;
+  /** Reads and writes children, and looks objects up. */
+  readonly childClient: KubeClient;
+  readonly host: ControllerHost;
+  readonly renderer: Renderer;
+  readonly signal: AbortSignal;
+  /** Whether the cluster is simulated, so that a silent child needs a stand-in. @default false */
+  readonly lacksOperators?: boolean | undefined;
+  /** Whether only the instances are watched. Their objects must then be given to `children.assume`. @default false */
+  readonly watchesOnlyInstances?: boolean | undefined;
+  /** What all kinds of a controller share, so that their memory has one limit. @default the kind has its own */
+  readonly shared?: Pick<RunningKind, "readBudget" | "recentLists"> | undefined;
+  /** @default a preview reads them from the cluster */
+  readonly grants?: GrantStore | undefined;
+  readonly onDataDeleted?: ((definition: string, instance: string, message: string) => void) | undefined;
+}
+
+/** What the cluster says about a kind at one moment. */
+export interface KindState {
+  readonly definition: KindDefinition;
+  readonly crd: KubernetesObject;
+  readonly kinds: readonly ApiResource[];
+}
+
+/** The served resources that the kind reads. A fixed namespace needs a watch only if no other covers it. */
+function readResources({ definition: { spec }, kinds }: KindState): readonly WatchedResource[] {
+  const fixed = (spec.fixedReads ?? []).filter(({ resource }) => !spec.reads?.includes(resource));
+  return [
+    ...servedAmong(spec.reads, kinds),
+    ...fixed.flatMap(({ resource, namespace }) =>
+      servedAmong([resource], kinds).flatMap((each) => (each.namespaced ? { ...each, namespace } : [])),
+    ),
+  ];
+}
+
+/** The watches of one kind. They are made anew when {@link watchedBy} changes. */
+export class RunningKind implements AsyncDisposable {
+  readonly options: KindOptions;
+  readonly served: ServedInstances;
+  readonly instances: InstanceCache;
+  readonly children: ChildCache;
+  readonly lookups: LookupWatches;
+  /** The Namespaces, parents and policy of protected instances. These watches begin with the first such instance. */
+  readonly protectors: LookupWatches;
+  readonly specs: RevisionSpecs;
+  readonly readBudget: ReadBudget;
+  readonly recentLists: RecentLists;
+  /** The uids of the Secrets that pods read. They salt the recorded checksums, so they must not be stored. */
+  readonly secretUids: Map<string, readonly string[]> = new Map();
+  /** Caches the instances and records their Events, with the controller's own rights. */
+  readonly #cluster: CachedClient;
+  readonly #childCluster: CachedClient;
+  readonly #instanceStore: InformerStore;
+  readonly #stop: () => void;
+  #statusSchema: { readonly crd: KubernetesObject; readonly schema: StructuralSchema | undefined } | undefined;
+  state: KindState;
+
+  constructor(state: KindState, options: KindOptions, listener: ChildListener & LookupListener) {
+    const { client, childClient, host } = options;
+    const { signal, end } = abortScope(options.signal);
+    const [created, read] = options.watchesOnlyInstances
+      ? [[], []]
+      : [servedAmong(state.definition.spec.creates, state.kinds), readResources(state)];
+    const labelSelector = `${kindLabel}=${hashOf(state.definition.metadata.name ?? "")}`;
+    const selectionOf = (): { labelSelector: string } => ({ labelSelector });
+    this.state = state;
+    this.options = { ...options, signal };
+    this.served = servedBy(state.crd);
+    this.specs = new RevisionSpecs(options.renderer);
+    this.readBudget = options.shared?.readBudget ?? new ReadBudget();
+    this.recentLists = options.shared?.recentLists ?? new RecentLists();
+    this.#stop = end;
+    // The conditions report a watch that fails, so it needs no line in the log.
+    const quiet = { signal, fieldManager: controllerManager, host: { ...host, logError: () => {} } };
+    this.#cluster = new CachedClient({ ...quiet, client, transform: packInstance });
+    this.#instanceStore = this.#cluster.objects(this.served.kind);
+    this.instances = new InstanceCache(this.#instanceStore);
+    // No edit is seen before all instances are listed, so the many children must not slow that down.
+    const after = this.#instanceStore.whenComplete;
+    this.#childCluster = new CachedClient({ ...quiet, client: childClient, selectionOf, transform: packChild, after });
+    this.children = new ChildCache(this.#childCluster, created, listener);
+    this.lookups = new LookupWatches(childClient, read, signal, listener);
+    this.protectors = new LookupWatches(client, [], signal, { ...listener, stateChanged() {} });
+    this.#instanceStore.onStateChange(() => listener.stateChanged());
+  }
+
+  get name(): string {
+    return this.state.definition.metadata.name ?? "";
+  }
+
+  get #watchFailure(): WatchFailure | undefined {
+    return watchFailureOf(this.name, this.#instanceStore) ?? this.children.failure ?? this.lookups.failure;
+  }
+
+  /** Why one of the kind's watches does not work. */
+  get failure(): string | undefined {
+    return this.#watchFailure?.message;
+  }
+
+  /** Whether the failure is a missing right, which does not pass by itself. */
+  get isForbidden(): boolean {
+    return this.#watchFailure?.isForbidden === true;
+  }
+
+  get isComplete(): boolean {
+    return this.instances.isComplete && this.children.isComplete;
+  }
+
+  /** Whether the watches work, but have not delivered all objects yet. */
+  get isListing(): boolean {
+    return !this.isComplete && this.failure === undefined;
+  }
+
+  /** The status fields that the kind's code may write. */
+  get statusSchema(): StructuralSchema | undefined {
+    const { crd } = this.state;
+    if (this.#statusSchema?.crd !== crd) {
+      this.#statusSchema = { crd, schema: parseStructuralSchema(authorStatusSchema(crd), { rules: "lenient" }).schema };
+    }
+    return this.#statusSchema.schema;
+  }
+
+  async recordEvent(
+    about: KubernetesObject,
+    type: "Normal" | "Warning",
+    reason: string,
+    message: string,
+  ): Promise<void> {
+    await this.#cluster.recordEvent(about, { type, reason, message, component: controllerManager });
+  }
+
+  /** Reads the objects of these instances from the cluster instead of the cache. */
+  listObjectsOf(parents: readonly Parent[]): Promise<readonly KubernetesObject[]> {
+    const resources = servedAmong(this.state.definition.spec.creates, this.state.kinds);
+    return listObjectsOf(parents, resources, this.options.childClient, this.options.signal);
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.#stop();
+    await Promise.all([
+      this.#cluster.ended(),
+      this.#childCluster.ended(),
+      this.lookups.ended(),
+      this.protectors.ended(),
+    ]);
+  }
+}
+
+/** A text that differs whenever a kind needs other watches. */
+export function watchedBy({ definition: { metadata, spec }, crd, kinds }: KindState): string {
+  const resources = [spec.creates, spec.reads, spec.fixedReads?.map(({ resource }) => resource)].map((names) =>
+    servedAmong(names, kinds).map((each) => `${resourceName(each)}/${each.version}`),
+  );
+  return JSON.stringify([metadata.uid, crd.metadata.uid, servedBy(crd).kind, resources, spec.fixedReads]);
+}
+
+/** Watches a kind with a user's rights, for a preview. Resolves once the watches are complete, have failed or are aborted. */
+export async function openKind(
+  state: KindState,
+  options: Omit<KindOptions, "childClient" | "host">,
+  onListed?: () => void,
+): Promise<RunningKind> {
+  const host = hostWithTimers({ now: () => new Date(), logError: () => {} });
+  let onState = (): void => {};
+  const listener = { changed() {}, lookupChanged() {}, stateChanged: () => onState() };
+  const kind = new RunningKind(state, { ...options, childClient: options.client, host }, listener);
+  kind.instances.onChange(() => kind.isListing && onListed?.());
+  await new Promise<void>((resolve) => {
+    onState = () => void ((options.signal.aborted || !kind.isListing) && resolve());
+    // The kind's own signal ends with it, so a plan of many kinds leaves no listeners behind.
+    kind.options.signal.addEventListener("abort", onState, { once: true });
+    onState();
+  });
+  return kind;
+}

@@ -1,0 +1,44 @@
+/** Sorts the errors of requests: what is retried, what may pass by itself, and what is an answer. */
+
+import type { Reader } from "@slipway/deploy/engine";
+import { judge } from "@slipway/deploy/engine";
+import type { KubeClient } from "@slipway/objects";
+import { ApiStatusError } from "@slipway/objects";
+import { exceedsQuota, hasStatusCode, isDenial } from "@slipway/objects/facts";
+
+/**
+ * - `outage`: the server or a webhook does not answer properly.
+ * - `authorization`: a right is missing, as all are for a moment on a server that has just started.
+ * - `quota`: a ResourceQuota is full. It counts a deleted object for a moment longer.
+ */
+export type Fault = "outage" | "authorization" | "quota";
+
+export function faultOf(error: unknown): Fault | undefined {
+  if (exceedsQuota(error)) return "quota";
+  if (!ApiStatusError.isApiStatusError(error)) return judge(error) === "retry" ? "outage" : undefined;
+  if (isDenial(error)) return undefined;
+  if (judge(error) === "retry" || hasStatusCode(error, 401, 408)) return "outage";
+  if (!hasStatusCode(error, 403)) return undefined;
+  if (/not yet ready to handle request|status unknown for quota/.test(error.message)) return "outage";
+  return /User ".*" cannot /.test(error.message) ? "authorization" : undefined;
+}
+
+/** Whether a request has lost a race or was told to slow down, so that a retry needs no report. */
+export function isRetriedSilently(error: unknown): boolean {
+  return ApiStatusError.isApiStatusError(error) && hasStatusCode(error, 409, 429) && !isDenial(error);
+}
+
+/** Whether admission, validation or a missing right has refused a write. */
+export function isRefusal(error: unknown): error is ApiStatusError {
+  return hasStatusCode(error, 400, 403, 422);
+}
+
+/** For `catch`: answers a missing right with `fallback`, and rejects with any other error. */
+export function ifForbidden<Result>(fallback: () => Result | Promise<Result>): (error: unknown) => Promise<Result> {
+  return async (error) => (hasStatusCode(error, 403) ? fallback() : Promise.reject(error));
+}
+
+/** Lists Events, autoscalers or claims. Either client may be the one with the right. */
+export function listingWith(reader: Reader, client: KubeClient): KubeClient["list"] {
+  return (kind, options) => reader.list(kind, options).catch(ifForbidden(() => client.list(kind, options)));
+}

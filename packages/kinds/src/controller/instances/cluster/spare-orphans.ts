@@ -1,0 +1,51 @@
+/**
+ * A pass may not know yet that its instance was deleted with `--cascade=orphan`. If it gave an orphan its owner back,
+ * Kubernetes would delete that orphan.
+ */
+import { hasReason } from "@slipway/controller";
+import { ApiStatusError, failure, type KubeClient, type KubernetesObject } from "@slipway/objects";
+import { refOf } from "@slipway/objects/cluster";
+import { isOwnedBy } from "@slipway/objects/facts";
+import type { RunningKind } from "../cache/running-kind.ts";
+
+/** A child whose status never stops changing still has to be written, so the write after these has no precondition. */
+const conditionalTries = 3;
+
+/** Asks the cluster, and not the cache. An instance that is being deleted counts as deleted. */
+export async function isDeleted(instance: KubernetesObject, { options }: RunningKind): Promise<boolean> {
+  const present = await options.client.get(refOf(instance), { signal: options.signal });
+  return present?.metadata.uid !== instance.metadata.uid || present?.metadata.deletionTimestamp !== undefined;
+}
+
+/** @throws a conflict if the instance was deleted after the pass read it */
+export async function confirmUndeleted(instance: KubernetesObject, kind: RunningKind): Promise<void> {
+  if (instance.metadata.deletionTimestamp === undefined && (await isDeleted(instance, kind)))
+    throw new ApiStatusError(failure("Conflict", "the instance has been deleted since it was read"));
+}
+
+/** A client whose apply of this child fails with a conflict if the child is an orphan, or has become one since it was read. */
+export function sparingOrphan(
+  client: KubeClient,
+  child: KubernetesObject,
+  instance: KubernetesObject,
+  kind: RunningKind,
+): KubeClient {
+  return {
+    ...client,
+    async apply(body, options) {
+      if (!isOwnedBy(instance, body)) return client.apply(body, options);
+      for (let [live, tries] = [child, 0]; ; tries++) {
+        if (!isOwnedBy(instance, live)) await confirmUndeleted(instance, kind);
+        if (tries === conditionalTries) return client.apply(body, options);
+        const { uid, resourceVersion } = live.metadata;
+        try {
+          return await client.apply({ ...body, metadata: { ...body.metadata, resourceVersion } }, options);
+        } catch (error) {
+          const now = hasReason(error, "Conflict") && (await client.get(refOf(body), { signal: options.signal }));
+          if (!now || now.metadata.uid !== uid || now.metadata.resourceVersion === resourceVersion) throw error;
+          live = now;
+        }
+      }
+    },
+  };
+}

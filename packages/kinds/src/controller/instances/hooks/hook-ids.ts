@@ -1,0 +1,38 @@
+/** Names the runs of hooks, so that a record and a live object can say which run they are about. */
+
+import type { HookStep, Target } from "@slipway/deploy";
+import type { Parent } from "@slipway/deploy/engine";
+import { isCustom, isForUpgrade, runsToEnd } from "@slipway/objects/facts";
+import type { HookRun } from "../../../record/hook-run.ts";
+import { digestOf } from "../cause/digests.ts";
+
+export interface DueHook extends HookStep, Omit<HookRun, "event"> {}
+
+/** A due hook, or an object of an action. */
+export type RunnableHook = HookRun & Pick<HookStep, "target" | "deletePolicies">;
+
+/** Whether a hook has a result. Any other only has to exist. */
+export function isAwaited(target: Target): boolean {
+  return runsToEnd(target.ref) || isCustom(target.body);
+}
+
+export function withRunIds(steps: readonly HookStep[], run: number, { object }: Parent): readonly DueHook[] {
+  const digests = new Map(steps.map(({ target }) => [target, digestOf(target.body)]));
+  return steps.map((step) => {
+    const { event, target } = step;
+    const siblings = steps.flatMap((each) => (each.event === event ? (digests.get(each.target) ?? []) : []));
+    const attempt = digestOf([object.metadata.uid ?? "", run, ...siblings]);
+    const { group, kind, namespace, name } = target.ref;
+    // A restore may change the parent's namespace.
+    const place = digestOf([event, group, kind, object.metadata.namespace ? "" : namespace, name]);
+    const isOnce = event.endsWith("-delete") || !isForUpgrade(target.body);
+    // A hook without a result serves the others, so each attempt needs it again.
+    const version = isAwaited(target) ? digestOf([run, digests.get(target) ?? ""]) : attempt;
+    return { ...step, attempt, id: isOnce && isAwaited(target) ? place : `${place}.${version}` };
+  });
+}
+
+/** Whether an id is that of a hook that runs once in the parent's life. */
+export function isOnceId(id: string): boolean {
+  return !id.includes(".");
+}

@@ -1,0 +1,106 @@
+/** A mark that a revision adds counts for all instances at once, also for those that get the revision much later. */
+
+import type { Target } from "@slipway/deploy";
+import type { Reader } from "@slipway/deploy/engine";
+import type { KubernetesObject, ObjectKey } from "@slipway/objects";
+import { keyOf } from "@slipway/objects/facts";
+import { SecretValues } from "@slipway/objects/secrets";
+import type { KindDefinition } from "../../../definition/kind-definition.ts";
+import type { Revision } from "../../../definition/revision.ts";
+import { idOf, instanceNameOf } from "../../../record/grant.ts";
+import { parentOf } from "../../../record/parent.ts";
+import { hasUnmarked, showsValue, uniqueValuesOf } from "../../../record/unique-values.ts";
+import type { KindRevisions } from "../../../rollout-model/assignment.ts";
+import type { RunningKind } from "../cache/running-kind.ts";
+import { faultOf } from "../cluster/faults.ts";
+import { createContext, type PassContext } from "../context.ts";
+import { renderInstance } from "../render/render-instance.ts";
+import { prepareIfValid } from "../targets.ts";
+import { judgeWish, take, wasApplied } from "./request-values.ts";
+
+/** The revision that an instance is going to get, if that may have marks. */
+export function upcomingRevisionOf(
+  running: Revision | undefined,
+  { latest, stable, rollout, revisions }: KindRevisions,
+  { spec }: KindDefinition,
+  reservedFor: string,
+): Revision | undefined {
+  const next = rollout && (rollout.isChecked || reservedFor === latest) ? latest : stable;
+  return !spec.hasUniqueValues || [latest, next].includes(running?.name ?? next) ? undefined : revisions.get(next);
+}
+
+/** What a pass needs in order to take and release values. */
+export async function findUpcomingValues(
+  next: Revision | undefined,
+  context: PassContext,
+): Promise<PassContext["upcomingValues"]> {
+  const { parent, revision, kind, reader } = context;
+  const later = next && (await renderWith(next, parent.object, kind, reader));
+  const marked = markedIn(later);
+  const upcoming = marked.length === 0 ? new Map() : findUpcoming(prepareIfValid(context).targets, marked);
+  return { upcoming, revisions: later?.isPartial === false ? [revision.name, later.revision.name] : [revision.name] };
+}
+
+/** Gives an instance the values that its children have live, and that only the next revision marks. */
+export async function reserveValues(
+  instance: KubernetesObject,
+  { running, next }: Readonly<Record<"running" | "next", Revision>>,
+  kind: RunningKind,
+  reader: Reader,
+): Promise<void> {
+  const marked = markedIn(await renderWith(next, instance, kind, reader));
+  const granted = kind.options.grants?.valuesOf(idOf(instanceNameOf(instance, kind.name))) ?? [];
+  const hasAll = marked.flatMap(({ body }) => uniqueValuesOf(body)).every((value) => granted.includes(value));
+  const present = hasAll ? undefined : await renderWith(running, instance, kind, reader);
+  if (present === undefined) return;
+  const { targets } = prepareIfValid(present);
+  const upcoming = findUpcoming(targets, marked);
+  for (const { key, ref: child, body } of targets) {
+    const live = present.cached.find((each) => keyOf(each) === key);
+    if (live === undefined || !wasApplied(live, instance)) continue;
+    for (const value of upcoming.get(key) ?? []) {
+      if (showsValue(body, value) && !showsValue(live, value)) continue; // an edit that is not applied
+      const wish = { instance: instanceNameOf(instance, kind.name), value, child, live, predatesMark: true };
+      await take(await judgeWish({ ...wish, isReserved: true }, instance, kind), kind);
+    }
+  }
+}
+
+/** For each present child, the values that it has unmarked. The next revision may give it another name. */
+function findUpcoming(
+  present: readonly Target[],
+  marked: readonly Target[],
+): ReadonlyMap<ObjectKey, readonly string[]> {
+  const upcoming = new Map<ObjectKey, readonly string[]>();
+  for (const { key, ref, body } of marked) {
+    for (const value of uniqueValuesOf(body)) {
+      const earlier =
+        present.find((each) => each.key === key) ??
+        present.find((each) => each.ref.kind === ref.kind && showsValue(each.body, value));
+      if (earlier !== undefined && hasUnmarked(earlier.body, body, value))
+        upcoming.set(earlier.key, [...(upcoming.get(earlier.key) ?? []), value]);
+    }
+  }
+  return upcoming;
+}
+
+async function renderWith(
+  revision: Revision,
+  instance: KubernetesObject,
+  kind: RunningKind,
+  reader: Reader,
+): Promise<PassContext | undefined> {
+  const parent = parentOf(instance, kind.name);
+  const request = { parent, revision, secrets: new SecretValues(), cached: kind.children.of(parent) };
+  const rendered = await renderInstance(request, kind).catch((error: unknown) =>
+    // What lasts must not hold up the other instances, or the code that this one runs.
+    faultOf(error) === "outage" || kind.options.signal.aborted ? Promise.reject(error) : undefined,
+  );
+  return rendered === undefined || "state" in rendered ? undefined : createContext(request, rendered, kind, { reader });
+}
+
+function markedIn(context: PassContext | undefined): readonly Target[] {
+  return context === undefined
+    ? []
+    : prepareIfValid(context).targets.filter(({ body }) => uniqueValuesOf(body).length > 0);
+}

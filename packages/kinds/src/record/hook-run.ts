@@ -1,0 +1,34 @@
+/** The note by which the object of a hook or an action says which run has created it. */
+
+import type { Parent } from "@slipway/deploy/engine";
+import type { KubernetesObject } from "@slipway/objects";
+import type { HookEvent } from "@slipway/objects/facts";
+import { isHookEvent } from "@slipway/objects/facts";
+
+export interface HookRun {
+  readonly event: HookEvent | "action";
+  /** Stays the same for as long as one success is enough. */
+  readonly id: string;
+  /** Changes with anything that may mend a failure: the children, or a hook of the same event. */
+  readonly attempt: string;
+}
+
+/** On the object of a hook: the run for which it was created, and the parent's uid. */
+export const runAnnotation = "slipway/hook-run";
+
+export function formatRun({ event, id, attempt }: HookRun, { object }: Parent): string {
+  return [event, id, attempt, object.metadata.uid].join(" ");
+}
+
+/** Returns `undefined` for a child, and for a hook of an earlier parent of the same name. */
+export function runOf({ metadata }: KubernetesObject, parent: KubernetesObject): HookRun | undefined {
+  const [event, id = "", attempt = "", uid] = metadata.annotations?.[runAnnotation]?.split(" ") ?? [];
+  return (isHookEvent(event) || event === "action") && uid === parent.metadata.uid ? { event, id, attempt } : undefined;
+}
+
+/** The `attempt` of an action's object that has a name of its own. No render has that name, so it is never pruned. */
+export const renamedAttempt = "renamed";
+
+export function isRenamed({ metadata }: KubernetesObject): boolean {
+  return metadata.annotations?.[runAnnotation]?.includes(` ${renamedAttempt} `) === true;
+}
