@@ -6,10 +6,13 @@ import { refOf } from "@slipway/objects/cluster";
 import { SecretValues } from "@slipway/objects/secrets";
 import { describe, expect, test } from "vitest";
 import { createContext, type PassContext } from "../../packages/kinds/src/controller/instances/context.ts";
-import { runSteps } from "../../packages/kinds/src/controller/instances/pass.ts";
+import { findingOfRefusal } from "../../packages/kinds/src/controller/instances/status/refusals.ts";
+import { runSteps } from "../../packages/kinds/src/controller/instances/steps.ts";
 import { indexChildren } from "../../packages/kinds/src/record/children.ts";
 
-interface Given extends Pick<PassContext, "parent" | "cached" | "reader" | "cause"> {
+interface Given extends Pick<PassContext, "parent" | "cached" | "reader"> {
+  /** @default nothing has changed */
+  readonly by?: "tenant" | "revision";
   readonly concurrency?: number;
   readonly recorded: readonly ChildRecord[];
   readonly kinds: readonly ApiResource[];
@@ -18,17 +21,27 @@ interface Given extends Pick<PassContext, "parent" | "cached" | "reader" | "caus
 }
 
 /** Runs the steps of one pass, with the cache and the record that the test gives in place of a running kind's. */
-async function runPass(children: readonly Compiled[], client: KubeClient, { kinds, onWritten, ...given }: Given) {
+async function runPass(children: readonly Compiled[], client: KubeClient, { kinds, onWritten, by, ...given }: Given) {
   const kind = {
     options: { client, childClient: client, host: { now: () => new Date() }, signal: new AbortController().signal },
-    state: { kinds, definition: { spec: { creates: [], rollout: { pruneLimit: 1 } } } },
+    state: { kinds, definition: { metadata: {}, spec: { creates: [], rollout: { pruneLimit: 1 } } } },
     children: { of: () => given.cached, packedOf: () => given.cached, wrote: onWritten ?? (() => {}) },
   };
   const request = { ...given, secrets: new SecretValues(), revision: { name: "first", code: {} } };
-  const context = createContext(request as never, { children, reads: [] } as never, kind as never, given);
+  const context = createContext(
+    request as never,
+    { children, reads: [], extent: "whole" } as never,
+    kind as never,
+    given,
+  );
   const writer = { instance: given.parent.object };
-  const { done } = await runSteps({ ...context, ...given, recorded: indexChildren(given.recorded) }, writer as never);
-  return { ...done, children: done && [...done.children.values()] };
+  const cause = { ...context.cause, by: new Set(by && [by]), isFirst: false };
+  const { done } = await runSteps(
+    { ...context, ...given, cause, recorded: indexChildren(given.recorded) },
+    writer as never,
+  );
+  const refusal = findingOfRefusal({ problems: done?.problems ?? [] }, context);
+  return { ...done, refusal, children: done?.record.children as ChildRecord[] | undefined };
 }
 
 test("a deadline that was missed before the last write does not fail that write", async () => {
@@ -47,7 +60,6 @@ test("a deadline that was missed before the last write does not fail that write"
     const { waitingFor } = await runPass(compiled, client, {
       ...options,
       kinds: await client.kinds(),
-      cause: "other",
       host,
     });
     return waitingFor?.hasFailed;
@@ -87,7 +99,7 @@ test.for([
   const value = createValue({ apiVersion: "v1", kind: "PersistentVolumeClaim", metadata, spec });
   const compiled = [{ value, instance: "", component: "", transformer: "" }];
   const options = { parent, recorded: [], cached: [], reader: client, kinds: await client.kinds() };
-  const { waitingFor } = await runPass(compiled, client, { ...options, cause: "other" });
+  const { waitingFor } = await runPass(compiled, client, options);
   expect(waitingFor?.message).toEqual(waits ? expect.stringContaining("not Bound") : undefined);
 });
 
@@ -107,7 +119,7 @@ test("a Job that has completed and is gone gets no new run while another child's
   }));
   const recorded = [{ apiVersion: "batch/v1", kind: "Job", ...metadata, jobSpec: "of migrate:1", isComplete: true }];
   const options = { parent, recorded, cached: [], reader: client, kinds: await client.kinds() };
-  expect((await runPass(compiled, client, { ...options, cause: "revision" })).refusal?.reason).toBe("NotOwned");
+  expect((await runPass(compiled, client, { ...options, by: "revision" })).refusal?.reason).toBe("NotOwned");
   expect((await client.list({ group: "batch", version: "v1", kind: "Job" })).items).toEqual([]);
 });
 
@@ -134,7 +146,7 @@ test("refused children are named in the same order, whichever answer comes first
       if (object.metadata.name !== name) await first;
       return client.apply(object, how).finally(answered);
     };
-    return (await runPass(compiled, { ...client, apply }, { ...options, cause: "other" })).refusal?.message;
+    return (await runPass(compiled, { ...client, apply }, options)).refusal?.message;
   };
   expect(await messageIfFirst("a")).toMatch(/default\/a.*default\/b/s);
   expect(await messageIfFirst("b")).toBe(await messageIfFirst("a"));
@@ -149,7 +161,7 @@ test.for([
   const metadata = { namespace: "default", name: "web" };
   const object = await client.create({ apiVersion: "v1", kind: "Secret", metadata });
   const parent = { object, labels: { app: "web" }, fieldManager: "test" };
-  const options = { parent, reader: client, kinds: await client.kinds(), cause: "edit" } as const;
+  const options = { parent, reader: client, kinds: await client.kinds(), by: "tenant" } as const;
   let cached: KubernetesObject[] = [];
   const pass = async (release: string, recorded: readonly ChildRecord[] = []) => {
     const rest =
@@ -179,10 +191,10 @@ describe("with a cache that lags", () => {
       bodies.map((body) => ({ value: createValue(body as never), instance: "", component: "", transformer: "" }));
     const written: KubernetesObject[] = [];
     const onWritten = (child: KubernetesObject) => void written.push(child);
-    const initial = { ...options, cause: "edit", recorded: [], cached: [], onWritten } as const;
+    const initial = { ...options, by: "tenant", recorded: [], cached: [], onWritten } as const;
     const { children: recorded = [] } = await runPass(compile([first]), client, initial);
     const pass = (bodies: object[], cached = written) =>
-      runPass(compile(bodies), client, { ...options, cause: "edit", recorded, cached });
+      runPass(compile(bodies), client, { ...options, by: "tenant", recorded, cached });
     return { pass, ref: refOf(written[0] as KubernetesObject) };
   }
 
@@ -225,7 +237,7 @@ describe("with a cache that lags", () => {
     await using cluster = await startTestCluster({ namespaces: ["default"] });
     const { client } = cluster;
     const parent = { object: await client.create(settings), labels, fieldManager: "test" };
-    const options = { parent, reader: client, kinds: await client.kinds(), cause: "edit", concurrency: 2 } as const;
+    const options = { parent, reader: client, kinds: await client.kinds(), by: "tenant", concurrency: 2 } as const;
     const compiled = ["a", "b", "c", "d"].map((name) => ({
       value: createValue({ ...settings, metadata: { ...metadata, name } }),
       instance: "",
@@ -284,7 +296,7 @@ test("a Job that admission has rewritten takes a label in place, and is replaced
     const template = { spec: { restartPolicy: "Never", containers: [{ name: "a", image }] } };
     const job = { apiVersion: "batch/v1", kind: "Job", metadata, spec: { template } };
     const compiled = [{ value: createValue(job), instance: "", component: "", transformer: "" }];
-    const { waitingFor } = await runPass(compiled, client, { ...options, cause: "edit" });
+    const { waitingFor } = await runPass(compiled, client, { ...options, by: "tenant" });
     return { ...(await client.get(refOf(job)))?.metadata, message: waitingFor?.message };
   };
   const { uid } = await pass("a", "job:1");
@@ -302,7 +314,7 @@ test("a child is not replaced once its instance is gone, because it may be an or
   const secret = { apiVersion: "v1", kind: "Secret", metadata };
   const pass = (type: string) => {
     const compiled = [{ value: createValue({ ...secret, type }), instance: "", component: "", transformer: "" }];
-    return runPass(compiled, client, { ...options, cause: "revision" });
+    return runPass(compiled, client, { ...options, by: "revision" });
   };
   await pass("first");
   await client.delete(refOf(object));

@@ -32,7 +32,7 @@ const faults: readonly Fault[] = [
   {
     name: "a value is freed while a child still has it",
     file: "kinds/src/controller/instances/unique/who-may-use.ts",
-    text: "return isOwnNote && !holder.isReserved ? isNoted : !isApplied;",
+    text: "return isOwnNote && !grantee.isReserved ? isNoted : !isApplied;",
     becomes: "return false;",
     breaks: "a value has one holder",
     history: {
@@ -246,7 +246,7 @@ const faults: readonly Fault[] = [
   {
     name: "children do not wait for their pre-install hook",
     file: "kinds/src/controller/instances/apply/write-children.ts",
-    text: "hooks?.holds(key) ||",
+    text: "awaitsHook?.(key) ||",
     becomes: "",
     breaks: "no hook is skipped",
     history: { timing: 1, hasHooks: true, steps: [order("east/a")] },

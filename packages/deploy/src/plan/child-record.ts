@@ -17,7 +17,7 @@ export interface ChildRecord extends StatusNotes {
   readonly prune?: "Now" | "WhenReady" | "AfterNextChange" | undefined;
   /** Present if no tenant has asked for its pending deletion (`prune` is `Now`) or change, which must then delete no data. */
   readonly sparesData?: boolean | undefined;
-  /** A digest of its pending change, if a tenant's edit alone has asked for that; see `prune/tenants-change.ts`. */
+  /** A digest of its pending change, if a tenant's edit alone has asked for that; see `cause/child-cause.ts`. */
   readonly pendingEdit?: string | undefined;
   /** On a Job that runs at every upgrade: the one for which it has run; see `workloads/job-runs.ts`. */
   readonly upgrade?: string | undefined;

@@ -10,7 +10,9 @@ export interface FoundData {
   readonly isCertain: boolean;
 }
 
-export function indexChildren(children: readonly ChildRecord[]): ReadonlyMap<ObjectKey, ChildRecord> {
+export type ChildRecords = ReadonlyMap<ObjectKey, ChildRecord>;
+
+export function indexChildren(children: readonly ChildRecord[]): ChildRecords {
   return new Map(children.map((child) => [formatObjectKey(refOfChild(child)), child]));
 }
 

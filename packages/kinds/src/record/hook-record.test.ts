@@ -36,8 +36,7 @@ test.each([
   ["with the same hooks owes nothing", [], { forms: ["a", "b"] }, { run: 1, owed: [] }],
   ["runs the hook that it changes", [], {}, { run: 2, exempt: ["a"] }],
   ["excuses nothing of an unfinished upgrade", ["post-upgrade"], {}, { run: 1, exempt: undefined }],
-  ["with another edit is an upgrade", [], { settings: "new" }, { run: 2, exempt: undefined }],
-  ["with a rotated secret is an upgrade", [], { hasNewReads: true }, { run: 2, exempt: undefined }],
+  ["with anything else is an upgrade", [], { isScaleOnly: false }, { run: 2, exempt: undefined }],
 ] as const)("scaling %s", (_, owed, more, expected) => {
   const stored = { run: 1, owed, done: [], input: "one", settings: "old", forms: ["a", "b"] };
   const edit = {
@@ -48,5 +47,7 @@ test.each([
     childUids: [],
     foreignUids: [],
   };
-  expect(recordFor(stored, { ...edit, settings: "old", forms: ["a", "c"], ...more })).toMatchObject(expected);
+  expect(recordFor(stored, { ...edit, isScaleOnly: true, settings: "old", forms: ["a", "c"], ...more })).toMatchObject(
+    expected,
+  );
 });

@@ -40,8 +40,8 @@ export interface HookRecord {
 }
 
 export interface HookFacts extends Pick<HookRecord, "settings" | "forms"> {
-  /** Whether something that the render reads has changed, apart from the children. @default false */
-  readonly hasNewReads?: boolean | undefined;
+  /** Whether only the field that `scale` names has changed. An autoscaler does that often, and needs no migration. */
+  readonly isScaleOnly?: boolean | undefined;
   /** `undefined` if the input is only a part of the children. */
   readonly input: string | undefined;
   readonly revision?: string | undefined;
@@ -84,8 +84,7 @@ export function recordFor(stored: HookRecord | undefined, facts: HookFacts): Hoo
   if (next.input === record.input) return next;
   // Children that are made from the status of others appear one by one, which is a part of coming up.
   if ((isInstalling || record.isSettling) && !facts.isEdited) return next;
-  if (settings !== undefined && settings === record.settings && facts.isEdited && !facts.hasNewReads)
-    return scaled(record, next);
+  if (facts.isScaleOnly) return scaled(record, next);
   // A hook that is only for upgrades may need children that have never been ready, and would hold up their repair.
   return isInstalling ? { ...next, run: record.run + 1 } : upgraded(next);
 }

@@ -30,12 +30,14 @@ import { parentOf } from "../../record/parent.ts";
 import type { Renderer } from "../../render/renderer.ts";
 import { assignmentOf, revisionFor } from "../../rollout-model/assignment.ts";
 import { isPaused, pausedAnnotation } from "../../rollout-model/instance.ts";
-import { type AdoptionPlan, planAdoption, valuesOf } from "../instances/adopt-children.ts";
 import { openKind, type RunningKind } from "../instances/cache/running-kind.ts";
 import { describeOtherParent } from "../instances/cluster/find-parent.ts";
 import type { HookPreview } from "../instances/hooks/plan-hooks.ts";
+import { previewHooks } from "../instances/hooks/plan-hooks.ts";
+import { type AdoptionPlan, planAdoption, valuesOf } from "../instances/ownership/adopt-children.ts";
 import { secretWith } from "../instances/secrets/generated-secret.ts";
 import { type Seed, textOfEntry } from "../instances/secrets/seed-secret.ts";
+import { describeChildProblem, findingOfRefusal } from "../instances/status/refusals.ts";
 import { readRevision, revisionOf } from "../rollouts/revisions.ts";
 import { type AdoptedChild, describeAdoption } from "./describe-adoption.ts";
 
@@ -135,11 +137,14 @@ async function previewInstance(given: KubernetesObject, options: PreviewOptions)
   if ("state" in plan) return refused(secrets.mask(`${plan.reason}: ${plan.message}`));
 
   const adopted = plan.existing.filter(mayAdopt);
-  const { refusal, problems = refusal === undefined ? [] : [refusal] } = plan.pass;
-  const claims = await Promise.all(adopted.map((object) => findClaim(object, parent, options)));
+  const { context, pass } = plan;
+  const problems = pass.refusal
+    ? [findingOfRefusal(pass, context)?.message ?? ""]
+    : pass.problems.map((each) => describeChildProblem(each, context));
+  const others = await Promise.all(adopted.map((object) => findOtherParent(object, parent, options)));
   const isUnfinished = (object: KubernetesObject): boolean =>
     objectsAt(object, "metadata", "managedFields").some(({ manager }) => manager === adoptionManager);
-  const waits = plan.rendered.needs ?? plan.rendered.unserved;
+  const waits = context.rendered.needs ?? context.rendered.unserved;
   return {
     steps: {
       ...steps,
@@ -147,16 +152,13 @@ async function previewInstance(given: KubernetesObject, options: PreviewOptions)
       chosenKeys: seeds.map(({ key }) => key),
       objects: plan.existing.filter((object) => mayAdopt(object) || isUnfinished(object)),
     },
-    children: describeAdoption(plan.pass, adopted, parent, secrets),
-    hooks: plan.hooks,
-    hookKeys: plan.pass.hooks.map(({ key }) => key),
+    children: describeAdoption(pass, adopted, parent, secrets),
+    hooks: previewHooks(pass, context),
+    hookKeys: pass.hooks.map(({ key }) => key),
     seeds: plan.seeds.map(({ value: _, ...source }) => source),
     newKeys: adopted.length === 0 ? [] : plan.newKeys,
     waits,
-    refusals: [
-      ...claims.filter((claim) => claim !== undefined),
-      ...problems.map(({ message }) => secrets.mask(message)),
-    ],
+    refusals: [...others.filter((other) => other !== undefined), ...problems.map((message) => secrets.mask(message))],
   };
 }
 
@@ -235,7 +237,7 @@ async function readSeeds(
 }
 
 /** Says who would take the object back: a GitOps tool, or another instance that keeps it without an owner reference. */
-async function findClaim(
+async function findOtherParent(
   object: KubernetesObject,
   parent: Parent,
   { client, signal }: PreviewOptions,

@@ -2,11 +2,14 @@ import type { DeployHost } from "@slipway/deploy";
 import type { ChildRecord, Reader } from "@slipway/deploy/engine";
 import type { KubeClient, KubernetesObject, ObjectKey } from "@slipway/objects";
 import { pause } from "@slipway/objects/cluster";
+import type { ReconcileOutcome } from "../../definition/outcome.ts";
 import { indexChildren, recordedChildren } from "../../record/children.ts";
 import type { WasFree } from "./cache/free-names.ts";
 import type { RunningKind } from "./cache/running-kind.ts";
-import { causeOf, type PassCause } from "./cause/pass-cause.ts";
+import type { Cause } from "./cause/pass-cause.ts";
+import { causeOf } from "./cause/pass-cause.ts";
 import type { Rendered } from "./render/render-instance.ts";
+import { renderInstance } from "./render/render-instance.ts";
 import type { RenderRequest } from "./render/render-request.ts";
 import { restoredChildren } from "./restore/backup-record.ts";
 import { isSecretOf } from "./secrets/generated-secret.ts";
@@ -44,10 +47,7 @@ export interface PassContext extends RenderRequest, Occasion {
   readonly client: KubeClient;
   /** What the previous pass, or a backup, has recorded about the children. */
   readonly recorded: ReadonlyMap<ObjectKey, ChildRecord>;
-  /** Why the render may differ from the previous one, which decides when a dropped child is pruned. */
-  readonly cause: PassCause;
-  /** Whether the render stands for only a part of the children. The others stay as they are. */
-  readonly isPartial: boolean;
+  readonly cause: Cause;
   /** Absent in a preview, which takes no unique values. */
   readonly upcomingValues?: UpcomingValues | undefined;
   /** The server's answers to the writes so far. */
@@ -75,8 +75,7 @@ export function createContext(
     client: childClient,
     cached: cached.filter((object) => !isSecretOf(parent, object)),
     recorded: indexChildren([...recordedChildren(instance), ...restoredChildren(instance, rendered, kind.state.kinds)]),
-    cause: causeOf(instance, revision.name, rendered),
-    isPartial: rendered.needs !== undefined || rendered.charts?.isPostponed === true,
+    cause: causeOf(instance, revision.name, rendered, kind.state.definition),
     written: [],
     host: { now: host.now, random: Math.random, sleep: (ms) => pause(ms, signal) },
     signal,
@@ -86,4 +85,14 @@ export function createContext(
 export function noteWritten(object: KubernetesObject, { kind, written }: PassContext): void {
   kind.children.wrote(object);
   written.push(object);
+}
+
+/** Renders an instance outside its own pass. Returns the outcome instead if the render fails. */
+export async function renderContext(
+  request: RenderRequest,
+  kind: RunningKind,
+  occasion: Occasion,
+): Promise<PassContext | ReconcileOutcome> {
+  const rendered = await renderInstance(request, kind);
+  return "state" in rendered ? rendered : createContext(request, rendered, kind, occasion);
 }

@@ -5,7 +5,7 @@ import type { Finding } from "../../record/findings.ts";
 import type { WasFree } from "./cache/free-names.ts";
 import type { RenderInputs } from "./cache/pass-cache.ts";
 import type { RunningKind } from "./cache/running-kind.ts";
-import type { SeenDeletion } from "./deletion/seen-deletions.ts";
+import type { SeenDeletion } from "./cache/seen-deletions.ts";
 import type { InstanceMemory } from "./instance-memory.ts";
 
 /** What every step of one pass over an instance has at hand. */

@@ -1,4 +1,4 @@
-/** The steps of one pass over an instance. */
+/** One pass over an instance: what may stop it, its render, and what it remembers. `steps.ts` has what it does to the children. */
 
 import { formatObjectKey, type KubernetesObject } from "@slipway/objects";
 import { SecretValues } from "@slipway/objects/secrets";
@@ -8,18 +8,7 @@ import { isMarkedFor } from "../../record/adoption-marks.ts";
 import type { Finding } from "../../record/findings.ts";
 import { bytesRead, isCurrent } from "../../render/read-record.ts";
 import { isPaused } from "../../rollout-model/instance.ts";
-import { runActions } from "./actions/run-actions.ts";
-import { adoptChildren } from "./adopt-children.ts";
-import { awaitChildren, findOtherPodTrouble, findRefusal, findStandIns } from "./apply/await-children.ts";
-import { awaitRunningJobs } from "./apply/await-running-jobs.ts";
-import { ChildReadiness } from "./apply/child-readiness.ts";
-import { growVolumes } from "./apply/grow-volumes.ts";
-import { recordChildren, recordOf } from "./apply/record-children.ts";
-import { tendWorkloads } from "./apply/tend-workloads.ts";
-import { writeChildren } from "./apply/write-children.ts";
 import type { RunningKind } from "./cache/running-kind.ts";
-import { isComplete } from "./cause/pass-cause.ts";
-import type { ChildPass } from "./child-pass.ts";
 import { faultOf, isRetriedSilently } from "./cluster/faults.ts";
 import { InstanceWriter } from "./cluster/instance-writer.ts";
 import { createContext, noteWritten, type PassContext } from "./context.ts";
@@ -27,60 +16,30 @@ import { childrenFinalizer, finalizeInstance } from "./deletion/delete-instance.
 import { prepareDeletion } from "./deletion/prepare-deletion.ts";
 import { mirrorProtection } from "./deletion/protected-by.ts";
 import { sweepEarlier } from "./deletion/sweep.ts";
-import { InstanceHooks, tracksHooks } from "./hooks/instance-hooks.ts";
-import { beginHooks, runHooks } from "./hooks/run-hooks.ts";
-import { findSkippedInstall } from "./hooks/skipped-install.ts";
 import type { InstancePass } from "./instance-pass.ts";
+import { adoptChildren } from "./ownership/adopt-children.ts";
 import { takeFromAbove } from "./ownership/hand-down.ts";
 import { settleSecondOwner } from "./ownership/second-owner.ts";
-import { type PassPlan, planPass } from "./plan/plan-pass.ts";
 import { refuseName } from "./plan/refuse-name.ts";
-import { findLeftBehind, leavesNamespaceOpen, objectsIfNamespaces } from "./prune/left-behind.ts";
-import { findLeftClaims } from "./prune/left-claims.ts";
-import { pruneChildren } from "./prune/prune-children.ts";
+import { leavesNamespaceOpen, objectsIfNamespaces } from "./prune/left-behind.ts";
 import { matchingStatus } from "./render/applied-reads.ts";
-import { readinessRulesOf } from "./render/ready-when.ts";
-import { findUnrendered, knownStateOf, type Rendered, renderInstance } from "./render/render-instance.ts";
+import { listsAll } from "./render/extent.ts";
+import { knownStateOf, type Rendered, renderInstance } from "./render/render-instance.ts";
 import type { RenderRequest } from "./render/render-request.ts";
 import type { Report } from "./report-instance.ts";
 import { inheritSecret } from "./restore/former-secret.ts";
 import { inheritRecord } from "./restore/nested-records.ts";
 import { ownRestoredChildren, reclaimChildren } from "./restore/reclaim-children.ts";
 import { generatedAnnotation, isSecretOf, saveSecret } from "./secrets/generated-secret.ts";
-import { findFailingAmong, findFailingConditions } from "./status/failing-conditions.ts";
+import { findFailingAmong } from "./status/failing-conditions.ts";
 import { rankFindings, showsOwnStatus } from "./status/rank-findings.ts";
-import { findNested, lastingFindingsOf, maskFinding } from "./status/store-findings.ts";
+import { foreignAmong } from "./status/refusals.ts";
+import { lastingFindingsOf, maskFinding } from "./status/store-findings.ts";
 import { findingOf, informs } from "./status/wording.ts";
+import type { StepResults } from "./steps.ts";
+import { runSteps } from "./steps.ts";
 import { deadlineOf, unwatched } from "./timing.ts";
-import { settleValues } from "./unique/settle-values.ts";
 import { findUpcomingValues } from "./unique/upcoming-values.ts";
-
-type Step = (pass: ChildPass) => Promise<readonly Finding[] | undefined> | readonly Finding[] | undefined;
-
-/** What follows the render and the plan. No step waits: a change of the instance or of a child causes another pass. */
-const steps: readonly Step[] = [
-  keepDeletionOrder,
-  findSkippedInstall,
-  beginHooks,
-  awaitRunningJobs,
-  writeChildren,
-  tendWorkloads,
-  awaitChildren,
-  recordChildren,
-  findFailingConditions,
-  pruneChildren,
-  settleValues,
-  growVolumes,
-  runHooks,
-  runActions,
-  findRefusal,
-  findUnrendered,
-  findOtherPodTrouble,
-  findStandIns,
-  findLeftBehind,
-  findLeftClaims,
-  findNested,
-];
 
 interface PassResult extends Pick<Report, "own" | "record" | "applied" | "actions"> {
   readonly findings: readonly Finding[];
@@ -106,7 +65,7 @@ async function advanceAndOwn(pass: InstancePass): Promise<PassResult | undefined
   const { instance, parent, kind } = pass;
   const result = await advance(pass);
   const unowned = (await ownRestoredChildren(parent, kind)) ? [unwatched] : [];
-  const unshared = await settleSecondOwner(pass);
+  const unshared = await settleSecondOwner(parent, pass.objects.values(), kind);
   const lasting = result?.record
     ? []
     : [...lastingFindingsOf(instance), ...findFailingAmong(pass.objects.values(), instance)];
@@ -204,7 +163,7 @@ async function apply(pass: InstancePass, request: RenderRequest, rendered: Rende
   const { reads, changed, unlisted } = rendered;
   const deleted = [...memory.deletedJobs];
   // A partial render leaves children of two renders, which no record describes.
-  memory.applied = isComplete(rendered) ? request.applied && { ...request.applied, changed } : undefined;
+  memory.applied = listsAll(rendered) ? request.applied && { ...request.applied, changed } : undefined;
   const occasion = { reader: pass.reader(), concurrency: pass.concurrency(), deleted, waitedMs, wasFree };
   const context = createContext(request, rendered, kind, occasion);
   const unusable = await refuseName(context);
@@ -226,13 +185,13 @@ async function apply(pass: InstancePass, request: RenderRequest, rendered: Rende
   const nowMs = context.host.now().getTime();
   const reverted = done.plan.drift.filter(({ ref }) => done.readiness.has(formatObjectKey(ref)));
   memory.contest.note(reverted, nowMs);
-  const record = recordOf(done);
+  const { record, actions } = done;
   return {
     findings: findings.concat(memory.contest.verdict(nowMs) ?? []),
     own: showsOwnStatus(findings) ? rendered.status : undefined,
     record,
-    actions: done.actions,
-    applied: isComplete(rendered) ? { reconciled: record.reconciled, reads, unlisted } : undefined,
+    actions,
+    applied: listsAll(rendered) ? { reconciled: record.reconciled, reads, unlisted } : undefined,
   };
 }
 
@@ -245,57 +204,19 @@ async function saveGenerated(context: PassContext, writer: InstanceWriter): Prom
   await writer.annotate({ [generatedAnnotation]: secret.metadata.name });
 }
 
-interface StepResults {
-  readonly findings: readonly Finding[];
-  /** Absent if the whole render was refused, so that the previous record still holds. */
-  readonly done?: ChildPass | undefined;
-}
-
-export async function runSteps(context: PassContext, writer: InstanceWriter): Promise<StepResults> {
-  const plan = await planPass(context);
-  if (plan.refusal !== undefined && plan.problems === undefined) return { findings: [plan.refusal] };
-  const done = beginChildPass(plan, writer, context);
-  const findings: Finding[] = [];
-  for (const step of steps) findings.push(...((await step(done)) ?? []));
-  return { findings, done };
-}
-
-/** Children that wait for each other have to be deleted in order. */
-async function keepDeletionOrder({ plan, targets, writer }: ChildPass): Promise<undefined> {
-  if (targets.some(({ key }) => plan.order.awaits(key).length > 0))
-    await writer.setFinalizers({ [childrenFinalizer]: true });
-}
-
 /** Runs the steps, and takes over the objects that have the names of children: from an instance above, or with the consent that they carry. */
 async function runTakingOver(context: PassContext, writer: InstanceWriter): Promise<StepResults> {
   const { parent, kind } = context;
   const first = await runSteps(context, writer);
-  const foreign = first.done?.refusal?.foreign;
-  const handover = foreign && (await takeFromAbove(foreign, parent, kind));
+  const foreign = foreignAmong(first.done?.problems ?? []);
+  if (foreign.length === 0) return first;
+  const handover = await takeFromAbove(foreign, parent, kind);
   const { findings, done } = handover === "taken" ? await runSteps(context, writer) : first;
-  if (done?.refusal?.foreign?.every((live) => isMarkedFor(live, parent))) {
+  const left = foreignAmong(done?.problems ?? []);
+  if (left.length > 0 && left.every((live) => isMarkedFor(live, parent))) {
     const adoption = await adoptChildren({ ...context, parent: { ...parent, object: writer.instance } });
     return { done, findings: [...adoption, ...findings.filter(informs)] };
   }
   const isListedAbove = ({ reason }: Finding): boolean => reason === "NotOwned" && handover === "listed";
   return { done, findings: findings.map((each) => (isListedAbove(each) ? { ...each, fault: "handover" } : each)) };
-}
-
-function beginChildPass(plan: PassPlan, writer: InstanceWriter, context: PassContext): ChildPass {
-  const { rendered, revision, secrets, kind } = context;
-  return {
-    ...context,
-    plan,
-    targets: plan.order.stages.flatMap(({ items }) => items),
-    writer,
-    hookStore: tracksHooks(writer.instance, rendered, kind) ? new InstanceHooks(writer, secrets, kind) : undefined,
-    readiness: new ChildReadiness(context, readinessRulesOf(revision.code)),
-    live: new Map(plan.live),
-    entries: new Map(),
-    deferred: new Set(),
-    leaving: [],
-    problems: [...(plan.problems ?? [])],
-    predecessors: new Map(),
-    children: new Map(),
-  };
 }

@@ -34,6 +34,8 @@ export interface Report extends Ranking {
   readonly actions?: ActionReport | undefined;
   /** What was read for `record`, if the render was complete. */
   readonly applied?: AppliedReads | undefined;
+  /** Whether it stands in for a report that did not fit into the instance. @default false */
+  readonly lacksRoom?: boolean;
 }
 
 /**
@@ -102,11 +104,11 @@ const noRoom =
 function reportOfRefusal(report: Report, error: unknown): Report | undefined {
   if (isTooLarge(error)) {
     if (report.findings?.length) return { ...report, findings: [] };
-    if (report.outcome.message !== noRoom) return { ...report, outcome: stalled("RenderFailed", noRoom), own: {} };
+    if (!report.lacksRoom) return { ...report, lacksRoom: true, outcome: stalled("RenderFailed", noRoom), own: {} };
     return report.record && { ...report, record: undefined };
   }
   // Only the server evaluates the CEL rules of a status.
-  if (!hasReason(error, "Invalid") || report.own === undefined || report.outcome.message === noRoom) return undefined;
+  if (!hasReason(error, "Invalid") || report.own === undefined || report.lacksRoom) return undefined;
   const outcome = stalled("RenderFailed", `render returned an invalid status: ${(error as Error).message}`); // checked
   return {
     ...report,

@@ -8,6 +8,7 @@ import { withRestoredChecksums } from "./restore/config-checksums.ts";
 
 export interface PreparedPass {
   readonly targets: readonly Target[];
+  /** The hooks and actions of the render, which are no children. */
   readonly hooks: readonly Target[];
   readonly order: ApplyOrder;
 }
@@ -41,13 +42,13 @@ export function preparePass(context: PassContext): PreparedPass {
   return { targets, hooks, order: orderTargets(targets, new Map(), undefined) };
 }
 
-/** An invalid render has neither children nor hooks. The pass that plans it says why. */
-export function prepareIfValid(context: PassContext): Omit<PreparedPass, "order"> {
+/** An invalid render has neither children nor hooks. `invalid` then says what is wrong. */
+export function prepareIfValid(context: PassContext): PreparedPass & { readonly invalid?: string } {
   try {
     return preparePass(context);
   } catch (error) {
     if (!SlipwayError.isSlipwayError(error)) throw error;
-    return { targets: [], hooks: [] };
+    return { targets: [], hooks: [], order: orderTargets([], new Map(), undefined), invalid: error.message };
   }
 }
 

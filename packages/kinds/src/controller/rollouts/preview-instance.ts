@@ -11,28 +11,28 @@ import {
 } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { rollsOut } from "@slipway/objects/facts";
-import { SecretValues } from "@slipway/objects/secrets";
+import type { SecretValues } from "@slipway/objects/secrets";
 import { formatKey } from "../../definition/names.ts";
 import type { Revision } from "../../definition/revision.ts";
 import { isMarkedFor } from "../../record/adoption-marks.ts";
 import { recordedChildren } from "../../record/children.ts";
 import type { Finding } from "../../record/findings.ts";
-import { parentOf } from "../../record/parent.ts";
 import { describeValue, uniqueValuesOf } from "../../record/unique-values.ts";
 import { rolloutInstanceOf } from "../../rollout-model/instance.ts";
 import type { RunningKind } from "../instances/cache/running-kind.ts";
-import { isComplete } from "../instances/cause/pass-cause.ts";
 import { type Fault, faultOf } from "../instances/cluster/faults.ts";
 import { findCutOffServices } from "../instances/consequences/cut-off-services.ts";
-import { createContext, type PassContext } from "../instances/context.ts";
+import { type PassContext, renderContext } from "../instances/context.ts";
 import { findInvalidHooks, findNewHookNames, type HookPreview, previewHooks } from "../instances/hooks/plan-hooks.ts";
-import { factsOf, type PassPlan, planPass } from "../instances/plan/plan-pass.ts";
+import { dropFactsOf, examineDropped } from "../instances/plan/find-dropped.ts";
+import { type PassPlan, planPass } from "../instances/plan/plan-pass.ts";
 import { findingOfUnmount, leftClaimsAmong } from "../instances/prune/left-claims.ts";
-import { examineDropped } from "../instances/prune/prune-children.ts";
 import { describeOffers } from "../instances/render/action-marks.ts";
-import { renderInstance } from "../instances/render/render-instance.ts";
+import { isProvisional, listsAll } from "../instances/render/extent.ts";
 import type { RenderRequest } from "../instances/render/render-request.ts";
+import { requestFor } from "../instances/render/render-request.ts";
 import { rankFindings } from "../instances/status/rank-findings.ts";
+import { findingOfRefusal } from "../instances/status/refusals.ts";
 import { sentencesOf } from "../instances/status/wording.ts";
 import { keptPodsOf } from "../instances/workloads/old-template.ts";
 import { checkPods } from "./check-pods.ts";
@@ -103,9 +103,7 @@ export async function previewInstance(
   reader: Reader,
   addRunningSecrets: AddRunningSecrets = async () => true,
 ): Promise<PreviewAttempt> {
-  const parent = parentOf(instance, kind.name);
-  const secrets = new SecretValues();
-  const request = { parent, revision, secrets, cached: kind.children.of(parent) };
+  const request = requestFor(instance, revision, kind);
   const result = await preview(request, kind, reader, addRunningSecrets).catch((error: unknown): Failure => {
     kind.options.signal.throwIfAborted();
     const message = error instanceof Error ? error.message : String(error);
@@ -115,7 +113,7 @@ export async function previewInstance(
   const { reason, message, fault } = result;
   const present = conditionOf(instance, "Stalled");
   const isNew = present?.status !== "True" || present.reason !== reason;
-  const failure = { reason, message: secrets.mask(message), isNew };
+  const failure = { reason, message: request.secrets.mask(message), isNew };
   return { instance: formatKey(instance.metadata), failure, changes: [], fault };
 }
 
@@ -130,36 +128,37 @@ async function preview(
     secrets,
   } = request;
   const key = formatKey(instance.metadata);
-  const rendered = await renderInstance(request, kind);
-  if ("state" in rendered) return rendered.state === "stalled" ? rendered : { instance: key, changes: [] };
+  const context = await renderContext(request, kind, { reader });
+  if ("state" in context) return context.state === "stalled" ? context : { instance: key, changes: [] };
+  const { rendered } = context;
   const mayAdopt = (live: KubernetesObject): boolean => isMarkedFor(live, request.parent);
-  const context = createContext(request, rendered, kind, { reader });
   const plan = await planPass({ ...context, checksCreations: true, mayAdopt });
   const knowsSecrets = plan.changes.every(({ action }) => action === "unchanged") || (await addRunningSecrets(request));
-  const refusal = plan.refusal ?? (await findInvalidHooks(plan.hooks, context));
+  const refusal = findingOfRefusal(plan, context) ?? (await findInvalidHooks(plan.hooks, context));
   const { isReady } = rolloutInstanceOf(instance);
   // A tenant who asks for a taken value must not be able to reject a revision.
-  if (plan.refusal !== undefined && !isReady && plan.problems?.every(({ awaits }) => awaits)) {
-    const failure = { reason: plan.refusal.reason, message: secrets.mask(plan.refusal.message), isNew: false };
+  const awaitsValue = plan.problems.length > 0 && plan.problems.every(({ is }) => is === "value taken");
+  if (refusal !== undefined && plan.refusal === undefined && !isReady && awaitsValue) {
+    const failure = { reason: refusal.reason, message: secrets.mask(refusal.message), isNew: false };
     return { instance: key, failure, changes: [] };
   }
   if (refusal !== undefined) return refusal;
   const hooks = previewHooks(plan, context);
   const { deletions, losses } = await previewDropped(plan, context);
-  const cutOff = context.isPartial || losses.length > 0 ? [] : await findCutOffServices(plan, context);
+  const cutOff = isProvisional(rendered) || losses.length > 0 ? [] : await findCutOffServices(plan, context);
   const certain = cutOff.filter(({ isCertain }) => isCertain);
   const harms = certain.map(({ message }): Finding => ({ reason: "WouldCutOff", message: secrets.mask(message) }));
   const pods = await checkPods(plan, hooks, context);
   const { state, reason, message } = rankFindings([...losses, ...harms, ...pods.refusals]).outcome;
   if (state === "stalled") return { instance: key, failure: { reason, message, isNew: true }, changes: [] };
-  const left = context.isPartial ? [] : leftBehind(instance, plan);
+  const left = isProvisional(rendered) ? [] : leftBehind(instance, plan);
   const leftObjects = left.flatMap(({ ref }) => plan.live.get(formatObjectKey(ref)) ?? []);
   const byKey = new Map(plan.changes.map((change) => [change.target.key, change]));
   const stale = noteStalePods(
     plan.changes.map(({ target }) => target),
     byKey,
   );
-  const unmounted = (plan.unmounted ?? []).map(findingOfUnmount);
+  const unmounted = plan.unmounted.map(findingOfUnmount);
   const data = [
     ...sentencesOf([...leftClaimsAmong(leftObjects, plan), ...unmounted]),
     ...plan.changes.flatMap(({ target: { key, body } }) => describeMovedSubPaths(plan.live.get(key), body)),
@@ -171,13 +170,13 @@ async function preview(
     ...cutOff.map(({ message }) => message),
     ...[...stale, ...noteEffects(plan.changes)].map(({ object, text }) => `${object}: ${text}`),
   ];
-  const actions = isComplete(rendered) ? describeOffers(instance, rendered.actionMarks) : [];
+  const actions = listsAll(rendered) ? describeOffers(instance, rendered.actionMarks) : [];
   const changes = plan.changes.flatMap((change) => describe(change, secrets, knowsSecrets));
   return {
     instance: key,
     changes: [...newValues(instance, rendered.generated), ...changes, ...deletions, ...left],
     ...(actions.length > 0 && { actions }),
-    values: plan.requests?.map(({ value, standing, predatesMark, live }) => ({
+    values: plan.requests.map(({ value, standing, predatesMark, live }) => ({
       value,
       description: secrets.mask(describeValue(value)),
       isNew: isReady && standing === "free" && !predatesMark && !(live && uniqueValuesOf(live).includes(value)),
@@ -198,7 +197,7 @@ async function previewDropped(
   const [deletions, losses]: [ChildChange[], Finding[]] = [[], []];
   for (const child of dropped.filter(({ prune }) => prune !== "AfterNextChange")) {
     const { ref, live } = child;
-    const facts = factsOf(live, context);
+    const facts = dropFactsOf(live, context);
     const { goes, data } = await examineDropped({ ...child, ...facts, others: "ready" }, context);
     if (data?.isCertain && facts.recorded?.prune === undefined)
       losses.push({ reason: "WouldDeleteData", child: ref, data: data.fact });

@@ -21,17 +21,17 @@ import {
 import { renamedAttempt, runOf } from "../../../record/hook-run.ts";
 import { faultOf, isRetriedSilently } from "../cluster/faults.ts";
 import type { InstanceWriter } from "../cluster/instance-writer.ts";
+import { confirmInstance } from "../cluster/instance-writer.ts";
 import type { PassContext } from "../context.ts";
 import { isAwaited, type RunnableHook } from "../hooks/hook-ids.ts";
 import { HookObjects } from "../hooks/hook-objects.ts";
-import { confirmInstance } from "../hooks/instance-hooks.ts";
-import { problemOf } from "../status/refusals.ts";
-import { argumentsFor } from "../status/wording.ts";
+import { isProvisional } from "../render/extent.ts";
+import { describeError } from "../status/refusals.ts";
 import type { Wait } from "../timing.ts";
 import { briefFaultMs, deadlineOf, diagnosisMs, stoppingMs } from "../timing.ts";
 import { type ActionStep, stepsOfAction } from "./action-steps.ts";
 import { advanceNested } from "./nested-action.ts";
-import { announceHook, parentDeadlineOf } from "./parent-hook.ts";
+import { parentDeadlineOf } from "./parent-hook.ts";
 
 /**
  * Runs one request at a time. A run is recorded before its object is created, and the object names its run, so the process may die
@@ -90,24 +90,13 @@ export class ActionRunner {
     return undefined;
   }
 
-  /** The wait of a hook that is due. Running actions get half of the kind's deadline, so that the hook still has the rest. */
-  async giveWay(): Promise<Wait | undefined> {
-    const deadlineMs = this.#context.host.now().getTime() + this.#leftMs(this.running);
-    const wait = await this.advanceUntilDeadline();
-    if (wait === undefined) return announceHook(deadlineMs, this.#context);
-    const { live, recheckMs } = wait;
-    const remedy = live && runsToEnd(refOf(live)) ? `. To end that now: kubectl delete ${argumentsFor(live)}` : "";
-    const message = `it starts when the action ${this.running?.action} has finished${remedy}`;
-    return { message, hasFailed: false, recheckMs };
-  }
-
   /** Advances an action for which a hook waits, and ends it once its time is up. */
   async advanceUntilDeadline(): Promise<Wait | undefined> {
     const wait = await this.advance();
     const run = this.running;
     if (wait === undefined || run === undefined) return undefined;
     if (run.awaitedTime === undefined) await this.#save({ ...run, awaitedTime: this.#now() });
-    const leftMs = this.#leftMs(run);
+    const leftMs = this.leftMs(run);
     const { live } = wait;
     const isJob = live !== undefined && runsToEnd(refOf(live));
     if (leftMs <= 0 && !live?.metadata.deletionTimestamp) {
@@ -122,8 +111,8 @@ export class ActionRunner {
     const step =
       stepsOfAction(run.action, this.#context).find(({ target }) => target.key === key) ?? this.#unrendered(run, key);
     if (step === undefined) {
-      const { isPartial, rendered } = this.#context;
-      return { message: rendered.needs ?? "its objects are no longer rendered", hasFailed: !isPartial };
+      const { rendered } = this.#context;
+      return { message: rendered.needs ?? "its objects are no longer rendered", hasFailed: !isProvisional(rendered) };
     }
     try {
       if (!step.isNested) return await this.#advanceObject(run, step.target);
@@ -137,7 +126,7 @@ export class ActionRunner {
       const fault = faultOf(error);
       const mayPass =
         run.isStarted || fault === "outage" || (fault !== undefined && this.#sinceMs(run.startTime) < briefFaultMs);
-      return { message: problemOf(step.target, error).message, hasFailed: !mayPass, recheckMs: diagnosisMs };
+      return { message: describeError(step.target, error), hasFailed: !mayPass, recheckMs: diagnosisMs };
     }
   }
 
@@ -174,7 +163,7 @@ export class ActionRunner {
       if (wait !== undefined) return wait;
     }
     const live = this.objects.at(key);
-    const isOverdue = run.awaitedTime !== undefined && this.#leftMs(run) <= 0;
+    const isOverdue = run.awaitedTime !== undefined && this.leftMs(run) <= 0;
     const gone = fails(
       isOverdue ? "was ended, because a hook had waited too long for it" : "was deleted before its result was known",
     );
@@ -198,7 +187,8 @@ export class ActionRunner {
     });
   }
 
-  #leftMs(run: RecordedRun | undefined): number {
+  /** The time that an action has left once a hook waits for it. It gets half of the kind's deadline, so that the hook has the rest. */
+  leftMs(run: RecordedRun | undefined): number {
     const { kind, host } = this.#context;
     const aboveMs = (parentDeadlineOf(this.#writer.instance, host.now()) ?? Infinity) - host.now().getTime();
     return Math.min(deadlineOf(kind.state.definition) / 2 - this.#sinceMs(run?.awaitedTime), aboveMs);

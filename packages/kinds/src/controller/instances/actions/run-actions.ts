@@ -9,25 +9,34 @@ import {
   reportedRecordOf,
 } from "../../../record/action-record.ts";
 import type { Finding } from "../../../record/findings.ts";
-import { isComplete } from "../cause/pass-cause.ts";
-import type { ChildPass } from "../child-pass.ts";
-import { ifForbidden } from "../cluster/faults.ts";
+import type { Judged } from "../apply/await-children.ts";
+import type { Written } from "../apply/write-children.ts";
+import type { InstanceWriter } from "../cluster/instance-writer.ts";
+import type { PassContext } from "../context.ts";
 import { childrenNamedBy } from "../hooks/hook-needs.ts";
 import { actionsIn } from "../render/action-marks.ts";
+import { listsAll } from "../render/extent.ts";
+import type { ActionReport } from "../status/action-status.ts";
 import type { Wait } from "../timing.ts";
-import { deadlineOf, deadlockMs, unwatched } from "../timing.ts";
-import { activePodsOf, isStuck } from "../workloads/pods.ts";
+import { unwatched } from "../timing.ts";
 import { ActionRunner } from "./action-runner.ts";
 import { type ActionStep, stepsOfAction } from "./action-steps.ts";
-import { type BeginFacts, mayBegin } from "./may-begin.ts";
 import { parentDeadlineOf, parentHookWait } from "./parent-hook.ts";
 import { tidyActions } from "./tidy-actions.ts";
 
-export async function runActions(pass: ChildPass): Promise<readonly Finding[]> {
-  const { writer, rendered, secrets } = pass;
-  const offered = isComplete(rendered) ? actionsIn(rendered.actionMarks) : undefined;
-  pass.actions = { offered };
-  if (actionRecordOf(writer.instance)?.serial === 0 && !pass.cached.some(isOfAction)) return [];
+/** Whether it is the turn of an action, which may only pass its request on to nested instances. */
+export type MayBegin = (isNested: boolean) => Promise<boolean>;
+
+export async function runActions(
+  judged: Judged,
+  mayBegin: MayBegin,
+  writer: InstanceWriter,
+  pass: PassContext,
+): Promise<{ readonly findings: readonly Finding[]; readonly report: ActionReport }> {
+  const { rendered, secrets } = pass;
+  const offered = listsAll(rendered) ? actionsIn(rendered.actionMarks) : undefined;
+  if (actionRecordOf(writer.instance)?.serial === 0 && !pass.cached.some(isOfAction))
+    return { findings: [], report: { offered } };
   const runner = new ActionRunner(writer, pass);
   const { sent, serial } = reportedRecordOf(writer.instance);
   const taken = actionRequestsOf(writer.instance).filter((each) => sent.includes(idOfRequest(each)));
@@ -37,22 +46,28 @@ export async function runActions(pass: ChildPass): Promise<readonly Finding[]> {
   });
   const wait =
     parentDeadlineOf(writer.instance, pass.host.now()) === undefined
-      ? ((await runner.advance()) ?? (await beginNext(runner, pass)))
+      ? ((await runner.advance()) ?? (await beginNext(runner, judged, mayBegin, pass)))
       : ((await runner.advanceUntilDeadline()) ?? parentHookWait);
-  await tidyActions(runner.objects, pass);
-  pass.actions = { offered, record: runner.record, waitsFor: wait && secrets.mask(wait.message) };
-  if (wait !== undefined) return [{ ...unwatched, recheckMs: wait.recheckMs ?? unwatched.recheckMs }];
+  await tidyActions(runner.objects, writer.instance, pass.cached);
+  const report = { offered, record: runner.record, waitsFor: wait && secrets.mask(wait.message) };
   // Requests and Jobs are tidied once the status has the record, and writing the status causes no pass.
-  return serial === runner.record.serial ? [] : [unwatched];
+  if (wait === undefined && serial === runner.record.serial) return { findings: [], report };
+  return { findings: [{ ...unwatched, recheckMs: wait?.recheckMs ?? unwatched.recheckMs }], report };
 }
 
 /** One run begins in a pass at most. Its record causes the next pass. */
-async function beginNext(runner: ActionRunner, pass: ChildPass): Promise<Wait | undefined> {
-  const { rendered } = pass;
+async function beginNext(
+  runner: ActionRunner,
+  judged: Judged,
+  mayBegin: MayBegin,
+  pass: PassContext,
+): Promise<Wait | undefined> {
+  const { rendered, cause } = pass;
   const run = runner.record.runs.find((each) => !hasEnded(each));
-  if (run === undefined || pass.isPartial || !isComplete(rendered)) return undefined;
+  if (run === undefined || !cause.isWholeRender) return undefined;
   const steps = stepsOfAction(run.action, pass);
-  if (!mayBegin(await factsOf(steps, pass)) || !steps.every((step) => hasNeeds(step, pass))) return undefined;
+  const isNested = steps.length > 0 && steps.every((step) => step.isNested);
+  if (!(await mayBegin(isNested)) || !steps.every((step) => hasNeeds(step, judged))) return undefined;
   if (steps.length === 0) {
     return runner.end(
       run,
@@ -67,34 +82,12 @@ async function beginNext(runner: ActionRunner, pass: ChildPass): Promise<Wait | 
   return runner.advance();
 }
 
-async function factsOf(steps: readonly ActionStep[], pass: ChildPass): Promise<BeginFacts> {
-  const { hooks, refusal, problems } = pass;
-  const isNested = steps.length > 0 && steps.every((step) => step.isNested);
-  const { owed = [], isSettling = false } = hooks?.runner.record ?? {};
-  return {
-    isHookBusy: hooks?.runner.state === "busy",
-    pending: hooks?.runner.pending(hooks.due).map(({ event }) => event) ?? [],
-    isTaken: refusal?.reason === "NotOwned" || (!isNested && problems.some(({ awaits }) => awaits)),
-    isChanging: owed.length > 0 || isSettling,
-    isStuck: await getsNowhere(pass),
-    isNested,
-  };
-}
-
-async function getsNowhere(pass: ChildPass): Promise<boolean> {
-  const { hooks, refusal, waitingFor, kind, waitedMs = 0 } = pass;
-  if (refusal !== undefined || waitingFor?.hasFailed || hooks?.runner.state === "failed") return true;
-  if (waitedMs >= deadlineOf(kind.state.definition)) return true;
-  if (waitingFor?.live === undefined || waitedMs < deadlockMs) return false;
-  return (await activePodsOf(waitingFor.live, pass).catch(ifForbidden(() => []))).some(isStuck);
-}
-
 /** A failed change may have left out children that the action uses. */
-function hasNeeds({ target, isNested }: ActionStep, { targets, plan, live, readiness }: ChildPass): boolean {
+function hasNeeds({ target, isNested }: ActionStep, { plan, live, readiness }: Written): boolean {
   const own = live.get(target.key);
   if (isNested) return own !== undefined && isInstance(own);
   return (
-    [...childrenNamedBy(target, targets, plan.order)].every((key) => live.has(key) || readiness.has(key)) &&
+    [...childrenNamedBy(target, plan.targets, plan.order)].every((key) => live.has(key) || readiness.has(key)) &&
     (target.dependsOn ?? []).every((key) => readiness.isReady(key))
   );
 }

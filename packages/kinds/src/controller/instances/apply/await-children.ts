@@ -2,39 +2,55 @@ import type { Change } from "@slipway/deploy";
 import { findPodTrouble, storedFindingsOf } from "@slipway/deploy/engine";
 import { builtInScope, formatObjectKey, type KubernetesObject } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
-import { isCustom, isJob, keyOf, managedFieldsOf } from "@slipway/objects/facts";
+import { isCustom, isJob, managedFieldsOf } from "@slipway/objects/facts";
 import { simulatedAnnotation } from "../../../definition/names.ts";
+import type { ChildRecords } from "../../../record/children.ts";
 import type { Finding } from "../../../record/findings.ts";
-import { isComplete } from "../cause/pass-cause.ts";
-import type { ChildPass } from "../child-pass.ts";
+import type { PassContext } from "../context.ts";
+import { listsAll } from "../render/extent.ts";
 import type { Wait } from "../timing.ts";
 import { diagnosisMs, unwatched } from "../timing.ts";
+import type { Written } from "./write-children.ts";
 
-/** Finds the child that keeps the instance from being ready. */
-export async function awaitChildren(pass: ChildPass): Promise<readonly Finding[]> {
-  pass.waitingFor = await findWait(pass);
-  if (pass.waitingFor === undefined) return pass.plan.changes.some(isLeftToForeignAutoscaler) ? [unwatched] : [];
-  const { message, hasFailed, live, recheckMs } = pass.waitingFor;
+/** The children of a pass once each is judged. */
+export interface Judged extends Written {
+  /** The child that keeps the instance from being ready. */
+  readonly waitingFor: Wait | undefined;
+}
+
+export async function awaitChildren(written: Written): Promise<Judged> {
+  const { plan, predecessors, readiness, leaving, awaitsHook } = written;
+  const [running] = [...predecessors.values()].flat();
+  const wait = await readiness.findWait(plan.targets, leaving);
+  if (wait === undefined && awaitsHook)
+    return { ...written, waitingFor: { message: "its hooks have to run first", hasFailed: false } };
+  return { ...written, waitingFor: wait?.hasFailed ? wait : (running ?? wait) };
+}
+
+export function findUnready({ plan, readiness, waitingFor }: Judged): readonly Finding[] {
+  if (waitingFor === undefined) return plan.changes.some(isLeftToForeignAutoscaler) ? [unwatched] : [];
+  const { message, hasFailed, live, recheckMs } = waitingFor;
   const child = live && refOf(live);
-  const finding: Finding = { reason: hasFailed ? "ChildFailed" : "ChildNotReady", child, message, recheckMs };
-  const findings: Finding[] =
-    hasFailed && child && isJob(child) ? [finding, { reason: "JobFailed", child }] : [finding];
+  const findings: Finding[] = [{ reason: hasFailed ? "ChildFailed" : "ChildNotReady", child, message, recheckMs }];
+  if (hasFailed && child && isJob(child)) findings.push({ reason: "JobFailed", child });
   // A verdict also expires while another finding leads.
-  const expiresMs = pass.readiness.recheckMs;
-  return expiresMs === undefined ? findings : [...findings, { ...unwatched, recheckMs: expiresMs }];
+  return readiness.recheckMs === undefined ? findings : [...findings, { ...unwatched, recheckMs: readiness.recheckMs }];
 }
 
 /**
  * Names the trouble of other pods than those of the awaited child, also where an operator calls its object ready. Pods are not
  * watched, so they are read only after a wait, for a failing condition, and until a known trouble is over.
  */
-export async function findOtherPodTrouble(pass: ChildPass): Promise<readonly Finding[]> {
-  const { targets, live, children, parent, waitingFor, readiness, reader, signal, waitedMs = 0 } = pass;
+export async function findOtherPodTrouble(
+  { plan, live, waitingFor, readiness }: Judged,
+  children: ChildRecords,
+  { parent, reader, signal, waitedMs = 0 }: PassContext,
+): Promise<readonly Finding[]> {
   const known = storedFindingsOf(parent.object).flatMap(({ reason, child }) =>
     reason === "PodTrouble" && child ? formatObjectKey(child) : [],
   );
   const findings: Finding[] = [];
-  for (const { key, ref } of targets) {
+  for (const { key, ref } of plan.targets) {
     if (waitedMs < diagnosisMs && children.get(key)?.failing === undefined && !known.includes(key)) continue;
     const child = live.get(key);
     if (child === undefined || child.metadata.uid === waitingFor?.live?.metadata.uid) continue;
@@ -45,33 +61,18 @@ export async function findOtherPodTrouble(pass: ChildPass): Promise<readonly Fin
   return findings;
 }
 
-async function findWait({ predecessors, readiness, targets, leaving, hooks }: ChildPass): Promise<Wait | undefined> {
-  const [running] = [...predecessors.values()].flat();
-  const wait = await readiness.findWait(targets, leaving);
-  if (wait === undefined && hooks?.blocksChildren) return { message: "its hooks have to run first", hasFailed: false };
-  return wait?.hasFailed ? wait : (running ?? wait);
-}
-
 function isLeftToForeignAutoscaler(change: Change): boolean {
   const left = "left" in change ? (change.left ?? []) : [];
   return change.target.isAutoscaled !== true && left.some(({ subresource }) => subresource === "scale");
 }
 
-/** Finds the reason why children were refused. Call it after pruning, because a quota counts a deleted child for a moment. */
-export function findRefusal({ refusal, problems, plan, children, deleted = [] }: ChildPass): readonly Finding[] {
-  if (refusal === undefined) return [];
-  const { reason, message, fault } = refusal;
-  const hasPruned = plan.dropped.some(({ live }) => !children.has(keyOf(live)));
-  const isSwap = fault === "quota" && (hasPruned || deleted.length > 0);
-  const child = (problems.find(({ foreign }) => foreign) ?? problems[0])?.target.ref;
-  const isHandover = problems.every(({ awaits }) => awaits === "handover");
-  return [{ reason, message, child, fault: isSwap ? "swap" : isHandover ? "handover" : fault }];
-}
-
 /** Finds the children whose status is not real, and one that needs a stand-in because no operator runs for it. */
-export function findStandIns({ waitingFor, rendered, cached, kind, waitedMs = 0 }: ChildPass): readonly Finding[] {
+export function findStandIns(
+  { waitingFor }: Judged,
+  { rendered, cached, kind, waitedMs = 0 }: PassContext,
+): readonly Finding[] {
   const awaited = waitingFor?.live ? [waitingFor.live] : rendered.needs === undefined ? [] : cached;
-  const shown = waitingFor === undefined && isComplete(rendered) ? cached : awaited;
+  const shown = waitingFor === undefined && listsAll(rendered) ? cached : awaited;
   const findings = shown.filter(hasStandIn).map((each): Finding => ({ reason: "Simulated", child: refOf(each) }));
   const silent = kind.options.lacksOperators && waitedMs >= diagnosisMs && awaited.find(isSilent);
   return silent ? [...findings, { reason: "NoOperator", child: refOf(silent) }] : findings;

@@ -28,7 +28,7 @@ import type { PassContext } from "../context.ts";
 import type { Wait } from "../timing.ts";
 import { diagnosisMs } from "../timing.ts";
 
-interface Judged {
+interface Verdict {
   readonly readiness: Readiness;
   readonly live?: KubernetesObject;
   readonly notes?: StatusNotes;
@@ -49,7 +49,7 @@ const firstConditionMs = 10_000;
 /** The readiness of the children that one pass has found in their wanted state. */
 export class ChildReadiness {
   readonly #context: PassContext;
-  readonly #judged = new Map<ObjectKey, Judged>();
+  readonly #verdicts = new Map<ObjectKey, Verdict>();
   readonly #rules: ReadinessRules | undefined;
   /** The workloads that report to be ready, but do not count as ready yet. */
   readonly #unsteady = new Map<ObjectKey, Pick<Wait, "message" | "recheckMs">>();
@@ -61,31 +61,31 @@ export class ChildReadiness {
 
   /** Whether the child is in its wanted state. The others have to wait for another child, or were rejected. */
   has(key: ObjectKey): boolean {
-    return this.#judged.has(key);
+    return this.#verdicts.has(key);
   }
 
   isReady(key: ObjectKey): boolean {
-    return this.#judged.get(key)?.readiness.state === "ready";
+    return this.#verdicts.get(key)?.readiness.state === "ready";
   }
 
   /** Whether an operator's report on a child is gone. Children that were made from it then only seem unwanted. */
   get hasLostReport(): boolean {
-    return [...this.#judged.values()].some(({ hasLostReport }) => hasLostReport);
+    return [...this.#verdicts.values()].some(({ hasLostReport }) => hasLostReport);
   }
 
   /** When the first verdict expires, in milliseconds from now. */
   get recheckMs(): number | undefined {
-    return earliestOf([...this.#judged.values()].map(({ recheckMs }) => recheckMs));
+    return earliestOf([...this.#verdicts.values()].map(({ recheckMs }) => recheckMs));
   }
 
   /** What the child's record has to keep for the next pass. */
   notesOn(key: ObjectKey): StatusNotes | undefined {
-    return this.#judged.get(key)?.notes;
+    return this.#verdicts.get(key)?.notes;
   }
 
   /** Notes a Job that was cleaned up, or a child that is marked not to be created. */
   excuse(key: ObjectKey): void {
-    this.#judged.set(key, { readiness: { state: "ready", message: "" } });
+    this.#verdicts.set(key, { readiness: { state: "ready", message: "" } });
   }
 
   /** Reads the pods of the workloads that are back after a crash. Call it before `judge`. Healthy children cost no request. */
@@ -113,17 +113,17 @@ export class ChildReadiness {
   /** Notes the workloads that crash before their parent is ready. The reader shares its lists with the diagnosis. */
   async #noteCrashes(unready: readonly Target[]): Promise<void> {
     for (const { key } of unready) {
-      const judged = this.#judged.get(key);
-      if (judged?.live === undefined || !judged.mustRun || judged.notes?.mayCrash) continue;
-      const mayCrash = (await this.#untilSteadyMs(judged.live).catch(() => 0)) > 0;
-      this.#judged.set(key, { ...judged, notes: { ...judged.notes, mayCrash } });
+      const verdict = this.#verdicts.get(key);
+      if (verdict?.live === undefined || !verdict.mustRun || verdict.notes?.mayCrash) continue;
+      const mayCrash = (await this.#untilSteadyMs(verdict.live).catch(() => 0)) > 0;
+      this.#verdicts.set(key, { ...verdict, notes: { ...verdict.notes, mayCrash } });
     }
   }
 
   /** @param entry what the pass records about the child */
   judge(change: Change, live: KubernetesObject, entry: RecordEntry): void {
     const { key, ref } = change.target;
-    const { parent, host } = this.#context;
+    const { parent, cause, host } = this.#context;
     const now = host.now();
     const ownRule = this.#context.rendered.ruleOf?.(live);
     const rule = ownRule ?? this.#rules?.get(formatGroupKind(ref));
@@ -134,7 +134,7 @@ export class ChildReadiness {
     const before = this.#context.recorded.get(key);
     const mustRun = rule === undefined && isWorkload(ref) && !isJob(ref);
     const unsteady = mustRun && present.state === "ready" ? this.#unsteady.get(key) : undefined;
-    const wasUp = change.action === "unchanged" && conditionOf(parent.object, "Ready")?.status === "True";
+    const wasUp = change.action === "unchanged" && cause.wasReady;
     const isDown = present.state !== "ready" || unsteady !== undefined;
     const notes: StatusNotes = {
       ...renewNotes(before ?? {}, live, hasNewSpec(change, entry, before), now),
@@ -148,7 +148,7 @@ export class ChildReadiness {
       retryMs > 0
         ? waiting(`an earlier attempt failed (${present.message})`)
         : withNotes(unsteady === undefined ? present : waiting(unsteady.message), live, notes);
-    this.#judged.set(key, {
+    this.#verdicts.set(key, {
       live,
       readiness,
       notes,
@@ -170,7 +170,7 @@ export class ChildReadiness {
   ): Promise<void> {
     const { reader, recorded, signal } = this.#context;
     for (const { key } of stage) {
-      const { live, isUnbound, notes } = this.#judged.get(key) ?? {};
+      const { live, isUnbound, notes } = this.#verdicts.get(key) ?? {};
       if (live === undefined || !isUnbound) continue;
       const isMounted = (user: Target): boolean =>
         order.uses(user.key).includes(key) &&
@@ -179,7 +179,7 @@ export class ChildReadiness {
       if (order.stages.some(({ items }) => items.some(isMounted))) continue;
       const wasLate = recorded.get(key)?.readiness === "ready";
       if (!(await awaitsConsumer(live, reader, { signal }).catch(() => wasLate))) continue;
-      this.#judged.set(key, {
+      this.#verdicts.set(key, {
         live,
         readiness: readinessOf(live, { awaitsConsumer: true }),
         notes: { ...notes, readiness: "ready" },
@@ -192,10 +192,10 @@ export class ChildReadiness {
     const { reader, waitedMs = 0, signal } = this.#context;
     const diagnoses = waitedMs >= diagnosisMs;
     const unready = targets.filter(({ key }) => this.has(key) && !this.isReady(key));
-    const failed = unready.filter(({ key }) => this.#judged.get(key)?.readiness.state === "failed");
+    const failed = unready.filter(({ key }) => this.#verdicts.get(key)?.readiness.state === "failed");
     if (diagnoses) await this.#noteCrashes(unready);
     for (const target of [...failed, ...unready]) {
-      const { live, readiness: known, notes } = this.#judged.get(target.key) ?? {};
+      const { live, readiness: known, notes } = this.#verdicts.get(target.key) ?? {};
       if (live === undefined || known === undefined) continue;
       const hasFailed = known.state === "failed";
       const readiness = diagnoses || hasFailed ? await diagnose(live, known, reader, { signal }) : known;

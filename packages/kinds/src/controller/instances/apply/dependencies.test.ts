@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { waitsFor } from "./dependencies.ts";
+import { purposeOf, waitsFor } from "./dependencies.ts";
 
 test.each([
   ["change", "indirect", true, true],
@@ -11,4 +11,19 @@ test.each([
   ["undo", "direct", false, true],
 ] as const)("%s, %s dependency, child exists: %s, waits: %s", (purpose, sort, exists, waits) => {
   expect(waitsFor({ isDirect: sort !== "indirect", isJob: sort === "Job" }, purpose, exists)).toBe(waits);
+});
+
+test.each([
+  ["forward", false, "ready", "change"],
+  ["rollback", false, "ready", "change"],
+  ["rollback", "broken", "waiting", "fix"],
+  ["undo", "already", "waiting", "undo"],
+  ["forward", "broken", "new", "fix"],
+  ["forward", "already", "ready", "repair"],
+  ["forward", "already", "new", "change"],
+  ["forward", "settling", "ready", "change"],
+  ["forward", "settling", "failed", "repair"],
+  ["forward", false, "deleted", "repair"],
+] as const)("%s, was down: %s, the child is %s: it is a %s", (direction, wasDown, child, purpose) => {
+  expect(purposeOf(direction, wasDown, child)).toBe(purpose);
 });

@@ -1,12 +1,16 @@
 /** Decides whether a child's change waits for the children that it depends on. */
+
+import type { Readiness } from "@slipway/deploy";
 import { type Change, readinessOf } from "@slipway/deploy";
 import type { ApplyOrder } from "@slipway/deploy/engine";
-import { conditionOf, type ObjectKey, textAt } from "@slipway/objects";
+import type { ObjectKey } from "@slipway/objects";
 import { isJob } from "@slipway/objects/facts";
-import { statusOf } from "../../../definition/definition-status.ts";
-import { historyOf, isBroken, isUnproven } from "../../../rollout-model/blame.ts";
-import { rolloutInstanceOf } from "../../../rollout-model/instance.ts";
-import type { ChildPass } from "../child-pass.ts";
+import { causeOfChild } from "../cause/child-cause.ts";
+import type { Cause, Direction } from "../cause/pass-cause.ts";
+import type { PassContext } from "../context.ts";
+import type { PassPlan } from "../plan/plan-pass.ts";
+import type { ChildReadiness } from "./child-readiness.ts";
+import { wasDeleted } from "./may-write.ts";
 
 /**
  * Why a child is written.
@@ -43,39 +47,35 @@ function allAwaitedBy(key: ObjectKey, order: Pick<ApplyOrder, "awaits" | "uses">
   return awaited;
 }
 
-export function waitsForDependency({ action, target: { key } }: Change, pass: ChildPass): boolean {
-  const {
-    plan: { order },
-    targets,
-    readiness,
-  } = pass;
-  const unready = new Set([...allAwaitedBy(key, order)].filter((other) => !readiness.isReady(other)));
+export function waitsForDependency(
+  change: Change,
+  plan: PassPlan,
+  readiness: ChildReadiness,
+  context: PassContext,
+): boolean {
+  const { key } = change.target;
+  const unready = new Set([...allAwaitedBy(key, plan.order)].filter((other) => !readiness.isReady(other)));
   if (unready.size === 0) return false;
-  const [direct, purpose] = [new Set(order.awaits(key)), purposeOf(key, pass)];
-  return targets.some(
+  const [live, direct] = [plan.live.get(key), new Set(plan.order.awaits(key))];
+  const state = live ? readinessOf(live).state : wasDeleted(plan.entries.get(key)) ? "deleted" : "new";
+  const purpose = purposeOf(causeOfChild(change, context).direction, context.cause.wasDown, state);
+  return plan.targets.some(
     (other) =>
       unready.has(other.key) &&
-      waitsFor({ isDirect: direct.has(other.key), isJob: isJob(other.ref) }, purpose, action !== "create"),
+      waitsFor({ isDirect: direct.has(other.key), isJob: isJob(other.ref) }, purpose, change.action !== "create"),
   );
 }
 
-function purposeOf(key: ObjectKey, { parent: { object }, revision, kind, plan, cause, hooks }: ChildPass): Purpose {
-  const { definition } = kind.state;
-  const [instance, history] = [rolloutInstanceOf(object), historyOf(definition)];
-  const moves = instance.revision !== revision.name;
-  const state = moves ? undefined : instance.change?.state;
-  // Hooks put off the writes until the status has forgotten the revision that the instance comes from.
-  const followsHooks = (state === "Changed" || state === "Recovering") && (hooks?.due.length ?? 0) > 0;
-  const left = followsHooks ? (statusOf(definition).revision ?? "") : instance.revision;
-  const isAbandoned = moves ? isUnproven(left, history) : history.withdrawn?.includes(left);
-  if (isAbandoned && revision.name === history.stable) return "undo";
-  if (moves ? isBroken(instance, history) : state === "Recovering") return "fix";
-
-  const [live, entry] = [plan.live.get(key), plan.entries.get(key)];
-  if (live === undefined) return entry === undefined || entry.isComplete ? "change" : "repair";
-  if (cause === "other" || textAt(conditionOf(object, "Ready"), "status") !== "False")
-    return state === "WasNotReady" ? "repair" : "change";
-  return moves || conditionOf(object, "Stalled")?.status === "True" || readinessOf(live).state !== "ready"
+/** A rollback leads to code that works, from code that works, so it keeps the order like any change. */
+export function purposeOf(
+  direction: Direction,
+  wasDown: Cause["wasDown"],
+  child: Readiness["state"] | "new" | "deleted",
+): Purpose {
+  if (direction === "undo") return "undo";
+  if (wasDown === "broken") return "fix";
+  if (child === "new") return "change";
+  return child === "deleted" || wasDown === "already" || (wasDown === "settling" && child !== "ready")
     ? "repair"
     : "change";
 }

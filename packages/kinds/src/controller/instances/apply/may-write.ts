@@ -16,10 +16,14 @@ export interface WriteFacts {
 
 export function mayWrite({ action, recorded, waits, others, deferredUses }: WriteFacts): boolean {
   if (waits) return false;
-  // A Job that has completed is created again only for a new run.
-  const isRepair = action === "create" && recorded !== undefined && recorded.isComplete !== true;
+  const isRepair = action === "create" && wasDeleted(recorded);
   // While a name is taken, the instance may be a duplicate, so it gets nothing new.
   if (action === "create" && !isRepair && others === "taken") return false;
   if (action === "recreate" && others !== "accepted") return false;
   return deferredUses.every(({ exists, isRefused }) => isRepair && exists && isRefused);
+}
+
+/** Whether a child that is absent needs a repair. A Job that has completed is created again only for a new run. */
+export function wasDeleted(recorded: WriteFacts["recorded"]): boolean {
+  return recorded !== undefined && recorded.isComplete !== true;
 }

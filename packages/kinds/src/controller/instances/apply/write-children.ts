@@ -5,99 +5,149 @@ import { refOf } from "@slipway/objects/cluster";
 import { metadataPatch } from "@slipway/objects/facts";
 import { controllerManager } from "../../../definition/names.ts";
 import type { RunningKind } from "../cache/running-kind.ts";
-import { isTenantsChange } from "../cause/child-cause.ts";
+import { causeOfChild } from "../cause/child-cause.ts";
 import { indirectAnnotation } from "../cause/pass-cause.ts";
-import type { ChildPass } from "../child-pass.ts";
+import { announceDeletion } from "../cluster/announce-data.ts";
 import { creatingOnly } from "../cluster/create-only.ts";
 import { definitionOf } from "../cluster/definition-of.ts";
 import { faultOf, isRetriedSilently } from "../cluster/faults.ts";
 import { confirmUndeleted, sparingOrphan } from "../cluster/spare-orphans.ts";
 import { findLostData } from "../consequences/find-data.ts";
+import type { PassContext } from "../context.ts";
 import { noteWritten } from "../context.ts";
-import { announceDeletion } from "../prune/data-events.ts";
-import { problemOf, refusalOf } from "../status/refusals.ts";
+import type { ChildEntry } from "../plan/applied-values.ts";
+import { entryAfter } from "../plan/applied-values.ts";
+import type { PassPlan } from "../plan/plan-pass.ts";
+import { readinessRulesOf } from "../render/ready-when.ts";
+import type { ChildProblem } from "../status/refusals.ts";
+import { foreignAmong } from "../status/refusals.ts";
+import type { Wait } from "../timing.ts";
+import { ChildReadiness } from "./child-readiness.ts";
 import { waitsForDependency } from "./dependencies.ts";
 import { mayWrite, type WriteFacts } from "./may-write.ts";
-import { settle } from "./record-children.ts";
+import { findPredecessors } from "./predecessors.ts";
+
+/** What the writes of a pass have left. */
+export interface Written {
+  readonly plan: PassPlan;
+  /** Present if a `pre-` hook is pending: whether a child has to wait for it. */
+  readonly awaitsHook: ((child: ObjectKey) => boolean) | undefined;
+  /** The running Jobs, by the key of the successor that waits for each. */
+  readonly predecessors: ReadonlyMap<ObjectKey, readonly Wait[]>;
+  readonly readiness: ChildReadiness;
+  /** The children, with what this pass has written. */
+  readonly live: ReadonlyMap<ObjectKey, KubernetesObject>;
+  /** What to record about the children that are in their wanted state. */
+  readonly entries: ReadonlyMap<ObjectKey, ChildEntry>;
+  /** The children whose change is left to a later pass. */
+  readonly deferred: ReadonlySet<ObjectKey>;
+  /** Those among them whose predecessors are being deleted. */
+  readonly leaving: readonly Target[];
+  /** Those of the plan, and those that the writes have met. */
+  readonly problems: readonly ChildProblem[];
+}
+
+interface Writing extends Written {
+  readonly live: Map<ObjectKey, KubernetesObject>;
+  readonly entries: Map<ObjectKey, ChildEntry>;
+  readonly deferred: Set<ObjectKey>;
+  readonly leaving: Target[];
+  readonly problems: ChildProblem[];
+}
 
 /**
- * Moves the children a step toward the render, without waiting. A refused child holds up only those that need it.
+ * Moves the children a step toward the render, without waiting. A refused child stops only those that need it.
  *
  * @throws if a write has lost a race
  */
-export async function writeChildren(pass: ChildPass): Promise<undefined> {
-  const { plan, problems, concurrency } = pass;
+export async function writeChildren(
+  plan: PassPlan,
+  awaitsHook: Written["awaitsHook"],
+  context: PassContext,
+): Promise<Written> {
+  const predecessors = await findPredecessors(plan, context);
+  const readiness = new ChildReadiness(context, readinessRulesOf(context.revision.code));
+  const [live, problems] = [new Map(plan.live), [...plan.problems]];
+  const given = { plan, awaitsHook, predecessors, readiness, live, problems };
+  const writing: Writing = { ...given, entries: new Map(), deferred: new Set(), leaving: [] };
   const byKey = new Map(plan.changes.map((change) => [change.target.key, change]));
   const errors: unknown[] = [];
-  await pass.readiness.findCrashLoops(plan.live);
+  await readiness.findCrashLoops(plan.live);
   for (const { items } of plan.order.stages) {
     const stage = new Map(items.map((target) => [target.key, target]));
     const needsOf = ({ key }: Target): Target[] => plan.order.uses(key).flatMap((used) => stage.get(used) ?? []);
-    await workAlong(items, needsOf, concurrency, async ({ key }) => {
+    await workAlong(items, needsOf, context.concurrency, async ({ key }) => {
       const change = byKey.get(key);
       if (change === undefined) return;
-      await writeChild(change, pass).catch((error: unknown) => {
+      await writeChild(change, writing, context).catch((error: unknown) => {
         const isAnswer = ApiStatusError.isApiStatusError(error) || faultOf(error) !== undefined;
         if (!isAnswer || isRetriedSilently(error)) errors.push(error);
-        else problems.push(problemOf(change.target, error));
+        else problems.push({ is: "refused", target: change.target, error });
       });
     });
     if (errors.length > 0) throw errors[0];
-    await pass.readiness.judgeLateClaims(items, plan.order, plan.live);
+    await readiness.judgeLateClaims(items, plan.order, plan.live);
   }
   // In the order of the server's answers, the message would change from one pass to the next.
   problems.sort((a, b) => byCodeUnit(a.target.key, b.target.key));
-  pass.refusal = refusalOf(problems, pass.parent);
+  return writing;
 }
 
-function factsOf(change: Change, pass: ChildPass): WriteFacts {
+function factsOf(change: Change, writing: Writing, context: PassContext): WriteFacts {
   const [{ action }, { key }] = [change, change.target];
-  const { plan, hooks, predecessors, problems, deferred } = pass;
+  const { plan, awaitsHook, predecessors, readiness, problems, deferred } = writing;
   const uses = plan.order.uses(key).filter((other) => deferred.has(other));
   const isRefused = (other: ObjectKey): boolean => problems.some(({ target }) => target.key === other);
   return {
     action,
     recorded: plan.entries.get(key),
-    waits: hooks?.blocks(key) || predecessors.has(key) || waitsForDependency(change, pass),
-    others: plan.refusal?.reason === "NotOwned" ? "taken" : problems.length > 0 ? "refused" : "accepted",
+    waits: awaitsHook?.(key) || predecessors.has(key) || waitsForDependency(change, plan, readiness, context),
+    others: foreignAmong(problems).length > 0 ? "taken" : problems.length > 0 ? "refused" : "accepted",
     deferredUses: uses.map((other) => ({ exists: plan.live.has(other), isRefused: isRefused(other) })),
   };
 }
 
-async function writeChild(change: Change, pass: ChildPass): Promise<void> {
+async function writeChild(change: Change, writing: Writing, context: PassContext): Promise<void> {
   const { key, ref, body } = change.target;
-  const { plan, parent, kind, client, host, signal } = pass;
-  if (change.action === "unchanged") return settle(change, change.isComplete ? undefined : plan.live.get(key), pass);
-  pass.deferred.add(key);
-  if (change.action === "blocked" || !mayWrite(factsOf(change, pass))) return;
-  const recorded = pass.recorded.get(key);
+  const [{ plan, deferred, entries, readiness }, { parent, kind, client, host, signal }] = [writing, context];
+  const [{ fieldManager: manager }, present, previous] = [parent, plan.live.get(key), plan.entries.get(key)];
+  const settle = (live: KubernetesObject): void => {
+    const entry = entryAfter(change, live, previous, manager);
+    entries.set(key, entry);
+    readiness.judge(change, live, entry);
+  };
+  if (change.action === "unchanged") {
+    if (present !== undefined && !change.isComplete) return settle(present);
+    // The Events that have shown the end of a Job that was cleaned up expire, so its record has to say it.
+    if (previous && change.isComplete) entries.set(key, { ...previous, isComplete: true });
+    return readiness.excuse(key);
+  }
+  deferred.add(key);
+  if (change.action === "blocked" || !mayWrite(factsOf(change, writing, context))) return;
   // A successor is created by a later pass, which the deletion of its predecessor triggers.
   if (change.action === "recreate") {
     await confirmUndeleted(parent.object, kind); // an orphan would get no successor
-    const why = "it has to be replaced in order to change";
-    await announceDeletion(change.live, await findLostData(change.live, recorded, kind), why, parent.object, kind);
+    const data = await findLostData(change.live, context.recorded.get(key), kind);
+    await announceDeletion(change.live, data, "it has to be replaced in order to change", parent.object, kind);
     await deleteObject(client, ref, change.live.metadata.uid, dependentsFirst(change.live), signal);
   }
-  if (change.action === "recreate" || (change.action === "create" && change.after !== undefined)) {
-    pass.leaving.push(change.target);
-    return;
-  }
+  if (change.action === "recreate" || (change.action === "create" && change.after !== undefined))
+    return void writing.leaving.push(change.target);
   const changesSpec = change.action === "change" && change.differences.some(({ path }) => /^spec\b/.test(path));
-  if (changesSpec && !isTenantsChange({ ...change, live: plan.live.get(key) ?? change.live }, pass))
+  if (changesSpec && !causeOfChild({ ...change, live: present ?? change.live }, context).isTenants)
     await markIndirectEdit(change.live, kind);
-  const { fieldManager } = parent;
   const written = await (change.action === "create"
-    ? creatingOnly(client, !plan.unread?.has(key)).apply(body, { fieldManager, signal })
+    ? creatingOnly(client, !plan.unread.has(key)).apply(body, { fieldManager: manager, signal })
     : updateObject(withPrecondition(change), {
         client: sparingOrphan(client, change.live, parent.object, kind),
         host,
         signal,
-        manager: fieldManager,
+        manager,
       }));
-  pass.deferred.delete(key);
-  pass.live.set(key, written);
-  noteWritten(written, pass);
-  settle(change, written, pass);
+  deferred.delete(key);
+  writing.live.set(key, written);
+  noteWritten(written, context);
+  settle(written);
 }
 
 /** With its uid, an apply fails instead of changing or creating another object of the same name. */

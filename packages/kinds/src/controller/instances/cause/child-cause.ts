@@ -1,37 +1,57 @@
-/** Tells whether the change of a wanted child is a tenant's edit alone, even if a hook or a dependency has delayed it. */
-import type { ChildRecord } from "@slipway/deploy/engine";
-import { formatJson, type KubernetesObject, type ObjectKey } from "@slipway/objects";
-import { hashOf } from "../../../definition/hash.ts";
-import type { PassCause } from "./pass-cause.ts";
+/** A change that a hook or a dependency has put off keeps the cause of the pass that asked for it, in its child's record. */
 
-interface ChildChange {
-  readonly live: KubernetesObject;
-  readonly target: { readonly key: ObjectKey; readonly body: KubernetesObject };
+import type { ChildRecord } from "@slipway/deploy/engine";
+import type { KubernetesObject, ObjectKey } from "@slipway/objects";
+import { formatJson } from "@slipway/objects";
+import { hashOf } from "../../../definition/hash.ts";
+import type { Cause, Direction } from "./pass-cause.ts";
+import { isAskedFor, isByTenantAlone } from "./pass-cause.ts";
+
+export interface ChildCause {
+  /** Whether a tenant's edit alone has asked for the change, which may then delete data. */
+  readonly isTenants: boolean;
+  readonly direction: Direction;
+  /** Whether it may keep the live values of immutable fields. */
+  readonly mayKeepValues: boolean;
 }
 
-type Pending = Pick<ChildRecord, "prune" | "sparesData" | "pendingEdit">;
+interface ChildChange {
+  readonly target: { readonly key: ObjectKey; readonly body: KubernetesObject };
+  readonly live?: KubernetesObject | undefined;
+}
+
+type Pending = Pick<ChildRecord, "prune" | "sparesData" | "pendingEdit" | "awaitsUndo" | "mayKeepValues">;
 
 interface PassFacts {
-  readonly cause: PassCause;
+  readonly cause: Cause;
   readonly parent: { readonly object: KubernetesObject };
   readonly revision: { readonly name: string };
   readonly recorded: ReadonlyMap<ObjectKey, Pending>;
 }
 
-/** A change that was pending before the edit is not the tenant's, because the edit may be meant to take it back. */
-export function isTenantsChange(change: ChildChange, pass: PassFacts): boolean {
-  const { prune, sparesData, pendingEdit } = pass.recorded.get(change.target.key) ?? {};
-  if (sparesData === true || prune !== undefined) return false;
-  return pendingEdit === undefined ? pass.cause === "edit" : pendingEdit === digestOf(change, pass);
+export function causeOfChild(change: ChildChange, pass: PassFacts): ChildCause {
+  const { cause, recorded } = pass;
+  const { prune, sparesData, pendingEdit, awaitsUndo, mayKeepValues } = recorded.get(change.target.key) ?? {};
+  // A change or deletion that was pending before an edit is not the tenant's, because the edit may be meant to take it back.
+  const isOthers = sparesData === true || prune !== undefined;
+  return {
+    isTenants:
+      !isOthers && (pendingEdit === undefined ? isByTenantAlone(cause) : pendingEdit === digestOfChange(change, pass)),
+    direction: cause.isMove || awaitsUndo ? cause.direction : "forward",
+    // An earlier release stalled on such fields. Applying the rest now would restart pods when the controller is upgraded.
+    mayKeepValues: mayKeepValues === true || isAskedFor(cause) || !cause.wasRefused,
+  };
 }
 
-/** Returns what the record keeps about a change that has to wait, because later passes have other causes. */
-export function recordPending(change: ChildChange, pass: PassFacts): Pending {
-  return isTenantsChange(change, pass) ? { pendingEdit: digestOf(change, pass) } : { sparesData: true };
+/** Returns what the record keeps of a change that has to wait. Only a child that exists has data or values to keep. */
+export function recordDeferred(change: ChildChange, pass: PassFacts): Pending {
+  const { isTenants, direction, mayKeepValues } = causeOfChild(change, pass);
+  const asker = isTenants ? { pendingEdit: digestOfChange(change, pass) } : { sparesData: true };
+  return { awaitsUndo: direction !== "forward", ...(change.live && { mayKeepValues, ...asker }) };
 }
 
 /** The uid also hides a Secret's values, because the status has only a part of it. */
-function digestOf({ live, target }: ChildChange, { parent, revision }: PassFacts): string {
-  const versions = [parent.object, live].map(({ metadata }) => `${metadata.uid} ${metadata.generation}`);
+function digestOfChange({ live, target }: ChildChange, { parent, revision }: PassFacts): string {
+  const versions = [parent.object, live].map((each) => `${each?.metadata.uid} ${each?.metadata.generation}`);
   return hashOf(...versions, revision.name, formatJson(target.body));
 }

@@ -1,62 +1,174 @@
-/** Tells a tenant's own edit, which alone may delete data, from the other causes of a pass. */
-import { type JsonObject, type KubernetesObject, numberAt, objectAt, textAt } from "@slipway/objects";
-import type { Revision } from "../../../definition/revision.ts";
+/** Says once why a pass changes an instance. The steps decide by this value, and read no status to find that out. */
+
+import { conditionOf, type KubernetesObject, numberAt, objectAt, textAt } from "@slipway/objects";
+import type { KindDefinition } from "../../../definition/kind-definition.ts";
+import { recordedChildren } from "../../../record/children.ts";
+import { revisionChangeOf, specHashOf } from "../../../record/revision-change.ts";
+import { storedHooksOf } from "../../../record/stored-hooks.ts";
 import { mayVary } from "../../../render/read-record.ts";
+import type { RevisionHistory } from "../../../rollout-model/blame.ts";
+import { isBroken, isUnproven } from "../../../rollout-model/blame.ts";
+import { rolloutInstanceOf } from "../../../rollout-model/instance.ts";
+import type { KindRollout } from "../../../rollout-model/phase.ts";
+import { rolloutOf } from "../../../rollout-model/phase.ts";
 import type { Rendered } from "../render/render-instance.ts";
-import { otherInputOf } from "../render/unlisted-children.ts";
+import { digestOf } from "./digests.ts";
+
+export interface Cause {
+  /**
+   * What differs from the pass that has made the present children. Several things can differ at once.
+   * - `tenant`, `parent`: the spec, by a tenant's edit or by the instance above without one.
+   * - `revision`: the kind's code.
+   * - `reads`: an answer that the render has read, or it is unknown whether one does.
+   */
+  readonly by: ReadonlySet<"tenant" | "parent" | "revision" | "reads">;
+  /** Whether no pass has made all children yet, because the instance is new or restored. */
+  readonly isFirst: boolean;
+  /** Whether this is the pass that takes the children from one revision to another. */
+  readonly isMove: boolean;
+  /** The later passes keep the direction of a move for as long as a child still waits for it. */
+  readonly direction: Direction;
+  /**
+   * - `broken`: an unproven revision has taken the instance down, so the revision that follows is a fix.
+   * - `already`: it was down for a reason of its own before this change.
+   * - `settling`: it was still on its way to an earlier change.
+   */
+  readonly wasDown: "broken" | "already" | "settling" | false;
+  /** Whether the last pass has reported `Ready`. A revision that makes a child's condition fail breaks even a ready instance. */
+  readonly wasReady: boolean;
+  /** Whether the last pass has stalled with `ApplyFailed`. */
+  readonly wasRefused: boolean;
+  /** Whether nothing but the field that `scale` names has changed since the hooks last saw the instance. */
+  readonly isScaleOnly: boolean;
+  readonly isWholeRender: boolean;
+}
+
+/**
+ * Both ways back lead to a completed revision, whose code could not foresee them.
+ * - `undo`: from an unproven or withdrawn revision to the stable one.
+ * - `rollback`: any other, as when older code is published again.
+ */
+export type Direction = "forward" | "undo" | "rollback";
 
 /** On a nested instance: the last generation that its parent has written without a tenant's edit. */
 export const indirectAnnotation = "slipway/indirect-edit";
 
-export function isComplete({ unserved, needs }: Pick<Rendered, "unserved" | "needs">): boolean {
-  return unserved === undefined && needs === undefined;
-}
+type RenderFacts = Pick<Rendered, "extent" | "reads" | "changed">;
 
-/** A pass is an `edit` only if the tenant has changed the spec, and all else that was read is known to be the same. */
+/** @param revision the one that has been rendered */
 export function causeOf(
   instance: KubernetesObject,
   revision: string,
-  rendered: Pick<Rendered, "unserved" | "needs" | "reads" | "changed">,
-): PassCause {
-  const { reads, changed } = rendered;
-  // An incomplete input says nothing about what is no longer wanted.
-  if (!isComplete(rendered)) return "other";
-  const reconciled = numberAt(instance, "status", "reconciled", "generation") ?? 0;
-  // After a restore, what the render reads may not be back yet.
-  if (reconciled === 0 && mayVary(reads)) return "other";
-  if (textAt(instance, "status", "reconciled", "revision") !== revision) return "revision";
-  const { generation = 0 } = instance.metadata;
-  if (reconciled === generation) return "other";
-  if (changed === undefined ? mayVary(reads) : changed.size > 0) return "indirect edit";
-  return isIndirectEdit(instance) ? "indirect edit" : "edit";
+  rendered: RenderFacts,
+  definition: KindDefinition,
+): Cause {
+  const [from, rollout] = [appliedRevisionOf(instance), rolloutOf(definition, [])];
+  const isMove = from !== revision && from !== "";
+  const isWholeRender = rendered.extent === "whole";
+  const origin = {
+    by: changesOf(instance, revision, rendered),
+    isFirst: appliedGenerationOf(instance) === 0,
+    isWholeRender,
+  };
+  const stall = conditionOf(instance, "Stalled");
+  return {
+    ...origin,
+    isMove,
+    direction: isMove ? directionOf(from, revision, rollout) : pendingDirectionOf(instance, revision, rollout),
+    wasDown: troubleOf(instance, revision, isAskedFor(origin), rollout),
+    wasReady: conditionOf(instance, "Ready")?.status === "True",
+    wasRefused: stall?.status === "True" && stall.reason === "ApplyFailed",
+    isScaleOnly: isAskedFor(origin) && isScaled(instance, revision, rendered, definition),
+  };
 }
 
-/** Whether the instance above has changed this one's spec since its last pass, without a tenant's edit. */
-export function isIndirectEdit(instance: KubernetesObject): boolean {
+type Origin = Pick<Cause, "by" | "isFirst" | "isWholeRender">;
+
+/** Whether an edit or a revision is why the render differs. After a restore, what the render reads may not be back yet. */
+export function isAskedFor({ by, isFirst, isWholeRender }: Origin): boolean {
+  return isWholeRender && (by.has("reads") ? !isFirst && by.size > 1 : by.size > 0);
+}
+
+export function isByRevision(cause: Origin): boolean {
+  return isAskedFor(cause) && cause.by.has("revision");
+}
+
+/** Only such an edit may delete data. If anything else has changed with it, the tenant may not have asked for its effects. */
+export function isByTenantAlone(cause: Origin): boolean {
+  return isAskedFor(cause) && cause.by.has("tenant") && cause.by.size === 1;
+}
+
+/** Whether the code of this kind, or of the one above, has a part in changing children that exist. */
+export function isByCode({ by, isFirst }: Origin): boolean {
+  return !isFirst && (by.has("revision") || by.has("parent"));
+}
+
+/** The revision from which an instance's children were made, as far as one has made them all. */
+export function appliedRevisionOf(instance: KubernetesObject): string {
+  return textAt(instance, "status", "reconciled", "revision") || textAt(instance, "status", "revision");
+}
+
+function appliedGenerationOf(instance: KubernetesObject): number {
+  return numberAt(instance, "status", "reconciled", "generation") ?? 0;
+}
+
+function changesOf(instance: KubernetesObject, revision: string, { reads, changed }: RenderFacts): Cause["by"] {
   const { generation = 0, annotations } = instance.metadata;
-  const indirect = Number(annotations?.[indirectAnnotation]);
-  const reconciled = numberAt(instance, "status", "reconciled", "generation") ?? 0;
-  // The mark for the next generation is written before its spec, and may have replaced that of a pending edit.
-  return reconciled < Math.min(indirect, generation) && indirect <= generation + 1;
+  const [applied, indirect] = [appliedGenerationOf(instance), Number(annotations?.[indirectAnnotation])];
+  const by = new Set<"tenant" | "parent" | "revision" | "reads">();
+  // The parent writes its mark before the spec, so the mark for the next generation may have replaced that of a pending one.
+  if (applied < Math.min(indirect, generation) && indirect <= generation + 1) by.add("parent");
+  else if (applied !== generation) by.add("tenant");
+  if (textAt(instance, "status", "reconciled", "revision") !== revision) by.add("revision");
+  if (changed === undefined ? mayVary(reads) : changed.size > 0) by.add("reads");
+  return by;
 }
 
-/** The `status.reconciled` after a pass. Children that were made in part by another revision are of none. */
-export function reconciledAfter(instance: KubernetesObject, revision: Revision, rendered: Rendered): JsonObject {
-  if (isComplete(rendered)) {
-    const otherInput = otherInputOf(instance, revision, rendered.reads);
-    return {
-      generation: instance.metadata.generation,
-      revision: revision.name,
-      ...(otherInput && { otherInput }),
-      ...(rendered.charts && { charts: rendered.charts.digests }),
-    };
-  }
-  const { otherInput: _, ...before } = objectAt(instance, "status", "reconciled");
-  return before.revision === revision.name ? before : { ...before, revision: "" };
+function directionOf(from: string, to: string, rollout: KindRollout): Direction {
+  const { completed = [], withdrawn = [], stable, status } = rollout;
+  const position = completed.indexOf(to);
+  const isReturn = to === status.revision && status.isReturn === true && !completed.includes(from);
+  const isNewer = from === status.revision || withdrawn.includes(from) || completed.indexOf(from) > position;
+  // An instance that moves late from an abandoned revision to its completed fix goes forward.
+  if (!isReturn && !(position !== -1 && isNewer)) return "forward";
+  return to === stable && isUnproven(from, rollout) ? "undo" : "rollback";
 }
 
-/**
- * Why a parent's children differ from those of the previous pass. An `indirect edit` of the parent was made by its own
- * parent's code, or comes with other changes, so that a tenant may not have asked for its effects.
- */
-export type PassCause = "edit" | "indirect edit" | "revision" | "other";
+/** A child's record says only that it waits for a way back. The rollout tells which. */
+function pendingDirectionOf(instance: KubernetesObject, revision: string, rollout: KindRollout): Direction {
+  if (!recordedChildren(instance).some(({ awaitsUndo }) => awaitsUndo)) return "forward";
+  return revision === rollout.stable && (rollout.isWithdrawn || rollout.status.isReturn) ? "undo" : "rollback";
+}
+
+function troubleOf(
+  instance: KubernetesObject,
+  revision: string,
+  isAsked: boolean,
+  history: RevisionHistory,
+): Cause["wasDown"] {
+  const isNewRevision = textAt(instance, "status", "revision") !== revision;
+  const state = isNewRevision ? undefined : revisionChangeOf(instance)?.state;
+  if (isNewRevision ? isBroken(rolloutInstanceOf(instance), history) : state === "Recovering") return "broken";
+  if (!isAsked || conditionOf(instance, "Ready")?.status !== "False") return state === "WasNotReady" && "already";
+  return isNewRevision || conditionOf(instance, "Stalled")?.status === "True" ? "already" : "settling";
+}
+
+/** Scaling changes the children and the values of charts, so a read of those is no further change. */
+function isScaled(
+  instance: KubernetesObject,
+  revision: string,
+  { changed }: RenderFacts,
+  definition: KindDefinition,
+): boolean {
+  return (
+    definition.spec.scale !== undefined &&
+    [...(changed ?? [])].every((sort) => ["observed", "children", "chart"].includes(sort)) &&
+    storedHooksOf(instance).record?.settings === digestOfSettings(instance, revision, definition)
+  );
+}
+
+/** A hash of the revision, and of the spec without the field that `scale` names. */
+export function digestOfSettings(instance: KubernetesObject, revision: string, definition: KindDefinition): string {
+  const path = textAt(definition, "spec", "scale", "specReplicasPath");
+  return digestOf([revision, path === "" ? objectAt(instance, "spec") : specHashOf(instance, path)]);
+}

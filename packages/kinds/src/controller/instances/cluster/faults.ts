@@ -42,3 +42,16 @@ export function ifForbidden<Result>(fallback: () => Result | Promise<Result>): (
 export function listingWith(reader: Reader, client: KubeClient): KubeClient["list"] {
   return (kind, options) => reader.list(kind, options).catch(ifForbidden(() => client.list(kind, options)));
 }
+
+/** The amounts of the quota that has refused a write, by counter. Kubernetes has them only in its message. */
+export function quotaOf(error: unknown): Readonly<Record<"used" | "limits", ReadonlyMap<string, number>>> {
+  const message = ApiStatusError.isApiStatusError(error) ? error.message : "";
+  const [, used = "", limited = ""] = /exceeded quota: .*, used: (\S+), limited: (\S+)$/.exec(message) ?? [];
+  return { used: amountsOf(used), limits: amountsOf(limited) };
+}
+
+/** Reads `count/services=2,services=1k`. */
+function amountsOf(list: string): ReadonlyMap<string, number> {
+  const pairs = list.split(",").map((pair) => pair.split("="));
+  return new Map(pairs.map(([name = "", amount = ""]) => [name, Number(amount.replace(/k$/, "000"))]));
+}

@@ -1,4 +1,4 @@
-import { type JsonValue, jsonEquals, type KubernetesObject, textsAt } from "@slipway/objects";
+import { ApiStatusError, failure, type JsonValue, jsonEquals, type KubernetesObject, textsAt } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { metadataPatch } from "@slipway/objects/facts";
 import { controllerManager } from "../../../definition/names.ts";
@@ -64,4 +64,10 @@ export class InstanceWriter {
 export async function isOutdated(instance: KubernetesObject, { options }: RunningKind): Promise<boolean> {
   const live = await options.client.get(refOf(instance), { signal: options.signal });
   return live?.metadata.resourceVersion !== instance.metadata.resourceVersion;
+}
+
+/** Rejects with a conflict if the records or the render may be outdated. */
+export async function confirmInstance({ instance }: InstanceWriter, kind: RunningKind): Promise<void> {
+  if (!(await isOutdated(instance, kind))) return;
+  throw new ApiStatusError(failure("Conflict", "the instance has changed since it was read"));
 }

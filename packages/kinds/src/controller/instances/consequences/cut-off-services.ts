@@ -1,9 +1,13 @@
 /** Finds the Services that a plan cuts off from their pods. Those pods would stay ready, so no wave could notice. */
 
+import type { Change } from "@slipway/deploy";
+import type { ChildRecord } from "@slipway/deploy/engine";
+import type { ObjectKey } from "@slipway/objects";
 import {
   builtInScope,
   formatReference,
   type JsonValue,
+  jsonEquals,
   type KubernetesObject,
   memberAt,
   objectsAt,
@@ -12,7 +16,6 @@ import {
 } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { isService, keyOf, podTemplatePath } from "@slipway/objects/facts";
-import type { PassPlan } from "../plan/plan-pass.ts";
 import { activePodsIn, isPodOf, type PodReader } from "../workloads/pods.ts";
 
 /** What a Service can ask of a pod: each label as `key=value`, and each declared port as `TCP:http` and `TCP:8080`. */
@@ -24,7 +27,13 @@ export interface CutOff {
   readonly isCertain: boolean;
 }
 
-export async function findCutOffServices(plan: PassPlan, options: PodReader): Promise<readonly CutOff[]> {
+interface Planned {
+  readonly changes: readonly Change[];
+  readonly dropped: readonly { readonly live: KubernetesObject; readonly prune: ChildRecord["prune"] }[];
+  readonly live: ReadonlyMap<ObjectKey, KubernetesObject>;
+}
+
+export async function findCutOffServices(plan: Planned, options: PodReader): Promise<readonly CutOff[]> {
   const { changes, dropped, live } = plan;
   const changing = changes.filter(({ action }) => action !== "unchanged");
   if (changing.length + dropped.length === 0) return [];
@@ -49,11 +58,16 @@ export async function findCutOffServices(plan: PassPlan, options: PodReader): Pr
     // An operator or a nested kind may be about to make the pods that the Service asks for.
     const keepsBackend = backends.some((each) => !dropped.some((child) => child.live === each));
     const isForeseeable = custom.length === 0 || keepsBackend;
-    const known = findMisses(present, before).map(({ message }) => message);
+    const known = findMisses(present, before);
     const after = [...rendered, ...pods.flatMap((pod) => successorsOf(pod, workloads, rendered))];
-    for (const { message, isCertain } of findMisses(body, after).filter((miss) => !known.includes(miss.message))) {
+    for (const miss of findMisses(body, after).filter((each) => !known.some((other) => jsonEquals(each, other)))) {
+      const fact =
+        "selector" in miss
+          ? `its selector ${miss.selector} matches no pod`
+          : `none of its pods declares the targetPort ${JSON.stringify(miss.targetPort)}`;
+      const isCertain = "selector" in miss || (typeof miss.targetPort === "string" && miss.targetPort !== "");
       found.push({
-        message: `${formatReference({ ...ref, namespace: "" })}: ${message}`,
+        message: `${formatReference({ ...ref, namespace: "" })}: ${fact}`,
         isCertain: isCertain && isForeseeable,
       });
     }
@@ -82,15 +96,14 @@ function successorsOf(
   return rendered.map((traits) => [...traits, ...added]);
 }
 
-function findMisses(service: KubernetesObject, pods: readonly Traits[]): readonly CutOff[] {
+type Miss = { readonly selector: string } | { readonly targetPort: JsonValue | undefined };
+
+function findMisses(service: KubernetesObject, pods: readonly Traits[]): readonly Miss[] {
   const selected = selectedBy(service, pods);
-  if (selected.length === 0)
-    return [{ message: `its selector ${selectorOf(service).join(",")} matches no pod`, isCertain: true }];
-  return objectsAt(service, "spec", "ports").flatMap(({ port, targetPort = port, protocol = "TCP" }) => {
-    if (selected.some((traits) => traits.includes(`${protocol}:${targetPort}`))) return [];
-    const message = `none of its pods declares the targetPort ${JSON.stringify(targetPort)}`;
-    return { message, isCertain: typeof targetPort === "string" && targetPort !== "" };
-  });
+  if (selected.length === 0) return [{ selector: selectorOf(service).join(",") }];
+  return objectsAt(service, "spec", "ports").flatMap(({ port, targetPort = port, protocol = "TCP" }) =>
+    selected.some((traits) => traits.includes(`${protocol}:${targetPort}`)) ? [] : { targetPort },
+  );
 }
 
 function selectsPods(service: KubernetesObject): boolean {

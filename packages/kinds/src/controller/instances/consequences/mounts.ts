@@ -1,4 +1,5 @@
 /** Keeps new code, or an undo, from taking an instance's workloads off their data. */
+
 import { findUnmounted, hasPruneConsent, isKept, type Mount, mountsOf } from "@slipway/deploy/engine";
 import {
   byCodeUnit,
@@ -6,19 +7,16 @@ import {
   type KubernetesObject,
   type ObjectKey,
   type ObjectRef,
-  objectAt,
   textAt,
 } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { groupBy, isHook, isWorkload, keyOf } from "@slipway/objects/facts";
-import { listSome } from "../../../definition/names.ts";
 import { matchName, unmountAnnotation } from "../../../record/name-patterns.ts";
 import { isManagedBy } from "../../../record/owners.ts";
 import { claimKind } from "../cache/resources.ts";
-import { isComplete, isIndirectEdit } from "../cause/pass-cause.ts";
+import { isByCode } from "../cause/pass-cause.ts";
 import { ifForbidden, listingWith } from "../cluster/faults.ts";
 import type { PassContext } from "../context.ts";
-import { keepClaimLine, pasteAdvice, unmountLine } from "../status/remedies.ts";
 import type { PreparedPass } from "../targets.ts";
 
 export interface MountChanges {
@@ -34,7 +32,7 @@ const unchanged: MountChanges = { lost: [], refused: [], gained: [] };
 
 /** Makes no request unless a mount is lost. */
 export async function examineMounts({ targets, hooks }: PreparedPass, context: PassContext): Promise<MountChanges> {
-  const { parent, cached, recorded, rendered, isPartial, checksCreations } = context;
+  const { parent, cached, recorded, cause, checksCreations } = context;
   const before = cached.filter((each) => {
     if (!isWorkload(refOf(each)) || isHook(each) || !isManagedBy(parent, each)) return false;
     const record = recorded.get(keyOf(each));
@@ -50,7 +48,7 @@ export async function examineMounts({ targets, hooks }: PreparedPass, context: P
     (!checksCreations && !hasPruneConsent(each) && mountsOf(each).some(({ isFromTemplate }) => isFromTemplate));
   const staying = before
     .filter((each) => !targets.some(({ key }) => key === keyOf(each)))
-    .filter((each) => isPartial || !isComplete(rendered) || (gained.length === 0 && lingers(each)));
+    .filter((each) => !cause.isWholeRender || (gained.length === 0 && lingers(each)));
   const ending = findUnmounted(before, [...wanted, ...staying], parent.fieldManager);
   if (ending.length === 0) return unchanged;
 
@@ -63,13 +61,7 @@ export async function examineMounts({ targets, hooks }: PreparedPass, context: P
     .sort((a, b) => byCodeUnit(a.claim.name, b.claim.name));
   const isReleased = ({ claim }: Mount): boolean =>
     mayUnmount(claim, wanted.concat(claims.get(formatObjectKey(claim)) ?? []), context);
-  return { lost, gained, refused: isMadeByCode(context) ? lost.filter((each) => !isReleased(each)) : [] };
-}
-
-/** Whether the render differs because of this kind's revision, or because of the code of the instance above. */
-function isMadeByCode({ parent: { object }, revision }: PassContext): boolean {
-  const { generation, revision: applied } = objectAt(object, "status", "reconciled");
-  return generation !== undefined && (applied !== revision.name || isIndirectEdit(object));
+  return { lost, gained, refused: isByCode(cause) ? lost.filter((each) => !isReleased(each)) : [] };
 }
 
 /** Whether one of the objects has the annotation that releases this claim. */
@@ -103,38 +95,4 @@ export async function readClaims(
     }
   }
   return found;
-}
-
-/** Says for each volume what would be unmounted, how to keep it, and how to let it go. */
-export function describeRefusedMounts(
-  { refused, gained }: MountChanges,
-  wanted: readonly KubernetesObject[],
-  { parent }: PassContext,
-): string {
-  const rendering = { wanted, instance: parent.object.metadata.name ?? "" };
-  const volumes = [...groupBy(refused, ({ workload, volume }) => `${keyOf(workload)} ${volume}`).values()];
-  return volumes
-    .flatMap((mounts) => {
-      const [mount] = mounts;
-      const { kind, metadata } = mount.workload;
-      const isAuthors = !isIndirectEdit(parent.object);
-      const [keep, release] = isAuthors ? [keepClaimLine(mount, gained, rendering), unmountLine(mount, rendering)] : [];
-      return [
-        `the new code would unmount the claim ${listSome(mounts.map(({ claim }) => claim.name))}, which ${kind}/${metadata.name} has at ${mount.paths[0]}.`,
-        keep
-          ? `To keep it, ${pasteAdvice} ${keep}`
-          : "To keep it, go on mounting it under that name: restore the construct's id or name, or set the chart's values for persistence.",
-        `Only if its data is to be left behind, ${release ? `${keep ? "use" : pasteAdvice} ${release}` : `run ${releaseCommand(mounts)}`}`,
-      ];
-    })
-    .join(" ");
-}
-
-export function releaseCommand(mounts: readonly Mount[]): string {
-  return [...groupBy(mounts, ({ claim }) => claim.namespace)]
-    .map(
-      ([namespace, some]) =>
-        `kubectl annotate pvc ${some.map(({ claim }) => claim.name).join(" ")} -n ${namespace} ${unmountAnnotation}=true`,
-    )
-    .join(" && ");
 }

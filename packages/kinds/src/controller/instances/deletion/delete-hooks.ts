@@ -24,6 +24,7 @@ import { HookRunner } from "../hooks/hook-runner.ts";
 import { findingOfHook, InstanceHooks, requestCommand } from "../hooks/instance-hooks.ts";
 import { type DeleteHooks, planDeleteHooks } from "../hooks/plan-hooks.ts";
 import type { InstancePass } from "../instance-pass.ts";
+import { turnOfHooks } from "../job-turns.ts";
 import { renderInstance } from "../render/render-instance.ts";
 import { dropFormerSecret, findFormerSecret, inheritSecret } from "../restore/former-secret.ts";
 import { saveSecret } from "../secrets/generated-secret.ts";
@@ -51,11 +52,13 @@ const childrenGone = "its children are gone already";
 
 export class DeletionHooks {
   readonly #pass: InstancePass;
+  readonly #writer: InstanceWriter;
   readonly #secrets: SecretValues;
   readonly #store: InstanceHooks;
 
   constructor(pass: InstancePass, writer: InstanceWriter, secrets: SecretValues) {
     this.#pass = pass;
+    this.#writer = writer;
     this.#secrets = secrets;
     this.#store = new InstanceHooks(writer, secrets, pass.kind);
   }
@@ -213,7 +216,7 @@ export class DeletionHooks {
     const occasion = { reader: this.#pass.reader(), deleted: memory.deletedJobs, waitedMs: diagnosisMs };
     const context = createContext(request, rendered, kind, occasion);
     try {
-      const runner = new HookRunner(this.#record, this.#store, context);
+      const runner = new HookRunner(this.#record, this.#store, turnOfHooks(this.#writer, context), context);
       return { ...planDeleteHooks(context), runner, context, objects };
     } catch (error) {
       if (!SlipwayError.isSlipwayError(error)) throw error;

@@ -6,11 +6,11 @@ import { type FoundData, findRecord } from "../../../record/children.ts";
 import { unpack } from "../cache/packed-object.ts";
 import { resourceNameOf } from "../cache/resources.ts";
 import type { RunningKind } from "../cache/running-kind.ts";
+import type { Collection } from "../cache/seen-deletions.ts";
+import { announceDeletion, recordDataEvent } from "../cluster/announce-data.ts";
 import { findLostData } from "../consequences/find-data.ts";
 import type { InstancePass } from "../instance-pass.ts";
-import { announceDeletion, recordDataEvent } from "../prune/data-events.ts";
 import { mayHoldData } from "../secrets/generated-secret.ts";
-import type { Collection } from "./seen-deletions.ts";
 
 const why = "the instance is deleted";
 

@@ -2,10 +2,11 @@ import { hasDeleteHooks, hooksFinalizer, isKept } from "@slipway/deploy/engine";
 import { groupOf, type KubernetesObject } from "@slipway/objects";
 import { eventsOf, isHook } from "@slipway/objects/facts";
 import { servedAmong } from "../cache/resources.ts";
-import { isComplete } from "../cause/pass-cause.ts";
 import type { InstanceWriter } from "../cluster/instance-writer.ts";
 import type { PassContext } from "../context.ts";
 import { ensureAnchor } from "../ownership/anchor.ts";
+import type { PassPlan } from "../plan/plan-pass.ts";
+import { listsAll } from "../render/extent.ts";
 import { childrenFinalizer } from "./delete-instance.ts";
 
 /** Gives an instance the anchor and the finalizers that its deletion will need. Call it before the children are written. */
@@ -21,6 +22,12 @@ export async function prepareDeletion(writer: InstanceWriter, { cached, rendered
   if (isWide || (hasOwnHooks && !hasDependent())) await ensureAnchor(writer.instance, kind);
   await writer.setFinalizers({
     ...((isWide || hasHooks) && { [childrenFinalizer]: true }),
-    ...((hasHooks || isComplete(rendered)) && { [hooksFinalizer]: hasHooks }),
+    ...((hasHooks || listsAll(rendered)) && { [hooksFinalizer]: hasHooks }),
   });
+}
+
+/** Children that wait for each other have to be deleted in order. */
+export async function keepDeletionOrder({ targets, order }: PassPlan, writer: InstanceWriter): Promise<void> {
+  if (targets.some(({ key }) => order.awaits(key).length > 0))
+    await writer.setFinalizers({ [childrenFinalizer]: true });
 }

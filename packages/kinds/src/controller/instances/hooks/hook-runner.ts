@@ -4,18 +4,25 @@ import { deletePoliciesOf, isCompleteJob, keyOf } from "@slipway/objects/facts";
 import type { Finding } from "../../../record/findings.ts";
 import type { HookRecord } from "../../../record/hook-record.ts";
 import { runAnnotation, runOf } from "../../../record/hook-run.ts";
-import { ActionRunner } from "../actions/action-runner.ts";
-import { withdrawHook } from "../actions/parent-hook.ts";
 import { digestOfAll } from "../cause/digests.ts";
 import { isRetriedSilently } from "../cluster/faults.ts";
 import type { PassContext } from "../context.ts";
-import { problemOf } from "../status/refusals.ts";
+import { describeError } from "../status/refusals.ts";
+import type { Wait } from "../timing.ts";
 import { type DueHook, isOnceId, withRunIds } from "./hook-ids.ts";
 import { isRequiredByPods } from "./hook-needs.ts";
 import { HookObjects } from "./hook-objects.ts";
 import type { HookWait, InstanceHooks } from "./instance-hooks.ts";
 import { findInvalidHooks } from "./plan-hooks.ts";
 import { pausePatch, resumePatch } from "./time-to-live.ts";
+
+/** Hooks take turns with actions. */
+export interface Turn {
+  /** Returns what a hook has to wait for before it starts. */
+  take(): Promise<Wait | undefined>;
+  /** Says that no hook runs, or is about to. */
+  end(): Promise<void>;
+}
 
 /** `blocked`: the next hook may not start yet. */
 type Progress = "done" | "blocked" | HookWait;
@@ -26,16 +33,18 @@ type Progress = "done" | "blocked" | HookWait;
  */
 export class HookRunner {
   readonly #store: InstanceHooks;
+  readonly #turn: Turn;
   readonly #context: PassContext;
   readonly #objects: HookObjects;
   #record: HookRecord;
   #request: InstanceHooks["request"];
   #wait: HookWait | undefined;
 
-  constructor(record: HookRecord, store: InstanceHooks, context: PassContext) {
+  constructor(record: HookRecord, store: InstanceHooks, turn: Turn, context: PassContext) {
     this.#record = record;
     this.#store = store;
     this.#request = store.request;
+    this.#turn = turn;
     this.#context = context;
     this.#objects = new HookObjects(context);
   }
@@ -132,7 +141,7 @@ export class HookRunner {
   }
 
   async #startAlone(hook: DueHook): Promise<Progress> {
-    const wait = await new ActionRunner(this.#store.writer, this.#context).giveWay();
+    const wait = await this.#turn.take();
     if (wait === undefined) return this.#start(hook);
     return { ...wait, event: hook.event, message: `${formatReference(hook.target.ref)}: ${wait.message}` };
   }
@@ -153,7 +162,7 @@ export class HookRunner {
       if (wait !== undefined) return { ...wait, event, ...(wait.hasFailed && { refusal: {} }) };
     } catch (error) {
       if (!ApiStatusError.isApiStatusError(error) || isRetriedSilently(error)) throw error;
-      return { event, hasFailed: true, refusal: { error }, message: problemOf(target, error).message };
+      return { event, hasFailed: true, refusal: { error }, message: describeError(target, error) };
     }
     return (await this.#look(hook)) ?? "blocked";
   }
@@ -188,7 +197,7 @@ export class HookRunner {
       else if (!open.has(run.event) && isSpent(live)) await this.#objects.delete(live);
       else await this.#objects.patch(live, resumePatch(live));
     }
-    if (this.state !== "busy") await withdrawHook(this.#context);
+    if (this.state !== "busy") await this.#turn.end();
     const kept = done.filter((id) => needed.has(id) || isOnceId(id));
     // Forgetting is not worth a write of its own until the record grows.
     if (done.length - kept.length > 20) await this.save({ done: kept });

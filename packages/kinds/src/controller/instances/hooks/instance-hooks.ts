@@ -1,4 +1,4 @@
-import { ApiStatusError, failure, type JsonObject, type KubernetesObject, shorten } from "@slipway/objects";
+import { type JsonObject, type KubernetesObject, shorten } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { type HookEvent, isHook, runsToEnd } from "@slipway/objects/facts";
 import type { SecretValues } from "@slipway/objects/secrets";
@@ -8,9 +8,9 @@ import type { HookRecord } from "../../../record/hook-record.ts";
 import { formatHooks, hookRecordAnnotation, type StoredHooks, storedHooksOf } from "../../../record/stored-hooks.ts";
 import { mayVary } from "../../../render/read-record.ts";
 import type { RunningKind } from "../cache/running-kind.ts";
-import { isComplete } from "../cause/pass-cause.ts";
 import { faultOf } from "../cluster/faults.ts";
-import { type InstanceWriter, isOutdated } from "../cluster/instance-writer.ts";
+import { confirmInstance, type InstanceWriter } from "../cluster/instance-writer.ts";
+import { listsAll } from "../render/extent.ts";
 import type { Rendered } from "../render/render-instance.ts";
 import { argumentsFor } from "../status/wording.ts";
 import type { Wait } from "../timing.ts";
@@ -23,7 +23,7 @@ export function tracksHooks(instance: KubernetesObject, rendered: Rendered, { st
   const { serial, record } = storedHooksOf(instance);
   if (serial > 0 || rendered.actionMarks !== undefined) return true;
   if (rendered.children.some(({ value }) => isHook(value.toJSON() as JsonObject))) return true;
-  const mayGrow = !isComplete(rendered) || mayVary(rendered.reads);
+  const mayGrow = !listsAll(rendered) || mayVary(rendered.reads);
   return record?.input === undefined && mayGrow && state.definition.spec.format >= hooksFormat;
 }
 
@@ -31,7 +31,7 @@ export function tracksHooks(instance: KubernetesObject, rendered: Rendered, { st
 export class InstanceHooks {
   /** What a user has asked for the hook that holds up the instance. `save` clears it. */
   readonly request: "retry" | "skip" | "install" | undefined;
-  readonly writer: InstanceWriter;
+  readonly #writer: InstanceWriter;
   readonly #secrets: SecretValues;
   readonly #kind: RunningKind;
   #stored: StoredHooks;
@@ -39,7 +39,7 @@ export class InstanceHooks {
   constructor(writer: InstanceWriter, secrets: SecretValues, kind: RunningKind) {
     const asked = writer.instance.metadata.annotations?.[requestAnnotation];
     this.request = asked === "retry" || asked === "skip" || asked === "install" ? asked : undefined;
-    this.writer = writer;
+    this.#writer = writer;
     this.#secrets = secrets;
     this.#kind = kind;
     this.#stored = storedHooksOf(writer.instance);
@@ -49,19 +49,24 @@ export class InstanceHooks {
     return this.#stored.record;
   }
 
+  /** Whether this instance has written a record, as opposed to one that it has brought from a backup. */
+  get isSaved(): boolean {
+    return this.#stored.serial > 0;
+  }
+
   /** The record as it is stored, for its copy in the status. */
   get text(): string {
-    return formatHooks(this.#stored, this.writer.instance);
+    return formatHooks(this.#stored, this.#writer.instance);
   }
 
   async save({ failure: failed, ...rest }: HookRecord): Promise<void> {
-    const { instance } = this.writer;
+    const { instance } = this.#writer;
     const { serial } = this.#stored;
     const message = shorten(this.#secrets.mask(failed?.message ?? ""), 1_000).toWellFormed();
     const record = { ...rest, failure: failed && { ...failed, message } };
     const isSame = serial > 0 && formatHooks({ serial, record }, instance) === this.text;
     const stored = { serial: isSame ? serial : serial + 1, record };
-    await this.writer.annotate({
+    await this.#writer.annotate({
       [hookRecordAnnotation]: formatHooks(stored, instance),
       ...(this.request && { [requestAnnotation]: undefined }),
     });
@@ -69,14 +74,8 @@ export class InstanceHooks {
   }
 
   confirm(): Promise<void> {
-    return confirmInstance(this.writer, this.#kind);
+    return confirmInstance(this.#writer, this.#kind);
   }
-}
-
-/** Rejects with a conflict if the records or the render may be outdated. */
-export async function confirmInstance({ instance }: InstanceWriter, kind: RunningKind): Promise<void> {
-  if (!(await isOutdated(instance, kind))) return;
-  throw new ApiStatusError(failure("Conflict", "the instance has changed since it was read"));
 }
 
 export function requestCommand(request: "retry" | "skip" | "install", instance: KubernetesObject): string {

@@ -26,9 +26,12 @@ function plan({ stored, found, changedField = "metadata.labels", isTaken, isPart
     live: new Map(found && [[target.key, target.body]]),
     entries: new Map(),
     order: orderTargets([target], new Map(), undefined),
-    refusal: isTaken && { foreign: [target.body] },
+    problems: isTaken ? [{ is: "foreign", live: target.body }] : [],
   };
-  const rendered = { children: [target, ...hooks].map(({ body }) => ({ value: createValue(body) })) };
+  const rendered = {
+    extent: isPartial ? "unfinished" : "whole",
+    children: [target, ...hooks].map(({ body }) => ({ value: createValue(body) })),
+  };
   const parent = { object: { metadata: { uid: "new" } } };
   return planHooks(
     stored,
@@ -38,8 +41,7 @@ function plan({ stored, found, changedField = "metadata.labels", isTaken, isPart
       rendered,
       kind: { state: { definition: { spec: {} } } },
       revision: {},
-      cause: "edit",
-      isPartial,
+      cause: { by: new Set(["tenant"]), isWholeRender: !isPartial },
     } as never,
   );
 }

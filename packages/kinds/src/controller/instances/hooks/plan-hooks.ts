@@ -13,15 +13,17 @@ import {
 import { deletePoliciesOf, eventsOf, hasStatusCode, isForUpgrade, isHook } from "@slipway/objects/facts";
 import { type HookRecord, recordFor } from "../../../record/hook-record.ts";
 import { storedHooksOf } from "../../../record/stored-hooks.ts";
-import { digestOfAll } from "../cause/digests.ts";
+import { digestOf, digestOfAll } from "../cause/digests.ts";
+import { digestOfSettings, isAskedFor } from "../cause/pass-cause.ts";
 import { ifForbidden } from "../cluster/faults.ts";
 import type { PassContext } from "../context.ts";
 import type { PassPlan } from "../plan/plan-pass.ts";
-import { problemOf, type Refusal, refusalOf } from "../status/refusals.ts";
+import { isProvisional } from "../render/extent.ts";
+import type { RefusalFinding } from "../status/refusals.ts";
+import { findingOfRefusal, foreignAmong } from "../status/refusals.ts";
 import { preparePass } from "../targets.ts";
-import { type DueHook, withRunIds } from "./hook-ids.ts";
+import { type DueHook, isAwaited, withRunIds } from "./hook-ids.ts";
 import { childrenNamedBy } from "./hook-needs.ts";
-import { scalingFactsOf, withoutExempt } from "./scaling.ts";
 
 export interface PlannedHooks {
   /** What must be stored before the pass writes a child. */
@@ -31,8 +33,8 @@ export interface PlannedHooks {
 }
 
 export function planHooks(stored: HookRecord | undefined, plan: PassPlan, context: PassContext): PlannedHooks {
-  const { parent, cause, revision, rendered, isPartial, mayAdopt } = context;
-  const { hooks, changes, refusal } = plan;
+  const { parent, cause, revision, rendered, kind, mayAdopt } = context;
+  const [{ hooks, changes, problems }, { definition }] = [plan, kind.state];
   const children = changes.flatMap(({ target }) => plan.live.get(target.key) ?? []);
   const unrecorded = changes.flatMap(({ target: { key } }) =>
     plan.entries.has(key) ? [] : (plan.live.get(key) ?? []),
@@ -41,16 +43,22 @@ export function planHooks(stored: HookRecord | undefined, plan: PassPlan, contex
   // The hash covers the input as it was rendered, so that an upgrade of the controller is no upgrade of its instances.
   const bodies = rendered.children.map(({ value }) => value.toJSON()).filter(isJsonObject);
   const record = recordFor(stored, {
-    input: isPartial ? undefined : digestOfAll(bodies.filter((each) => !isHook(each) || isForUpgrade(each))),
+    input: isProvisional(rendered)
+      ? undefined
+      : digestOfAll(bodies.filter((each) => !isHook(each) || isForUpgrade(each))),
     revision: revision.name,
-    ...scalingFactsOf(hooks, context),
-    isEdited: cause !== "other",
+    ...(definition.spec.scale && {
+      settings: digestOfSettings(parent.object, revision.name, definition),
+      forms: hooks.flatMap(({ body }) => (isForUpgrade(body) ? digestOf(body) : [])),
+    }),
+    isEdited: isAskedFor(cause),
+    isScaleOnly: cause.isScaleOnly,
     hasInherited: unrecorded.some((live) => mayAdopt?.(live) || (!isKept(live) && !isCollected(live, parent.object))),
     changesChildren: changes.some(changesContent),
     childUids: children.map(uidOf),
-    foreignUids: refusal?.foreign?.map(uidOf) ?? [],
+    foreignUids: foreignAmong(problems).map(uidOf),
   });
-  if (isPartial) return { record, due: [] };
+  if (isProvisional(rendered)) return { record, due: [] };
   const members = new Set(changes.map(({ target }) => target.key));
   const due = withoutExempt(
     withRunIds(stepsOfRun(record.owed, hooks, members, plan.order), record.run, parent),
@@ -61,6 +69,18 @@ export function planHooks(stored: HookRecord | undefined, plan: PassPlan, contex
     (event) => record.taken === undefined && hooks.some(({ body }) => eventsOf(body).includes(event)),
   );
   return { record: { ...record, onDelete: onDelete.length > 0 ? onDelete : undefined }, due };
+}
+
+/** A change of scale runs only the hooks that it has changed, and with them those without a result, which serve the others. */
+function withoutExempt(due: readonly DueHook[], { exempt }: HookRecord): readonly DueHook[] {
+  if (exempt === undefined) return due;
+  const changed = due.filter(
+    ({ event, target }) => !event.endsWith("-upgrade") || !exempt.includes(digestOf(target.body)),
+  );
+  const serves = ({ target, event }: DueHook): boolean =>
+    !isAwaited(target) &&
+    changed.some((each) => isAwaited(each.target) && (each.event === event || event === "pre-upgrade"));
+  return due.filter((hook) => changed.includes(hook) || serves(hook));
 }
 
 /** Whether an object is on its way out, with an earlier parent of the same name. */
@@ -109,16 +129,17 @@ export async function findNewHookNames(
 /** Dry-runs hooks, so that an invalid backup is found before the day of a deletion. */
 export async function findInvalidHooks(
   hooks: readonly Target[],
-  { client, parent, signal }: PassContext,
-): Promise<Refusal | undefined> {
+  context: PassContext,
+): Promise<RefusalFinding | undefined> {
+  const { client, parent, signal } = context;
   const how = { dryRun: true, fieldManager: parent.fieldManager, signal };
   const problems = hooks.map((target) =>
     client.create(target.body, how).then(
       () => [],
-      (error: unknown) => (hasStatusCode(error, 400, 422) ? [problemOf(target, error)] : []),
+      (error: unknown) => (hasStatusCode(error, 400, 422) ? [{ is: "refused", target, error } as const] : []),
     ),
   );
-  return refusalOf((await Promise.all(problems)).flat(), parent);
+  return findingOfRefusal({ problems: (await Promise.all(problems)).flat() }, context);
 }
 
 export interface DeleteHooks {

@@ -7,18 +7,21 @@ import { formatReference } from "@slipway/objects";
 import { eventsOf, isForUpgrade } from "@slipway/objects/facts";
 import { listSome } from "../../../definition/names.ts";
 import type { Finding } from "../../../record/findings.ts";
-import { storedHooksOf } from "../../../record/stored-hooks.ts";
-import type { ChildPass } from "../child-pass.ts";
+import type { PassContext } from "../context.ts";
+import type { PassPlan } from "../plan/plan-pass.ts";
 import { hasClaims } from "../restore/restored-claims.ts";
-import { requestCommand } from "./instance-hooks.ts";
+import { type InstanceHooks, requestCommand } from "./instance-hooks.ts";
 
 const installEvents = ["pre-install", "post-install"] as const;
 
 /** It comes before the hooks begin, and before any child is written. */
-export async function findSkippedInstall(pass: ChildPass): Promise<readonly Finding[]> {
-  const { hookStore: store, plan, writer } = pass;
-  if (store?.record?.inherits !== true) return [];
-  if (await isEmptyCopy(pass)) await store.save({ ...store.record, skippedInRun: store.record.run });
+export async function findSkippedInstall(
+  store: InstanceHooks,
+  plan: PassPlan,
+  context: PassContext,
+): Promise<readonly Finding[]> {
+  if (store.record?.inherits !== true) return [];
+  if (await isEmptyCopy(store, plan, context)) await store.save({ ...store.record, skippedInRun: store.record.run });
   const { skippedInRun, ...record } = store.record;
   if (skippedInRun === undefined) return [];
   if (store.request === "install") {
@@ -35,11 +38,15 @@ export async function findSkippedInstall(pass: ChildPass): Promise<readonly Find
     .filter(({ body }) => record.run === skippedInRun || !isForUpgrade(body));
   if (skipped.length === 0) return [];
   const hooks = listSome(skipped.map(({ ref }) => formatReference(ref)));
-  return [{ reason: "InstallSkipped", hooks, command: requestCommand("install", writer.instance) }];
+  return [{ reason: "InstallSkipped", hooks, command: requestCommand("install", context.parent.object) }];
 }
 
 /** Only the first pass can tell, because it creates the children. */
-async function isEmptyCopy({ writer: { instance }, cached, plan, rendered, kind }: ChildPass): Promise<boolean> {
-  if (cached.length > 0 || plan.live.size > 0 || storedHooksOf(instance).serial > 0) return false;
-  return !(await hasClaims(instance, rendered.children, kind));
+async function isEmptyCopy(
+  store: InstanceHooks,
+  plan: PassPlan,
+  { parent, cached, rendered, kind }: PassContext,
+): Promise<boolean> {
+  if (cached.length > 0 || plan.live.size > 0 || store.isSaved) return false;
+  return !(await hasClaims(parent.object, rendered.children, kind));
 }

@@ -9,10 +9,11 @@ import { kindDefinitionKind } from "../../../definition/kind-definition.ts";
 import { controllerManager } from "../../../definition/names.ts";
 import { isWantedBy } from "../../../record/children.ts";
 import { isManagedBy } from "../../../record/owners.ts";
+import type { Written } from "../apply/write-children.ts";
 import { resourceNameOf } from "../cache/resources.ts";
 import type { RunningKind } from "../cache/running-kind.ts";
-import type { ChildPass } from "../child-pass.ts";
 import { ancestorsOf } from "../cluster/ancestors.ts";
+import type { PassContext } from "../context.ts";
 
 /**
  * Takes over the objects that an instance above `parent` no longer renders. Its next apply replaces their labels and owner.
@@ -43,7 +44,8 @@ export async function takeFromAbove(
 /** Whether an instance below `parent` may still take over a child that `parent` has dropped, or has just done so. */
 export async function mayMoveDown(
   child: KubernetesObject,
-  { targets, readiness, parent, kind }: ChildPass,
+  { plan: { targets }, readiness }: Written,
+  { parent, kind }: PassContext,
 ): Promise<boolean> {
   const { childClient, signal } = kind.options;
   const resource = resourceNameOf(refOf(child), kind.state.kinds);

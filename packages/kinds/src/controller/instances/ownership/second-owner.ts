@@ -10,7 +10,6 @@ import { hasSecondOwner, secondOwnerManagerOf } from "../../../record/second-own
 import type { RunningKind } from "../cache/running-kind.ts";
 import { isRefusal } from "../cluster/faults.ts";
 import { isDeleted } from "../cluster/spare-orphans.ts";
-import type { InstancePass } from "../instance-pass.ts";
 import { ensureAnchor } from "./anchor.ts";
 import { nextOwners, type OwnerAim } from "./next-owners.ts";
 
@@ -22,18 +21,17 @@ interface Settled {
 }
 
 /** The last step of a pass: the objects have the second owner while their instance has delete hooks. */
-export async function settleSecondOwner({
-  instance,
-  objects,
-  memory,
-  kind,
-}: InstancePass): Promise<readonly Finding[]> {
+export async function settleSecondOwner(
+  { object: instance, ...marks }: Parent,
+  objects: Iterable<KubernetesObject>,
+  kind: RunningKind,
+): Promise<readonly Finding[]> {
   const latest = kind.instances.get(formatKey(instance.metadata));
   if (latest === undefined || kind.failure !== undefined) return [];
   if (latest.metadata.uid !== instance.metadata.uid || latest.metadata.deletionTimestamp) return [];
   const aim = hasDeleteHooks(latest) ? "both" : "instance";
-  if (aim === "instance" && ![...objects.values()].some(hasSecondOwner)) return [];
-  const parent = { ...memory.marks, object: latest };
+  if (aim === "instance" && ![...objects].some(hasSecondOwner)) return [];
+  const parent = { ...marks, object: latest };
   const present = kind.children.of(parent);
   try {
     // An anchor that is created after an orphan deletion would not show it.

@@ -3,12 +3,13 @@
  * before it could record that. A digest of the values does.
  */
 
-import { type ChildRecord, type RecordEntry, type SharedField, sha256 } from "@slipway/deploy/engine";
+import type { Change } from "@slipway/deploy";
+import { entryOf, jobSpecOf, type RecordEntry, type SharedField, sha256 } from "@slipway/deploy/engine";
 import { formatJson, isJsonObject, type JsonValue, type KubernetesObject, memberAt } from "@slipway/objects";
-import { appliedBy, type FieldTree } from "@slipway/objects/facts";
+import { appliedBy, type FieldTree, isCompleteJob, valueAtPath } from "@slipway/objects/facts";
 import { sortedKeys } from "@slipway/objects/internal";
 
-export interface ChildEntry extends RecordEntry, Pick<ChildRecord, "startedConfig" | "followedConfig"> {
+export interface ChildEntry extends RecordEntry {
   /** From {@link digestOfValues}. */
   readonly values?: string | undefined;
   /** The fields that are no longer rendered, and that stay for another manager. */
@@ -16,7 +17,7 @@ export interface ChildEntry extends RecordEntry, Pick<ChildRecord, "startedConfi
 }
 
 /** Covers the fields that `manager` has applied, except those for which a generation stands. The uid hides a Secret's values. */
-export function digestOfValues(live: KubernetesObject, manager: string): string {
+function digestOfValues(live: KubernetesObject, manager: string): string {
   const { uid = "", generation } = live.metadata;
   const fields = appliedBy(live, manager)?.fieldsV1 ?? {};
   const covered = generation === undefined ? fields : { "f:metadata": fields["f:metadata"] ?? {} };
@@ -37,4 +38,36 @@ function valuesAt(value: JsonValue | undefined, fields: FieldTree): JsonValue {
 export function withValidProof(entry: ChildEntry, live: KubernetesObject | undefined, manager: string): ChildEntry {
   const isValid = live !== undefined && entry.values === digestOfValues(live, manager);
   return isValid ? entry : { ...entry, fingerprint: undefined };
+}
+
+/** What to record about a child that is in its wanted state. */
+export function entryAfter(
+  change: Change,
+  live: KubernetesObject,
+  previous: ChildEntry | undefined,
+  manager: string,
+): ChildEntry {
+  const applied = entryOf(change, live, previous, manager);
+  const values = applied.fingerprint && digestOfValues(live, manager);
+  const entry = { ...applied, values, sharedFields: sharedFieldsAfter(change, live, previous) };
+  if (!isCompleteJob(live)) return entry;
+  return {
+    ...entry,
+    ...(entry.jobSpec === undefined ? { completedSpec: jobSpecOf(change.target) } : { isComplete: true }),
+  };
+}
+
+/** Keeps the status of a parent small. */
+const maxSharedFields = 5;
+
+/** The shared fields to record. After the apply only the record shows that they were the parent's, so it keeps them while they stay. */
+function sharedFieldsAfter(
+  { target, sharedFields = [] }: Change,
+  live: KubernetesObject,
+  previous: ChildEntry | undefined,
+): readonly SharedField[] | undefined {
+  const fields = [...sharedFields, ...(previous?.sharedFields ?? [])].filter(
+    ({ path }) => valueAtPath(live, path) !== undefined && valueAtPath(target.body, path) === undefined,
+  );
+  return fields.length === 0 ? undefined : fields.slice(0, maxSharedFields);
 }

@@ -1,17 +1,16 @@
 import { mountsOf, type Reader } from "@slipway/deploy/engine";
 import { type KubernetesObject, SlipwayError } from "@slipway/objects";
-import { SecretValues } from "@slipway/objects/secrets";
 import { listSome } from "../../../definition/names.ts";
 import type { Revision } from "../../../definition/revision.ts";
 import type { Finding } from "../../../record/findings.ts";
-import { parentOf } from "../../../record/parent.ts";
 import { type KindRevisions, revisionFor } from "../../../rollout-model/assignment.ts";
 import { isPaused } from "../../../rollout-model/instance.ts";
 import type { RunningKind } from "../cache/running-kind.ts";
-import { appliedRevisionOf } from "../cause/undo.ts";
-import { examineMounts, releaseCommand } from "../consequences/mounts.ts";
-import { createContext } from "../context.ts";
-import { renderInstance } from "../render/render-instance.ts";
+import { appliedRevisionOf } from "../cause/pass-cause.ts";
+import { examineMounts } from "../consequences/mounts.ts";
+import { renderContext } from "../context.ts";
+import { requestFor } from "../render/render-request.ts";
+import { releaseCommand } from "../status/remedies.ts";
 import { preparePass } from "../targets.ts";
 import { unwatched } from "../timing.ts";
 
@@ -33,13 +32,11 @@ export async function declineUndo(
   const [present, revision] = [revisions.get(appliedRevisionOf(instance)), revisions.get(stable)];
   if (!present || !revision || !withdrawn.includes(present.name)) return undefined;
   if (revisionFor(instance, assigned, [...revisions.keys()]) !== stable) return undefined;
-  const parent = parentOf(instance, kind.name);
-  const request = { parent, revision, secrets: new SecretValues(), cached: kind.children.of(parent) };
+  const request = requestFor(instance, revision, kind);
   if (request.cached.every((each) => mountsOf(each).length === 0)) return undefined;
   try {
-    const rendered = await renderInstance(request, kind);
-    if ("state" in rendered) return undefined;
-    const context = createContext(request, rendered, kind, { reader });
+    const context = await renderContext(request, kind, { reader });
+    if ("state" in context) return undefined;
     const { refused } = await examineMounts(preparePass(context), context);
     if (refused.length === 0) return undefined;
     const facts = { claims: listSome(refused.map(({ claim }) => claim.name)), command: releaseCommand(refused) };

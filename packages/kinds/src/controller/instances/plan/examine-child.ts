@@ -3,17 +3,14 @@
 import type { Change, Conflict, Target } from "@slipway/deploy";
 import {
   defaultPolicy,
-  describeProblem,
   type ExamineContext,
   examine,
   isReplaceable,
   keepUnchangeableSize,
   type RecordEntry,
 } from "@slipway/deploy/engine";
-import { ownerOf } from "@slipway/deploy/internal";
 import {
   ApiStatusError,
-  conditionOf,
   failure,
   formatObjectKey,
   formatReference,
@@ -28,13 +25,13 @@ import { hasStatusCode } from "@slipway/objects/facts";
 import { formerEntriesOf, withKeepMarkOf } from "../../../record/adoption-marks.ts";
 import { withLiveTemplateGuards } from "../../../record/keep-marks.ts";
 import { isForeignTo } from "../../../record/owners.ts";
-import { isUndo } from "../cause/undo.ts";
+import { causeOfChild } from "../cause/child-cause.ts";
 import { canCreateOnly } from "../cluster/create-only.ts";
 import { faultOf, isRetriedSilently, listingWith } from "../cluster/faults.ts";
 import type { PassContext } from "../context.ts";
-import { type ChildProblem, problemOf } from "../status/refusals.ts";
+import type { ChildProblem } from "../status/refusals.ts";
 import { isDueAgain, runsAtEveryUpgrade, withPresentLabels } from "../workloads/job-runs.ts";
-import { examineKeeping, mayKeepValues, refuseReplacement } from "./immutable-fields.ts";
+import { examineKeeping, findObstacle } from "./immutable-fields.ts";
 
 /** A field that somebody else has changed, and that the pass sets back. */
 export interface Drift extends Pick<Conflict, "field" | "holder"> {
@@ -74,9 +71,7 @@ export async function examineChild(target: Target, state: PassState, context: Pa
     const live = state.live.get(key) ?? (await client.get(ref, { signal }));
     if (live !== undefined && !context.mayAdopt?.(live) && isForeignTo(parent, live)) {
       state.live.delete(key);
-      const owner = ownerOf(live, parent.fieldManager)?.name;
-      const message = `${formatReference(ref)} already exists${owner === undefined ? "" : ` and belongs to ${owner}`}`;
-      return refused({ target, message, foreign: live });
+      return refused({ is: "foreign", target, live });
     }
     if (live !== undefined) state.live.set(key, live);
     return await examineOwn(target, state, context);
@@ -85,12 +80,12 @@ export async function examineChild(target: Target, state: PassState, context: Pa
     // The client refuses by itself what fits into no request, such as a name with a slash.
     const isAnswer = ApiStatusError.isApiStatusError(error) || SlipwayError.isSlipwayError(error);
     if (!isAnswer || isRetriedSilently(error) || signal?.aborted) throw error;
-    return refused(problemOf(target, error));
+    return refused({ is: "refused", target, error });
   }
 }
 
 export function refused(problem: ChildProblem): ExaminedChild {
-  const change: Change = { action: "blocked", target: problem.target, reason: problem.message, conflicts: [] };
+  const change: Change = { action: "blocked", target: problem.target, reason: problem.is, conflicts: [] };
   return { change, problem, drift: [] };
 }
 
@@ -108,8 +103,8 @@ async function examineOwn(target: Target, state: PassState, context: PassContext
   const { body, note } = resized ?? { body: withLiveTemplateGuards(target.body, present) };
   const wanted = { ...target, body: isAdopted ? withKeepMarkOf(present, body) : body };
   const entry = withPresentLabels(entries.get(target.key), target, context);
-  const examineWanted = mayKeepValues(target.key, context) ? examineKeeping : examine;
-  const change = await examineWanted(wanted, present, entry, {
+  const { direction, mayKeepValues } = causeOfChild({ target }, context);
+  const change = await (mayKeepValues ? examineKeeping : examine)(wanted, present, entry, {
     desired: state.desired,
     homeNamespace: state.homeNamespace,
     newNamespaces: state.newNamespaces,
@@ -125,7 +120,7 @@ async function examineOwn(target: Target, state: PassState, context: PassContext
     claimRightsAdvice,
     mayRecreate: () => false,
     hasOnlyMarks: true,
-    countsAsMarked: isReplaceable(target.ref) && (isUndo(target.key, context) || runsAtEveryUpgrade(target, context)),
+    countsAsMarked: isReplaceable(target.ref) && (direction !== "forward" || runsAtEveryUpgrade(target, context)),
     recreates: () => isDueAgain(target, present, context),
     policyOf: (conflict) => {
       if (defaultPolicy(conflict) === "give-up") return "give-up";
@@ -134,12 +129,13 @@ async function examineOwn(target: Target, state: PassState, context: PassContext
     },
     defined: [],
   });
-  const unreplaced =
-    change.action === "recreate" ? await refuseReplacement(change, { ...state, isAdopted }, context) : undefined;
-  const fact = change.action === "blocked" ? change.reason : unreplaced;
-  if (fact !== undefined) {
-    const error = change.action === "blocked" && !hasStatusCode(lastError, 409) ? lastError : undefined;
-    return refused({ target, message: describeProblem(target, target.ref, fact), error });
+  if (change.action === "blocked") {
+    const error = hasStatusCode(lastError, 409) ? undefined : lastError;
+    return refused({ is: "refused", target, reason: change.reason, error });
+  }
+  if (change.action === "recreate") {
+    const obstacle = await findObstacle(change, { ...state, isAdopted }, context);
+    if (obstacle !== undefined) return refused({ is: "irreplaceable", target, change, ...obstacle });
   }
   // Where a webhook turns our value into the one that another manager holds, nothing is set back.
   const isChanged = "differences" in change && (change.differences ?? []).length > 0;
@@ -203,7 +199,7 @@ export function unlessPostponed(child: ExaminedChild, state: PassState, context:
   if (!context.rendered.charts?.isPostponed || !target.isOfHelmConstruct || action === "unchanged") return child;
   const [live, entry] = [state.live.get(target.key), state.entries.get(target.key)];
   // An object that was never made is new in this output, unless the parent was still on its way to it.
-  const isOwed = entry ? entry.isComplete !== true : conditionOf(context.parent.object, "Ready")?.status !== "True";
+  const isOwed = entry ? entry.isComplete !== true : !context.cause.wasReady;
   if (live === undefined ? isOwed : child.drift.length > 0) return child;
   // As a proven one, it keeps its recorded fingerprint, so that the next edit finds the difference.
   return { change: { action: "unchanged", target, live, isProven: true }, drift: [] };

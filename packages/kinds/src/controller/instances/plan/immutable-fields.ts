@@ -1,4 +1,5 @@
 /** The rule for a child's immutable fields: keep the live value if it serves, replace the child with consent, or refuse. */
+
 import type { Change, Target } from "@slipway/deploy";
 import {
   describeFields,
@@ -7,12 +8,10 @@ import {
   examine,
   examineRecreation,
   isReplaceable,
-  keepDataAdvice,
   keepLiveValues,
-  REPLACE_ON_CHANGE,
   type RecordEntry,
 } from "@slipway/deploy/engine";
-import { conditionOf, formatDifference, type KubernetesObject, type ObjectKey, textAt } from "@slipway/objects";
+import { type KubernetesObject, textAt } from "@slipway/objects";
 import {
   appliedBy,
   formatValues,
@@ -22,21 +21,10 @@ import {
   isService,
   treeAt,
 } from "@slipway/objects/facts";
-import { listSome } from "../../../definition/names.ts";
-import { isTenantsChange } from "../cause/child-cause.ts";
+import { causeOfChild } from "../cause/child-cause.ts";
 import { findDataToKeep, withoutClaimTemplates } from "../consequences/find-data.ts";
 import type { PassContext } from "../context.ts";
-import { annotateLine, pasteAdvice } from "../status/remedies.ts";
-
-/**
- * A change on which an earlier release has stalled waits for the next revision or edit. Otherwise it would restart pods in
- * all such instances as soon as the controller is upgraded.
- */
-export function mayKeepValues(key: ObjectKey, { cause, recorded, parent }: PassContext): boolean {
-  if (cause !== "other" || recorded.get(key)?.mayKeepValues) return true;
-  const stall = conditionOf(parent.object, "Stalled");
-  return stall?.status !== "True" || stall.reason !== "ApplyFailed";
-}
+import type { Obstacle, Replacement } from "../status/refusals.ts";
 
 /** Examines a child with the live values that it can keep. Whether the others can change is left to the server. */
 export async function examineKeeping(
@@ -88,46 +76,18 @@ function isSetByOthers({ path, before, after }: ImmutableDifference, live: Kuber
   return labels.every((label) => textAt(before, label) === textAt(after, label));
 }
 
-/** Says why a child may not be replaced, and what lets it through. It never advises a deletion, after which the old code may make the child again. */
-export async function refuseReplacement(
-  change: Extract<Change, { action: "recreate" }>,
+/** Returns `undefined` if the child may be replaced. A Job's own claims go with it only by a tenant's edit. */
+export async function findObstacle(
+  change: Replacement,
   { isAdopted, wanted }: { readonly isAdopted: boolean; readonly wanted: readonly KubernetesObject[] },
   context: PassContext,
-): Promise<string | undefined> {
+): Promise<Obstacle | undefined> {
   const { target, consented } = change;
-  const live = withoutClaimTemplates(change.live);
-  if (consented && isJob(target.ref)) {
-    const data = isTenantsChange(change, context) ? undefined : await findDataToKeep(live, context);
-    const remedy = 'Render it as it is. Only if that data may be lost, annotate it with slipway/prune: "true".';
-    return data && `replacing it would delete data: ${data.fact}. ${remedy}`;
-  }
-  const fields = describeFields([describeRefused(change, context)], change.live, target.body).join("; ");
-  const data = describeOwnData(live) ?? (await findDataToKeep(live, context))?.fact;
-  if (data !== undefined) return `${fields}. ${keepDataAdvice(data)}`;
-  if (isAdopted) return `${fields}. Render it as it is until it has been taken over.`;
+  const [live, isRerun] = [withoutClaimTemplates(change.live), consented && isJob(target.ref)];
+  if (isRerun && causeOfChild(change, context).isTenants) return undefined;
+  const data = (isRerun ? undefined : describeOwnData(live)) ?? (await findDataToKeep(live, context))?.fact;
+  if (data !== undefined) return { obstacle: "data", data };
+  if (isAdopted && !isRerun) return { obstacle: "adoption" };
   if (consented) return undefined;
-  if (!isReplaceable(target.ref)) return `${fields}. Keep the present value, or render the object under another name.`;
-  const line = annotateLine(target.body, REPLACE_ON_CHANGE, "true", {
-    wanted,
-    instance: context.parent.object.metadata.name ?? "",
-  });
-  const effect = isJob(target.ref) ? "To run it again" : "To replace it, which interrupts service";
-  return `${fields}. ${effect}, the kind's author can ${pasteAdvice} ${line}`;
-}
-
-/** The server's words, with the values that differ in the fields that it names. */
-function describeRefused(
-  { fields, differences = [] }: Extract<Change, { action: "recreate" }>,
-  { secrets }: PassContext,
-): string {
-  const named = fields.map((field) => field.split(/[: ]/, 1).join());
-  const values = differences
-    .filter(({ path }) => named.some((name) => path.startsWith(name)))
-    // A live variable or argument may hold a secret that the present render no longer knows.
-    .map((each) =>
-      /\b(?:env|args|command|data)\b/.test(each.path) || each.change === "removed"
-        ? each.path
-        : formatDifference(secrets.maskDifference(each)),
-    );
-  return fields.join("; ") + (values.length === 0 ? "" : ` (${listSome(values, ", ", 3)})`);
+  return isReplaceable(target.ref) ? { obstacle: "no mark", wanted } : { obstacle: "its kind" };
 }

@@ -1,90 +1,69 @@
-import type { Change, Target } from "@slipway/deploy";
-import {
-  type ApplyOrder,
-  checkRevisionLimit,
-  isKept,
-  type Mount,
-  mapBounded,
-  orderTargets,
-  type RecordEntry,
-} from "@slipway/deploy/engine";
-import { type KubernetesObject, type ObjectKey, type ObjectRef, SlipwayError } from "@slipway/objects";
-import { refOf } from "@slipway/objects/cluster";
+import type { Change } from "@slipway/deploy";
+import { type Mount, mapBounded, orderTargets, type RecordEntry } from "@slipway/deploy/engine";
+import type { KubernetesObject, ObjectKey } from "@slipway/objects";
 import { isCompleteJob, isNamespace, keyOf } from "@slipway/objects/facts";
 import { toEntry } from "../../../record/children.ts";
-import { isRenamed } from "../../../record/hook-run.ts";
-import { hasLabelsOf, isManagedBy } from "../../../record/owners.ts";
-import { mayVary } from "../../../render/read-record.ts";
-import { claimKind } from "../cache/resources.ts";
 import { faultOf } from "../cluster/faults.ts";
-import { describeRefusedMounts, examineMounts, mayUnmount } from "../consequences/mounts.ts";
+import { examineMounts } from "../consequences/mounts.ts";
 import type { PassContext } from "../context.ts";
-import { type DropDecision, type DropFacts, decideDropped } from "../prune/dropped-child.ts";
-import { findPassedClaims, type PassedClaims } from "../prune/passed-claims.ts";
-import { findRoom } from "../prune/quota-room.ts";
-import { type ChildProblem, type Refusal, refusalOf } from "../status/refusals.ts";
-import { type PreparedPass, preparePass, setOf } from "../targets.ts";
+import type { ChildProblem, Refusal } from "../status/refusals.ts";
+import { type PreparedPass, prepareIfValid, setOf } from "../targets.ts";
 import { requestValues, type UniqueRequest } from "../unique/request-values.ts";
+import type { Checksums } from "../workloads/config-sources.ts";
 import { followConfig } from "../workloads/follow-config.ts";
 import { findUsedByPods } from "../workloads/pods.ts";
 import { withValidProof } from "./applied-values.ts";
-import { type Drift, type ExaminedChild, examineChild, type PassState, unlessPostponed } from "./examine-child.ts";
+import {
+  type Drift,
+  type ExaminedChild,
+  examineChild,
+  type PassState,
+  refused,
+  unlessPostponed,
+} from "./examine-child.ts";
+import type { Dropped } from "./find-dropped.ts";
+import { findDropped } from "./find-dropped.ts";
+import { findRoom } from "./quota-room.ts";
 
-/** A child that is no longer wanted. */
-export interface Dropped extends Pick<DropDecision, "prune" | "sparesData">, PassedClaims {
-  readonly ref: ObjectRef;
-  readonly live: KubernetesObject;
-}
-
-export interface PassPlan {
-  /** Without `problems`, it concerns the whole input, and nothing may be written. */
-  readonly refusal: Refusal | undefined;
-  /** @default none */
-  readonly problems?: readonly ChildProblem[] | undefined;
+export interface PassPlan extends PreparedPass {
+  /** Present if nothing may be written. The plan then has no changes. */
+  readonly refusal?: Refusal | undefined;
+  readonly problems: readonly ChildProblem[];
   readonly changes: readonly Change[];
-  /** The Helm hooks of the input, which are no children. */
-  readonly hooks: readonly Target[];
-  /** The new children whose names were free a while ago, and have not been read since. @default none */
-  readonly unread?: ReadonlySet<ObjectKey> | undefined;
-  /** For each workload that follows live configuration, the checksums to record once it is applied. @default none */
-  readonly followed?: ReadonlyMap<ObjectKey, Readonly<Record<string, string>>> | undefined;
-  /** The unique values of the wanted children. @default none */
-  readonly requests?: readonly UniqueRequest[] | undefined;
+  /** The new children whose names were free a while ago, and have not been read since. */
+  readonly unread: ReadonlySet<ObjectKey>;
+  /** For each workload that follows live configuration, the checksums to record once it is applied. */
+  readonly followed: ReadonlyMap<ObjectKey, Checksums>;
+  /** For the unique values of the wanted children. */
+  readonly requests: readonly UniqueRequest[];
   readonly dropped: readonly Dropped[];
-  /** The mounts that end by a tenant's edit or with consent. @default none */
-  readonly unmounted?: readonly Mount[] | undefined;
+  /** The mounts that end by a tenant's edit or with consent. */
+  readonly unmounted: readonly Mount[];
   readonly drift: readonly Drift[];
-  readonly order: ApplyOrder;
   readonly live: ReadonlyMap<ObjectKey, KubernetesObject>;
   readonly entries: ReadonlyMap<ObjectKey, RecordEntry>;
 }
 
 /**
  * Finds out what one pass would do, by reads and dry runs. Children that are cached and unchanged need no request.
- * The plan holds the values of Secrets. With `context.upcomingValues`, this also takes the unique values that are free.
+ * The plan has the values of Secrets, and its `targets` are in the order of applying. Outside a preview, this also takes the
+ * unique values that are free.
  */
 export async function planPass(context: PassContext): Promise<PassPlan> {
-  const { parent, cached, concurrency } = context;
-  const live = new Map(cached.map((object) => [keyOf(object), object]));
+  const live = new Map(context.cached.map((object) => [keyOf(object), object]));
   const entries = entriesOf(context, live);
-  const refuse = (reason: Refusal["reason"], message: string): PassPlan => {
+  const refuse = (refusal: Refusal, problems: readonly ChildProblem[] = []): PassPlan => {
+    const none = { targets: [], hooks: [], changes: [], requests: [], dropped: [], unmounted: [], drift: [] };
     const order = orderTargets([], new Map(), undefined);
-    return { refusal: { reason, message }, changes: [], hooks: [], dropped: [], drift: [], order, live, entries };
+    return { ...none, refusal, problems, order, live, entries, unread: new Set(), followed: new Map() };
   };
-  let prepared: PreparedPass;
-  try {
-    prepared = preparePass(context);
-  } catch (error) {
-    if (!SlipwayError.isSlipwayError(error)) throw error;
-    return refuse("ApplyFailed", error.message);
-  }
-
+  const prepared = prepareIfValid(context);
+  if (prepared.invalid !== undefined) return refuse({ is: "invalid", reason: prepared.invalid });
   const { targets, hooks, order } = prepared;
-  const { dropped, tooMany } = context.isPartial
-    ? { dropped: [], tooMany: undefined }
-    : await findDropped(prepared, context);
+  const { dropped, tooMany } = await findDropped(prepared, context);
   const mounts = await examineMounts(prepared, context);
-  if (tooMany !== undefined && mounts.refused.length === 0) return refuse("NotAllowed", tooMany);
+  if (tooMany !== undefined && mounts.refused.length === 0)
+    return refuse({ is: "too many deletions", reason: tooMany });
 
   const absentNamespaces = targets.filter(({ key, ref }) => isNamespace(ref) && !live.has(key));
   const state: PassState = {
@@ -96,39 +75,26 @@ export async function planPass(context: PassContext): Promise<PassPlan> {
     newNamespaces: new Set(absentNamespaces.map(({ ref }) => ref.name)),
   };
   const { followed, ...restarting } = await followConfig(targets, live, context);
-  const examined = await mapBounded(restarting.targets, concurrency, (target) =>
+  const examined = await mapBounded(restarting.targets, context.concurrency, (target) =>
     examineChild(target, state, context).then((child) => unlessPostponed(child, state, context)),
   );
-  const excused = context.checksCreations ? await excuseSwaps(examined, live, dropped, context) : examined;
-  const { children, requests } = await requestValues(excused, live, context);
+  const [children, requests]: [ExaminedChild[], UniqueRequest[]] = [[], []];
+  for (const child of context.checksCreations ? await excuseSwaps(examined, live, dropped, context) : examined) {
+    const own = await requestValues(child.change, live.get(child.change.target.key), child.problem, context);
+    requests.push(...own.requests);
+    children.push(own.problem === undefined ? child : refused(own.problem));
+  }
   const problems = children.flatMap(({ problem }) => problem ?? []);
-  const [changes, drift] = [children.map(({ change }) => change), children.flatMap((child) => child.drift)];
-  const unread = new Set(examined.flatMap(({ isUnread, change }) => (isUnread ? [change.target.key] : [])));
   if (mounts.refused.length > 0) {
     // What is wrong with a workload that loses a claim depends on how the author decides about that.
-    const others = problems.filter(
-      ({ target }) =>
-        !mounts.refused.some(({ workload, isFromTemplate }) => isFromTemplate && keyOf(workload) === target.key),
-    );
-    const more = refusalOf(others, parent)?.message ?? [];
-    return refuse("NotAllowed", [describeRefusedMounts(mounts, state.wanted, context)].concat(more).join(" "));
+    const losing = mounts.refused.flatMap(({ workload, isFromTemplate }) => (isFromTemplate ? keyOf(workload) : []));
+    const others = problems.filter(({ target }) => !losing.includes(target.key));
+    return refuse({ is: "unmounting", ...mounts, wanted: state.wanted }, others);
   }
-  const refusal = refusalOf(problems, parent);
-  return {
-    unmounted: mounts.lost,
-    refusal,
-    problems,
-    changes,
-    hooks,
-    unread,
-    followed,
-    requests,
-    dropped,
-    drift,
-    order,
-    live,
-    entries,
-  };
+  const [changes, drift] = [children.map(({ change }) => change), children.flatMap((child) => child.drift)];
+  const unread = new Set(examined.flatMap(({ isUnread, change }) => (isUnread ? [change.target.key] : [])));
+  const inOrder = { targets: order.stages.flatMap(({ items }) => items), hooks, order, live, entries };
+  return { ...inOrder, problems, changes, unread, followed, requests, dropped, unmounted: mounts.lost, drift };
 }
 
 /** A dry run cannot know that the pass will delete dropped children to make room in a quota. */
@@ -158,40 +124,4 @@ function entriesOf({ parent, recorded, deleted = [] }: PassContext, live: PassPl
     entries.set(key, entry.jobSpec && completed.has(entry.uid) ? { ...entry, isComplete: true } : entry);
   }
   return entries;
-}
-
-/** Only what has both the labels and the manager is a child: controllers and people copy labels to other objects. */
-async function findDropped(
-  { targets, hooks }: PreparedPass,
-  context: PassContext,
-): Promise<{ readonly dropped: readonly Dropped[]; readonly tooMany: string | undefined }> {
-  const { parent, cached, recorded, cause, kind } = context;
-  const wanted = new Set(targets.map(({ key }) => key));
-  const hookKeys = new Set(hooks.map(({ key }) => key));
-  const children = cached
-    .filter((live) => hasLabelsOf(parent, live) && isManagedBy(parent, live))
-    .filter((live) => live.metadata.deletionTimestamp === undefined && !hookKeys.has(keyOf(live)) && !isRenamed(live));
-  const bodies = targets.map(({ body }) => body);
-  let byRevision = 0;
-  const examined = children
-    .filter((live) => !wanted.has(keyOf(live)) && !isKept(live))
-    // Consent to unmount a claim deletes nothing, even if the claim is marked to be pruned.
-    .filter((live) => live.kind !== claimKind.kind || !mayUnmount(refOf(live), [...bodies, live], context))
-    .map(async (live): Promise<Dropped> => {
-      const child = recorded.get(keyOf(live));
-      const passed = await findPassedClaims(live, bodies, context);
-      const { prune, sparesData } = decideDropped({ ...passed, ...factsOf(live, context), others: "ready" });
-      if (cause === "revision" && prune === "WhenReady" && child !== undefined && child.prune === undefined)
-        byRevision += 1;
-      return { ref: refOf(live), live, prune, sparesData, ...passed };
-    });
-  const dropped = await Promise.all(examined);
-  const counts = { deletions: byRevision, children: children.length, wanted: targets.length };
-  return { dropped, tooMany: checkRevisionLimit(counts, kind.state.definition.spec.rollout?.pruneLimit) };
-}
-
-/** What is known about a dropped child before the pass has written anything. */
-export function factsOf(live: KubernetesObject, { cause, recorded, rendered }: PassContext): Omit<DropFacts, "others"> {
-  const isUnlisted = rendered.unlisted?.has(live.metadata.uid) === true;
-  return { live, recorded: recorded.get(keyOf(live)), cause, readsCluster: mayVary(rendered.reads), isUnlisted };
 }

@@ -1,11 +1,12 @@
 /** No edit can change a name, so a new instance whose name a child cannot take gets no children, and leaves no claim behind. */
+
 import type { Target } from "@slipway/deploy";
 import { describeProblem } from "@slipway/deploy/engine";
 import { ApiStatusError, builtInScope, dns1035Label, groupOf, type KubernetesObject } from "@slipway/objects";
 import type { Finding } from "../../../record/findings.ts";
 import { faultOf } from "../cluster/faults.ts";
 import type { PassContext } from "../context.ts";
-import { problemOf } from "../status/refusals.ts";
+import { describeError } from "../status/refusals.ts";
 import { prepareIfValid } from "../targets.ts";
 
 /** A StatefulSet's pods have its name and a hash in one label, and a CronJob's Jobs have its name and a time. */
@@ -50,5 +51,5 @@ async function findNameProblem(target: Target, name: string, context: PassContex
   const isAboutName = causes.some(({ field, message = "" }) =>
     field === "metadata.name" ? ref.name.includes(name) : unsafe.some((each) => message.includes(`"${each}`)),
   );
-  return isAboutName ? problemOf(target, error).message : undefined;
+  return isAboutName ? describeError(target, error) : undefined;
 }

@@ -1,23 +1,24 @@
 /** Names what an instance leaves in the cluster, where nothing else would show it. */
+
 import { type ChildRecord, isKept, isKeptByOthers, refOfChild } from "@slipway/deploy/engine";
-import { byCodeUnit, formatObjectKey, formatReference, type KubernetesObject, numberAt } from "@slipway/objects";
+import { byCodeUnit, formatObjectKey, formatReference, type KubernetesObject } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { listSome } from "../../../definition/names.ts";
+import type { ChildRecords } from "../../../record/children.ts";
 import { recordedChildren } from "../../../record/children.ts";
 import type { Finding } from "../../../record/findings.ts";
 import { isManagedBy } from "../../../record/owners.ts";
 import { resourceName, resourceOf } from "../cache/resources.ts";
-import type { KindState } from "../cache/running-kind.ts";
-import type { ChildPass } from "../child-pass.ts";
+import type { PassContext } from "../context.ts";
 import { unwatched } from "../timing.ts";
 
 /**
  * The recorded children whose resource has left `creates`. The kind can neither see nor delete them, so they stay in the
  * record until the next edit of the instance.
  */
-export function findUnreachable(instance: KubernetesObject, { definition, kinds }: KindState): readonly ChildRecord[] {
-  const isEdited = numberAt(instance, "status", "reconciled", "generation") !== instance.metadata.generation;
-  return recordedChildren(instance).flatMap((child) => {
+export function findUnreachable({ parent, cause, kind }: PassContext): readonly ChildRecord[] {
+  const [{ definition, kinds }, isEdited] = [kind.state, cause.by.has("tenant") || cause.by.has("parent")];
+  return recordedChildren(parent.object).flatMap((child) => {
     const resource = resourceOf(refOfChild(child), kinds);
     if (resource === undefined || definition.spec.creates.includes(resourceName(resource))) return [];
     const { apiVersion, kind, namespace, name, isLeftBehind } = child;
@@ -34,7 +35,7 @@ export function isKeptNamespace(object: KubernetesObject): boolean {
 }
 
 /** An instance's objects, or none if no Namespace is among them. Few instances have one, so the others unpack nothing. */
-export function objectsIfNamespaces({ parent, kind }: Pick<ChildPass, "parent" | "kind">): readonly KubernetesObject[] {
+export function objectsIfNamespaces({ parent, kind }: PassContext): readonly KubernetesObject[] {
   return kind.children.packedOf(parent).some((each) => each.kind === "Namespace") ? kind.children.of(parent) : [];
 }
 
@@ -49,9 +50,10 @@ export function leavesNamespaceOpen(objects: readonly KubernetesObject[]): boole
 }
 
 /** Finds the children that stay although they are not wanted, and those that would outlive the instance. */
-export function findLeftBehind({ children, parent, rendered, cached, kind }: ChildPass): readonly Finding[] {
+export function findLeftBehind(children: ChildRecords, context: PassContext): readonly Finding[] {
+  const { parent, rendered, cached } = context;
   const findings: Finding[] = [];
-  for (const record of [...children.values(), ...findUnreachable(parent.object, kind.state)]) {
+  for (const record of [...children.values(), ...findUnreachable(context)]) {
     const [child, { prune, isLeftBehind, holdsData = "", mayHoldData = "" }] = [refOfChild(record), record];
     if (isLeftBehind) findings.push({ reason: "Unreachable", child });
     // While a kind is not served, the children that depend on it look dropped.
@@ -59,7 +61,7 @@ export function findLeftBehind({ children, parent, rendered, cached, kind }: Chi
     findings.push({ reason: "Unwanted", child, holdsData, mayHoldData });
     if (prune !== "AfterNextChange" && holdsData === "") findings.push(unwatched);
   }
-  const objects = objectsIfNamespaces({ parent, kind });
+  const objects = objectsIfNamespaces(context);
   const namespaces = objects.filter(isKeptNamespace).map(refOf);
   for (const child of namespaces.sort((a, b) => byCodeUnit(a.name, b.name))) {
     const going = guardsOf(child.name, objects).map(refOf).map(formatReference).sort();

@@ -14,13 +14,14 @@ import {
 import { refOf } from "@slipway/objects/cluster";
 import { groupBy, keyOf } from "@slipway/objects/facts";
 import { instanceLabel } from "../../../definition/names.ts";
+import type { ChildRecords } from "../../../record/children.ts";
 import type { Finding } from "../../../record/findings.ts";
 import { isManagedBy } from "../../../record/owners.ts";
+import type { Written } from "../apply/write-children.ts";
 import { claimKind } from "../cache/resources.ts";
-import { isComplete } from "../cause/pass-cause.ts";
-import type { ChildPass } from "../child-pass.ts";
 import { ifForbidden } from "../cluster/faults.ts";
 import { readClaims } from "../consequences/mounts.ts";
+import type { PassContext } from "../context.ts";
 import type { PassPlan } from "../plan/plan-pass.ts";
 import { lastingFindingsOf } from "../status/store-findings.ts";
 import { unwatched } from "../timing.ts";
@@ -52,38 +53,30 @@ export function leftClaimsAmong(objects: readonly KubernetesObject[], plan: Pass
     .flatMap(([key, child]) => (used.has(key) || isMade(child) ? [] : { reason: "ClaimLeftBehind", child }));
 }
 
-export async function findLeftClaims(pass: ChildPass): Promise<readonly Finding[]> {
-  const known = lastingFindingsOf(pass.parent.object);
-  if (pass.isPartial || !isComplete(pass.rendered)) return known;
-  const left = await findUnwanted(
-    known.filter(({ reason }) => reason === "ClaimLeftBehind"),
-    pass,
-  );
-  return [
-    ...left,
-    ...(await findUnmountedClaims(
-      known.filter(({ reason }) => reason === "ClaimUnmounted"),
-      left,
-      pass,
-    )),
-  ];
+export async function findLeftClaims(
+  written: Written,
+  children: ChildRecords,
+  context: PassContext,
+): Promise<readonly Finding[]> {
+  const known = lastingFindingsOf(context.parent.object);
+  if (!context.cause.isWholeRender) return known;
+  const left = await findUnwanted(known, written.plan, children, context);
+  return [...left, ...(await findUnmountedClaims(known, left, written, context))];
 }
 
 /** A claim that has lost its mount is named until it is gone or a server mounts it again, even if it is rendered or a tenant's own. */
 async function findUnmountedClaims(
   known: readonly Finding[],
   left: readonly Finding[],
-  pass: ChildPass,
+  { plan, problems }: Written,
+  pass: PassContext,
 ): Promise<readonly Finding[]> {
-  const { plan, targets, problems } = pass;
-  const lost = (plan.unmounted ?? []).filter(
-    ({ workload }) => !problems.some(({ target }) => target.key === keyOf(workload)),
-  );
-  const named = [...known, ...lost.map(findingOfUnmount)];
+  const lost = plan.unmounted.filter(({ workload }) => !problems.some(({ target }) => target.key === keyOf(workload)));
+  const named = [...known, ...lost.map(findingOfUnmount)].filter((each) => each.reason === "ClaimUnmounted");
   if (named.length === 0) return [];
-  const mounts = targets.flatMap(({ body }) => mountsOf(body));
+  const mounts = plan.targets.flatMap(({ body }) => mountsOf(body));
   const open = new Map<ObjectKey, Finding & { readonly child: ObjectRef }>();
-  for (const finding of named.filter((each) => each.reason === "ClaimUnmounted")) {
+  for (const finding of named) {
     const key = formatObjectKey(finding.child);
     const isBack = mounts.some(
       ({ claim, isServed }) => formatObjectKey(claim) === key && (isServed || finding.by === "job"),
@@ -103,16 +96,22 @@ export function findingOfUnmount({ claim, isServed }: Mount): Finding {
 }
 
 /** The claims of a StatefulSet are in no cache, so they are listed once it has gone, and then for as long as one is left. */
-async function findUnwanted(known: readonly Finding[], pass: ChildPass): Promise<readonly Finding[]> {
-  const { plan, parent, cached, recorded, children, reader, signal } = pass;
+async function findUnwanted(
+  known: readonly Finding[],
+  plan: PassPlan,
+  children: ChildRecords,
+  { parent, cached, recorded, reader, signal }: PassContext,
+): Promise<readonly Finding[]> {
   const gone = [...recorded].filter(([key]) => !children.has(key));
   const sought = [
     ...gone.flatMap(([key, { namespace, claimStems }]) => {
       const live = plan.live.get(key);
       return ((live ? claimStemsOf(live) : claimStems) ?? []).map((stem) => ({ namespace, stem }));
     }),
-    ...known.flatMap(({ child }) =>
-      child && !plan.live.has(formatObjectKey(child)) ? { ...child, stem: stemOf(child.name) } : [],
+    ...known.flatMap(({ reason, child }) =>
+      reason === "ClaimLeftBehind" && !plan.live.has(formatObjectKey(child))
+        ? { ...child, stem: stemOf(child.name) }
+        : [],
     ),
   ].filter(({ stem }) => stem !== "");
   const listed: KubernetesObject[] = [];

@@ -2,57 +2,58 @@ import type { Removal } from "@slipway/deploy";
 import { deleteObject, hasPruneConsent, isKept, judgeRemovals, mapBounded, recordedUid } from "@slipway/deploy/engine";
 import { formatObjectKey, type KubeClient, type ObjectKey } from "@slipway/objects";
 import { actionRecordOf } from "../../../record/action-record.ts";
+import type { ChildRecords } from "../../../record/children.ts";
 import { toChild } from "../../../record/children.ts";
 import { runOf } from "../../../record/hook-run.ts";
-import { isUndo } from "../cause/undo.ts";
-import type { ChildPass } from "../child-pass.ts";
+import type { Judged } from "../apply/await-children.ts";
+import { announceDeletion } from "../cluster/announce-data.ts";
 import { ifForbidden } from "../cluster/faults.ts";
-import { findDataToKeep, findLostData, withoutClaimTemplates } from "../consequences/find-data.ts";
+import type { InstanceWriter } from "../cluster/instance-writer.ts";
+import { findLostData } from "../consequences/find-data.ts";
 import type { PassContext } from "../context.ts";
 import { mayMoveDown } from "../ownership/hand-down.ts";
-import { type Dropped, factsOf } from "../plan/plan-pass.ts";
+import { type Dropped, dropFactsOf, examineDropped } from "../plan/find-dropped.ts";
+import type { PassPlan } from "../plan/plan-pass.ts";
+import { type DropFacts, decideDropped, hadDependents, mayLoseData } from "../plan/prune-rules.ts";
+import { findRoom } from "../plan/quota-room.ts";
+import { isProvisional } from "../render/extent.ts";
+import { faultAmong } from "../status/refusals.ts";
 import { setOf } from "../targets.ts";
 import { findUsedByPods } from "../workloads/pods.ts";
 import { waitForPredecessor } from "../workloads/running-jobs.ts";
-import { announceDeletion } from "./data-events.ts";
-import { type DropDecision, type DropFacts, decideDropped, hadDependents, mayLoseData } from "./dropped-child.ts";
 import { claimStemsOf } from "./left-claims.ts";
-import type { PassedClaims } from "./passed-claims.ts";
-import { findRoom } from "./quota-room.ts";
 
-/** Asks `decideDropped`. The search for data takes requests, so it is made only where its result decides. */
-export async function examineDropped(
-  facts: DropFacts & PassedClaims,
-  context: PassContext,
-): Promise<DropDecision & Pick<DropFacts, "data">> {
-  const decision = decideDropped(facts);
-  if (!decision.goes || decideDropped({ ...facts, data: { fact: "", isCertain: true } }).goes) return decision;
-  const data = await findDataToKeep(facts.hasPassedClaims ? withoutClaimTemplates(facts.live) : facts.live, context);
-  return { ...decideDropped({ ...facts, data }), data };
-}
-
-/** Deletes the dropped children that `decideDropped` lets go, and records those that stay. */
-export async function pruneChildren(pass: ChildPass): Promise<undefined> {
-  const { plan, targets, recorded, children, parent, kind, client, signal } = pass;
-  if (pass.isPartial) {
-    for (const [key, child] of recorded)
-      if (!children.has(key)) children.set(key, isUndo(key, pass) ? { ...child, awaitsUndo: true } : child);
-    return;
+/** Deletes the dropped children that `decideDropped` lets go. Returns the wanted records, and those of the children that stay. */
+export async function pruneChildren(
+  judged: Judged,
+  records: ChildRecords,
+  writer: InstanceWriter,
+  pass: PassContext,
+): Promise<ChildRecords> {
+  const [{ plan }, { recorded, cause, parent, kind, client, signal }, children] = [judged, pass, new Map(records)];
+  if (isProvisional(pass.rendered)) {
+    const pending = cause.isMove && cause.direction !== "forward" && { awaitsUndo: true };
+    for (const [key, child] of recorded) if (!children.has(key)) children.set(key, { ...child, ...pending });
+    return children;
   }
   const reasons = new Map<ObjectKey, string>();
-  const [wanted, others, room] = [targets.map(({ key }) => recorded.get(key)), stateOfWanted(pass), roomFor(pass)];
+  const [wanted, others, room] = [
+    plan.targets.map(({ key }) => recorded.get(key)),
+    stateOfWanted(judged),
+    roomFor(judged, pass),
+  ];
   for (const child of plan.dropped) {
     const { ref, live, prune, sparesData } = child;
     const key = formatObjectKey(ref);
     const isAwaited = hadDependents(recorded.get(key), wanted);
     const facts = {
       ...child,
-      ...factsOf(live, pass),
+      ...dropFactsOf(live, pass),
       others,
       hadDependents: isAwaited,
       makesRoom: room.includes(child),
     };
-    const isNeeded = decideDropped(facts).goes && (await isStillNeeded(child, pass));
+    const isNeeded = decideDropped(facts).goes && (await isStillNeeded(child, judged, writer, pass));
     const { goes, why, awaitsEmpty, data } = await examineDropped({ ...facts, isNeeded }, pass);
     if (goes) reasons.set(key, why);
     const isConsented = mayLoseData(child) || hasPruneConsent(live);
@@ -62,7 +63,7 @@ export async function pruneChildren(pass: ChildPass): Promise<undefined> {
     children.set(key, toChild({ ref, uid: recordedUid(live) }, more));
   }
   const due = plan.dropped.filter(({ ref }) => reasons.has(formatObjectKey(ref)));
-  for (const removal of await confirmUnused(due, pass)) {
+  for (const removal of await confirmUnused(due, plan, pass)) {
     const key = formatObjectKey(removal.ref);
     const [record, why = ""] = [children.get(key), reasons.get(key)];
     if (removal.action === "blocked" && record) children.set(key, { ...record, mayHoldData: removal.reason });
@@ -72,38 +73,47 @@ export async function pruneChildren(pass: ChildPass): Promise<undefined> {
     await deleteObject(client, removal.ref, removal.live.metadata.uid, "Background", signal);
     children.delete(key);
   }
+  return children;
 }
 
-function stateOfWanted({ readiness, refusal, waitingFor }: ChildPass): DropFacts["others"] {
+function stateOfWanted({ readiness, problems, waitingFor }: Judged): DropFacts["others"] {
   if (readiness.hasLostReport) return "unreported";
-  if (refusal !== undefined) return refusal.fault === "quota" ? "over quota" : "refused";
+  if (problems.length > 0) return faultAmong(problems) === "quota" ? "over quota" : "refused";
   return waitingFor === undefined ? "ready" : "waiting";
 }
 
 /** The dropped children whose deletion lets the refused ones fit into their quota. */
-function roomFor({ plan, problems, refusal, kind }: ChildPass): readonly Dropped[] {
-  if (refusal?.fault !== "quota") return [];
+function roomFor({ plan, problems }: Judged, { kind }: PassContext): readonly Dropped[] {
+  if (faultAmong(problems) !== "quota") return [];
   const due = plan.dropped.filter(({ prune }) => prune !== "AfterNextChange");
   const missing = problems.map(({ target }) => target.ref);
   return problems.flatMap((problem) => findRoom(problem, missing, due, kind.state.kinds));
 }
 
 /** Whether a wanted child may still take the dropped one over, or waits for it to finish. */
-async function isStillNeeded({ live: child, heir }: Dropped, pass: ChildPass): Promise<boolean> {
-  if (heir !== undefined && !pass.live.has(heir) && pass.refusal === undefined) return true;
-  if (pass.hooks?.blocksChildren || [...pass.predecessors.values()].flat().some(({ live }) => live === child))
-    return true;
+async function isStillNeeded(
+  { live: child, heir }: Dropped,
+  judged: Judged,
+  writer: InstanceWriter,
+  pass: PassContext,
+): Promise<boolean> {
+  if (heir !== undefined && !judged.live.has(heir) && judged.problems.length === 0) return true;
+  if (judged.awaitsHook || [...judged.predecessors.values()].flat().some(({ live }) => live === child)) return true;
   const run = runOf(child, pass.parent.object);
-  if (run && actionRecordOf(pass.writer.instance)?.runs.some(({ id, state }) => id === run.id && state === "Running"))
+  if (run && actionRecordOf(writer.instance)?.runs.some(({ id, state }) => id === run.id && state === "Running"))
     return true;
   if (run && (await waitForPredecessor(child, pass))) return true;
-  return mayMoveDown(child, pass);
+  return mayMoveDown(child, judged, pass);
 }
 
 /** Checks in the cluster that no running pod uses the children, and that none has been protected or contains others' objects. */
-async function confirmUnused(due: readonly Dropped[], pass: ChildPass): Promise<readonly Removal[]> {
+async function confirmUnused(
+  due: readonly Dropped[],
+  { targets }: PassPlan,
+  pass: PassContext,
+): Promise<readonly Removal[]> {
   if (due.length === 0) return [];
-  const { targets, parent, rendered, kind, client, signal, concurrency } = pass;
+  const { parent, rendered, kind, client, signal, concurrency } = pass;
   const used = await findUsedByPods(due, pass);
   const unused = due.filter(({ live }) => !used.has(live));
   const free = (await mapBounded(unused, concurrency, (child) => readAgain(child, pass))).flat();

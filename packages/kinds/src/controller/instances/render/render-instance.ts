@@ -30,6 +30,8 @@ import { judgeChild } from "./allowed-children.ts";
 import type { AppliedReads, ChangedReads } from "./applied-reads.ts";
 import { appliedOutputs, type ChartOutputs, compareOutputs } from "./chart-outputs.ts";
 import { clusterSource } from "./cluster-source.ts";
+import type { Extent } from "./extent.ts";
+import { extentOf, listsAll } from "./extent.ts";
 import { ruleFrom } from "./ready-when.ts";
 import type { RenderRequest } from "./render-request.ts";
 import { capabilitiesFor } from "./revision-capabilities.ts";
@@ -38,6 +40,7 @@ import { findUnlisted } from "./unlisted-children.ts";
 export interface Rendered {
   /** Without those that cannot be applied before a CRD is installed. */
   readonly children: readonly Compiled[];
+  readonly extent: Extent;
   /** Present if the render has actions. */
   readonly actionMarks?: readonly ActionMark[] | undefined;
   /** Names the first child whose kind is not served yet. */
@@ -163,18 +166,23 @@ async function render(
   const changed =
     applied && new Set([...(applied.changed ?? []), ...(await findChanged(applied.reads, result, options))]);
   const served = withoutDependents(result.children, new Set(unserved.map(({ child }) => child)));
-  const isPartial = needs !== undefined || unserved.length > 0;
+  const charts = compareOutputs(result.fetched, parent.object, request.revision);
+  const isPostponed = charts?.isPostponed === true;
+  const extent = extentOf({ lacksValue: needs !== undefined, lacksKind: unserved.length > 0, isPostponed });
   return {
     ...(await takeActionMarks(served, cached, kind)),
+    extent,
     unserved: unserved[0]?.message,
     status,
     secret,
     generated,
     reads,
     changed,
-    unlisted: isPartial ? undefined : await findUnlisted({ ...request, changed }, result, options, kind.recentLists),
+    unlisted: listsAll({ extent })
+      ? await findUnlisted({ ...request, changed }, result, options, kind.recentLists)
+      : undefined,
     needs: needs && secrets.mask(needs),
-    charts: compareOutputs(result.fetched, parent.object, request.revision),
+    charts,
     isEarlyBundle: result.isEarlyBundle,
     ruleOf: verdicts && ((child) => ruleFrom(verdicts, child, secrets)),
   };

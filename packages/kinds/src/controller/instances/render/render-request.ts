@@ -1,7 +1,9 @@
 import type { Parent } from "@slipway/deploy/engine";
 import type { KubernetesObject } from "@slipway/objects";
-import type { SecretValues } from "@slipway/objects/secrets";
+import { SecretValues } from "@slipway/objects/secrets";
 import type { Revision } from "../../../definition/revision.ts";
+import { parentOf } from "../../../record/parent.ts";
+import type { RunningKind } from "../cache/running-kind.ts";
 import type { AppliedReads } from "./applied-reads.ts";
 import type { ClusterAccess } from "./cluster-source.ts";
 
@@ -16,4 +18,10 @@ export interface RenderRequest {
   readonly applied?: AppliedReads | undefined;
   /** @default nothing is watched */
   readonly onRead?: ClusterAccess["onRead"];
+}
+
+/** A render from the cache that is compared with no earlier one, and watches nothing. */
+export function requestFor(instance: KubernetesObject, revision: Revision, kind: RunningKind): RenderRequest {
+  const parent = parentOf(instance, kind.name);
+  return { parent, revision, secrets: new SecretValues(), cached: kind.children.of(parent) };
 }

@@ -2,6 +2,7 @@
 
 import { readinessOf } from "@slipway/deploy";
 import { type ChildRecord, type ConditionHealth, judgeConditions } from "@slipway/deploy/engine";
+import type { ObjectKey } from "@slipway/objects";
 import {
   byCodeUnit,
   conditionOf,
@@ -15,12 +16,13 @@ import {
 import { refOf } from "@slipway/objects/cluster";
 import { isInstance, keyOf } from "@slipway/objects/facts";
 import { formatKey } from "../../../definition/names.ts";
+import type { ChildRecords } from "../../../record/children.ts";
 import { isWantedBy } from "../../../record/children.ts";
 import { failingConditionsOf } from "../../../record/failing-conditions.ts";
 import type { Finding } from "../../../record/findings.ts";
 import { revisionChangeOf } from "../../../record/revision-change.ts";
 import { historyOf, isInterrupted, isOnTrial, isUnproven } from "../../../rollout-model/blame.ts";
-import type { ChildPass } from "../child-pass.ts";
+import type { PassContext } from "../context.ts";
 import { deadlineOf, unwatched } from "../timing.ts";
 
 type Failing = Extract<Finding, { readonly reason: "ConditionFailing" }>;
@@ -67,28 +69,33 @@ export function renewFailing(
   return Object.fromEntries(notes.slice(0, maxNotes));
 }
 
-/** Call it after the children are recorded. Regressions come first, because only some findings are stored. */
-export function findFailingConditions(pass: ChildPass): readonly Finding[] {
-  const { targets, live, children, recorded, readiness } = pass;
-  const findings = targets.flatMap(({ key }) => {
-    const [child, record, before] = [live.get(key), children.get(key), recorded.get(key)?.failing];
-    if (child === undefined || record === undefined) return [];
-    const seen = conditionsOf(
-      child,
-      readiness.has(key) ? readiness.isReady(key) : readinessOf(child).state === "ready",
-    );
+/**
+ * Returns the records with their notes on failing conditions. Regressions come first, because only some findings are stored.
+ *
+ * @param isReady the verdict of the pass, for a child that is in its wanted state
+ */
+export function findFailingConditions(
+  wanted: ChildRecords,
+  live: ReadonlyMap<ObjectKey, KubernetesObject>,
+  isReady: (key: ObjectKey) => boolean | undefined,
+  context: PassContext,
+): { readonly children: ChildRecords; readonly findings: readonly Finding[] } {
+  const children = new Map(wanted);
+  const findings = [...wanted].flatMap(([key, { failing: _, ...record }]) => {
+    const [child, before] = [live.get(key), context.recorded.get(key)?.failing];
+    if (child === undefined) return [];
+    const seen = conditionsOf(child, isReady(key) ?? readinessOf(child).state === "ready");
     // An autoscaler fails until its first metrics arrive, and for good in a cluster that has none.
     const isUntried = child.kind === "HorizontalPodAutoscaler" && conditionOf(child, "ScalingActive") === undefined;
     if (before === undefined && !isUntried && seen.every(({ health }) => health !== "failing")) return [];
-    const facts = blameFactsOf(pass);
+    const facts = blameFactsOf(context);
     const failing = { ...renewFailing(before, seen, facts), ...(isUntried && { ScalingActive: {} }) };
-    const { failing: _, ...rest } = record;
-    children.set(key, Object.keys(failing).length === 0 ? rest : { ...rest, failing });
+    children.set(key, Object.keys(failing).length === 0 ? record : { ...record, failing });
     return failingAmong(seen).map(({ id, finding }) =>
-      withRegression(finding, facts.isOnTrial ? textAt(failing, id, "since") : "", pass),
+      withRegression(finding, facts.isOnTrial ? textAt(failing, id, "since") : "", context),
     );
   });
-  return findings.sort((a, b) => Number(b.regressedAt !== "") - Number(a.regressedAt !== ""));
+  return { children, findings: findings.sort((a, b) => Number(b.regressedAt !== "") - Number(a.regressedAt !== "")) };
 }
 
 /** For a pass that does not get as far as the children. It may not know what to mask, so it quotes no message. */
@@ -105,7 +112,7 @@ function failingAmong(seen: readonly Seen[]): readonly Seen[] {
 }
 
 /** A regression stops the rollout at the kind's deadline. It ends with the rollout, which by itself causes no pass. */
-function withRegression(finding: Failing, regressedAt: string, { kind, host }: ChildPass): Failing {
+function withRegression(finding: Failing, regressedAt: string, { kind, host }: PassContext): Failing {
   if (regressedAt === "") return finding;
   const leftMs = Date.parse(regressedAt) + deadlineOf(kind.state.definition) - host.now().getTime();
   return {
@@ -115,7 +122,7 @@ function withRegression(finding: Failing, regressedAt: string, { kind, host }: C
   };
 }
 
-function blameFactsOf({ parent: { object: instance }, revision, host, kind }: ChildPass): BlameFacts {
+function blameFactsOf({ parent: { object: instance }, revision, host, kind }: PassContext): BlameFacts {
   const change = textAt(instance, "status", "revision") === revision.name ? revisionChangeOf(instance) : undefined;
   const [{ definition }, key] = [kind.state, formatKey(instance.metadata)];
   const history = historyOf(definition);

@@ -1,55 +1,177 @@
-/** Why children cannot be written, and whether that may pass by itself. */
+/** Why children cannot be written, as values, and the words for them. */
 
-import type { Target } from "@slipway/deploy";
-import { describeProblem, explain, type Parent } from "@slipway/deploy/engine";
+import type { Change, Target } from "@slipway/deploy";
+import type { Mount } from "@slipway/deploy/engine";
+import { describeFields, describeProblem, explain, keepDataAdvice, REPLACE_ON_CHANGE } from "@slipway/deploy/engine";
+import { ownerOf } from "@slipway/deploy/internal";
 import type { KubernetesObject } from "@slipway/objects";
+import { formatDifference, formatReference } from "@slipway/objects";
+import { groupBy, isJob, keyOf } from "@slipway/objects/facts";
+import { listSome } from "../../../definition/names.ts";
 import { adoptionAnnotation, adoptionMarkOf, isAdoptable } from "../../../record/adoption-marks.ts";
+import type { Finding } from "../../../record/findings.ts";
+import { describeValue } from "../../../record/unique-values.ts";
 import type { Fault } from "../cluster/faults.ts";
 import { faultOf } from "../cluster/faults.ts";
-
-/** Why a pass cannot bring the children to the wanted state. */
-export interface Refusal {
-  readonly reason: "NotAllowed" | "NotOwned" | "ApplyFailed";
-  readonly message: string;
-  /** Present if every refused child has a cause that may pass. */
-  readonly fault?: Fault | undefined;
-  /** The objects that have the names of children, and are not the parent's. */
-  readonly foreign?: readonly KubernetesObject[] | undefined;
-}
+import type { PassContext } from "../context.ts";
+import { annotateLine, keepClaimLine, pasteAdvice, releaseCommand, unmountLine } from "./remedies.ts";
 
 /** Why one child cannot be written. */
-export interface ChildProblem {
-  readonly target: Target;
-  readonly message: string;
-  readonly error?: unknown;
-  /** Present if one of its unique values is held: `handover` if by an instance above this one. */
-  readonly awaits?: "value" | "handover" | undefined;
-  readonly foreign?: KubernetesObject | undefined;
+export type ChildProblem = { readonly target: Target; readonly error?: unknown } & (
+  | { readonly is: "foreign"; readonly live: KubernetesObject }
+  /** `isHandover`: an instance above this one has the values. */
+  | { readonly is: "value taken"; readonly values: readonly string[]; readonly isHandover: boolean }
+  /** The server has refused it. `reason` has the words of the engine that sets share, if that has planned the change. */
+  | { readonly is: "refused"; readonly reason?: string }
+  | ({ readonly is: "irreplaceable"; readonly change: Replacement } & Obstacle)
+);
+
+export type Replacement = Extract<Change, { action: "recreate" }>;
+
+/** What keeps a child from being replaced. */
+export type Obstacle =
+  | { readonly obstacle: "data"; readonly data: string }
+  | { readonly obstacle: "adoption" | "its kind" }
+  | { readonly obstacle: "no mark"; readonly wanted: readonly KubernetesObject[] };
+
+/** Why nothing of a render may be written. `reason` has the words of the engine that sets share. */
+export type Refusal = { readonly is: "invalid" | "too many deletions"; readonly reason: string } | Unmounting;
+
+interface Unmounting {
+  readonly is: "unmounting";
+  readonly refused: readonly Mount[];
+  /** The wanted mounts of claims that nothing mounts yet. */
+  readonly gained: readonly Mount[];
+  readonly wanted: readonly KubernetesObject[];
 }
 
-export function problemOf(target: Target, error: unknown): ChildProblem {
+interface Refused {
+  readonly refusal?: Refusal | undefined;
+  readonly problems: readonly ChildProblem[];
+}
+
+type Wording = Pick<PassContext, "parent" | "secrets" | "cause">;
+
+export type RefusalFinding = Finding & {
+  readonly reason: "ApplyFailed" | "NotAllowed" | "NotOwned";
+  readonly fault?: Fault | undefined;
+};
+
+/** The objects that have the names of children, and are not the parent's. */
+export function foreignAmong(problems: readonly ChildProblem[]): readonly KubernetesObject[] {
+  return problems.flatMap((each) => (each.is === "foreign" ? each.live : []));
+}
+
+/** Returns a fault only if every problem has a cause that may pass. */
+export function faultAmong(problems: readonly ChildProblem[]): Fault | undefined {
+  const faults = problems.map(({ error }) => faultOf(error));
+  return faults.includes(undefined) ? undefined : (faults.find((each) => each !== "outage") ?? faults[0]);
+}
+
+/** Returns `undefined` if nothing is refused. A name that is taken hides the other problems. */
+export function findingOfRefusal({ refusal, problems }: Refused, context: Wording): RefusalFinding | undefined {
+  if (refusal?.is === "unmounting") {
+    const more = findingOfRefusal({ problems }, context)?.message ?? [];
+    return { reason: "NotAllowed", message: [describeUnmounting(refusal, context)].concat(more).join(" ") };
+  }
+  if (refusal) return { reason: refusal.is === "invalid" ? "ApplyFailed" : "NotAllowed", message: refusal.reason };
+  if (problems.length === 0) return undefined;
+  const [foreign, { parent }] = [foreignAmong(problems), context];
+  const message = problems
+    .filter(({ is }) => foreign.length === 0 || is === "foreign")
+    .map((each) => describeChildProblem(each, context))
+    .join("; ")
+    .replaceAll(");; ", "); ");
+  if (foreign.length === 0) return { reason: "ApplyFailed", message, fault: faultAmong(problems) };
+  const mark = `${adoptionAnnotation}=${adoptionMarkOf(parent.object, foreign[0])}`;
+  const remedy = foreign.every((live) => isAdoptable(live, parent))
+    ? `To take it over, run slipway kinds adopt, or annotate it with ${mark}. Otherwise choose`
+    : "Choose";
+  return { reason: "NotOwned", message: `${message}. ${remedy} another name.` };
+}
+
+export function describeChildProblem(problem: ChildProblem, context: Wording): string {
+  const { target, error } = problem;
+  switch (problem.is) {
+    case "foreign": {
+      const owner = ownerOf(problem.live, context.parent.fieldManager)?.name;
+      return `${formatReference(target.ref)} already exists${owner === undefined ? "" : ` and belongs to ${owner}`}`;
+    }
+    case "value taken": {
+      const values = `${problem.values.map(describeValue).join(" and ")} ${problem.values.length > 1 ? "are" : "is"}`;
+      return `${formatReference(target.ref)}: ${values} already taken. Choose another, or wait until it is free`;
+    }
+    case "refused":
+      return problem.reason === undefined
+        ? describeError(target, error)
+        : describeProblem(target, target.ref, problem.reason);
+    case "irreplaceable":
+      return describeProblem(target, target.ref, describeObstacle(problem, problem.change, context));
+  }
+}
+
+/** Words the error of a request about one object. */
+export function describeError(target: Target, error: unknown): string {
   const fact = explain(error, target.body);
   const remedy = fact.includes("permissions not currently held:") ? ". Add them to the kind's rules." : "";
-  return { target, error, message: describeProblem(target, target.ref, fact + remedy) };
+  return describeProblem(target, target.ref, fact + remedy);
 }
 
-export function refusalOf(problems: readonly ChildProblem[], parent: Parent): Refusal | undefined {
-  if (problems.length === 0) return undefined;
-  const join = (some: readonly ChildProblem[]): string =>
-    some
-      .map(({ message }) => message)
-      .join("; ")
-      .replaceAll(");; ", "); ");
-  const taken = problems.filter(({ foreign }) => foreign !== undefined);
-  if (taken.length > 0) {
-    const foreign = taken.flatMap((problem) => problem.foreign ?? []);
-    const mark = `${adoptionAnnotation}=${adoptionMarkOf(parent.object, foreign[0])}`;
-    const remedy = foreign.every((live) => isAdoptable(live, parent))
-      ? `To take it over, run slipway kinds adopt, or annotate it with ${mark}. Otherwise choose`
-      : "Choose";
-    return { reason: "NotOwned", message: `${join(taken)}. ${remedy} another name.`, foreign };
+/** It never advises a deletion, after which the old code may make the child again. */
+function describeObstacle(found: Obstacle, change: Replacement, context: Wording): string {
+  const { ref, body } = change.target;
+  if (found.obstacle === "data" && change.consented && isJob(ref)) {
+    const remedy = 'Render it as it is. Only if that data may be lost, annotate it with slipway/prune: "true".';
+    return `replacing it would delete data: ${found.data}. ${remedy}`;
   }
-  const faults = problems.map(({ error }) => faultOf(error));
-  const fault = faults.includes(undefined) ? undefined : (faults.find((each) => each !== "outage") ?? "outage");
-  return { reason: "ApplyFailed", message: join(problems), ...(fault !== undefined && { fault }) };
+  const fields = describeFields([describeImmutable(change, context)], change.live, body).join("; ");
+  switch (found.obstacle) {
+    case "data":
+      return `${fields}. ${keepDataAdvice(found.data)}`;
+    case "adoption":
+      return `${fields}. Render it as it is until it has been taken over.`;
+    case "its kind":
+      return `${fields}. Keep the present value, or render the object under another name.`;
+    case "no mark": {
+      const rendering = { wanted: found.wanted, instance: context.parent.object.metadata.name ?? "" };
+      const effect = isJob(ref) ? "To run it again" : "To replace it, which interrupts service";
+      return `${fields}. ${effect}, the kind's author can ${pasteAdvice} ${annotateLine(body, REPLACE_ON_CHANGE, "true", rendering)}`;
+    }
+  }
+}
+
+/** The server's words, with the values that differ in the fields that it names. */
+function describeImmutable({ fields, differences = [] }: Replacement, { secrets }: Wording): string {
+  const named = fields.map((field) => field.split(/[: ]/, 1).join());
+  const values = differences
+    .filter(({ path }) => named.some((name) => path.startsWith(name)))
+    // A live variable or argument may hold a secret that the present render no longer knows.
+    .map((each) =>
+      /\b(?:env|args|command|data)\b/.test(each.path) || each.change === "removed"
+        ? each.path
+        : formatDifference(secrets.maskDifference(each)),
+    );
+  return fields.join("; ") + (values.length === 0 ? "" : ` (${listSome(values, ", ", 3)})`);
+}
+
+/** Says for each volume what would be unmounted, how to keep it, and how to let it go. */
+function describeUnmounting({ refused, gained, wanted }: Unmounting, { parent, cause }: Wording): string {
+  const rendering = { wanted, instance: parent.object.metadata.name ?? "" };
+  const volumes = [...groupBy(refused, ({ workload, volume }) => `${keyOf(workload)} ${volume}`).values()];
+  return volumes
+    .flatMap((mounts) => {
+      const [mount] = mounts;
+      const { kind, metadata } = mount.workload;
+      const [keep, release] = cause.by.has("parent")
+        ? []
+        : [keepClaimLine(mount, gained, rendering), unmountLine(mount, rendering)];
+      return [
+        `the new code would unmount the claim ${listSome(mounts.map(({ claim }) => claim.name))}, which ${kind}/${metadata.name} has at ${mount.paths[0]}.`,
+        keep
+          ? `To keep it, ${pasteAdvice} ${keep}`
+          : "To keep it, go on mounting it under that name: restore the construct's id or name, or set the chart's values for persistence.",
+        `Only if its data is to be left behind, ${release ? `${keep ? "use" : pasteAdvice} ${release}` : `run ${releaseCommand(mounts)}`}`,
+      ];
+    })
+    .join(" ");
 }

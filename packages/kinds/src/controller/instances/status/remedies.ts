@@ -1,7 +1,8 @@
 /** Writes the lines with which an author gets past a refusal, so that they hold for other instances too. Nothing here reads the cluster. */
+
 import { type Mount, mountsOf } from "@slipway/deploy/engine";
 import { type KubernetesObject, numberAt } from "@slipway/objects";
-import { keyOf } from "@slipway/objects/facts";
+import { groupBy, keyOf } from "@slipway/objects/facts";
 import { matchName, unmountAnnotation } from "../../../record/name-patterns.ts";
 
 export interface Rendering {
@@ -116,4 +117,13 @@ function hasWords(name: string, words: string): boolean {
 
 function replaceWords(name: string, words: string, replacement: string): string {
   return `-${name}-`.replace(`-${words}-`, `-${replacement}-`).slice(1, -1);
+}
+
+export function releaseCommand(mounts: readonly Mount[]): string {
+  return [...groupBy(mounts, ({ claim }) => claim.namespace)]
+    .map(
+      ([namespace, some]) =>
+        `kubectl annotate pvc ${some.map(({ claim }) => claim.name).join(" ")} -n ${namespace} ${unmountAnnotation}=true`,
+    )
+    .join(" && ");
 }

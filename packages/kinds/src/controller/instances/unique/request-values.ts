@@ -1,7 +1,9 @@
-/** Refuses the children whose unique values are granted to others. A pass takes the free values, and a preview only looks. */
+/** Asks for a child's unique values. A pass takes the free values, and a preview only looks. */
+
 import { controllerRevisions } from "@slipway/controller/kinds";
+import type { Change } from "@slipway/deploy";
 import { recordedUid, refOfChild } from "@slipway/deploy/engine";
-import { formatReference, type KubernetesObject, type ObjectKey } from "@slipway/objects";
+import type { KubernetesObject } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { kindsNamespace } from "../../../definition/kind-definition.ts";
 import { findRecord, recordedChildren } from "../../../record/children.ts";
@@ -14,13 +16,13 @@ import {
   parseGrant,
   whenAwaited,
 } from "../../../record/grant.ts";
-import { describeValue, hasUnmarked, uniqueValuesOf } from "../../../record/unique-values.ts";
+import { hasUnmarked, uniqueValuesOf } from "../../../record/unique-values.ts";
 import { resourceNameOf } from "../cache/resources.ts";
 import type { RunningKind } from "../cache/running-kind.ts";
 import { ancestorsOf } from "../cluster/ancestors.ts";
 import { ifForbidden } from "../cluster/faults.ts";
 import type { PassContext } from "../context.ts";
-import { type ExaminedChild, refused } from "../plan/examine-child.ts";
+import type { ChildProblem } from "../status/refusals.ts";
 import { granteesWith, type Standing, standingOf, type Wish } from "./who-may-use.ts";
 
 export interface UniqueRequest extends Wish {
@@ -34,34 +36,24 @@ export interface UniqueRequest extends Wish {
 /** How long a grantee gets to take a lost grant again, before one that was waiting for it may. */
 const headStartMs = { here: 15_000, "before a restore": 600_000 } as const;
 
+/** @param problem what is wrong with the child already. One whose name is another's asks for nothing. */
 export async function requestValues(
-  examined: readonly ExaminedChild[],
-  live: ReadonlyMap<ObjectKey, KubernetesObject>,
+  change: Change,
+  live: KubernetesObject | undefined,
+  problem: ChildProblem | undefined,
   context: PassContext,
-): Promise<{ readonly children: readonly ExaminedChild[]; readonly requests: readonly UniqueRequest[] }> {
+): Promise<{ readonly requests: readonly UniqueRequest[]; readonly problem?: ChildProblem }> {
   const { parent, kind, upcomingValues } = context;
-  const [children, requests]: [ExaminedChild[], UniqueRequest[]] = [[], []];
-  for (const child of examined) {
-    const { target } = child.change;
-    const own: UniqueRequest[] = [];
-    for (const wish of wishesOf(child, live.get(target.key), context))
-      own.push(await judgeWish(wish, parent.object, kind));
-    // A child takes all its values or none, in a fixed order, so that two instances do not end up with half each.
-    for (const [index, request] of own.entries()) {
-      if (upcomingValues && !child.problem?.foreign && !own.some(isTaken)) own[index] = await take(request, kind);
-    }
-    requests.push(...own);
-    const taken = child.problem?.foreign ? [] : own.filter(isTaken);
-    if (taken.length === 0) children.push(child);
-    else {
-      const fact = `${taken.map(({ value }) => describeValue(value)).join(" and ")} ${taken.length > 1 ? "are" : "is"} already taken`;
-      const message = `${formatReference(target.ref)}: ${fact}. Choose another, or wait until it is free`;
-      children.push(
-        refused({ target, message, awaits: taken.every((each) => each.isHandover) ? "handover" : "value" }),
-      );
-    }
-  }
-  return { children, requests };
+  const requests: UniqueRequest[] = [];
+  for (const wish of wishesOf(change, live, context)) requests.push(await judgeWish(wish, parent.object, kind));
+  if (problem?.is === "foreign") return { requests };
+  // A child takes all its values or none, in a fixed order, so that two instances do not end up with half each.
+  for (const [index, request] of requests.entries())
+    if (upcomingValues && !requests.some(isTaken)) requests[index] = await take(request, kind);
+  const taken = requests.filter(isTaken);
+  if (taken.length === 0) return { requests };
+  const [values, isHandover] = [taken.map(({ value }) => value), taken.every((each) => each.isHandover)];
+  return { requests, problem: { is: "value taken", target: change.target, values, isHandover } };
 }
 
 function isTaken({ standing }: UniqueRequest): boolean {
@@ -74,7 +66,7 @@ export function wasApplied(live: KubernetesObject, instance: KubernetesObject): 
 }
 
 function wishesOf(
-  { change: { target, action } }: ExaminedChild,
+  { target, action }: Change,
   live: KubernetesObject | undefined,
   { parent, kind, upcomingValues }: PassContext,
 ): readonly Wish[] {

@@ -1,5 +1,6 @@
 /** What a pass does about unique values once it has written and pruned. */
 
+import type { ObjectKey } from "@slipway/objects";
 import { formatObjectKey, type KubeClient, type KubernetesObject, type ObjectRef } from "@slipway/objects";
 import { isKindAbsent } from "@slipway/objects/cluster";
 import { statusOf, withdrawnOf } from "../../../definition/definition-status.ts";
@@ -17,22 +18,26 @@ import { describeValue, showsValue, uniqueValuesOf } from "../../../record/uniqu
 import { lastCompleted } from "../../../rollout-model/assignment.ts";
 import { resourceNameOf, resourceOf } from "../cache/resources.ts";
 import type { RunningKind } from "../cache/running-kind.ts";
-import { isComplete } from "../cause/pass-cause.ts";
-import type { ChildPass } from "../child-pass.ts";
 import { ifForbidden } from "../cluster/faults.ts";
+import type { InstanceWriter } from "../cluster/instance-writer.ts";
+import type { PassContext } from "../context.ts";
 import { sentencesOf } from "../status/wording.ts";
 import { unwatched } from "../timing.ts";
 import { deleteCopy } from "./delete-copy.ts";
 import type { UniqueRequest } from "./request-values.ts";
 import { hasLive } from "./who-may-use.ts";
 
-export async function settleValues(pass: ChildPass): Promise<readonly Finding[]> {
-  const { plan, parent, writer, rendered, kind } = pass;
-  const { requests = [] } = plan;
-  const isWhole = !pass.isPartial && isComplete(rendered);
+/** @param applied the children that are in their wanted state */
+export async function settleValues(
+  requests: readonly UniqueRequest[],
+  applied: ReadonlyMap<ObjectKey, unknown>,
+  writer: InstanceWriter,
+  pass: PassContext,
+): Promise<readonly Finding[]> {
+  const { parent, cause, kind } = pass;
   const findings: Finding[] = [];
   for (const value of kind.options.grants?.valuesOf(parent.labels[instanceLabel] ?? "") ?? []) {
-    if (isWhole) findings.push(...(await release(value, pass)));
+    if (cause.isWholeRender) findings.push(...(await release(value, requests, applied, pass)));
   }
   const awaited = requests.filter(({ standing }) => standing === "taken" || standing === "duplicate");
   for (const request of awaited) findings.push(...(await awaitValue(request, pass)));
@@ -40,13 +45,13 @@ export async function settleValues(pass: ChildPass): Promise<readonly Finding[]>
     parent.object,
     awaited.map(({ value }) => value),
   );
-  const isKnown = (isWhole || note !== undefined) && !awaited.some(({ yieldsMs }) => yieldsMs);
+  const isKnown = (cause.isWholeRender || note !== undefined) && !awaited.some(({ yieldsMs }) => yieldsMs);
   if (isKnown && note !== writer.instance.metadata.annotations?.[awaitedAnnotation])
     await writer.annotate({ [awaitedAnnotation]: note });
   return findings;
 }
 
-async function awaitValue(request: UniqueRequest, { parent, secrets, kind }: ChildPass): Promise<readonly Finding[]> {
+async function awaitValue(request: UniqueRequest, { parent, secrets, kind }: PassContext): Promise<readonly Finding[]> {
   const [{ value, child, live, yieldsMs }, { object: instance }] = [request, parent];
   if (yieldsMs !== undefined) return [{ ...unwatched, recheckMs: yieldsMs }];
   const message = secrets.mask(describeValue(value));
@@ -65,18 +70,23 @@ async function awaitValue(request: UniqueRequest, { parent, secrets, kind }: Chi
 }
 
 /** Takes the children out of a grant that are neither rendered with the value nor have it in the cluster. The grantee leaves with its last. */
-async function release(value: string, pass: ChildPass): Promise<readonly Finding[]> {
-  const { parent, plan, entries, kind, client, signal } = pass;
+async function release(
+  value: string,
+  requests: readonly UniqueRequest[],
+  applied: ReadonlyMap<ObjectKey, unknown>,
+  pass: PassContext,
+): Promise<readonly Finding[]> {
+  const { parent, kind, client, signal } = pass;
   const { grants } = kind.options;
   const grant = grants?.get(value);
   const grantee = grant?.grantees.find((each) => isSameInstance(each, instanceNameOf(parent.object, kind.name)));
   if (grant === undefined || grantee === undefined) return [];
-  const wanted = (plan.requests ?? []).flatMap((each) => (each.value === value ? formatObjectKey(each.child) : []));
+  const wanted = requests.flatMap((each) => (each.value === value ? formatObjectKey(each.child) : []));
   if (grantee.isReserved && wanted.length === 0 && mayBeMarkedLater(pass)) return [unwatched];
   const stays = async (ref: ObjectRef): Promise<boolean> => {
     if (wanted.includes(formatObjectKey(ref))) return true;
     const live = await readListed(ref, client, signal);
-    return live !== undefined && hasLive(grantee, live, grant, entries.has(formatObjectKey(ref)));
+    return live !== undefined && hasLive(grantee, live, grant, applied.has(formatObjectKey(ref)));
   };
   const kept: ObjectRef[] = [];
   for (const ref of grantee.children)
@@ -87,7 +97,7 @@ async function release(value: string, pass: ChildPass): Promise<readonly Finding
 }
 
 /** Whether the instance is to get a revision whose marks this pass does not know. */
-function mayBeMarkedLater({ upcomingValues, kind }: ChildPass): boolean {
+function mayBeMarkedLater({ upcomingValues, kind }: PassContext): boolean {
   const { definition } = kind.state;
   const { revision: latest = "", rollout } = statusOf(definition);
   const isRejected = rollout?.revision === latest && rollout.stopped?.reason === "RevisionRejected";

@@ -4,17 +4,16 @@ import type { Target } from "@slipway/deploy";
 import type { Reader } from "@slipway/deploy/engine";
 import type { KubernetesObject, ObjectKey } from "@slipway/objects";
 import { keyOf } from "@slipway/objects/facts";
-import { SecretValues } from "@slipway/objects/secrets";
 import type { KindDefinition } from "../../../definition/kind-definition.ts";
 import type { Revision } from "../../../definition/revision.ts";
 import { idOf, instanceNameOf } from "../../../record/grant.ts";
-import { parentOf } from "../../../record/parent.ts";
 import { hasUnmarked, showsValue, uniqueValuesOf } from "../../../record/unique-values.ts";
 import type { KindRevisions } from "../../../rollout-model/assignment.ts";
 import type { RunningKind } from "../cache/running-kind.ts";
 import { faultOf } from "../cluster/faults.ts";
-import { createContext, type PassContext } from "../context.ts";
-import { renderInstance } from "../render/render-instance.ts";
+import { type PassContext, renderContext } from "../context.ts";
+import { isProvisional } from "../render/extent.ts";
+import { requestFor } from "../render/render-request.ts";
 import { prepareIfValid } from "../targets.ts";
 import { judgeWish, take, wasApplied } from "./request-values.ts";
 
@@ -38,7 +37,8 @@ export async function findUpcomingValues(
   const later = next && (await renderWith(next, parent.object, kind, reader));
   const marked = markedIn(later);
   const upcoming = marked.length === 0 ? new Map() : findUpcoming(prepareIfValid(context).targets, marked);
-  return { upcoming, revisions: later?.isPartial === false ? [revision.name, later.revision.name] : [revision.name] };
+  const known = later && !isProvisional(later.rendered) ? [later.revision.name] : [];
+  return { upcoming, revisions: [revision.name, ...known] };
 }
 
 /** Gives an instance the values that its children have live, and that only the next revision marks. */
@@ -90,13 +90,11 @@ async function renderWith(
   kind: RunningKind,
   reader: Reader,
 ): Promise<PassContext | undefined> {
-  const parent = parentOf(instance, kind.name);
-  const request = { parent, revision, secrets: new SecretValues(), cached: kind.children.of(parent) };
-  const rendered = await renderInstance(request, kind).catch((error: unknown) =>
+  const context = await renderContext(requestFor(instance, revision, kind), kind, { reader }).catch((error: unknown) =>
     // What lasts must not hold up the other instances, or the code that this one runs.
     faultOf(error) === "outage" || kind.options.signal.aborted ? Promise.reject(error) : undefined,
   );
-  return rendered === undefined || "state" in rendered ? undefined : createContext(request, rendered, kind, { reader });
+  return context === undefined || "state" in context ? undefined : context;
 }
 
 function markedIn(context: PassContext | undefined): readonly Target[] {

@@ -33,10 +33,10 @@ const pulls = { imagePullSecrets: [{ name: "s" }] };
 const logsIn = { volumes: [{ csi: { nodePublishSecretRef: { name: "s" } } }] };
 
 /** Runs a pass for each state of the Secret. `-` is a deleted one, and `1a>b` is a child that is rendered with the value b. */
-async function play(workload: Target, history: string, cause = "edit") {
+async function play(workload: Target, history: string, by = ["tenant"]) {
   const pod = { metadata: { ownerReferences: [{ uid: "w" }] } };
   const shared = {
-    cause,
+    cause: { by: new Set(by), isWholeRender: true },
     parent: {},
     host: { now: () => new Date() },
     reader: { list: async () => ({ items: [pod] }) },
@@ -95,7 +95,7 @@ test.for([
 
 test("a rendered pull secret that others have rotated restarts nothing when the controller is upgraded", async () => {
   const workload = workloadOf({ ...pulls, ...readsKey() }, marked);
-  expect((await play(workload, "1x>a 1x>a", "other")).restarts).toEqual([]);
+  expect((await play(workload, "1x>a 1x>a", [])).restarts).toEqual([]);
 });
 
 test("a guess of a Secret's value cannot be tested without its uid", () => {

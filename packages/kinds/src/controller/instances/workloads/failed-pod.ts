@@ -1,33 +1,10 @@
 /** Under `OrderedReady`, Kubernetes never replaces a pod that is not ready, even after its template has been corrected. */
 
 import { conditionOf, type KubernetesObject, numberAt, objectsAt, textAt } from "@slipway/objects";
-import { refOf } from "@slipway/objects/cluster";
-import { hasStatusCode, holdsUpRollout, isReady, positionOf, templateOf, updatesInOrder } from "@slipway/objects/facts";
-import type { Finding } from "../../../record/findings.ts";
-import type { PassContext } from "../context.ts";
-import { activePodsOf, isInitializing, isStuck, startingMs } from "./pods.ts";
+import { holdsUpRollout, isReady, positionOf, templateOf, updatesInOrder } from "@slipway/objects/facts";
+import { isInitializing, isStuck, startingMs } from "./pods.ts";
 
-/** Deletes the pod that holds up a StatefulSet, if one does.  */
-export async function healStatefulSet(set: KubernetesObject, context: PassContext): Promise<Finding | undefined> {
-  if (!mayNeedHealing(set)) return undefined;
-  const { client, host, signal } = context;
-  const [own, nowMs] = [await activePodsOf(set, context), host.now().getTime()];
-  const pod = findFailedPod(set, own, nowMs);
-  if (pod === undefined) {
-    const due = findFailedPod(set, own, nowMs + startingMs);
-    return due && { reason: "Unwatched", recheckMs: startingMs - unreadyMsOf(due, nowMs) };
-  }
-  const { name = "", uid, resourceVersion } = pod.metadata;
-  try {
-    await client.delete(refOf(pod), { preconditions: { uid, resourceVersion }, signal });
-  } catch (error) {
-    if (hasStatusCode(error, 403)) return { reason: "PodNotReplaced", child: refOf(set), pod: name };
-    if (!hasStatusCode(error, 404, 409)) throw error;
-  }
-  return undefined;
-}
-
-function mayNeedHealing(set: KubernetesObject): boolean {
+export function mayNeedHealing(set: KubernetesObject): boolean {
   const count = (name: string): number => numberAt(set, "status", name) ?? 0;
   return (
     set.apiVersion === "apps/v1" &&
@@ -65,7 +42,7 @@ export function findFailedPod(
   });
 }
 
-function unreadyMsOf(pod: KubernetesObject, nowMs: number): number {
+export function unreadyMsOf(pod: KubernetesObject, nowMs: number): number {
   return nowMs - Date.parse(textAt(conditionOf(pod, "Ready"), "lastTransitionTime"));
 }
 

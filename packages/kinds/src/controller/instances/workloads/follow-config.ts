@@ -16,6 +16,7 @@ import {
   textMapAt,
 } from "@slipway/objects";
 import { appliedBy, isPullSecretOf, rollsOut, treeAt } from "@slipway/objects/facts";
+import { isAskedFor } from "../cause/pass-cause.ts";
 import type { PassContext } from "../context.ts";
 import {
   type Checksums,
@@ -49,9 +50,9 @@ export async function followConfig(
       const present = checksumOf(object, counts);
       // A source or a required entry that has gone restarts nothing, because new pods might not start without it.
       const startsWithout = found === "absent" && (rendered !== undefined || source.isOptional);
-      const isWhole =
+      const hasRequired =
         object !== undefined && source.required.every((entry) => !counts(entry) || hasEntry(object, entry));
-      const sum = isWhole ? present : (before[source.name] ?? (startsWithout ? present : undefined));
+      const sum = hasRequired ? present : (before[source.name] ?? (startsWithout ? present : undefined));
       if (sum !== undefined) now[source.name] = sum;
       const forgetIfSame = (name: string, content: KubernetesObject | undefined, isRead: typeof counts): void => {
         if (equivalentChecksums(source.key, content, isRead, context.kind.secretUids).includes(before[name] ?? ""))
@@ -65,7 +66,7 @@ export async function followConfig(
       if (object !== undefined) {
         const wanted = { ...object, data: objectAt(rendered, "data") };
         // A live value that merely differs, as one does that others rotate, must not restart pods when the controller is upgraded.
-        if (live.has(target.key) && context.cause !== "other")
+        if (live.has(target.key) && isAskedFor(context.cause))
           before[name] ??= checksumOf(object, (entry) => source.reads(entry) && !counts(entry));
         now[name] = checksumOf(wanted, source.reads);
         forgetIfSame(name, wanted, source.reads);

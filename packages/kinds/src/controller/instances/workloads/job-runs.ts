@@ -2,29 +2,28 @@
  * Decides when a Job that is a child runs again. Helm would give a Job that is named by `.Release.Revision` a new name at each
  * upgrade. Here it keeps its name and is replaced.
  */
+
 import type { Target } from "@slipway/deploy";
 import { type ChildRecord, ignoreMark, jobSpecOf, type RecordEntry } from "@slipway/deploy/engine";
-import { type KubernetesObject, memberAt, withValueAt } from "@slipway/objects";
+import { type KubernetesObject, withValueAt } from "@slipway/objects";
 import { isJob } from "@slipway/objects/facts";
 import { digestOfAll } from "../cause/digests.ts";
-import { isComplete } from "../cause/pass-cause.ts";
+import { digestOfSettings, isByRevision } from "../cause/pass-cause.ts";
 import type { PassContext } from "../context.ts";
-import { digestOfSettings } from "../hooks/scaling.ts";
 
 /** An instance that an earlier release has made begins with this at its next revision. */
 export function runsAtEveryUpgrade({ key, ref, body }: Target, { rendered, recorded, cause }: PassContext): boolean {
   if (!isJob(ref) || !rendered.charts?.upgradeJobs.includes(ref.name) || ignoreMark(body) !== undefined) return false;
-  return cause === "revision" || !recorded.has(key) || recorded.get(key)?.upgrade !== undefined;
+  return isByRevision(cause) || !recorded.has(key) || recorded.get(key)?.upgrade !== undefined;
 }
 
 /** An upgrade is a revision or an edit, other than scaling, that changes a chart's values or what is rendered. */
 export function isDueAgain(target: Target, live: KubernetesObject | undefined, context: PassContext): boolean {
-  const record = context.recorded.get(target.key);
-  if (record === undefined || !runsAtEveryUpgrade(target, context) || !isWhole(context)) return false;
+  const [record, { isWholeRender, isFirst }] = [context.recorded.get(target.key), context.cause];
+  if (record === undefined || !runsAtEveryUpgrade(target, context) || !isWholeRender || isFirst) return false;
   // A Job with another uid is the successor, from a pass that ended before it could record that.
   if (live !== undefined && live.metadata.uid !== record.uid) return false;
-  const isRestored = memberAt(context.parent.object, "status", "reconciled", "generation") === undefined;
-  return !isRestored && upgradeOf(context).every((digest) => !record.upgrade?.includes(digest));
+  return upgradeOf(context).every((digest) => !record.upgrade?.includes(digest));
 }
 
 /** Lets a Job that its time to live has removed count as done although its labels have changed. */
@@ -49,7 +48,7 @@ export function recordRuns(
 ): Partial<ChildRecord> {
   if (!isJob(target.ref)) return {};
   const earlier = context.recorded.get(target.key)?.upgrade;
-  const isTracked = runsAtEveryUpgrade(target, context) && isWhole(context);
+  const isTracked = runsAtEveryUpgrade(target, context) && context.cause.isWholeRender;
   return {
     upgrade: !isTracked ? earlier : applied ? upgradeOf(context).join(" ") : (earlier ?? "none"),
     ...(applied?.jobSpec && { jobSpec: jobSpecOf(target), jobWork: workOf(target) }),
@@ -57,14 +56,9 @@ export function recordRuns(
   };
 }
 
-function isWhole({ isPartial, rendered }: PassContext): boolean {
-  return !isPartial && isComplete(rendered);
-}
-
-function upgradeOf(context: PassContext): readonly string[] {
-  const { children, charts } = context.rendered;
+function upgradeOf({ parent, revision, rendered: { children, charts }, kind }: PassContext): readonly string[] {
   return [
-    digestOfSettings(context),
+    digestOfSettings(parent.object, revision.name, kind.state.definition),
     digestOfAll([charts?.digests ?? "", ...children.map(({ value }) => value.toJSON())]),
   ];
 }

@@ -1,8 +1,8 @@
 import type { KubernetesObject } from "@slipway/objects";
 import { parentOf } from "../../../record/parent.ts";
-import { summaryOf } from "../cache/instance-cache.ts";
-import { unpack } from "../cache/packed-object.ts";
-import type { RunningKind } from "../cache/running-kind.ts";
+import { summaryOf } from "./instance-cache.ts";
+import { unpack } from "./packed-object.ts";
+import type { RunningKind } from "./running-kind.ts";
 
 export interface SeenDeletion {
   /** Whether the finalizer `orphan` was seen. */

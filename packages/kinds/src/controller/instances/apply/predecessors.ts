@@ -1,19 +1,25 @@
 import type { Change } from "@slipway/deploy";
+import type { ObjectKey } from "@slipway/objects";
 import { type KubernetesObject, objectsAt } from "@slipway/objects";
 import { isJob } from "@slipway/objects/facts";
-import type { ChildPass } from "../child-pass.ts";
+import type { PassContext } from "../context.ts";
 import type { PassPlan } from "../plan/plan-pass.ts";
+import type { Wait } from "../timing.ts";
 import { waitForPredecessor } from "../workloads/running-jobs.ts";
 
-/** Notes the running Jobs that their successors have to wait for. */
-export async function awaitRunningJobs(pass: ChildPass): Promise<undefined> {
-  const { plan, predecessors } = pass;
+/** Finds the Jobs that are still running, by the key of the successor that has to wait for them. */
+export async function findPredecessors(
+  plan: PassPlan,
+  context: PassContext,
+): Promise<ReadonlyMap<ObjectKey, readonly Wait[]>> {
+  const found = new Map<ObjectKey, readonly Wait[]>();
   for (const change of plan.changes.filter(({ target }) => isJob(target.ref))) {
     for (const live of predecessorsOf(change, plan)) {
-      const [wait, { key }] = [await waitForPredecessor(live, pass), change.target];
-      if (wait !== undefined) predecessors.set(key, [...(predecessors.get(key) ?? []), wait]);
+      const [wait, { key }] = [await waitForPredecessor(live, context), change.target];
+      if (wait !== undefined) found.set(key, [...(found.get(key) ?? []), wait]);
     }
   }
+  return found;
 }
 
 /** A Job with a new name succeeds the dropped ones whose containers have the same names. */

@@ -3,13 +3,14 @@
 import { type ChildRecord, hasPruneConsent, isKept } from "@slipway/deploy/engine";
 import type { KubernetesObject, ObjectKey } from "@slipway/objects";
 import type { FoundData } from "../../../record/children.ts";
-import type { PassCause } from "../cause/pass-cause.ts";
+import type { Cause } from "../cause/pass-cause.ts";
+import { isAskedFor, isByRevision, isByTenantAlone } from "../cause/pass-cause.ts";
 
 export interface DropFacts {
   readonly live: KubernetesObject;
   /** What the previous pass has recorded. A child that an interrupted pass or a restore has made has no record. */
   readonly recorded: Pick<ChildRecord, "prune" | "sparesData" | "awaitsEmpty"> | undefined;
-  readonly cause: PassCause;
+  readonly cause: Cause;
   /** Whether a changed list alone has dropped the child. */
   readonly isUnlisted: boolean;
   /** Whether the input depends on more than the parent's spec and code. */
@@ -72,19 +73,19 @@ type Schedule = Omit<DropDecision, "goes" | "why">;
 /** Earlier releases could not prune a Namespace. One that they have left waits, because an upgrade deletes nothing. */
 function scheduleOfNamespace(facts: DropFacts): Schedule {
   const isLeft = facts.recorded?.prune !== undefined && facts.recorded.awaitsEmpty !== true;
-  if (isLeft && facts.cause === "other") return { prune: "AfterNextChange", sparesData: false };
+  if (isLeft && !isAskedFor(facts.cause)) return { prune: "AfterNextChange", sparesData: false };
   return { ...scheduleOf(facts), awaitsEmpty: true };
 }
 
 function scheduleOf({ recorded, cause, isUnlisted, readsCluster, heir }: DropFacts): Schedule {
   const at = (prune: Schedule["prune"], sparesData = false): Schedule => ({ prune, sparesData });
   if (isUnlisted) return at("Now", true);
-  if (recorded === undefined) return at(readsCluster && cause === "other" ? "AfterNextChange" : "WhenReady");
+  if (recorded === undefined) return at(readsCluster && !isAskedFor(cause) ? "AfterNextChange" : "WhenReady");
   if (recorded.prune === "Now") return at("Now", recorded.sparesData);
-  if (cause === "other") return at(recorded.prune ?? "AfterNextChange");
-  if (cause === "revision" && heir !== undefined) return at("Now", true);
-  if (cause === "revision" || recorded.prune !== undefined) return at("WhenReady");
-  return at("Now", cause !== "edit");
+  if (!isAskedFor(cause)) return at(recorded.prune ?? "AfterNextChange");
+  if (isByRevision(cause) && heir !== undefined) return at("Now", true);
+  if (isByRevision(cause) || recorded.prune !== undefined) return at("WhenReady");
+  return at("Now", !isByTenantAlone(cause));
 }
 
 /** Whether a dropped child is deleted even if it holds data, which only a tenant's own edit can ask for. */

@@ -4,27 +4,26 @@ import { type KubernetesObject, type ObjectRef, textAt } from "@slipway/objects"
 import { refOf } from "@slipway/objects/cluster";
 import { isHook, keyOf } from "@slipway/objects/facts";
 import { decodedDataOf } from "@slipway/objects/secrets";
-import { instanceLabel, seededAnnotation } from "../../definition/names.ts";
-import { type ReconcileOutcome, stalled } from "../../definition/outcome.ts";
-import { adoptionPatch, asAdopted, isMarkedFor } from "../../record/adoption-marks.ts";
-import type { Finding } from "../../record/findings.ts";
-import { isManagedBy } from "../../record/owners.ts";
-import { resourceOf } from "./cache/resources.ts";
-import type { RunningKind } from "./cache/running-kind.ts";
-import { describeOtherParent } from "./cluster/find-parent.ts";
-import { createContext, type PassContext } from "./context.ts";
-import { type HookPreview, previewHooks } from "./hooks/plan-hooks.ts";
-import { type PassPlan, planPass } from "./plan/plan-pass.ts";
-import { type Rendered, renderInstance } from "./render/render-instance.ts";
-import type { RenderRequest } from "./render/render-request.ts";
-import { isSecretOf, readSecret, saveSecret, secretWith } from "./secrets/generated-secret.ts";
-import { findSeeds, isUsedBy, type Seed } from "./secrets/seed-secret.ts";
-import { findingOf } from "./status/wording.ts";
+import { instanceLabel, seededAnnotation } from "../../../definition/names.ts";
+import { type ReconcileOutcome, stalled } from "../../../definition/outcome.ts";
+import { adoptionPatch, asAdopted, isMarkedFor } from "../../../record/adoption-marks.ts";
+import type { Finding } from "../../../record/findings.ts";
+import { isManagedBy } from "../../../record/owners.ts";
+import { resourceOf } from "../cache/resources.ts";
+import type { RunningKind } from "../cache/running-kind.ts";
+import { describeOtherParent } from "../cluster/find-parent.ts";
+import { createContext, type PassContext } from "../context.ts";
+import { type PassPlan, planPass } from "../plan/plan-pass.ts";
+import { renderInstance } from "../render/render-instance.ts";
+import type { RenderRequest } from "../render/render-request.ts";
+import { isSecretOf, readSecret, saveSecret, secretWith } from "../secrets/generated-secret.ts";
+import { findSeeds, isUsedBy, type Seed } from "../secrets/seed-secret.ts";
+import { findingOfRefusal } from "../status/refusals.ts";
+import { findingOf } from "../status/wording.ts";
 
 export interface AdoptionPlan {
-  readonly rendered: Rendered;
+  readonly context: PassContext;
   readonly pass: PassPlan;
-  readonly hooks: readonly HookPreview[];
   /** The rendered objects that exist: those to adopt, and those that are children already. */
   readonly existing: readonly KubernetesObject[];
   /** The instance's generated Secret, as it is stored. */
@@ -98,8 +97,7 @@ export async function planAdoption(
     const pass = await planPass(context);
     const existing = bodies.filter((body) => !isHook(body)).flatMap((body) => objects.get(keyOf(body)) ?? []);
     const [keys, newKeys] = [Object.keys(values), free.map(([key]) => key)];
-    const hooks = previewHooks(pass, context);
-    return { rendered, pass, hooks, existing, secret: stored.secret, seeds, keys, newKeys };
+    return { context, pass, existing, secret: stored.secret, seeds, keys, newKeys };
   }
   return stalled("RenderFailed", `render still shows new children after ${maxRenders} runs with the existing objects.`);
 }
@@ -111,8 +109,8 @@ export async function adoptChildren(context: PassContext): Promise<readonly Find
   const mayAdopt = (live: KubernetesObject): boolean => isMarkedFor(live, parent);
   const plan = await planAdoption({ parent, revision, cached, secrets, applied, onRead }, kind, { reader, mayAdopt });
   if ("state" in plan) return [findingOf(plan)];
-  const { refusal } = plan.pass;
-  if (refusal !== undefined) return [{ reason: refusal.reason, message: refusal.message, fault: refusal.fault }];
+  const refusal = findingOfRefusal(plan.pass, plan.context);
+  if (refusal !== undefined) return [refusal];
   const marked = plan.existing.filter(mayAdopt);
   for (const live of marked.filter(({ metadata }) => metadata.namespace === undefined)) {
     const taken = await describeOtherParent(live, parent, kind.options);

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { type BeginFacts, mayBegin } from "./may-begin.ts";
+import { type BeginFacts, mayBegin } from "./job-turns.ts";
 
 const changing = { isHookBusy: false, pending: [], isTaken: false, isChanging: true, isStuck: false, isNested: false };
 

@@ -1,5 +1,6 @@
-import { type ApiResource, ApiStatusError, type ObjectRef } from "@slipway/objects";
+import type { ApiResource, ObjectRef } from "@slipway/objects";
 import { resourceOf } from "../cache/resources.ts";
+import { quotaOf } from "../cluster/faults.ts";
 import type { ChildProblem } from "../status/refusals.ts";
 
 /**
@@ -13,22 +14,14 @@ export function findRoom<Dropped extends { readonly ref: ObjectRef }>(
   kinds: readonly ApiResource[],
 ): readonly Dropped[] {
   const { group, kind, namespace } = target.ref;
-  const message = ApiStatusError.isApiStatusError(error) ? error.message : "";
-  const [, used = "", limited = ""] = /exceeded quota: .*, used: (\S+), limited: (\S+)$/.exec(message) ?? [];
+  const { used, limits } = quotaOf(error);
   const resource = resourceOf(target.ref, kinds)?.resource;
   const counters = [resource, `count/${resource}${group === "" ? "" : `.${group}`}`];
   const isAlike = (ref: ObjectRef): boolean => ref.group === group && ref.kind === kind && ref.namespace === namespace;
   const room = dropped.filter(({ ref }) => isAlike(ref));
   const growth = missing.filter(isAlike).length - room.length;
-  const limits = amountsOf(limited);
-  const fits = [...amountsOf(used)].every(
+  const fits = [...used].every(
     ([name, amount]) => counters.includes(name) && amount + growth <= (limits.get(name) ?? 0),
   );
   return fits ? room : [];
-}
-
-/** Reads `count/services=2,services=1k`. */
-function amountsOf(list: string): ReadonlyMap<string, number> {
-  const pairs = list.split(",").map((pair) => pair.split("="));
-  return new Map(pairs.map(([name = "", amount = ""]) => [name, Number(amount.replace(/k$/, "000"))]));
 }

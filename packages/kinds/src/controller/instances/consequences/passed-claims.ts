@@ -2,8 +2,8 @@
 import { findUnmounted, mountsOf } from "@slipway/deploy/engine";
 import { formatObjectKey, type KubernetesObject, type ObjectKey, objectsAt, textAt, textsAt } from "@slipway/objects";
 import { keyOf } from "@slipway/objects/facts";
-import { mayUnmount, readClaims } from "../consequences/mounts.ts";
 import type { PassContext } from "../context.ts";
+import { mayUnmount, readClaims } from "./mounts.ts";
 
 export interface PassedClaims {
   /** Whether each claim that it mounts goes to a wanted workload, or is one that the author leaves behind. */

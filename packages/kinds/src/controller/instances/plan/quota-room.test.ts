@@ -22,6 +22,6 @@ test.for([
     reason: "Forbidden",
     message,
   });
-  const problem = { target: { ref } as never, message, error };
+  const problem = { is: "refused", target: { ref } as never, error } as const;
   expect(findRoom(problem, Array(missing).fill(ref), Array(dropped).fill({ ref }), kinds)).toHaveLength(room);
 });

@@ -1,0 +1,23 @@
+/**
+ * How much of an instance a render stands for.
+ * - `whole`: it has all children.
+ * - `postponed`: it has all children, but helm's new output for a chart waits for the next revision or edit.
+ * - `served`: it lacks the children whose kinds the cluster does not serve yet.
+ * - `unfinished`: it has stopped at a `need`, or is both postponed and lacks a kind.
+ */
+export type Extent = "whole" | "postponed" | "served" | "unfinished";
+
+export function extentOf(gaps: Readonly<Record<"lacksValue" | "lacksKind" | "isPostponed", boolean>>): Extent {
+  if (gaps.lacksValue || (gaps.lacksKind && gaps.isPostponed)) return "unfinished";
+  return gaps.lacksKind ? "served" : gaps.isPostponed ? "postponed" : "whole";
+}
+
+/** Whether a child or an action that the render lacks is no longer wanted. */
+export function listsAll({ extent }: { readonly extent: Extent }): boolean {
+  return extent === "whole" || extent === "postponed";
+}
+
+/** The children of a provisional render are written, but no hook runs for it and the other children keep their records. */
+export function isProvisional({ extent }: { readonly extent: Extent }): boolean {
+  return extent === "postponed" || extent === "unfinished";
+}

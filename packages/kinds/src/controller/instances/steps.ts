@@ -1,0 +1,115 @@
+/** From a render to the children and their records. No step waits: a change of the instance or of a child causes another pass. */
+
+import type { JsonObject, ObjectKey } from "@slipway/objects";
+import { objectAt } from "@slipway/objects";
+import { keyOf } from "@slipway/objects/facts";
+import type { ChildRecords } from "../../record/children.ts";
+import type { Finding } from "../../record/findings.ts";
+import { runActions } from "./actions/run-actions.ts";
+import type { Judged } from "./apply/await-children.ts";
+import { awaitChildren, findOtherPodTrouble, findStandIns, findUnready } from "./apply/await-children.ts";
+import { growVolumes } from "./apply/grow-volumes.ts";
+import { recordChildren } from "./apply/record-children.ts";
+import { tendWorkloads } from "./apply/tend-workloads.ts";
+import { writeChildren } from "./apply/write-children.ts";
+import type { InstanceWriter } from "./cluster/instance-writer.ts";
+import { withListedData } from "./consequences/find-data.ts";
+import type { PassContext } from "./context.ts";
+import { keepDeletionOrder } from "./deletion/prepare-deletion.ts";
+import { InstanceHooks, tracksHooks } from "./hooks/instance-hooks.ts";
+import { beginHooks, runHooks } from "./hooks/run-hooks.ts";
+import { findSkippedInstall } from "./hooks/skipped-install.ts";
+import { turnOfActions, turnOfHooks } from "./job-turns.ts";
+import { planPass } from "./plan/plan-pass.ts";
+import { findLeftBehind, findUnreachable } from "./prune/left-behind.ts";
+import { findLeftClaims } from "./prune/left-claims.ts";
+import { pruneChildren } from "./prune/prune-children.ts";
+import { listsAll } from "./render/extent.ts";
+import { findUnrendered } from "./render/render-instance.ts";
+import { otherInputOf } from "./render/unlisted-children.ts";
+import type { ActionReport } from "./status/action-status.ts";
+import { findFailingConditions } from "./status/failing-conditions.ts";
+import { findingOfRefusal } from "./status/refusals.ts";
+import { findNested } from "./status/store-findings.ts";
+import { settleValues } from "./unique/settle-values.ts";
+
+export interface StepResults {
+  readonly findings: readonly Finding[];
+  /** Absent if the whole render was refused, so that the previous record still holds. */
+  readonly done?: Done | undefined;
+}
+
+interface Done extends Judged {
+  /** `children` and `reconciled` for the status. Even if a child is refused, they say what this spec and revision have dropped. */
+  readonly record: JsonObject;
+  readonly actions: ActionReport;
+}
+
+/** Each step takes what the earlier ones have returned, so the types keep their order. */
+export async function runSteps(context: PassContext, writer: InstanceWriter): Promise<StepResults> {
+  const { rendered, secrets, kind } = context;
+  const plan = await planPass(context);
+  const refused = plan.refusal && findingOfRefusal(plan, context);
+  if (refused !== undefined) return { findings: [refused] };
+  await keepDeletionOrder(plan, writer);
+  const store = tracksHooks(writer.instance, rendered, kind) ? new InstanceHooks(writer, secrets, kind) : undefined;
+  const skipped = store ? await findSkippedInstall(store, plan, context) : [];
+  const hooks = store && (await beginHooks(store, plan, turnOfHooks(writer, context), context));
+  const written = await writeChildren(plan, hooks?.awaitsHook, context);
+  const workloads = await tendWorkloads(written, context);
+  const judged = await awaitChildren(written);
+  const verdictOn = (key: ObjectKey): boolean | undefined =>
+    judged.readiness.has(key) ? judged.readiness.isReady(key) : undefined;
+  const wanted = findFailingConditions(
+    recordChildren(judged, workloads.configs, context),
+    judged.live,
+    verdictOn,
+    context,
+  );
+  const children = await pruneChildren(judged, wanted.children, writer, context);
+  const values = await settleValues(plan.requests, judged.entries, writer, context);
+  const volumes = await growVolumes(judged, context);
+  const ran = hooks ? await runHooks(hooks, judged, context) : [];
+  const actions = await runActions(judged, turnOfActions(hooks, judged, context), writer, context);
+  const findings = [
+    [skipped, workloads.findings, findUnready(judged), wanted.findings, values, volumes, ran, actions.findings],
+    findRefusal(judged, children, context),
+    findUnrendered(context),
+    await findOtherPodTrouble(judged, children, context),
+    findStandIns(judged, context),
+    findLeftBehind(children, context),
+    await findLeftClaims(judged, children, context),
+    findNested(context),
+  ].flat(2);
+  const record = {
+    children: [...withListedData([...children.values()], context), ...findUnreachable(context)],
+    reconciled: { ...reconciledAfter(context), ...(store && { hooks: store.text }) },
+  };
+  return { findings, done: { ...judged, record, actions: actions.report } };
+}
+
+/** Finds the reason why children were refused. A quota counts a deleted child for a moment, so it needs to know what is pruned. */
+function findRefusal({ problems, plan }: Judged, children: ChildRecords, context: PassContext): readonly Finding[] {
+  const finding = findingOfRefusal({ problems }, context);
+  if (finding === undefined) return [];
+  const hasPruned = plan.dropped.some(({ live }) => !children.has(keyOf(live)));
+  const isSwap = finding.fault === "quota" && (hasPruned || (context.deleted ?? []).length > 0);
+  const child = (problems.find(({ is }) => is === "foreign") ?? problems[0])?.target.ref;
+  const isHandover = problems.every((each) => each.is === "value taken" && each.isHandover);
+  return [{ ...finding, child, fault: isSwap ? "swap" : isHandover ? "handover" : finding.fault }];
+}
+
+/** The `status.reconciled` after a pass. Children that were made in part by another revision are of none. */
+function reconciledAfter({ parent: { object: instance }, revision, rendered }: PassContext): JsonObject {
+  if (listsAll(rendered)) {
+    const otherInput = otherInputOf(instance, revision, rendered.reads);
+    return {
+      generation: instance.metadata.generation,
+      revision: revision.name,
+      ...(otherInput && { otherInput }),
+      ...(rendered.charts && { charts: rendered.charts.digests }),
+    };
+  }
+  const { otherInput: _, ...before } = objectAt(instance, "status", "reconciled");
+  return before.revision === revision.name ? before : { ...before, revision: "" };
+}
