@@ -5,7 +5,7 @@ import { refOf } from "@slipway/objects/cluster";
 import { backUp, type RestoreOptions, restore } from "../../support/restore.ts";
 import type { Live } from "../live.ts";
 import { kinds } from "./kind.ts";
-import { keyOf } from "./objects.ts";
+import { isPaused, keyOf } from "./objects.ts";
 import { comeToRest } from "./rest.ts";
 import { drillNamespace, tenantKinds, tenants, type World } from "./world.ts";
 
@@ -83,8 +83,10 @@ export async function drill(world: World, namespace: string, keepsManagers: bool
 }
 
 function summarize(world: World): string[] {
+  // guide/back-up-and-restore.md: "A paused instance has no `status.revision` until its pause ends."
+  const running = world.all("App").filter((each) => !isPaused(each) || each.status?.revision !== undefined);
   return [
-    ...world.all("App").map(({ metadata, status }) => `${keyOf(metadata)} runs ${status?.revision}`),
+    ...running.map(({ metadata, status }) => `${keyOf(metadata)} runs ${status?.revision}`),
     ...world.all("Job").map(({ metadata }) => `the Job ${keyOf(metadata)} has the uid ${metadata.uid}`),
   ];
 }
