@@ -12,6 +12,7 @@ export function floating(client: KubeClient, ref: ObjectRef): void {
   readKubeconfig(); // no-floating-promises
   client.get(ref); // no-floating-promises
   createMemoryStorage().revision(); // no-floating-promises
+  // oxlint-disable-next-line
   sound(client, ref); // no-floating-promises
 }
 

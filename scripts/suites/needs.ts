@@ -39,7 +39,7 @@ type SetUp = (signal: AbortSignal) => Promise<Provision>;
 const setUps = {
   build: providingNothing(() => ensureBuilt().then(compileTestbed)),
   tarball: providingNothing(ensureTarball),
-  "typescript-6": providingNothing(() => ensureInstalled(join(root, "tools"))),
+  tools: providingNothing(() => ensureInstalled(join(root, "tools"))),
   "cdk8s-peers": providingNothing(() => ensureInstalled(join(root, "tests/drop-in/peers"))),
   releases: providingNothing(async (signal) => {
     for (const release of releases) await ensureCheckout(release, signal);

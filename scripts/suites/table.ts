@@ -91,8 +91,8 @@ const quick: readonly Row[] = [
 const ci: readonly Row[] = [
   { name: "lint", minutes: 1, commands: [["node_modules/@biomejs/biome/bin/biome", "check", "."]] },
   { name: "unused", minutes: 1, commands: [["node_modules/knip/bin/knip.js"]], needs: ["build"] },
-  { name: "promises", minutes: 6, commands: [["tools/check-promises.mjs"]], needs: ["typescript-6"] },
-  { name: "api", minutes: 1, commands: [["scripts/api-report.mjs"]], needs: ["build", "typescript-6"] },
+  { name: "promises", minutes: 1, files: ["tests/house/promises.slow.ts"], needs: ["tools"] },
+  { name: "api", minutes: 1, commands: [["scripts/api-report.mjs"]], needs: ["build", "tools"] },
   { name: "workflows", minutes: 1, files: ["tests/house/workflows.slow.ts"], needs: ["actionlint"] },
   { name: "commands", minutes: 8, files: [...commands, ...without([...slowServer, ...synth])], needs: ["build"] },
   ...[1, 2].map((part) => ({
