@@ -22,7 +22,7 @@ export interface Suite {
   readonly env?: Variables | (() => Variables);
   /** The folders in `packages/` that it is about. The release tier names a long suite when one of them has changed. */
   readonly packages?: readonly string[];
-  /** It mostly waits for a cluster, so it runs beside the suites that compute. @default false */
+  /** It mostly waits for a cluster or a download, so it runs beside the suites that compute. @default false */
   readonly waits?: boolean;
 }
 

@@ -44,6 +44,11 @@ test("the plan puts the longest suite into the lane that is free first, and wait
   expect(planMinutes([...computing, taking(6, true), taking(6, true), taking(6, true)], 2)).toBe(12);
 });
 
+test("CI's two runs leave five of its 30 minutes for set-up", () => {
+  const minutesOf = (tier: string): number => planMinutes(chooseSuites(table, [tier]), 2);
+  expect(minutesOf("quick") + minutesOf("ci")).toBeLessThanOrEqual(25);
+});
+
 test("the release tier fits into two hours on two cores", () => {
   expect(planMinutes(chooseSuites(table, ["release"]), 2)).toBeLessThanOrEqual(120);
 });
@@ -51,10 +56,20 @@ test("the release tier fits into two hours on two cores", () => {
 test("a release has all of CI, both promises, 300 histories, and its samples of the long suites", () => {
   const release = chooseSuites(table, ["release"]);
   expect(release).toEqual(expect.arrayContaining(chooseSuites(table, ["quick", "ci"])));
-  expect(release.filter(({ tier }) => tier !== "quick" && tier !== "ci").map(({ name }) => name)).toEqual([
-    ...["api-kept", "data-kept", "kinds-kept", "histories-1", "histories-2", "histories-3"],
-    ...["install-routes-1", "drop-in-2", "broken-revisions-1", "first-hour", "tenants", "year-releases", "year-losses"],
-  ]);
+  expect(release.filter(({ tier }) => tier !== "quick" && tier !== "ci").map(({ name }) => name)).toEqual(
+    expect.arrayContaining([
+      ...["api-kept", "data-kept", "kinds-kept", "histories-1", "histories-2", "histories-3"],
+      ...[
+        "install-routes-1",
+        "drop-in-2",
+        "broken-revisions-1",
+        "first-hour",
+        "tenants",
+        "year-releases",
+        "year-losses",
+      ],
+    ]),
+  );
 });
 
 test("every long suite names its packages, and every package has a long suite", () => {

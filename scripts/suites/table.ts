@@ -60,9 +60,14 @@ const kinds = ["tests/kinds/**/*.test.ts", "tests/kinds/restores.slow.ts"];
 const charts = ["tests/charts/*.test.ts"];
 const storedData = ["tests/compat/data*.test.ts"];
 const linters = ["tests/house/{lint,published,unused}.test.ts"];
-/** These cases of kinds run in CI on a real server, and in the long tier on the embedded one. */
-const acceptance = [cluster("kinds", "protection"), cluster("kind-hooks", "kind-rollouts", "unseen-deletion")];
-const embeddedAcceptance = ["tests/kinds/{protection,unseen-deletion}.test.ts", "tests/kinds/acceptance.slow.ts"];
+/** The slower tests of commands that rarely change. */
+const slowCommands = ["tests/cli/{history,import,leaving-helm}.test.ts"];
+/** A real server needs five times the CPU for these cases of kinds, so CI runs them on the embedded one. */
+const acceptance = [cluster("kinds"), cluster("kind-hooks", "kind-rollouts")];
+const embeddedAcceptance = ["tests/kinds/acceptance.slow.ts"];
+/** These depend most on admission and the garbage collector, so CI runs them on a real server. */
+const deletions = cluster("protection", "unseen-deletion");
+const embeddedDeletions = ["tests/kinds/{protection,unseen-deletion}.test.ts"];
 /** A real garbage collector takes up to 30 seconds to notice each test's CRD, so CI deletes and restores on the embedded server. */
 const slowAcceptance = [
   cluster("kind-actions", "kind-deletion", "kind-evidence"),
@@ -80,7 +85,7 @@ const quick: readonly Row[] = [
   },
   {
     name: "unit",
-    minutes: 5,
+    minutes: 3,
     files: [
       "{packages/*/src,scripts,testbed/src,tests}/**/*.test.ts",
       ...[slowServer, slowDropIn, recordings, commands, kinds, charts, storedData, linters].flatMap(without),
@@ -90,35 +95,40 @@ const quick: readonly Row[] = [
 
 const ci: readonly Row[] = [
   { name: "lint", minutes: 1, commands: [["node_modules/@biomejs/biome/bin/biome", "check", "."]] },
-  { name: "unused", minutes: 1, commands: [["node_modules/knip/bin/knip.js"]], needs: ["build"] },
-  { name: "promises", minutes: 1, files: ["tests/house/promises.slow.ts"], needs: ["tools"] },
-  { name: "api", minutes: 1, commands: [["scripts/api-report.mjs"]], needs: ["build", "tools"] },
-  { name: "workflows", minutes: 1, files: ["tests/house/workflows.slow.ts"], needs: ["actionlint"] },
-  { name: "commands", minutes: 8, files: [...commands, ...without([...slowServer, ...synth])], needs: ["build"] },
+  { name: "unused", minutes: 0.5, commands: [["node_modules/knip/bin/knip.js"]], needs: ["build"] },
+  { name: "promises", minutes: 0.5, files: ["tests/house/promises.slow.ts"], needs: ["tools"] },
+  { name: "api", minutes: 0.5, commands: [["scripts/api-report.mjs"]], needs: ["build", "tools"] },
+  { name: "workflows", minutes: 0.5, files: ["tests/house/workflows.slow.ts"], needs: ["actionlint"] },
+  {
+    name: "commands",
+    minutes: 7,
+    files: [...commands, ...without([...slowServer, ...synth, ...slowCommands])],
+    needs: ["build"],
+  },
   ...[1, 2].map((part) => ({
     name: `kinds-${part}`,
-    minutes: 11,
-    files: [...kinds, ...without([...embeddedAcceptance, ...plantedFaults])],
+    minutes: 6,
+    files: [...kinds, ...without([...embeddedDeletions, ...plantedFaults])],
     args: [`--shard=${part}/2`],
   })),
-  { name: "charts", minutes: 3, files: charts, ...built },
-  { name: "stored-data", minutes: 2, files: storedData },
+  { name: "acceptance", minutes: 3, files: embeddedAcceptance, waits: true },
+  { name: "charts", minutes: 3.5, files: charts, ...built },
+  { name: "stored-data", minutes: 3, files: storedData },
   { name: "first-minutes", minutes: 1, files: start("first-minutes"), needs: ["build"] },
-  { name: "install-sample", minutes: 3, files: start("install"), args: ["-t", "the tutorial"], ...packed },
-  { name: "drop-in-sample", minutes: 1, files: ["tests/drop-in/mixed.e2e.ts"], needs: ["build", "cdk8s-peers"] },
+  { name: "drop-in-sample", minutes: 0.5, files: ["tests/drop-in/mixed.e2e.ts"], needs: ["build"] },
   {
     name: "dashboard-sample",
-    minutes: 2,
+    minutes: 1,
     files: ["tests/dashboard/dashboard.e2e.ts"],
     args: ["-t", "an administrator orders"],
     needs: ["build", "chromium"],
+    waits: true,
   },
-  { name: "launch", minutes: 2, files: launch, ...onCluster },
-  ...inParts(acceptance, { name: "acceptance", minutes: 9, ...onCluster }),
-  { name: "pods", minutes: 10, files: pods("chart-guide", "hooks", "site"), ...onPods },
+  { name: "deletions", minutes: 2, files: deletions, ...onCluster },
+  { name: "pods", minutes: 4, files: pods("hooks", "site"), ...onPods },
 ];
 
-const slow: readonly Row[] = [
+const release: readonly Row[] = [
   ...["api-kept", "data-kept", "kinds-kept"].map(
     (name): Row => ({
       name,
@@ -129,7 +139,14 @@ const slow: readonly Row[] = [
     }),
   ),
   ...[0, 1, 2].map((part) => hundredHistories(`histories-${part + 1}`, () => seedOf(currentCommit()) + 100 * part)),
+  { name: "slow-commands", minutes: 3, files: slowCommands, needs: ["build"] },
+  { name: "install-sample", minutes: 3, files: start("install"), args: ["-t", "the tutorial"], ...packed },
+  { name: "launch", minutes: 4, files: launch, ...onCluster },
+  ...inParts(acceptance, { name: "real-acceptance", minutes: 8, ...onCluster }),
+  { name: "chart-guide", minutes: 3, files: pods("chart-guide"), ...onPods },
+];
 
+const slow: readonly Row[] = [
   ...about(everyPackage, [
     { name: "packages", minutes: 2, commands: [["scripts/check-packages.mjs"]], needs: ["build"] },
     { name: "image", minutes: 14, files: start("image"), needs: ["buildah"] },
@@ -268,23 +285,26 @@ const slow: readonly Row[] = [
   ),
 
   ...about(ofKinds, [
-    { name: "kinds-embedded", minutes: 8, files: embeddedAcceptance },
+    { name: "embedded-deletions", minutes: 2, files: embeddedDeletions },
     {
       name: "kinds-killed",
       minutes: 9,
-      files: ["tests/kinds/acceptance.slow.ts"],
+      files: embeddedAcceptance,
       args: ["-t", "next leader"],
       env: inFull,
       waits: true,
     },
     { name: "sandbox", minutes: 15, files: ["tests/kinds/soak.test.ts"], env: inFull },
-    hundredHistories("simulation-holds", () => 100_001),
     { name: "planted-faults", minutes: 12, files: plantedFaults, env: inFull },
     ...Array.from({ length: 20 }, (_, index) => hundredHistories(`simulation-${index + 1}`, () => 1 + 100 * index)),
     ...inParts(slowAcceptance, { name: "mishaps", minutes: 14, ...onCluster }),
     ...byTitles(["real pods"], { name: "broken-revisions", minutes: 13, files: pods("broken-revisions"), ...onPods }),
     // Among the mishaps is a test that needs Kubernetes 1.36.
-    ...inParts([...acceptance, cluster("kind-mishaps")], { name: "newest-kinds", minutes: 8, ...onNewest }),
+    ...inParts([...acceptance, [...deletions, ...cluster("kind-mishaps")]], {
+      name: "newest-kinds",
+      minutes: 8,
+      ...onNewest,
+    }),
     { name: "chart-upgrades", minutes: 8, files: cluster("chart-upgrades"), ...onNewest },
     ...(["cert-manager", "kustomize-controller"] as const).map(
       (name): Row => ({
@@ -339,15 +359,25 @@ const slow: readonly Row[] = [
   ),
 ];
 
-/** A release has to pass these of the slow suites. The others are the long tier. */
-const ofRelease = new Set([
-  ...["api-kept", "data-kept", "kinds-kept", "histories-1", "histories-2", "histories-3"],
-  ...["install-routes-1", "drop-in-2"],
-  ...["first-hour", "broken-revisions-1", "tenants", "year-releases", "year-losses"],
-]);
+/** These of the slow suites are in the release tier, and the others are the long tier. */
+const ofRelease = [
+  "install-routes-1",
+  "drop-in-2",
+  "first-hour",
+  "broken-revisions-1",
+  "tenants",
+  "year-releases",
+  "year-losses",
+];
+
+const inTier = (tier: Suite["tier"], rows: readonly Row[]): Suite[] => rows.map((row) => ({ ...row, tier }));
 
 export const table: readonly Suite[] = [
-  ...quick.map((row): Suite => ({ ...row, tier: "quick" })),
-  ...ci.map((row): Suite => ({ ...row, tier: "ci" })),
-  ...slow.map((row): Suite => ({ ...row, tier: ofRelease.has(row.name) ? "release" : "long" })),
+  ...inTier("quick", quick),
+  ...inTier("ci", ci),
+  ...inTier("release", [...release, ...slow.filter(({ name }) => ofRelease.includes(name))]),
+  ...inTier(
+    "long",
+    slow.filter(({ name }) => !ofRelease.includes(name)),
+  ),
 ];

@@ -48,7 +48,11 @@ beforeAll(() => {
   const { stdout, stderr } = spawnSync(
     process.execPath,
     [join(tools, "oxlint/bin/oxlint"), "--type-aware", "--format=json", ...rules, ...linted],
-    { cwd: folder, encoding: "utf8", env: { ...process.env, PATH: join(tools, ".bin") + delimiter + process.env.PATH } },
+    {
+      cwd: folder,
+      encoding: "utf8",
+      env: { ...process.env, PATH: join(tools, ".bin") + delimiter + process.env.PATH },
+    },
   );
   expect(stdout, stderr).toMatch(/^\{/);
   const report: Report = JSON.parse(stdout);
