@@ -1,12 +1,23 @@
 /** Decides which hook events a parent owes. Nothing here reads the cluster. */
 import type { HookEvent } from "@slipway/objects/facts";
 
+type PostEvent = "post-install" | "post-upgrade";
+
+/** How far an install or upgrade has got, and the events whose hooks it still owes. */
+export type Phase =
+  /** The children have never been ready. `taken` has the uids of others' objects in their way: taking one over is an adoption. */
+  | { is: "installing"; owed: readonly ["pre-install", ...HookEvent[]]; taken?: readonly string[] | undefined }
+  /** The children have not been ready since their last change. */
+  | { is: "upgrading"; owed: readonly ["pre-upgrade", ...PostEvent[]] }
+  /** The children have been ready, so only the `post-` hooks are left. */
+  | { is: "finishing"; owed: readonly PostEvent[] }
+  | { is: "resting"; owed: readonly [] };
+
 /** What a parent remembers about its hooks. It is stored before the writes that follow from it. */
 export interface HookRecord {
+  readonly phase: Readonly<Phase>;
   /** The number of upgrades so far. */
   readonly run: number;
-  /** The events of the present install or upgrade. The `pre-` events leave when the `post-` hooks begin. */
-  readonly owed: readonly HookEvent[];
   /** The ids of the hooks that have succeeded or were skipped. */
   readonly done: readonly string[];
   /** A hash of the children and the upgrade hooks. @default no complete input has been seen */
@@ -17,18 +28,15 @@ export interface HookRecord {
   readonly settings?: string | undefined;
   /** For a kind with `scale`: a hash of each hook in `input`. */
   readonly forms?: readonly string[] | undefined;
-  /** Present if the upgrade is only a change of scale: the forms of the hooks that it has not changed, and that do not run. */
+  /** Present if the last upgrade was only a change of scale: the `forms` that it has not changed, whose hooks do not run. */
   readonly exempt?: readonly string[] | undefined;
-  /** Hashes of the children whose `pre-` hooks have succeeded. These are repaired while later hooks hold up the others. */
+  /** Hashes of the children whose `pre-` hooks have succeeded. These are repaired while the others wait for later hooks. */
   readonly released?: readonly string[] | undefined;
-  /** The uids of others' objects that were in the way of the install. Taking one over makes it an adoption. */
-  readonly taken?: readonly string[] | undefined;
-  /** Whether the children come from an adoption or a restore, so that hook objects of the former owner may exist. */
-  readonly inherits?: boolean | undefined;
-  /** Whether inherited children have yet to become ready for the first time. */
-  readonly isSettling?: boolean | undefined;
-  /** The `run` in which a copy without any child or claim has skipped its install hooks, until a user decides about them. */
-  readonly skippedInRun?: number | undefined;
+  /**
+   * Present if the children come from an adoption or a restore. They are settling until they have been ready once.
+   * `skippedInRun` is the `run` in which a copy without any child or claim has skipped its install hooks, until a user decides.
+   */
+  readonly inherited?: { readonly isSettling: boolean; readonly skippedInRun?: number | undefined } | undefined;
   /** The failure of a hook whose object its delete policy removes. */
   readonly failure?: { readonly attempt: string; readonly message: string } | undefined;
   /** The delete events for which the last input had hooks. */
@@ -37,6 +45,16 @@ export interface HookRecord {
   readonly checked?: string | undefined;
   /** How far the parent's deletion has got. @default the `pre-delete` hooks are still owed */
   readonly deletion?: "children" | "foreground" | "done" | undefined;
+}
+
+export const emptyRecord: HookRecord = { phase: phaseOwing([]), run: 0, done: [] };
+
+export function phaseOwing(events: readonly HookEvent[], taken?: readonly string[]): Phase {
+  const post = events.filter((event) => event === "post-install" || event === "post-upgrade");
+  const others = events.filter((event) => event !== "pre-install");
+  if (events.includes("pre-install")) return { is: "installing", owed: ["pre-install", ...others], taken };
+  if (events.includes("pre-upgrade")) return { is: "upgrading", owed: ["pre-upgrade", ...post] };
+  return post.length > 0 ? { is: "finishing", owed: post } : { is: "resting", owed: [] };
 }
 
 export interface HookFacts extends Pick<HookRecord, "settings" | "forms"> {
@@ -56,48 +74,44 @@ export interface HookFacts extends Pick<HookRecord, "settings" | "forms"> {
   readonly foreignUids: readonly string[];
 }
 
-/** The record with which a pass begins. */
+/** The record with which a pass begins. `stored` is `undefined` for a new parent. */
 export function recordFor(stored: HookRecord | undefined, facts: HookFacts): HookRecord {
-  const { input, foreignUids } = facts;
-  const record = stored ?? { run: 0, owed: ["pre-install", "post-install"], done: [] };
+  const { input, foreignUids, childUids } = facts;
+  const record = stored ?? { ...emptyRecord, phase: phaseOwing(["pre-install", "post-install"]) };
   const revision = input === undefined ? record.revision : facts.revision;
-  const isAdopted = stored ? stored.taken?.some((uid) => facts.childUids.includes(uid)) : facts.hasInherited;
-  if (isAdopted) {
-    const adopted: HookRecord = {
-      run: record.run,
-      owed: [],
-      done: [],
-      input,
-      revision,
-      inherits: true,
-      isSettling: true,
-    };
+  const isInstalling = record.phase.is === "installing";
+  if (stored ? takenIn(stored).some((uid) => childUids.includes(uid)) : facts.hasInherited) {
+    const adopted = { ...emptyRecord, run: record.run, input, revision, inherited: { isSettling: true } };
     return facts.changesChildren && input !== undefined ? upgraded(adopted) : adopted;
   }
-  const isInstalling = record.owed.includes("pre-install");
-  const taken = isInstalling && foreignUids.length > 0 ? foreignUids : undefined;
   const { settings, forms } = input === undefined ? record : facts;
-  const next = { ...record, taken, settings, forms, revision, input: input ?? record.input };
+  const phase = phaseOwing(record.phase.owed, foreignUids);
+  const next = { ...record, phase, settings, forms, revision, input: input ?? record.input };
   // Restored data needs the migrations of the code that has come since its backup.
   if (record.input === undefined)
     return isInstalling || (record.revision ?? revision) === revision ? next : upgraded(next);
   if (next.input === record.input) return next;
   // Children that are made from the status of others appear one by one, which is a part of coming up.
-  if ((isInstalling || record.isSettling) && !facts.isEdited) return next;
-  if (facts.isScaleOnly) return scaled(record, next);
-  // A hook that is only for upgrades may need children that have never been ready, and would hold up their repair.
-  return isInstalling ? { ...next, run: record.run + 1 } : upgraded(next);
+  if ((isInstalling || record.inherited?.isSettling) && !facts.isEdited) return next;
+  // An install stays one, because an upgrade hook may need children that have never been ready, and would delay their repair.
+  if (isInstalling) return facts.isScaleOnly ? next : { ...next, run: record.run + 1 };
+  return facts.isScaleOnly ? scaled(record, next) : upgraded(next);
 }
 
-/** An install or upgrade that is under way keeps its `run`, so that what has succeeded in it stays done. */
+export function takenIn({ phase }: HookRecord): readonly string[] {
+  return (phase.is === "installing" && phase.taken) || [];
+}
+
+/** An upgrade that is under way keeps its `run`, so that what has succeeded in it stays done. */
 function scaled(before: HookRecord, next: HookRecord): HookRecord {
   const same = next.forms?.filter((form) => before.forms?.includes(form)) ?? [];
-  if (same.length === next.forms?.length || before.owed.includes("pre-install")) return next;
-  if (!before.owed.includes("post-upgrade")) return { ...upgraded(next), exempt: same };
+  if (same.length === next.forms?.length) return next;
+  if (!before.phase.owed.some((event) => event === "post-upgrade")) return { ...upgraded(next), exempt: same };
   return { ...upgraded(next), run: before.run, exempt: before.exempt?.filter((form) => same.includes(form)) };
 }
 
 function upgraded(record: HookRecord): HookRecord {
-  const install = record.owed.filter((event) => event === "post-install");
-  return { ...record, run: record.run + 1, owed: ["pre-upgrade", ...install, "post-upgrade"], exempt: undefined };
+  const install = record.phase.owed.filter((event) => event === "post-install");
+  const phase = phaseOwing(["pre-upgrade", ...install, "post-upgrade"]);
+  return { ...record, phase, run: record.run + 1, exempt: undefined };
 }

@@ -14,7 +14,7 @@ import {
 } from "@slipway/objects";
 import { isHookEvent } from "@slipway/objects/facts";
 import { jsonAnnotationOf, jsonObjectIn } from "../definition/rollout-record.ts";
-import type { HookRecord } from "./hook-record.ts";
+import { emptyRecord, type HookRecord, phaseOwing } from "./hook-record.ts";
 import { restoredRecordOf } from "./instance-record.ts";
 
 export const hookRecordAnnotation = "slipway/hook-record";
@@ -38,16 +38,16 @@ export function storedHooksOf(instance: KubernetesObject): StoredHooks {
 
   const former = found.find((each) => each.name === name);
   if (former !== undefined || restoredRecordOf(instance) !== undefined) {
-    return { serial: 0, record: { ...lastingPartOf(former ?? {}), inherits: true, isSettling: true } };
+    return { serial: 0, record: recordIn({ ...lastingPartOf(former ?? {}), inherits: true, isSettling: true }) };
   }
   // An instance that has run without hooks is installed, and any input with hooks differs from what it had.
   const hasRun = memberAt(instance, "status", "reconciled", "generation") !== undefined;
-  return { serial: 0, record: hasRun ? { run: 0, owed: [], done: [], input: "none" } : undefined };
+  return { serial: 0, record: hasRun ? { ...emptyRecord, input: "none" } : undefined };
 }
 
-/** What still holds after a restore. */
-function lastingPartOf(stored: JsonObject): HookRecord {
-  const { run, owed, done, onDelete, revision, skippedInRun } = recordIn(stored);
+/** The stored fields that are still true after a restore. */
+function lastingPartOf(stored: JsonObject): JsonObject {
+  const { run, owed, done, onDelete, revision, skippedInRun } = fieldsIn(stored);
   return { run, owed, done: owed.length > 0 ? done : [], onDelete, revision, skippedInRun };
 }
 
@@ -60,7 +60,13 @@ export function hooksForBackup(instance: KubernetesObject): string | undefined {
 }
 
 export function formatHooks({ serial, record }: StoredHooks, { metadata: { uid, name } }: KubernetesObject): string {
-  return JSON.stringify({ format, uid, name, serial, ...recordIn({ ...record }) });
+  const fields = { ...record, ...record?.phase, ...record?.inherited, inherits: record?.inherited !== undefined };
+  return JSON.stringify({ format, uid, name, serial, ...fieldsIn(fields) });
+}
+
+function recordIn(stored: JsonObject): HookRecord {
+  const { owed, taken, inherits, isSettling = false, skippedInRun, ...rest } = fieldsIn(stored);
+  return { ...rest, phase: phaseOwing(owed, taken), inherited: inherits && { isSettling, skippedInRun } };
 }
 
 function parse(text: string | undefined): readonly JsonObject[] {
@@ -73,8 +79,8 @@ function parse(text: string | undefined): readonly JsonObject[] {
   return stored.format === format ? [stored] : [];
 }
 
-/** A tenant can write the annotation, so each member is checked. */
-function recordIn(stored: JsonObject): HookRecord {
+/** The fields in their stored form and order. A tenant can write the annotation, so each is checked. */
+function fieldsIn(stored: JsonObject) {
   const some = <Item>(items: readonly Item[]): readonly Item[] | undefined => (items.length > 0 ? items : undefined);
   const failure = { attempt: textAt(stored, "failure", "attempt"), message: textAt(stored, "failure", "message") };
   return {

@@ -1,8 +1,8 @@
 /** An instance runs one hook or action at a time. This file says whose turn it is. */
 
 import { refOf } from "@slipway/objects/cluster";
-import type { HookEvent } from "@slipway/objects/facts";
-import { runsToEnd } from "@slipway/objects/facts";
+import { type HookEvent, runsToEnd } from "@slipway/objects/facts";
+import { emptyRecord } from "../../record/hook-record.ts";
 import { ActionRunner } from "./actions/action-runner.ts";
 import { announceHook, withdrawHook } from "./actions/parent-hook.ts";
 import type { MayBegin } from "./actions/run-actions.ts";
@@ -40,13 +40,13 @@ export function mayBegin({ isHookBusy, pending, isTaken, isChanging, isStuck, is
 
 export function turnOfActions(hooks: PassHooks | undefined, judged: Judged, context: PassContext): MayBegin {
   const { problems } = judged;
-  const { owed = [], isSettling = false } = hooks?.runner.record ?? {};
+  const { phase, inherited } = hooks?.store.record ?? emptyRecord;
   return async (isNested) =>
     mayBegin({
       isHookBusy: hooks?.runner.state === "busy",
       pending: hooks?.runner.pending(hooks.due).map(({ event }) => event) ?? [],
       isTaken: problems.some(({ is }) => is === "foreign" || (is === "value taken" && !isNested)),
-      isChanging: owed.length > 0 || isSettling,
+      isChanging: phase.is !== "resting" || inherited?.isSettling === true,
       isStuck: hooks?.runner.state === "failed" || (await getsNowhere(judged, context)),
       isNested,
     });

@@ -14,7 +14,6 @@ import type { SecretValues } from "@slipway/objects/secrets";
 import { formatKey } from "../../../definition/names.ts";
 import type { Revision } from "../../../definition/revision.ts";
 import type { Finding } from "../../../record/findings.ts";
-import type { HookRecord } from "../../../record/hook-record.ts";
 import { writeStatus } from "../../conditions.ts";
 import { faultOf, isRetriedSilently } from "../cluster/faults.ts";
 import type { InstanceWriter } from "../cluster/instance-writer.ts";
@@ -63,12 +62,8 @@ export class DeletionHooks {
     this.#store = new InstanceHooks(writer, secrets, pass.kind);
   }
 
-  get #record(): HookRecord {
-    return this.#store.record ?? { run: 0, owed: [], done: [] };
-  }
-
   get #owed(): readonly string[] {
-    const { onDelete = [], deletion } = this.#record;
+    const { onDelete = [], deletion } = this.#store.record;
     return onDelete.filter((event) => deletion === undefined || (deletion !== "done" && event === "post-delete"));
   }
 
@@ -80,12 +75,12 @@ export class DeletionHooks {
     return this.#owed.length > 0;
   }
 
-  /** A request from before the deletion was reported is meant for another hook, and must not cost the backup. */
+  /** Clears a `skip` or `retry` from before the status showed the deletion. It was meant for another hook, and must not skip a backup. */
   async dropsOldRequest(): Promise<boolean> {
     const { instance } = this.#pass;
     const isReported = conditionOf(instance, "Ready")?.observedGeneration === instance.metadata.generation;
     if (isReported || this.#store.request === undefined) return false;
-    await this.#store.save(this.#record);
+    await this.#store.save();
     return true;
   }
 
@@ -95,21 +90,21 @@ export class DeletionHooks {
     const { instance, revision, stable, kind } = this.#pass;
     if (await isInTerminatingNamespace(this.#pass))
       return this.skip("its namespace is being deleted", kind.state.definition);
-    if (mode === "collected" && this.#record.deletion === undefined) {
+    if (mode === "collected" && this.#store.record.deletion === undefined) {
       if (this.#owed.includes("pre-delete")) await this.#warn(["pre-delete"], childrenGone);
-      await this.#store.save({ ...this.#record, deletion: "foreground" });
+      await this.#store.save({ deletion: "foreground" });
       if (!this.areOwed) return "done";
     }
     const hooks = (await this.#moveSecret()) ?? (await this.#render(objects, this.#isOnStable ? stable : revision));
     if (typeof hooks === "string") {
-      if (this.#record.deletion === "foreground") return this.skip(childrenGone);
+      if (this.#store.record.deletion === "foreground") return this.skip(childrenGone);
       if (this.#store.request === "skip") return this.skip("a user has asked for that");
       if (await this.#takeStable(objects)) return "again";
       const facts = { events: this.#owed.join(" and "), message: hooks.replace(/\.$/, "") };
       return [{ reason: "DeleteHooksNotRendered", ...facts, skip: requestCommand("skip", instance) }];
     }
     await saveSecret(this.#pass.parent, hooks.context.rendered.secret, hooks.context.rendered.generated, kind);
-    return this.#record.deletion === undefined ? this.#before(hooks) : this.#after(hooks);
+    return this.#store.record.deletion === undefined ? this.#before(hooks) : this.#after(hooks);
   }
 
   /** A copy that was always paused still has its generated Secret under the former name. Returns why it cannot be moved, if so. */
@@ -128,7 +123,7 @@ export class DeletionHooks {
     }
   }
 
-  /** No rollout reaches a deleted instance, so it fetches a fix itself. A revision without the hooks would cost the backup. */
+  /** Moves the instance to the stable revision, if that has the owed hooks. It may fix them, and no rollout reaches a deleted instance. */
   async #takeStable(objects: readonly KubernetesObject[]): Promise<boolean> {
     const { instance, stable, kind } = this.#pass;
     if (this.#isOnStable) return false;
@@ -143,7 +138,7 @@ export class DeletionHooks {
 
   /** Records that no hook is owed any more. */
   async end(): Promise<"done"> {
-    await this.#store.save({ ...this.#record, deletion: "done" });
+    await this.#store.save({ deletion: "done" });
     return "done";
   }
 
@@ -154,23 +149,23 @@ export class DeletionHooks {
   }
 
   async #before(hooks: RenderedHooks): Promise<Step> {
-    const { owed, released } = this.#record;
-    // An install that was stuck in its preparation has nothing to back up, and a hook would hang for the same reason.
+    const { phase, released } = this.#store.record;
+    // An install that never got past its `pre-install` hooks has nothing to back up, and a hook would hang for the same reason.
     const isEmpty =
-      owed.includes("pre-install") && !released && hooks.objects.every(({ kind }) => preparingKinds.has(kind));
+      phase.is === "installing" && !released && hooks.objects.every(({ kind }) => preparingKinds.has(kind));
     if (isEmpty && hooks.pre.length > 0) await this.#warn(["pre-delete"], "it was never installed");
     const step = isEmpty ? "done" : await this.#run(hooks.pre, hooks);
     if (step !== "done") return step;
     if (hooks.post.length === 0) return this.end();
     if (await saveLastSeen(hooks.context)) return "again";
-    await hooks.runner.save({ deletion: "children", onDelete: ["post-delete"] });
+    await this.#store.save({ deletion: "children", onDelete: ["post-delete"] });
     return "again";
   }
 
   async #after(hooks: RenderedHooks): Promise<Step> {
     const { post, named, context, objects } = hooks;
     const present = new Set(objects.map(keyOf));
-    if (this.#record.deletion === "foreground" && [...named].some((key) => !present.has(key))) {
+    if (this.#store.record.deletion === "foreground" && [...named].some((key) => !present.has(key))) {
       return this.skip(childrenGone);
     }
     if (post.length === 0) return this.skip("render no longer makes them");
@@ -187,7 +182,7 @@ export class DeletionHooks {
     const [next] = runner.pending(hooks);
     const wait = await runner.advance(hooks, () => true);
     await runner.tidy(hooks);
-    await runner.save();
+    await this.#store.save();
     if (next && this.#store.request === "skip") await this.#warn([next.event], "a user has asked for that");
     if (typeof wait === "string") return wait === "done" ? wait : "again";
     const { error } = wait.refusal ?? {};
@@ -216,7 +211,7 @@ export class DeletionHooks {
     const occasion = { reader: this.#pass.reader(), deleted: memory.deletedJobs, waitedMs: diagnosisMs };
     const context = createContext(request, rendered, kind, occasion);
     try {
-      const runner = new HookRunner(this.#record, this.#store, turnOfHooks(this.#writer, context), context);
+      const runner = new HookRunner(this.#store, turnOfHooks(this.#writer, context), context);
       return { ...planDeleteHooks(context), runner, context, objects };
     } catch (error) {
       if (!SlipwayError.isSlipwayError(error)) throw error;

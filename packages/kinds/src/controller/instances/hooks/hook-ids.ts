@@ -26,7 +26,7 @@ export function withRunIds(steps: readonly HookStep[], run: number, { object }: 
     // A restore may change the parent's namespace.
     const place = digestOf([event, group, kind, object.metadata.namespace ? "" : namespace, name]);
     const isOnce = event.endsWith("-delete") || !isForUpgrade(target.body);
-    // A hook without a result serves the others, so each attempt needs it again.
+    // A hook that only has to exist, such as the account of a Job, is made again for each attempt.
     const version = isAwaited(target) ? digestOf([run, digests.get(target) ?? ""]) : attempt;
     return { ...step, attempt, id: isOnce && isAwaited(target) ? place : `${place}.${version}` };
   });

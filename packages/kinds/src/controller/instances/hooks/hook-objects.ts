@@ -78,7 +78,7 @@ export class HookObjects {
     const hasRule =
       this.#context.rendered.ruleOf?.(live) !== undefined || readinessRules.has(formatGroupKind(target.ref));
     const needsReport = event === "pre-delete" || event === "action";
-    // A silent child counts as ready after a while. Here that guess would report a backup that nobody has made.
+    // A child without a status counts as ready after a while. For a backup, that guess would report what nobody has made.
     if (needsReport && !runsToEnd(target.ref) && !hasRule && live.status === undefined) {
       const fact = "no operator has reported on it. If none will, the kind's author can say so with readyWhen";
       return { message: `${formatReference(target.ref)}: ${fact}`, hasFailed: false, live };

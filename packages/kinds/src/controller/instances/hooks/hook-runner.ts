@@ -2,7 +2,6 @@ import type { HookStep, Target } from "@slipway/deploy";
 import { ApiStatusError, formatReference, type KubernetesObject } from "@slipway/objects";
 import { deletePoliciesOf, isCompleteJob, keyOf } from "@slipway/objects/facts";
 import type { Finding } from "../../../record/findings.ts";
-import type { HookRecord } from "../../../record/hook-record.ts";
 import { runAnnotation, runOf } from "../../../record/hook-run.ts";
 import { digestOfAll } from "../cause/digests.ts";
 import { isRetriedSilently } from "../cluster/faults.ts";
@@ -36,12 +35,10 @@ export class HookRunner {
   readonly #turn: Turn;
   readonly #context: PassContext;
   readonly #objects: HookObjects;
-  #record: HookRecord;
   #request: InstanceHooks["request"];
   #wait: HookWait | undefined;
 
-  constructor(record: HookRecord, store: InstanceHooks, turn: Turn, context: PassContext) {
-    this.#record = record;
+  constructor(store: InstanceHooks, turn: Turn, context: PassContext) {
     this.#store = store;
     this.#request = store.request;
     this.#turn = turn;
@@ -49,23 +46,14 @@ export class HookRunner {
     this.#objects = new HookObjects(context);
   }
 
-  get record(): HookRecord {
-    return this.#record;
-  }
-
-  /** What `advance` has found. A refused hook is busy, because each pass tries it again. */
+  /** The state of the hook at which `advance` has stopped. One that the server has refused is busy, because each pass tries it again. */
   get state(): "idle" | "busy" | "failed" {
     if (this.#wait === undefined) return "idle";
     return this.#wait.hasFailed && this.#wait.refusal === undefined ? "failed" : "busy";
   }
 
-  async save(change: Partial<HookRecord> = {}): Promise<void> {
-    this.#record = { ...this.#record, ...change };
-    await this.#store.save(this.#record);
-  }
-
   pending(hooks: readonly DueHook[]): readonly DueHook[] {
-    return hooks.filter(({ id }) => !this.#record.done.includes(id));
+    return hooks.filter(({ id }) => !this.#store.record.done.includes(id));
   }
 
   async advance(hooks: readonly DueHook[], mayStart: (hook: DueHook) => boolean): Promise<Progress> {
@@ -79,13 +67,17 @@ export class HookRunner {
 
   /** Takes over what a former owner has left of these hooks. */
   async inherit(hooks: readonly Target[]): Promise<void> {
-    if (this.#record.isSettling) for (const hook of hooks) await this.#objects.inherit(hook);
+    if (this.#store.record.inherited?.isSettling) for (const hook of hooks) await this.#objects.inherit(hook);
   }
 
   /** Creates the objects of those hooks again that are gone and still needed. That is no run, so nothing is recorded. */
   async repair(steps: readonly HookStep[], isNeeded: (step: HookStep) => boolean): Promise<HookWait | undefined> {
     const isGone = ({ target }: HookStep): boolean => this.#objects.at(target.key) === undefined;
-    for (const hook of withRunIds(steps.filter(isGone).filter(isNeeded), this.#record.run, this.#context.parent)) {
+    for (const hook of withRunIds(
+      steps.filter(isGone).filter(isNeeded),
+      this.#store.record.run,
+      this.#context.parent,
+    )) {
       await this.#objects.refresh(hook.target);
       const progress = isGone(hook) ? await this.#start(hook) : "done";
       if (typeof progress === "object") return progress;
@@ -96,12 +88,12 @@ export class HookRunner {
   /** Dry-runs the delete hooks whenever they have changed. */
   async check(steps: readonly HookStep[]): Promise<readonly Finding[]> {
     const checked = steps.length === 0 ? undefined : digestOfAll(steps.map(({ target }) => target.body));
-    if (checked === this.#record.checked) return [];
+    if (checked === this.#store.record.checked) return [];
     for (const { event, target } of steps) {
       const refusal = await findInvalidHooks([target], this.#context);
       if (refusal !== undefined) return [{ reason: "HookRefused", event, message: refusal.message.replace(/\.$/, "") }];
     }
-    await this.save({ checked });
+    await this.#store.save({ checked });
     return [];
   }
 
@@ -112,11 +104,12 @@ export class HookRunner {
     const stuck = typeof seen === "object" ? seen : undefined;
     if (request === "skip" || (request === "retry" && stuck?.hasFailed)) {
       if (stuck?.live !== undefined) await this.#objects.delete(stuck.live);
-      await this.save({ failure: undefined });
+      await this.#store.save({ failure: undefined });
     } else if (stuck !== undefined) return this.#noteFailure(hook, stuck);
     const isDone = seen === "done" || request === "skip";
     const progress = isDone ? "done" : mayStart(hook) ? await this.#startAlone(hook) : "blocked";
-    if (progress === "done") await this.save({ done: [...this.#record.done, hook.id], failure: undefined });
+    if (progress === "done")
+      await this.#store.save({ done: [...this.#store.record.done, hook.id], failure: undefined });
     return typeof progress === "object" ? this.#noteFailure(hook, progress) : progress;
   }
 
@@ -124,11 +117,11 @@ export class HookRunner {
   async #look(hook: DueHook): Promise<Exclude<Progress, "blocked"> | undefined> {
     const { id, attempt, event, target } = hook;
     const { parent, deleted = [] } = this.#context;
-    const { failure } = this.#record;
+    const { failure } = this.#store.record;
     if (deleted.some((job) => runOf(job, parent.object)?.id === id && isCompleteJob(job))) return "done";
     const live = this.#objects.at(target.key);
     // A restore may bring back the Job of an install hook whose result the backup's record did not have yet.
-    const isRestored = this.#record.inherits === true && event.endsWith("-install") && isOnceId(id);
+    const isRestored = this.#store.record.inherited !== undefined && event.endsWith("-install") && isOnceId(id);
     if (isRestored && live?.metadata.annotations?.[runAnnotation]?.includes(` ${id} `) && isCompleteJob(live))
       return "done";
     const run = live && runOf(live, parent.object);
@@ -150,7 +143,7 @@ export class HookRunner {
     const { target, event } = hook;
     try {
       await this.#objects.refresh(target);
-      if (this.#objects.isForeign(target, this.#record.inherits === true)) {
+      if (this.#objects.isForeign(target, this.#store.record.inherited !== undefined)) {
         const fact =
           "already exists, and is not this instance's. Choose another name, or remove it if it is known to be a leftover";
         return { event, hasFailed: true, refusal: {}, message: `${formatReference(target.ref)} ${fact}` };
@@ -169,8 +162,8 @@ export class HookRunner {
 
   async #noteFailure({ id, attempt, deletePolicies }: DueHook, wait: HookWait): Promise<HookWait> {
     if (!wait.hasFailed || wait.live === undefined || !deletePolicies.includes("hook-failed")) return wait;
-    if (this.#record.failure?.attempt !== id + attempt) {
-      await this.save({ failure: { attempt: id + attempt, message: wait.message } });
+    if (this.#store.record.failure?.attempt !== id + attempt) {
+      await this.#store.save({ failure: { attempt: id + attempt, message: wait.message } });
     }
     await this.#objects.delete(wait.live);
     return { ...wait, live: undefined };
@@ -186,7 +179,7 @@ export class HookRunner {
     const isSpent = (live: KubernetesObject): boolean =>
       deletePoliciesOf(live).includes("hook-succeeded") &&
       !isRequiredByPods(keyOf(live), [...children.map(({ body }) => body), ...this.#context.cached]);
-    const { done } = this.#record;
+    const { done } = this.#store.record;
     const open = new Set(this.pending(due).map(({ event }) => event));
     const needed = new Set(due.map(({ id }) => id));
     for (const live of this.#objects.started) {
@@ -199,7 +192,7 @@ export class HookRunner {
     }
     if (this.state !== "busy") await this.#turn.end();
     const kept = done.filter((id) => needed.has(id) || isOnceId(id));
-    // Forgetting is not worth a write of its own until the record grows.
-    if (done.length - kept.length > 20) await this.save({ done: kept });
+    // Removing the ids of past runs costs a write, so it waits until there are many.
+    if (done.length - kept.length > 20) await this.#store.save({ done: kept });
   }
 }

@@ -4,7 +4,7 @@ import { type HookEvent, isHook, runsToEnd } from "@slipway/objects/facts";
 import type { SecretValues } from "@slipway/objects/secrets";
 import { hooksFormat } from "../../../definition/format.ts";
 import type { Finding } from "../../../record/findings.ts";
-import type { HookRecord } from "../../../record/hook-record.ts";
+import { emptyRecord, type HookRecord } from "../../../record/hook-record.ts";
 import { formatHooks, hookRecordAnnotation, type StoredHooks, storedHooksOf } from "../../../record/stored-hooks.ts";
 import { mayVary } from "../../../render/read-record.ts";
 import type { RunningKind } from "../cache/running-kind.ts";
@@ -15,7 +15,7 @@ import type { Rendered } from "../render/render-instance.ts";
 import { argumentsFor } from "../status/wording.ts";
 import type { Wait } from "../timing.ts";
 
-/** On an instance, `retry` or `skip`: what to do with the hook that holds it up. `install` runs skipped install hooks. The controller removes it. */
+/** A user's request: to `retry` or `skip` the hook that an instance waits for, or to run the skipped `install` hooks. */
 const requestAnnotation = "slipway/hook";
 
 /** Whether an instance needs a record. A new one does if a later render may show hooks, which then belong to its install. */
@@ -29,7 +29,7 @@ export function tracksHooks(instance: KubernetesObject, rendered: Rendered, { st
 
 /** Keeps the hook record on the instance during one pass. */
 export class InstanceHooks {
-  /** What a user has asked for the hook that holds up the instance. `save` clears it. */
+  /** What a user had asked for when the pass began. */
   readonly request: "retry" | "skip" | "install" | undefined;
   readonly #writer: InstanceWriter;
   readonly #secrets: SecretValues;
@@ -45,13 +45,12 @@ export class InstanceHooks {
     this.#stored = storedHooksOf(writer.instance);
   }
 
-  get record(): HookRecord | undefined {
-    return this.#stored.record;
+  get stored(): StoredHooks {
+    return this.#stored;
   }
 
-  /** Whether this instance has written a record, as opposed to one that it has brought from a backup. */
-  get isSaved(): boolean {
-    return this.#stored.serial > 0;
+  get record(): HookRecord {
+    return this.#stored.record ?? emptyRecord;
   }
 
   /** The record as it is stored, for its copy in the status. */
@@ -59,7 +58,9 @@ export class InstanceHooks {
     return formatHooks(this.#stored, this.#writer.instance);
   }
 
-  async save({ failure: failed, ...rest }: HookRecord): Promise<void> {
+  /** Stores `base` with a change, and clears the user's request. */
+  async save(change: Partial<HookRecord> = {}, base = this.record): Promise<void> {
+    const { failure: failed, ...rest } = { ...base, ...change };
     const { instance } = this.#writer;
     const { serial } = this.#stored;
     const message = shorten(this.#secrets.mask(failed?.message ?? ""), 1_000).toWellFormed();
@@ -82,7 +83,7 @@ export function requestCommand(request: "retry" | "skip" | "install", instance: 
   return `kubectl annotate ${argumentsFor(instance)} ${requestAnnotation}=${request}`;
 }
 
-/** The hook that holds up a parent. A failed one has no `live` if its delete policy has removed it. */
+/** The hook that a parent waits for. A failed one has no `live` if its delete policy has removed it. */
 export interface HookWait extends Wait {
   readonly event: HookEvent;
   /** Present if the hook's object cannot be created, which each pass tries again. */

@@ -11,7 +11,7 @@ import {
   type ObjectRef,
 } from "@slipway/objects";
 import { deletePoliciesOf, eventsOf, hasStatusCode, isForUpgrade, isHook } from "@slipway/objects/facts";
-import { type HookRecord, recordFor } from "../../../record/hook-record.ts";
+import { type HookRecord, recordFor, takenIn } from "../../../record/hook-record.ts";
 import { storedHooksOf } from "../../../record/stored-hooks.ts";
 import { digestOf, digestOfAll } from "../cause/digests.ts";
 import { digestOfSettings, isAskedFor } from "../cause/pass-cause.ts";
@@ -61,17 +61,17 @@ export function planHooks(stored: HookRecord | undefined, plan: PassPlan, contex
   if (isProvisional(rendered)) return { record, due: [] };
   const members = new Set(changes.map(({ target }) => target.key));
   const due = withoutExempt(
-    withRunIds(stepsOfRun(record.owed, hooks, members, plan.order), record.run, parent),
+    withRunIds(stepsOfRun(record.phase.owed, hooks, members, plan.order), record.run, parent),
     record,
   );
   // A parent whose names were taken from the start may be a duplicate, whose delete hooks would clean up after the original.
   const onDelete = (["pre-delete", "post-delete"] as const).filter(
-    (event) => record.taken === undefined && hooks.some(({ body }) => eventsOf(body).includes(event)),
+    (event) => takenIn(record).length === 0 && hooks.some(({ body }) => eventsOf(body).includes(event)),
   );
   return { record: { ...record, onDelete: onDelete.length > 0 ? onDelete : undefined }, due };
 }
 
-/** A change of scale runs only the hooks that it has changed, and with them those without a result, which serve the others. */
+/** A change of scale runs only the hooks that it has changed, and the objects that those may need, such as their accounts. */
 function withoutExempt(due: readonly DueHook[], { exempt }: HookRecord): readonly DueHook[] {
   if (exempt === undefined) return due;
   const changed = due.filter(
@@ -108,7 +108,7 @@ export function previewHooks(plan: PassPlan, context: PassContext): readonly Hoo
   return due.filter(({ id }) => !record.done.includes(id)).map(({ event, target }) => ({ event, ref: target.ref }));
 }
 
-/** The free names that these hooks would take for good. Instances can take turns with an object that is removed after its run. */
+/** The free names that these hooks would take for good. An object that is removed after its run leaves its name to other instances. */
 export async function findNewHookNames(
   due: readonly HookPreview[],
   { hooks, live }: PassPlan,
@@ -122,7 +122,7 @@ export async function findNewHookNames(
   const found = await Promise.all(
     lasting.map((ref) => client.get(ref, { signal }).catch(ifForbidden(() => undefined))),
   );
-  // An instance whose name is taken already must not keep every revision from the others.
+  // If a name is taken already, the clash is older than the revision, and must not stop its rollout.
   return found.every((each) => each === undefined) ? lasting : [];
 }
 

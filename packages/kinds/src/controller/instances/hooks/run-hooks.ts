@@ -5,6 +5,7 @@ import { membersBefore, stepsOf } from "@slipway/deploy/engine";
 import { isSecret, type ObjectKey } from "@slipway/objects";
 import { isBefore } from "@slipway/objects/facts";
 import type { Finding } from "../../../record/findings.ts";
+import { phaseOwing } from "../../../record/hook-record.ts";
 import type { Judged } from "../apply/await-children.ts";
 import type { Written } from "../apply/write-children.ts";
 import { digestOf } from "../cause/digests.ts";
@@ -15,8 +16,7 @@ import { foreignAmong } from "../status/refusals.ts";
 import { deadlineOf, deadlockMs } from "../timing.ts";
 import { type DueHook, isAwaited } from "./hook-ids.ts";
 import { childrenNamedBy, isNamedByChild } from "./hook-needs.ts";
-import type { Turn } from "./hook-runner.ts";
-import { HookRunner } from "./hook-runner.ts";
+import { HookRunner, type Turn } from "./hook-runner.ts";
 import { findingOfHook, type HookWait, type InstanceHooks } from "./instance-hooks.ts";
 import { planHooks } from "./plan-hooks.ts";
 
@@ -25,6 +25,7 @@ const waitAnnotation = "slipway/hook-wait";
 
 /** The hooks of a pass, from the moment at which their record is stored. */
 export interface PassHooks {
+  readonly store: InstanceHooks;
   readonly runner: HookRunner;
   /** The hooks that are not also children, and their runs in the present install or upgrade. */
   readonly own: readonly Target[];
@@ -42,13 +43,12 @@ export async function beginHooks(
   turn: Turn,
   context: PassContext,
 ): Promise<PassHooks | undefined> {
-  const [{ targets }, { record, due: all }] = [plan, planHooks(store.record, plan, context)];
-  if (isProvisional(context.rendered)) return void (await store.save(record));
-  const runner = new HookRunner(record, store, turn, context);
+  const [{ targets }, { record, due: all }] = [plan, planHooks(store.stored.record, plan, context)];
+  if (isProvisional(context.rendered)) return void (await store.save({}, record));
   const bodies = new Map(targets.map(({ key, body }) => [key, body]));
   const early = all.map(({ target }) => target.key).filter((key) => bodies.has(key));
   const due = all.filter(({ target }) => !bodies.has(target.key));
-  const next = runner.pending(due).find(({ event }) => isBefore(event));
+  const next = due.find(({ id, event }) => isBefore(event) && !record.done.includes(id));
   const needed = next && needsOf(next, early, plan);
   const awaitsHook = (key: ObjectKey): boolean => {
     if (needed?.has(key)) return false;
@@ -58,8 +58,9 @@ export async function beginHooks(
   };
   // A Secret is left out, because its hash would help to guess a weak password.
   const released = targets.flatMap(({ body }) => (isSecret(body) ? [] : digestOf(body)));
-  await runner.save(next ? {} : { released });
-  return { runner, own: plan.hooks.filter(({ key }) => !bodies.has(key)), due, early, awaitsHook: next && awaitsHook };
+  await store.save(next ? {} : { released }, record);
+  const own = plan.hooks.filter(({ key }) => !bodies.has(key));
+  return { store, runner: new HookRunner(store, turn, context), own, due, early, awaitsHook: next && awaitsHook };
 }
 
 export async function runHooks(hooks: PassHooks, judged: Judged, context: PassContext): Promise<readonly Finding[]> {
@@ -81,7 +82,7 @@ function repair({ runner, own }: PassHooks, plan: PassPlan): Promise<HookWait | 
 }
 
 async function advance(hooks: PassHooks, judged: Judged, context: PassContext): Promise<readonly Finding[]> {
-  const { runner, own, due, early } = hooks;
+  const { store, runner, own, due, early } = hooks;
   const [{ plan, readiness, problems, waitingFor }, { rendered, parent, kind, waitedMs = 0 }] = [judged, context];
   // A claim may be bound only once the hook's pod uses it.
   const isUsable = (key: ObjectKey): boolean =>
@@ -97,21 +98,22 @@ async function advance(hooks: PassHooks, judged: Judged, context: PassContext): 
     .filter(({ event }) => !isBefore(event))
     .sort((a, b) => Number(waitsForChildren(a)) - Number(waitsForChildren(b)));
   const isReady = problems.length === 0 && waitingFor === undefined && rendered.unserved === undefined;
-  const owed = runner.record.owed.filter((event) => !isReady || (!isBefore(event) && post.length > 0));
-  await runner.save({ owed, ...(isReady && { isSettling: undefined }) });
+  const { phase, inherited } = store.record;
+  const left = phaseOwing(phase.owed.filter((event) => !isBefore(event) && post.length > 0));
+  await store.save(isReady ? { phase: left, inherited: inherited && { ...inherited, isSettling: false } } : {});
   const mayStart = (hook: DueHook): boolean =>
     isReady || (problems.length === 0 && !waitsForChildren(hook) && hasNeeds(hook));
   const after = await runner.advance(post, mayStart);
   if (after === "blocked") {
     const next = runner.pending(post).find(waitsForChildren);
-    // An operator often takes minutes, and that is no sign of a deadlock.
+    // A custom resource often needs minutes, which is no sign that it waits for the hook.
     const patienceMs = waitingFor?.live?.apiVersion.includes(".") ? Infinity : deadlockMs;
     const isStuck = waitingFor?.hasFailed || waitedMs >= Math.min(patienceMs, deadlineOf(kind.state.definition));
     return next && isStuck ? [{ reason: "HookAwaitsChildren", event: next.event, child: next.target.ref }] : [];
   }
   if (after !== "done") return [findingOfHook(after, parent.object)];
   if (!isReady) return [];
-  await runner.save({ owed: [], failure: undefined });
+  await store.save({ phase: phaseOwing([]), failure: undefined });
   return runner.check([...stepsOf("pre-delete", own, plan.order), ...stepsOf("post-delete", own, plan.order)]);
 }
 

@@ -7,6 +7,7 @@ import { formatReference } from "@slipway/objects";
 import { eventsOf, isForUpgrade } from "@slipway/objects/facts";
 import { listSome } from "../../../definition/names.ts";
 import type { Finding } from "../../../record/findings.ts";
+import { phaseOwing, takenIn } from "../../../record/hook-record.ts";
 import type { PassContext } from "../context.ts";
 import type { PassPlan } from "../plan/plan-pass.ts";
 import { hasClaims } from "../restore/restored-claims.ts";
@@ -14,39 +15,42 @@ import { type InstanceHooks, requestCommand } from "./instance-hooks.ts";
 
 const installEvents = ["pre-install", "post-install"] as const;
 
-/** It comes before the hooks begin, and before any child is written. */
+/** Notes a skipped install, or what a user has decided about it. Call it before the hooks begin, and before any child is written. */
 export async function findSkippedInstall(
   store: InstanceHooks,
   plan: PassPlan,
   context: PassContext,
 ): Promise<readonly Finding[]> {
-  if (store.record?.inherits !== true) return [];
-  if (await isEmptyCopy(store, plan, context)) await store.save({ ...store.record, skippedInRun: store.record.run });
-  const { skippedInRun, ...record } = store.record;
+  const { inherited, phase, run } = store.record;
+  if (inherited === undefined) return [];
+  const isEmpty = await isEmptyCopy(store, plan, context);
+  const skippedInRun = isEmpty ? run : inherited.skippedInRun;
+  if (isEmpty) await store.save({ inherited: { ...inherited, skippedInRun } });
   if (skippedInRun === undefined) return [];
-  if (store.request === "install") {
-    await store.save({ ...record, owed: [...new Set([...installEvents, ...record.owed])], done: [] });
-    return [];
-  }
+  const install = {
+    phase: phaseOwing([...new Set([...installEvents, ...phase.owed])], takenIn(store.record)),
+    done: [],
+  };
   // While hooks are owed, a skip is meant for one of those.
-  if (store.request === "skip" && record.owed.length === 0) {
-    await store.save(record);
+  if (store.request === "install" || (store.request === "skip" && phase.is === "resting")) {
+    await store.save({ inherited: { isSettling: inherited.isSettling }, ...(store.request === "install" && install) });
     return [];
   }
+  const notOwed = installEvents.filter((event) => !phase.owed.some((each) => each === event));
   const skipped = plan.hooks
-    .filter(({ body }) => installEvents.some((event) => eventsOf(body).includes(event) && !record.owed.includes(event)))
-    .filter(({ body }) => record.run === skippedInRun || !isForUpgrade(body));
+    .filter(({ body }) => notOwed.some((event) => eventsOf(body).includes(event)))
+    .filter(({ body }) => run === skippedInRun || !isForUpgrade(body));
   if (skipped.length === 0) return [];
   const hooks = listSome(skipped.map(({ ref }) => formatReference(ref)));
   return [{ reason: "InstallSkipped", hooks, command: requestCommand("install", context.parent.object) }];
 }
 
-/** Only the first pass can tell, because it creates the children. */
+/** Whether a copy has brought neither children nor claims. Only its first pass can tell, because that creates the children. */
 async function isEmptyCopy(
   store: InstanceHooks,
   plan: PassPlan,
   { parent, cached, rendered, kind }: PassContext,
 ): Promise<boolean> {
-  if (cached.length > 0 || plan.live.size > 0 || store.isSaved) return false;
+  if (cached.length > 0 || plan.live.size > 0 || store.stored.serial > 0) return false;
   return !(await hasClaims(parent.object, rendered.children, kind));
 }

@@ -6,7 +6,7 @@ import { isJob, metadataPatch } from "@slipway/objects/facts";
 
 /** The seconds that the Job gets once its success is recorded. */
 const secondsAnnotation = "slipway/hook-ttl";
-/** Present once a time that admission has added was lengthened. A webhook that insists is not fought. */
+/** Says that `pausePatch` was applied. It is tried only once, because a webhook may set the time back on each write. */
 const lengthenedAnnotation = "slipway/hook-ttl-lengthened";
 const yearSeconds = 365 * 24 * 3600;
 

@@ -42,7 +42,7 @@ export function compareOutputs(
   const isPostponed =
     present.every(([input]) => applied.has(input)) &&
     present.some(([input, digest]) => applied.get(input) !== digest) &&
-    !storedHooksOf(instance).record?.owed.length;
+    !storedHooksOf(instance).record?.phase.owed.length;
   const upgradeJobs = fetched.flatMap(({ output }) => output?.upgradeJobs ?? []);
   return {
     digests: [...(isPostponed ? applied : present)].map((pair) => pair.join("=")).join(" "),
