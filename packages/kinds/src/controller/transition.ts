@@ -26,9 +26,9 @@ function keyOf(object: KubernetesObject): string {
 }
 
 function stateOf(object: KubernetesObject): Pick<Transition, "state" | "reason" | "revision"> {
-  const holds = (type: string): boolean => conditionOf(object, type)?.status === "True";
+  const isTrue = (type: string): boolean => conditionOf(object, type)?.status === "True";
   return {
-    state: (["Stalled", "Reconciling", "Ready"] as const).find(holds) ?? "Paused",
+    state: (["Stalled", "Reconciling", "Ready"] as const).find(isTrue) ?? "Paused",
     reason: textAt(conditionOf(object, "Ready"), "reason"),
     revision: textAt(object, "status", "revision"),
   };

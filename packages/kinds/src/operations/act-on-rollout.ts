@@ -1,6 +1,6 @@
 import { type KubeClient, SlipwayError } from "@slipway/objects";
 import { statusOf } from "../definition/definition-status.ts";
-import { offeredActions } from "../rollout-model/gates.ts";
+import { offeredActions } from "../rollout-model/gate-status.ts";
 import { approveRollout, pauseRollout, resumeRollout, undoRollout } from "./change-rollout.ts";
 import { changeDefinition } from "./find-definition.ts";
 

@@ -15,7 +15,7 @@ import { parseKey } from "../definition/names.ts";
 import { rolloutRecordOf } from "../definition/rollout-record.ts";
 import { lastCompleted } from "../rollout-model/assignment.ts";
 import { withdrawnMessage } from "../rollout-model/describe.ts";
-import { nextApproval, withOutdatedGate } from "../rollout-model/gates.ts";
+import { nextApproval, withOutdatedGate } from "../rollout-model/gate-status.ts";
 import type { RolloutInstance } from "../rollout-model/instance.ts";
 import { kindPhaseOf } from "../rollout-model/kind-status.ts";
 import { afterResume } from "../rollout-model/next-step.ts";

@@ -1,8 +1,8 @@
 import type { KubeClient } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { metadataPatch } from "@slipway/objects/facts";
-import { accounts, finalizersOf, isHeld } from "../definition/held-rights.ts";
 import { kindsNamespace } from "../definition/kind-definition.ts";
+import { accounts, finalizersOf, hasRightsFinalizer } from "../definition/rights-finalizer.ts";
 
 /**
  * Lets go of the kinds' accounts, which would hold up the deletion of their namespace once the controller is uninstalled. The
@@ -11,11 +11,11 @@ import { kindsNamespace } from "../definition/kind-definition.ts";
  * @returns the names of their definitions
  */
 export async function releaseAccounts(client: KubeClient, signal: AbortSignal): Promise<readonly string[]> {
-  const held = (await client.list(accounts, { namespace: kindsNamespace, signal })).items.filter(isHeld);
-  for (const account of held) {
+  const kept = (await client.list(accounts, { namespace: kindsNamespace, signal })).items.filter(hasRightsFinalizer);
+  for (const account of kept) {
     await client.patch(refOf(account), metadataPatch(account, { finalizers: finalizersOf(account, false) }), {
       signal,
     });
   }
-  return held.map(({ metadata }) => metadata.name ?? "");
+  return kept.map(({ metadata }) => metadata.name ?? "");
 }

@@ -120,15 +120,15 @@ function withRequests(record: ActionRecord, instance: KubernetesObject, isNew: b
 /** Whether a request has come between the instance's creation and its first pass. A restore keeps the old times of managers. */
 function isAddedLater({ annotation }: ActionRequest, instance: KubernetesObject): boolean {
   const entries = managedFieldsOf(instance);
-  const holders = entries.filter(({ fieldsV1 }) =>
+  const requesters = entries.filter(({ fieldsV1 }) =>
     memberAt(fieldsV1, "f:metadata", "f:annotations", `f:${annotation}`),
   );
   const creators = entries.filter(({ fieldsV1 }) => memberAt(fieldsV1, "f:spec"));
   const { creationTimestamp = "" } = instance.metadata;
   return (
     creators.length > 0 &&
-    holders.length > 0 &&
-    holders.every((each) => !creators.includes(each) && (each.time ?? "") >= creationTimestamp)
+    requesters.length > 0 &&
+    requesters.every((each) => !creators.includes(each) && (each.time ?? "") >= creationTimestamp)
   );
 }
 

@@ -1,5 +1,13 @@
 import { type ChildRecord, type RecordEntry, refOfChild } from "@slipway/deploy/engine";
-import { formatApiVersion, formatObjectKey, type KubernetesObject, type ObjectKey, objectsAt } from "@slipway/objects";
+import {
+  formatApiVersion,
+  formatObjectKey,
+  type JsonObject,
+  jsonEquals,
+  type KubernetesObject,
+  type ObjectKey,
+  objectsAt,
+} from "@slipway/objects";
 import { keyOf } from "@slipway/objects/facts";
 
 /** Why a child must not be deleted. */
@@ -16,28 +24,35 @@ export function indexChildren(children: readonly ChildRecord[]): ChildRecords {
   return new Map(children.map((child) => [formatObjectKey(refOfChild(child)), child]));
 }
 
+/** The fields of a child's record that say what was applied. */
+const appliedFields = ["uid", "generation", "fingerprint", "values", "sharedFields"];
+/** Those that are noted about a child afterwards, and stay in its record until a pass has reason to replace them. */
+const lastingFields = [
+  ...["jobSpec", "jobWork", "isComplete", "completedSpec", "startedConfig", "followedConfig"],
+  ...["reported", "outdated", "readiness", "mayCrash", "isLeftBehind", "lastSeen"],
+];
+/** The fields that tell whether a revision has changed an instance. One that changes while no child is written is not among them. */
+const comparedFields = [
+  ...["apiVersion", "kind", "namespace", "name", "order", "isAwaited", "waits", "pendingEdit", "awaitsUndo"],
+  ...["prune", "sparesData", "holdsData", "mayHoldData", "awaitsEmpty", "claimStems"],
+].concat(appliedFields, lastingFields);
+
+function pick(child: JsonObject, fields: readonly string[]): JsonObject {
+  return Object.fromEntries(Object.entries(child).filter(([name]) => fields.includes(name)));
+}
+
+/** What a pass starts from for a child. If it does not write the child, `toChild` stores these fields again. */
 export function toEntry(child: ChildRecord): RecordEntry {
-  const {
-    apiVersion: _a,
-    kind: _k,
-    namespace: _s,
-    name: _n,
-    order: _o,
-    after: _after,
-    isAwaited: _i,
-    prune: _p,
-    sparesData: _d,
-    pendingEdit: _t,
-    awaitsUndo: _u,
-    mayKeepValues: _v,
-    holdsData: _h,
-    waits: _w,
-    mayHoldData: _m,
-    awaitsEmpty: _e,
-    claimStems: _c,
-    ...entry
-  } = child;
-  return { uid: "", ...entry, ref: refOfChild(child) };
+  return {
+    uid: "",
+    ...pick(child, [...appliedFields, ...lastingFields, "upgrade", "failing"]),
+    ref: refOfChild(child),
+  };
+}
+
+export function haveSameChildren(status: JsonObject, other: JsonObject): boolean {
+  const [a, b] = [status, other].map((each) => objectsAt(each, "children").map((child) => pick(child, comparedFields)));
+  return jsonEquals(a, b);
 }
 
 export function toChild({ ref, dependsOn: _, ...entry }: RecordEntry, more: Partial<ChildRecord>): ChildRecord {

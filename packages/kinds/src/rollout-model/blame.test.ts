@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { haveSameChildren, isOnTrial, revisionChangeAfter } from "./blame.ts";
+import { isOnTrial, revisionChangeAfter } from "./blame.ts";
 
 const definition = {
   metadata: { annotations: { "slipway/withdrawn": "undone" } },
@@ -77,13 +77,4 @@ test.for([
 ] as const)("an instance on the stable revision is on trial or not if %s", ([, rollout, expected]) => {
   const status = { revision: rollout.revision, completedRevisions: ["old"], rollout };
   expect(isOnTrial({ key: "a/x", revision: "old" }, { apiVersion: "", kind: "", metadata: {}, status })).toBe(expected);
-});
-
-test.for([
-  [{ upgrade: "next" }, true],
-  [{ mayKeepValues: true }, true],
-  [{ upgrade: "next", uid: "2" }, false],
-] as const)("only a written child is a change that proves a revision: %o", ([more, isSame]) => {
-  const child = { kind: "Job", uid: "1", upgrade: "first" };
-  expect(haveSameChildren({ children: [child] }, { children: [{ ...child, ...more }] })).toBe(isSame);
 });

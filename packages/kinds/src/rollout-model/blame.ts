@@ -1,15 +1,8 @@
 /** Decides whether a revision is to blame for an instance that is not ready. */
 
-import {
-  conditionOf,
-  type JsonObject,
-  jsonEquals,
-  type KubernetesObject,
-  objectAt,
-  objectsAt,
-  textAt,
-} from "@slipway/objects";
+import { conditionOf, type JsonObject, type KubernetesObject, objectAt, textAt } from "@slipway/objects";
 import { statusOf, withdrawnOf } from "../definition/definition-status.ts";
+import { haveSameChildren } from "../record/children.ts";
 import { type RevisionChange, specHashOf } from "../record/revision-change.ts";
 import { lastCompleted } from "./assignment.ts";
 import { type RolloutInstance, rolloutInstanceOf } from "./instance.ts";
@@ -114,11 +107,4 @@ function changeAfter(
   // A revision that keeps the changes of an abandoned one answers for them.
   const isSame = isReady && haveSameChildren(present, status) && !hasUnprovenChange(before, history);
   return isSame ? { state: "Unchanged" } : { state: "Changed", ...origin };
-}
-
-/** Whether two statuses record the same children, apart from the notes that change although no child is written. */
-export function haveSameChildren(a: JsonObject, b: JsonObject): boolean {
-  const childrenOf = (status: JsonObject): JsonObject[] =>
-    objectsAt(status, "children").map(({ failing: _f, upgrade: _u, after: _a, mayKeepValues: _k, ...child }) => child);
-  return jsonEquals(childrenOf(a), childrenOf(b));
 }

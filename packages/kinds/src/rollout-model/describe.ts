@@ -5,7 +5,7 @@ import { listSome } from "../definition/names.ts";
 import { type ReconcileOutcome, reconciling, stalled } from "../definition/outcome.ts";
 import { describeOutage, findDoubt, findOutage } from "./earlier-waves.ts";
 import { isHeldOrSkipped } from "./evidence.ts";
-import { isAtRest } from "./gates.ts";
+import { isAtRest } from "./gate-status.ts";
 import type { RolloutInstance } from "./instance.ts";
 import { findLagging, type KindRollout, phaseOf, type RolloutPhase } from "./phase.ts";
 import { planWaves } from "./waves.ts";

@@ -5,8 +5,8 @@ import { type RolloutGate, statusOf, withdrawnOf } from "../definition/definitio
 import type { KindDefinition } from "../definition/kind-definition.ts";
 import { lastCompleted } from "./assignment.ts";
 import { describeRollout } from "./describe.ts";
-import { type FailureGroup, groupFailures } from "./failures.ts";
-import { describeStages, type StageStatus } from "./gates.ts";
+import { type FailureGroup, groupFailures } from "./failure-groups.ts";
+import { describeStages, type StageStatus } from "./gate-status.ts";
 import type { RolloutInstance } from "./instance.ts";
 import { rolloutOf } from "./phase.ts";
 import { stateOf } from "./reported-state.ts";
@@ -79,7 +79,7 @@ export function kindStatusOf(
   const { reason, message } = stateOf(definition);
   const { waves, moving, upcoming, held, inactive } = describeRollout(rolloutOf(definition, instances));
   const phase = kindPhaseOf(definition);
-  const count = (holds: (each: RolloutInstance) => boolean): number => instances.filter(holds).length;
+  const count = (matches: (each: RolloutInstance) => boolean): number => instances.filter(matches).length;
   const known = [...stored.map(({ name }) => name), ...completedRevisions, ...instances.map((each) => each.revision)];
   const names = [...new Set([...known, revision])].filter((name) => name !== "");
   const isUnderWay = waves > 0 && rollout?.gate === undefined && (phase === "RollingOut" || phase === "Stopped");

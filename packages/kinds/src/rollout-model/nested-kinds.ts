@@ -36,7 +36,7 @@ export interface NestedWait {
 }
 
 /**
- * Says why a rollout may neither check its revision nor begin a wave. A withdrawn inner revision holds up only a rollout
+ * Says why a rollout may neither check its revision nor begin a wave. A withdrawn inner revision delays only a rollout
  * that was waiting for it, since the two were then released together.
  *
  * @param relation what those kinds are to this one

@@ -95,8 +95,8 @@ export function resumableRollout(definition: KubernetesObject, skip: readonly st
   if (withdrawnOf(definition).includes(revision)) return { revision };
   if (rollout?.revision !== revision) return undefined;
   const { stopped, paused, gate, waitsFor } = rollout;
-  const isHeld = (stopped ?? paused ?? (gate ? undefined : waitsFor)) !== undefined;
-  return isHeld || awaitsProof(definition) || skip.length > 0 ? rollout : undefined;
+  const isStanding = (stopped ?? paused ?? (gate ? undefined : waitsFor)) !== undefined;
+  return isStanding || awaitsProof(definition) || skip.length > 0 ? rollout : undefined;
 }
 
 /** This does not go by the gate, which the CRD of an earlier release drops. */

@@ -4,7 +4,7 @@ import type { KindDefinition } from "../definition/kind-definition.ts";
 import { describeWindow, openCalendar, stagesOf } from "./calendar.ts";
 import { findDown } from "./earlier-waves.ts";
 import { isAffected, isProof } from "./evidence.ts";
-import { isAtRest } from "./gates.ts";
+import { isAtRest } from "./gate-status.ts";
 import type { RolloutInstance } from "./instance.ts";
 import { kindPhaseOf } from "./kind-status.ts";
 import { isAtGate } from "./nested-kinds.ts";
@@ -83,10 +83,10 @@ function findStraggler(own: KindRollout, index: number, peers: readonly Peer[]):
   // Kinds would wait for each other for ever if one had to pass a later namespace first.
   const disagrees = ({ rollout: { calendar = openCalendar, instances }, definition }: Peer): boolean => {
     const last = early.reduce((max, { namespace }) => Math.max(max, calendar.stageOf(namespace)), 0);
-    const holdsAll =
+    const delaysAll =
       instances[0]?.namespace === "" &&
       peers.some(({ rollout }) => rollout.status.gate?.kind === definition.metadata.name);
-    return holdsAll || late.some(({ namespace }) => calendar.stageOf(namespace) < last);
+    return delaysAll || late.some(({ namespace }) => calendar.stageOf(namespace) < last);
   };
   if (peers.some(disagrees)) return undefined;
   const closed = findClosed([own, ...peers.map(({ rollout }) => rollout)]);

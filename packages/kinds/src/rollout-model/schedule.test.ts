@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import type { KindDefinition } from "../definition/kind-definition.ts";
 import { calendarOf } from "./calendar.ts";
 import { dueTimes } from "./forecast.ts";
-import { nextApproval } from "./gates.ts";
+import { nextApproval } from "./gate-status.ts";
 import type { RolloutInstance } from "./instance.ts";
 import { nextStep } from "./next-step.ts";
 import { type KindRollout, rolloutOf } from "./phase.ts";

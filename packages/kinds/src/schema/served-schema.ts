@@ -98,14 +98,14 @@ function defaultAt(schema: JsonObject, path: Path): JsonValue | undefined {
 function withoutDefault(schema: JsonObject, name: Path): JsonObject {
   const own = schemaAt(schema, name)?.default;
   return name.reduce((rest, _, index) => {
-    const [holder, below] = [name.slice(0, index + 1), name.slice(index + 1)];
-    const whole = schemaAt(schema, holder)?.default;
+    const [outer, below] = [name.slice(0, index + 1), name.slice(index + 1)];
+    const whole = schemaAt(schema, outer)?.default;
     const value = memberAt(whole, ...below);
     if (value === undefined) return rest;
     // A parent keeps the other members of its default if the field's own default makes up for the loss.
     const kept =
       below.length > 0 && jsonEquals(value, own) ? withValueAt(objectAt(whole), below, undefined) : undefined;
-    return withValueAt(rest, [...keywordsTo(schema, holder), "default"], kept);
+    return withValueAt(rest, [...keywordsTo(schema, outer), "default"], kept);
   }, schema);
 }
 

@@ -6,7 +6,7 @@ import { withoutFormerPublishers } from "./former-publishers.ts";
 
 /** Removes what only an earlier publisher has set. Every publisher sets `plural`, and the present one holds `bundle`. */
 export async function dropFormerFields(definition: KindDefinition, cluster: CachedClient): Promise<KindDefinition> {
-  const value = withoutFormerPublishers(definition, { setByAll: "plural", heldByPresent: "bundle" });
+  const value = withoutFormerPublishers(definition, { setByAll: "plural", setByPresent: "bundle" });
   if (jsonEquals(value, definition.spec)) return definition;
   return (await cluster.patch(definition, [{ op: "replace", path: "/spec", value }])) as KindDefinition; // the same object
 }

@@ -14,7 +14,6 @@ import { findTransition } from "../transition.ts";
 import { acceptDefinition } from "./accept-definition.ts";
 import { dropFormerFields } from "./change-of-publisher.ts";
 import { protectDefinition, releaseDefinition, withDeletion } from "./delete-definition.ts";
-import { HeldRights } from "./hold-rights.ts";
 import {
   type KindRunner,
   KindRunners,
@@ -31,6 +30,7 @@ import {
 } from "./report-definition.ts";
 import { recoverDefinition, saveRolloutRecord } from "./restore-definition.ts";
 import { RetainedRights } from "./retain-rights.ts";
+import { RightsKeeper } from "./rights-keeper.ts";
 
 /** What a pass knows once it has tried to accept a definition, or to let a deleted one go. */
 interface Admission {
@@ -56,7 +56,7 @@ export class KindsController implements AsyncDisposable {
   readonly #runners: KindRunners;
   readonly #around: Surroundings;
   readonly #rights: RetainedRights;
-  readonly #heldRights: HeldRights;
+  readonly #rightsKeeper: RightsKeeper;
   readonly #onTransition: KindsControllerOptions["onTransition"];
   /** By definition, what cancels the pass that will renew its counts. Other delays of the queue must not replace it. */
   readonly #counting = new Map<string, () => void>();
@@ -71,7 +71,7 @@ export class KindsController implements AsyncDisposable {
     this.#cluster = new CachedClient({ client, host, signal, fieldManager: controllerManager, selectionOf });
     this.#onTransition = options.onTransition;
     this.#rights = new RetainedRights(this.#cluster);
-    this.#heldRights = new HeldRights(this.#cluster);
+    this.#rightsKeeper = new RightsKeeper(this.#cluster);
     const onError = (name: string, error: unknown): void => {
       if (isLostRace(error) || signal.aborted) return;
       options.onError?.(name);
@@ -100,7 +100,7 @@ export class KindsController implements AsyncDisposable {
     this.synced = Promise.all(stores.map(({ whenComplete }) => whenComplete)).then(() => {
       if (signal.aborted) return;
       this.#queue.start();
-      this.#heldRights.start();
+      this.#rightsKeeper.start();
       this.#runners.grants.start();
     });
   }
@@ -114,7 +114,7 @@ export class KindsController implements AsyncDisposable {
     for (const cancel of this.#counting.values()) cancel();
     await this.#queue.stop();
     await this.#runners[Symbol.asyncDispose]();
-    await this.#heldRights[Symbol.asyncDispose]();
+    await this.#rightsKeeper[Symbol.asyncDispose]();
     await this.#around.namespaces.ended();
     await this.#cluster.ended();
   }

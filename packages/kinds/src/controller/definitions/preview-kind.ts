@@ -18,11 +18,11 @@ import {
 import { isKindAbsent } from "@slipway/objects/cluster";
 import { groupBy } from "@slipway/objects/facts";
 import { statusOf, withdrawnOf } from "../../definition/definition-status.ts";
-import { accounts, isHeld } from "../../definition/held-rights.ts";
 import { instanceCrd, servedBy } from "../../definition/instance-crd.ts";
 import { type KindDefinition, kindDefinitionKind, kindsNamespace } from "../../definition/kind-definition.ts";
 import { listSome } from "../../definition/names.ts";
 import type { Revision } from "../../definition/revision.ts";
+import { accounts, hasRightsFinalizer } from "../../definition/rights-finalizer.ts";
 import { findStageProblems } from "../../definition/stage-problems.ts";
 import { recordedChildren } from "../../record/children.ts";
 import { recordAnnotation } from "../../record/instance-record.ts";
@@ -211,7 +211,7 @@ async function takesNewCode(deleted: KubernetesObject, client: KubeClient, signa
   if (!statusOf(deleted).instances) return false;
   const { name = "" } = deleted.metadata;
   const account = await client.get({ ...accounts, namespace: kindsNamespace, name }, { signal });
-  return account !== undefined && isHeld(account);
+  return account !== undefined && hasRightsFinalizer(account);
 }
 
 /** Leaves out the largest parts of an instance, which the checks over all instances do not need. */

@@ -5,11 +5,11 @@ const rightsFinalizer = "slipway/rights";
 
 export const accounts: GroupVersionKind = { group: "", version: "v1", kind: "ServiceAccount" };
 
-export function isHeld({ metadata }: KubernetesObject): boolean {
+export function hasRightsFinalizer({ metadata }: KubernetesObject): boolean {
   return metadata.finalizers?.includes(rightsFinalizer) === true;
 }
 
-export function finalizersOf({ metadata }: KubernetesObject, holds: boolean): readonly string[] {
+export function finalizersOf({ metadata }: KubernetesObject, keeps: boolean): readonly string[] {
   const others = (metadata.finalizers ?? []).filter((each) => each !== rightsFinalizer);
-  return holds ? [...others, rightsFinalizer] : others;
+  return keeps ? [...others, rightsFinalizer] : others;
 }

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { groupFailures } from "./failures.ts";
+import { groupFailures } from "./failure-groups.ts";
 
 const failing = (key: string, message: string, reason = "Waiting", isStalled = true) => ({
   key,

@@ -6,9 +6,9 @@ import { CachedClient, hasReason, isLostRace, WorkQueue } from "@slipway/control
 import type { GroupVersionKind, KubernetesObject } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { definitionOfRight } from "../../author/rbac.ts";
-import { accounts, finalizersOf, isHeld } from "../../definition/held-rights.ts";
 import { kindDefinitionKind, kindsNamespace } from "../../definition/kind-definition.ts";
 import { controllerManager } from "../../definition/names.ts";
+import { accounts, finalizersOf, hasRightsFinalizer } from "../../definition/rights-finalizer.ts";
 
 /** How long a deleted right waits for the deletion of its definition, which a tool may send later. After that, it is revoked. */
 const graceMs = 10_000;
@@ -22,8 +22,8 @@ const rightKinds: readonly GroupVersionKind[] = [
   })),
 ];
 
-/** Under the controller's role of an earlier release, it sees no rights and holds none. `slipway doctor` reports that role. */
-export class HeldRights implements AsyncDisposable {
+/** Under the controller's role of an earlier release, it sees no rights and keeps none. `slipway doctor` reports that role. */
+export class RightsKeeper implements AsyncDisposable {
   readonly #cluster: CachedClient;
   readonly #rights: CachedClient;
   readonly #queue: WorkQueue;
@@ -79,9 +79,9 @@ export class HeldRights implements AsyncDisposable {
     );
     const delays: (number | undefined)[] = [];
     for (const right of rights) {
-      if (definition === undefined) await this.#hold(right, false);
-      else if (!isDeleted(right)) await this.#hold(right, true);
-      else if (!isDeleted(definition) && isHeld(right)) delays.push(await this.#revoke(right, name));
+      if (definition === undefined) await this.#keep(right, false);
+      else if (!isDeleted(right)) await this.#keep(right, true);
+      else if (!isDeleted(definition) && hasRightsFinalizer(right)) delays.push(await this.#revoke(right, name));
     }
     return delays.find((each) => each !== undefined);
   }
@@ -95,15 +95,15 @@ export class HeldRights implements AsyncDisposable {
     if (nowMs < sinceMs + graceMs) return sinceMs + graceMs - nowMs;
     // The watch of definitions may be behind.
     const definition = await client.get({ ...kindDefinitionKind, namespace: "", name }, { signal });
-    if (definition === undefined || !isDeleted(definition)) await this.#hold(right, false);
+    if (definition === undefined || !isDeleted(definition)) await this.#keep(right, false);
     return undefined;
   }
 
   /** Kubernetes lets the controller change the finalizers of a role whose rights it lacks, but not its labels or annotations. */
-  async #hold(right: KubernetesObject, holds: boolean): Promise<void> {
-    if (isHeld(right) === holds) return;
+  async #keep(right: KubernetesObject, keeps: boolean): Promise<void> {
+    if (hasRightsFinalizer(right) === keeps) return;
     try {
-      await this.#rights.patch(right, [{ op: "add", path: "/metadata/finalizers", value: finalizersOf(right, holds) }]);
+      await this.#rights.patch(right, [{ op: "add", path: "/metadata/finalizers", value: finalizersOf(right, keeps) }]);
     } catch (error) {
       // For an outdated resourceVersion, Kubernetes reports an escalation instead of a conflict. The watch brings the next try.
       if (!hasReason(error, "Forbidden") || (await this.#isCurrent(right))) throw error;
