@@ -10,6 +10,7 @@ type Verdict = Pick<ObjectTree, "state" | "message">;
 /** Reasons that Kubernetes retries forever, so a deployment goes on waiting. The dashboard shows them as failures. */
 const retried = /\b(?:\w+BackOff|ErrImage\w+|InvalidImageName|CreateContainer\w*Error)\b/;
 
+/** The words of kstatus, which the commands keep and the dashboard puts more plainly. No state depends on them. */
 const unobserved = /^\w+ generation is \d+, but latest observed generation is -?\d+$/;
 
 export function shownVerdict({ state, message }: Verdict): Verdict {

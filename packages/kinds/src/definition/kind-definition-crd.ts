@@ -90,6 +90,7 @@ const status: JsonObject = {
     completedRevisions: described("The revisions whose rollout was completed, the newest last.", texts),
     instances: { type: "integer" },
     updatedInstances: { type: "integer" },
+    removesUsedField: { type: "boolean" },
     rollout: {
       type: "object",
       properties: {

@@ -2,7 +2,7 @@
 
 import { conditionOf, type JsonObject, type KubernetesObject, objectAt, textAt } from "@slipway/objects";
 import { statusOf, withdrawnOf } from "../definition/definition-status.ts";
-import { haveSameChildren } from "../record/children.ts";
+import { haveSameChildren } from "../record/child-fields.ts";
 import { type RevisionChange, specHashOf } from "../record/revision-change.ts";
 import { lastCompleted } from "./assignment.ts";
 import { type RolloutInstance, rolloutInstanceOf } from "./instance.ts";

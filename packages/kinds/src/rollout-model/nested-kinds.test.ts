@@ -26,6 +26,19 @@ test.for([
 });
 
 test.for([
+  ["removes a used field", true, "", false],
+  ["has another misfit", false, 'the value "it would be removed" is too long', true],
+  ["removes a used field, as an earlier release has stored it", undefined, "a/b: spec.size would be removed", false],
+] as const)("whether an outer kind waits for an inner schema that %s", ([, removesUsedField, message, waits]) => {
+  const conditions = [
+    { type: "Stalled", status: "True" },
+    { type: "Ready", status: "False", reason: "IncompatibleSchema", message },
+  ];
+  const inner = { metadata: {}, spec: {}, status: { revision: "a", removesUsedField, conditions } };
+  expect(findNestedWait("Outer", { revision: "b" }, [inner as never]) !== undefined).toBe(waits);
+});
+
+test.for([
   ["a new wave", 1, 2, false, ["a"], true],
   ["a wave that goes on", 1, 1, false, ["a"], false],
   ["the end of the last wave", 1, 1, true, ["a"], false],

@@ -20,8 +20,12 @@ export function nestedKinds(outer: KindDefinition, all: readonly KindDefinition[
 }
 
 /** Whether a definition is refused because instances still set a field that it removes. An outer kind may be about to unset it. */
-export function removesUsedField({ reason, message }: { readonly reason: string; readonly message: string }): boolean {
-  return reason === "IncompatibleSchema" && message.includes(" would be removed");
+function removesUsedField(definition: KindDefinition): boolean {
+  const { reason, message } = stateOf(definition);
+  // A status that was stored by an earlier release, or under its CRD, has only the message.
+  return (
+    reason === "IncompatibleSchema" && (statusOf(definition).removesUsedField ?? message.includes(" would be removed"))
+  );
 }
 
 /** Whether a rollout stands between two waves. Later kinds may then follow it into the namespaces that it has passed. */
@@ -51,7 +55,7 @@ export function findNestedWait(
     const [phase, name] = [kindPhaseOf(inner), inner.metadata.name ?? ""];
     if (phase === "Complete" || phase === "Deleting" || (phase === "Withdrawn" && waitsFor !== name)) continue;
     if (isAtGate(inner)) continue;
-    if (phase === "Refused" && removesUsedField(stateOf(inner))) continue;
+    if (phase === "Refused" && removesUsedField(inner)) continue;
     const fact = `revision ${revision} waits for the rollout of ${relation} ${inner.spec.kind}`;
     if (phase === "Pending" || phase === "RollingOut")
       return { waitsFor: name, outcome: reconciling("RollingOut", fact) };

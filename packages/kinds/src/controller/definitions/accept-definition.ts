@@ -7,7 +7,7 @@ import { instanceCrd, servedBy } from "../../definition/instance-crd.ts";
 import { type KindDefinition, kindDefinitionKind } from "../../definition/kind-definition.ts";
 import { kindDefinitionCrdRef } from "../../definition/kind-definition-crd.ts";
 import { controllerManager } from "../../definition/names.ts";
-import { type ReconcileOutcome, reconciling, stalled } from "../../definition/outcome.ts";
+import { reconciling, stalled } from "../../definition/outcome.ts";
 import type { Revision } from "../../definition/revision.ts";
 import { findStageProblems } from "../../definition/stage-problems.ts";
 import { stateOf } from "../../rollout-model/reported-state.ts";
@@ -15,6 +15,7 @@ import { faultOf } from "../instances/cluster/faults.ts";
 import { readinessRulesOf } from "../instances/render/ready-when.ts";
 import { saveRevision } from "../rollouts/revisions.ts";
 import { changesSchema, findCycle, findIncompatibility, findTakenCrd } from "./compatibility.ts";
+import type { DefinitionOutcome } from "./report-definition.ts";
 
 /** On a CRD: a hash of what the controller has applied, so that a restart writes nothing. */
 const appliedAnnotation = "slipway/applied";
@@ -28,7 +29,7 @@ export async function acceptDefinition(
   definition: KindDefinition,
   revision: Revision,
   cluster: CachedClient,
-): Promise<ReconcileOutcome | undefined> {
+): Promise<DefinitionOutcome | undefined> {
   const { metadata, spec } = definition;
   if (!isKnownFormat(spec.format)) {
     return stalled(
@@ -70,7 +71,7 @@ function isAccepted(definition: KindDefinition): boolean {
 async function applyCrd(
   { metadata, spec }: KindDefinition,
   cluster: CachedClient,
-): Promise<ReconcileOutcome | undefined> {
+): Promise<DefinitionOutcome | undefined> {
   const { client, signal } = cluster;
   const name = metadata.name ?? "";
   const crds = cluster.objects(customResourceDefinitions);
@@ -83,7 +84,7 @@ async function applyCrd(
     if (crd !== undefined && changesSchema(spec, crd)) {
       const instances = isTrue(crd, "Established") ? (await client.list(servedBy(crd).kind, { signal })).items : [];
       const problem = findIncompatibility(spec, crd, instances);
-      if (problem !== undefined) return stalled("IncompatibleSchema", problem);
+      if (problem !== undefined) return { ...problem, ...stalled("IncompatibleSchema", problem.message) };
     }
     const wanted = instanceCrd(spec, crd);
     const body: KubernetesObject = {

@@ -29,26 +29,30 @@ export function changesSchema(spec: KindSpec, crd: KubernetesObject): boolean {
 /**
  * Explains why a CRD cannot be changed to serve `spec`. A schema reaches all instances at once, without waves, so it must
  * leave each stored spec valid and as it is. Only new fields may appear, through their defaults, and only fields that
- * hold their default may go.
+ * have their default may go.
  */
 export function findIncompatibility(
   spec: KindSpec,
   crd: KubernetesObject,
   instances: readonly KubernetesObject[],
-): string | undefined {
+): { readonly message: string; readonly removesUsedField?: boolean } | undefined {
   const before = servedBy(crd);
   const wanted = instanceCrd(spec, crd);
   const after = servedBy(wanted);
   if (before.kind.kind !== after.kind.kind || before.isNamespaced !== after.isNamespaced) {
-    return `the kind's name and scope cannot change. Keep them as in the CRD ${crd.metadata.name}, or choose another plural.`;
+    return {
+      message: `the kind's name and scope cannot change. Keep them as in the CRD ${crd.metadata.name}, or choose another plural.`,
+    };
   }
   const [from, to] = [before.kind.version, after.kind.version];
   if (!servedVersions(wanted).includes(from) && !servedVersions(crd).includes(to) && instances.length > 0) {
     const names = listSome(instances.map(({ metadata }) => formatKey(metadata)));
-    return `the version cannot change from ${from} to ${to} while instances exist: ${names}. Add "${from}" to formerVersions, so that their manifests keep working.`;
+    return {
+      message: `the version cannot change from ${from} to ${to} while instances exist: ${names}. Add "${from}" to formerVersions, so that their manifests keep working.`,
+    };
   }
   const next = parseStructuralSchema(after.specSchema, { rules: "lenient" });
-  if (next.schema === undefined) return next.problems.join("; ");
+  if (next.schema === undefined) return { message: next.problems.join("; ") };
   const check = specCheck(crd, wanted, next.schema);
   const misfits = instances.flatMap((instance) => {
     const misfit = check(objectAt(instance, "spec"));
@@ -56,10 +60,9 @@ export function findIncompatibility(
   });
   if (misfits.length === 0) return undefined;
   const advice = [...new Set(misfits.map(({ remedy }) => remedy))].join(" ");
-  return `the new schema does not fit ${misfits.length} of ${instances.length} instances. ${advice} ${listSome(
-    misfits.map(({ fact }) => fact),
-    "; ",
-  )}`;
+  const facts = misfits.map(({ fact }) => fact);
+  const message = `the new schema does not fit ${misfits.length} of ${instances.length} instances. ${advice} ${listSome(facts, "; ")}`;
+  return { message, removesUsedField: misfits.some(({ isRemoved }) => isRemoved) };
 }
 
 const remedies = {
@@ -74,6 +77,7 @@ const remedies = {
 interface Misfit {
   readonly fact: string;
   readonly remedy: string;
+  readonly isRemoved?: boolean;
 }
 
 /** A spec fits if it stays valid, and the code of the present schema would still get the same from it. */
@@ -101,7 +105,7 @@ function specCheck(
       difference !== undefined &&
       difference.change !== "added" &&
       kept.unknown.some((path) => path.startsWith(difference.path) || difference.path.startsWith(path));
-    if (isLost) return { fact: `${difference.path} would be removed`, remedy: remedies.removed };
+    if (isLost) return { fact: `${difference.path} would be removed`, remedy: remedies.removed, isRemoved: true };
     const filled = applyDefaults(kept.value, next);
     const invalid = validate(filled, next, "spec");
     const [error] = invalid.length > 0 ? invalid : (isJsonObject(filled) && rules?.check(filled).errors) || [];

@@ -23,6 +23,7 @@ import {
 } from "./kind-runners.ts";
 import {
   changesOnlyCounts,
+  type DefinitionOutcome,
   type DefinitionReport,
   describeWatches,
   isReported,
@@ -40,7 +41,7 @@ interface Admission {
   /** The latest accepted revision; `""` if there is none. */
   readonly latest: string;
   /** What keeps the definition from being accepted. Its instances run on meanwhile. */
-  readonly blocker: ReconcileOutcome | undefined;
+  readonly blocker: DefinitionOutcome | undefined;
   /** What keeps a deleted definition in the cluster. */
   readonly deletion: ReconcileOutcome | undefined;
 }

@@ -29,7 +29,6 @@ import { recordAnnotation } from "../../record/instance-record.ts";
 import type { Renderer } from "../../render/renderer.ts";
 import { withdrawnMessage } from "../../rollout-model/describe.ts";
 import { rolloutInstanceOf } from "../../rollout-model/instance.ts";
-import { removesUsedField } from "../../rollout-model/nested-kinds.ts";
 import { findLagging } from "../../rollout-model/phase.ts";
 import { resourceNameOf } from "../instances/cache/resources.ts";
 import { openKind } from "../instances/cache/running-kind.ts";
@@ -152,11 +151,11 @@ async function checkDefinition(
   const isServed = crd !== undefined && taken === undefined;
   const instances = isServed ? await listInstances(crd, present, client, signal) : [];
   const kinds = await client.kinds({ signal });
-  const misfit = (some: readonly KubernetesObject[]): string | undefined =>
+  const misfit = (some: readonly KubernetesObject[]): ReturnType<typeof findIncompatibility> =>
     isServed && changesSchema(definition.spec, crd) ? findIncompatibility(definition.spec, crd, some) : undefined;
-  const message = misfit(instances);
+  const { message, removesUsedField = false } = misfit(instances) ?? {};
   const followsOuter =
-    removesUsedField({ reason: "IncompatibleSchema", message: message ?? "" }) &&
+    removesUsedField &&
     misfit(
       afterChanges(
         instances,

@@ -8,8 +8,10 @@ import { type ReconcileOutcome, reconciling, stalled } from "../../definition/ou
 import { conditionsFor, writeStatus } from "../conditions.ts";
 import type { RunningKind } from "../instances/cache/running-kind.ts";
 
+export type DefinitionOutcome = ReconcileOutcome & Pick<DefinitionStatus, "removesUsedField">;
+
 export interface DefinitionReport {
-  readonly outcome: ReconcileOutcome;
+  readonly outcome: DefinitionOutcome;
   readonly status: DefinitionStatus;
 }
 
@@ -52,7 +54,9 @@ export async function reportDefinition(
 ): Promise<KindDefinition | undefined> {
   const { client, host, signal } = cluster;
   const conditions = conditionsFor(definition, outcome, formatTime(host.now()));
-  const status = { ...fields, observedGeneration: definition.metadata.generation, conditions };
+  const { removesUsedField: _, ...rest } = fields;
+  const refusal = outcome.reason === "IncompatibleSchema" && { removesUsedField: outcome.removesUsedField === true };
+  const status = { ...rest, ...refusal, observedGeneration: definition.metadata.generation, conditions };
   const written = await writeStatus(definition, status, client, { signal, guard: "resourceVersion" });
   if (written === undefined) return undefined;
   cluster.objects(kindDefinitionKind).wrote(written);

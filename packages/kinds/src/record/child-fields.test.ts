@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
-import { haveSameChildren, toChild, toEntry } from "./children.ts";
+import { haveSameChildren } from "./child-fields.ts";
+import { toChild, toEntry } from "./children.ts";
 
 const child = { apiVersion: "batch/v1", kind: "Job", name: "migrate", uid: "1", upgrade: "first" };
 

@@ -1,0 +1,28 @@
+import { type JsonObject, jsonEquals, objectsAt } from "@slipway/objects";
+
+/** The fields of a child's record that say what was applied. */
+const appliedFields = ["uid", "generation", "fingerprint", "values", "sharedFields"];
+/** Those that are noted about a child afterwards, and stay in its record until a pass has reason to replace them. */
+const lastingFields = [
+  ...["jobSpec", "jobWork", "isComplete", "completedSpec", "startedConfig", "followedConfig"],
+  ...["reported", "outdated", "readiness", "mayCrash", "isLeftBehind", "lastSeen"],
+];
+/** The fields that tell whether a revision has changed an instance. One that changes while no child is written is not among them. */
+const comparedFields = [
+  ...["apiVersion", "kind", "namespace", "name", "order", "isAwaited", "waits", "pendingEdit", "awaitsUndo"],
+  ...["prune", "sparesData", "holdsData", "mayHoldData", "awaitsEmpty", "claimStems"],
+].concat(appliedFields, lastingFields);
+
+function pick(child: JsonObject, fields: readonly string[]): JsonObject {
+  return Object.fromEntries(Object.entries(child).filter(([name]) => fields.includes(name)));
+}
+
+/** The fields that stay in the record of a child that a pass does not write. */
+export function lastingPartOf(child: JsonObject): JsonObject {
+  return pick(child, [...appliedFields, ...lastingFields, "upgrade", "failing"]);
+}
+
+export function haveSameChildren(status: JsonObject, other: JsonObject): boolean {
+  const [a, b] = [status, other].map((each) => objectsAt(each, "children").map((child) => pick(child, comparedFields)));
+  return jsonEquals(a, b);
+}
